@@ -61,13 +61,13 @@ export function budgetOf({ memoryBytes, limits }: AttemptOptions): number {
   return Math.max(memoryBytes, limits?.memoryBytesMin ?? memoryBytesMin);
 }
 
-/** How a task writes its exchanges. */
+/** How a task divides its shuffle output into partitions. */
 export interface Partitioning {
-  /** 0 for a map-only job, whose pairs go to the main output. */
+  /** The number of partitions; 0 for a map-only job, whose pairs go to the main output. */
   readonly partitions: number;
   /** Range partitioning: encoded keys, ascending, at most `partitions - 1`. */
   readonly boundaries: readonly Uint8Array[] | undefined;
-  /** Default `auto`; `none` when segments never leave this host. */
+  /** The compression of the segment. Default `auto`; `none` when segments never leave this host. */
   readonly compression?: Compression | undefined;
 }
 
@@ -92,11 +92,13 @@ export interface ReduceAttemptOptions extends AttemptOptions<ReduceProgram>, Par
   readonly sampleRecordsMax?: number | undefined;
 }
 
-/** Tasks that read a shuffle do not use `source`. */
+/** The input, outputs and call services of an attempt. Tasks that read a shuffle do not use `source`. */
 export interface AttemptPorts {
   readonly source: RecordSource;
   readonly sinks: SinkFactory;
-  /** For the stage of an async step. */
+  /**
+   * The journals, leases and resources for the calls of an async step. Set only for the stage of such a step.
+   */
   readonly calls?: CallPorts | undefined;
 }
 
@@ -140,14 +142,17 @@ export interface AttemptResult {
   readonly counters: Readonly<Record<string, number>>;
   /** Set if any records were skipped. */
   readonly skipped?: SkipSummary | undefined;
-  /** Counts that are judged when the whole stage is done; see `findings.ts` in `job`. */
+  /**
+   * Counts that are checked when the whole stage is done, such as the types of keys; see `findings.ts` in
+   * `job`.
+   */
   readonly observed?: Observed | undefined;
   readonly warnings?: readonly JobWarning[] | undefined;
   readonly metrics: AttemptMetrics;
 }
 
 export interface MapAttemptResult extends AttemptResult {
-  /** Undefined for a map-only job. */
+  /** The segment that the attempt wrote; undefined for a map-only job. */
   readonly segment: SegmentSummary | undefined;
 }
 
@@ -155,7 +160,7 @@ export interface ReduceAttemptResult extends AttemptResult {
   /** Set if the stage writes a shuffle. */
   readonly segment?: SegmentSummary | undefined;
   readonly keySample?: Uint8Array | undefined;
-  /** Set if the stage's loop has no further round. */
+  /** Set if the stage belongs to a loop, and has found that no further round is needed. */
   readonly endsLoop?: true | undefined;
 }
 

@@ -7,11 +7,17 @@ export interface Column {
   readonly values: ArrayLike<unknown> | AsciiTexts;
   /** For each row: the index of its value, or one beyond the end for a missing value. Absent: row `i` has value `i`. */
   readonly indices?: Int32Array | undefined;
-  /** `scalars` are not objects. `times` are milliseconds, of which each row gets a `Date` of its own. `texts` are `AsciiTexts`. */
+  /**
+   * The type of the values. `scalars`: primitives. `times`: milliseconds, from which each row gets its own
+   * `Date`. `texts`: strings kept as bytes, in an `AsciiTexts`. `any`: values that may be objects.
+   */
   readonly holds: "scalars" | "times" | "texts" | "any";
-  /** A missing value is `null`, and not `undefined`. */
+  /** Whether a missing value is read as `null` instead of `undefined`. */
   readonly hasNulls?: boolean;
-  /** Many rows share each value, and the array `values` is never changed. */
+  /**
+   * Set if the column is dictionary-encoded: many rows share each value, and the array `values` is never
+   * changed.
+   */
   readonly isDictionary?: boolean;
 }
 
@@ -20,7 +26,10 @@ export interface ColumnBatch {
   readonly columns: readonly Column[];
 }
 
-/** Returns a text that is equal for batches that the same code can read. */
+/**
+ * Returns a text that describes a batch's columns. Batches with the same text can be read by the same
+ * generated code.
+ */
 export function layoutOf({ columns }: ColumnBatch): string {
   return JSON.stringify(
     columns.map(({ name, indices, holds, hasNulls, isDictionary }) => [
@@ -33,7 +42,10 @@ export function layoutOf({ columns }: ColumnBatch): string {
   );
 }
 
-/** Returns the code that takes apart the variable `columns`, and for each column the code of its value in row `i`. */
+/**
+ * Returns the code that destructures the variable `columns`, and for each column the code of its value in row
+ * `i`.
+ */
 export function columnsCode({ columns }: ColumnBatch): {
   readonly head: string;
   readonly cells: readonly string[];

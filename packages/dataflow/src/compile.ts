@@ -24,7 +24,10 @@ import { encodeForHash } from "./codec/codec.js";
 import { isStateless, programOfStage, type TaskGiven } from "./operators/stage-program.js";
 import { type Program, programOfJob } from "./program.js";
 
-/** A task of a job receives only the kind of its stage. */
+/**
+ * The stage as a task receives it. A pipeline's task gets the whole stage, and a plain job's task only its
+ * kind.
+ */
 export type StageOfTask = Pick<Stage, "kind"> & Partial<Stage>;
 
 export interface Compiled {
@@ -41,7 +44,7 @@ export interface Compiled {
    * `JOB_INVALID`
    */
   plan(hints?: PlanHints): Plan;
-  /** @throws `PLAN_DIFFERS` if a plan with this digest was made from other steps */
+  /** Checks that a plan with this digest was made from the same steps as this code. @throws `PLAN_DIFFERS` */
   check(digest: string | undefined): void;
   /** Returns a pipeline with the rows of one step as its only output, even if that step is in a round of a loop. */
   upTo?(step: number, output: string): Compiled;

@@ -9,12 +9,15 @@ import type { AttemptOptions, AttemptProgress } from "./attempt-options.js";
 import { collectGarbage } from "./collect-garbage.js";
 import { PendingWork } from "./pending-work.js";
 
-/** One per process, because all attempts share its event loop. */
+/**
+ * The tracker of unfinished asynchronous work. There is one per process, because all attempts share its event
+ * loop.
+ */
 const pendingWork: PendingWork = new PendingWork({
   elapsedMs: () => performance.now(),
   pause,
   resources: () => {
-    // They are opened on first use. Open them now, so that they are not counted as new work.
+    // The standard streams are opened on first use. Open them now, so that they are not counted as new work.
     void [process.stdout, process.stderr];
     return process.getActiveResourcesInfo();
   },
@@ -30,7 +33,10 @@ export function noteOwnResources(): void {
   pendingWork.begin();
 }
 
-/** A call that came too late. The code that made it may still be running. */
+/**
+ * The error for a call of `emit` or of the context after the user's function has returned. The code that made
+ * the call may still be running.
+ */
 export class LateCall extends FanfoldError {
   readonly jobId: string;
 
@@ -41,7 +47,8 @@ export class LateCall extends FanfoldError {
 }
 
 /**
- * Runs an attempt, and waits until no late call is possible.
+ * Runs an attempt, and waits until user code can no longer call `emit` or the context from a promise that was
+ * not awaited.
  * @throws {LateCall} after a late call; and whatever `run` throws
  */
 export async function untilNothingIsLate<O extends AttemptOptions, R>(

@@ -20,7 +20,10 @@ export const blockBytes: number = 128 * 1024;
 export const bufferRecordsMax: number = 2 ** 24;
 /** Positions in a buffer are 32-bit; beyond this, a larger buffer sorts no faster anyway. */
 export const bufferBytesMax: number = 2 ** 30;
-/** Slots of the table of numeric combiners: positions of its words must fit 31 bits. */
+/**
+ * The maximum number of slots in the table of a numeric combiner, so that the positions of its words fit into
+ * 31 bits.
+ */
 export const numericTableEntriesMax: number = 2 ** 24;
 /** Sources of one merge. More are merged in several passes, so that memory stays bounded. */
 export const mergeSourcesMax: number = 512;
@@ -32,7 +35,7 @@ export const tinySourceWeight: number = 1 / 8;
  * process only 256, and user code needs some.
  */
 export const mergeFilesMax: number = 100;
-/** Reading more at once gains nothing. */
+/** The maximum read-ahead of one source of a merge. Reading more at once gains nothing. */
 export const mergeWindowBytesMax: number = 1024 * 1024;
 /**
  * The maximum read-ahead of all sources of a merge together. If there are too many to read ahead within this
@@ -51,11 +54,11 @@ export const countersMax: number = 1000;
 export const counterNameMax: number = 200;
 
 /**
- * The output of one record that can be rolled back. Beyond it, the output is passed on, and the record can no
- * longer be skipped.
+ * The maximum output of one record that is held back, so that it can be discarded if the record is skipped.
+ * Beyond that, the output is passed on, and the record can no longer be skipped.
  */
 export const trialBytesMax: number = 16 * 1024 * 1024;
-/** Bad records that a result lists. The output has all of them. */
+/** The number of bad records that a task's result describes. The file of skipped records has all of them. */
 export const skipsNamedMax: number = 3;
 /** Characters of an error's message that are saved with a skipped record. */
 export const skipMessageMax: number = 1000;

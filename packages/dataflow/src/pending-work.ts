@@ -13,7 +13,10 @@
  */
 import { type Backoff, backoffMs } from "@fanfold/job";
 
-/** The maximum wait. Few services take longer, and a process waits in vain at most once. */
+/**
+ * The longest wait for unawaited work of user code. Few services take longer, and a process waits in vain at
+ * most once.
+ */
 const waitMsMax = 10_000;
 const polling: Backoff = { firstMs: 5, maxMs: 250 };
 /**
@@ -36,7 +39,10 @@ export interface PendingWorkParts {
 }
 
 export interface Wait {
-  /** The object that all late calls would go through. */
+  /**
+   * A weak reference to the object that `emit` and the context use. Once it is collected, user code can make
+   * no more calls.
+   */
   readonly reach: WeakRef<object>;
   readonly signal: AbortSignal;
   /** Called periodically during a long wait. */
@@ -48,7 +54,7 @@ export interface Wait {
 export class PendingWork {
   readonly #parts: PendingWorkParts;
   #own: Counts | undefined;
-  /** After one timeout, the process does not wait again. */
+  /** Set after a wait has timed out. The process then does not wait again. */
   #isInVain = false;
   /**
    * The counts of open connections that are known to be harmless, because they stayed open after a task's
@@ -62,8 +68,8 @@ export class PendingWork {
   }
 
   /**
-   * Call it before any user code runs, and again before each task, because the process may have closed some
-   * of its initial resources, such as the timer of a test.
+   * Records which resources belong to the process itself. Call it before any user code runs, and again before
+   * each task, because the process may have closed some of them, such as the timer of a test.
    */
   begin(): void {
     const open = countsOf(this.#parts.resources());

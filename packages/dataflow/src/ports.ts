@@ -13,7 +13,7 @@ import type { WordClass } from "./kernel/word-class.js";
  * never fail.
  */
 export interface RecordBatch {
-  /** Absolute path of the file they were read from. */
+  /** The absolute path of the file that the records were read from. */
   readonly path: string;
   readonly records: readonly unknown[];
   /** Byte offset in the uncompressed file of the `index`-th record of this batch. */
@@ -27,7 +27,10 @@ export interface RecordBatch {
   readonly inputBytes: number;
   /** Set by readers that give equal records the same string: the number of each record's text. */
   readonly numbered?: Numbers | undefined;
-  /** Set by readers that decode columns, and make `records` of them when asked. Ask for both before the next batch. */
+  /**
+   * The records as columns. Set by readers that decode columns, and build `records` from them on demand. Both
+   * must be read before the next batch is requested.
+   */
   readonly columns?: ColumnBatch | undefined;
   /** Yields the same records in batches that have `columns` where possible. Each is valid until the next one is asked for. */
   readonly inColumns?: (() => Iterable<RecordBatch>) | undefined;
@@ -61,7 +64,7 @@ export interface RecordBlock {
   readonly bytes: Buffer;
   readonly start: number;
   readonly end: number;
-  /** Position in the (uncompressed) file of the first of `bytes`. */
+  /** The position of `bytes[0]` in the uncompressed file. */
   readonly offset: number;
   /**
    * Parses about `count` lines with the fallback, from the record that begins at `start`. `end` is where the
@@ -116,8 +119,9 @@ export interface RecordSink {
   /** Appends one value (named outputs). */
   writeValue(value: unknown): void;
   /**
-   * Appends the rows of a batch, with the same bytes as `writeValue` for each of `rowsOf(batch)`. The batch may be reused at once.
-   * Returns false, and appends nothing, if a row needs a closer look. The caller then writes the rows one by one, so an error has its row.
+   * Appends the rows of a batch, with the same bytes as `writeValue` for each of `rowsOf(batch)`. The batch
+   * may be reused at once. Returns false, and appends nothing, if some row cannot be written this way. The
+   * caller then writes the rows one by one, so that an error names its row.
    */
   writeColumns?(batch: ColumnBatch): boolean;
   /**

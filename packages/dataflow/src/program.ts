@@ -32,13 +32,19 @@ import type { EmitFunction } from "./task/emitter.js";
 export type Shuffle = {
   readonly [Name in "combine" | "partitioner" | "groupBy" | "reduce"]?: AnyJob[Name] | undefined;
 } & {
-  /** It carries the saved states of the aggregator `reduce`, and not values. */
+  /** Set if the shuffle carries the saved states of the aggregator `reduce` instead of its input values. */
   readonly merges?: boolean;
-  /** Its writers encode records themselves, so equal keys are not grouped. */
+  /** Set if the writing tasks encode records directly, so that equal keys are not stored together. */
   readonly isUngrouped?: boolean;
-  /** A writer keeps only this many pairs: its first ones, or with `isTop` those with the least keys. */
+  /**
+   * If set, each writing task keeps only this many pairs: its first ones, or with `isTop` those with the
+   * smallest keys.
+   */
   readonly limit?: { readonly rows: number; readonly isTop: boolean };
-  /** A writer sends one `KeyHashes` in place of its pairs, without hashes if it has more keys than this. */
+  /**
+   * If set, each writing task sends one `KeyHashes` instead of its pairs. It omits the hashes if it has more
+   * keys than this.
+   */
   readonly hashesMax?: number;
   /** How to check the fields that `reduce` takes. If absent, they are not checked. */
   readonly checks?: {
@@ -48,24 +54,24 @@ export type Shuffle = {
   };
 };
 
-/** The keys of one task, by which the other side of a join is filtered. */
+/** The hashes of one task's join keys, from which a Bloom filter for the other side of the join is built. */
 export interface KeyHashes {
   readonly hashes: Int32Array | undefined;
-  /** Some keys of different types. */
+  /** A few sample keys of different types, for checking that both sides use the same key types. */
   readonly examples: readonly unknown[];
 }
 
 /** The files that a task writes. */
 export interface ProgramOutputs {
-  /** Takes the pairs that go to no exchange. */
+  /** The format of the main output, which takes the pairs if the task writes no shuffle. */
   readonly main?: WriterSpec;
-  /** For `context.output(name)`; without them, any name may be used. */
+  /** The declared outputs for `context.output(name)`. If none are declared, any name may be used. */
   readonly named?: Readonly<Record<string, Writer>> | undefined;
   /** Outputs of a pipeline. Each task has a file of each, even an empty one. */
   readonly rows: readonly {
     readonly name: string;
     readonly writer: WriterSpec;
-    /** The fields of its rows, if the plan knows them. */
+    /** The fields of the output's rows, if the plan knows them. */
     readonly fields?: readonly string[];
   }[];
   /** Names of the outputs that go to sinks. */
@@ -81,28 +87,36 @@ export interface RowOutput {
 
 /** The parts of a running attempt that a program's code uses. */
 export interface RunningTask {
-  /** One per exchange; without exchanges, that of the main output. */
+  /**
+   * The `emit` function of each shuffle that the task writes or, if there is none, that of the main output.
+   */
   readonly emits: readonly EmitFunction[];
   /** For each exchange, the buffer behind its `emit`, if generated code may add to it directly. */
   readonly direct: readonly (PartialGroups | RecordBuffer | undefined)[];
   readonly context: MapContext<unknown>;
   readonly observer: Observer;
-  /** For temporary files. */
+  /** The folder for temporary files. */
   readonly workDir: string;
   readonly skipsBadRecords: boolean;
-  /** Set while a shuffle is read and bad records are skipped. `row` runs what follows from one row, and undoes it if it fails. */
+  /**
+   * Set while a shuffle is read and bad records are skipped. `row` processes one row, and undoes its effects
+   * if it fails.
+   */
   readonly tried?: { row(take: () => void): void } | undefined;
   /** Calls `release` when the attempt has ended in any way. */
   atClose(release: () => void): void;
   output(name: string): RowOutput;
   /** Whether every exchange has as many pairs as its limit allows. */
   isFull(): boolean;
-  /** Returns a function that user code may be given: what it throws fails the attempt even if user code catches it. */
+  /** Wraps `emit` for user code, so that an error in it fails the attempt even if user code catches it. */
   guarded(emit: EmitFunction): EmitFunction;
 }
 
 interface ChainParts {
-  /** Whether further input would change nothing. The feed checks it periodically. */
+  /**
+   * Whether further input would change nothing. It is checked periodically, so that the task can stop reading
+   * early.
+   */
   isDone?(): boolean;
   /** Called after the last record. Returns true if the stage's loop has ended. */
   end?(): boolean;
@@ -113,46 +127,70 @@ export type ColumnLoop = (batch: ColumnBatch, from: number, to: number, position
 
 /** The filters before a built-in mapper. All batches must have the same layout. */
 export interface Selection {
-  /** The fields that they read. */
+  /** The fields that the filters read. */
   readonly fields: ReadonlySet<string>;
-  /** Returns the rows before `end` that pass. The row at `end`, if there is one, needs the JavaScript path. */
+  /**
+   * Returns the indexes of the rows before `end` that pass the filters. The row at `end`, if there is one,
+   * must be processed by the JavaScript path.
+   */
   select(batch: ColumnBatch): { readonly rows: Int32Array; readonly end: number };
 }
 
 /** Takes the records of a split. */
 export interface MapChain extends ChainParts {
   readonly map: AnyJob["map"];
-  /** `this` of `map` where bad records are skipped, which released jobs may rely on. */
+  /**
+   * The `this` with which `map` is called if bad records are skipped. Jobs written for earlier releases may
+   * rely on it.
+   */
   readonly receiver?: unknown;
-  /** Set if the program's `map` is only for the rows that pass. */
+  /** The filters to apply first, if the program's `map` is only for the rows that pass them. */
   readonly selection?: Selection;
-  /** Returns the loop for a batch; `undefined` if its rows must be made. */
+  /**
+   * Returns a generated loop over the batch's columns; `undefined` if the batch must be converted to row
+   * objects.
+   */
   loopFor?(batch: ColumnBatch): ColumnLoop | undefined;
 }
 
-/** Rows from a shuffle that wait as columns. The feed delivers them when they are many, and at the end. */
+/**
+ * Rows from a shuffle that are buffered as columns. The task passes them on when the buffer is full, and at
+ * the end of its input.
+ */
 export interface PendingRows {
   readonly isFull: boolean;
-  /** Set when a row has failed. */
+  /** The key or row at which user code failed, if it has. */
   readonly failed: { readonly key: unknown } | { readonly row: unknown } | undefined;
-  /** Passes on at most so many rows. Returns true if none is left; until then, none may be added. */
+  /** Passes on at most `rows` buffered rows. Returns true if none is left; until then, none may be added. */
   deliver(rows: number): boolean;
 }
 
 export interface PendingGroups extends PendingRows {
-  /** Takes the current key with its aggregate. If it returns false, no row is waiting, and they must go to `take`. */
+  /**
+   * Buffers the current key with its aggregate. Returns false if it cannot; the buffer is then empty, and the
+   * caller must pass both to `take`.
+   */
   add(groups: GroupStream, aggregate: unknown): boolean;
 }
 
 export interface PendingObjects extends PendingRows {
-  /** Takes the value of a record. If it returns false, no row is waiting, and the value must go to `push`. */
+  /**
+   * Buffers the value of a record. Returns false if it cannot; the buffer is then empty, and the caller must
+   * pass the value to `push`.
+   */
   add(record: RecordView): boolean;
 }
 
 export interface PendingJoined extends PendingRows {
-  /** Returns the value of a record of one side, or something that stands for it until the next record of that side. */
+  /**
+   * Decodes the value of a record of one side. It may return a placeholder, which is valid until the next
+   * record of that side.
+   */
   decode(side: number, record: RecordView): unknown;
-  /** Takes a pair of such values with the current key of `groups`. If it returns the values, no row is waiting, and they must go to `take`. */
+  /**
+   * Buffers a pair of results of `decode`, with the current key of `groups`. If it cannot, it returns the two
+   * values; the buffer is then empty, and the caller must pass them to `take`.
+   */
   add(groups: GroupStream, left: unknown, right: unknown): readonly [unknown, unknown] | undefined;
 }
 
@@ -160,9 +198,9 @@ export interface PendingJoined extends PendingRows {
 export interface ReduceChain extends ChainParts {
   /** Takes each key with its aggregate or joined pair, or what `reduce` emits. */
   readonly take?: EmitFunction;
-  /** Takes joined pairs whose values are in other pairs too. Default: `take`. */
+  /** Takes the joined pairs that share a value with other pairs. Default: `take`. */
   readonly takeShared?: EmitFunction | undefined;
-  /** Faster ways than `take` and `push`, which a feed may use. */
+  /** Column buffers that the task may use as faster alternatives to `take` and `push`. */
   readonly pendingObjects?: PendingObjects | undefined;
   readonly pendingGroups?: PendingGroups | undefined;
   readonly pendingJoined?: PendingJoined | undefined;
@@ -172,7 +210,7 @@ export interface ReduceChain extends ChainParts {
     | undefined;
   /** Takes each value by itself, if keys do not matter. */
   readonly push?: (row: unknown) => void;
-  /** The keys are the engine's own, so errors name the row. */
+  /** Set if the shuffle's keys are internal, so that errors name the row instead of the key. */
   readonly hidesKeys?: true;
   readonly calls?: CallChain;
 }
@@ -180,16 +218,19 @@ export interface ReduceChain extends ChainParts {
 /** Takes the results of an async step. */
 export interface CallChain {
   readonly step: StepOf<"mapAsync">;
-  /** The keys of the task's rows. */
+  /** The range of the row hashes that belong to this task. */
   readonly range: KeyRange;
   sides(): SideValues;
-  /** Takes an encoded result with the position of its row: the place of the task that sent it, and its index there. */
+  /**
+   * Takes an encoded result with the original position of its row: the relative position of the task that
+   * sent the row, and the row's index in that task.
+   */
   take(place: number, index: number, result: Uint8Array): void;
 }
 
 interface ProgramParts<Chain> {
   readonly jobName: string;
-  /** The shuffles that it writes. */
+  /** The shuffles that the task writes. */
   readonly exchanges: readonly (Exchange & Shuffle)[];
   readonly outputs: ProgramOutputs;
   readonly setup?: AnyJob["setup"] | undefined;
@@ -200,7 +241,7 @@ interface ProgramParts<Chain> {
   open(task: RunningTask): Chain;
 }
 
-/** Reads a split. */
+/** The program of a task that reads a split. */
 export interface MapProgram extends ProgramParts<MapChain> {
   readonly kind: "map";
   readonly reader: InputSpec;
@@ -212,7 +253,7 @@ export interface MapProgram extends ProgramParts<MapChain> {
   readonly map: AnyJob["map"] | undefined;
 }
 
-/** Reads a partition of one shuffle, or of two that are joined. */
+/** The program of a task that reads a partition of one shuffle, or of two that are joined. */
 export interface ReduceProgram extends ProgramParts<ReduceChain> {
   readonly kind: "reduce";
   readonly shuffle: Shuffle;
@@ -226,7 +267,7 @@ export type Program = MapProgram | ReduceProgram;
 /** Makes one value of all values of a key, on one side of a join. */
 export interface JoinFold {
   readonly fold: GroupFold;
-  /** Maps the aggregate. */
+  /** Transforms the aggregate before it is joined. */
   readonly finish: (value: unknown) => unknown;
 }
 
@@ -235,7 +276,10 @@ export interface JoinSpec {
   readonly kind: JoinOnKind;
   /** Names the join in warnings. */
   readonly step: string;
-  /** For each side: how it is reduced first, and the function of each aggregate. */
+  /**
+   * For each side that is aggregated before the join: its shuffle, and the function that transforms each
+   * aggregate.
+   */
   readonly folds: readonly (
     | { readonly shuffle: Shuffle; open(task: RunningTask): JoinFold["finish"] }
     | undefined
@@ -248,7 +292,10 @@ export function shuffleOfJob({ combine, partitioner, groupBy, reduce }: AnyJob, 
   return { combine, partitioner, groupBy, reduce, merges, checks: { step } };
 }
 
-/** A job's samples are taken by the program of its maps. */
+/**
+ * The type of the program for a job's stage of kind `K`. A sample stage uses the same program as the map
+ * stage.
+ */
 export type JobProgram<K extends Stage["kind"]> = K extends "reduce" ? ReduceProgram : MapProgram;
 
 export function programOfJob<K extends Stage["kind"]>(job: AnyJob, kind: K): JobProgram<K>;

@@ -1,6 +1,7 @@
 /**
- * Says which parts of a job's definition can affect the result of a stage. An incremental run hashes them. Whatever a step holds
- * counts, unless it is listed here as unused, so a new field of a step needs no change to this file.
+ * Determines which parts of a job's definition can affect the result of a stage, so that an incremental run
+ * can hash them. Every field of a step counts unless this file lists it as unused, so a new field needs no
+ * change here.
  */
 import { createHash } from "node:crypto";
 import type { AnyJob, InputSpec, StageSteps, StepExchange } from "@fanfold/job";
@@ -18,13 +19,13 @@ import type { Compiled, StageOfTask } from "./compile.js";
 import { withComputed } from "./operators/stage-values.js";
 
 export interface StageCode {
-  /** The user's functions and values that its tasks use, with the data of their steps. */
+  /** The user's functions and values that the stage's tasks use, with the data of their steps. */
   readonly parts: unknown;
   /** The user's functions that the engine calls itself. */
   readonly functions: readonly unknown[];
-  /** The arguments of `versioned()` on its rows, or on rows that are made from them. */
+  /** The arguments of `versioned()` on the stage's rows, or on rows that are derived from them. */
   readonly versions: readonly string[];
-  /** Returns as much of a task's position as the stage's steps use. */
+  /** Returns the part of a task's position that the stage's steps depend on, for its cache key. */
   position(task: number, tasks: number, partitions: number): unknown;
 }
 
@@ -71,24 +72,33 @@ function codeOfJob(job: AnyJob, kind: StageOfTask["kind"]): StageCode {
   return { parts: mayUseAll ? [own, job] : own, functions, versions: [], position: () => undefined };
 }
 
-/** A query runs before the first task, and its result is hashed in place of its code. */
+/**
+ * Replaces an input's query by the reader of its result. A query runs before the first task, so its result is
+ * hashed instead of its code.
+ */
 function withoutQuery(input: { readonly reader: InputSpec }): object {
   const { reader } = input;
   const isQuery = reader.kind === "source" && reader.file !== undefined;
   return isQuery ? { ...input, reader: reader.file.reader } : input;
 }
 
-/** Map tasks begin the work of an aggregator, but never call a `reduce` function. */
+/**
+ * Returns the part of `reduce` that can affect map tasks. They begin the work of an aggregator, but never
+ * call a `reduce` function.
+ */
 function aggregatorOf(reduce: AnyJob["reduce"]): unknown {
   return typeof reduce === "function" ? "function" : reduce;
 }
 
 /** Facts about the steps. Each list is indexed by step. */
 interface StepFacts {
-  /** A hash of the plain fields of the step and all its ancestors, which operators consult, as for the order of rows. */
+  /**
+   * A hash of the plain fields of the step and all its ancestors. Operators consult those fields, for example
+   * to learn the order of rows.
+   */
   readonly shapes: readonly string[];
   readonly versions: readonly ReadonlySet<string>[];
-  /** The types of the steps that take its rows, and `output`. */
+  /** The types of the steps that read the step's rows, and `output` if they are written. */
   readonly readers: readonly ReadonlySet<string>[];
 }
 
@@ -102,7 +112,8 @@ function factsOf({ steps, outputs }: PipelineSteps): StepFacts {
     for (const id of kindOf(step).inputs(step)) readers[id]!.add(step.type);
   }
   for (const { of } of outputs) readers[of]!.add("output");
-  // `withPath()` makes a second step for the rows of an input.
+  // An input step shares the versions of its source, because `withPath()` creates a second step for the same
+  // rows.
   const marked = steps.map((step) => (step.type === "input" ? [step, steps[step.source]!] : [step]));
   const versions = marked.map((all) => new Set(all.flatMap((step) => step.versions ?? [])));
   for (let id = steps.length - 1; id >= 0; id -= 1) {
@@ -149,14 +160,17 @@ function codeOfSteps(pipeline: PipelineSteps, stage: StageSteps, facts: StepFact
   };
 }
 
-/** Returns the later steps of which the writer of an exchange does a part. */
+/** Returns the steps after a shuffle whose work is partly done by the tasks that write it. */
 function servedBy({ steps }: PipelineSteps, { by, of }: StepExchange): readonly number[] {
   if (by === undefined) return [];
   const step = steps[by]!;
   return step.type === "limit" && step.of !== of ? [by, step.of] : [by];
 }
 
-/** A function that the planner has made holds the engine's variables, so its arguments stand for it. */
+/**
+ * Returns a step in the form that is hashed. A function that the planner has generated captures Fanfold's own
+ * variables, so the arguments that it was built from are hashed instead.
+ */
 function whole(step: Step): object {
   const mapper = "run" in step ? mapperBehind(step.run) : undefined;
   return mapper === undefined ? step : { ...step, run: mapper };

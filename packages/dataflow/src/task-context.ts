@@ -60,7 +60,10 @@ export class Guard {
     if (how === "returned") this.#late?.begin(this);
   }
 
-  /** Handles a call after the end. */
+  /**
+   * Handles a call that user code makes after its last function has returned, or after the attempt has
+   * failed.
+   */
   refuseLate(call: string): void {
     if (this.#end === "returned" && this.#late !== undefined) this.#late.refuse(call);
     else throw new FanfoldError("USER_CODE_FAILED", `${call} was called after its task had failed`);
@@ -86,7 +89,7 @@ export class Counters {
         `a counter's name must be 1 to ${counterNameMax} characters`,
       );
     }
-    // Messages between processes carry names as object keys, and this one would not survive that.
+    // Messages between processes carry counter names as object keys, and `__proto__` would be lost there.
     if (name === "__proto__") {
       throw new FanfoldError("USER_CODE_FAILED", 'a counter cannot be named "__proto__"');
     }
@@ -107,7 +110,7 @@ export class Counters {
     return this.#values.size === 0;
   }
 
-  /** Every name becomes an own property. */
+  /** Returns the counters as an object, in which every name is an own property. */
   toRecord(): Readonly<Record<string, number>> {
     return Object.fromEntries(this.#values);
   }

@@ -43,7 +43,10 @@ const refusals: ReadonlySet<string> = new Set([
   "LIMIT_EXCEEDED",
 ]);
 
-/** A function is written wrongly, whatever the record. The message continues after the function's name. */
+/**
+ * An error in how a user's function is written, independent of the record. Its message is printed after the
+ * function's name.
+ */
 export class Mistake extends Error {}
 
 /** Wraps an error that a user function threw, or that the framework threw to it. */
@@ -62,7 +65,7 @@ export function thrownByUser(thrown: unknown, place: UserPlace): FanfoldError {
     return new FanfoldError("USER_CODE_FAILED", message, { details: { ...details, retry: "never" } });
   }
   if (thrown instanceof FanfoldError) {
-    // A step that refuses one of its fields has named itself.
+    // An error about a field already names its step, so it gets no prefix.
     const message = `${"field" in thrown.details ? "" : `${subject} was refused: `}${thrown.message}${where}`;
     return new FanfoldError(thrown.code, message, {
       details: { retry: "once", ...thrown.details, ...details },

@@ -6,8 +6,10 @@ const unsureOrder =
   "The function of mapBatches() has changed the order of its batch. Its results were taken to be in the original order; if they are not, they belong to other rows, also in the cache. Reorder a copy, and return the results in the original order.";
 
 /**
- * Returns the results in the order of `rows`. A function that first sorts its batch can only answer in the
- * new order. Any other function may have remembered the original order.
+ * Returns the results of a batch function `f` in the original order of `rows`. If `f` begins by sorting its
+ * batch in place, its results must be in the sorted order, so they are rearranged. If it reorders the batch
+ * in any other way, it may have remembered the original order, so the results stay as they are, with a
+ * warning.
  */
 export function inOrderOfRows(
   returned: unknown,
@@ -18,7 +20,7 @@ export function inOrderOfRows(
   if (rows.length < 2 || !Array.isArray(returned) || returned.length !== rows.length) return returned;
   if (rows.every((row, index) => Object.is(row, batch[index]))) return returned;
   const places = new Map(batch.map((row, index) => [row, index]));
-  // Otherwise its rows were taken out, or replaced by their results.
+  // A row that is no longer in the batch was removed by the function, or replaced by its result.
   const hasAllRows = rows.every((row) => places.has(row));
   const isSorted = sortsFirst(f);
   if (hasAllRows && isSorted) return rows.map((row) => returned[places.get(row)!]);

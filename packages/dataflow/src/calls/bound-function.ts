@@ -12,7 +12,7 @@ export function targetOf(f: AnyFunction): AnyFunction {
     const { Session } = createRequire(process.execPath)("node:inspector") as typeof import("node:inspector");
     const session = new Session();
     session.connect();
-    // A session within the process answers at once.
+    // An inspector session within the process answers synchronously.
     session.post("Runtime.evaluate", { expression: `globalThis["${slot}"].f` }, (_error, found) =>
       session.post("Runtime.getProperties", { objectId: found.result.objectId! }, (_error, properties) => {
         const target = properties.internalProperties?.find(({ name }) => name === "[[TargetFunction]]");
@@ -22,7 +22,7 @@ export function targetOf(f: AnyFunction): AnyFunction {
     );
     session.disconnect();
   } catch {
-    // Some runtimes have no inspector. Only a warning depends on it.
+    // Ignore the error: some runtimes have no inspector, and the result is only needed for a warning.
   }
   Reflect.deleteProperty(globalThis, slot);
   return holder.f === f ? f : targetOf(holder.f);

@@ -12,7 +12,7 @@ export interface StepFacts {
   readonly log: JobLog;
   readonly resource: unknown;
   readonly side: SideValues;
-  /** Identifies the step, its version and its side values. */
+  /** A text that identifies the step, its version and its side values. */
   readonly scope: string;
 }
 

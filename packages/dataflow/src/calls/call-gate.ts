@@ -12,7 +12,7 @@ import {
 } from "@fanfold/job";
 import type { CallLink } from "./call-ports.js";
 
-/** Calls that become ready within this time share a request. */
+/** Calls that become ready within this time share one lease request. */
 const requestGapMs = 4;
 /**
  * A call that has missed its scheduled start by more than this, and by more than its interval, must be
@@ -22,7 +22,7 @@ const lateMsMax = 100;
 
 interface Clock {
   nowMs(): number;
-  /** Called when a lease has come. */
+  /** Called when a lease has arrived from the leader. */
   wake(): void;
 }
 
@@ -31,20 +31,26 @@ export class CallGate<Call extends { readonly cost: number }> {
   readonly #limits: CallLimits;
   readonly #link: CallLink;
   readonly #clock: Clock;
-  /** A step without limits does not depend on the leader. It asks only to learn of pauses. */
+  /**
+   * Whether calls must wait for a lease. A step without limits does not depend on the leader, and asks it
+   * only to learn of pauses.
+   */
   readonly #needsLease: boolean;
   #waiting: Call[] = [];
-  /** Calls whose start times are requested. */
+  /** Calls for which start times have been requested from the leader, but not yet granted. */
   #requested: Call[] = [];
   #scheduled: { readonly call: Call; readonly startMs: number }[] = [];
   #share: number;
   #leaseEndsMs = 0;
   #pausedUntilMs = 0;
   #busyUntilMs = 0;
-  /** The last request. */
+  /** The last lease request that was sent. */
   #last = { sequence: 0, sentMs: Number.NEGATIVE_INFINITY, held: 0, wanted: 0, isAnswered: true };
   #renewMs: number = callRenewalMs.least;
-  /** The last lease had too few start times, so an early request would get none. */
+  /**
+   * Set if the last lease granted fewer start times than were requested, so that an early request would get
+   * none.
+   */
   #isThrottled = false;
   #hasNewPause = false;
 
@@ -142,7 +148,7 @@ export class CallGate<Call extends { readonly cost: number }> {
     const nowMs = this.#clock.nowMs();
     const { sentMs } = this.#last;
     this.#last.isAnswered = true;
-    // Counted from the request, so that a delayed answer cannot prolong the lease or a pause.
+    // Count from the time of the request, so that a delayed answer cannot prolong the lease or a pause.
     this.#leaseEndsMs = sentMs + callLeaseMs;
     if (pauseMs > 0) this.#pausedUntilMs = Math.max(this.#pausedUntilMs, sentMs + pauseMs);
     this.#renewMs = renewMs;

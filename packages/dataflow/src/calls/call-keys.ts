@@ -34,12 +34,15 @@ export function prefixOf(key: string): number {
   return Number.parseInt(key.slice(0, 8), 16);
 }
 
-/** Partitions are ranges of keys, so that a job with another number of them finds the journals that it needs by their names. */
+/**
+ * Returns the partition of a row's hash. Partitions are ranges of hashes, so that a job with a different
+ * number of partitions can still tell from the journals' names which ones it needs.
+ */
 export function partitionOfKey(key: string, partitions: number): number {
   return Math.floor((prefixOf(key) * partitions) / prefixes);
 }
 
-/** The smallest and the largest prefix of some keys. */
+/** A range of row hashes, given by their first 32 bits. Both ends are included. */
 export interface KeyRange {
   readonly first: number;
   readonly last: number;
@@ -61,11 +64,11 @@ export function digestOfSides(sides: SideValues): string {
   return digestOf(digests.sort().join("\n")).slice(0, 16);
 }
 
-/** The digest of a step's functions. Functions that they call are not seen. */
+/** The digest of an async step's functions. It does not cover the functions that they call. */
 export interface CodeDigest {
-  /** Covers their syntax trees, and the parameters whose names occur in them. */
+  /** The digest of the functions' syntax trees, and of the job parameters whose names occur in them. */
   readonly current: string;
-  /** The digest that journals of release 0.3.0 have for the same text. */
+  /** The digest of the same functions as release 0.3.0 computed it, for journals that it wrote. */
   readonly released: string;
 }
 
@@ -80,7 +83,8 @@ export function digestOfCode({ run, policy }: StepOf<"mapAsync">, params: unknow
   const [text, source] = [`${String(run)}\n${String(policy.open)}`, functions.map(String).join("\n")];
   const words = new Set(source.split(/[^\w$]+/));
   const trees = functions.map((f) => f && canonicalSource(f)).join("\n");
-  // A name such as `model.name` is not one word, and a bundler may escape its letters.
+  // A parameter name such as `model.name` is not one word, and a bundler may escape its letters, so look for
+  // it as a string in the syntax tree.
   const isMentioned = (name: string): boolean =>
     words.has(name) || (/\W/.test(name) && trees.includes(JSON.stringify(name)));
   return {
@@ -89,7 +93,10 @@ export function digestOfCode({ run, policy }: StepOf<"mapAsync">, params: unknow
   };
 }
 
-/** A value that is made in `plan` need not be plain data. */
+/**
+ * Returns the bytes or text to hash for a side value. A value that is created in `plan` need not be plain
+ * data, so it may be printed instead of encoded.
+ */
 function bytesOf(value: unknown): Uint8Array | string {
   try {
     return encodeForHash(value);

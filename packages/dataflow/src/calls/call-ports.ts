@@ -8,9 +8,15 @@ import type { Resources } from "./resources.js";
 export interface CallPorts {
   readonly journals?: Journals | undefined;
   readonly link?: CallLink | undefined;
-  /** Default: the task opens its own resource, and disposes of it. */
+  /**
+   * The resources that the step's `open` function creates. Default: the task opens its own resource, and
+   * disposes of it.
+   */
   readonly resources?: Resources | undefined;
-  /** The task only uses stored results. A row without one fails it, or is left out. */
+  /**
+   * If set, the task makes no calls and only uses stored results. A row without a result then fails the task
+   * (`fail`), or is left out (`omit`).
+   */
   readonly ifMissing?: "fail" | "omit" | undefined;
 }
 
@@ -24,7 +30,10 @@ export interface Journals {
   readonly jobId: string;
   /** Names this attempt among those of its job. */
   readonly attempt: string;
-  /** The attempt whose output was lost. This attempt must produce the same output. */
+  /**
+   * Set if the task runs again because its output was lost: the name of the attempt that made that output.
+   * This attempt must produce the same output.
+   */
   readonly winner?: string | undefined;
   /** Returns a folder that is removed when the job ends. */
   temporary(name: string): JournalFolder;
@@ -39,11 +48,13 @@ export interface StoredJournal {
 
 /** Append-only files, each with one writer. Failures are `FanfoldError`. */
 export interface JournalFolder {
-  /** Returns none if the folder does not exist. */
+  /** Lists the journals in the folder; empty if the folder does not exist. */
   list(): Promise<readonly StoredJournal[]>;
   /** Yields the first `bytes` of a file; fewer if it is shorter or gone. */
   read(journal: StoredJournal): AsyncIterable<Uint8Array>;
-  /** Makes the folder if needed. The file appears with its first bytes. */
+  /**
+   * Opens a new journal, and creates the folder if needed. The file appears when its first bytes are written.
+   */
   create(name: string): JournalWriter;
 }
 

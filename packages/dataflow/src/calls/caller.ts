@@ -38,7 +38,7 @@ interface Call<Row> {
 interface CallerParts {
   readonly facts: StepFacts;
   readonly link: CallLink;
-  /** Called when there is something new to do. */
+  /** Called to wake the task's main loop when there is new work for it. */
   readonly wake: () => void;
 }
 

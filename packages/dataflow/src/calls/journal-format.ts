@@ -21,8 +21,8 @@ export interface Note {
   /** The counters that the call has added to. */
   readonly counters?: Readonly<Record<string, number>> | undefined;
   /**
-   * Set if the row was skipped because of this error. It applies only to attempts that must repeat the output
-   * of the attempt that wrote it.
+   * Set if the row was skipped because of this error. The row stays skipped only for attempts that must
+   * reproduce the output of the attempt that wrote the entry.
    */
   readonly error?: ErrorReport | undefined;
 }
@@ -104,7 +104,7 @@ export function formatJournalName({
   return `${createdMs}-${sides}-${range}-${code}-${job}-${attempt}.journal`;
 }
 
-/** Returns `undefined` for another file. */
+/** Parses a journal's file name; `undefined` if the file is not a journal. */
 export function parseJournalName(name: string): JournalName | undefined {
   if (!/^\d+(?:-[\da-f]+){6}\.journal$/.test(name)) return undefined;
   const [created, sides = "", first = "", last = "", code = "", job = "", attempt = ""] = name.split(/[-.]/);

@@ -4,18 +4,21 @@ import type { Step, StepOf } from "@fanfold/planner";
 
 interface Opened {
   /**
-   * Identifies the `open` call. It differs in another round of a loop, and after a job was resumed with
-   * another `open`.
+   * Identifies the `open` call that created the resource. It differs in another round of a loop, and after a
+   * job was resumed with another `open`.
    */
   readonly identity: string;
   readonly resource: unknown;
 }
 
-/** The first of these methods that a resource has is called. */
+/** The methods that can dispose of a resource. The first one that the resource has is called. */
 const disposers = [Symbol.asyncDispose, Symbol.dispose, "dispose", "close", "end"] as const;
 
 export class Resources {
-  /** All rounds of a step have one entry, so that a loop does not load a model many times over. */
+  /**
+   * The open resource of each step. All rounds of a loop share one entry, so that a model is not held in
+   * memory many times over.
+   */
   readonly #opened = new Map<string, Opened>();
 
   async of({ name, round, policy }: StepOf<"mapAsync"> & Pick<Step, "round">, log: JobLog): Promise<unknown> {

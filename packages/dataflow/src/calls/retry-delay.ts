@@ -22,7 +22,7 @@ export function pauseAskedBy(thrown: unknown): number | undefined {
     const ms = asked.find((each) => each >= 0);
     return ms === undefined ? undefined : Math.min(ms, pauseMsMax);
   } catch {
-    // A getter has thrown.
+    // A getter of the error has thrown, so assume that it asks for no pause.
     return undefined;
   }
 }
@@ -36,7 +36,10 @@ function pauseOf(error: Fields): number {
   return /^\d+(?:\.\d+)?$/.test(after) ? Number(after) * 1000 : Math.max(0, timeOf(after) - Date.now());
 }
 
-/** HTTP dates are in UTC, also in the asctime form, which names no zone (RFC 9110, 5.6.7). `Date.parse` would assume the local one. */
+/**
+ * Parses an HTTP date. These are in UTC even in the asctime form, which names no zone (RFC 9110, 5.6.7), and
+ * for which `Date.parse` would assume the local one.
+ */
 function timeOf(date: string): number {
   if (/[\dT ](?:Z|GMT|UTC?|[ECMP][SD]T)\b|:\d\d(?:\.\d+)? ?[+-]\d\d/i.test(date)) return Date.parse(date);
   return Date.parse(/\dT\d/.test(date) ? `${date}Z` : `${date} GMT`);

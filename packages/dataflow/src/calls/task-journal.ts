@@ -33,7 +33,10 @@ export interface Origin {
 }
 
 interface UsedJournal extends StoredJournal {
-  /** Its attempt has won, so the rows that it skipped stay skipped. */
+  /**
+   * Set if the journal belongs to the attempt whose result was accepted, so that the rows it skipped stay
+   * skipped.
+   */
   readonly hasWon?: true;
 }
 
@@ -61,7 +64,8 @@ export class TaskJournal {
     const cached = version === undefined ? undefined : journals.cached(cacheFolderOf(name, version));
     this.#options = options;
     this.#journals = journals;
-    // Without a version, only the function's text reveals that a resumed job has changed it.
+    // If the step has no version, name the folder by the function's digest. Only that reveals that a resumed
+    // job has changed the function.
     this.#temporary = journals.temporary(cacheFolderOf(name, version ?? options.code.released));
     this.#folder = cached ?? this.#temporary;
     this.#job = digestOf(journals.jobId).slice(0, 16);
@@ -107,7 +111,10 @@ export class TaskJournal {
     return this.#frameBytes > bufferBytesMax ? 0 : this.#flushedMs + flushMs;
   }
 
-  /** Returns a promise while the storage is behind. */
+  /**
+   * Writes the buffered results to the journal. Returns a promise if the storage is behind, and calls should
+   * wait.
+   */
   flush(nowMs: number): Promise<void> | undefined {
     if (this.#frames.length === 0) return undefined;
     this.#own ??= this.#create();
@@ -146,7 +153,8 @@ export class TaskJournal {
       attempt,
     });
     const label = { step: step.name, version: step.policy.version };
-    // The label is only for people. If the folder cannot be written, the journal reports it.
+    // Ignore a failure to save the label, which only informs people. If the folder cannot be written, the
+    // journal reports that.
     if (this.#lacksLabel) this.#labelling = save(this.#folder, labelName, label).catch(() => undefined);
     return { name, writer: this.#folder.create(name), bytes: 0 };
   }
@@ -176,7 +184,7 @@ async function save(folder: JournalFolder, name: string, data: unknown): Promise
   await writer.close();
 }
 
-/** Returns `undefined` for a damaged file. */
+/** Reads a JSON file; `undefined` if it is damaged. */
 export async function readJson<T>(folder: JournalFolder, file: StoredJournal): Promise<T | undefined> {
   const chunks: Uint8Array[] = [];
   for await (const chunk of folder.read(file)) chunks.push(chunk);

@@ -29,7 +29,7 @@ export interface Probe {
 const rowsToWarn = 1_000;
 
 export class FieldCheck {
-  /** Whether `see` has anything left to look for. */
+  /** Whether some field has not been seen yet, so that rows must still be passed to `see`. */
   isOpen: boolean;
   #pending: readonly Probe[];
   readonly #observer: Observer;
@@ -71,7 +71,7 @@ export class FieldCheck {
     }
   }
 
-  /** Returns the few names that a message needs. */
+  /** Returns the few field names that an error message should suggest in place of a missing `field`. */
   #namesFor(field: string): readonly string[] {
     const nearest = nearestField(field, this.#others);
     return nearest === undefined

@@ -9,7 +9,7 @@ type Use = Extract<Observation, { type: "keys" }>["use"];
 /** The types seen at each tuple position, indexed by position + 1. */
 type KeyTypes = readonly ReadonlySet<KeyType | "long">[];
 
-/** Later parts of a tuple are not checked. */
+/** The number of leading tuple elements whose types are checked. */
 const positionsMax = 8;
 /**
  * The first byte of an encoded tuple or bigint does not reveal its full type. So this many such keys are
@@ -48,7 +48,8 @@ export class KeyCheck {
     const isLong = typeof part === "bigint" && !Number.isSafeInteger(Number(part));
     const type = isLong ? "long" : keyTypeOf(part);
     if (type === undefined || type === this.#last[index]) return;
-    // `typeof` does not tell a long bigint from a short one.
+    // Do not cache the type `bigint`, because `typeof` cannot tell whether the next bigint is too large for a
+    // number.
     this.#last[index] = type === "bigint" ? "" : type;
     this.#types[index] ??= new Set();
     this.#types[index].add(type);
@@ -65,7 +66,7 @@ export class KeyCheck {
     });
   }
 
-  /** Looks at the current key of one side of a join, mostly without decoding it. */
+  /** Records the type of the current key of one side of a join, mostly without decoding the key. */
   seeEncoded(groups: GroupStream, side: number): void {
     const tag = groups.keyBytes[0]!;
     if (tag === this.#lastTags[side]) {
@@ -76,13 +77,16 @@ export class KeyCheck {
     this.see(groups.keyOfGroup());
   }
 
-  /** Looks at a key that both sides of a join have. */
+  /** Records whether a key that both sides of a join have contains `null`. */
   seeMatch(key: unknown): void {
     if (key === null || (Array.isArray(key) && key.includes(null))) this.#hasNullMatches = true;
   }
 }
 
-/** V8 compares `typeof` with a constant without computing the name of the type. */
+/**
+ * Returns whether `typeof value` equals `type`. It compares with constants, which V8 does without computing
+ * the name of the type.
+ */
 function isOfType(value: unknown, type: string | undefined): boolean {
   if (typeof value === "number") return type === "number";
   return typeof value === "string" ? type === "string" : typeof value === type;

@@ -1,7 +1,10 @@
 /** Refuses a sort whose result is certain to be out of order: keys sort by type first, so all numbers come before all bigints. */
 import { FanfoldError } from "@fanfold/job";
 
-/** Returns `key` with a check of the keys of one task. A column of 64-bit integers gives both types. */
+/**
+ * Wraps a sort's key function so that it refuses a mix of numbers and bigints that would sort in the wrong
+ * order. A column of 64-bit integers can give both types.
+ */
 export function withNumericOrder<K>(key: (row: unknown) => K, step: string): (row: unknown) => K {
   let largest = Number.NEGATIVE_INFINITY;
   let least: bigint | undefined;

@@ -1,4 +1,7 @@
-/** Collects the observations of one attempt. They are judged when the whole stage is done: see `findings.ts` in `job`. */
+/**
+ * Collects the counts that one attempt reports for checks, such as the types of its keys. They are checked
+ * when the whole stage is done: see `findings.ts` in `job`.
+ */
 import type { Observation, Observed } from "@fanfold/job";
 
 /** Longer observations are dropped, because messages between processes limit the length of a name. */
@@ -18,7 +21,7 @@ export class Observer {
     this.#reporters.push(report);
   }
 
-  /** Returns `undefined` if nothing was observed. */
+  /** Returns all counts of the attempt; `undefined` if there are none. */
   end(): Observed | undefined {
     for (const report of this.#reporters.splice(0)) report();
     return this.#counts.size === 0 ? undefined : Object.fromEntries(this.#counts);

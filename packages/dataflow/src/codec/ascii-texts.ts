@@ -2,7 +2,8 @@
  * Strings that stay bytes until a function needs them. Most strings of a table only pass through a job, and making a JavaScript string of each
  * costs more than all else that happens to it.
  *
- * They are ASCII without zero bytes, so keys, values and files all store them as they are. Readers deliver other text as strings.
+ * Such strings are ASCII without zero bytes, so keys, values and files all store them as they are. Readers
+ * deliver other text as JavaScript strings.
  */
 import { latin1Slice } from "./native-text.js";
 
@@ -15,7 +16,7 @@ export class AsciiTexts {
   /** Text `i` is `bytes[bounds[2 * i], bounds[2 * i + 1])`. */
   readonly bounds: Int32Array;
   readonly length: number;
-  /** Whether many rows share each text. If so, its string is cached in `strings`. */
+  /** Whether many rows share each text. If so, the strings are cached in `strings`. */
   readonly isShared: boolean;
   strings: (string | undefined)[] | undefined;
 

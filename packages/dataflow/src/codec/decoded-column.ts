@@ -14,7 +14,7 @@ const double = new Float64Array(1);
 const halves = new Int32Array(double.buffer);
 
 export class DecodedColumn {
-  /** The maximum number of rows. As an index, it stands for a missing value. */
+  /** The maximum number of rows. An index equal to it marks a missing value. */
   readonly #capacity: number;
   #form: number = none;
   /** The integers, or the bounds of the texts. */
@@ -73,8 +73,8 @@ export class DecodedColumn {
   }
 
   /**
-   * Like `#readUsual`, for a part of an encoded key. After -1, the caller must decode the part and call
-   * `set`. `end` is the key's end, or 0 within a tuple.
+   * Like `#readUsual`, for a part of an encoded key. If it returns -1, the caller must decode the part and
+   * call `set`. `end` is the key's end, or 0 within a tuple.
    */
   readKeyPart(row: number, bytes: Buffer, view: DataView, at: number, end: number): number {
     const form = this.#form;
@@ -132,7 +132,7 @@ export class DecodedColumn {
     return form === numbers ? this.#numbers[row] : this.#scalars[row];
   }
 
-  /** Returns some of the first `count` values, with each type among them. */
+  /** Returns examples from the first `count` values, with at least one of each type that occurs. */
   examples(count: number): readonly unknown[] {
     if (this.#form === scalars) return this.#scalars.slice(0, count);
     const row = this.#isMissing?.indexOf(0) ?? 0;
@@ -158,7 +158,10 @@ export class DecodedColumn {
     return { name, indices, holds: "scalars", values };
   }
 
-  /** Returns all rows for a table that joins look them up in. It must not be changed afterwards. */
+  /**
+   * Returns the whole column, as a dictionary in which joins look rows up. The column must not be changed
+   * afterwards.
+   */
   shared(): Omit<Column, "name"> {
     if (this.#form === none) this.#change(scalars, 0);
     const column = { ...this.column("", this.#capacity, undefined), isDictionary: true };
@@ -225,7 +228,7 @@ export class DecodedColumn {
   }
 }
 
-/** Decodes an array of values into one row of the columns. Returns false if it has an object. */
+/** Decodes an array of values into one row of the columns. Returns false if the array contains an object. */
 export function readRow(
   columns: readonly DecodedColumn[],
   row: number,

@@ -1,4 +1,4 @@
-/** Keys for descending orders. */
+/** The encoder for keys that sort in descending order. */
 import type { Key } from "@fanfold/job";
 import { decodeKey } from "./codec.js";
 import { KeyEncoder } from "./key-encoder.js";
@@ -13,7 +13,7 @@ const encoder: KeyEncoder = new KeyEncoder();
  */
 export function descendingKey(key: Key): Uint8Array {
   encoder.encode([key]);
-  // From the pool, because memory of its own costs more than the encoding.
+  // Allocate from Node's buffer pool, because a separate allocation would cost more than the encoding.
   const [source, bytes] = [encoder.bytes, Buffer.allocUnsafe(encoder.length)];
   for (let i = 0; i < bytes.length; i++) bytes[i] = ~source[i]!;
   return bytes;
@@ -25,7 +25,7 @@ export function keyOfDescending(bytes: Uint8Array): Key | undefined {
     const [key] = decodeKey(Buffer.from(bytes.map((byte) => ~byte))) as Key[];
     return Buffer.compare(descendingKey(key!), bytes) === 0 ? key : undefined;
   } catch {
-    // A user's own key of bytes need not decode.
+    // The bytes were not made by `descendingKey`. A user's own byte key need not be decodable.
     return undefined;
   }
 }

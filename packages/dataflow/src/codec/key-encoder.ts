@@ -282,7 +282,7 @@ export function writeFlatTuple(
     let units = 0;
     for (let j = 0; j < length; j++) {
       const unit = element.charCodeAt(j);
-      // A zero, which needs an escape, sets all bits.
+      // A zero character needs an escape. Subtracting 1 from it sets all bits, so the check below fails.
       units |= unit | (unit - 1);
       bytes[at + j] = unit;
     }
@@ -294,7 +294,7 @@ export function writeFlatTuple(
   return at + 1;
 }
 
-/** Returns the end of a null, a boolean or a valid date; 0 for anything else. */
+/** Writes a null, a boolean or a valid date, and returns the position after it; 0 for any other value. */
 export function writeOther(bytes: Buffer, at: number, element: unknown): number {
   if (element === null || typeof element === "boolean") {
     bytes[at] = element === null ? tagNull : element ? tagTrue : tagFalse;

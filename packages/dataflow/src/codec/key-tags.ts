@@ -15,10 +15,16 @@ export const tagString = 0x08;
 export const tagBytes = 0x09;
 export const tagTuple = 0x0a;
 
-/** Follows a zero byte that is data within a tuple; greater than every tag, so that order is kept. */
+/**
+ * The byte that follows a zero byte which is data within a tuple. It is greater than every tag, so that the
+ * order is kept.
+ */
 export const escapedZero = 0xff;
 
-/** A bigint's head byte: sign and byte count. Zero, with positives above and negatives below. */
+/**
+ * The head byte of the bigint zero. The head byte holds sign and byte count: positive bigints have larger
+ * ones, and negative bigints smaller ones.
+ */
 export const bigintZero = 0x80;
 /** Byte counts above this are written as 32 bits after the head. */
 export const bigintShortMax = 0x7e;

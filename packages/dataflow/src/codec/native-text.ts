@@ -53,17 +53,17 @@ export function textAt(bytes: Buffer, start: number, end: number): string {
   return latin1Slice(bytes, start, end);
 }
 
-/** Returns the number of bytes written. */
+/** Writes `text` as Latin-1, and returns the number of bytes written. */
 export function latin1Write(bytes: Buffer, text: string, at: number): number {
   return (bytes as unknown as NativeText).latin1Write(text, at);
 }
 
-/** Returns the number of bytes written. */
+/** Writes `text` as UTF-8, and returns the number of bytes written. */
 export function utf8Write(bytes: Buffer, text: string, at: number): number {
   return (bytes as unknown as NativeText).utf8Write(text, at);
 }
 
-/** Returns the number of bytes written. */
+/** Writes `text` as UTF-16, and returns the number of bytes written. */
 export function ucs2Write(bytes: Buffer, text: string, at: number): number {
   return (bytes as unknown as NativeText).ucs2Write(text, at);
 }

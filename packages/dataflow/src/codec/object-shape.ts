@@ -2,8 +2,8 @@
 import { generated, literalCode } from "@fanfold/job";
 
 /**
- * Limits on the tree. Objects that are used as maps keep bringing new names, which must not fill it or slow
- * down look-ups.
+ * Limits on the tree of object shapes. Objects that are used as maps keep bringing new field names, which
+ * must not fill the tree or slow down look-ups.
  */
 const branchesMax = 8;
 const shapesMax = 10_000;
@@ -14,7 +14,7 @@ const objectsToCompile = 64;
 let shapes = 0;
 
 class Shape {
-  /** The bytes of its last name. */
+  /** The encoded bytes of the shape's last field name. */
   readonly encoded: Uint8Array;
   readonly #parent: Shape | undefined;
   readonly #name: string;
@@ -32,7 +32,10 @@ class Shape {
     this.encoded = encoded ?? noBytes;
   }
 
-  /** Returns the shape with one more name, if that is known and at `start`. */
+  /**
+   * Returns the known shape that extends this one by the field name encoded at `start`; `undefined` if there
+   * is none.
+   */
   nextAt(bytes: Uint8Array, start: number, limit: number): Shape | undefined {
     const branches = this.#branches;
     for (let n = 0; n < branches.length; n++) {

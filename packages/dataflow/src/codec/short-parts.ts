@@ -14,7 +14,7 @@ const textBytesMax = 240;
 /** The free space that each of these functions needs in the buffer. */
 export const partBytesMax = 256;
 
-/** Writes a part of a key that is not a number. Only a string within a tuple has an end mark. */
+/** Writes a key element that is not a number. A string gets a terminator only within a tuple. */
 export function putKeyPart(bytes: Buffer, at: number, part: unknown, isInTuple: boolean): number {
   if (typeof part !== "string") return writeOther(bytes, at, part ?? null) || -1;
   const { length } = part;
@@ -22,7 +22,7 @@ export function putKeyPart(bytes: Buffer, at: number, part: unknown, isInTuple: 
   let units = 0;
   for (let i = 0; i < length; i++) {
     const unit = part.charCodeAt(i);
-    // A zero, which needs an escape, sets all bits.
+    // A zero character needs an escape. Subtracting 1 from it sets all bits, so the check below fails.
     units |= unit | (unit - 1);
     bytes[at + 1 + i] = unit;
   }
@@ -84,7 +84,11 @@ function putString(bytes: Buffer, view: DataView, at: number, text: string): num
   return units > (length > loopedStringMax ? 0x7f : 0xff) ? -1 : start + length;
 }
 
-/** @param missing the tag of a missing text */
+/**
+ * Writes a text as a value.
+ *
+ * @param missing the tag to write if the text is missing
+ */
 export function putText(
   view: DataView,
   at: number,

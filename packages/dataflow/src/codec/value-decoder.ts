@@ -233,7 +233,7 @@ function readView(bytes: Buffer): ArrayBufferView {
   return new ViewClass(data);
 }
 
-/** A copy in memory of its own, so that the value does not keep a block alive. */
+/** Reads a byte string into its own memory, so that the value does not keep a block alive. */
 function readBytes(bytes: Buffer): ArrayBuffer {
   const count = readCount(bytes);
   const copy = new Uint8Array(count);

@@ -85,7 +85,10 @@ export class ValueEncoder {
     return this.length - at;
   }
 
-  /** Appends a value to those since `length` was 0. Together with `appendArrayHead`, it encodes an array that was never made. */
+  /**
+   * Appends a value to the bytes written since `length` was set to 0. With `appendArrayHead`, this encodes an
+   * array without creating one.
+   */
   append(value: unknown): void {
     this.#write(value, 0);
   }
@@ -201,7 +204,8 @@ export class ValueEncoder {
       this.#writeUtf16(text);
       return;
     }
-    // Three bytes a unit is the worst case; for long texts, counting first costs less than reserving it.
+    // Reserve the worst case of three bytes per UTF-16 code unit. For long texts, counting the bytes costs
+    // less than reserving that much.
     this.#reserve(5 + (text.length > 0x10000 ? Buffer.byteLength(text, "utf8") : text.length * 3));
     const written = utf8Write(this.bytes, text, this.length + 5);
     this.bytes[this.length] = written === text.length ? tag.valueAscii : tag.valueUtf8;
@@ -391,7 +395,7 @@ export class ValueEncoder {
   }
 }
 
-/** Returns the end of the number. */
+/** Writes a number, and returns the position after it. */
 function putNumber(bytes: Buffer, start: number, value: number): number {
   if ((value | 0) !== value || isMinusZero(value)) return putDouble(bytes, start, tag.valueDouble, value);
   return putInteger(bytes, start, value | 0);

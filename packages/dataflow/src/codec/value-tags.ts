@@ -29,7 +29,7 @@ export const valueSet = 0x13;
 export const valueRegExp = 0x14;
 export const valueError = 0x15;
 export const valueKeyMap = 0x16;
-/** Begins the states of accumulators, which are not a value. */
+/** The first byte of a group's encoded aggregator states. No encoded value begins with it. */
 export const statesMark = 0x1f;
 /** Latin-1 strings of up to 31 characters: `0x20 + length`. */
 export const valueShortString = 0x20;
@@ -37,7 +37,7 @@ export const shortStringMax = 0x1f;
 export const valueSmallInt = 0x80;
 
 type ViewClass = new (buffer: ArrayBuffer) => ArrayBufferView;
-/** The position in this list is on disk: append only. */
+/** The classes of typed arrays. A class's index is stored on disk, so new ones may only be appended. */
 export const viewClasses: readonly ViewClass[] = [
   Uint8Array,
   Int8Array,
@@ -55,7 +55,10 @@ export const viewClasses: readonly ViewClass[] = [
 /** Stands for `Buffer` in place of an index in `viewClasses`. */
 export const bufferClass = 0x80;
 
-/** Errors keep class, name, message and cause; the position in this list is on disk: append only. */
+/**
+ * The error classes that can be encoded, with their name, message and cause. A class's index is stored on
+ * disk, so new ones may only be appended.
+ */
 export const errorClasses: readonly (new (message: string) => Error)[] = [
   Error,
   EvalError,

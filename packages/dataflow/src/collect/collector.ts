@@ -44,7 +44,10 @@ export class Collector {
   readonly #single: SinglePairs;
   #strategy: Strategy | undefined;
   #kernel: Kernel | undefined;
-  /** Set if there are kernels. The writers use it one after the other. */
+  /**
+   * Builds segment blocks in a kernel; set only if there are kernels. All segment writers use it, one after
+   * the other.
+   */
   readonly #gatherer: BlockGatherer | undefined;
 
   constructor(options: CollectorOptions) {
@@ -57,7 +60,8 @@ export class Collector {
     const bytesMax = Math.min(Math.floor(options.memoryBytes / (fold === undefined ? 2 : 4)), bufferBytesMax);
     this.#kernel = takeKernel();
     const own = { partitions, recordsMax, bytesMax, chooser, memory: this.#kernel ?? new PlainMemory() };
-    // The memory must not move while the entries of a table go to the buffer.
+    // Allocate the buffer now if a combiner's table may be emptied into it. Allocating it later could move
+    // the memory while the table's entries are being copied.
     const buffer = combine !== undefined || shuffle.isUngrouped === true ? new RecordBuffer(own) : undefined;
     if (this.#kernel !== undefined) this.#gatherer = new BlockGatherer(this.#kernel);
     const runs = new SpilledRuns({ ...options, gatherer: this.#gatherer });
@@ -116,24 +120,30 @@ export class Collector {
   }
 
   /**
-   * Announces a batch of records whose texts the reader has numbered (see `TextNumberer`). A record that is
-   * emitted as its own key then needs no look-up.
+   * Announces a batch of records whose texts the reader has numbered, giving equal texts the same number (see
+   * `TextNumberer`). A record that is emitted as its own key then needs no hash look-up.
    */
   expectTexts(numbers: Numbers, position: RecordPosition): void {
     this.#strategy?.expectTexts(numbers, position);
   }
 
-  /** Sets the number of the current record; without an argument, the record has none. */
+  /**
+   * Sets the number that the reader gave to the current record's text. Without an argument, the record has no
+   * number.
+   */
   expectRecord(number = -1): void {
     this.#strategy?.expectRecord(number);
   }
 
-  /** Returns the table for kernels that aggregate pairs themselves; `undefined` if that is not possible, or not any more. */
+  /**
+   * Returns the combiner's hash table, for kernels that aggregate pairs into it themselves; `undefined` if
+   * there is none, or it was given up.
+   */
   kernelTable(): KernelTable | undefined {
     return this.#strategy instanceof NumberPairs ? this.#strategy.kernelTable() : undefined;
   }
 
-  /** Makes room in that table for another entry, and for `keyBytes` of long keys. */
+  /** Makes room in the table of `kernelTable` for another entry, and for `keyBytes` of long keys. */
   makeRoom(keyBytes: number): void {
     (this.#strategy as NumberPairs).makeRoom(keyBytes);
   }
@@ -157,7 +167,10 @@ export class Collector {
     this.#ungrouped().append(partition, keys, keyStart, keyEnd, values);
   }
 
-  /** Takes the first `count` scanned records, as far as the kernel can, and returns how many it has taken. */
+  /**
+   * Lets the kernel append pairs from the first `count` records that it has scanned into columns. Returns how
+   * many it could take.
+   */
   appendColumns(count: number): number {
     return this.#ungrouped().appendColumns(this.#kernel!, count);
   }

@@ -24,12 +24,16 @@ import type { SegmentWriter } from "../segment/segment-writer.js";
 import { indexMask, rowWords, sortRecords } from "../segment/sort-records.js";
 
 /**
- * The memory per record: its key's number, its value or the value's position, and that again in key order.
+ * The memory per record: the number of its key, its value or the value's position, and a second copy of that
+ * for sorting by key.
  */
 const recordBytes = 20;
 /** Further memory per group: the position of its values, and its share in the sort. */
 const groupBytes = 12;
-/** The number of records after which the trial decides whether keys repeat. */
+/**
+ * The number of records in the trial: the initial sample that decides whether keys repeat often enough for
+ * grouping.
+ */
 const trialRecordsDefault = 16384;
 /**
  * The trial also ends when keys and values reach this size. It is smaller than any buffer, so that the result
@@ -37,11 +41,14 @@ const trialRecordsDefault = 16384;
  */
 const trialBytesMax: number = 1024 * 1024;
 /**
- * Enough for the trial. Reserving all the memory at once, even if unused, would cause a garbage collection in every
- * attempt.
+ * The initial size of the value arena, which is enough for the initial sample of records. Reserving all the
+ * memory at once, even if unused, would cause a garbage collection in every attempt.
  */
 const arenaBytesAtFirst: number = 2 * trialBytesMax;
-/** Grouping pays from this many records per group. Later records mostly have known keys. */
+/**
+ * The minimum number of records per key in the initial sample for grouping to be worthwhile. Later records
+ * mostly have known keys.
+ */
 const repeatsMin = 1.5;
 const notSeen = -1;
 
@@ -65,13 +72,13 @@ export class GroupedBuffer {
   readonly #options: GroupedBufferOptions;
   readonly #table: GroupTable;
   readonly #trialRecords: number;
-  /** The maximum number of records. It is that of the trial until `settle` is called. */
+  /** The maximum number of records. Until `settle` is called, it is the size of the initial sample. */
   #recordsMax: number;
   #recordsFit = 0;
   /** The number of records that were dropped because their key already has its first value. */
   #dropped = 0;
   #isSettled = false;
-  /** The bytes for records, and for further values. */
+  /** The bytes of the memory budget that are left for records and further values. */
   #room = 0;
   #groups: Uint32Array;
   /** Whole numbers; or, with `#arena`, the start of each encoded value, followed by the end of the last one. */
@@ -79,7 +86,10 @@ export class GroupedBuffer {
   #ordered: Float64Array;
   #arena: Buffer | undefined;
   #arenaUsed = 0;
-  /** The group of each text, by the reader's number of the text. */
+  /**
+   * Caches the group number of each text, indexed by the number that the reader gave the text (see
+   * `TextNumberer`).
+   */
   #groupsOfTexts: Int32Array = new Int32Array(0);
   #texts: readonly string[] = [];
 
@@ -98,7 +108,7 @@ export class GroupedBuffer {
   release(): void {
     this.#table.release();
     this.#dropArena();
-    // After `settle`, its memory belongs to the collector.
+    // After `settle`, the arrays lie in the collector's memory, so they do not go back to the pool.
     if (this.#isSettled) return;
     for (const part of [this.#groups, this.#values, this.#ordered]) returnBytes(part);
   }
@@ -108,7 +118,7 @@ export class GroupedBuffer {
     return Math.max(1, Math.min(Math.floor(bytesMax / recordBytes), recordsMax));
   }
 
-  /** Ends the trial and uses all the available memory. */
+  /** Commits to grouping after the initial sample, and grows the buffer to all the available memory. */
   settle(): void {
     const { memory } = this.#options;
     const records = this.#recordsMaxOfAll;
@@ -131,7 +141,10 @@ export class GroupedBuffer {
     this.#fit();
   }
 
-  /** Whether there are enough records to decide whether grouping pays. They are the same ones for any memory size. */
+  /**
+   * Whether there are enough records to decide whether grouping is worthwhile. The decision uses the same
+   * records for any memory size.
+   */
   get canTell(): boolean {
     return this.count + this.#dropped >= this.#trialRecords || this.#trialBytes >= trialBytesMax;
   }
@@ -145,7 +158,7 @@ export class GroupedBuffer {
     return this.#table.keyBytes + this.#arenaUsed;
   }
 
-  /** Sets the texts that the numbers of records refer to. */
+  /** Sets the reader's list of texts, to which the numbers passed to `appendText` refer. */
   expectTexts(texts: readonly string[]): void {
     if (texts !== this.#texts) this.#groupsOfTexts.fill(notSeen);
     this.#texts = texts;
@@ -184,7 +197,7 @@ export class GroupedBuffer {
     const known = this.#table.groupOf(keys);
     if (known >= 0) return known;
     const partition = chooser.choose(key, keys.bytes, length);
-    // A partitioner that emits pairs has encoded another key meanwhile.
+    // Encode the key again, because a partitioner that emits pairs may have encoded another key meanwhile.
     keys.encode(key);
     const group = this.#table.add(keys, partition);
     this.#fit();
@@ -200,7 +213,8 @@ export class GroupedBuffer {
 
   #append(group: number, value: unknown): boolean {
     const index = this.count;
-    // As long as only first values are stored, the value of a group has the group's number.
+    // Drop the value if its key already has one. When only first values are stored, the key is known if its
+    // group number is below the record count.
     if (this.#options.keepsFirst && group < index) {
       if (!isPlainScalar(value)) this.#options.values.encode(value);
       this.#dropped += 1;

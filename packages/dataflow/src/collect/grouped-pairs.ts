@@ -1,4 +1,7 @@
-/** The strategy without a combiner: a repeated key is stored once. The first pairs show whether that pays. */
+/**
+ * The collector's strategy for jobs without a combiner, which stores a repeated key only once. The first
+ * pairs show whether that is worthwhile.
+ */
 import { GroupedBuffer, type GroupedBufferOptions } from "./grouped-buffer.js";
 import type { SinglePairs } from "./single-pairs.js";
 import { isRecord, type Strategy } from "./strategy.js";
@@ -10,7 +13,7 @@ export class GroupedPairs implements Strategy {
   readonly #single: SinglePairs;
   readonly #options: Options;
   readonly #onLeft: () => void;
-  /** It is created with the first pair, because records that come in blocks never need it. */
+  /** The buffer is created with the first pair, because records that arrive in blocks never need it. */
   #buffer: GroupedBuffer | undefined;
   #isSure = false;
   #number = -1;
@@ -47,7 +50,7 @@ export class GroupedPairs implements Strategy {
       this.#spill(buffer);
       this.emit(key, value);
     } else {
-      // The buffer filled up before the trial ended, so the values are large.
+      // The buffer filled up during the initial sample, so the values are too large for grouping to help.
       this.leave();
       this.#single.emit(key, value);
     }

@@ -17,7 +17,7 @@ export interface KernelTable {
   readonly table: NumericTable;
 }
 
-/** Ends the strategy, and takes the pair that it was given. */
+/** Makes the collector switch to another strategy, which then takes the given pair. */
 type HandOver = (key: unknown, value: unknown) => void;
 
 export class NumberPairs implements Strategy {
@@ -31,7 +31,7 @@ export class NumberPairs implements Strategy {
   readonly #numbered: NumberedSums | undefined;
   #number = -1;
   #texts: readonly string[] = [];
-  /** The address of entries that a kernel reads from another table. */
+  /** The address of a buffer from which a kernel reads entries that were copied from another table. */
   #entriesAt: number | undefined;
 
   constructor(single: SinglePairs, fold: NumericFold, kernel: Kernel | undefined, handOver: HandOver) {
@@ -94,7 +94,10 @@ export class NumberPairs implements Strategy {
     this.#numbered?.release();
   }
 
-  /** This is a separate method so that `emit` stays small enough to be inlined into the user's function. */
+  /**
+   * Adds a number to its key's aggregate. It is a separate method so that `emit` stays small enough to be
+   * inlined into the user's function.
+   */
   #addNumber(key: unknown, value: number): void {
     const numbered = this.#numbered;
     const short = this.#shortKeys;
@@ -125,7 +128,7 @@ export class NumberPairs implements Strategy {
     // A bad key is reported before a bad value.
     single.keys.encode(key);
     const isFirst = this.#table.count + (this.#shortKeys?.count ?? 0) === 0 && single.isEmpty;
-    // Partial aggregation is only for numbers.
+    // If the first value is not a number, turn partial aggregation off, because it only applies to numbers.
     if (isFirst && isPartial(combine) && !isMissing(value)) single.combine = undefined;
     else {
       if (typeof combine === "object") combine.add(combine.initial() as never, value);
@@ -141,7 +144,10 @@ export class NumberPairs implements Strategy {
     this.#shortKeys?.flush(this.#table, () => this.makeRoom(shortKeyBytesMax));
   }
 
-  /** Adds the sums of texts to the table; of those that are zero, only `zeros`. A kernel does most of it. */
+  /**
+   * Adds the sum of each numbered text to the table. Sums of zero are added only for the texts in `zeros`. A
+   * kernel does most of the work.
+   */
   #addSums(source: TextNumberer, zeros: readonly number[]): void {
     const { texts } = source;
     for (let from = 0; from < texts.length; ) {
@@ -178,7 +184,7 @@ export class NumberPairs implements Strategy {
   #addToEmptied(key: unknown, value: number): void {
     const { keys } = this.#single;
     this.#emptyTable();
-    // Other keys were encoded meanwhile.
+    // Encode the key again, because emptying the table has encoded other keys.
     keys.encode(key);
     this.#table.add(key, keys, value);
   }

@@ -1,7 +1,8 @@
 /**
- * Adds up numbers by the number of the record's text, before they reach the combiner's table. If a record is emitted
- * as its own key, that needs no look-up and only appends to a log. The numberer, which has the entries of the texts,
- * processes some thousand log entries at a time.
+ * Sums the values that are emitted with the current record's own text as the key, as in a word count. The
+ * reader has given each distinct text a number (`TextNumberer`), so this needs no hash look-up and only
+ * appends to a log. The numberer, which has an entry for each text, applies a few thousand log entries at a
+ * time.
  *
  * Most jobs that emit a record as it is emit it once, with the value 1. So the numberer adds one for each record in
  * advance, while its entry is in the cache. The log then only has corrections: for example -1 for a record that was
@@ -25,8 +26,8 @@ const none = -1;
 const recordsPerMiss = 4;
 
 /**
- * Adds the sums of a numberer to the table: those that are not zero, and `zeros`, the numbers of the texts whose sum
- * is zero.
+ * Adds a numberer's sums to the combiner's table: all that are not zero, and those of the texts in `zeros`,
+ * which were emitted but sum to zero.
  */
 export type TakeSums = (source: TextNumberer, zeros: readonly number[]) => void;
 
@@ -42,15 +43,15 @@ export class NumberedSums {
   #batch: RecordBatch | undefined;
   #position: RecordPosition = { batch: undefined, index: 0 };
   /**
-   * Whether the current records were counted in advance. `#owed` is the current text as long as it was not emitted
-   * with 1.
+   * Whether the numberer has already added 1 for each record of the batch. If so, `#owed` is the number of
+   * the current text until it is emitted with the value 1.
    */
   #isCounted = false;
   #owed = none;
   /** The records so far, and how many of them needed a correction. */
   #seen = 0;
   #missed = 0;
-  /** Texts that were emitted with zero or less. Only their sums can be zero. */
+  /** The numbers of the texts that were emitted with a value of zero or less. Only their sums can be zero. */
   readonly #maybeZero: Set<number> = new Set();
 
   constructor(take: TakeSums) {
@@ -90,7 +91,7 @@ export class NumberedSums {
     this.#log(number, -1);
   }
 
-  /** Returns whether sums of such values are exact. */
+  /** Returns whether the value is a whole number small enough for sums to stay exact. */
   accepts(value: number): boolean {
     return (value | 0) === value && value <= valueMax && value >= -valueMax;
   }
@@ -140,8 +141,8 @@ export class NumberedSums {
   }
 
   /**
-   * Returns all sums in the order of a segment, valid until they are released; `undefined` if there are none, or if
-   * only `flush` can return all.
+   * Returns all sums sorted by partition and key, valid until they are released. Returns `undefined` if there
+   * are none, or if some can only be passed on by `flush`.
    */
   sorted(partitions: number, chooser: PartitionChooser): SortedEntries | undefined {
     const source = this.#source;
@@ -153,7 +154,8 @@ export class NumberedSums {
   stop(): void {
     this.#settle();
     const { batch, index } = this.#position;
-    // The rest of the current batch was counted in advance, but is still to come.
+    // The numberer has added 1 in advance for the remaining records of the batch. Undo that, because they
+    // will now go to the table.
     if (this.#isCounted && batch === this.#batch) this.#source?.uncount(index + 1);
     this.flush();
     this.release();

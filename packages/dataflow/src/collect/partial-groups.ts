@@ -17,19 +17,31 @@ import type { Collector } from "./collector.js";
 /** How much larger a state is on the heap than encoded. This is rough. */
 const heapFactor = 8;
 const statesSampled = 32;
-/** Typed arrays double when they grow, and the old one is freed later. */
+/**
+ * The factor by which the table's memory is overestimated, because typed arrays double when they grow, and
+ * the old one is freed later.
+ */
 const growthFactor = 2.5;
 /** A table grows beyond this many keys only if older keys recur, and not just the latest ones. */
 const trialKeys = 16_384;
-/** The minimum number of such recurrences per key that makes a large table worth its cost. */
+/**
+ * A large table is kept only if, per key, at least this many values belong to keys that a small table would
+ * already have evicted.
+ */
 const returnsPerKeyMin = 1 / 128;
-/** A table that does not pay is emptied at this size, so that it stays in the processor's cache. It still joins neighbours with equal keys. */
+/**
+ * If a large table does not reduce the data, the table is emptied at this many keys, so that it stays in the
+ * processor's cache. It still combines neighbouring rows with equal keys.
+ */
 const smallTableKeys = 256;
-/** After this many small tables, a large one is tried again. */
+/** After the small table was emptied this many times, a large one is tried again. */
 const smallTables = 1024;
-/** Long keys end a batch early. */
+/** A batch of rows ends early once its encoded keys reach this size. */
 const stagedBytesMax = 2 ** 18;
-/** A list travels as one value, which must stay far below the limit for values. */
+/**
+ * The maximum size of the collected value lists. A group's list is shuffled as one value, which must stay far
+ * below the limit for values.
+ */
 const listBytesMax = 2 ** 24;
 const skippingMissing: readonly string[] = ["sum", "mean", "countWhere", "countDistinct", "topK"];
 
@@ -37,8 +49,9 @@ export class PartialGroups {
   /** The values that generated code has added without `emit`. */
   directPairs = 0;
   /**
-   * The field check. Generated code passes the value to it, calls `begin`, stages the key or sets the group,
-   * and runs `putCode` for each part.
+   * Checks that rows have the fields that the aggregator takes. To add a row, generated code passes it to
+   * this check, calls `begin`, stages the key or sets the group, and runs `putCode` for each part of the
+   * aggregator.
    */
   readonly fields: FieldCheck;
   readonly keys: KeyTable = new KeyTable();
@@ -68,7 +81,10 @@ export class PartialGroups {
   #staged = 0;
   #applied = 0;
   #stagedMax = stagedKeysMax;
-  /** The estimated heap of a group's objects. It is measured each time that the number of values has doubled. */
+  /**
+   * The estimated heap size of one group's objects. It is measured each time that the number of values has
+   * doubled.
+   */
   #heapBytes = 0;
   #added = 0;
   #nextLook = 0;
@@ -92,7 +108,7 @@ export class PartialGroups {
     this.emit = emitterOf(by, this);
   }
 
-  /** Begins a row, and returns its place in the batch. @throws as `flush` */
+  /** Begins a row, and returns its index in the batch. @throws as `flush` */
   begin(): number {
     if (this.#staged >= this.#stagedMax || this.keys.stagedBytes > stagedBytesMax) this.#endBatch();
     return this.#staged++;
@@ -117,7 +133,7 @@ export class PartialGroups {
       return;
     }
     this.findGroups();
-    // The earlier values of this part must come first.
+    // Apply the batched numbers first, so that the aggregator gets its values in input order.
     if (column !== undefined) this.#apply(place);
     states.add(this.groups[place]!, value);
   }
@@ -137,7 +153,10 @@ export class PartialGroups {
     if (this.#lists.length === 0) this.#by.add(this.#by.initial() as never, value);
   }
 
-  /** Passes all groups on. @throws `VALUE_UNSUPPORTED`, `DISK_FULL`, `OUTPUT_UNWRITABLE` */
+  /**
+   * Writes the state of all groups to the collector, and empties the table. @throws `VALUE_UNSUPPORTED`,
+   * `DISK_FULL`, `OUTPUT_UNWRITABLE`
+   */
   flush(): void {
     this.#endBatch();
     this.#passOn();
@@ -202,7 +221,10 @@ export class PartialGroups {
     return isAtLimit || isWasted;
   }
 
-  /** The current group counts by itself, because a frequent key has the largest state. */
+  /**
+   * Returns whether the estimated heap size of all groups exceeds the budget. The current group is measured
+   * separately, because a frequent key has the largest state.
+   */
   #hasOutgrown(current: number): boolean {
     if (this.#added < this.#nextLook) return false;
     this.#nextLook = 2 * this.#added;
@@ -222,7 +244,10 @@ export class PartialGroups {
   }
 }
 
-/** Returns the code of what a part takes, from the code of its field, of its function's result, or of the whole value. */
+/**
+ * Returns the code of the value that one part of an aggregator adds. `taken` gives the code of its input: a
+ * field, a function's result or the whole value.
+ */
 export function takenCode({ by }: AggregatorPart, taken: () => string): string {
   if (by.kind === "count") return "1";
   return by.kind === "countWhere" ? `(${taken()} ? 1 : 0)` : taken();
@@ -233,7 +258,10 @@ function takenBy({ field, of, by }: AggregatorPart, value: unknown): unknown {
   return by.kind === "count" ? 1 : taken;
 }
 
-/** Returns the function that gives each part its share of a value. Generated, each call in it has one callee and can be inlined. */
+/**
+ * Returns the `emit` function that passes each part of the aggregator its input. It is generated, so that
+ * each call in it has one callee and can be inlined.
+ */
 function emitterOf(by: Aggregator<unknown, unknown>, groups: PartialGroups): PartialGroups["emit"] {
   const { fields, keys } = groups;
   const parts = partsOf(by);

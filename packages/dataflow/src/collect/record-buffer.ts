@@ -25,7 +25,10 @@ import { SortedStream } from "../segment/sorted-stream.js";
 
 /** The overhead per record: four columns of four bytes, and twice eight bytes for the sort. */
 const overheadBytes = 32;
-/** Below this many bytes per record, the columns exhaust the budget first. */
+/**
+ * The record size for which the table of positions is dimensioned. With smaller records, that table fills up
+ * before the bytes do.
+ */
 const leanRecordBytes = 16;
 /** The bytes beyond a record that may be read when it is prefetched. */
 const spareBytes = 64 + looseBytes;
@@ -53,9 +56,12 @@ interface Sorted {
 
 export class RecordBuffer {
   count = 0;
-  /** The records that generated code has encoded in `bytes`, between `reserve` and `commit`. */
+  /**
+   * The number of records that generated code has encoded directly into `bytes`, between `reserve` and
+   * `commit`.
+   */
   directPairs = 0;
-  /** The arena. */
+  /** The arena, which holds the encoded keys and values. */
   bytes: Buffer = Buffer.alloc(0);
   view: DataView = new DataView(new ArrayBuffer(0));
   /** The number of leading rows whose partition is set. */
@@ -121,7 +127,10 @@ export class RecordBuffer {
     return this.count < this.#recordsMax && needed <= this.#options.bytesMax ? this.#used : -1;
   }
 
-  /** Encodes a key at that position, and returns its end; -1 if it has more than `bytesMax`. @throws as `Collector.emit` */
+  /**
+   * Encodes a key at the position from `reserve`, and returns its end; -1 if it has more than `bytesMax`
+   * bytes. @throws as `Collector.emit`
+   */
   putKey(key: unknown, bytesMax: number): number {
     const [keys, { chooser }] = [this.#keys, this.#options];
     const length = keys.encode(key);
@@ -132,7 +141,10 @@ export class RecordBuffer {
     return start + length;
   }
 
-  /** Appends the record at that position. Without `putKey`, its partition must depend only on the bytes of its key. */
+  /**
+   * Appends the record that was written at the position from `reserve`. If `putKey` was not called, the
+   * partition must depend only on the bytes of the key.
+   */
   commit(keyEnd: number, end: number): void {
     this.#addRow(this.#used, keyEnd - this.#used, end - keyEnd, this.#partition);
     this.#used = end;
@@ -251,7 +263,7 @@ export class RecordBuffer {
     );
     this.count += taken;
     this.#used += taken * (1 + head.length + size);
-    // Do it now, while the keys are in the processor's cache.
+    // Compute the partitions now, while the keys are in the processor's cache.
     this.#placeRows(kernel);
   }
 
@@ -319,7 +331,9 @@ export class RecordBuffer {
     }
   }
 
-  /** Whether a record up to `needed` fits; an empty buffer makes room for any. */
+  /**
+   * Returns whether a record that ends at position `needed` fits. An empty buffer grows to fit any record.
+   */
   #hasRoom(needed: number): boolean {
     const { bytesMax, memory } = this.#options;
     if (this.count < this.#recordsMax && needed + (this.count + 1) * overheadBytes <= bytesMax) return true;

@@ -91,7 +91,7 @@ export class ShortKeys {
     const { count } = this;
     if (count === 0) return;
     const used = this.#used;
-    // `makeRoom` may empty the table, and must not find these pairs here again.
+    // Reset the count first, because `makeRoom` may flush again and must not find the same pairs.
     this.count = 0;
     this.#used = 0;
     const kernel = this.#kernel;

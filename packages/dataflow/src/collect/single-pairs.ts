@@ -74,7 +74,10 @@ export class SinglePairs {
     buffer.append(partition, keys, keyStart, keyEnd, values.bytes, values.length);
   }
 
-  /** Takes the first `count` scanned records, as far as the kernel can, and returns how many it has taken. */
+  /**
+   * Lets the kernel append pairs from the first `count` records that it has scanned into columns. Returns how
+   * many it could take.
+   */
   appendColumns(kernel: Kernel, count: number): number {
     let done = 0;
     while (done < count) {

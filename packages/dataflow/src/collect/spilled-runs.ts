@@ -81,7 +81,7 @@ export class SpilledRuns {
         this.spilledBytes += merge.spilledBytes;
       } finally {
         merge.close();
-        // Rewind the memory only if the gatherer has not allocated any meanwhile.
+        // Free the merge's kernel memory, unless the block gatherer has allocated more after it meanwhile.
         if (mark !== undefined && grown === gatherer?.grown) kernel?.rewind(mark);
       }
     }

@@ -22,7 +22,7 @@ import { type WordClass, WordMarker } from "../kernel/word-class.js";
 export const numberedBytesMax: number = 128 * 1024;
 /** At most every other byte starts a word. */
 const wordsMax = numberedBytesMax / 2 + 1;
-/** Space after a text, for kernels that read sixteen bytes at a time. */
+/** Padding after a text, because kernels read sixteen bytes at a time and may read past its end. */
 export const paddingBytes: number = 64;
 /** The size of the table: 300,000 different texts, and as many strings. */
 const tableBytesMax = 2 * 16 * 1024 * 1024;
@@ -66,14 +66,14 @@ export class TextNumberer {
   readonly #logAt: number;
   /** The texts by number. */
   #texts: string[] = [];
-  /** Whether a reader uses it, and it is not in the pool. */
+  /** Whether a reader is using the numberer, so that it is not in the pool. */
   #isInUse = true;
-  /** Set while the sums are in use. It is called before numbers get another meaning. */
+  /** Set while the sums are in use. It is called before the table is cleared and texts are numbered anew. */
   #beforeLoss: (() => void) | undefined;
   #mark: KernelMark | undefined;
-  /** How many words were numbered last. */
+  /** The number of words that the last call of `words` has numbered. */
   #wordCount = 0;
-  /** Whether words are counted while they are numbered, for the user of the sums. */
+  /** Whether `words` also adds 1 to the sum of each word; see `NumberedSums`. */
   countsWords = false;
   readonly #readers: Map<string, ColumnReader> = new Map();
   #marker: WordMarker | undefined;
@@ -123,8 +123,8 @@ export class TextNumberer {
   }
 
   /**
-   * Starts to keep sums of texts, all of them zero. `beforeLoss` is called before numbers get another meaning, while
-   * the sums are still valid.
+   * Starts to keep a sum for each text, initially zero. `beforeLoss` is called before the table is cleared
+   * and texts are numbered anew, while the sums are still valid.
    */
   keepSums(beforeLoss: () => void): void {
     this.#beforeLoss = beforeLoss;
@@ -180,7 +180,7 @@ export class TextNumberer {
     return this.#table.valueAt(number);
   }
 
-  /** Returns the reader for a layout in this memory. */
+  /** Returns a reader for lines with this field layout, which works in the numberer's kernel memory. */
   readerOf(layout: FieldLayout): ColumnReader {
     const name = JSON.stringify(layout);
     const known = this.#readers.get(name);
@@ -201,9 +201,10 @@ export class TextNumberer {
   }
 
   /**
-   * Numbers the words in `bytes[start, end)`, valid UTF-8 of at most `numberedBytesMax` bytes, as far as there is
-   * room. Words consist of `characters`; without them, they are separated by blanks. The words of a whole block (from
-   * 0 on) are also counted, if that is wanted and there was room for all of them.
+   * Numbers the words in `bytes[start, end)`, until the table is full. The text must be valid UTF-8 of at
+   * most `numberedBytesMax` bytes. Words consist of `characters` or, by default, are separated by blanks.
+   * With `countsWords`, the words are also counted, but only if `start` is 0 and the table has room for all
+   * of them.
    */
   words(bytes: Buffer, start: number, end: number, characters?: WordClass): NumberedWords {
     const from = this.load(bytes, start, end);
@@ -280,6 +281,6 @@ const anyPartition: PartitionChooser = new PartitionChooser({}, 1, undefined);
 export function touchTexts({ numbers, texts }: Numbers, from: number, to: number): void {
   let missing = 0;
   for (let i = from; i < to; i++) if (texts[numbers[i]!] === undefined) missing += 1;
-  // The result is used, so that the compiler does not remove the loads.
+  // Use the result, so that the compiler does not remove the loads.
   if (missing > 0) throw new Error(`${missing} of the records ${from} to ${to} have no text`);
 }

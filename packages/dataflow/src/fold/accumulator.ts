@@ -17,22 +17,30 @@ import { methodOf } from "./compiled-aggregator.js";
 type AnyAggregator = Aggregator<unknown, unknown>;
 
 export interface Accumulator {
-  /** Whether some states are objects, whose size is not known. */
+  /** Whether some states are objects, whose size in memory is not known. */
   readonly hasObjects: boolean;
   /** Adds the empty groups `[from, to)`. If `from` is 0, all earlier groups are discarded. */
   start(from: number, to: number): void;
   add(group: number, value: unknown): void;
-  /** Adds `numbers[from, to)` to the groups at the same places, and leaves out `NaN`. Absent if adding a number may fail. */
+  /**
+   * Adds `numbers[i]` to the group `groups[i]`, for each `i` in `[from, to)`, and skips `NaN`. Absent if
+   * adding a number may fail.
+   */
   addNumbers?(groups: Int32Array, numbers: Float64Array, from: number, to: number): void;
   write(group: number, encoder: ValueEncoder): void;
-  /** Adds the state that the decoder is at, which `write` has encoded. */
+  /**
+   * Merges into a group a state that `write` has encoded. It is read at the value decoder's current position.
+   */
   merge(group: number, bytes: Buffer): void;
   /** Adds a result of the aggregator's own `save`. */
   mergeSaved(group: number, saved: unknown): void;
   finish(group: number): unknown;
 }
 
-/** An aggregator of the user's gets a deep copy of each value, unless it may compare a constant in it by identity. */
+/**
+ * Returns the aggregator's `add` function. A user's aggregator normally gets a deep copy of each value, but
+ * not if its code may compare an object in the value by identity.
+ */
 function addOf(by: AnyAggregator & { readonly addUncopied?: AnyAggregator["add"] }): AnyAggregator["add"] {
   const { addUncopied: add, args } = by;
   if (add === undefined || !usesIdentity(args![1] as () => unknown, true)) return methodOf(by, "add");
@@ -65,7 +73,7 @@ export class States implements Accumulator {
     try {
       const state = states[group];
       const next = add(state as never, value);
-      // Storing an object costs a write barrier.
+      // Store the state only if it has changed, because storing an object costs a write barrier.
       if (!Object.is(next, state)) states[group] = next;
     } catch (thrown) {
       throw thrownInField(thrown, this.#part.field);

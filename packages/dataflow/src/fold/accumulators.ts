@@ -1,4 +1,7 @@
-/** The states of an aggregator for many groups, by group number. It has an accumulator for each part, and a group travels as their states in turn. */
+/**
+ * The states of an aggregator for many groups, by group number. It has an accumulator for each part of the
+ * aggregator, and encodes a group for the shuffle as the states of its parts in turn.
+ */
 import {
   type Aggregator,
   type AggregatorPart,
@@ -24,7 +27,9 @@ export class Accumulators {
   /** Keeps the compiler from dropping the loads of `prefetch`. */
   touched = 0;
   readonly #cells: Cells = { numbers: new Float64Array(0), initial: [] };
-  /** Whether the plan does not merge the aggregator's states. */
+  /**
+   * Whether the shuffle carries the aggregator's input values, because the plan does not merge its states.
+   */
   readonly #takesRows: boolean;
   readonly #resultOf: ((results: readonly unknown[]) => unknown) | undefined;
 

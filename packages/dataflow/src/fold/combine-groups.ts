@@ -35,7 +35,7 @@ export function combineOf(shuffle: Shuffle): Combine | undefined {
 /** Returns the aggregation that a table can do while pairs are emitted. */
 export function numericFoldOf(combine: Combine | undefined): NumericFold | undefined {
   if (typeof combine !== "object") return undefined;
-  // Each value was replaced by 1.
+  // A count becomes a sum, because each emitted value was replaced by 1.
   if (combine.kind === "count") return "sum";
   if (combine.kind === "mean") return "mean";
   if (combine.kind === "all") return isPartial(combine) ? "all" : undefined;

@@ -2,9 +2,10 @@
  * The exact sums of a table. It is the form of `ExactSum` (package `job`) for millions of sums, to which kernels can
  * add too (`assembly/sums.ts`).
  *
- * Intuition: a double has exact sums of whole numbers. For fractions, a second double, the *low*, is nearly always
- * enough. Lows are stored apart from the table's entries, and use no memory as long as nothing is lost. What does not
- * fit into a low goes to a list, the *rests*. When that is full, it is reduced to as few doubles as possible.
+ * Intuition: sums of whole numbers are exact in a double. For fractions, a second double with the rounding
+ * error, the *low*, is nearly always enough. Lows are stored apart from the table's entries, and use no
+ * memory as long as nothing is lost. What does not fit into a low goes to an overflow list, the *rests*. When
+ * that list is full, it is reduced to as few doubles as possible.
  *
  * The memory starts with four 32-bit words: whether there are lows, the number of rests, their maximum, and the
  * address of the lows. Then come the rests, two doubles each: the number of the entry, and the value. Then come the
@@ -16,10 +17,13 @@ import type { GrowingMemory } from "../kernel/kernel.js";
 
 const headBytes = 16;
 const restBytes = 16;
-/** This many entries share the room for one rest. */
+/** The overflow list has room for one value per this many table entries. */
 const entriesPerRest = 8;
 const restsLeast = 32;
-/** A kernel that has started a batch of keys may add up to this many rests beyond the maximum. */
+/**
+ * A kernel that has started a batch of keys may add up to this many values beyond the maximum of the overflow
+ * list.
+ */
 const restsBeyond = 256;
 
 export interface ExactSumsOptions {
@@ -32,7 +36,7 @@ export interface ExactSumsOptions {
 }
 
 export class ExactSums {
-  /** For kernels: the address of this memory, and of the counts, if any. */
+  /** The address of the sums' memory, which kernels need. `countsAt` is that of the counts, if any. */
   readonly at: number;
   readonly countsAt: number;
   readonly #options: ExactSumsOptions;
@@ -144,12 +148,12 @@ export class ExactSums {
     this.#head[1] = count + 1;
   }
 
-  /** Whether there is no room for another rest. */
+  /** Whether the overflow list is full. */
   get isFull(): boolean {
     return this.#head[1]! >= this.#restsMax;
   }
 
-  /** Makes room for more rests. Returns false if little can be gained. */
+  /** Compacts the overflow list if it is full. Returns false if that frees less than half of it. */
   makeRoom(count: number): boolean {
     if (!this.isFull) return true;
     this.settle(count);
@@ -157,8 +161,9 @@ export class ExactSums {
   }
 
   /**
-   * Stores each sum as the fewest doubles, which depend only on its value: the first as the sum, the second as its
-   * low, further ones as rests. Returns false if there are rests.
+   * Stores each sum as the fewest doubles, which depend only on its value: the first in the table's entry,
+   * the second as its rounding error, and further ones in the overflow list. Returns false if that list is
+   * not empty.
    */
   settle(count: number): boolean {
     if (this.#areExact) return true;
@@ -207,8 +212,8 @@ export class ExactSums {
   }
 
   /**
-   * Takes the sums that have rests, or that overflow with their low, out of this form. Infinite sums and `NaN` need
-   * no low.
+   * Removes the sums that two doubles cannot hold, and returns them as `ExactSum` objects by entry. Infinite
+   * sums and `NaN` need no rounding error.
    */
   #takeExactSums(count: number): Map<number, ExactSum> {
     const exactSums = new Map<number, ExactSum>();

@@ -122,7 +122,7 @@ export class HashAggregation {
     if (length > this.#blockRoom) this.#makeBlockRoom(Math.max(length, 2 * this.#blockRoom));
     const at = this.#blockAt;
     bytes.copy(kernel.bytes, at, start, end);
-    // The table needs room for the whole block, because a block that was started cannot be started again.
+    // Grow the table for the whole block first, because the kernel cannot restart a block that it has begun.
     this.#table.expect(records);
     let said = isDone;
     this.#table.withKernel(kernel, () => {

@@ -1,12 +1,12 @@
 /**
- * The storage of an aggregator that gives a result after every row, and so cannot spill. It counts its memory, so that the caller can end
- * the task with an explanation before the heap is full.
+ * The in-memory storage of an aggregator that gives a result after every row, and so cannot spill. It counts
+ * its memory, so that the caller can end the task with an explanation before the heap is full.
  */
 import type { AggregatorRoom } from "@fanfold/job";
 
 /** The heap that an entry of a set takes besides its text. */
 const entryBytes = 64;
-/** A double in an array, which may have grown to twice its length. */
+/** The memory that a double takes in an array, which may have grown to twice its length. */
 const numberBytes = 16;
 
 export class HeldValues implements AggregatorRoom {

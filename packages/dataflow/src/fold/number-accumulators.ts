@@ -1,8 +1,10 @@
 /**
- * Accumulators whose state is a few numbers. Those of all aggregators of a group lie side by side in one typed array, so a row touches one or
- * two cache lines. A value that the numbers cannot hold goes to a state of the aggregator itself.
+ * Accumulators whose state is a few numbers. The numbers of all aggregators of a group lie side by side in
+ * one typed array, so a row touches one or two cache lines. A value that the numbers cannot hold goes to a
+ * fallback state, which the aggregator's own functions manage.
  *
- * A group travels as its numbers or, if it has such a state, as an array with the saved state of all its values.
+ * A group is encoded for the shuffle as its numbers or, if it has a fallback state, as an array with the
+ * saved state of all its values.
  */
 import { type AggregatorPart, type AggregatorRoom, savedOf, thrownInField } from "@fanfold/job";
 import { nextArrayLength, nextNumbers, nextValue } from "../codec/value-decoder.js";
@@ -15,7 +17,10 @@ export interface Cells {
   readonly initial: number[];
 }
 
-/** A longer `topK` is cheaper as objects, because most groups do not fill it. */
+/**
+ * The largest `topK` that is kept in the typed array. A larger one is cheaper as objects, because most groups
+ * do not fill it.
+ */
 export const rankedMax = 16;
 /** Numbers are passed in an array, because V8 puts a double on the heap for a call that it does not inline. */
 const scratch = new Float64Array(rankedMax);
@@ -26,7 +31,10 @@ abstract class NumberStates implements Accumulator {
   protected readonly cells: Cells;
   protected readonly offset: number;
   protected readonly length: number;
-  /** The aggregator's own state for each group that has one. It is empty until one does. */
+  /**
+   * The fallback state of each group with a value that the typed array cannot hold. It is empty until a group
+   * has one.
+   */
   protected others: unknown[] = [];
 
   constructor(part: AggregatorPart, cells: Cells, initial: readonly number[]) {
@@ -47,9 +55,9 @@ abstract class NumberStates implements Accumulator {
 
   abstract add(group: number, value: unknown): void;
   abstract finish(group: number): unknown;
-  /** Adds the numbers of a later state, which are in `scratch`. */
+  /** Merges into a group the numbers of another state, which are in `scratch` and come later in the input. */
   protected abstract mergeNumbers(group: number): void;
-  /** Moves the numbers of a group into its own state, and returns that. */
+  /** Moves the numbers of a group from the typed array into its fallback state, and returns that state. */
   protected abstract settled(group: number): unknown;
 
   write(group: number, encoder: ValueEncoder): void {
@@ -82,7 +90,7 @@ abstract class NumberStates implements Accumulator {
   }
 
   protected setOther(group: number, state: unknown): void {
-    // An array with holes would become a dictionary.
+    // Fill the gap, because V8 would turn an array with holes into a slow dictionary.
     while (this.others.length < group) this.others.push(undefined);
     this.others[group] = state;
   }
@@ -204,8 +212,9 @@ function addExactly(numbers: Float64Array, at: number, values: Float64Array, ind
 }
 
 /**
- * `min`, `max` and `topK`: the best numbers in order, and `NaN` where there is none yet. Of equal values the first wins, so the numbers are
- * always later in the input than the values in the aggregator's own state.
+ * `min`, `max` and `topK`: the best numbers in order, and `NaN` where there is none yet. Of equal values the
+ * first wins, so these numbers must always come later in the input than the values in the group's fallback
+ * state.
  */
 export class Extremes extends NumberStates {
   readonly #sign: number;
@@ -266,10 +275,16 @@ export class Extremes extends NumberStates {
   }
 }
 
-/** Most groups of a large table have few distinct values. With their count, these fill a cache line. */
+/**
+ * The number of distinct values that a group keeps in the typed array. Most groups of a large table have few,
+ * and seven fill a cache line together with their count.
+ */
 const distinctNumbersMax = 7;
 
-/** `countDistinct`: the count and the numbers so far. A group with more numbers, or with other values, has only its own state. */
+/**
+ * `countDistinct`: the count and the distinct numbers so far. A group with more numbers, or with other
+ * values, uses only its fallback state.
+ */
 export class DistinctNumbers extends NumberStates {
   readonly #room: AggregatorRoom | undefined;
 
@@ -332,7 +347,10 @@ export class DistinctNumbers extends NumberStates {
     this.addNumbers(oneGroup, scratch, 0, count);
   }
 
-  /** The numbers stay where they are, as values that the state is known to have. */
+  /**
+   * Returns the group's fallback state, and creates it from the numbers if needed. The numbers stay in the
+   * typed array, as values that the state is known to have.
+   */
   protected settled(group: number): unknown {
     if (this.hasOther(group)) return this.others[group];
     const [{ by }, { numbers }, first] = [this.part, this.cells, this.at(group)];

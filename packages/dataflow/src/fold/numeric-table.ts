@@ -41,7 +41,7 @@ export type NumericFold = "sum" | "min" | "max" | "mean" | "all";
 
 export const entryBytes = 32;
 const inlineBytesMax = 16;
-/** Stands for the length of a key that is not inline. */
+/** The value of an entry's length field if its key is too long to be inline. */
 const longKey = 31;
 const lengthBits = 5;
 const slotsAtFirst = 1 << 13;
@@ -101,7 +101,7 @@ export class NumericTable {
   /** The address of each entry's minimum and maximum; 0 if they are not needed. */
   readonly #extremesAt: number;
   #extremes: Float64Array<ArrayBuffer>;
-  /** The free slot for the latest key that was not found, and its hash. */
+  /** The free slot for the last key that was not found, and that key's hash. */
   #freeSlot = 0;
   #hash = 0;
 
@@ -162,7 +162,7 @@ export class NumericTable {
     return new Float64Array(buffer as ArrayBuffer, byteOffset + this.#extremesAt, count);
   }
 
-  /** Whether kernels can write its entries. */
+  /** Whether kernels can write the table's entries. */
   get isWritable(): boolean {
     return this.#extremesAt === 0;
   }
@@ -400,7 +400,10 @@ export class NumericTable {
     return 0;
   }
 
-  /** Returns false, and does nothing, if there is no room for the rounding error. */
+  /**
+   * Adds a value to an entry. Returns false, and does nothing, if there is no room to store the rounding
+   * error.
+   */
   #accumulate(entry: number, value: number): boolean {
     if (this.#isSum) {
       if (!this.#sums.add(entry, value, this.count)) return false;

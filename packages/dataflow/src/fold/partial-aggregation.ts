@@ -16,7 +16,8 @@ import type { Shuffle } from "../program.js";
 export interface PartialAggregator extends Aggregator<unknown, unknown> {
   readonly isPartial: true;
   /**
-   * The only field that it takes from the emitted values. Just that field is shuffled and passed to `add`.
+   * The only field that the aggregator takes from the emitted values. Just that field is shuffled and passed
+   * to `add`.
    */
   readonly field?: string | undefined;
 }
@@ -32,7 +33,7 @@ export function partialAggregatorOf(shuffle: Shuffle): PartialAggregator | undef
   const { combine, groupBy } = shuffle;
   const reduce: unknown = shuffle.reduce;
   if (shuffle.merges === true) return undefined;
-  // Keys of such jobs hardly repeat.
+  // Jobs with `groupBy` are not aggregated early, because their full keys hardly repeat.
   if (typeof reduce !== "object" || combine !== undefined || groupBy !== undefined) return undefined;
   const aggregator = reduce as Aggregator<unknown, unknown>;
   if (kinds.includes(aggregator.kind)) return { ...aggregator, isPartial: true };
@@ -48,7 +49,10 @@ export function isPartial(fold: unknown): fold is PartialAggregator {
   return typeof fold === "object" && (fold as { readonly isPartial?: unknown }).isPartial === true;
 }
 
-/** Whether the table of numbers stays in use beside other values. It cannot for `min` and `max`, whose ties go by the order of the values. */
+/**
+ * Returns whether numbers may still be aggregated in the table after a value that is not a number. They may
+ * not for `min` and `max`, because ties are decided by the order of the values.
+ */
 export function keepsTable(combine: unknown): boolean {
   if (!isPartial(combine)) return false;
   const kinds = partsOf(combine).map(({ by }) => by.kind);

@@ -1,5 +1,5 @@
 /**
- * Aggregates a frame of rows, which enter at one end and leave at the other.
+ * Aggregates a sliding window frame, whose rows enter at one end and leave at the other.
  *
  * Most aggregators cannot take a value back. So the frame is two stacks: the newer rows with their total, and for each older row the total
  * from it to the last older one. When the older rows have all left, the newer ones take their place. Each row is added twice, whatever the
@@ -58,7 +58,10 @@ export function slidingFrame(by: AnyAggregator, deque: <T>() => SpillingDeque<T>
 class TwoStacks implements SlidingFrame {
   readonly heldBytes = 0;
   readonly #by: AnyAggregator;
-  /** Saved states, with that of the oldest row on top. */
+  /**
+   * For each older row, the saved state of the aggregate from that row to the last older one. The oldest row
+   * is on top.
+   */
   readonly #older: SpillingDeque<Entry>;
   readonly #newer: SpillingDeque<Entry>;
   #state: unknown;
@@ -110,8 +113,8 @@ class TwoStacks implements SlidingFrame {
 }
 
 /**
- * Aggregates the whole frame for each result. One state per row would need memory quadratic in the frame's
- * size.
+ * A frame that keeps its rows, and aggregates all of them for each result. It is for aggregators with growing
+ * states, where one state per row would need quadratic memory.
  */
 class HeldRows implements SlidingFrame {
   heldBytes = 0;

@@ -14,11 +14,13 @@ import type { NumericTable } from "./numeric-table.js";
 const itemBytes = 16;
 /** The offset of the entry's number within an item. */
 const numberOffset = 8;
-/** The kernel sorts items by six digits of eleven bits. */
+/** The number of counters for the kernel's radix sort, which uses six digits of eleven bits. */
 const digitCounters = 6 * 2048;
 /** Space after the last byte, for copies of sixteen bytes at a time. */
 const slackBytes = 64;
-/** A record takes at least two bytes of a block, and two more for its lengths. */
+/**
+ * The maximum number of records in a block. A record takes at least two bytes, and two more for its lengths.
+ */
 const blockRecordsMax = blockBytes / 4 + 1;
 const headBytes = 16;
 
@@ -36,7 +38,7 @@ export interface Lines {
   readonly end: number;
   /** The first entry that is not included. */
   readonly next: number;
-  /** Whether that entry must be written by JavaScript. */
+  /** Whether the kernel stopped at the entry `next` because JavaScript must write it. */
   readonly needsFallback: boolean;
 }
 
@@ -95,7 +97,8 @@ export class SortedEntries {
     let needsFallback = calls.linesNeedFallback() !== 0;
     if (needsFallback && texts === 0) {
       this.#textsOf(next, next + 1);
-      // With its text, the value can be part of the next lines.
+      // If the value is a fraction, the next call passes its text to the kernel, so JavaScript need not write
+      // the entry.
       needsFallback = !this.#hasFractions;
     }
     return { bytes: this.#kernel.bytes, start, end, next, needsFallback };

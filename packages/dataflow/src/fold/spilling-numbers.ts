@@ -22,7 +22,7 @@ export class SpillingNumbers {
     this.#workDir = workDir;
   }
 
-  /** The value must not be `NaN`. */
+  /** Adds a number, which must not be `NaN`. */
   add(value: number): void {
     if (this.#count === heldMax) this.#spill();
     else if (this.#count === this.#held.length) {

@@ -11,18 +11,18 @@ import { type Accumulator, States } from "./accumulator.js";
 
 export class ValueLists implements Accumulator {
   readonly hasObjects = false;
-  /** The values in input order. */
+  /** The encoded values, in input order. */
   readonly #log = new ValueEncoder();
   /** The end position and the group of each value. */
   #ends: Int32Array = new Int32Array(256);
   #groups: Int32Array = new Int32Array(256);
   #count = 0;
-  /** The values whose group is known. */
+  /** The number of leading values whose group is known. */
   #placed = 0;
   #size = 0;
   /** The values sorted by group, with the end position and the count of each group's values. */
   #sorted: { readonly bytes: Buffer; readonly ends: Int32Array; readonly counts: Int32Array } | undefined;
-  /** Set in a reduce task. */
+  /** The aggregator's states. Set only in a reduce task. */
   readonly #states: States | undefined;
 
   constructor(part: AggregatorPart, room: AggregatorRoom | undefined) {
@@ -48,7 +48,7 @@ export class ValueLists implements Accumulator {
     this.#ends[this.#count++] = this.#log.length;
   }
 
-  /** Takes the groups of the rows that have none yet. */
+  /** Assigns group numbers to the values that were appended since the last call. */
   place(groups: Int32Array): void {
     this.#groups.set(groups.subarray(0, this.#count - this.#placed), this.#placed);
     this.#placed = this.#count;

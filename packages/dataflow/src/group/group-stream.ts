@@ -71,7 +71,10 @@ export class GroupStream {
     }
   }
 
-  /** Like a stream's `takeNumbers`. The last of the values remains the current record. */
+  /**
+   * Reads several integer values of the current key at once; see `RecordStream.takeNumbers`. The last of them
+   * remains the current record.
+   */
   takeNumbers(into: Float64Array): number {
     const count = this.#stream.takeNumbers?.(into) ?? 0;
     if (count > 0) this.records += count - 1;

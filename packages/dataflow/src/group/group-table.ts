@@ -29,7 +29,7 @@ const slotsAtFirst = 1 << 13;
 const arenaBytesAtFirst = 1 << 16;
 const groupsAtFirst = 1 << 12;
 
-/** Larger tables are not kept for the next task. */
+/** The size of the largest table that is kept for the next task. */
 const keptBytesMax = 32 * 1024 * 1024;
 /**
  * The last task's table, emptied for reuse. Tasks of a job are alike, and growing a new table each time would

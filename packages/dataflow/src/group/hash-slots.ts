@@ -56,7 +56,10 @@ export class Slots {
 const spanPerKeyMax = 8;
 const noKeys = new Int32Array(0);
 
-/** Integers that lie close together, as ids mostly do, are indices of an array. That is smaller than slots, and needs no probing. */
+/**
+ * A map from 32-bit integers to positive ones. If the keys lie close together, as ids mostly do, they are
+ * used as indices of an array, which is smaller than a hash table and needs no probing.
+ */
 export class IntegerSlots {
   #slots = new Slots();
   #dense: Int32Array = noKeys;
@@ -89,7 +92,10 @@ export class IntegerSlots {
     else this.#slots.add(key, value);
   }
 
-  /** Loads the places of the keys at the odd positions before `end` into the cache. The result only keeps the loads alive. */
+  /**
+   * Loads the slots of the keys at the odd positions before `end` into the processor's cache. The result only
+   * keeps the compiler from dropping the loads.
+   */
   prefetch(keys: Int32Array, end: number): number {
     const { pairs, shift, size } = this.#slots;
     let sum = 0;

@@ -26,7 +26,7 @@ const suspiciousTimes = 1.3;
 const suspiciousRecordsMin = 2_000;
 /** The maximum number of bytes to read, which takes about a tenth of a second. */
 const bytesReadMax: number = 32 * 1024 * 1024;
-/** A key with a smaller share of its partition is not the cause. */
+/** A key is reported as the cause of a large partition only if it has at least this share of its records. */
 const shareMin = 0.1;
 const keyCharsMax = 60;
 const windowBytes: number = 256 * 1024;

@@ -10,16 +10,19 @@ import { KeyEncoder } from "../codec/key-encoder.js";
 import { tagNumber } from "../codec/key-tags.js";
 import { grown, IntegerSlots, Slots, slotOf } from "./hash-slots.js";
 
-/** The most keys that can be staged. */
+/** The maximum number of keys that can be staged, which means queued for one batched look-up. */
 export const stagedKeysMax = 512;
-/** A table with fewer keys is in the processor's cache. */
+/**
+ * The minimum number of keys at which look-ups are prefetched. A smaller table is in the processor's cache
+ * anyway.
+ */
 const prefetchedKeysMin = 2048;
 /** An entry has the key's number and its length in bytes, and then the bytes, padded with zeros to whole words. */
 const headWords = 2;
 
 export class KeyTable {
   size = 0;
-  /** Holds the entries. */
+  /** The memory of the table's entries, as bytes. */
   entryBytes: Buffer = Buffer.alloc(0);
   /** Holds the staged keys. Generated code encodes a key there, between `reserve` and `stageWritten`. */
   bytes: Buffer = Buffer.alloc(0);
@@ -38,10 +41,13 @@ export class KeyTable {
   readonly #integers = new IntegerSlots();
   readonly #encoder = new KeyEncoder();
   #stagedWords: Int32Array = new Int32Array(0);
-  /** For each encoded key: its place, its first word, its length in bytes, and its hash. */
+  /**
+   * Four words per staged encoded key: its index in the batch, its first word, its length in bytes, and its
+   * hash.
+   */
   readonly #staged = new Int32Array(4 * stagedKeysMax);
   #stagedCount = 0;
-  /** For each integer: its place and its value. */
+  /** Two words per staged integer key: its index in the batch, and its value. */
   readonly #stagedIntegers = new Int32Array(2 * stagedKeysMax);
   #integerCount = 0;
 
@@ -59,7 +65,10 @@ export class KeyTable {
     return this.#findEncoded(0);
   }
 
-  /** Stages a key, whose number `intern` will put at `place`. @throws `KEY_UNSUPPORTED` */
+  /**
+   * Queues a key for the next `intern`, which puts the key's number at index `place` of its result. @throws
+   * `KEY_UNSUPPORTED`
+   */
   stage(place: number, key: unknown): void {
     if (typeof key === "number" && (key | 0) === key) {
       this.stageInteger(place, key);
@@ -94,7 +103,10 @@ export class KeyTable {
     return this.stagedBytes;
   }
 
-  /** Stages the key that ends at `end`. It must not be a 32-bit integer. */
+  /**
+   * Like `stage`, for a key that the caller has written into `bytes`, up to `end`. It must not be a 32-bit
+   * integer.
+   */
   stageWritten(place: number, end: number): void {
     const at = 4 * this.#stagedCount++;
     const start = this.stagedBytes;
@@ -104,7 +116,10 @@ export class KeyTable {
     this.stagedBytes = (end + 3) & ~3;
   }
 
-  /** Puts the number of each staged key at its place, and adds those that are new. */
+  /**
+   * Looks up all staged keys, adds those that are new, and writes each key's number to its index in
+   * `numbers`.
+   */
   intern(numbers: Int32Array): void {
     if (this.#integerCount > 0) this.#internIntegers(numbers);
     if (this.#stagedCount === 0) return;
@@ -183,7 +198,11 @@ export class KeyTable {
     this.touched = sum;
   }
 
-  /** @param place of a key in `#staged` */
+  /**
+   * Returns the number of a staged key; -1 if it is not in the table.
+   *
+   * @param place the position of the key's four words in `#staged`
+   */
   #findEncoded(place: number): number {
     const from = this.#staged[place + 1]!;
     const length = this.#staged[place + 2]!;
@@ -202,7 +221,7 @@ export class KeyTable {
     return -1;
   }
 
-  /** Returns the position of the entry. */
+  /** Adds an entry for a key, and returns the entry's position. */
   #addEntry(given: Int32Array, from: number, length: number): number {
     const at = this.#used;
     const count = (length + 3) >> 2;

@@ -2,13 +2,17 @@
 import { readFileSync } from "node:fs";
 import { env, execArgv } from "node:process";
 
-/** V8 reserves 10 GiB for each instance, and a task has several that the garbage collector frees late. */
+/**
+ * The minimum address space for using WebAssembly. V8 reserves 10 GiB for each instance, and a task has
+ * several that the garbage collector frees late.
+ */
 const addressBytesMin = 128 * 2 ** 30;
 
 let hasRoom: boolean | undefined;
 
 export function hasRoomForWasm(): boolean {
-  // With this flag V8 reserves only what it can get.
+  // With `--disable-wasm-trap-handler`, V8 reserves only the address space that it can get, so any limit is
+  // fine.
   hasRoom ??=
     `${execArgv} ${env["NODE_OPTIONS"]}`.includes("--disable-wasm-trap-handler") ||
     addressLimit() >= addressBytesMin;

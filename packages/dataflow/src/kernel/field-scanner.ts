@@ -49,11 +49,20 @@ export type FieldLayout =
 export interface CellLayout {
   /** The decimal separator. With a comma, points may separate thousands. */
   readonly decimal: "." | ",";
-  /** Whether `1.234` is left to the fallback, because the meaning of the point is not known yet. */
+  /**
+   * Whether the kernel leaves a number such as `1.234` to the JavaScript parser, because it is not yet known
+   * whether the point separates decimals or thousands.
+   */
   readonly isDecimalOpen: boolean;
-  /** With a decimal comma: the fields, by index, whose `1.234` is left to the fallback. */
+  /**
+   * With a decimal comma: the indexes of the fields in which the kernel leaves a number such as `1.234` to
+   * the JavaScript parser.
+   */
   readonly openFields: readonly number[];
-  /** A row is left to the fallback if this text field holds one of these names. No name is empty. */
+  /**
+   * Detects repeated header rows: a row is left to the JavaScript parser if this text field holds one of
+   * these names. No name is empty.
+   */
   readonly header?: { readonly field: number; readonly names: readonly string[] } | undefined;
   /** The texts that mean a missing value, besides the empty one. None of them is a number. */
   readonly nulls: readonly string[];
@@ -73,7 +82,7 @@ export interface Scan {
   readonly records: number;
   /** Where the scan stopped, as an address. */
   readonly end: number;
-  /** Whether it stopped before a line that it cannot read. */
+  /** Whether the scan stopped before a line that the kernel cannot read. */
   readonly needsFallback: boolean;
 }
 
@@ -90,7 +99,7 @@ export class FieldScanner {
   readonly #headerAt: number;
   readonly #comment: { readonly at: number; readonly bytes: number };
 
-  /** Lays out its columns in the memory of `kernel`. */
+  /** Allocates the scanner's columns in the memory of `kernel`. */
   constructor(kernel: Kernel, layout: FieldLayout) {
     this.#kernel = kernel;
     this.#layout = layout;

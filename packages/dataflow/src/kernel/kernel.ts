@@ -11,7 +11,10 @@ import { hasRoomForWasm } from "./address-space.js";
 import { instantiate, wasmPageBytes, webAssembly } from "./instantiate.js";
 import { kernelBinary } from "./kernel-binary.js";
 
-/** Addresses are returned as signed numbers; `>>> 0` corrects those beyond 2 GiB. */
+/**
+ * The exports of the WebAssembly module. Addresses are returned as signed numbers; `>>> 0` corrects those
+ * beyond 2 GiB.
+ */
 export interface KernelCalls {
   readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): number };
   useTable(
@@ -233,13 +236,14 @@ export class Kernel implements GrowingMemory {
     try {
       memory.grow(Math.max(pages, growthPages));
     } catch (error) {
-      // This happens if the system reserves no more memory than it has, or the kernel's address space is nearly full.
+      // The large step can fail if the system does not overcommit memory, or the address space is nearly
+      // full. Grow only by the needed pages then.
       if (pages >= growthPages) throw error;
       memory.grow(pages);
     }
   }
 
-  /** Frees what was allocated since `mark` was taken, and removes the listeners of that time. */
+  /** Frees what was allocated since `mark` was taken, and removes the listeners that were added since. */
   rewind(mark: KernelMark): void {
     this.#next = mark.next;
     this.#listeners.length = mark.listeners;
@@ -289,7 +293,9 @@ const smallPool = { kernelsMax: 8, usedBytesMax: 32 * 1024 * 1024 } as const;
 /** Memory never shrinks, so a kernel with more memory than this is not pooled. */
 const keptBytesMax = 1024 * 1024 * 1024;
 
-/** Takes a kernel from the pool, or creates one. Returns `undefined` if there are none. */
+/**
+ * Takes a kernel from the pool, or creates one. Returns `undefined` if kernels are turned off or unavailable.
+ */
 export function takeKernel(): Kernel | undefined {
   if (!areKernelsOn()) return undefined;
   return kept.pop() ?? new Kernel();
@@ -303,7 +309,10 @@ export function returnKernel(kernel: Kernel): void {
   if (hasRoom && kernel.bytes.length <= keptBytesMax) kept.push(kernel);
 }
 
-/** Releases a kernel and all pooled ones, so that their memory returns to the system, unless it is little: for work that needs no kernels. */
+/**
+ * Returns a kernel, and empties the pool unless it holds little memory, so that the system gets that memory
+ * back. Use it before work that needs no kernels.
+ */
 export function dropKernel(kernel: Kernel): void {
   returnKernel(kernel);
   if (usedBytesOf(kept) > smallPool.usedBytesMax) kept.length = 0;

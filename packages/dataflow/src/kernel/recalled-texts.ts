@@ -6,7 +6,10 @@
 import { textAt } from "../codec/native-text.js";
 import type { Kernel } from "./kernel.js";
 
-/** Small enough for the frequent slots to stay in the CPU cache. Must match the kernel's layout. */
+/**
+ * The number of cache slots. It is small enough for the frequent slots to stay in the CPU cache, and must
+ * match the kernel's layout.
+ */
 const slotCount = 16_384;
 const slotBytes = 64;
 const restBytes = 192;
@@ -27,7 +30,7 @@ export class RecalledTexts {
   /** For each column, how many more batches bypass the cache. */
   readonly #pauses: number[] = [];
 
-  /** For columns of at most `recordsMax` texts. */
+  /** Creates a cache for columns of at most `recordsMax` texts. */
   constructor(kernel: Kernel, recordsMax: number) {
     this.#kernel = kernel;
     this.#foundAt = kernel.allocate(recordsMax * 2);
@@ -59,7 +62,7 @@ export class RecalledTexts {
 
   #made(places: Uint32Array, count: number): (string | undefined)[] {
     const { bytes } = this.#kernel;
-    // A loop: `Array.from` takes several times as long.
+    // Use a loop, because `Array.from` takes several times as long.
     const texts = new Array<string | undefined>(count);
     for (let i = 0; i < count; i++) {
       const start = places[2 * i]!;

@@ -7,9 +7,9 @@ import type { Kernel } from "./kernel.js";
 
 /** Matches one class, in brackets or as an escape, followed by `+`. */
 const repeatedClass = /^(?:\\[dDsSwW]|\[(?:[^\\\]]|\\.)*\])\+$/;
-/** Equivalent to `\w+`, which is greedy. */
+/** A pattern that is treated as `\w+`, to which it is equivalent because `+` is greedy. */
 const wholeWord = "\\b\\w+\\b";
-/** Only valid with the flag `u`. */
+/** Matches one repeated Unicode property, such as `\p{L}+`, which is only valid with the flag `u`. */
 const repeatedProperty = /^\\[pP]\{[^}]+\}\+$/;
 const asciiEnd = 0x80;
 const surrogates = { first: 0xd800, last: 0xdfff };
@@ -20,7 +20,10 @@ const codePoints = 0x110000;
 const pageCharacters = 0x1000;
 const pageBytes: number = pageCharacters / 8;
 const pages: number = codePoints / pageCharacters;
-/** The result of `markWords` if it needed no missing page. */
+/**
+ * The result of the kernel's `markWords` if it has finished. Any other result is a page of characters that it
+ * needs first.
+ */
 const isMarked = -1;
 
 export class WordClass {
@@ -49,7 +52,7 @@ export class WordClass {
     const { flags } = given;
     const source = given.source === wholeWord ? "\\w+" : given.source;
     const isUnicode = flags.includes("u");
-    // With `v`, a class may hold strings.
+    // Refuse the flag `v`, with which a class may match strings of several characters.
     if (flags.includes("v")) return undefined;
     if (!repeatedClass.test(source) && !(isUnicode && repeatedProperty.test(source))) return undefined;
     const pattern = new RegExp(source, `${flags}g`);
@@ -57,7 +60,7 @@ export class WordClass {
     const { first, last } = surrogates;
     const all = textOf(first, last + 1);
     const taken = (all.match(pattern) ?? []).join("").length;
-    // Otherwise it could match half of a surrogate pair.
+    // The class must contain all surrogates or none, so that it cannot match half of a surrogate pair.
     return taken === 0 || taken === all.length ? new WordClass(pattern, taken > 0) : undefined;
   }
 
@@ -96,7 +99,7 @@ export class WordMarker {
   readonly #marksAt: number;
   #class: WordClass | undefined;
 
-  /** For texts of at most `bytesMax`. */
+  /** Creates a marker for texts of at most `bytesMax` bytes. */
   constructor(kernel: Kernel, bytesMax: number) {
     this.#kernel = kernel;
     this.#asciiAt = kernel.allocate(16);

@@ -75,7 +75,7 @@ export class JoinedGroups {
     return true;
   }
 
-  /** A side that has the current key. */
+  /** The stream of a side that has the current key. */
   get current(): GroupStream {
     return (this.#order <= 0 ? this.#left : this.#right).groups;
   }

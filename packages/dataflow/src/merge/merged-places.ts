@@ -22,7 +22,9 @@ export class MergedPlaces implements PlaceSource {
   readonly #keptAt: number;
   #hasBegun = false;
 
-  /** `readers` read into the memory of `kernel`. Their order is the order of equal keys. */
+  /**
+   * Merges `readers`, which must read into the memory of `kernel`. Equal keys keep the order of the readers.
+   */
   constructor(kernel: Kernel, readers: readonly BlockReader[]) {
     this.kernel = kernel;
     this.#readers = readers;

@@ -23,7 +23,7 @@ export class MergedStream implements RecordStream {
   readonly #prefixes: Float64Array;
   #winner = -1;
 
-  /** The order of `sources` is the order of equal keys. */
+  /** Merges `sources`. Equal keys keep the order of their sources. */
   constructor(sources: readonly RecordStream[]) {
     this.#sources = sources;
     this.#views = sources.map((source) => source.view);
@@ -89,7 +89,8 @@ export class MergedStream implements RecordStream {
     if (prefixA === Number.POSITIVE_INFINITY) return a < b;
     const viewA = this.#views[a]!;
     const viewB = this.#views[b]!;
-    // Equal prefixes can be skipped, unless a key is shorter and was padded with zeros.
+    // Skip the equal prefixes in the comparison, unless a key is shorter than the prefix and was padded with
+    // zeros.
     const isLonger =
       viewA.keyEnd - viewA.keyStart > prefixBytes && viewB.keyEnd - viewB.keyStart > prefixBytes;
     const skipped = isLonger ? prefixBytes : 0;

@@ -35,8 +35,8 @@ export interface MergeOptions {
   /** The folder for the runs of extra passes. */
   readonly workDir: string;
   /**
-   * The prefix of their file names. A task may merge its input and its own spills in one folder. Default:
-   * `merge`.
+   * The prefix of the runs' file names, because a task may merge its input and its own spills in one folder.
+   * Default: `merge`.
    */
   readonly runName?: string;
   /** Combines the records of extra runs. The result of the merge itself is not combined. */
@@ -95,7 +95,7 @@ export class PartitionMerge {
     return this.#opened.stream;
   }
 
-  /** The number of different keys so far, if a kernel merges. */
+  /** The number of distinct keys merged so far. It is counted only if a kernel does the merge. */
   get keys(): number {
     return this.#opened.keys();
   }
@@ -113,7 +113,8 @@ export class PartitionMerge {
   async #open(slices: readonly SegmentSlice[]): Promise<void> {
     const { partition } = this.#options;
     let sources = slices.filter((slice) => slice.end > slice.start).map((slice) => probe(slice, partition));
-    // If keys repeat, there is little to merge, and kernels cannot read the blocks.
+    // Merge in JavaScript if any source stores each key only once. Kernels cannot read such blocks, and there
+    // is little to merge.
     if (sources.some((source) => source.isGrouped)) this.#options = { ...this.#options, kernel: undefined };
     for (;;) {
       const groups = groupsWithin(sources, this.#options);
@@ -174,7 +175,10 @@ function probe(slice: SegmentSlice, partition: number): ProbedSlice {
   return { slice, isGrouped, rawBytes };
 }
 
-/** Returns `undefined` also for a damaged header, which a reader then reports. */
+/**
+ * Returns the header of a slice's first block, if the slice is in memory. Returns `undefined` if it is not,
+ * or if the header is damaged, which a reader reports later.
+ */
 function cachedHeaderOf({ start, end, cached }: SegmentSlice): BlockHeader | undefined {
   if (cached === undefined || end - start < blockHeaderBytes) return undefined;
   const at = start - cached.start;
@@ -213,7 +217,7 @@ function groupsWithin(
   let weight = 0;
   for (const source of sources) {
     const isFull = cost + costOf(source) > memoryBytes || weight >= mergeSourcesMax;
-    // With fewer than two sources per group, the passes would not end.
+    // Put at least two sources in each group, because the merge passes would otherwise never end.
     if (isFull && group.length >= 2) {
       groups.push(group);
       group = [];

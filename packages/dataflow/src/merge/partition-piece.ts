@@ -19,7 +19,7 @@ import { SegmentWriter } from "../segment/segment-writer.js";
 
 export interface PieceOptions {
   readonly partition: number;
-  /** For copies of the blocks that belong to the piece only in part. */
+  /** The folder for copies of the blocks that belong to the piece only in part. */
   readonly workDir: string;
 }
 
@@ -198,7 +198,10 @@ function blocksOf(slice: SegmentSlice, partition: number): readonly PlacedBlock[
   }
 }
 
-/** Whole blocks are read in place. */
+/**
+ * Returns the slices with a segment's records from `from` to `to`. Whole blocks are read in place, and
+ * partial ones are copied.
+ */
 function slicesBetween(
   segment: SearchedSegment,
   from: Place,

@@ -22,7 +22,7 @@ export function columnOutput({ write, writeColumns }: RowOutput): Operator {
       const sources = cells.map(([, { source }]) => source?.values ?? "undefined");
       const flush = `${name}.flush([${sources.join()}], position);`;
       const values = cells.map(([, { code: value, source }]) => source?.index ?? code.compute(value));
-      // An object could be modified before the batch is written.
+      // Write the row by itself if it holds an object, which could be modified before the batch is written.
       const obstacles = cells.map(([, { source }], n) =>
         source === undefined
           ? `(typeof ${values[n]} === "object" && ${values[n]} !== null)`
@@ -43,9 +43,9 @@ export function columnOutput({ write, writeColumns }: RowOutput): Operator {
 
 class PendingColumns {
   count = 0;
-  /** For each row: the row of the input that it comes from. */
+  /** For each row of the batch, the index of the input row that it comes from. */
   readonly inputRows = new Int32Array(batchRowsMax);
-  /** For each field: its indices, or else its values. */
+  /** For each field, the indices into its source column; or its values, if it has no such column. */
   readonly lists: readonly (Int32Array | unknown[])[];
   readonly #cells: readonly (readonly [string, Cell])[];
   readonly #output: Required<RowOutput>;
@@ -68,7 +68,8 @@ class PendingColumns {
     });
     const batch: ColumnBatch = { count, columns };
     if (this.#output.writeColumns(batch)) return;
-    // The writer may refuse one of the rows, and the error must name its record.
+    // Write the rows one by one, because the writer may refuse one of them, and the error must name its
+    // record.
     const current = position.index;
     for (const [index, row] of rowsOf(batch).entries()) {
       position.index = this.inputRows[index]!;

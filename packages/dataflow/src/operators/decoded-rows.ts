@@ -1,7 +1,7 @@
 /**
  * The rows that a task reads from a shuffle, gathered as columns for a generated loop. No row is made, and text stays bytes.
  *
- * Columns hold no objects. With the first row that has one, the task goes back to single rows.
+ * Columns cannot hold objects. At the first row that contains one, the task goes back to passing single rows.
  */
 import { copyBytes } from "../codec/compare-bytes.js";
 import { decodeKeyAt } from "../codec/key-decoder.js";
@@ -60,7 +60,10 @@ export abstract class DecodedRows implements PendingRows {
     this.deliver(decodedRowsMax);
   }
 
-  /** Counts a row whose fields are in the columns. An error names the current key of `groups`, or else the row. */
+  /**
+   * Adds to the batch a row whose fields were written to the columns. If the row fails later, the error names
+   * the current key of `groups`, or the row itself without `groups`.
+   */
   protected endRow(groups: GroupStream | undefined): void {
     if (groups !== undefined) {
       const [{ keyBytes, keyLength }, at] = [groups, this.#keyEnds[this.count]!];

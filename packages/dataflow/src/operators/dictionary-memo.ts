@@ -1,7 +1,10 @@
 /** Remembers a number for each combination of dictionary entries, so that generated code looks up a key once per entry, and not per row. */
 import type { Cell, Code } from "./row-code.js";
 
-/** With more combinations than this, most would be new in each row group. */
+/**
+ * The maximum number of combinations of dictionary entries. With more, most would be new in each row group,
+ * so caching would not help.
+ */
 const slotsMax = 2 ** 15;
 
 export class DictionaryMemo {

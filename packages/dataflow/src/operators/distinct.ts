@@ -4,7 +4,10 @@ import type { StepOf } from "@fanfold/planner";
 import { thrownByUser } from "../user-error.js";
 import type { OperatorKind } from "./operator.js";
 
-/** Longer rows are compared by their SHA-256, because a key has a limit and would double their size. */
+/**
+ * The length of the longest row that is its own key. Longer rows are compared by their SHA-256, because keys
+ * have a size limit and would double the data.
+ */
 const keyCharsMax = 200;
 
 export const distinct: OperatorKind<StepOf<"distinct">> = {
@@ -25,7 +28,7 @@ export const distinct: OperatorKind<StepOf<"distinct">> = {
       try {
         push(row);
       } catch (thrown) {
-        // The key is the engine's own, and means nothing to the user.
+        // Name the row in the error, because the key is internal and means nothing to the user.
         throw thrownByUser(thrown, { function: "reduce", subject: "a function", row });
       }
     },

@@ -25,14 +25,17 @@ const double = new Float64Array(1);
 const halves = new Int32Array(double.buffer);
 
 export class EncodingCode {
-  /** The variable of the position. */
+  /** The name of the generated variable that holds the write position. */
   readonly at: string;
   readonly #code: Code;
   readonly #bytes: string;
   readonly #view: string;
   readonly #giveUp: string;
 
-  /** Writes the code of `encode`, for so many cells. `fallback` is the code for a row that it cannot encode. */
+  /**
+   * Generates code that encodes `cells` values into `target`, using `encode` for its body. `fallback` is the
+   * code for a row that it cannot encode.
+   */
   static write(
     code: Code,
     { target, cells, fallback }: { target: EncodedTarget; cells: number; fallback: string },
@@ -61,7 +64,7 @@ export class EncodingCode {
     this.#view = code.compute(`${target}.view`);
   }
 
-  /** Several parts make a tuple. A missing part is `null`. */
+  /** Generates the code that encodes a key. Several parts make a tuple, and a missing part becomes `null`. */
   key(parts: readonly Cell[]): void {
     const [code, { at }, bytes, view] = [this.#code, this, this.#bytes, this.#view];
     const isTuple = parts.length > 1;
@@ -96,7 +99,8 @@ export class EncodingCode {
   /** Encodes the object that has these fields. Each name counts as a cell, and must have at most `nameCharsMax` characters. */
   fields(cells: ReadonlyMap<string, Cell>): void {
     this.#put(valueObject, cells.size);
-    // An object has names that are numbers first.
+    // Go through an object, so that fields with numeric names come first, as they do in any JavaScript
+    // object.
     for (const [name, cell] of Object.entries(Object.fromEntries(cells))) {
       const encoded = Buffer.concat([encodeValue(name), Buffer.alloc(3)]);
       for (let i = 0; i + 3 < encoded.length; i += 4)

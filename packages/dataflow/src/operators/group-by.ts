@@ -43,7 +43,10 @@ export const groupBy: OperatorKind<Step> = {
         }),
     };
   },
-  /** The rows come from a `groupBy` with the same fields, so each is a group. */
+  /**
+   * Used without a shuffle when the rows come from a `groupBy` with the same fields, so that each row is a
+   * whole group.
+   */
   run({ fields, results, aggregators }, next) {
     const [getters, compiled] = [fields.map(getterOf), aggregators.map(compiledAggregator)];
     const sources = [...fields, ...results].map((name, field) => ({ name, from: 0 as const, field }));
@@ -142,7 +145,7 @@ export const groupBy: OperatorKind<Step> = {
 };
 
 interface Aggregation {
-  /** Computes a list of all results, unless there is only one aggregator. */
+  /** The aggregator that computes a list of all results, or the step's only aggregator. */
   readonly by: AnyAggregator;
   /**
    * If set, the results end with one count per key field: the rows of the group in which it is `null` rather
@@ -165,7 +168,8 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
   const { schema } = pipeline.steps[of]!;
   const hasMissingKeys = fields.some((field) => schema?.get(field)?.isOptional !== false);
   const canMerge = stage.merges?.includes(id) === true;
-  // Sums of one number have a form of their own, which only pays if a kernel reads the input.
+  // Prefer the shuffle format for plain numeric sums only if a kernel reads the input, or if states cannot be
+  // merged.
   const prefersNumbers = !hasMissingKeys && (!canMerge || isReadByKernel(pipeline, of));
   if (prefersNumbers && aggregators.every(({ kind }) => kind === "count") && aggregators.length <= 1)
     return { by: count(), hasMissingKeys, project: () => 1 };
@@ -216,17 +220,20 @@ function isReadByKernel({ steps, sources }: Place["pipeline"], id: number): bool
   return step.type === "input" && ["csv", "jsonLines"].includes(sources[step.source]!.reader.kind);
 }
 
-/** Kernels add up the values of a key on both sides of the shuffle, if a sum is all that is asked for. */
+/**
+ * Returns the aggregation for a step that asks only for one sum; `undefined` for any other. Kernels can
+ * compute such a sum on both sides of the shuffle.
+ */
 function plainSumOf([only, ...others]: readonly AnyAggregator[]):
   | Omit<Aggregation, "hasMissingKeys">
   | undefined {
   if (others.length > 0 || !isComposition(only) || only.parts.length > 1) return undefined;
   const [{ by, field, of = getterOf(field ?? "") }] = only.parts as readonly [AggregatorPart];
-  // `all()` of one aggregator puts its result into an object.
+  // The result must be the bare sum, but `all()` of one aggregator puts it into an object.
   if (by.kind !== "sum" || only.resultOf([0]) !== 0) return undefined;
   const project = (row: unknown): unknown => {
     const value = of(row as never);
-    // The reducer would refuse it too, but could name neither row nor field.
+    // Check the value here. The reducer would refuse it too, but could name neither its row nor its field.
     if (typeof value !== "number") {
       try {
         by.add(by.initial() as never, value);

@@ -10,10 +10,10 @@ import type { Operator } from "./operator.js";
 export interface GroupedColumnsOptions {
   readonly fields: readonly string[];
   readonly results: readonly string[];
-  /** Whether an aggregate is a list of the results, and not the only one. */
+  /** Whether each key's aggregate is a list of results. If not, it is the step's only result. */
   readonly isList: boolean;
   readonly keys: KeyCheck;
-  /** Returns the field of a row for a part of its key. */
+  /** Converts a part of a group's key back to the value of its field in the result row. */
   restored(part: unknown, index: number, aggregate: unknown): unknown;
 }
 

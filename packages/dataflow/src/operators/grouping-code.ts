@@ -11,9 +11,9 @@ export interface GroupedRow {
   readonly cells: readonly Cell[];
   readonly key: string;
   readonly parts: readonly AggregatorPart[];
-  /** The table has further parts, which count for each cell of the key how often it is `null`. */
+  /** Set if the aggregator has extra parts, which count for each key field how often it is `null`. */
   readonly hasMissingKeys: boolean;
-  /** The table's check expects the list of what the parts take, and not the row. */
+  /** Set if the table's field check expects the list of the aggregators' inputs instead of the row. */
   readonly isProjected: boolean;
 }
 

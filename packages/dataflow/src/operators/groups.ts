@@ -21,7 +21,7 @@ export const groups: OperatorKind<StepOf<"groups">> = {
     return {
       reduce(key, values) {
         keys.see(key);
-        // A value's function may fail for an empty input, which has no groups.
+        // Compute the side values at the first group, because their functions may fail for an empty input.
         sides ??= at.sides(side);
         pushAll(run(key, values, sides, at.context));
       },

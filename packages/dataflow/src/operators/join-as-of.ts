@@ -55,7 +55,7 @@ export const joinAsOf: OperatorKind<StepOf<"joinAsOf">> = {
     const [merge, push] = [mergerOf(step, at), namingRow(next.push)];
     const [isSameGroup, isSamePlace] = [sameIn(by), sameIn([...by, otherOn])];
     const [placeOf, otherPlaceOf] = [getterOf(on), getterOf(otherOn)];
-    // Only here do the types of both sides meet.
+    // Check the key types here, the only place that sees the rows of both sides.
     const groups = by.map(getterOf);
     const keys = new KeyCheck(at.task.observer, `"${name}"`, "join");
     const see = (row: FieldValues, place: unknown): void => {

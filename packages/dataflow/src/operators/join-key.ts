@@ -20,7 +20,7 @@ export class JoinKey {
     this.#getters = this.#fields.map(getterOf);
   }
 
-  /** Returns `undefined` if a part of the key is missing. */
+  /** Returns a row's join key; `undefined` if a part of the key is missing. */
   of(given: unknown): unknown {
     const row = flatRow(given, this.#label);
     if (this.#check.isOpen) this.#check.see(row);
@@ -29,13 +29,16 @@ export class JoinKey {
     return key.includes(undefined) ? undefined : key;
   }
 
-  /** Returns the same in generated code. */
+  /** Like `of`, but generates code that computes the key. */
   generate(row: RowCode, code: Code): KeyCode {
     code.flat(row, this.#label, this.#check);
     return this.#keyCode(row, code);
   }
 
-  /** Returns the variable of a number of at least -1 that depends only on the key, such as its entry in a table. */
+  /**
+   * Generates code that computes `numberOf` for the row's key, such as its entry in a table, and returns the
+   * variable with the result. The number must be at least -1 and depend only on the key.
+   */
   lookUp(row: RowCode, code: Code, numberOf: (key: string) => string, canRemember: boolean): string {
     code.flat(row, this.#label, this.#check);
     const known = memoCode(canRemember ? this.#fields.map((field) => row.cell(field)) : [], code);
@@ -71,7 +74,7 @@ export class JoinKey {
   }
 }
 
-/** The cells of a key, the code of whether none is missing, and the code of the key in that case. */
+/** A join key in generated code: its parts, the condition that none is missing, and the key if that holds. */
 export interface KeyCode {
   readonly parts: readonly Cell[];
   readonly isPresent: string;
@@ -84,7 +87,10 @@ export function keyPart(value: unknown, step: string, field: string): unknown {
   return typeof value === "bigint" ? narrowed(value) : value;
 }
 
-/** A bigint matches the number of the same value, as integers of different widths do in SQL. */
+/**
+ * Converts a bigint to the number with the same value, if there is one, so that the two match as integers of
+ * different widths do in SQL.
+ */
 function narrowed(value: bigint): unknown {
   const number = Number(value);
   return Number.isSafeInteger(number) || (Number.isFinite(number) && BigInt(number) === value)

@@ -1,4 +1,7 @@
-/** `joinOn`: by sorting both sides or, if one side is broadcast, by a table of it in each task of the other. */
+/**
+ * Runs `joinOn` as a sort-merge join or, if one side is broadcast, as a hash join in each task of the other
+ * side.
+ */
 import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { RecordBuffer } from "../collect/record-buffer.js";
@@ -97,7 +100,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
             code.pass(given, row),
           ),
       };
-    // The matches of one row share its values.
+    // Copy the joined rows if they may be modified, because all matches of one row share its values.
     const next: Operator = at.mayBeModified && !table.isUnique ? copying(given, at) : given;
     const carried = carriedAt(at);
     const carry = carrier(carried?.[1 - small]);
@@ -156,7 +159,10 @@ function copying({ push }: Operator, { id, pipeline }: Place): Operator {
   return { push: (row) => shared.pass(row, push) };
 }
 
-/** Returns a function that gives the form in which a row travels: as it is, or as the values of some fields. */
+/**
+ * Returns a function that converts a row to the form in which it is shuffled: the row itself, or the values
+ * of `fields`.
+ */
 function carrier(fields: readonly string[] | undefined): (row: unknown) => unknown {
   if (fields === undefined) return (row) => row;
   const getters = fields.map(getterOf);

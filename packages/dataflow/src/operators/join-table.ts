@@ -22,11 +22,13 @@ import { sharedTable } from "./shared-tables.js";
 
 type Columns = readonly Omit<Column, "name">[];
 
-/** An entry is a number, or -1 for none. */
+/**
+ * A look-up table of a join's broadcast side. Its rows are addressed by entry numbers, and -1 means no entry.
+ */
 export interface JoinTable {
   /** Whether no key has several rows. */
   readonly isUnique: boolean;
-  /** If set, `next` and `row` work for any entry, at any time. */
+  /** Whether the table is in memory. If so, `next` and `row` work for any entry at any time. */
   readonly isInMemory: boolean;
   first(key: unknown): number;
   /** Returns the next entry of the key that `first` was given last. */
@@ -36,7 +38,9 @@ export interface JoinTable {
   columns?(width: number): Columns | undefined;
 }
 
-/** The memory that an entry takes besides its bytes. Like those, it is measured against the limit for values. */
+/**
+ * The memory that an entry takes besides its key and value. It counts towards the size limit for side values.
+ */
 const entryBytes = 16;
 
 export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): JoinTable {
@@ -53,8 +57,8 @@ export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): Joi
     table.flush();
     return true;
   };
-  // Key types are checked across the stage. Each attempt reports them, because it may be the only accepted
-  // one of its process.
+  // Keep the key types with the shared table. They are checked across the stage, and every attempt must
+  // report them, since the attempt that built the table may not be accepted.
   const held = sharedTable(at.table()!, () => {
     const table = new MemoryTable(bytesMax);
     return fill(table) ? Object.assign(table, { keyTypes: keys.types() }) : undefined;
@@ -66,7 +70,7 @@ export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): Joi
   const message = (outcome: string): string =>
     `The broadcast side of ${step} does not fit in an eighth of --memory, so ${outcome}. Increase --memory, or remove broadcast() if the side has it.`;
   if (canFallBack === true) {
-    // With `function`, the message is not blamed on the user's code.
+    // Setting `function` keeps the error from being wrapped as a failure of the user's code.
     const details = { fallsBack: true, function: "setup" };
     throw new FanfoldError("VALUE_TOO_LARGE", message("the job shuffles both sides of its joins instead"), {
       details,
@@ -79,14 +83,17 @@ export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): Joi
   return stored;
 }
 
-/** Rows are decoded when they first match. */
+/** A join table in memory. Rows are decoded when they first match. */
 class MemoryTable implements JoinTable {
   isUnique = true;
   readonly isInMemory = true;
   readonly #bytesMax: number;
   readonly #index = new KeyTable();
   #count = 0;
-  /** By entry: the number of its key until the table is linked, and then the next entry of that key. */
+  /**
+   * For each entry, the next entry with the same key. Until `flush` has linked the entries, it holds the
+   * number of the entry's key instead.
+   */
   #nexts: Int32Array = new Int32Array(stagedKeysMax);
   #starts: Int32Array = new Int32Array(stagedKeysMax + 1);
   /** The first entry of each key, indexed by the key's number. */
@@ -98,11 +105,11 @@ class MemoryTable implements JoinTable {
   #used = 0;
 
   constructor(bytesMax: number) {
-    // Positions have 31 bits.
+    // Limit the table to 1 GiB, because positions in it must fit into 31 bits.
     this.#bytesMax = Math.min(bytesMax, 2 ** 30);
   }
 
-  /** Returns false if the table is full. */
+  /** Adds a row of the broadcast side. Returns false if the table is full. */
   add({ bytes, keyStart, keyEnd, valueStart, valueEnd }: RecordView): boolean {
     this.#used += entryBytes + keyEnd - keyStart + valueEnd - valueStart;
     if (this.#used > this.#bytesMax) return false;
@@ -176,7 +183,10 @@ export function holdsScalars(row: unknown): boolean {
   return true;
 }
 
-/** Before each record: the position of the one before it in its bucket, and the lengths of its key and its value. */
+/**
+ * The size of a record's header: the position of the previous record in its bucket, and the lengths of its
+ * key and value.
+ */
 const headBytes = 16;
 const readBytes = 512;
 const pendingBytesMax = 2 ** 20;

@@ -22,7 +22,7 @@ export const join: OperatorKind<StepOf<"join">> = {
     });
     return {
       ...pairs,
-      // The value is made only for a key that passes.
+      // The generated code builds a pair's value only if its key passes the filter.
       generate: ({ pair, code: row }, code) =>
         code.line(
           pair === undefined
@@ -40,7 +40,10 @@ export const join: OperatorKind<StepOf<"join">> = {
   },
 };
 
-/** Returns the work of a `reduce` and its `mapValues`, if the join does it for this side. */
+/**
+ * Returns the aggregation that the join itself does for one side: a `reduce` and the `mapValues` steps after
+ * it. Returns `undefined` if there is none.
+ */
 function foldOf(side: number, at: Place): JoinSpec["folds"][number] {
   const { steps } = at.pipeline;
   const [id, ...later] = foldedChain(at.pipeline, side, at.stage.folds ?? []);

@@ -14,7 +14,10 @@ import type { Operator } from "./operator.js";
  * columns.
  */
 const held = {};
-/** Rows of a key that repeats on both sides end a batch early. After so many short batches in a row, columns cost more than they save. */
+/**
+ * A key that repeats on both sides ends a batch early. After this many short batches in a row, the join stops
+ * using columns, which then cost more than they save.
+ */
 const shortBatchesMax = 16;
 const shortBatchRows = 64;
 
@@ -84,7 +87,7 @@ class Side {
   readonly columns: readonly DecodedColumn[];
   /** The number of records. */
   count = 0;
-  /** For each joined row: its record. */
+  /** For each joined row, the index of this side's record. */
   readonly rows = new Int32Array(decodedRowsMax);
   readonly #views = new ViewCache();
 
@@ -92,7 +95,7 @@ class Side {
     this.columns = Array.from({ length: width }, () => new DecodedColumn(decodedRowsMax));
   }
 
-  /** Returns false if the record has an object. */
+  /** Decodes a record into the columns. Returns false if the record contains an object. */
   read({ bytes, valueStart }: RecordView): boolean {
     if (!readRow(this.columns, this.count, bytes, this.#views.of(bytes), valueStart)) return false;
     this.count += 1;
@@ -109,7 +112,7 @@ class Side {
     return this.columns.map((column) => column.get(this.count - 1));
   }
 
-  /** The last record may have further matches. */
+  /** Empties the columns but keeps the last record, which may have further matches. */
   keepLast(): void {
     if (this.count === 0) return;
     const last = this.last();

@@ -11,12 +11,15 @@ type Carried = readonly (readonly string[])[];
 /** A placeholder for the missing side of a row without a match. */
 export const absent = {};
 
-/** Returns the fields of each side if its rows travel as arrays. */
+/** Returns the fields of each side of a join, if its rows are shuffled as arrays of values. */
 export function carriedAt({ id, stage }: Pick<Place, "id" | "stage">): Carried | undefined {
   return stage.joins?.find(({ step }) => step === id)?.fields;
 }
 
-/** Returns the place of each field of the result. A key that both sides have is taken from the side `present`. */
+/**
+ * Returns where each field of a joined row comes from. A key field that both sides have is taken from the
+ * side `present`.
+ */
 export function sourcesOf(carried: Carried, present: number): readonly FieldSource[] {
   return [...new Set(carried.flat())].map((name) => {
     const from = (carried[present]!.includes(name) ? present : 1 - present) as 0 | 1;

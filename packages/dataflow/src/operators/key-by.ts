@@ -53,9 +53,9 @@ function needsCheck({ value }: StepOf<"keyBy">, schema: Schema | undefined): boo
 }
 
 /**
- * Whether the key has a field that is declared as optional, and the pairs are only grouped. A missing value
- * may then become `null`, because jobs of earlier releases failed on it. Elsewhere, those jobs can see the
- * `undefined` or skip its row as a bad record, which must not change.
+ * Returns whether the key has a field that is declared as optional, and the pairs are only grouped. A missing
+ * value may then become `null`, because such jobs failed on it in earlier releases. Other jobs can see the
+ * `undefined`, or skip its row as a bad record, and that must not change.
  */
 function groupsByOptional({ of, key }: StepOf<"keyBy">, { id, pipeline }: Place): boolean {
   if (typeof key === "function") return false;

@@ -9,7 +9,7 @@ import { carriedAt } from "./joined-rows.js";
 import type { Given, Place, RunningPlace } from "./operator.js";
 import { sharedTable } from "./shared-tables.js";
 
-/** With more keys, the filter no longer fits a processor's cache. */
+/** The maximum number of keys in a Bloom filter. With more, it no longer fits into a processor's cache. */
 const hashesMax = 2 ** 22;
 /** With three bits set per key, about 1 in 100 rows without a match passes. */
 const bitsPerKey = 16;
@@ -17,7 +17,10 @@ const bitsPerKey = 16;
 const rowsPerTrial = 2 ** 14;
 const rowsPerPause = 2 ** 18;
 
-/** Describes an exchange of a join: the rows of a side, or its keys. Tasks differ in their number of keys, so each may have twice its share. */
+/**
+ * Describes one shuffle of a join: either the rows of a side, or the hashes of its keys for a Bloom filter.
+ * Tasks differ in their number of keys, so each may send twice its share of hashes.
+ */
 export function shuffleOfJoin({ id, stage, tasks }: Place, exchange: StepExchange | undefined): Shuffle {
   if (exchange === undefined) return {};
   if (exchange.isKeys) return { hashesMax: Math.ceil((2 * hashesMax) / tasks) };
@@ -32,7 +35,7 @@ export function keyFilterAt(at: RunningPlace, step: string): KeyFilter | undefin
 }
 
 interface Bloom {
-  /** The bits of one key are in one word. */
+  /** The bits of the Bloom filter. All bits of one key are in the same word. */
   readonly words: Int32Array;
   readonly examples: readonly unknown[];
 }
@@ -57,7 +60,10 @@ function setBits(words: Int32Array, hashes: Int32Array): void {
 
 export class KeyFilter {
   readonly #words: Int32Array;
-  /** The join does not see the keys that are dropped, so their types are compared here. */
+  /**
+   * Checks the types of the keys. That happens here, because the join never sees the keys that the filter
+   * drops.
+   */
   readonly #keys: KeyCheck;
   /** The number of rows tested in the current trial; negative while the filter is bypassed. */
   #tried = 0;

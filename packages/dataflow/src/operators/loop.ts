@@ -21,7 +21,7 @@ export const kept: OperatorKind<StepOf<"kept">> = {
 export const lastRows: OperatorKind<StepOf<"lastRows">> = {
   shuffle() {
     let next = 0;
-    // Round-robin, because the rows have no key.
+    // Partition round-robin, because the rows have no key.
     return { partitioner: (_key: unknown, partitions: number) => next++ % partitions };
   },
   write: (_step, emit) => withoutKey(emit),

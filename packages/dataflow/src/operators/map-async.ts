@@ -8,7 +8,10 @@ import type { OperatorKind } from "./operator.js";
 /** A small offset that keeps a task's position from being rounded down into the previous partition. */
 const nudge = 1 / 1024;
 
-/** A segment must not depend on whether these bytes happen to be a `Buffer`, as those from a journal are. */
+/**
+ * Returns the bytes as a plain `Uint8Array`. A `Buffer`, as read from a journal, is encoded differently, and
+ * a segment must not depend on where its bytes came from.
+ */
 function plain({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
   return new Uint8Array(buffer, byteOffset, byteLength);
 }
@@ -32,7 +35,7 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
     };
   },
   read(step, { push }, at) {
-    // Without a later stage, the results are shown to the user.
+    // If the stage writes no shuffle, it only previews the results, so they are decoded.
     const isShown = at.stage.exchanges.length === 0;
     return {
       calls: {

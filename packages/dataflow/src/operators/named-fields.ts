@@ -3,7 +3,10 @@ import { FieldCheck } from "../checks/field-check.js";
 import { KeyEncoder } from "../codec/key-encoder.js";
 import type { RunningPlace } from "./operator.js";
 
-/** Returns the check that the rows of step `of` have these fields. It has nothing to do for fields that the plan knows. */
+/**
+ * Returns a check that the rows of step `of` have these fields. Fields that the plan already knows are not
+ * checked.
+ */
 export function checkOfFields(
   at: RunningPlace,
   step: string,

@@ -12,7 +12,10 @@ export function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }
 
-/** Returns the first `most` parts. A getter stands for its value. `isPlain`: there is none, which saves looking for them. */
+/**
+ * Returns the first `most` parts of an object. A getter is returned as a function, and is not called.
+ * `isPlain` promises that there are no getters, which saves looking for them.
+ */
 export function partsOf(target: object, isPlain: boolean, most: number = Number.POSITIVE_INFINITY): Parts {
   if (isPlain && isLiteral(target)) {
     const parts: unknown[] = [];
@@ -48,7 +51,7 @@ export function hasParts(target: object, isPlain: boolean, parts: Parts): boolea
 
 /** Up to this many objects, searching a list is faster than a map. */
 export const listedMax = 16;
-/** An object is large if it has this many parts, or comes after this many others in its row. */
+/** An object counts as large if it has this many parts, or comes after this many other objects in its row. */
 export const largeParts = 128;
 
 /** Copies a small tree of plain records, arrays and dates quickly. Returns `undefined` for anything else. */
@@ -87,7 +90,7 @@ export function areEqual(a: Parts, b: Parts): boolean {
 /** Says whether a copy would behave like the original. An `opaque` object may have private state, or functions that refer to it. */
 export function natureOf(target: object, parts: Parts): "record" | "container" | "opaque" {
   const prototype = (Object.getPrototypeOf(target) ?? Object.prototype) as object;
-  // An iterator inherits `Object` as its constructor.
+  // Use only the prototype's own constructor, because an iterator inherits `Object` as its constructor.
   const kind: unknown = Object.hasOwn(prototype, "constructor") && prototype.constructor;
   if (Object.isFrozen(target) && !ArrayBuffer.isView(target)) return "opaque";
   if (kind === Object) {
@@ -108,7 +111,7 @@ export function hasPrivateMembers(target: object): boolean {
   return false;
 }
 
-/** Returns an object of the same class, for `fill`. */
+/** Returns an empty object of the same class, which `fill` then completes. */
 export function emptyLike(target: object): object {
   if (target instanceof KeyMap) return new KeyMap([]);
   if (target instanceof URL) return new URL(target.href);
@@ -138,7 +141,7 @@ function fillFields(copy: object, parts: Parts, target: object): void {
   for (let i = 0; i < parts.length; i += 2) {
     const [name, value] = [parts[i] as string, parts[i + 1]];
     if (isFunction(value) && getterOf.call(target, name) === value) copyProperty(copy, target, name);
-    // An assignment would call an inherited setter, such as `__proto__`.
+    // Define the property, because an assignment would call an inherited setter, such as `__proto__`.
     else if (name in copy)
       Object.defineProperty(copy, name, { value, writable: true, enumerable: true, configurable: true });
     else (copy as Record<string, unknown>)[name] = value;

@@ -9,11 +9,11 @@ import type { Code, RowCode } from "./row-code.js";
 /** Takes the rows of a step. Its functions do not use `this`. */
 export interface Operator {
   readonly push: (row: unknown) => void;
-  /** Takes a row that is a pair, without the array. */
+  /** Takes a row that is a key-value pair as two arguments, which saves creating an array. */
   readonly pushPair?: EmitFunction | undefined;
-  /** Writes code that does the same as `push`. */
+  /** Generates code that does the same as `push`. */
   readonly generate?: ((row: RowCode, code: Code) => void) | undefined;
-  /** Passes on the rows that it has held back, after the last row of the task. */
+  /** Passes on the rows that the operator has held back. Called after the last row of the task. */
   readonly end?: (() => void) | undefined;
 }
 
@@ -23,7 +23,7 @@ export type Pairs = readonly (readonly [key: unknown, value: unknown])[];
 export interface Given {
   readonly slices: readonly SegmentSlice[];
   readonly bytesMax: number;
-  /** The job can change to a plan without broadcasts. */
+  /** Set if the job can switch to a plan without broadcast joins. */
   readonly canFallBack?: boolean | undefined;
 }
 
@@ -47,26 +47,32 @@ export interface RunningPlace extends Place {
   /** Returns the side values for the step's functions. */
   sides(side: SideSteps): SideValues;
   value(id: number): unknown;
-  /** Returns the table or the keys of a join, if the stage is given them. */
+  /** Returns the segments of a join's broadcast side or of its key filter, if the stage has one. */
   table(): Given | undefined;
   /** Whether a later function of this stage may modify the step's rows. */
   readonly mayBeModified: boolean;
-  /** Whether such a function may look them up by their identity. */
+  /** Whether a later function of this stage may look the step's rows up by object identity. */
   readonly usesIdentity: boolean;
 }
 
-/** A step that runs in the tasks of its input has `run`; one that begins a stage has `read`; a value has `value` or `compute`. */
+/**
+ * The implementation of one kind of step. A step that runs in the same tasks as its input has `run`. One that
+ * begins a stage has `read`. One that produces a side value has `value` or `compute`.
+ */
 export interface OperatorKind<S> {
   run?(step: S, next: Operator, at: RunningPlace): Operator;
-  /** Returns the built-in mapper or function that does all of `run`, or of `write` if it has none. */
+  /**
+   * Returns a built-in mapper or function that is equivalent to `run`, or to `write` for a step without
+   * `run`.
+   */
   mapper?(step: S, at: Place): AnyJob["map"] | undefined;
-  /** Describes the exchange that serves this step. Default: plain pairs. */
+  /** Describes the shuffle that delivers this step's input. Default: plain pairs. */
   shuffle?(step: S, at: Place, exchange?: StepExchange): Shuffle;
-  /** Sends rows to that exchange. Default: each row is a pair. */
+  /** Returns the operator that writes rows to the shuffle before this step. Default: each row is a pair. */
   write?(step: S, emit: EmitFunction, at: RunningPlace, exchange: StepExchange): Operator;
   join?(step: S, at: Place): JoinSpec;
   read?(step: S, next: Operator, at: RunningPlace): ReduceChain;
-  /** Makes a value of the pairs that were read for it. Default: the value of the only pair. */
+  /** Builds a side value from the pairs that were read for it. Default: the value of the only pair. */
   value?(pairs: Pairs): unknown;
   compute?(step: S, at: RunningPlace): unknown;
 }
@@ -97,7 +103,10 @@ export function inTaskOrder({ taskIndex, tasks }: Place): Shuffle {
   return { partitioner: (_key: unknown, partitions: number) => Math.floor((taskIndex * partitions) / tasks) };
 }
 
-/** Returns the context for a step's functions. Those that an earlier stage has run too do not add to the counters again. */
+/**
+ * Returns the context for a step's functions. If an earlier stage has run the same step, its counters are
+ * ignored here, so that nothing is counted twice.
+ */
 export function contextAt<C extends object>({ id, stage }: Place, { context }: { readonly context: C }): C {
   return stage.repeats?.includes(id) === true ? { ...context, counters: { add: () => undefined } } : context;
 }

@@ -21,12 +21,13 @@ export function orderAppender(
   return (key, row) => {
     for (let i = 0; i < getters.length; i++) {
       const value = getters[i]!(row);
-      // `false` sorts before `true`.
+      // Begin with a flag that puts missing values last, since `false` sorts before `true`.
       key.push(isMissing(value));
       if (isMissing(value)) continue;
       if (typeof value === "object") checkKeyField(value, step, fields[i]!);
       keys?.seePart(typeof value === "bigint" ? 0 : value, getters.length === 1 ? -1 : i);
-      // A tuple sorts after the bytes of all other values, so `NaN` comes last, as it does in ascending order.
+      // In descending order, encode `NaN` as an empty tuple. That sorts after the bytes of all other values,
+      // so `NaN` comes last, as it does in ascending order.
       if (descending[i]) key.push(Number.isNaN(value) ? [] : descendingKey(partsOf(value)));
       else if (typeof value === "number" && Math.abs(value) <= Number.MAX_SAFE_INTEGER) key.push(value);
       else key.push(...partsOf(value));
@@ -34,7 +35,10 @@ export function orderAppender(
   };
 }
 
-/** Returns parts of a key by which numbers and bigints sort together: the nearest double and, for large values, the rest. */
+/**
+ * Returns key elements by which numbers and bigints sort together: the nearest double and, for large values,
+ * the remainder.
+ */
 function partsOf(value: unknown): readonly Key[] {
   if (typeof value !== "number" && typeof value !== "bigint") return [value as Key];
   const nearest = Number(value);

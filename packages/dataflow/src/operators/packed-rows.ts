@@ -8,7 +8,10 @@ export function allFieldsOf({ schema, mayHaveMoreFields }: Step): readonly strin
   return schema === undefined || mayHaveMoreFields === true ? undefined : [...schema.keys()];
 }
 
-/** The first element is twice the side of a join, plus one if the only other element is the whole row. */
+/**
+ * A row as a list. `form` is twice the side of the join, plus one if the only other element is the whole row
+ * instead of its field values.
+ */
 export type PackedRow = readonly [form: number, ...values: unknown[]];
 
 export function packerOf(step: Step, side: number): (row: FieldValues) => PackedRow {
@@ -22,8 +25,8 @@ export function packerOf(step: Step, side: number): (row: FieldValues) => Packed
 }
 
 /**
- * Accepts both forms, because a job may be resumed with functions whose fields the planner infers
- * differently.
+ * Returns a function that restores a packed row. It accepts both field values and whole rows, because a job
+ * may be resumed with functions whose fields the planner infers differently.
  */
 export function unpackerOf({ schema }: Step): (packed: PackedRow) => FieldValues {
   const make = rowMaker(

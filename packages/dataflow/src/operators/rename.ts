@@ -30,7 +30,8 @@ export const rename: OperatorKind<StepOf<"rename" | "drop">> = {
       push,
       generate(row, code) {
         const { cells } = row;
-        // A clash of names is an error only once a row gets here.
+        // Use `push` if the fields are unknown or a new name clashes with one of them, so that the clash
+        // fails only when a row arrives.
         if (cells === undefined || step.names.some((name) => cells.has(name) && !step.fields.includes(name)))
           return code.line(`${code.bind(push)}(${row.code});`);
         code.check(row, check);

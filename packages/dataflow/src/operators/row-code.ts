@@ -11,14 +11,20 @@ import type { ColumnLoop } from "../program.js";
 import type { Operator } from "./operator.js";
 import { type FieldSource, flatRow, rowMaker, sourceCode } from "./row-literal.js";
 
-/** Later operators get a function of their own: V8 does not optimize very long ones. */
+/**
+ * The maximum number of operators in one generated function, because V8 does not optimize very long ones.
+ * Later operators get a function of their own.
+ */
 const operatorsMax = 24;
 
 export interface Cell {
   readonly code: string;
-  /** It is known not to be an object, so no function can modify it. */
+  /** Set if the value is known not to be an object, so that no function can modify it. */
   readonly isScalar?: boolean;
-  /** Set in a loop over columns, if its value is an element of an array that lasts as long as the batch. */
+  /**
+   * Where the value is stored. Set in a loop over columns, if the value is an element of an array that lasts
+   * as long as the batch.
+   */
   readonly source?: {
     /** The code of the array and of the index. */
     readonly values: string;
@@ -29,19 +35,22 @@ export interface Cell {
   };
 }
 
-/** Returns the source of a cell whose string is made only when its code runs. */
+/**
+ * Returns where a field's value is stored, if it is a text that is still kept as bytes; otherwise
+ * `undefined`.
+ */
 export function textsOf({ source }: Cell): Cell["source"] {
   return source?.kind.holds === "texts" ? source : undefined;
 }
 
-/** Returns the code of whether a cell is `null`, without making its string. */
+/** Returns the code that tests whether a field is `null`, without creating its string. */
 export function isNullCode(cell: Cell): string {
   const texts = textsOf(cell);
   if (texts === undefined) return `${cell.code} === null`;
   return texts.kind.hasNulls === true ? `${texts.index} >= ${texts.values}.length` : "false";
 }
 
-/** A row in generated code: a variable, the cells of its fields, or a key and a value. */
+/** A row in generated code: a variable, an expression for each of its fields, or a key and a value. */
 export class RowCode {
   variable: string | undefined;
   cells: ReadonlyMap<string, Cell> | undefined;
@@ -53,7 +62,10 @@ export class RowCode {
     this.pair = form.pair && [form.pair[0], form.pair[1].copy()];
   }
 
-  /** Returns the same row for a block of its own, whose variables end with it. */
+  /**
+   * Returns a copy of the row for use in a nested block, so that variables declared there are not used
+   * outside it.
+   */
   copy(): RowCode {
     return new RowCode(this);
   }
@@ -68,7 +80,7 @@ export class RowCode {
     return this.pair === undefined ? this.variable! : `[${this.pair[0]}, ${this.pair[1].code}]`;
   }
 
-  /** The row must be an object: see `Code.flat`. */
+  /** Returns the expression of one field. The row must be an object: see `Code.flat`. */
   cell(field: string): Cell {
     if (this.cells === undefined) return { code: fieldCode(this.variable!, field) };
     return this.cells.get(field) ?? { code: "undefined", isScalar: true };
@@ -83,7 +95,7 @@ export class Code {
   #names = 0;
   #operators = 0;
 
-  /** Returns a variable that holds a value of this process. */
+  /** Makes a value available to the generated code, and returns the name of its variable. */
   bind(value: unknown): string {
     const name = `given${this.#names++}`;
     this.#values[name] = value;
@@ -126,20 +138,20 @@ export class Code {
     return row.variable;
   }
 
-  /** Returns an object with at least these fields of the row. */
+  /** Returns the code of an object with at least these fields of the row. */
   part(row: RowCode, fields: Fields): string {
     const { cells } = row;
     if (fields === undefined || cells === undefined) return this.whole(row);
     return new RowCode({ cells: new Map([...cells].filter(([name]) => fields.has(name))) }).code;
   }
 
-  /** Returns the call of a user's function with the row. */
+  /** Returns the code that calls a user's function with the row. */
   call(f: (...given: never) => unknown, row: RowCode, ...more: readonly unknown[]): string {
     const given = [this.part(row, fieldsReadBy(f)), ...more.map((value) => this.bind(value))];
     return `${this.bind(f)}(${given.join(", ")})`;
   }
 
-  /** Refuses a row that has no fields, and shows it to a check of its fields. */
+  /** Generates code that refuses a row which is not an object, and passes the row to a field check. */
   flat(row: RowCode, step: string, check: { readonly isOpen: boolean }): void {
     if (row.cells === undefined) this.line(`${this.bind(flatRow)}(${this.whole(row)}, ${this.bind(step)});`);
     this.check(row, check);
@@ -151,7 +163,7 @@ export class Code {
     this.line(`if (${name}.isOpen) ${name}.see(${row.code});`);
   }
 
-  /** Hands the row to an operator. */
+  /** Generates the code that passes the row to an operator. */
   pass(next: Operator, row: RowCode): void {
     if (next.generate !== undefined && this.#operators++ < operatorsMax) next.generate(row, this);
     else if (next.pushPair !== undefined && row.pair !== undefined)
@@ -197,7 +209,7 @@ export function rowPusher(sources: readonly FieldSource[], next: Operator): (a: 
   );
 }
 
-/** Returns the cell of a column's value, given the code of its `values` and of the index. */
+/** Returns the expression of a column's value, given the code of its `values` and of the index. */
 export function cellOf(
   { holds, hasNulls = false, isDictionary = false }: Omit<Column, "name">,
   place: { readonly values: string; readonly index: string },
@@ -207,7 +219,8 @@ export function cellOf(
   const [value, source] = [valueCode(kind, place), code.batchEnd && { ...place, kind }];
   if (holds === "any") return { code: value };
   if (holds === "scalars") return { code: value, isScalar: true, ...(source && { source }) };
-  // A string is made once, and all steps must get the same `Date`, in case one modifies it.
+  // Cache the value in a variable, so that a string is created only once, and all steps get the same `Date`
+  // in case one modifies it.
   const made = code.compute("undefined");
   const cell = { code: `(${made} ??= ${value})` };
   if (holds === "texts") return { ...cell, isScalar: true, ...(source && { source }) };

@@ -12,7 +12,10 @@ export type RowMaker = (first: unknown, second?: unknown) => Record<string, unkn
 
 export type FieldValues = Readonly<Record<string | number, unknown>>;
 
-/** Rows of many shapes must not fill the memory with code. */
+/**
+ * The maximum number of cached row constructors, so that rows of many shapes cannot fill the memory with
+ * code.
+ */
 const makersMax = 1_000;
 
 export function rowMaker(sources: readonly FieldSource[]): RowMaker {
@@ -65,7 +68,10 @@ export class ByFields<T> {
   }
 }
 
-/** Returns the makers that add or replace these fields of a row. Their second argument is a list of the values. */
+/**
+ * Returns row constructors that add or replace these fields, one for each shape of input row. Their second
+ * argument is the list of the new values.
+ */
 export function extenderOf(step: string, fields: readonly string[]): ByFields<RowMaker> {
   return new ByFields(step, (names) =>
     rowMaker(
@@ -89,6 +95,7 @@ export function flatRow(row: unknown, step: string): FieldValues {
 
 /** Returns a function that reads one field of a row. */
 export function getterOf(field: string): (row: FieldValues) => unknown {
-  // Closures of one function share what V8 knows about it, so their reads of different fields would all be slow.
+  // Generate a separate function for each field. Closures of one function share V8's inline caches, so their
+  // reads of different fields would all be slow.
   return generated(`return (row) => ${fieldCode("row", field)};`) ?? ((row) => fieldOf(row, field));
 }

@@ -8,7 +8,8 @@ import type { OperatorKind } from "./operator.js";
  */
 export const sample: OperatorKind<StepOf<"sample">> = {
   run({ share, seed }, { push }, { id, pipeline, taskIndex }) {
-    // A sample must not make the same draws as one that its rows depend on, so each counts those before it.
+    // Mix the number of earlier `sample` steps into the seed, so that a sample of a sample does not repeat
+    // the same draws.
     const start = hashOf(seed, samplesUpTo(pipeline, id));
     const repeats = new Repeats();
     return {
@@ -44,7 +45,8 @@ class Repeats {
 
   of(hash: number, second: number): number {
     const slot = hash & (recentSlots - 1);
-    // Different rows with one hash get different draws. This is part of which rows a seed chooses, and must not change.
+    // Two different rows with the same hash get different draws. This affects which rows a seed selects, so
+    // it must not change.
     const collides = this.#recent[slot] === hash;
     this.#recent[slot] = hash;
     return this.#add(hash, second || 1) ? Number(collides) : 1 + ++this.#repeats;

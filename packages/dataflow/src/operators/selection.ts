@@ -6,8 +6,8 @@ import type { Operator, RunningPlace } from "./operator.js";
 import { columnLoop } from "./row-code.js";
 
 /**
- * A kernel may leave rows to the JavaScript path, which filters them again. So the filter must have no side
- * effects.
+ * Returns whether a step is a filter that can run on columns. It must have no side effects, because a kernel
+ * may leave rows to the JavaScript path, which filters them again.
  */
 export function canSelect(step: Step): boolean {
   return step.type === "filter" && step.isHarmless === true && fieldsReadBy(step.run) !== undefined;
@@ -40,7 +40,8 @@ export function selectionOf(places: readonly RunningPlace[]): Selection {
         loop?.(batch, 0, batch.count, position);
         if (loop !== null) position.index = batch.count;
       } catch {
-        // The JavaScript path gets the same error at this row, and reports its position.
+        // Stop at the row that failed. The JavaScript path gets the same error there, and reports its
+        // position.
       }
       return { rows: kept.rows.subarray(0, kept.count), end: position.index };
     },

@@ -2,9 +2,11 @@
  * Isolates the consumers of one row from each other: branches, the matches of a join, and rows from one call
  * that share an object. Changes are not undone, so a function may keep the rows that it gets.
  *
- * A consumer that may modify the row gets a copy. But some objects cannot be copied in advance: an instance may have private state, and a
- * constant may be compared by identity, as in `row.tier === tiers.gold`. Those are *lent*. Their parts are saved first, and if a consumer
- * modifies one, it keeps that object, and later consumers get a copy of the saved parts. So are the rows of an array that a function returns.
+ * A consumer that may modify the row gets a copy. But some objects cannot be copied in advance: an instance
+ * may have private state, and a constant may be compared by identity, as in `row.tier === tiers.gold`. Those
+ * objects are *lent*: their properties (*parts*) are saved, and the consumer gets the original. If it
+ * modifies the object, it keeps it, and later consumers get a copy of the saved parts. The rows of an array
+ * that a function returns are lent too.
  */
 import { warnJob } from "@fanfold/job";
 import {
@@ -24,30 +26,40 @@ import {
 } from "./object-parts.js";
 
 /**
- * A large object that many rows share, such as a lookup table, would take quadratic time. So it is saved only until that has cost this many
- * parts, and for at least four rows.
+ * The limit on the total number of properties that are saved for one large object. Saving an object that many
+ * rows share, such as a lookup table, would take quadratic time. So it is saved only until this limit is
+ * reached, but for at least four rows.
  */
 const savedPartsMax = 2 ** 16;
-/** A record with fewer parts is a wide row rather than a table, and is always saved. */
+/**
+ * An object with fewer properties than this counts as a wide row rather than a lookup table, and is always
+ * saved.
+ */
 const wideParts = 1024;
 
-/** The objects that are copied in advance. `outer` leaves out the records within a record, which may be constants. */
+/**
+ * Which objects of a row are copied before a consumer gets it. `outer` leaves out plain objects that are
+ * nested in another, since they may be constants.
+ */
 type Copied = "all" | "outer" | "containers" | "none";
 
-/** An object of the current row. */
+/** The saved state of one object in the current row. */
 interface Saved {
   readonly target: object;
-  /** Its parts as all consumers should see them. */
+  /** The object's properties or elements, as all consumers should see them. */
   parts: Parts;
-  /** It is too large, so only its first parts were saved. */
+  /** Set if the object is too large, so that only its first properties were saved. */
   readonly isPartial: boolean;
-  /** Which of the objects in it are copied in advance; `undefined` if it is lent itself. */
+  /**
+   * Which of the nested objects are copied in advance; `undefined` if consumers get this object itself
+   * instead of a copy.
+   */
   readonly copies: Copied | undefined;
-  /** A consumer has modified it, or an object in it. */
+  /** Set if a consumer has modified the object, or an object nested in it. */
   isModified: boolean;
-  /** It occurs more than once. */
+  /** Set if the object occurs more than once. */
   isRepeated: boolean;
-  /** A consumer that may keep it has got it. */
+  /** Set if the object was passed to a consumer that may keep it. */
   isHeld: boolean;
   copy: object | undefined;
 }
@@ -55,9 +67,11 @@ interface Saved {
 /** A consumer of a row. */
 export interface Consumer {
   readonly push: (row: unknown) => void;
-  /** It may modify the row, or keep it. */
+  /** Whether the consumer may modify the row, or keep it. */
   readonly mayModify: boolean;
-  /** It looks up the row by its identity, so it is lent the row itself. */
+  /**
+   * Set if the consumer looks the row up by object identity, and so must get the original instead of a copy.
+   */
   readonly usesIdentity?: boolean;
 }
 
@@ -66,14 +80,14 @@ export class SharedRows {
   readonly #isPlain: boolean;
   readonly #warning: string;
   #costOfLarge: WeakMap<object, number> | undefined;
-  /** The lent objects that consumers have modified, with their parts before and after. */
+  /** The uncopied objects that consumers have modified, with their properties before and after. */
   #modified: WeakMap<object, readonly [before: Parts, after: Parts]> | undefined;
   #hasWarned = false;
   #row: unknown;
   #saved: Saved[] = [];
   #byTarget: Map<object, Saved> | undefined;
 
-  /** @param warning is given if a modified object is one that other consumers have too */
+  /** @param warning the warning to give if a consumer modifies an object that other consumers have too */
   constructor(copied: Copied, isPlain: boolean, warning: string) {
     this.#isPlain = isPlain;
     this.#copied = copied;
@@ -101,7 +115,7 @@ export class SharedRows {
       const isLent = usesIdentity && this.#copied !== "all";
       if (!isSaved) this.#begin(row, isLent && consumers.length === 1 ? "none" : this.#copied);
       isSaved = true;
-      // An earlier branch may have modified an object in the row.
+      // Restore the row first, because an earlier branch may have modified an object in it.
       if (isLent && consumers.length > 1) this.#resetRow();
       try {
         push(this.#rowFor(mayModify && !isLent));
@@ -112,7 +126,10 @@ export class SharedRows {
     }
   }
 
-  /** Gives a modified row its saved parts again, for consumers that need that very object. Returns whether it did. */
+  /**
+   * Restores the saved properties of a modified row in place, for consumers that need the original object.
+   * Returns whether it did.
+   */
   #resetRow(): boolean {
     const { target, isModified } = this.#saved[0]!;
     const isReset = isModified && isLiteral(target) && Object.isExtensible(target);
@@ -133,7 +150,8 @@ export class SharedRows {
 
   /** Passes on the rows of an array. Until one is modified, only the objects that occur twice in it need to be watched. */
   passEach(rows: readonly unknown[], push: (row: unknown) => void): void {
-    // An object that only different calls share is left to them, as it is for `map`.
+    // Forget the changes from earlier calls. As with `map`, objects that are shared only between different
+    // calls are not protected.
     if (!this.#hasWarned) this.#modified = undefined;
     const repeated = this.#hasWarned ? undefined : this.#repeatedIn(rows);
     const lentTo = [{ push, mayModify: true, usesIdentity: true }];
@@ -199,7 +217,8 @@ export class SharedRows {
     }
     const change = this.#modified?.get(target);
     if (change !== undefined) this.#warn();
-    // If its maker has changed it again since, the saved parts are out of date.
+    // Use the saved properties only if the object is still as the consumer left it. If its producer has
+    // changed it since, they are out of date.
     const isModified = change !== undefined && !isPartial && areEqual(change[1], parts);
     if (isModified) parts = change[0];
     const copies = copied === "none" || isPartial ? undefined : copiesIn(natureOf(target, parts), copied);
@@ -257,7 +276,10 @@ export class SharedRows {
     return row;
   }
 
-  /** An instance with private members cannot be copied at all, so its own fields are reset, like those of `kept`. */
+  /**
+   * Returns the empty object that receives the saved properties, normally a new one. The original is cleared
+   * and reused if it is `kept`, or if it was modified and has private members, which cannot be copied.
+   */
   #emptyFor({ target, isModified }: Saved, kept: object | undefined): object {
     if (target !== kept && !(isModified && hasPrivateMembers(target))) return emptyLike(target);
     if (target !== kept) warnJob(uncopyable);
@@ -317,7 +339,7 @@ const lookedUp =
 const tooLarge =
   "A function has modified a large array or object that many rows share, so other rows and branches see the change. Copy it before you modify it.";
 
-/** Returns which objects in an object are copied; `undefined` if it is not copied itself. */
+/** Returns which of an object's nested objects are copied; `undefined` if the object itself is not copied. */
 function copiesIn(nature: ReturnType<typeof natureOf>, copied: Copied): Saved["copies"] {
   if (nature === "opaque" || (nature === "record" && copied === "containers")) return undefined;
   return nature === "record" && copied === "outer" ? "containers" : copied;

@@ -57,12 +57,15 @@ export function sameIn(fields: readonly string[]): (a: FieldValues, b: FieldValu
   return (a, b) => compare(a, b) === 0;
 }
 
-/** Returns 53 bits of a row's hash. They order the rows that tie, if their own order depends on how the job runs. */
+/**
+ * Returns 53 bits of a row's hash. It breaks ties between rows whose order would otherwise depend on how the
+ * job runs.
+ */
 export function tieBreakOf(row: unknown): number {
   return (hashOf(row, 1) >>> 0) * 2 ** 21 + (hashOf(row, 2) >>> 11);
 }
 
-/** Returns `push` with errors that name the row, and not the engine's key. */
+/** Wraps `push` so that its errors name the row instead of the internal sort key. */
 export function namingRow<T>(push: (row: T) => void): (row: T) => void {
   return (row) => {
     try {
@@ -85,7 +88,10 @@ export function gapBetween(a: unknown, b: unknown): number {
   return Math.abs(typeof a === "bigint" && typeof b === "bigint" ? Number(a - b) : Number(a) - Number(b));
 }
 
-/** @throws `USER_CODE_FAILED` unless the distance has the unit of the value, which must not be missing */
+/**
+ * Checks that a distance fits the value's type: a duration for a date, and a plain amount for a number. The
+ * value must not be missing. @throws `USER_CODE_FAILED`
+ */
 export function checkUnit({ option, isTime }: Distance, value: unknown, step: string, field: string): void {
   if (isTime ? value instanceof Date : isNumeric(value)) return;
   const [type, advice] =

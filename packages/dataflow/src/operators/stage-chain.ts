@@ -38,7 +38,10 @@ interface Consumer {
   readonly usesIdentity?: boolean;
 }
 
-/** A digest covers the first rows of a task, and then every n-th; a power of two. */
+/**
+ * A digest of a step's rows covers this many first rows of a task, and then every `hashedInterval`-th, which
+ * must be a power of two.
+ */
 const hashedFirst = 1024;
 const hashedInterval = 64;
 
@@ -121,7 +124,10 @@ export class StageChain {
     return { ...chain, end, isDone: () => chain.isDone?.() === true || this.#isFull() };
   }
 
-  /** A stage that reports a digest of its rows must read all of them. */
+  /**
+   * Returns whether the task may stop reading, because all its shuffles have reached their row limit. A stage
+   * that writes outputs or reports a digest of its rows must read everything.
+   */
   #isFull(): boolean {
     return this.#work.outputs.length === 0 && this.#place.stage.compares === undefined && this.#task.isFull();
   }
@@ -208,7 +214,10 @@ export class StageChain {
   }
 }
 
-/** Asks for the plan that computes rows again, if one cannot be stored. */
+/**
+ * Wraps `emit` for rows that are stored for later stages. If a row cannot be encoded, it makes the job switch
+ * to a plan that recomputes the rows instead.
+ */
 function storingIfPlain(emit: EmitFunction): EmitFunction {
   const encoder = new ValueEncoder();
   return (key, row) => {
@@ -218,14 +227,17 @@ function storingIfPlain(emit: EmitFunction): EmitFunction {
       const { code, details } = FanfoldError.from(thrown, "VALUE_UNSUPPORTED");
       if (code !== "VALUE_UNSUPPORTED") throw thrown;
       const message = `A function uses random numbers or the time, but its rows cannot be stored because they hold ${details["what"]}. Each stage that needs them computes them again.`;
-      // With `function`, the message is not blamed on the user's code.
+      // Setting `function` keeps the error from being wrapped as a failure of the user's code.
       throw new FanfoldError(code, message, { details: { fallsBack: true, function: "setup" } });
     }
     emit(key, row);
   };
 }
 
-/** Each consumer that may modify or keep a row gets its own copy. */
+/**
+ * Returns an operator that passes each row to all consumers. Each consumer that may modify or keep a row gets
+ * its own copy.
+ */
 function toAll(consumers: readonly Consumer[], { isPlain }: Step): Operator {
   if (consumers.length === 1) return consumers[0]!.operator;
   const operators = consumers.map(({ operator }) => operator);
@@ -236,7 +248,8 @@ function toAll(consumers: readonly Consumer[], { isPlain }: Step): Operator {
     else shared.passToAll(row, takers);
   };
   const generate: Operator["generate"] = (row, code) => {
-    // Each consumer can make a row of its own from fields that are not objects.
+    // If all fields are primitives, no copying is needed, because each consumer's code builds its own row
+    // from them.
     if (shared !== undefined && !row.isScalar) code.line(`${code.bind(push)}(${row.code});`);
     else for (const { operator } of consumers) code.block("", () => code.pass(operator, row.copy()));
   };

@@ -52,7 +52,7 @@ export function programOfStage(
       }),
       sinks: work.outputs.filter(({ sink }) => sink !== undefined).map(({ name }) => name),
     },
-    // The message names no particular function, because the stack shows which one failed.
+    // Error messages name no particular function, because the stack shows which one failed.
     subject: "a function",
   };
   const values =
@@ -76,7 +76,7 @@ export function programOfStage(
     };
   }
   const kind = stage.isStored ? {} : operatorOf(head);
-  // Only writers need a partitioner or a limit.
+  // Drop the partitioner and the limit, which only the tasks that write the shuffle need.
   const { partitioner: _own, limit: _limit, ...shuffle } = kind.shuffle?.(head, place) ?? {};
   return {
     ...parts,
@@ -91,7 +91,8 @@ export function programOfStage(
 /** Whether no function of the stage can change a variable of its closure. */
 export function isStateless(pipeline: PipelineSteps, stage: StageSteps): boolean {
   const { heads, absorbed, parents } = workOf(pipeline, stage);
-  // A step that an exchange serves may run the key of a sort before it.
+  // Include the steps after the stage's shuffles and their inputs, because this stage may run a part of them,
+  // such as the key function of a sort.
   const served = stage.exchanges.flatMap(({ by }) =>
     by === undefined ? [] : [by, ...usedBy(pipeline.steps[by]!)],
   );
@@ -109,7 +110,10 @@ function shuffleOf(exchange: StepExchange, place: Place): Shuffle {
   );
 }
 
-/** Joins read their tables themselves. */
+/**
+ * Reads the side values of a stage. The tables of broadcast joins are not read here, because joins read them
+ * themselves.
+ */
 function valuesOf(
   { steps }: PipelineSteps,
   stage: StageSteps,

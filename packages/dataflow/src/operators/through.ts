@@ -19,7 +19,7 @@ export const through: OperatorKind<StepOf<"through">> = {
   read({ name, job: { reduce } }, next, { task, context, mayBeModified, usesIdentity }) {
     const take = pairsTo(next);
     if (typeof reduce !== "function") return { take: task.guarded(take), reduce: undefined };
-    // The function may emit an object again.
+    // Isolate the emitted pairs from each other, because `reduce` may emit the same object again.
     const shared = sharedInCall(name, false);
     const takeApart: typeof take = (key, value) =>
       isObject(key) || isObject(value)

@@ -10,7 +10,8 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
   if (writer.kind !== "csv" && writer.kind !== "jsonLines") return writer;
   const { dates } = writer;
   const shortensDays = writer.kind === "csv" && dates?.dateFormat === undefined;
-  // Only these types are formatted differently than their values imply.
+  // Declare only the columns whose planned type changes how they are formatted. The values alone decide the
+  // format of all others.
   const spelled = planned.flatMap(({ name, type, elements }): DateColumn[] => {
     const own = dates?.columns.find((column) => column.name === name);
     if (elements !== undefined || own?.type !== undefined) return [];

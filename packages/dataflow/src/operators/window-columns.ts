@@ -12,12 +12,15 @@ export interface WindowColumn {
   start(): void;
   /** Returns the value for the next row. */
   next(row: FieldValues): unknown;
-  /** Returns the memory of the values that it cannot spill. */
+  /** Returns the memory of the values that the column cannot spill to disk. */
   heldBytes?(): number;
-  /** Set if the value depends on later rows. It sees each row before `next` gets it. */
+  /** Set if the value depends on later rows. Its `see` is called with each row before `next` is. */
   readonly ahead?: {
     see(row: FieldValues): void;
-    /** Whether it has seen enough for the next row. After `end`, it has for all rows. */
+    /**
+     * Whether enough later rows were seen to compute the next row's value. After `end`, that is true for all
+     * rows.
+     */
     isReady(): boolean;
     end?(): void;
   };
@@ -121,7 +124,11 @@ function lastRows({ by, rows }: Of<"lastRows">, deque: NewDeque): WindowColumn {
   };
 }
 
-/** Rows that tie have one frame, so their result is known only after the last of them. Missing values are near no others. */
+/**
+ * Computes an aggregate over the rows within a distance before the current one. Rows that tie share one
+ * frame, so their result is known only after the last of them. A missing value is within no distance of
+ * another value.
+ */
 function lastRange({ by, range }: Of<"lastRange">, field: string, deque: NewDeque): WindowColumn {
   const frame = slidingFrame(by, deque);
   const [isTie, get] = [sameIn([field]), getterOf(field)];

@@ -68,7 +68,8 @@ export const window: OperatorKind<StepOf<"window">> = {
     const finish = (row: FieldValues): void => {
       for (let i = 0; i < columns.length; i++) values[i] = columns[i]!.next(row);
       const made = makers.of(row)(row, values);
-      // The columns keep the objects in a row for its neighbours.
+      // Copy the row if a later step may modify it, because the window still uses its objects for
+      // neighbouring rows.
       give(at.mayBeModified ? copyOf(made) : made);
     };
     const waiting = deque<FieldValues>();
@@ -101,7 +102,10 @@ export const window: OperatorKind<StepOf<"window">> = {
   },
 };
 
-/** An aggregator that may modify a row gets a copy each time, because the groups, ties and frames are found from the rows. */
+/**
+ * Returns the step with its aggregators compiled. One that may modify a row gets a copy each time, because
+ * groups, ties and frames are computed from the same rows.
+ */
 function withCompiledAggregators(step: StepOf<"window">, isHarmless: boolean): StepOf<"window"> {
   const computed = step.computed.map((field) => {
     if (!("by" in field)) return field;
@@ -126,14 +130,17 @@ function memoryCheckOf(
     const sizes = columns.map((column) => column.heldBytes?.() ?? 0);
     const field = fields[sizes.indexOf(Math.max(...sizes))]!;
     const message = `"${name}": the values that the field ${JSON.stringify(field)} needs of one group do not fit in half of --memory. Increase --memory, or use smaller groups or ranges. In running(), approxDistinct() and quantiles() need little memory.`;
-    // With `function`, no record is blamed or skipped.
+    // Setting `function` keeps the error from being blamed on a record, which might then be skipped.
     throw new FanfoldError("VALUE_TOO_LARGE", message, {
       details: { field, function: "setup", retry: "never" },
     });
   };
 }
 
-/** Returns a function that refuses a bad row before any column has seen it. Aggregators are tried only if the row can be skipped. */
+/**
+ * Returns a function that refuses a bad row before any window column has seen it. It also tries the row on
+ * the aggregators, but only if bad rows can be skipped.
+ */
 function checkerOf({
   name,
   order,

@@ -7,7 +7,10 @@ const recordsAtFirst = 4096;
 
 export class BlockBuilder {
   records = 0;
-  /** Allocated for the first record, because it is unused if a kernel builds the blocks. */
+  /**
+   * The bytes of the keys. The buffer is allocated at the first record, because it is unused if a kernel
+   * builds the blocks.
+   */
   #keys: Buffer = nothing;
   #values: Buffer = nothing;
   #keysUsed = 0;
@@ -83,7 +86,8 @@ export class BlockBuilder {
     this.records = 0;
     this.#keysUsed = 0;
     this.#valuesUsed = 0;
-    // A value far over the usual size must not hold its memory for the rest of the attempt.
+    // Drop a buffer that a very large value has grown, so that it does not hold that memory for the rest of
+    // the attempt.
     if (this.#values.length > blockBytes * 16) this.#values = nothing;
   }
 

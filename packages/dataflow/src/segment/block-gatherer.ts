@@ -6,7 +6,7 @@ import type { Kernel } from "../kernel/kernel.js";
 import { blockBytes, keyBytesMax } from "../limits.js";
 import { payloadHeadBytes } from "./segment-format.js";
 
-/** A record counts as at least two bytes. */
+/** The maximum number of records in a block, since each counts as at least two bytes. */
 const recordsMax = blockBytes / 2;
 /** The layout of a block's state in the kernel, in words. */
 const blockWords = 9;
@@ -30,7 +30,7 @@ export class BlockGatherer {
   #block: Uint32Array;
   #targetAt: number;
   #targetBytes: number;
-  /** How often it has allocated more memory. */
+  /** How often the gatherer has allocated more memory. */
   grown = 0;
 
   constructor(kernel: Kernel) {
@@ -60,7 +60,10 @@ export class BlockGatherer {
     return this.#bytes >= blockBytes;
   }
 
-  /** Appends up to `count` places, until the block is full. Returns how many it took. */
+  /**
+   * Appends up to `count` records, whose addresses are listed at `placesAt`, until the block is full. Returns
+   * how many it took.
+   */
   append(placesAt: number, count: number): number {
     const { calls } = this.kernel;
     const taken = calls.gather(this.#blockAt, placesAt, count, blockBytes);

@@ -27,7 +27,9 @@ export interface SegmentSlice {
   readonly end: number;
   /** The index of the map task. Equal keys are returned in this order. */
   readonly order: number;
-  /** The index of the map task, if `order` is another number: a union reads several stages. */
+  /**
+   * The index of the map task, if it differs from `order`. That happens when a union reads several stages.
+   */
   readonly mapTask?: number;
   /**
    * Set if the slice has only some blocks of the partition: the number of the first one. It may end before
@@ -41,8 +43,8 @@ export interface SegmentSlice {
 export interface BlockReaderOptions {
   readonly partition: number;
   /**
-   * How many bytes to read at once; more for a larger block. With no more than the size of a header, blocks are read
-   * one by one.
+   * How many bytes to read at once; more for a larger block. If it is no more than the size of a header,
+   * blocks are read one by one.
    */
   readonly windowBytes: number;
   /** Space for file bytes, shared by readers that are used one after the other. Default: a buffer of its own. */
@@ -50,7 +52,9 @@ export interface BlockReaderOptions {
   /** Space for compressed bytes while a block is decompressed, shared by readers that read block by block. */
   readonly compressed?: Room | undefined;
   readonly keepsFileOpen: boolean;
-  /** The memory for blocks. Default: a buffer of its own. */
+  /**
+   * The memory in which blocks are placed, such as a kernel's. Default: the reader allocates its own buffer.
+   */
   readonly memory?: GrowingMemory | undefined;
 }
 
@@ -185,7 +189,7 @@ export class BlockReader {
     if (at >= 0 && at + length <= this.#windowUsed) return this.#window.at + at;
     const rest = this.#slice.end - from;
     const wanted = Math.min(rest, Math.max(length, this.#options.windowBytes));
-    // The previous block may be overwritten, because its user has requested the next one.
+    // The previous block may be overwritten, because the caller has requested the next one.
     const kept = at >= 0 && at < this.#windowUsed ? this.#windowUsed - at : 0;
     const start = this.#window.reserve(wanted, at, kept);
     this.#windowAt = from;
@@ -254,7 +258,7 @@ export class Room {
       else this.at = this.#memory.allocate(this.#length + looseBytes);
     }
     if (kept > 0) {
-      // A memory that has moved still has its content.
+      // If the memory has moved while growing, copy from its new location, which has the same content.
       const source = this.#memory?.bytes ?? bytes;
       source.copy(this.bytes, this.at, at + from, at + from + kept);
     }

@@ -5,7 +5,10 @@ import { returnBytes, takeBuffer } from "./buffer-pool.js";
 import { writeError } from "./disk-error.js";
 
 const bufferBytes = 512 * 1024;
-/** From this size on, copying costs more than another call. */
+/**
+ * Appends of at least this size are written directly, because copying them to the buffer costs more than
+ * another system call.
+ */
 const writtenAtOnce = 64 * 1024;
 
 export class FileOutput {

@@ -29,7 +29,7 @@ interface Disk {
   /** The mount point, as `df` lists it. */
   readonly mount: string;
   readonly bytes: number | undefined;
-  /** Many file systems have a fixed number of files. */
+  /** Whether the file system has free inodes. Many allow only a fixed number of files. */
   readonly hasRoomForFiles: boolean;
 }
 
@@ -45,7 +45,10 @@ function diskOf(path: string): Disk {
   }
 }
 
-/** Returns `undefined` if the path no longer exists. A failed attempt's folder is removed at once. */
+/**
+ * Returns the device of a path; `undefined` if the path no longer exists, since a failed attempt's folder is
+ * removed at once.
+ */
 function deviceOf(path: string): number | undefined {
   return statSync(path, { throwIfNoEntry: false })?.dev;
 }

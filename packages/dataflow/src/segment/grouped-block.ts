@@ -15,7 +15,10 @@ import { blockBytes } from "../limits.js";
 import { spread, writeLengths } from "./block-builder.js";
 import { groupedHeadBytes, layoutGrouped, layoutNumbers, valueScratchBytes } from "./segment-format.js";
 
-/** The difference of two such numbers is exact in a double, even when doubled. */
+/**
+ * The largest whole number that is delta-encoded. The difference of two such numbers is exact in a double,
+ * even when doubled.
+ */
 const wholeMax = 2 ** 51;
 const groupsAtFirst = 1024;
 const recordsAtFirst = 4096;
@@ -44,7 +47,7 @@ export class GroupedBlockBuilder {
   #counts: Uint32Array = new Uint32Array(groupsAtFirst);
   #values: Buffer = Buffer.allocUnsafeSlow(blockBytes);
   #valuesUsed = 0;
-  /** Used if the values are not delta-encoded. */
+  /** The length of each value. Used only if the values are not delta-encoded. */
   #valueLengths: Uint32Array = new Uint32Array(recordsAtFirst);
   #areNumbers = true;
   #lastNumber = 0;
@@ -152,7 +155,8 @@ export class GroupedBlockBuilder {
     this.#keysUsed = 0;
     this.#valuesUsed = 0;
     this.#areNumbers = true;
-    // A value far over the usual size must not hold its memory for the rest of the attempt.
+    // Drop a buffer that a very large value has grown, so that it does not hold that memory for the rest of
+    // the attempt.
     if (this.#values.length > blockBytes * 16) this.#values = Buffer.allocUnsafeSlow(blockBytes);
   }
 
@@ -176,7 +180,7 @@ export class GroupedBlockBuilder {
   }
 
   #putNumbers(numbers: Float64Array, from: number, to: number): number {
-    // At least this many more fit into the block, so its size need not be checked after each.
+    // At least `room` more numbers fit into the block, so its size need not be checked after each.
     const room = Math.max(1, Math.ceil((blockBytes - this.bytes) / varintBytesMax));
     const end = Math.min(to, from + room);
     for (let i = from; i < end; i++) this.#putNumber(numbers[i]!);

@@ -22,7 +22,10 @@ export class GroupedPayload {
   #keyLengthAt: number;
   #countAt: number;
   #valueLengthAt: number;
-  /** For numbers: the position of the next difference, and the current number. */
+  /**
+   * If the values are delta-encoded integers: the position of the next difference. `#number` is the current
+   * value.
+   */
   #at = 0;
   #number = 0;
 

@@ -9,11 +9,13 @@ import type { Kernel } from "../kernel/kernel.js";
 import { type RecordStream, RecordView } from "./record-view.js";
 
 export const placeWords = 4;
-/** Places per batch: few enough to stay in the CPU cache together with their records. */
+/**
+ * The number of record positions in a batch: few enough to stay in the CPU cache together with their records.
+ */
 export const placesMax = 1024;
 const lengthMask = 0x7fffffff;
 
-/** Produces the places of records in sorted order. */
+/** Produces the positions (*places*) of records in a kernel's memory, in sorted order. */
 export interface PlaceSource {
   readonly kernel: Kernel;
   readonly placesAt: number;

@@ -38,7 +38,10 @@ export interface SegmentWriterOptions {
   readonly isDigested: boolean;
   /** Whether many records share a key, so that the key is written once for all of them. */
   readonly isGrouped?: boolean | undefined;
-  /** For `appendPlaces`, with records in its kernel's memory; not for grouped records. */
+  /**
+   * Builds the blocks for `appendPlaces`, from records in its kernel's memory. It is not used for grouped
+   * records.
+   */
   readonly gatherer?: BlockGatherer | undefined;
 }
 
@@ -51,10 +54,13 @@ export class SegmentWriter {
   readonly #recordCounts: Float64Array;
   readonly #output: FileOutput;
   readonly #builder: BlockBuilder | GroupedBlockBuilder;
-  /** The same builder, if records are grouped. */
+  /** The same object as `#builder`, if records are grouped. */
   readonly #groupedBuilder: GroupedBlockBuilder | undefined;
   readonly #hash: ReturnType<typeof createHash> | undefined;
-  /** Descriptions of blocks that the hash has not got yet. It takes many at once, because each call is expensive. */
+  /**
+   * The sizes and checksums of blocks that are not yet added to the digest. They are added many at once,
+   * because each call of the hash is expensive.
+   */
   readonly #undigested: Buffer = Buffer.allocUnsafe(digestedBlockBytes * blocksPerDigestCall);
   #undigestedBytes = 0;
   readonly #header: Buffer = Buffer.allocUnsafeSlow(blockHeaderBytes);
@@ -63,7 +69,7 @@ export class SegmentWriter {
   #partition = 0;
   #sequence = 0;
   #records = 0;
-  /** How many blocks to store before compression is tried again; unused for `none`. */
+  /** How many blocks to store uncompressed before compression is tried again; unused for `none`. */
   #storeFor: number;
   #isCompressing = false;
 
@@ -120,8 +126,8 @@ export class SegmentWriter {
   }
 
   /**
-   * Appends a finished block, equal to one of a `BlockBuilder`: `bytes[start, end)`, which may be reused at once.
-   * `isLast`: it is the last of its partition.
+   * Appends the finished block payload `bytes[start, end)`, in the format of `BlockBuilder`. The bytes may be
+   * reused at once. `isLast` marks the last block of its partition.
    */
   appendBlock(
     partition: number,
@@ -140,7 +146,7 @@ export class SegmentWriter {
     return this.#gatherer !== undefined;
   }
 
-  /** Appends `count` records by their places, like `append`. */
+  /** Like `append`, for `count` records in the kernel's memory, whose addresses are listed at `placesAt`. */
   appendPlaces(partition: number, placesAt: number, count: number): void {
     if (partition !== this.#partition) this.#turnTo(partition);
     const gatherer = this.#gatherer!;

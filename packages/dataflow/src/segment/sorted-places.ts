@@ -1,8 +1,8 @@
-/** The places of the records that a kernel has sorted, in order. */
+/** Produces the addresses of the records that a kernel has sorted, in order. */
 import type { Kernel } from "../kernel/kernel.js";
 import { type PlaceSource, placesMax, placeWords } from "./places-stream.js";
 
-/** Counts of 256 digits at each of five bytes. */
+/** The size of the radix sort's histograms: 256 counters for each of five bytes. */
 export const sortHistogramBytes: number = 5 * 256 * 4;
 
 export class SortedPlaces implements PlaceSource {

@@ -23,17 +23,18 @@ import type { ProgramOutputs, RowOutput } from "../program.js";
 /** The name of the output for bad records. A user's output cannot begin with `_`. */
 export const skippedOutputName = "_skipped";
 
-/** Name of the typed twin of a job's main output. */
+/** The name of the file that holds a copy of a job's main output as typed records. */
 const recordsName = "_records";
 
-/** Name of the typed twin of a pipeline's output. */
+/** Returns the name of the file that holds a copy of a pipeline's output as typed records. */
 function recordsOf(output: string): string {
   return `${recordsName}.${output}`;
 }
 
 /**
- * Returns the output whose twin this is: `records` for a job's main output, `undefined` if it is no twin. In
- * 0.1.0 the twin was named `records`, which a user's output may be too. The extension tells them apart.
+ * If the file is the typed copy of an output, returns that output's name, which is `records` for a job's main
+ * output; otherwise `undefined`. In 0.1.0 the copy was named `records`, as a user's output may be too, so the
+ * extension tells them apart.
  */
 export function twinOf({ name, path }: { readonly name: string; readonly path: string }): string | undefined {
   if (name === recordsName || (name === "records" && path.endsWith(".records"))) return "records";
@@ -55,7 +56,7 @@ interface OpenOutput {
 }
 
 export class AttemptOutputs {
-  /** Pairs and values written. */
+  /** The number of pairs and values written so far. */
   records = 0;
   readonly #outputs: ProgramOutputs;
   readonly #sinks: SinkFactory;
@@ -72,7 +73,7 @@ export class AttemptOutputs {
     this.#outputDir = outputDir;
   }
 
-  /** Await it before anything is opened or written. */
+  /** Loads the libraries of the outputs' formats. Await it before anything is opened or written. */
   load(): Promise<void> | undefined {
     const { main = jsonLines().writer, named = {}, rows } = this.#outputs;
     return this.#sinks.load?.([main, ...[...Object.values(named), ...rows].map(({ writer }) => writer)]);
@@ -122,7 +123,10 @@ export class AttemptOutputs {
     if (this.#records !== undefined) this.#records.writePair(key, value);
   }
 
-  /** Whether pairs may be written without decoding: the main output supports that, and has no twin. */
+  /**
+   * Whether pairs may be written without decoding: the main output supports that, and no typed copy of it is
+   * written.
+   */
   get takesRaw(): boolean {
     return this.#main?.writeRaw !== undefined && this.#records === undefined;
   }
@@ -138,7 +142,10 @@ export class AttemptOutputs {
     this.records += records;
   }
 
-  /** The main output's line format for pairs of a string and an integer, unless it has a twin. */
+  /**
+   * The format in which a kernel may write the main output's lines, for pairs of a string and an integer;
+   * `undefined` if there is none, or a typed copy is written too.
+   */
   get kernelLines(): KernelLines | undefined {
     return this.#records === undefined ? this.#main?.kernelLines : undefined;
   }

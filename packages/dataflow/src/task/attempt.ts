@@ -38,7 +38,10 @@ export interface Feed {
   /** Calls the code once more after the last record. Returns true if the stage's loop has ended. */
   end(): boolean;
   progress(): Omit<AttemptProgress, "recordsOut">;
-  /** `pairsEmitted` counts the pairs that did not pass an emitter. */
+  /**
+   * Returns the metrics of the input. `pairsEmitted` counts only the pairs that bypassed `emit`, such as
+   * those of kernels.
+   */
   metrics(): Pick<
     AttemptMetrics,
     "recordsIn" | "bytesIn" | "pairsEmitted" | "groups" | "spills" | "spilledBytes"
@@ -84,12 +87,15 @@ export class Attempt implements RunningTask {
   readonly emits: readonly EmitFunction[];
   readonly direct: RunningTask["direct"];
   readonly returned: ReturnedValues;
-  /** Set where bad records are skipped. */
+  /** Set if bad records are skipped. */
   readonly skips: Skips | undefined;
   readonly trial: Trial | undefined;
   tried: RunningTask["tried"];
   readonly exchanges: Exchanges | undefined;
-  /** Takes the place of the exchange. A sample's outputs, counters and skips are discarded, because its records will be read again. */
+  /**
+   * Set in a sample task, where it takes the pairs instead of the shuffle. Such a task's outputs, counters
+   * and skipped records are discarded, because its records will be read again.
+   */
   readonly sample: KeySample | undefined;
   readonly workDir: string;
   readonly #releases: (() => void)[] = [];
@@ -229,7 +235,7 @@ export class Attempt implements RunningTask {
     for (const release of this.#releases.splice(0)) release();
   }
 
-  /** Pairs emitted one by one. */
+  /** The number of pairs from `emit` and from generated code. */
   get #pairs(): number {
     const direct = this.direct.reduce((total, target) => total + (target?.directPairs ?? 0), 0);
     return this.#emitters.reduce((total, { pairs }) => total + pairs(), direct);

@@ -27,7 +27,7 @@ const memoSlots = 32 * 1024;
 const lineFeed = 10;
 const space = 32;
 
-/** How far a block was mapped: the end, and the number of records. */
+/** How far a kernel has mapped a block: the end position, and the number of records. */
 export interface BlockProgress {
   readonly end: number;
   readonly records: number;
@@ -35,7 +35,7 @@ export interface BlockProgress {
   readonly pairs?: number;
 }
 
-/** Returns the mapper for blocks of `layout`, if the job's path has one. */
+/** Returns a kernel mapper for blocks of `layout`; `undefined` if the task's `path` has none for them. */
 export function blockMapperOf(
   path: MapPath,
   layout: BlockLayout,
@@ -60,7 +60,10 @@ export function blockMapperOf(
   return new BlockMapper(collector, borrowed, { layout, plan: path.plan, fold, selection });
 }
 
-/** The combiner's table, where there is a combiner, and the kernel. */
+/**
+ * The kernel that a block mapper borrows from the collector, with the combiner's table if there is a
+ * combiner.
+ */
 type Borrowed = KernelTable | { readonly kernel: Kernel; readonly table: undefined };
 
 interface Lines {
@@ -118,7 +121,10 @@ export class BlockMapper {
     return block.end - block.start <= blockBytesMax && this.#hasTable();
   }
 
-  /** Whether the table is still in use; it gets what the JavaScript path has emitted. Pairs need none. */
+  /**
+   * Returns whether the combiner's table is still in use, after adding to it the pairs that JavaScript has
+   * emitted. It is always true for a mapper that needs no table.
+   */
   #hasTable(): boolean {
     return this.#borrowed.table === undefined || this.#collector.kernelTable() !== undefined;
   }
@@ -128,7 +134,8 @@ export class BlockMapper {
    * end of the block, or before a line for the JavaScript path.
    */
   mapBlock(block: RecordBlock, start: number): BlockProgress {
-    // This first adds what the JavaScript path has emitted, after which the table may be gone.
+    // The check first adds the pairs that JavaScript has emitted to the table, which may make the collector
+    // give the table up.
     if (!this.#hasTable()) return { end: start, records: 0 };
     const toAddress = this.#inputAt - block.start;
     const to = toAddress + block.end;
@@ -176,7 +183,8 @@ export class BlockMapper {
       records += folded;
       pairs += taken;
       if (folded < scan.records) {
-        // In the lines after it, the scanner has already replaced escapes.
+        // Copy the block again next time, because the scanner has already replaced escapes in the lines after
+        // this record.
         this.#loaded = undefined;
         return { end: scanner.starts(scan.records)[folded]!, records, pairs };
       }
@@ -214,7 +222,7 @@ export class BlockMapper {
         done = kernel.calls.foldColumns(from, count);
       });
       if (done === count) break;
-      // If a record fails again with enough room, a kernel cannot do it.
+      // Stop if a record fails even after making room, because the kernel then cannot process it.
       if (done === from && hasRoom) break;
       this.#collector.makeRoom(keyScratchBytes);
       hasRoom = true;

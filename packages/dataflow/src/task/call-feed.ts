@@ -1,6 +1,7 @@
 /**
- * Runs the stage of an async step: reads rows in the order of their keys, takes stored results where there are any, and has the others
- * called. One loop does all the work; calls that end, leases and timers only wake it.
+ * Runs the stage of an async step. It reads rows in the order of their hashes, uses stored results where they
+ * exist, and calls the step's function for the other rows. One loop does all the work; finished calls, leases
+ * and timers only wake it.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -24,12 +25,15 @@ import type { Attempt, Feed } from "./attempt.js";
 import { PartitionFeed } from "./partition-feed.js";
 import { StoredResults } from "./stored-results.js";
 
-/** A distinct row. */
+/** One distinct input row. Equal rows share it, and so share one call. */
 interface Row extends CallRow {
-  /** The positions that wait for its outcome, two numbers each. */
+  /** The input positions of the equal rows that wait for the result, two numbers each. */
   readonly positions: number[];
   outcome: Entry | undefined;
-  /** Whether its next position counts as called. */
+  /**
+   * Whether the next result that is passed on for this row counts as called, instead of cached, in the
+   * metrics.
+   */
   isCalled: boolean;
 }
 
@@ -37,13 +41,16 @@ interface Row extends CallRow {
 const rowsPerTurn = 256;
 /** The approximate memory of a waiting row besides its bytes, and of one position. */
 const [rowBytes, positionBytes] = [400, 16];
-/** Calls that are ready beyond those that can run, so that retries do not hold up the others. */
+/**
+ * How many calls are prepared beyond those that can run, so that calls which wait for a retry do not hold up
+ * the others.
+ */
 const spareCalls = 16;
 /**
  * When a row has failed, calls in progress get this long to end, because the user has already paid for them.
  */
 const drainMs = 10_000;
-/** A larger row is saved with a skipped record only in part. */
+/** The maximum size of a skipped row that is saved in full. Only a part of a larger one is saved. */
 const skippedRowBytesMax: number = 64 * 1024;
 
 export class CallFeed extends PartitionFeed {
@@ -55,7 +62,10 @@ export class CallFeed extends PartitionFeed {
   #journal: TaskJournal | undefined;
   #stored: StoredResults | undefined;
   #caller: Caller<Row> | undefined;
-  /** The row that is being read, and one for which no caller exists yet. */
+  /**
+   * The row that is being read. `#first` is the first row that needs a call, while it waits for the step's
+   * resource to open.
+   */
   #row: Row | undefined;
   #first: Row | undefined;
   readonly #waiting = { rows: 0, bytes: 0 };
@@ -71,7 +81,7 @@ export class CallFeed extends PartitionFeed {
 
   async run(): Promise<void> {
     const { segments, signal, workDir, params } = this.options;
-    // A value's function may fail for an empty input.
+    // Return early for an empty input, because the function of a side value may fail for it.
     if (segments.every(({ start, end }) => start === end)) return;
     const { step, range } = this.#calls;
     const side = await this.#asUser("a side value", () => this.#calls.sides());
@@ -103,7 +113,10 @@ export class CallFeed extends PartitionFeed {
     }
   }
 
-  /** Keys are evenly spread, so the last key tells how much was read. Bytes would not: a small input is read at once. */
+  /**
+   * Estimates progress from the current row's hash, since hashes are evenly spread and are read in order.
+   * Bytes read would mislead, because a small input is read at once.
+   */
   override progress(): ReturnType<Feed["progress"]> {
     const { bytesIn: bytesTotal, recordsIn } = this.metrics();
     const { first, last } = this.#calls.range;
@@ -137,7 +150,8 @@ export class CallFeed extends PartitionFeed {
       for (const { row, entry } of caller?.takeSettled() ?? []) this.#settle(row, entry);
       const hasRead = this.#failure === undefined && this.#read();
       if (this.#first !== undefined) {
-        // A task whose rows are all stored opens nothing.
+        // Open the step's resource at the first row that needs a call, so that a task whose results are all
+        // stored opens nothing.
         this.#caller = await open();
         this.#caller.add(this.#first);
         this.#first = undefined;
@@ -160,7 +174,8 @@ export class CallFeed extends PartitionFeed {
       await (hasRead || hasStarted
         ? undefined
         : this.#alarm.sleep(Math.min(dueMs, nowMs + progressIntervalMs)));
-      // Calls that hang without a timeout are no progress, so that the stall timeout ends them.
+      // Report no progress while calls without a timeout are only waiting, so that the stall timeout ends the
+      // attempt if they hang.
       const mayHang = caller?.gate.running && this.#calls.step.policy.timeoutMs === undefined;
       if (!pace.isDue() || (mayHang && !hasRead && !hasStarted && caller.ended === reportedEnds)) continue;
       reportedEnds = caller?.ended ?? 0;
@@ -228,7 +243,8 @@ export class CallFeed extends PartitionFeed {
     const { positions } = row;
     const error = entry.note?.error;
     if (error !== undefined && this.attempt.skips === undefined) {
-      // The call has had its retries; another attempt of the task would only repeat them.
+      // Fail without a retry of the task. The call has had its own retries, which another attempt would only
+      // repeat.
       this.#failure ??= FanfoldError.fromReport({ ...error, details: { retry: "never" } });
       return;
     }

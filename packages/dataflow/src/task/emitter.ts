@@ -5,7 +5,7 @@ export type EmitFunction = (key: unknown, value: unknown) => void;
 
 export interface EmitTarget {
   emit(key: unknown, value: unknown): void;
-  /** Throws what `emit` would for a pair that user code is to blame for, and takes nothing. */
+  /** Throws the error that `emit` would throw for an invalid pair, without emitting the pair. */
   check(key: unknown, value: unknown): void;
 }
 

@@ -25,7 +25,7 @@ type ExchangesOptions = AttemptOptions & Partial<Partitioning>;
 /**
  * Creates the exchanges of a task that later stages read; `undefined` if it writes output files only.
  *
- * @param share of the attempt's memory
+ * @param share the fraction of the attempt's memory that the exchanges may use
  */
 export function exchangesOf(
   options: ExchangesOptions,
@@ -86,7 +86,10 @@ export class Exchanges {
     return this.#collectors.length === 1 && takesPairs ? this.#collectors[0] : undefined;
   }
 
-  /** Returns what generated code may fill in place of an exchange's target. */
+  /**
+   * Returns the buffer or table that generated code may fill directly, instead of calling the exchange's
+   * `emit`.
+   */
   directOf(index: number): PartialGroups | RecordBuffer | undefined {
     const target = this.targets[index];
     if (target instanceof PartialGroups) return target;
@@ -108,7 +111,10 @@ export class Exchanges {
     for (const table of this.#tables) table.flush();
   }
 
-  /** Observes whether a numeric aggregator got any value. Its values are not checked one by one, because that path is the fastest. */
+  /**
+   * Reports whether each numeric aggregator got any value that is not `undefined`. This is done once at the
+   * end, because a check of each value would slow down the fastest path.
+   */
   observe(pairs: readonly number[]): void {
     for (const [index, shuffle] of this.#shuffles.entries()) {
       const by = combineOf(shuffle);
@@ -135,7 +141,10 @@ export class Exchanges {
     for (const collector of this.#collectors) collector.abort();
   }
 
-  /** Returns the collector itself, unless the reader needs less than all pairs. */
+  /**
+   * Returns the target of an exchange's `emit`: the collector itself, or a wrapper that limits, hashes or
+   * aggregates the pairs first.
+   */
   #targetOf(shuffle: Shuffle, collector: Collector, tableBytes: number): EmitTarget {
     if (shuffle.limit !== undefined) return new LimitedTarget(collector, shuffle.limit);
     if (shuffle.hashesMax !== undefined) {

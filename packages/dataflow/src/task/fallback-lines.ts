@@ -1,5 +1,6 @@
 /**
- * Decides how many lines the fallback reads after a kernel has stopped at a line that it cannot read.
+ * Decides how many lines the JavaScript parser (the *fallback*) reads after a kernel has stopped at a line
+ * that it cannot read.
  *
  * Switching costs about as much as reading a few lines. While the kernel makes little progress between stops,
  * the fallback gets twice as many lines each time. So it reads nearly all of a file that does not suit the

@@ -13,7 +13,7 @@ import type { AttemptOutputs } from "./attempt-outputs.js";
 const outputBytes = 256 * 1024;
 
 export class GatheredOutput {
-  /** The number of pairs written, and of all records passed. */
+  /** The number of pairs that the kernel has written. `records` also counts those that JavaScript wrote. */
   pairs = 0;
   records = 0;
   readonly #stream: PlacesStream;
@@ -44,8 +44,8 @@ export class GatheredOutput {
       const taken = this.#gather(done, count - done);
       done += taken;
       if (done === count) break;
-      // The output is full, or the record needs the JavaScript path. If even an empty output takes nothing, it is the
-      // record.
+      // The kernel stopped because the buffer is full, or because it cannot write this record. If it took
+      // nothing with an empty buffer, the record is the cause.
       const wasEmpty = this.#used === 0;
       this.flush();
       if (taken > 0 || !wasEmpty) continue;

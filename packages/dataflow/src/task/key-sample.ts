@@ -18,7 +18,10 @@ export class KeySample {
   readonly #options: KeySampleOptions;
   readonly #encoder: KeyEncoder = new KeyEncoder();
   readonly #keysMax: number;
-  /** One character per byte. Such strings sort like their bytes, and many times as fast. */
+  /**
+   * The sampled keys, as strings with one character per byte. Such strings sort like the bytes, and many
+   * times as fast.
+   */
   #keys: string[] = [];
   /** One in this many keys is kept. It doubles whenever there are too many. */
   #interval = 1;

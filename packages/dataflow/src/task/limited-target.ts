@@ -1,5 +1,5 @@
 /**
- * Passes on only the pairs that can be among the first of a shuffle. It gets a record's pairs only after the
+ * Passes on only the pairs that can be within a shuffle's row limit. It gets a record's pairs only after the
  * record has succeeded, so a skipped record does not count.
  */
 import { KeyEncoder } from "../codec/key-encoder.js";

@@ -10,7 +10,10 @@ export class MainOutput implements EmitTarget {
   readonly #keys: KeyEncoder | undefined;
   readonly #values: ValueEncoder = new ValueEncoder();
 
-  /** The keys of `map` must be keys, as if a shuffle followed. Those of `reduce` may be any values. */
+  /**
+   * Pairs from `map` must have valid shuffle keys, although no shuffle follows. `reduce` may emit any value
+   * as a key.
+   */
   constructor(outputs: AttemptOutputs, emitter: "map" | "reduce") {
     this.#outputs = outputs;
     this.#keys = emitter === "map" ? new KeyEncoder() : undefined;

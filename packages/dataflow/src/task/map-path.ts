@@ -1,6 +1,6 @@
 /**
  * Chooses how a job's records are mapped: by a kernel on the input's bytes, if it can replace a built-in
- * mapper, or one by one. If something in the job prevents the kernel's path, it reports what.
+ * mapper, or else one by one. If something in the job prevents the use of a kernel, it reports the reason.
  */
 import {
   type CsvReaderSpec,
@@ -41,14 +41,14 @@ export type KernelPath =
 
 /** Something in a job that prevents a faster path. */
 export type Obstacle =
-  /** `map` is a function of the job. */
+  /** `map` is the user's own function, not a built-in mapper. */
   | "map"
   /** A function of the job is called with each key. */
   | "partitioner"
   | "groupBy"
-  /** Some fields are in the names of folders. */
+  /** Some fields come from the folder names of a partitioned table. */
   | "folders"
-  /** Words are more than a repeated class of characters. */
+  /** The pattern for words is more than one repeated character class. */
   | "pattern"
   | "undeclaredFields"
   | "repeatedField"
@@ -60,7 +60,10 @@ export type Obstacle =
   /** Bad records are skipped, so each one is tried by itself. */
   | "skipping";
 
-/** Returns the path of a kernel, or why there is none, if the job could do something about it. */
+/**
+ * Returns how a kernel can map the task's records, or the obstacle that prevents it; `undefined` if no change
+ * to the job would help.
+ */
 export function kernelPathOf(program: MapProgram): KernelPath | Obstacle | undefined {
   const [shuffle] = program.exchanges;
   if (shuffle === undefined || program.reader.kind === "source") return undefined;
@@ -73,12 +76,18 @@ export function kernelPathOf(program: MapProgram): KernelPath | Obstacle | undef
   return typeof shuffle.partitioner === "function" ? "partitioner" : path;
 }
 
-/** The function itself still maps the lines that the kernel leaves. */
+/**
+ * Returns the built-in mapper that is equivalent to the user's `map` function, if there is one. The function
+ * itself still maps the lines that the kernel cannot read.
+ */
 function specOfFunction({ map, reader }: MapProgram): MapperSpec | undefined {
   return map !== undefined && typeof declaredFields(reader) === "object" ? builtInEqualTo(map) : undefined;
 }
 
-/** Without a combiner. For other reducers than `identity()`, keys that repeat are better stored once. */
+/**
+ * Returns the kernel path for a shuffle without a combiner. Fields are mapped to pairs only for the reducer
+ * `identity()`; for other reducers, it is better to store repeated keys once.
+ */
 function pairsPathOf(
   program: MapProgram,
   spec: MapperSpec,
@@ -106,7 +115,11 @@ function foldPathOf(
   return typeof plan === "object" ? { kind: "fields", plan, fold } : plan;
 }
 
-/** @param valueTypes of fields that a kernel can take as the value */
+/**
+ * Returns the fields from which a kernel builds key and value, or the obstacle that prevents it.
+ *
+ * @param valueTypes the field types that the kernel accepts as the value
+ */
 function keyPlanOf(
   program: MapProgram,
   spec: MapperSpec,
@@ -132,7 +145,10 @@ function keyPlanOf(
   return isCount || (type !== undefined && valueTypes.includes(type)) ? plan : undefined;
 }
 
-/** Returns the only field that matters, of those picked for the value or, without `pick`, of the record. */
+/**
+ * Returns the one field that the aggregator needs: among those that `pick` selects for the value or, without
+ * `pick`, among all fields of the record.
+ */
 function valueFieldOf(
   pick: readonly FieldName[] | undefined,
   taken: string | undefined,

@@ -32,7 +32,7 @@ export interface MapperParts {
   /** Set for a job that skips bad records. */
   readonly trial: Trial | undefined;
   readonly skips: Skips | undefined;
-  /** Gets the numbers of numbered records. */
+  /** The collector that is told the number of each record's text, if the reader numbers texts. */
   readonly collector: Collector | undefined;
 }
 
@@ -116,7 +116,8 @@ export class Mapper {
       } catch (thrown) {
         const place = { path: batch.path, offset: batch.offsetOf(i) };
         const error = this.#parts.blame(thrown, { function: "map", ...place });
-        // An aborted attempt may throw because of that.
+        // Do not skip the record if its effects cannot be undone, or if the attempt was aborted, which may be
+        // what caused the error.
         if (!trial.canRollBack || context.signal.aborted) throw error;
         trial.rollback();
         if (await this.#retries.wait(error, context.signal)) {

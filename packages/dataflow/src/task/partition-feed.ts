@@ -20,7 +20,7 @@ export const clockInterval = 64;
 /** The share of a task's memory for the distinct values of one aggregator. */
 const setShare = 1 / 8;
 
-/** From this attempt on, a key is skipped even if its error is transient. */
+/** From this attempt number on, a failing key is skipped even if its error is transient. */
 const skippingAttempt = 3;
 
 export abstract class PartitionFeed implements Feed {
@@ -30,9 +30,9 @@ export abstract class PartitionFeed implements Feed {
   /** The merged inputs: one shuffle, or two that are joined. */
   protected readonly sides: ShuffledSide[] = [];
   protected groups: Groups | undefined;
-  /** Set where bad records are skipped. */
+  /** Set if bad records are skipped. */
   protected tried: TriedGroups | undefined;
-  /** Set if rows wait as columns. */
+  /** Set if rows are buffered as columns before they are passed on. */
   protected waiting: PendingRows | undefined;
   #rowsAtOnce = 1;
 
@@ -90,7 +90,10 @@ export abstract class PartitionFeed implements Feed {
     return side;
   }
 
-  /** Returns the fold of a shuffle's aggregator, with room on disk. It checks the values, unless the map tasks have seen them. */
+  /**
+   * Returns the function that aggregates a key's values, and may spill its state to disk. It checks the
+   * values, unless the map tasks have done so.
+   */
   protected foldFor(shuffle: Shuffle): GroupFold {
     const { workDir } = this.options;
     const room = {
@@ -147,7 +150,10 @@ export abstract class PartitionFeed implements Feed {
     if (waiting !== undefined) await this.deliver(waiting);
   }
 
-  /** Returns false if further rows would change nothing. */
+  /**
+   * Passes on all buffered rows, and yields to the event loop between chunks. Returns false if further rows
+   * would change nothing.
+   */
   protected async deliver(waiting: PendingRows): Promise<boolean> {
     const { pace } = this.attempt;
     for (let isEmpty = false; !isEmpty; ) {
@@ -165,7 +171,7 @@ export abstract class PartitionFeed implements Feed {
     return this.attempt.blame(thrown, { function: "reduce", ...place });
   }
 
-  /** Runs user code, and blames it for its errors. */
+  /** Runs user code for the current key, and wraps its errors with that key. */
   protected inGroup<T>(step: () => T): T {
     const { guard } = this.attempt;
     try {

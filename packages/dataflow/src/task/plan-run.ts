@@ -41,7 +41,7 @@ export interface PlannedJob {
   readonly code: Compiled;
   /** By stage: how many tasks read each partition, if some partitions are split. */
   readonly pieces?: ReadonlyMap<number, readonly number[]> | undefined;
-  /** The caller changes to `Plan.fallback` when a task asks for that. */
+  /** Set if the caller switches to `Plan.fallback` when a task asks for that. */
   readonly canFallBack?: boolean | undefined;
 }
 
@@ -189,7 +189,10 @@ export class PlanRun {
   }
 }
 
-/** Returns the options of `runTask` for a task of a plan, however its segments got here. */
+/**
+ * Returns the options of `runTask` for one task of a plan, whether its input segments are local or were
+ * fetched.
+ */
 export function plannedTaskOf(
   { code, splits, partitions, pieces, canFallBack }: Omit<PlannedJob, "plan">,
   { stage, task }: { readonly stage: Stage; readonly task: number },

@@ -78,7 +78,7 @@ export function aggregatorOf(shuffle: Shuffle): Aggregator<unknown, unknown> {
   return partialAggregatorOf(shuffle) ?? compiledAggregator(shuffle.reduce as Aggregator<unknown, unknown>);
 }
 
-/** Returns whether map tasks add values up, but the reducer does something else. */
+/** Returns whether map tasks combine values with `sum()`, but the reducer is something other than a sum. */
 export function getsSums({ combine, reduce }: Shuffle): boolean {
   return kindOf(combine) === "sum" && kindOf(reduce) !== "sum";
 }

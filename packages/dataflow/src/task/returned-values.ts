@@ -1,6 +1,6 @@
 /**
- * Finds functions that return or yield values instead of emitting them, as in other frameworks. These values would be
- * lost.
+ * Detects functions that return or yield values instead of emitting them, as is usual in other frameworks.
+ * Such values would be lost.
  *
  * But correct programs return all kinds of values without a meaning. An arrow function without braces returns the
  * result of `list.push(…)`, `seen.add(…)` or `line && emit(…)`; a job that only writes to a database returns its
@@ -27,8 +27,8 @@ export interface ReturnedValuesParts {
 }
 
 /**
- * Refuses iterators. The function has not run if it is a generator function, because its body runs only when the
- * iterator is used.
+ * Throws if a user's function has returned an iterator. A generator function has not even run then, because
+ * its body runs only when the iterator is consumed.
  */
 export function refuseIterator(returned: unknown): void {
   if (typeof returned !== "object" || returned === null || !("next" in returned)) return;
@@ -46,12 +46,15 @@ export class ReturnedValues {
   /** Whether the function uses neither `emit` nor the context. */
   readonly #isMute: boolean;
   readonly #feedsReduce: boolean;
-  /** The last call that returned a list, and the effects until then. */
+  /**
+   * The number of the last call that returned a list. `#done` is the count of emits and writes up to that
+   * call.
+   */
   #call = -1;
   #done = 0;
   /**
-   * Values that may have been meant to be emitted. If the task emits nothing, the first is refused, and the second
-   * causes a warning.
+   * Advice about return values that may have been meant to be emitted. If the task emits nothing, `#suspect`
+   * fails it, and `#ignored` causes a warning.
    */
   #suspect: string | undefined;
   #ignored: string | undefined;
@@ -74,7 +77,7 @@ export class ReturnedValues {
    * @throws {Mistake}
    */
   look(returned: unknown, call: number, wasPromised: boolean): void {
-    // For example, `line.length && emit(…)` returns such a value.
+    // Accept falsy values and `true`, which expressions such as `line.length && emit(…)` return.
     if (!returned || returned === true) return;
     refuseIterator(returned);
     const isArray = Array.isArray(returned);
@@ -95,7 +98,10 @@ export class ReturnedValues {
     return !isPair(returned) && !(returned instanceof Map);
   }
 
-  /** Call it when the last function of the task has returned. @throws `USER_CODE_FAILED` */
+  /**
+   * Fails or warns if the task has returned values but emitted nothing. Call it when the task's last function
+   * has returned. @throws `USER_CODE_FAILED`
+   */
   end(): void {
     const { name, effects } = this.#parts;
     if ((this.#suspect === undefined && this.#ignored === undefined) || effects() > 0) return;
@@ -107,7 +113,8 @@ export class ReturnedValues {
 
   #lookAtList(returned: readonly unknown[], call: number): void {
     const done = this.#parts.effects();
-    // The effects of this call are only known if the previous call was checked too.
+    // Whether this call emitted anything is known only if the previous call was checked too, or if the task
+    // has emitted nothing at all.
     const didNothing = done === (this.#call === call - 1 ? this.#done : 0);
     this.#call = call;
     this.#done = done;

@@ -30,12 +30,18 @@ function glimpsesOfRange(range: InputRange, glimpseBytes: number): InputRange[] 
   });
 }
 
-/** Enough parts for a mixed sample of a file whose parts differ. */
+/**
+ * The number of parts that are read from a split. It is enough for a representative sample of a file whose
+ * regions differ.
+ */
 const glimpses = 32;
 const glimpseBytesMax = 64 * 1024;
 const glimpseBytesMin = 4 * 1024;
 
-/** Each batch contributes in proportion to its bytes. */
+/**
+ * Returns `n` such that every n-th record of the batch is sampled. Each batch contributes in proportion to
+ * its bytes.
+ */
 export function strideOf(batch: RecordBatch, records: number, options: SampleAttemptOptions): number {
   const share = Math.min(1, batch.inputBytes / Math.max(1, splitBytes(options.split)));
   return Math.max(1, Math.floor(records / Math.max(1, options.sampleRecordsMax * share)));

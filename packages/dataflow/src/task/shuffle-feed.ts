@@ -21,7 +21,7 @@ export class ShuffleFeed extends PartitionFeed {
   #rawPairs = 0;
   #aggregation: HashAggregation | undefined;
   #summed: SummedStream | undefined;
-  /** Replaces groups if all pairs are passed on. */
+  /** Set if all pairs are copied to the output unchanged. The records are then not grouped. */
   #passed: GatheredOutput | undefined;
 
   async run(): Promise<void> {

@@ -37,7 +37,7 @@ export class ShuffledSide {
         combine: combineOf(options.shuffle),
       });
       if (merge.usesKernel) return new ShuffledSide(merge, kernel);
-      // A merge without the kernel may need the memory that the kernel has grown to.
+      // Release the pooled kernels, because a merge in JavaScript may need the memory that they hold.
       if (kernel !== undefined) dropKernel(kernel);
       dropNumberers();
       return new ShuffledSide(merge, undefined);

@@ -31,7 +31,10 @@ export type SkipPlace = FilePlace | { readonly partition: number; readonly key: 
 
 export class Skips {
   readonly #options: SkipOptions;
-  /** Absent for samples, whose records are read again. Nothing is saved or counted then. */
+  /**
+   * The outputs that save skipped records. Absent in a sample task, which saves and counts nothing because
+   * its records are read again.
+   */
   readonly #outputs: AttemptOutputs | undefined;
   readonly #first: string[] = [];
   /** Records of files whose line numbers have not been looked up yet. */
@@ -48,7 +51,7 @@ export class Skips {
   }
 
   /**
-   * Skips one record. An async step passes its name as `stage`.
+   * Skips one record. An async step passes its own name as `stage`.
    * @throws `SKIP_LIMIT_EXCEEDED` if this exceeds the job's limit
    */
   add(place: SkipPlace, error: FanfoldError, stage: string = this.#options.stage): void {

@@ -22,7 +22,7 @@ export class StoredResults {
     this.#groups = new GroupStream(side.stream);
   }
 
-  /** Returns `undefined` if there are none. */
+  /** Reads and sorts the stored results of a task; `undefined` if there are none. */
   static async open(
     journal: TaskJournal,
     options: Pick<ShuffledSideOptions, "memoryBytes" | "workDir" | "pace">,

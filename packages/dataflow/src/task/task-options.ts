@@ -16,7 +16,7 @@ export interface TaskInputs extends Partitioning {
   readonly partition?: number | undefined;
   readonly piece?: PartitionPiece | undefined;
   readonly sampleRecordsMax?: number | undefined;
-  /** The scheduler can change the job to a plan without broadcasts. */
+  /** Set if the scheduler can switch the job to a plan without broadcast joins. */
   readonly canFallBack?: boolean | undefined;
 }
 

@@ -36,7 +36,7 @@ export class Trial {
   /** The number of all effects that were ever buffered. */
   #buffered = 0;
   /**
-   * Whether there were too many effects to buffer, so that those before the limit have already taken place.
+   * Set if the record's effects were too many to buffer, so that they have taken place and cannot be undone.
    */
   #isSpent = false;
 
@@ -73,7 +73,10 @@ export class Trial {
     this.#parts.guard.forgive();
   }
 
-  /** Passes pairs on to `emit`, or holds them back; `check` throws for one that would be refused, without taking it. */
+  /**
+   * Wraps `emit` so that pairs are held back until the record has succeeded. `check` throws at once for a
+   * pair that `emit` would refuse.
+   */
   emitterTo(emit: EmitFunction, check: EmitFunction): EmitFunction {
     return (key, value) => {
       if (!this.#isOpen || this.#isSpent) {

@@ -20,7 +20,7 @@ interface TriedGroupsParts {
   readonly partition: number;
   readonly signal: AbortSignal;
   readonly groups: Groups;
-  /** Another attempt of the task follows if this one fails. */
+  /** Whether the task gets another attempt if this one fails. */
   readonly hasAttemptsLeft: boolean;
   /** Adds the current key to an error. */
   readonly blame: (thrown: unknown) => FanfoldError;
@@ -72,7 +72,8 @@ export class TriedGroups {
     const { trial, skips, partition, signal, groups, blame } = this.#parts;
     const error = blame(thrown);
     if (!trial.canRollBack || signal.aborted || !isBadRecord(error)) throw error;
-    // The values of a key can be read only once, so the whole task is tried again.
+    // After a transient error, fail the attempt so that the whole task is retried. The key alone cannot be
+    // retried, because its values can be read only once.
     if (this.#parts.hasAttemptsLeft && isTransient(error)) throw error;
     trial.rollback();
     skips.add({ partition, key: groups.keyOfGroup() }, error);
