@@ -17,15 +17,21 @@ export const retryDelaysMs: readonly number[] = [500, 4_000, 8_000];
 export const executorExitsMax = 10;
 
 /**
- * An attempt without progress for this long hangs, unless the job sets another limit; Hadoop has the same default.
- * User code that needs longer for one record can log a line now and then, which counts as progress.
+ * The default time without progress after which an attempt counts as hung; Hadoop has the same default. User
+ * code that needs longer for one record can log a line now and then, which counts as progress.
  */
 export const stallTimeoutMs = 600_000;
 
-/** After this many reports, a map output counts as lost. A single report may come from a reader with a bad network. */
+/**
+ * After this many failed fetches, a map output counts as lost. A single failure may come from a reader with a
+ * bad network.
+ */
 export const fetchFailuresMax = 3;
 
-/** Limits of one order to copy map outputs. The sender opens all its files, and the copies count only when all have arrived. */
+/**
+ * The maximum number and total size of the map outputs in one copy request. The sender opens all their files
+ * at once, and the copies count only when all have arrived.
+ */
 export const copyOutputsMax = 128;
 export const copyBytesMax: number = 64 * 1024 * 1024;
 
@@ -41,25 +47,32 @@ export const unreachedWindowMs = 60_000;
 /** How often fetch failures may reopen a finished stage. A network that fails a fifth time will not recover. */
 export const fetchRoundsMax = 4;
 
-/** Failed fetches of one reduce task in all. It stops a reader that reaches no worker and blames none. */
+/**
+ * The maximum total number of failed fetches of one reduce task. It stops a task that reaches no worker, even
+ * if no output is blamed for that.
+ */
 export const fetchFailuresPerTaskMax = 50;
 
 /** How long a finished job is remembered, within the limits below. The oldest are forgotten first. */
 export const historyMs: number = 30 * 24 * 3_600_000;
 
-/** Limits of the finished jobs that are remembered. Every log snapshot contains them, and every listing of jobs. */
+/**
+ * The maximum number and size of the finished jobs that are remembered. Every log snapshot and every listing
+ * of jobs contains them all.
+ */
 export const historyJobsMax = 2_000;
 export const historyBytesMax: number = 16 * 1024 * 1024;
 
-/** The latest finished jobs are remembered whatever their age and size. */
+/** This many of the latest finished jobs are remembered whatever their age and size. */
 export const historyJobsMin = 100;
 
 /** How long a failed pipeline keeps its results by default. */
 export const keepMsDefault: number = 24 * 3_600_000;
 
 /**
- * How many failed jobs keep their results. Each has a table of all its tasks, and segments on the workers' disks. Further
- * ones keep nothing, because the earlier ones were promised their time.
+ * The maximum number of failed jobs that keep their results for a resume. Each needs a table of all its
+ * tasks, and segments on the workers' disks. Jobs that fail beyond the limit keep nothing, so that earlier
+ * ones keep their results for the promised time.
  */
 export const keptJobsMax = 100;
 
@@ -78,16 +91,25 @@ export const tasksPerStageMax = 1_000_000;
  */
 export const splitsPerCommandMax = 1_000;
 
-/** The maximum number of results per log entry, for the same reason. */
+/**
+ * The maximum number of results per log entry, so that a replica has checked the entry well before the leader
+ * resends it.
+ */
 export const resultsPerCommandMax = 1_000;
 
 /** The maximum number of counters per job. Further names are dropped. */
 export const counterNamesMax = 1_000;
 
-/** How often a participant tries to commit or abort before it is given up. A vote is tried once. */
+/**
+ * How often the commit or abort of an output folder or sink is tried before it is given up. The prepare step
+ * is tried once.
+ */
 export const publicationTriesMax = 8;
 
-/** The pause between these tries. A disk or a service can come back within all of them. */
+/**
+ * The pause between two tries of a commit or abort. All tries together give a disk or a service time to come
+ * back.
+ */
 export const publicationRetryMs = 2_000;
 
 /** How many skipped records an error names when there were too many. The attempts' files have all of them. */
@@ -102,13 +124,19 @@ export const errorTextMax = 8_192;
  */
 export const adoptionGraceMs = 3_000;
 
-/** How long planning waits at least for a worker's view of the storage. It gets no task of the job before it answers. */
+/**
+ * The minimum time that planning waits for a worker to report how it sees the job's files. The worker gets no
+ * task of the job before it answers.
+ */
 export const storageViewWaitMs = 10_000;
 
 /** How many workers may try to list a job's input, when one fails or sees other storage than most. */
 export const listersMax = 3;
 
-/** A job fails when only workers with other storage have been connected for this long. Others may be restarting. */
+/**
+ * A job fails if, for this long, no connected worker has had access to its storage. The wait allows suitable
+ * workers to restart.
+ */
 export const noStorageWaitMs = 30_000;
 
 /** Partitions per slot by default. Two rounds of reduce tasks even out unequal partitions. */
@@ -121,12 +149,15 @@ export const pieceBytesMin: number = 4 * 1024 * 1024;
 export const cutShare = 1.5;
 
 /**
- * The fraction of the maps that must be done before reduce attempts prefetch. With less, even a free slot is not
- * worth it.
+ * The fraction of the map tasks that must be done before reduce attempts start to fetch. Any earlier,
+ * prefetching is not worth even an idle slot.
  */
 export const prefetchShare = 0.5;
 
-/** A younger attempt is never called slow: it starts up or fetches, and has no rate yet. */
+/**
+ * An attempt gets no backup before it has run this long, because it is still starting or fetching and has no
+ * meaningful rate.
+ */
 export const backupAfterMs = 2_000;
 
 /** How often all running attempts of a stage are checked for stragglers. */

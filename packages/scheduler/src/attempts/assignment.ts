@@ -1,4 +1,4 @@
-/** Builds the orders for executors and publishers, from the job table alone. */
+/** Builds the messages that tell workers to run a task or to publish an output, from the job table alone. */
 import {
   exchangeStart,
   isPipelinePlan,
@@ -130,7 +130,8 @@ export function publicationOf(
     main: spec.out,
     others: index === mainParticipant ? others : [],
     ...outputOptionsOf(spec.options),
-    // The worker that listed the input has checked that an incremental job replaces only its own output.
+    // An incremental job may overwrite its output. The worker that listed the input has already checked that
+    // the existing output is the job's own.
     force: spec.options.force || (cacheDir !== undefined && spec.options.mode === undefined),
     ...(cacheDir !== undefined && index === mainParticipant ? { cacheDir } : {}),
     collectRecords: index === mainParticipant && spec.options.collectRecords,
@@ -145,8 +146,8 @@ export function publicationOf(
 }
 
 /**
- * Returns the winners with the files of one participant: those of its named output or, for the job's folder,
- * all remaining files.
+ * Returns the winning attempts, each with only the files that belong to one participant of the commit: the
+ * files of its named output or, for the job's main folder, all remaining files.
  */
 function winnersFor(
   job: JobRecord,
@@ -163,8 +164,8 @@ function winnersFor(
 }
 
 /**
- * Returns a stage's winners. A map task whose segment was lost but is no longer needed still counts, for its
- * named outputs.
+ * Returns the winning attempt of each task of a stage. This includes a map task whose segment was lost but is
+ * no longer needed, because the files of its named outputs are still published.
  */
 function winnersOf(job: JobRecord, { stage, columns, pieces }: StageTable): PublicationWinner[] {
   const { kind, id } = stage;

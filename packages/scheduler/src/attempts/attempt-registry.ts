@@ -30,9 +30,9 @@ export class AttemptRegistry {
   backupsRunning = 0;
   /** Jobs with tasks that can start now. */
   readonly runnable: Set<JobRun> = new Set();
-  /** Jobs with reduce tasks that can prefetch: enough map outputs are there, though not all. */
+  /** Jobs whose reduce tasks can start to fetch early, because enough map outputs exist, though not all. */
   readonly prefetchable: Set<JobRun> = new Set();
-  /** Attempts that prefetch, oldest first. */
+  /** Reduce attempts that fetch their input while map tasks still run, oldest first. */
   readonly prefetching: Set<AttemptRun> = new Set();
 
   constructor(epoch: number, clock: LeaderClock, pool: WorkerPool, outbox: Outbox) {
@@ -47,7 +47,10 @@ export class AttemptRegistry {
     return this.#runningByOwner.get(owner) ?? 0;
   }
 
-  /** Updates the sets above. Call it when a job's state or the readiness of its stages has changed. */
+  /**
+   * Updates whether the job is in `runnable` and `prefetchable`. Call it when the job's state or the
+   * readiness of its stages has changed.
+   */
   review(run: JobRun): void {
     if (run.isRunnable) this.runnable.add(run);
     else this.runnable.delete(run);
@@ -104,7 +107,9 @@ export class AttemptRegistry {
     }
   }
 
-  /** Chooses the worker that gets a copy of a map output; `undefined` if it stays only where it is made. */
+  /**
+   * Chooses the worker that gets a copy of a map output; `undefined` if only the producing worker keeps it.
+   */
   #replicaOf(run: JobRun, stage: StageRun, task: number, worker: PoolWorker): ReplicaTarget | undefined {
     const copies = run.copiesOf(stage);
     if (copies === 0 || (copies === 1 && worker.reach === "open")) return undefined;
@@ -116,7 +121,10 @@ export class AttemptRegistry {
     return { ...addressOf(keeper), isOnlyCopy: true, ...(second && { second: addressOf(second) }) };
   }
 
-  /** Takes over an attempt that another leader started, or one that has ended in the meantime. */
+  /**
+   * Registers an attempt that a worker reports but this leader does not track, such as one that an earlier
+   * leader started. The attempt may have ended already.
+   */
   adopt(
     run: JobRun,
     id: AttemptId,
@@ -153,7 +161,7 @@ export class AttemptRegistry {
   }
 
   /**
-   * Frees the slot of an attempt that has reported its end. It stays its task's attempt until the report is
+   * Frees the slot of an attempt that has reported its end. The attempt stays registered until its report is
    * logged.
    */
   markReported(attempt: AttemptRun): void {
@@ -162,8 +170,8 @@ export class AttemptRegistry {
   }
 
   /**
-   * Removes an attempt from its task; a backup takes its place. Without one, the caller must `requeue` the
-   * task.
+   * Removes an attempt from its task. If the task has a backup attempt, the backup becomes the current one.
+   * If it has none, the caller must `requeue` the task.
    */
   forget(attempt: AttemptRun): void {
     this.#freeSlot(attempt);
@@ -178,14 +186,14 @@ export class AttemptRegistry {
     current.set(task, backup);
   }
 
-  /** Ends a current attempt or a backup. */
+  /** Unregisters an attempt or a backup, and tells its worker to stop it if it is still running. */
   stop(attempt: AttemptRun, reason: StopReason): void {
     const isRunning = !attempt.hasReported;
     this.forget(attempt);
     if (isRunning) this.stopStray(attempt.job, attempt.id, attempt.workerId, reason);
   }
 
-  /** Ends an attempt that belongs to no task. */
+  /** Tells a worker to stop an attempt that is not registered for any task. */
   stopStray(run: JobRun | undefined, id: AttemptId, workerId: string, reason: StopReason): void {
     run?.dropped.add(formatAttemptId(id));
     this.#outbox.add({ type: "stopAttempt", workerId, attempt: id, reason });
@@ -253,7 +261,7 @@ export class AttemptRegistry {
     if (attempt.stage.backups.get(attempt.id.task) === attempt) this.backupsRunning -= 1;
     attempt.stage.running -= 1;
     this.#count(attempt.job, -1);
-    // It no longer has a slot, whatever happens to it next.
+    // Mark the attempt as holding no slot, so that its slot is not freed twice.
     attempt.hasReported = true;
     if (attempt.job.job.spec.options.maxSlots !== undefined) this.review(attempt.job);
   }

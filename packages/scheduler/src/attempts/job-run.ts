@@ -1,4 +1,4 @@
-/** The leader's volatile state of a job: who runs what now. A new leader rebuilds it. */
+/** The leader's in-memory state of a job: which attempts run on which workers. A new leader rebuilds it. */
 
 import { inputBytesOf, mergedResources, type Plan, type Split } from "@fanfold/job";
 import { textHash } from "@fanfold/placement";
@@ -28,18 +28,24 @@ export interface AttemptRun {
   readonly job: JobRun;
   readonly stage: StageRun;
   readonly inputsVersion: number;
-  /** When this leader first knew about it. */
+  /** When this leader first knew about the attempt. */
   sinceMs: number;
   /** The fraction that was done at `sinceMs`; for an adopted attempt, known from its first heartbeat. */
   fractionThen: number;
   /** The fraction that is done, 0 to 1, as reported. */
   fraction: number;
-  /** The attempt fetches while map outputs are still being made: it cannot end before it knows the last one. */
+  /**
+   * Set while the attempt fetches map outputs and other map tasks still run. It cannot finish until it knows
+   * the locations of all outputs.
+   */
   isPrefetching: boolean;
-  /** An earlier leader started it, so its running time is unknown. */
+  /** Set if an earlier leader started the attempt, so that its running time is unknown. */
   readonly isAdopted: boolean;
   hasReported: boolean;
-  /** An output that it reads has moved since it began, so a failed fetch may have asked the former holder. */
+  /**
+   * Set if a map output that the attempt reads has moved to another worker since the attempt began. A failed
+   * fetch may then only mean that it asked the old worker.
+   */
   hasMovedInputs: boolean;
   progress: Progress;
   /** The last reported metrics. */
@@ -48,7 +54,7 @@ export interface AttemptRun {
 
 export class JobRun {
   readonly job: JobRecord;
-  /** The plan that this run was created for. The table may have switched to another one since. */
+  /** The job's plan when this object was created. The job table may have switched to another plan since. */
   readonly plan: Plan;
   stages: StageRun[] = [];
   /** Attempts that use a slot. */
@@ -57,7 +63,7 @@ export class JobRun {
    * Attempts whose files this leader has told workers to delete. Results of theirs that still arrive must be refused.
    */
   readonly dropped: Set<string>;
-  /** Readers that failed to fetch an output, by the output's reference; see `PeerReach`. */
+  /** For each map output, the workers that failed to fetch it; see `PeerReach`. */
   readonly unfetched: Map<string, Set<string>> = new Map();
   /**
    * Set for a job that was taken over from another leader. Nothing starts until its workers have had time to
@@ -65,8 +71,8 @@ export class JobRun {
    */
   isRecovering: boolean;
   /**
-   * Used while no worker accepts connections from others: the one worker that runs the whole job, or `null`
-   * if none has all the resources that it needs.
+   * The one worker that runs the whole job, or `null` if no worker has all the resources that the job needs.
+   * It is used only while no worker accepts connections from other workers.
    */
   soleWorkerId: string | null | undefined = undefined;
   /** The worker that lists the input. */
@@ -77,13 +83,13 @@ export class JobRun {
   findsInFlight = 0;
   readonly access: StorageAccess;
   isPlanProposed = false;
-  /** Splits that are listed and not yet proposed, a batch per log entry. */
+  /** Splits that are listed but not yet proposed to the log. Each batch becomes one log entry. */
   unproposedSplits: Split[][] = [];
   isCommitProposed = false;
   isDecisionProposed = false;
   isOutcomeProposed = false;
 
-  /** `before` is this leader's previous run of the job, if it is resumed after a failure. */
+  /** If the job is resumed after a failure, `before` is the state that this leader had for it until then. */
   constructor(job: JobRecord, isRecovering: boolean, before?: JobRun) {
     this.job = job;
     this.plan = job.spec.plan;
@@ -115,7 +121,7 @@ export class JobRun {
     return this.running >= (this.job.spec.options.maxSlots ?? Number.POSITIVE_INFINITY);
   }
 
-  /** The first stage that could start but has no slot, while a later stage has some. */
+  /** The first stage that has tasks ready to start but none running, while a later stage occupies slots. */
   get starvedStage(): StageRun | undefined {
     const index = this.stages.findIndex((stage) => stage.running === 0 && this.canStart(stage));
     return this.stages.findLastIndex(({ running }) => running > 0) > index ? this.stages[index] : undefined;
@@ -130,7 +136,7 @@ export class JobRun {
     );
   }
 
-  /** Whether some task can start to fetch before the last map output is there. */
+  /** Whether some reduce task can start to fetch before all map tasks have finished. */
   get isPrefetchable(): boolean {
     return this.stages.some((stage) => this.canPrefetch(stage));
   }
@@ -171,7 +177,7 @@ export class JobRun {
     const { input, after } = table.stage;
     if (pending.size === 0 || input.type !== "shuffle" || job.spec.options.earlyFetch === false) return false;
     if (this.isRecovering || job.state !== "running") return false;
-    // Scarce slots and resources are left to tasks that can make progress.
+    // Do not prefetch if resources or slots are limited, because tasks that can make progress need them.
     if (needs.length > 0 || job.spec.options.maxSlots !== undefined) return false;
     const source = this.stages[input.from]!;
     const { tasks, done, isDone } = source.table;
@@ -191,14 +197,17 @@ export class JobRun {
     }
     if (input.type !== "shuffle") return;
     const source = this.stages[input.from]!;
-    // Tasks that prefetch are ordered by what is known when the first of them starts; the others by all outputs.
+    // Sort the tasks at most twice: by the partial sizes when the first task prefetches, and by the final
+    // sizes once all map outputs exist.
     const known = source.table.isDone ? "fully" : "partly";
     if (stage.sizedUp === known) return;
     stage.sizedUp = known;
     stage.resize(source.partitionSizes.list(stage.table.tasks));
   }
 
-  /** Returns whether all inputs of this stage's attempts are there, with no loss about to be logged. */
+  /**
+   * Returns whether all inputs of the stage are available, and no loss of an input is waiting to be logged.
+   */
   areInputsThere({ table }: StageRun): boolean {
     if (!this.job.isReady(table)) return false;
     return this.job.sourcesOf(table).every(({ stage }) => this.stages[stage.id]!.lossesInFlight === 0);
@@ -212,13 +221,13 @@ export class StageRun {
   readonly current: Map<number, AttemptRun> = new Map();
   /** Second attempts of tasks whose first one is slow. Each of these tasks is in `current` too. */
   readonly backups: Map<number, AttemptRun> = new Map();
-  /** The resources that each task takes. */
+  /** The resources that each task of the stage needs. */
   readonly needs: readonly (readonly [name: string, amount: number])[];
   /** How often each task has given its slot to another job, under this leader. */
   readonly yields: Map<number, number> = new Map();
   sizes: TaskSizes;
   readonly pace: StagePace = new StagePace();
-  /** When its attempts were last checked for stragglers. */
+  /** When the stage's attempts were last checked for stragglers. */
   surveyedMs = 0;
   /** How many times slower each slow worker is at this stage than the others, as of `judgedMs`. */
   slowWorkers: ReadonlyMap<string, number> = new Map();
@@ -228,18 +237,27 @@ export class StageRun {
   readonly attempts: Uint32Array;
   /** Workers with map outputs; only for a stage that feeds a shuffle. */
   readonly holders: OutputHolders | undefined;
-  /** Workers with second copies. */
+  /** The workers that hold second copies of the stage's map outputs. */
   readonly replicas: OutputHolders | undefined;
-  /** Tasks whose outputs were made, or made again, under this leader. Its length is the version of the locations. */
+  /**
+   * The tasks whose outputs were computed or recomputed under this leader, in order. The length of the list
+   * serves as the version number of the stage's output locations.
+   */
   readonly made: number[] = [];
   /**
-   * The number of finished tasks, as of the log events processed here. The table may be some commands ahead.
+   * The number of finished tasks, according to the log events that the scheduler has processed. The job table
+   * may be some commands ahead.
    */
   doneHeard: number;
-  /** Losses of outputs that are proposed but not decided. No reader of this stage may start meanwhile. */
+  /**
+   * The number of `outputsLost` commands that are proposed but not yet decided. No task that reads this stage
+   * may start meanwhile.
+   */
   lossesInFlight = 0;
   locations: KnownLocations | undefined = undefined;
-  /** Sizes as reported to this leader; only for a stage that feeds a shuffle. */
+  /**
+   * The partition sizes that map tasks have reported to this leader. Used only if the stage writes a shuffle.
+   */
   readonly partitionSizes: PartitionSizes = new PartitionSizes();
   /**
    * How much of the input's size was known when the waiting tasks were last sorted. Used only if the stage
@@ -284,7 +302,7 @@ export class StageRun {
     return (nowMs - sinceMs) / this.sizes.allowanceOf(id.task);
   }
 
-  /** Copies from the table which workers have the task's output. */
+  /** Reads from the job table which workers have the task's output, and updates `holders` and `replicas`. */
   noteHolders(job: JobRecord, task: number): void {
     const holder = job.workerOf(this.table, task);
     // If the job is over, its table may already be cleared.
@@ -295,7 +313,10 @@ export class StageRun {
     else this.replicas?.set(task, replica);
   }
 
-  /** Whether all outputs are there, as of the log events processed here. */
+  /**
+   * Whether all tasks of the stage have an output, according to the log events that the scheduler has
+   * processed.
+   */
   get areOutputsKnown(): boolean {
     return this.doneHeard === this.table.tasks;
   }
@@ -306,7 +327,10 @@ export class StageRun {
     return [first, backup].filter((attempt) => attempt !== undefined);
   }
 
-  /** Returns all attempts, backups first: when an attempt ends, its backup takes its place. */
+  /**
+   * Returns all attempts of the stage. Backups come first, because a caller that ends the attempts in order
+   * would otherwise promote each backup to the current attempt.
+   */
   allAttempts(): AttemptRun[] {
     return [...this.backups.values(), ...this.current.values()];
   }

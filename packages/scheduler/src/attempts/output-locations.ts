@@ -13,7 +13,10 @@ import type { StageTable } from "../table/stage-table.js";
 import { taskDone } from "../table/task-columns.js";
 import type { StageRun } from "./job-run.js";
 
-/** The fraction of outputs that a shared list may lack for prefetching attempts. */
+/**
+ * An attempt that prefetches may get a cached list of locations that lacks up to this fraction of the
+ * outputs.
+ */
 const missingShare = 0.25;
 
 /** Locations in the form that is sent to workers. */
@@ -22,15 +25,18 @@ interface OutputLocations {
   readonly entries: readonly MapOutputEntry[];
 }
 
-/** Lists that several workers may need. */
+/** Cached lists of a stage's output locations, which are shared by all workers that need the same list. */
 export interface KnownLocations {
-  /** Identifies the current workers and losses. When it changes, earlier lists may have invalid locations. */
+  /**
+   * A fingerprint of the set of workers and of the lost or moved outputs. When it changes, the cached lists
+   * may have invalid locations.
+   */
   readonly state: string;
-  /** All outputs, as of a version. */
+  /** The locations of all outputs, with the version at which the list was built. */
   all: (OutputLocations & { readonly version: number }) | undefined;
-  /** The version that `since` belongs to. */
+  /** The version of the stage's output locations up to which the lists in `since` reach. */
   version: number;
-  /** Outputs made since an earlier version. */
+  /** For each earlier version, the locations of the outputs that were added after it. */
   readonly since: Map<number, OutputLocations>;
 }
 

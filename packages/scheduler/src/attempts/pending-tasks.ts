@@ -21,7 +21,7 @@ export interface HashRange {
 /** The worker that asks for a task. */
 export interface Taker {
   readonly workerId: string;
-  /** Its part of the ring. */
+  /** The worker's ranges of the hash ring. */
   readonly ranges: readonly HashRange[];
   /** Whether any worker is not in `avoided`. If none is, the task may run on an avoided worker. */
   hasOtherThan(avoided: ReadonlySet<string>): boolean;
@@ -32,10 +32,15 @@ const retriesLookedAt = 64;
 
 /** Sizes that differ by less than this factor count as equal, so that ring position decides among them. */
 const tierFactor = 1.25;
-/** The last tier has everything below a thousandth of the largest. */
+/**
+ * The maximum number of size tiers. The last tier holds all tasks smaller than a thousandth of the largest.
+ */
 const tiersMax = 32;
 
-/** Bits for the task's index in a sort key that begins with its 32-bit hash. */
+/**
+ * The upper bound of a task's index. A sort key consists of the task's 32-bit hash followed by 21 bits for
+ * its index.
+ */
 const taskLimit = 2 ** 21;
 
 export interface PendingOptions {
@@ -58,12 +63,15 @@ export class PendingTasks {
   readonly #next: Uint32Array;
   readonly #isFresh: Uint8Array;
   #freshCount = 0;
-  /** The start of each non-empty tier, followed by the end of the last. */
+  /**
+   * The position in the sorted task list at which each non-empty size tier starts, followed by the end of the
+   * last tier.
+   */
   #tierStarts: readonly number[] = [0];
   /** Requeued tasks, oldest first. */
   readonly #retries: Set<number> = new Set();
   readonly #avoided: Map<number, Set<string>> = new Map();
-  /** How many of its ranges each worker has emptied, by tier. */
+  /** For each worker and size tier, how many of the worker's hash ranges have no waiting task left. */
   readonly #cursors: Map<string, { readonly ranges: readonly HashRange[]; readonly indexes: Uint32Array }> =
     new Map();
 
@@ -200,7 +208,8 @@ export class PendingTasks {
     }
     const { indexes } = cursor;
     const end = this.#tierStarts[tier + 1]!;
-    // The set of fresh tasks only shrinks, so an empty range stays empty.
+    // Requeued tasks are kept in a separate set, so a range that has no waiting task left never gets one
+    // again.
     for (; indexes[tier]! < ranges.length; indexes[tier]! += 1) {
       const { from, to } = ranges[indexes[tier]!]!;
       const position = this.#waitingFrom(this.#positionOf(from, tier));
@@ -222,7 +231,10 @@ export class PendingTasks {
     this.#next[position] = position + 1;
   }
 
-  /** The first position at or after this one whose task is fresh; the number of tasks if there is none. */
+  /**
+   * Returns the first position at or after `start` whose task has never been assigned; the number of tasks if
+   * there is none.
+   */
   #waitingFrom(start: number): number {
     const next = this.#next;
     let position = start;
@@ -233,7 +245,7 @@ export class PendingTasks {
     return position;
   }
 
-  /** The tier's first position with a hash of at least this. */
+  /** Returns the first position in a size tier whose task has a hash of at least `hash`. */
   #positionOf(hash: number, tier: number): number {
     let low = this.#tierStarts[tier]!;
     let high = this.#tierStarts[tier + 1]!;

@@ -12,7 +12,7 @@
  */
 import { backupAfterMs, slowTaskQuantile, slowWorkerShare } from "../limits.js";
 
-/** The state of a running attempt that the estimate uses. */
+/** The data of a running attempt from which its remaining time is estimated. */
 export interface PacedAttempt {
   readonly workerId: string;
   /**
@@ -21,7 +21,7 @@ export interface PacedAttempt {
    */
   readonly sinceMs: number;
   readonly fractionThen: number;
-  /** Share of its work that is done, 0 to 1. */
+  /** The fraction of the attempt's work that is done, 0 to 1. */
   readonly fraction: number;
 }
 
@@ -85,7 +85,10 @@ export class StagePace {
     return slow;
   }
 
-  /** Compares all running attempts of the stage, and returns the result for queries. */
+  /**
+   * Computes the progress rates of the stage's attempts and workers. The result tells which attempts are late
+   * and which workers are slow.
+   */
   survey(attempts: readonly PacedAttempt[], nowMs: number): StageSurvey {
     const workers = copyOf(this.#workers);
     const rates = [...this.#finished.subarray(0, Math.min(this.#count, finishedMax))];
@@ -122,7 +125,8 @@ export class StageSurvey {
     if (rate > this.#slowRate) return undefined;
     const leftMs = Math.max(
       rate === 0 ? Number.POSITIVE_INFINITY : (1 - attempt.fraction) / rate,
-      // Whatever it reports, assume that an overdue attempt needs as long again as it is overdue.
+      // Assume that an attempt that exceeds the median time by some amount needs at least that amount again,
+      // whatever progress it reports.
       nowMs - attempt.sinceMs - 1 / this.#medianRate,
     );
     const freshMs = 1 / this.#medianRate;

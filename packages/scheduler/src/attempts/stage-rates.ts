@@ -39,7 +39,9 @@ export function addProgress(sum: Progress, part: Progress, sign: 1 | -1): void {
 
 /** Shortest time between two samples, in milliseconds: heartbeats come about twice a second. */
 const sampleMs = 500;
-/** Time in which an old rate loses about two thirds of its weight. */
+/**
+ * The time constant of the smoothing: after this time, an old rate has lost about two thirds of its weight.
+ */
 const smoothingMs = 3_000;
 
 /** Exponentially smoothed records and bytes per second. */

@@ -10,7 +10,7 @@ export class StorageAccess {
   readonly refused: Map<string, string> = new Map();
   /** The id of the unanswered storage check that was sent to each worker. */
   readonly asked: Map<string, number> = new Map();
-  /** Since when all connected workers have been refused. */
+  /** The time since which no connected worker has had access to the job's storage. */
   starvedSinceMs: number | undefined = undefined;
 
   constructor(storage: JobStorage | undefined) {

@@ -18,7 +18,10 @@ export function meetsAllNeeds(run: JobRun, worker: PoolWorker): boolean {
   return run.stages.every(({ needs }) => needs.every((need) => has(worker, need, 0)));
 }
 
-/** Returns whether the resources are free now, or would be without the attempt `freed`. It does not look at slots. */
+/**
+ * Returns whether the worker has enough free resources for a task of the stage. The resources of the attempt
+ * `freed` count as free. Slots are not checked.
+ */
 export function fits(run: JobRun, stage: StageRun, worker: PoolWorker, freed?: AttemptRun): boolean {
   if (!suits(run, stage, worker)) return false;
   return stage.needs.every((need) => {
@@ -92,7 +95,7 @@ export function holdUpOf(
  */
 export function slotsWantedBy(run: JobRun, pool: WorkerPool): number {
   const { state, spec } = run.job;
-  // A worker lists the input and publishes the output.
+  // A job that is listing its input or publishing its output needs one slot for that work.
   if (state !== "running" && state !== "paused") return 1;
   const canRun = ({ needs }: StageRun): boolean =>
     needs.length === 0 ||

@@ -23,11 +23,11 @@ export interface FailedTask {
 interface Conduct {
   /** The time of failure of each task that has failed only on this worker. */
   readonly failures: Map<string, number>;
-  /** The number of successes since the oldest of those failures. */
+  /** The number of successful attempts on this worker since the oldest entry of `failures`. */
   wins: number;
   lastWinMs: number;
   untilMs: number;
-  /** Quarantines so far. */
+  /** How often the worker has been quarantined. */
   times: number;
   /** The reason for the latest quarantine. */
   reason: Reason;
@@ -42,7 +42,10 @@ export class WorkerHealth {
   /** Maps each task that has failed on exactly one worker to that worker. */
   readonly #blamed: Map<string, string> = new Map();
   readonly #quarantined: Set<string> = new Set();
-  /** Workers with enough failures to be judged again whenever another worker succeeds. */
+  /**
+   * Workers with enough failures for a quarantine. They are checked again whenever a task succeeds on another
+   * worker.
+   */
   readonly #suspects: Set<string> = new Set();
 
   constructor(pool: WorkerPool, outbox: Outbox) {
@@ -98,7 +101,7 @@ export class WorkerHealth {
     }
   }
 
-  /** Forgets a worker. A restarted daemon has a new id, so this one never returns. */
+  /** Forgets a worker. Its id never returns, because a restarted daemon gets a new one. */
   workerLost(workerId: string): void {
     this.#clear(workerId);
     this.#conducts.delete(workerId);

@@ -1,4 +1,4 @@
-/** The connected workers: their slots, their part of the ring, and which have free slots. */
+/** The connected workers, with their slots, their ranges of the hash ring, and their load. */
 import { HashRing } from "@fanfold/placement";
 import { formatAttemptId } from "../attempt-id.js";
 import type { AttemptRun, StageRun } from "../attempts/job-run.js";
@@ -6,8 +6,8 @@ import type { HashRange, Taker } from "../attempts/pending-tasks.js";
 import type { Reach, WorkerInfo } from "../messages/scheduler-input.js";
 
 /**
- * Ring points per slot. A ring without balancing would need more: here, workers with free slots also take tasks of
- * their neighbours.
+ * The number of points on the hash ring per slot. Few are enough, because workers with free slots also take
+ * the tasks of their neighbours, which evens out the load.
  */
 const pointsPerSlot = 32;
 
@@ -25,13 +25,19 @@ export class PoolWorker implements Taker {
   isQuarantined = false;
   /** The worker has been told that it may leave. */
   isReleased = false;
-  /** Attempts that may still read outputs which this worker has handed over, and until when it waits for each. */
+  /**
+   * Attempts that may still fetch outputs from this draining worker, although other workers now hold them.
+   * The value is the time until which the worker stays for that attempt.
+   */
   readonly formerReaders: Map<AttemptRun, number> = new Map();
-  /** Running attempts by the text of their id; more than slots only until a new leader has the reports of ended ones. */
+  /**
+   * The worker's running attempts, by formatted id. There can be more than slots, but only until a new leader
+   * has received the reports of the attempts that have ended.
+   */
   readonly running: Map<string, AttemptRun> = new Map();
-  /** The version of each stage's output locations that was sent to it. */
+  /** For each stage, the version of the output locations that was last sent to this worker. */
   readonly outputsSent: Map<StageRun, number> = new Map();
-  /** Map stages whose boundaries were sent to it. */
+  /** The map stages whose range boundaries were sent to this worker. */
   readonly boundariesSent: Set<StageRun> = new Set();
   readonly #pool: WorkerPool;
   #ring: HashRing | undefined = undefined;
@@ -68,7 +74,7 @@ export class PoolWorker implements Taker {
   }
 }
 
-/** The worker's arcs; none of them crosses the end of the circle. */
+/** Returns the hash ranges that a worker owns on the ring. A range that wraps around is split in two. */
 function rangesOf(ring: HashRing, workerId: string): HashRange[] {
   return ring.arcsOf(workerId).flatMap(({ after, upTo }) => {
     if (after < upTo) return [{ from: after + 1, to: upTo }];
@@ -91,7 +97,7 @@ export class WorkerPool {
   /** Workers that were told to leave. */
   readonly draining: Set<PoolWorker> = new Set();
 
-  /** Workers that others cannot dial. */
+  /** Edge workers, which cannot accept connections from other workers. */
   readonly edges: Set<PoolWorker> = new Set();
   #reachable: { readonly ring: HashRing; readonly workers: readonly PoolWorker[] } | undefined = undefined;
 
@@ -234,7 +240,10 @@ export class WorkerPool {
     }
   }
 
-  /** The worker for background work, among those that `fit`: the least loaded with a free slot, else any. */
+  /**
+   * Chooses a worker to list an input or publish an output. Among the workers that `fits` accepts, it takes
+   * the least loaded one with a free slot, or any if none has a free slot.
+   */
   forBackgroundWork(fits: (worker: PoolWorker) => boolean = () => true): PoolWorker | undefined {
     for (const worker of this.withRoom()) if (fits(worker)) return worker;
     let best: PoolWorker | undefined;

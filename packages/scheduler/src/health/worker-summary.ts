@@ -2,12 +2,18 @@
 import type { WorkerHealth } from "./worker-health.js";
 import type { PoolWorker } from "./worker-pool.js";
 
-/** `quarantined`: its failures look like its machine's fault, and it gets no tasks for a while. */
+/**
+ * The state of a worker. A `quarantined` worker gets no tasks for a while, because its failures look like its
+ * machine's fault.
+ */
 export type WorkerState = "active" | "draining" | "quarantined";
 
 /** Why a worker gets no tasks, and until when. */
 export interface Quarantine {
-  /** `cutOff`: it and its peers cannot fetch from each other. `unfit`: it reports a problem itself, such as a full disk. */
+  /**
+   * The cause of the quarantine. `failures`: tasks fail only on this worker. `cutOff`: the worker and its
+   * peers cannot fetch from each other. `unfit`: the worker itself reports a problem, such as a full disk.
+   */
   readonly why: "failures" | "cutOff" | "unfit";
   /** The reason as text, without a full stop. */
   readonly text: string;
@@ -22,7 +28,7 @@ export interface Quarantine {
 export interface WorkerSummary {
   readonly workerId: string;
   readonly state: WorkerState;
-  /** `null` if it is not quarantined, or is draining and gets no tasks anyway. */
+  /** The worker's quarantine; `null` if it has none, or is draining and gets no tasks anyway. */
   readonly quarantine: Quarantine | null;
 }
 

@@ -16,7 +16,7 @@ type OutputPublished = Extract<SchedulerInput, { type: "outputPublished" }>;
 
 /** The state of listing a job's input, which may be tried on several workers. */
 interface Planning {
-  /** Workers whose listing failed, or differed from that of most others. */
+  /** Workers whose listing failed, or differed from the files that most other workers see. */
   readonly tried: Set<string>;
   /** The workers to try next; `undefined` for any. */
   candidates: readonly string[] | undefined;
@@ -35,7 +35,7 @@ export class BackgroundWork {
   readonly #pool: WorkerPool;
   readonly #outbox: Outbox;
   readonly #publications: Publications;
-  /** Jobs whose background work waits for a worker. */
+  /** Jobs that wait for a worker to list their input. */
   readonly #waiting: Set<JobRun> = new Set();
 
   constructor(epoch: number, pool: WorkerPool, outbox: Outbox, checks: StorageChecks) {
@@ -46,7 +46,10 @@ export class BackgroundWork {
     this.#publications = new Publications(pool, outbox, checks);
   }
 
-  /** Takes the next step if it is due. Call it when the job's state or its stages have changed. */
+  /**
+   * Starts listing the job's input, or the next step of its publication, if that is due. Call it when the
+   * job's state or its stages have changed.
+   */
   advance(run: JobRun, nowMs: number): void {
     const { job } = run;
     if (job.state === "pending" && !run.isPlanProposed) this.#ask(run, nowMs);
@@ -74,7 +77,10 @@ export class BackgroundWork {
     this.#publications.workerLost(workerId, nowMs);
   }
 
-  /** Retries failed steps after a delay, and those that waited for a worker with the job's storage. */
+  /**
+   * Assigns the publication steps whose retry delay is over, or that waited for a worker with access to the
+   * job's storage.
+   */
   tick(nowMs: number): void {
     this.#publications.resume(nowMs);
   }
@@ -130,12 +136,15 @@ export class BackgroundWork {
     this.#publications.answered(answer, run, nowMs);
   }
 
-  /** Aborts what participants may have prepared for jobs that failed or were cancelled, also under earlier leaders. */
+  /**
+   * Tells the output folders and sinks of a failed or cancelled job to discard what they prepared for the
+   * commit. The job may have ended under an earlier leader.
+   */
   oweAborts(job: JobRecord, nowMs: number): void {
     this.#publications.abort(job, nowMs);
   }
 
-  /** Tells workers to delete all that they have of a job. */
+  /** Tells all workers to delete their files and state of a job. */
   discard(jobId: string, out: string | null): void {
     this.#outbox.add({ type: "discardJob", workerIds: this.#pool.ids(), jobId, out });
   }

@@ -33,13 +33,14 @@ export class Backups {
 
   get #hasRoom(): boolean {
     if (this.#pool.isFull && this.#registry.prefetching.size === 0) return false;
-    // A slot that is still free here is of no use to any waiting task.
+    // Waiting tasks come before backups. But if a slot is still free at this point, no waiting task can use
+    // it.
     if (this.#registry.runnable.size > 0 && this.#pool.isFull) return false;
     return this.#registry.backupsRunning < Math.max(1, Math.floor(this.#pool.slots * backupSlotShare));
   }
 
   #backUp(run: JobRun, stage: StageRun, nowMs: number): void {
-    // A second attempt would pay for the same calls again.
+    // Async steps get no backups, because a second attempt would repeat their expensive calls.
     if (stage.table.stage.makesCalls) return;
     if (stage.running === 0 || stage.pending.size > 0 || nowMs - stage.surveyedMs < backupCheckMs) return;
     stage.surveyedMs = nowMs;

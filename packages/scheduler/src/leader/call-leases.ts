@@ -1,4 +1,7 @@
-/** Answers the attempts of async steps that ask for a share of their step's limits. Nothing of this is logged; see `CallLedger`. */
+/**
+ * Grants leases to the attempts of async steps. A lease is an attempt's share of the step's limits on calls.
+ * Leases are not logged; see `CallLedger`.
+ */
 import { CallLedger, callLeaseMs, callRenewalMs } from "@fanfold/job";
 import type { AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
@@ -27,7 +30,7 @@ export class CallLeases {
     const known = this.#ledgers.get(stage);
     const ledger = known ?? new CallLedger<AttemptRun>(({ hasReported }) => !hasReported);
     this.#ledgers.set(stage, ledger);
-    // Until the job has recovered, some workers may still follow the earlier leader.
+    // Some workers may still use leases from the earlier leader, so grant none until those have expired.
     if (job.isRecovering || (known === undefined && this.#inherited.has(job)))
       ledger.closeUntil(nowMs + callLeaseMs + callRenewalMs.most);
     outbox.add({ type: "leaseCalls", workerId, attempt: id, lease: ledger.answer(attempt, request, nowMs) });

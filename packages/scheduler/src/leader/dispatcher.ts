@@ -65,11 +65,12 @@ export class Dispatcher {
     const { runnable } = this.#registry;
     const candidates = this.#candidates();
     if (candidates.some((run) => this.#startFor(run, worker)) || runnable.size <= candidates.length) return;
-    // Jobs that wait for a resource must not hide those behind them.
+    // None of these jobs can use the slot. Move them to the end of the queue, so that the jobs behind them
+    // are considered next.
     for (const run of candidates) if (runnable.delete(run)) runnable.add(run);
   }
 
-  /** Returns whether a task of the job has started. */
+  /** Tries to start a task of the job on the worker, and returns whether one has started. */
   #startFor(run: JobRun, worker: PoolWorker): boolean {
     if (run.isCapped || !this.#checks.admits(run, worker.workerId)) return false;
     for (const stage of run.stages) {
@@ -79,7 +80,7 @@ export class Dispatcher {
         ? this.#slow.takeShunned(run, stage, worker)
         : stage.pending.take(takerOf(run, stage, worker, this.#pool));
       if (task === undefined) continue;
-      // Moves the job behind the others with an equal claim.
+      // Move the job to the end of the queue, so that jobs with an equal claim take turns.
       this.#registry.runnable.delete(run);
       this.#registry.start(run, stage, task, worker);
       return true;

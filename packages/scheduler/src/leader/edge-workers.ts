@@ -12,7 +12,7 @@ import type { LostOutputs } from "./lost-outputs.js";
 export class EdgeWorkers {
   readonly #pool: WorkerPool;
   readonly #lostOutputs: LostOutputs;
-  /** The state of the pool that each job was last checked against. */
+  /** For each job, the list of reachable workers at the time of its last check. */
   readonly #checked: WeakMap<JobRun, readonly PoolWorker[]> = new WeakMap();
   #hadEdges = false;
 
@@ -21,7 +21,10 @@ export class EdgeWorkers {
     this.#lostOutputs = lostOutputs;
   }
 
-  /** Call it in every step, before losses are proposed and tasks are assigned. */
+  /**
+   * Applies the rules for edge workers to all jobs. Call it in every scheduler step, before losses are
+   * proposed and tasks are assigned.
+   */
   review(runs: Iterable<JobRun>): void {
     const { edges } = this.#pool;
     if (edges.size === 0 && !this.#hadEdges) return;

@@ -13,14 +13,17 @@ import type { AttemptRun, JobRun } from "../attempts/job-run.js";
 /** How long a job is below its share before it preempts. */
 const patienceMs = 250;
 const checkIntervalMs = 100;
-/** After this many preemptions, a task keeps its slot while it has the oldest attempt of its stage. */
+/**
+ * A task that was preempted this many times is not preempted again while its attempt is the oldest of its
+ * stage.
+ */
 const yieldsMax = 3;
 /**
  * With more jobs than slots, a job younger than this may take the only slot of an older job, if that attempt
  * is also this young.
  */
 const youngMs = 30_000;
-/** How many waiting jobs are looked at in one check. */
+/** The maximum number of waiting jobs that one check for preemption considers. */
 const claimantsMax = 64;
 
 export class FairShares {
@@ -48,7 +51,7 @@ export class FairShares {
    * Preempts for jobs that are below their share. Call it when free slots are of no use to the waiting tasks.
    *
    * @param canReplace whether a task of the job could start in the place of the attempt
-   * @param start starts it, when the attempt has yielded
+   * @param start starts a task of the job, after the attempt has given up its slot
    */
   rebalance(
     all: ReadonlyMap<string, JobRun>,
@@ -79,7 +82,7 @@ export class FairShares {
     this.#shortSinceMs = shortSinceMs;
   }
 
-  /** Returns the youngest attempts first. */
+  /** Returns the attempts of other jobs that may be preempted in favour of `run`, youngest first. */
   #victimsFor(run: JobRun, holders: readonly JobRun[], nowMs: number): AttemptRun[] {
     return holders
       .filter((holder) => this.#isAbove(holder, run) || this.#isNewBeside(run, holder, nowMs))

@@ -24,7 +24,7 @@ export class Fleet {
     this.#outbox = outbox;
   }
 
-  /** A worker has come or gone. */
+  /** Notes that a worker has joined or left, so that the list in the log may need an update. */
   changed(): void {
     this.#mayDiffer = true;
   }

@@ -5,8 +5,8 @@ import { type ErrorReport, inputBytesOf } from "@fanfold/job";
 import type { JobRecord } from "../table/job-record.js";
 
 /**
- * Adds `inputBytes` to the error of a full disk, unless the input is compressed. It goes to the log with the error, since a
- * finished job has no splits.
+ * Adds the job's input size to a `DISK_FULL` error as `inputBytes`, unless the input is compressed. The size
+ * is logged with the error, because the splits are dropped when the job ends.
  */
 export function withInputSize(error: ErrorReport, { splits }: JobRecord): ErrorReport {
   if (error.code !== "DISK_FULL") return error;

@@ -14,13 +14,16 @@ export class KeptJobs {
   readonly #table: JobTable;
   readonly #outbox: Outbox;
   /**
-   * The runs of the jobs that failed under this leader, so that a resume does not reuse their attempt
+   * The last state of each job that failed under this leader, kept so that a resume does not reuse attempt
    * numbers.
    */
   readonly #before: Map<string, JobRun> = new Map();
   /** Jobs whose discarding is proposed and not yet decided. */
   readonly #discarding: Set<string> = new Set();
-  /** Placeholder runs that start no tasks. They let draining workers hand over the kept outputs. */
+  /**
+   * A placeholder `JobRun` for each failed job that keeps its results. It starts no tasks, and only lets
+   * draining workers hand over the job's map outputs.
+   */
   readonly #idleRuns: Map<string, JobRun> = new Map();
   #checkedMs = 0;
 
@@ -33,7 +36,10 @@ export class KeptJobs {
     this.#before.set(run.job.id, run);
   }
 
-  /** Returns a run for each kept job. Its lists of holders are not kept up to date; those of the table are. */
+  /**
+   * Returns a placeholder `JobRun` for each failed job that keeps its results. Its lists of the workers that
+   * hold outputs are not kept up to date, so read those from the job table.
+   */
   idleRuns(): JobRun[] {
     return this.#table.keptJobs().map((job) => {
       const known = this.#idleRuns.get(job.id);
@@ -45,12 +51,15 @@ export class KeptJobs {
     });
   }
 
-  /** Returns whether this is one of `idleRuns`, and its job is still kept. */
+  /** Returns whether `run` is a placeholder from `idleRuns`, and its failed job still keeps its results. */
   isIdle(run: JobRun): boolean {
     return this.#idleRuns.get(run.job.id) === run && run.job.isKept && run.plan === run.job.spec.plan;
   }
 
-  /** Creates the run of a resumed job. `isRecovering` means that its workers have yet to connect. */
+  /**
+   * Creates the leader's state for a resumed job. `isRecovering` means that the job's workers have yet to
+   * connect.
+   */
   resume(jobId: string, isRecovering: boolean): JobRun {
     const run = new JobRun(this.#table.job(jobId)!, isRecovering, this.#before.get(jobId));
     this.#before.delete(jobId);
@@ -64,7 +73,10 @@ export class KeptJobs {
     this.#before.delete(jobId);
   }
 
-  /** `stepMs` comes from the tick. It converts `nowMs` to the system clock, which the table uses. */
+  /**
+   * Proposes to drop the results and the finished jobs that have expired. `stepMs` converts the monotonic
+   * `nowMs` to the system clock, which the job table uses.
+   */
   tick(nowMs: number, stepMs: number): void {
     if (nowMs - this.#checkedMs < checkMs) return;
     this.#checkedMs = nowMs;

@@ -1,6 +1,6 @@
 /**
- * Follows the log: updates the leader's state to match the table. Only here does an attempt become its task's winner,
- * fail, or lose.
+ * Updates the leader's in-memory state for each decided log command, so that it matches the job table. Only
+ * here does the leader learn whether an attempt has won its task, failed or lost.
  */
 
 import { type AttemptId, isSameAttempt } from "../attempt-id.js";
@@ -15,9 +15,9 @@ type Decided = Extract<SchedulerInput, { type: "decided" }>;
 
 export class LogEvents {
   readonly #leader: LeaderState;
-  /** Stages with outputs that were made again, or moved, in this step. */
+  /** Stages whose outputs were recomputed or moved during the current scheduler step. */
   readonly #remade: Map<StageRun, JobRun> = new Map();
-  /** The workers that outputs of a stage have moved away from in this step. */
+  /** For each stage, the workers from which outputs have moved away during the current scheduler step. */
   readonly #formerHolders: Map<StageRun, Set<string>> = new Map();
 
   constructor(leader: LeaderState) {
@@ -181,7 +181,8 @@ export class LogEvents {
       if (run.job.isKept) this.#leader.keptJobs.add(run);
       if (run.job.isKept) this.#leader.copies.checkKept();
     } else {
-      // A pause that was decided before a proposed commit has made the commit void.
+      // If the pause was logged before a proposed commit, the job table ignores that commit, so it must be
+      // proposed again.
       if (run.job.state === "paused") run.isCommitProposed = false;
       this.#leader.backgroundWork.advance(run, this.#leader.nowMs);
     }
@@ -198,7 +199,7 @@ export class LogEvents {
     }
   }
 
-  /** Takes over a resumed job, as a new leader would. */
+  /** Rebuilds the leader's state for a resumed job, as a new leader would. */
   #resumed(jobId: string): JobRun {
     const { runs, keptJobs, isGraceOver, lostOutputs } = this.#leader;
     const run = keptJobs.resume(jobId, !isGraceOver);
@@ -285,7 +286,7 @@ export class LogEvents {
     this.#leader.outbox.changed(jobId);
   }
 
-  /** The task has its winner, so other attempts of it stop. */
+  /** Ends all attempts of a task once one of them has won. The others are told to stop. */
   #endAttempts(stage: StageRun, winner: AttemptId, isReused = false): void {
     for (const attempt of stage.attemptsOf(winner.task)) {
       const ordinaryMs = stage.elapsedMs(attempt, this.#leader.nowMs);
@@ -303,14 +304,15 @@ export class LogEvents {
     }
   }
 
-  /** The log has processed the attempt's report, and the attempt did not win. */
+  /** Unregisters an attempt whose report the log has processed without making it the task's winner. */
   #attemptEnded(id: AttemptId, workerId: string): void {
     const run = this.#leader.runs.get(id.jobId);
     const current = this.#leader.registry.current(id, run);
     this.#leader.settle(workerId, id, false);
     if (run === undefined || current === undefined) return;
     this.#leader.registry.forget(current);
-    // This also covers a failure that the log already knew, and for which it has no event about the task.
+    // Requeue the task here, because the job table emits no `taskRequeued` event for a failure that it
+    // already knew.
     this.#leader.registry.requeue(run, current.stage, id.task);
   }
 
@@ -322,7 +324,7 @@ export class LogEvents {
       stage.doneHeard -= 1;
       stage.holders?.clear(event.task);
       stage.replicas?.clear(event.task);
-      // Its inputs may be lost too, which did not matter until now.
+      // The task must run again, so check whether the outputs that it reads were lost too.
       if (this.#leader.isGraceOver) this.#leader.lostOutputs.sweepLater(run);
     }
     if (event.avoidWorkerId !== undefined && (event.reason === "failed" || event.reason === "exited")) {
@@ -340,7 +342,8 @@ export class LogEvents {
     for (const { stage: reader } of run.job.consumersOf(run.stages[stageId]!.table)) {
       const stage = run.stages[reader.id]!;
       for (const attempt of stage.allAttempts()) {
-        // Attempts that have reported carry the old version into the log, which refuses it.
+        // An attempt that has already reported need not be stopped: the job table refuses its result, which
+        // has the old input version.
         if (attempt.hasReported) continue;
         this.#leader.registry.stop(attempt, "inputsChanged");
         this.#leader.registry.requeue(run, stage, attempt.id.task);
@@ -348,7 +351,7 @@ export class LogEvents {
     }
   }
 
-  /** Tells attempts that read a stage where outputs are that were made again or have moved. */
+  /** Sends the new locations of recomputed or moved outputs to the attempts that read them. */
   sendRemade(): void {
     const { pool, outbox } = this.#leader;
     for (const [stage, run] of this.#remade) {
@@ -368,7 +371,8 @@ export class LogEvents {
     const former = pool.get(formerId);
     for (const reader of readers) {
       reader.hasMovedInputs = true;
-      // A reader on the same machine reads the files in place until it ends. Others only have to learn the new location.
+      // A reader on the same machine reads the files in place, so the old worker must stay until that reader
+      // ends. Other readers only need time to learn the new location.
       const isLocal = pool.get(reader.workerId)?.info.hostId === former?.info.hostId;
       former?.formerReaders.set(
         reader,

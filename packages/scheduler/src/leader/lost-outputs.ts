@@ -23,7 +23,7 @@ export class LostOutputs {
   readonly #registry: AttemptRegistry;
   readonly #pool: WorkerPool;
   readonly #outbox: Outbox;
-  /** Losses noted in this step. */
+  /** The lost outputs that were found during the current scheduler step, and are not yet proposed. */
   readonly #losses: Map<string, Loss> = new Map();
   readonly #toSweep: Set<JobRun> = new Set();
 
@@ -33,7 +33,7 @@ export class LostOutputs {
     this.#outbox = outbox;
   }
 
-  /** Notes all outputs of this job that the worker had and that may still be read. */
+  /** Marks as lost the job's map outputs that the worker held and that may still be read. */
   workerLost(run: JobRun, workerId: string): void {
     for (const { table, holders, replicas } of run.stages) {
       if (holders === undefined || !run.job.isNeeded(table)) continue;
@@ -42,7 +42,10 @@ export class LostOutputs {
     }
   }
 
-  /** Handles an output that was made or has moved. Its worker may have left since, or be an edge worker. */
+  /**
+   * Checks a new or moved map output. It counts as lost if its worker has left meanwhile, or accepts no
+   * connections.
+   */
   outputMade(run: JobRun, { table }: StageRun, task: number): void {
     if (!table.feedsShuffle) return;
     for (const workerId of [run.job.workerOf(table, task), run.job.replicaOf(table, task)]) {
@@ -59,14 +62,14 @@ export class LostOutputs {
     this.#toSweep.add(run);
   }
 
-  /** Notes the outputs of all workers that are not connected. */
+  /** Marks as lost the job's map outputs on all workers that are not connected. */
   sweep(run: JobRun): void {
     for (const workerId of new Set(run.stages.flatMap(holdersOf))) {
       if (this.#pool.get(workerId) === undefined) this.workerLost(run, workerId);
     }
   }
 
-  /** Notes outputs that a reader could not fetch, if their worker is gone. */
+  /** Marks as lost the outputs that a reader could not fetch, if their worker is gone. */
   noteUnfetched(run: JobRun, missing: readonly MapOutputRef[]): void {
     for (const ref of missing) {
       const table = run.job.stages[ref.stage];
@@ -79,8 +82,9 @@ export class LostOutputs {
   }
 
   /**
-   * Proposes the noted losses before the reports of the same step, so that those find the outputs lost. Readers of
-   * these outputs cannot start until it is decided.
+   * Proposes an `outputsLost` command for the losses found in this scheduler step. Call it before the step's
+   * attempt reports are proposed, so that the job table knows the losses when it applies the reports. Tasks
+   * that read these outputs cannot start until the command is decided.
    */
   flush(atMs: number): void {
     for (const run of this.#toSweep) this.sweep(run);
@@ -100,7 +104,10 @@ export class LostOutputs {
     this.#losses.clear();
   }
 
-  /** Proposes to take back the loss of outputs that a returning worker still has. */
+  /**
+   * Proposes an `outputsFound` command for outputs that counted as lost, but that a returning worker still
+   * has.
+   */
   offered(
     workerId: string,
     held: readonly AttemptId[],
@@ -128,7 +135,7 @@ export class LostOutputs {
     }
   }
 
-  /** Updates the counts of proposals in flight, when a loss or a find is decided. */
+  /** Updates the counts of undecided proposals when an `outputsLost` or `outputsFound` command is decided. */
   noteDecided(command: Command, run: JobRun | undefined): void {
     if (command.type === "outputsFound" && run !== undefined && run.findsInFlight > 0) {
       run.findsInFlight -= 1;

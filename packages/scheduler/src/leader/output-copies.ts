@@ -18,11 +18,11 @@ import type { MapOutputRef } from "../table/task-result.js";
 import type { KeptJobs } from "./kept-jobs.js";
 
 /**
- * The maximum number of open copy orders per worker. One that stays gets fewer, because it needs its link for
- * its own tasks.
+ * The maximum number of unanswered copy orders per worker. A worker that is not draining gets fewer, because
+ * it needs its bandwidth for its own tasks.
  */
 const ordersMax = { draining: 2, staying: 1 } as const;
-/** How often the outputs of a job are checked while some may lack a copy. A check takes a step per task. */
+/** How often a job's outputs are checked while some may lack a copy. A check visits every task. */
 const checkMs = 250;
 
 interface Order {
@@ -59,13 +59,16 @@ export class OutputCopies {
     this.#leader = leader;
   }
 
-  /** Checks these jobs at the end of this step. */
+  /** Schedules a check of these jobs for missing copies, at the end of the current scheduler step. */
   check(runs: Iterable<JobRun>): void {
     for (const run of runs) this.#wanting.add(run);
     this.#checkAtMs = 0;
   }
 
-  /** A worker has begun to drain. It has little time, so it tries all receivers again. */
+  /**
+   * Starts the hand-over of a draining worker's outputs. The worker has little time, so receivers that failed
+   * earlier are tried again.
+   */
   draining(worker: PoolWorker): void {
     this.#failures.delete(worker);
     this.check(this.#leader.runs.values());
@@ -82,7 +85,7 @@ export class OutputCopies {
     return this.#lastKeepers.has(worker) && this.#leader.pool.reachable.length > 0;
   }
 
-  /** An output was made, or has other holders. */
+  /** Checks whether a map output needs another copy, after it was computed or its workers have changed. */
   outputChanged(run: JobRun, stage: StageRun, task: number): void {
     const source = this.#sourceOf(run, stage, task);
     if (source?.isDraining === true) this.check([run]);
@@ -132,7 +135,7 @@ export class OutputCopies {
     }
   }
 
-  /** Returns whether any output of the job lacks a copy. */
+  /** Orders the missing copies of a job's outputs, and returns whether any output lacks a copy. */
   #orderFor(run: JobRun): boolean {
     const { pool, outbox } = this.#leader;
     const free = this.#freeOrders();

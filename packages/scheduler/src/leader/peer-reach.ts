@@ -38,7 +38,7 @@ export interface PeerReachDependencies {
 
 export class PeerReach {
   readonly #dependencies: PeerReachDependencies;
-  /** Pairs by reader and holder. */
+  /** The failed fetches, by pair of reading and serving worker. */
   readonly #pairs: Map<string, Unreached> = new Map();
   readonly #cutOff: Set<string> = new Set();
 
@@ -60,7 +60,10 @@ export class PeerReach {
     return outputs.filter((output) => this.#isNews(reader, run, output)).map(({ ref }) => ref);
   }
 
-  /** The lost worker may have been the reason why others seemed cut off. */
+  /**
+   * Forgets the failed fetches that involve a lost worker, which may have been the reason why others seemed
+   * cut off.
+   */
   workerLost(workerId: string, nowMs: number): void {
     for (const [name, { reader, holder }] of this.#pairs) {
       if (reader === workerId || holder === workerId) this.#pairs.delete(name);
@@ -90,8 +93,9 @@ export class PeerReach {
     if (suspect === undefined || this.#isCutOff(suspect)) return;
     if (!this.#dependencies.health.quarantineCutOff(suspect, nowMs)) return;
     this.#cutOff.add(suspect);
-    // All its outputs count as lost, because workers that could not reach it cannot fetch any. Its pairs are kept,
-    // because the loss of a partner may clear it.
+    // All outputs of the cut-off worker count as lost, because its peers cannot fetch them. Its failed
+    // fetches stay on record: if one of those peers is lost later, the worker may turn out not to be at
+    // fault.
     for (const run of this.#dependencies.runs.values())
       this.#dependencies.lostOutputs.workerLost(run, suspect);
   }
@@ -111,7 +115,10 @@ export class PeerReach {
     return Math.max(2, (this.#dependencies.pool.size - 1) / 2);
   }
 
-  /** Returns, for each worker, the partners of its pairs, without pairs that a known cut-off worker explains. */
+  /**
+   * Returns, for each worker, the peers with which a fetch has failed. Failures that involve a worker already
+   * known to be cut off are left out.
+   */
   #partners(nowMs: number): Map<string, Set<string>> {
     const partners = new Map<string, Set<string>>();
     for (const [name, { reader, holder, latestMs }] of this.#pairs) {
@@ -153,7 +160,10 @@ function locate(run: JobRun, ref: MapOutputRef): LocatedOutput[] {
   return [{ ref, holders: holders.filter((holder) => holder !== undefined) }];
 }
 
-/** Returns holders that delivered nothing at all. If only one of many outputs is missing, its file is at fault. */
+/**
+ * Returns the workers from which no output at all could be fetched. If only one of a worker's many outputs is
+ * missing, the file is at fault and not the worker.
+ */
 function silentHolders(run: JobRun, missing: readonly LocatedOutput[]): string[] {
   const counts = new Map<string, number>();
   for (const { ref, holders } of missing) {

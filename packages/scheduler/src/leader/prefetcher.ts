@@ -6,7 +6,8 @@
  * job, a backup. What was fetched is then lost. So prefetching never delays other work, and cannot block the maps it
  * waits for. (Hadoop calls this slow start; its reducers can do both.)
  *
- * A worker with such attempts gets new locations at each tick, and at once when the last output is there.
+ * A worker with prefetching attempts gets new locations at each tick, and at once when the last map output
+ * exists.
  */
 
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";
@@ -22,7 +23,7 @@ export class Prefetcher {
   readonly #pool: WorkerPool;
   readonly #outbox: Outbox;
   readonly #slow: SlowWorkers;
-  /** Whether a stage has become complete in this step. */
+  /** Whether the last task of a stage has finished during the current scheduler step. */
   hasNews = false;
 
   constructor(registry: AttemptRegistry, pool: WorkerPool, outbox: Outbox, slow: SlowWorkers) {

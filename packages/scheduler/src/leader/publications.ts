@@ -1,7 +1,8 @@
 /**
- * Drives the participants of publications through their steps: assigns each step, repeats it, and proposes its
- * result. The table has all decisions. This class has only what the leader waits for, and a new leader repeats every
- * step without an answer in the log.
+ * Runs the two-phase commit of a job's output. It assigns each step of each participant (an output folder or
+ * a sink) to a worker, repeats it if needed, and proposes its result. All decisions are in the job table.
+ * This class only tracks the answers that the leader waits for, and a new leader repeats every step without
+ * an answer in the log.
  *
  * Each step is assigned to one worker at a time. If that worker leaves, another one gets it. A failure before the
  * decision is a vote against the commit. After the decision, and for aborts, the step is repeated until it succeeds.
@@ -24,13 +25,13 @@ type OutputPublished = Extract<SchedulerInput, { type: "outputPublished" }>;
 /** A publication step that is assigned to a worker, or waits to be. */
 interface Asked {
   readonly job: JobRecord;
-  /** `undefined` for an abort. */
+  /** The leader's state of the job; `undefined` for an abort step. */
   readonly run: JobRun | undefined;
   readonly step: PublicationStep;
   readonly participant: number;
-  /** The worker that does it; `undefined` while there is none, or before a retry. */
+  /** The worker that runs the step; `undefined` while there is none, or before a retry. */
   publisherId: string | undefined;
-  /** Its result is proposed. */
+  /** Set once the step's result has been proposed to the log. */
   isAnswered: boolean;
   tries: number;
   notBeforeMs: number;
@@ -48,7 +49,10 @@ export class Publications {
     this.#outbox = outbox;
   }
 
-  /** Takes every step that is due. Call it when the state of the job or of a participant has changed. */
+  /**
+   * Starts every step of the job's commit that is due. Call it when the state of the job or of a participant
+   * has changed.
+   */
   advance(run: JobRun, nowMs: number): void {
     const { job } = run;
     const { participants } = job;
@@ -90,7 +94,10 @@ export class Publications {
     else this.#done(asked, outcome.manifest, nowMs);
   }
 
-  /** The step may be done or not, so another worker repeats it. */
+  /**
+   * Reassigns the publication steps of a lost worker, because it is unknown whether that worker completed
+   * them.
+   */
   workerLost(workerId: string, nowMs: number): void {
     for (const asked of this.#asked.values()) {
       if (asked.publisherId === workerId) asked.publisherId = undefined;
@@ -191,7 +198,10 @@ function nameOf(jobId: string, step: PublicationStep, participant: number): stri
   return `${jobId}/${step}/${participant}`;
 }
 
-/** After the decision the commit cannot be undone, so the error says which files are where. */
+/**
+ * Builds the error for a commit that failed after it was decided. Such a commit cannot be undone, so the
+ * error says which files are where.
+ */
 function halfCommitted(job: JobRecord, participant: number, error: ErrorReport): ErrorReport {
   const names = participantsOf(job.spec).map(({ name }) => name);
   const done = names.filter((_, index) => job.participants[index]!.state === "committed");
@@ -202,7 +212,7 @@ function halfCommitted(job: JobRecord, participant: number, error: ErrorReport):
   return { ...error, message, details: { ...error.details, participant: names[participant] } };
 }
 
-/** Lists files of further folders with their full path. */
+/** Returns the list of a job's published files. Files outside the main output folder have their full path. */
 function manifestOf(job: JobRecord): ManifestSummary {
   const participants = participantsOf(job.spec);
   const files = job.participants.flatMap(({ files: own }, index) => {

@@ -11,7 +11,7 @@ import type { FailedAttempt, FinishedAttempt } from "../table/task-result.js";
 export class ReportBatch {
   #results: FinishedAttempt[] = [];
   #failures: FailedAttempt[] = [];
-  /** The first attempt of the entry that is being logged. */
+  /** The first attempt in the log entry that is proposed but not yet decided. It identifies that entry. */
   #inFlight: AttemptId | undefined = undefined;
 
   addResult(result: FinishedAttempt): void {

@@ -54,7 +54,7 @@ export class Requests {
     }
   }
 
-  /** Answers those that waited for this command. */
+  /** Answers the client requests that waited for this command. */
   noteDecided(command: Command, events: readonly TableEvent[]): void {
     if (!("jobId" in command)) return;
     const name = `${command.type} ${command.jobId}`;

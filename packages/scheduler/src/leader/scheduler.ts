@@ -91,7 +91,7 @@ export class Scheduler {
     );
   }
 
-  /** Returns `undefined` for an unknown job, also for one that was forgotten. */
+  /** Returns a job's summary; `undefined` for an unknown job, including one that was forgotten. */
   describeJob(jobId: string): JobSummary | undefined {
     const job = this.#leader.table.job(jobId);
     const run = this.#leader.runs.get(jobId);
@@ -190,7 +190,10 @@ export class Scheduler {
       this.#endGrace();
   }
 
-  /** Workers that have not joined by now are lost, with their outputs. */
+  /**
+   * Ends a new leader's grace period. Workers that have not joined by now count as lost, and so do their
+   * outputs.
+   */
   #endGrace(): void {
     this.#leader.isGraceOver = true;
     for (const run of this.#leader.runs.values()) {

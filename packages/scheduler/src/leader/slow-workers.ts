@@ -15,14 +15,17 @@ import { backupCheckMs } from "../limits.js";
 
 export class SlowWorkers {
   readonly #pool: WorkerPool;
-  /** Other slots by stage, counted once per tick because counting at each event would take most of the time. */
+  /**
+   * For each stage, the number of slots on workers that are not slow. It is counted once per tick, because
+   * counting at each event would take most of the scheduler's time.
+   */
   readonly #others: Map<StageRun, number> = new Map();
 
   constructor(pool: WorkerPool) {
     this.#pool = pool;
   }
 
-  /** Updates the measurements. Call it at each tick. */
+  /** Updates which workers count as slow at each stage. Call it at each tick. */
   judge(runs: Iterable<JobRun>, nowMs: number): void {
     this.#others.clear();
     if (this.#pool.size < 2) return;
@@ -56,7 +59,10 @@ export class SlowWorkers {
     return others > 0 && slowness > 1 + stage.pending.size / others;
   }
 
-  /** Takes a task that has failed on all faster workers, so waiting for them is pointless. */
+  /**
+   * Takes a task for a slow worker, if that task has failed on all faster workers and so cannot wait for
+   * them.
+   */
   takeShunned(run: JobRun, stage: StageRun, worker: PoolWorker): number | undefined {
     return stage.pending.takeShunned(worker, (avoided) => {
       for (const { workerId } of this.#otherSlots(run, stage)) if (!avoided.has(workerId)) return true;

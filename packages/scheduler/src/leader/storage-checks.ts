@@ -83,7 +83,7 @@ export class StorageChecks {
     }
   }
 
-  /** The worker's link was lost, and with it any open question. */
+  /** Forgets the unanswered storage checks of a worker whose connection was lost. */
   workerLost(workerId: string, runs: Iterable<JobRun>, nowMs: number): void {
     for (const run of runs) {
       run.access.asked.delete(workerId);
@@ -167,7 +167,7 @@ export class StorageChecks {
   }
 }
 
-/** Returns where a job reads and writes, as orders name it. */
+/** Returns a job's input and output locations, as the fields of a message to a worker. */
 export function placesOf({
   id: jobId,
   spec,

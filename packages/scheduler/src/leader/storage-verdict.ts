@@ -1,8 +1,9 @@
 /**
  * Decides whose storage counts when workers see different files under one path.
  *
- * The lister's view is accepted if most workers share it, and none of the others has newer or more files. A
- * worker that has them may be the only one that is up to date, so the intended input is unclear.
+ * The view of the worker that listed the input is accepted if most workers share it, and no other worker sees
+ * newer or more files. A worker that sees such files may be the only one that is up to date, so the intended
+ * input is unclear.
  */
 import type { StorageView } from "../table/storage-view.js";
 
@@ -10,9 +11,12 @@ import type { StorageView } from "../table/storage-view.js";
 export type Views = readonly StorageView[];
 
 export type StorageVerdict =
-  /** `leftOut` has the reason for each worker with other storage. */
+  /** The listing is accepted. `leftOut` has the reason for each worker that sees different storage. */
   | { readonly type: "agreed"; readonly leftOut: ReadonlyMap<string, string> }
-  /** `others`: workers to list again with, if most disagree with the lister. */
+  /**
+   * The listing is rejected. If most workers disagree with it, `others` names workers that can list the input
+   * again.
+   */
   | { readonly type: "disputed"; readonly message: string; readonly others: readonly string[] };
 
 export function storageVerdict(listerId: string, views: ReadonlyMap<string, Views>): StorageVerdict {
@@ -33,8 +37,9 @@ export function storageVerdict(listerId: string, views: ReadonlyMap<string, View
 }
 
 /**
- * Returns why a worker that comes after planning is left out; `undefined` if it is not. Newer files may have been added
- * since. They are not read, and every task checks its own files.
+ * Returns why a worker that joins after planning may not work on the job; `undefined` if it may. Newer files
+ * are no reason, since they may have been added after planning. They are not read, and every task checks its
+ * own files.
  */
 export function lateRefusal(
   view: StorageView,

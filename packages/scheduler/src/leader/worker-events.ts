@@ -67,7 +67,8 @@ export class WorkerEvents {
     if (this.#leader.shownRows.has(id)) return;
     const run = this.#leader.runs.get(id.jobId);
     const known = this.#leader.registry.current(id, run);
-    // Locations that were sent to it may have been lost with the connection.
+    // The attempt still waits for input locations. Those that were sent may have been lost with the
+    // connection, so send them again.
     if (known !== undefined && isWaiting === true) this.#leader.registry.markPrefetching(known);
     if (known !== undefined) return;
     // A slot gets its next task before the last result is logged, so a worker may have more results than slots.
@@ -82,7 +83,10 @@ export class WorkerEvents {
     this.#stopStray(run, id, worker.workerId);
   }
 
-  /** Ends an attempt that belongs to no task, unless it has won and the worker has yet to hear of it. */
+  /**
+   * Tells a worker to stop an attempt that is not registered for any task. An attempt that has won is
+   * confirmed instead, since the worker has yet to hear of that.
+   */
   #stopStray(run: JobRun | undefined, id: AttemptId, workerId: string): void {
     const reason = run?.job.takesResults === true ? "superseded" : "jobOver";
     if (this.#hasWon(id)) this.#leader.settle(workerId, id, true);
@@ -94,7 +98,10 @@ export class WorkerEvents {
     return this.#leader.table.job(id.jobId)?.stages[id.stage]?.columns.isWinner(id) === true;
   }
 
-  /** Returns whether the attempt may still become its task's: the task is open, and the attempt's files exist. */
+  /**
+   * Returns whether an unregistered attempt may still be adopted: its task needs a result, and its files have
+   * not been deleted.
+   */
   #isOpen(run: JobRun, id: AttemptId): boolean {
     const stage = run.stages[id.stage];
     if (stage === undefined || !run.job.takesResults || !stage.table.hasTask(id.task)) return false;
@@ -120,7 +127,9 @@ export class WorkerEvents {
     this.#leader.shownRows.workerLost(workerId);
   }
 
-  /** Runs the task again. No one is to blame, so the log only notes it for statistics. */
+  /**
+   * Requeues the task of a lost attempt. This does not count as a failure, and is logged only for statistics.
+   */
   #lose(attempt: AttemptRun): void {
     const { id, workerId, job, stage } = attempt;
     this.#leader.registry.forget(attempt);
@@ -139,7 +148,8 @@ export class WorkerEvents {
     if (worker === undefined) return;
     this.#leader.pool.drain(worker);
     this.#leader.copies.draining(worker);
-    // A draining worker finishes its tasks, and prefetching attempts could not end soon.
+    // Stop the attempts that are prefetching: a draining worker waits for its attempts, and these would not
+    // finish soon.
     for (const attempt of [...worker.running.values()]) {
       if (attempt.isPrefetching) this.#leader.registry.preempt(attempt);
     }
@@ -201,19 +211,23 @@ export class WorkerEvents {
     }
   }
 
-  /** Returns the attempt that a report belongs to. A report that does not count any more is settled here. */
+  /**
+   * Returns the attempt that a report belongs to, adopting it if necessary. If the report no longer counts,
+   * it acknowledges the report and returns `undefined`.
+   */
   #currentOrAdopted(workerId: string, report: AttemptReport): AttemptRun | undefined {
     const id = report.attempt;
     const run = this.#leader.runs.get(id.jobId);
     const current = this.#leader.registry.current(id, run);
     // A worker cannot report an attempt that runs on another one.
     if (current !== undefined && current.workerId !== workerId) return undefined;
-    // It has been reported before, and the log's decision is still to come.
+    // If the attempt was already reported, ignore the repeat: the log has yet to decide the first report.
     if (current !== undefined) return current.hasReported ? undefined : current;
     // An attempt from before a resume may have run different code.
     const isOld = "inputsVersion" in report && (report.inputsVersion ?? 0) < (run?.job.firstVersion ?? 0);
     if (run !== undefined && report.type !== "stopped" && !isOld && this.#isOpen(run, id)) {
-      // It ended while there was no leader, or after it was given up, and its task has not been started again.
+      // Adopt the attempt. It ended while there was no leader, or after it was given up, and its task has not
+      // been started again.
       const stage = run.stages[id.stage]!;
       const inputsVersion =
         report.type === "finished" ? report.inputsVersion : run.job.inputsVersionOf(stage.table);

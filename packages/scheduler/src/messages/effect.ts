@@ -76,7 +76,10 @@ export type Effect =
       readonly jobId: string;
       readonly stage: number;
     }
-  /** Something that `describeJob` shows has changed. Sent at most once per job and step, and not for progress alone. */
+  /**
+   * The job's summary (`describeJob`) has changed. Sent at most once per job and scheduler step, and not for
+   * progress alone.
+   */
   | { readonly type: "jobChanged"; readonly jobId: string }
   | { readonly type: "reply"; readonly requestId: string; readonly outcome: RequestOutcome };
 
@@ -102,7 +105,7 @@ export type StopReason =
   | "superseded"
   | "inputsChanged"
   | "preempted"
-  /** Another job gets the slot, as its fair share. */
+  /** The attempt is preempted so that another job gets its fair share of slots. */
   | "yielded";
 
 export type RequestOutcome =
@@ -130,14 +133,14 @@ export interface SendMapOutputs {
   /** Increases with every change of the stage, within one term. */
   readonly version: number;
   readonly isComplete: boolean;
-  /** Entries refer to these by index. */
+  /** The workers that store the outputs. Each item of `entries` refers to one of them by index. */
   readonly holders: readonly MapOutputHolder[];
   readonly entries: readonly MapOutputEntry[];
 }
 
 export interface MapOutputHolder {
   readonly workerId: string;
-  /** `undefined`: the worker is not connected now. */
+  /** The address at which the worker serves segments; `undefined` if it is not connected now. */
   readonly shuffleUrl: string | undefined;
   readonly hostId: string | undefined;
   /** Set if the worker's address cannot be dialled, not even by its own executors. */
@@ -148,7 +151,7 @@ export interface MapOutputEntry {
   readonly task: number;
   readonly attempt: number;
   readonly epoch: number;
-  /** Index in `holders`. */
+  /** The worker that stores the output, as an index in `holders`. */
   readonly holder: number;
   /** The segment file, on the holder's host. */
   readonly path: string;
@@ -174,8 +177,8 @@ export interface SendBoundaries {
 }
 
 /**
- * List the inputs and cut them into splits, after checking that the output folders can be written. The worker answers
- * with `inputsListed`.
+ * Tells a worker to check that the output folders can be written, then to list the inputs and divide them
+ * into splits. The worker answers with `inputsListed`.
  */
 export interface ListInputs extends OutputOptions {
   readonly type: "listInputs";
@@ -191,13 +194,16 @@ export interface ListInputs extends OutputOptions {
   readonly cache?: { readonly dir: string; readonly jobName: string };
   /** Set if the worker must load the job's code, to list the splits of a source or to check a sink. */
   readonly code?: { readonly bundle: string; readonly jobName: string; readonly params: unknown };
-  /** Names a file to put into each staging folder, by which other workers recognise the folder. */
+  /**
+   * The name of a marker file to put into each staging folder. Other workers look for it to check that they
+   * see the same folder.
+   */
   readonly mark?: string;
 }
 
 /**
- * List the input as the first worker did, and look for its marker file. The worker answers with
- * `storageChecked`.
+ * Tells a worker to list the job's input too, and to look for the marker file of the worker that listed it
+ * first. The worker answers with `storageChecked`.
  */
 export interface CheckStorage
   extends Pick<
@@ -211,8 +217,8 @@ export interface CheckStorage
 }
 
 /**
- * Do one step of one participant of the publication. Other workers may have done it, wholly or in part. The worker
- * answers with `outputPublished`.
+ * Tells a worker to prepare, commit or abort one output folder or sink. Other workers may already have done
+ * this step, wholly or in part. The worker answers with `outputPublished`.
  */
 export interface PublishOutput extends OutputOptions {
   readonly type: "publishOutput";
@@ -220,7 +226,7 @@ export interface PublishOutput extends OutputOptions {
   readonly jobId: string;
   readonly jobName: string;
   readonly step: PublicationStep;
-  /** Index in `participantsOf` the job. */
+  /** The index of the output folder or sink in the result of `participantsOf`. */
   readonly participant: number;
   /** The job's `publicationRound`; absent for 0. The answer repeats it. */
   readonly round?: number;
@@ -231,10 +237,13 @@ export interface PublishOutput extends OutputOptions {
   readonly out: string | null;
   /** The job's main output folder. The tasks' files are staged next to it. */
   readonly main: string | null;
-  /** For the job's own folder: the folders that are published with it, and before it. */
+  /**
+   * Set for the job's main output folder: the other folders of the same commit, which are published before
+   * it.
+   */
   readonly others: readonly string[];
 
-  /** For the own folder of an incremental job: the cache to prune after the commit. */
+  /** Set for the main output folder of an incremental job: the cache to prune after the commit. */
   readonly cacheDir?: string;
   readonly collectRecords: boolean;
   readonly bundle: string;
@@ -245,7 +254,7 @@ export interface PublishOutput extends OutputOptions {
   readonly inFolders: boolean;
   /** The outputs of a pipeline that this participant has a folder for, even if they have no rows. */
   readonly outputNames?: readonly string[];
-  /** The winners, with this participant's files only; empty for an abort. */
+  /** The winning attempts, each with only the files of this folder or sink; empty for an abort. */
   readonly winners: readonly PublicationWinner[];
   readonly counters: Readonly<Record<string, number>>;
 }

@@ -88,11 +88,14 @@ export type SchedulerInput =
       readonly workerId: string;
       readonly jobId: string;
       readonly outcome: { readonly splits: readonly Split[] } | { readonly error: ErrorReport };
-      /** Absent if the outcome is the same for every worker, as for files in object stores. */
+      /**
+       * How this worker sees the job's files, for comparison with other workers. Absent if the listing is the
+       * same for every worker, as for files in object stores.
+       */
       readonly view?: StorageView | undefined;
       /**
-       * The name of the marker file that the worker has written. A listing outlives connections and leader
-       * terms, so it may be that of an earlier order.
+       * The name of the marker file that the worker has written. It may be the name from an earlier
+       * `listInputs`, because a listing continues across reconnects and leader changes.
        */
       readonly mark?: string | undefined;
       /** The number of partitions of the earlier runs of an incremental job. */
@@ -132,13 +135,15 @@ export interface WorkerInfo {
   readonly workerId: string;
   /** The name for display, which stays the same across restarts. */
   readonly name: string;
-  /** The number of attempts that it can run at a time. */
+  /** The number of attempts that the worker can run at a time. */
   readonly slots: number;
   /** Workers of one host can read each other's segments as files. */
   readonly hostId: string;
-  /** Where other workers fetch its segments. */
+  /** The URL from which other workers fetch this worker's segments. */
   readonly shuffleUrl: string;
-  /** Its resources and labels. Without them it meets every need. */
+  /**
+   * The worker's resources and labels. A worker without this field may run any task, whatever the task needs.
+   */
   readonly has?: Resources;
 }
 
@@ -146,12 +151,12 @@ export interface WorkerInfo {
 export interface WorkerJoined {
   readonly type: "workerJoined";
   readonly worker: WorkerInfo;
-  /** Default `open`. */
+  /** Whether other workers can connect to this worker. Default: `open`. */
   readonly reach?: Reach;
   readonly running: readonly RunningAttempt[];
-  /** The jobs for which it has files. Those that have ended are answered with `discardJob`. */
+  /** The jobs for which the worker has files. The leader sends `discardJob` for those that have ended. */
   readonly heldJobs: readonly string[];
-  /** The map outputs that it has. Those that were counted as lost need not be made again. */
+  /** The map outputs that the worker has. Those that were counted as lost need not be recomputed. */
   readonly heldOutputs?: readonly AttemptId[] | undefined;
 }
 
@@ -160,7 +165,7 @@ export interface RunningAttempt {
   readonly inputsVersion: number;
   /** The attempt does not know the locations of all its inputs yet. */
   readonly isWaiting?: true;
-  /** It needs no slot any more, and its report follows. */
+  /** Set if the attempt has ended and needs no slot any more. Its report follows. */
   readonly hasEnded?: true;
 }
 

@@ -13,7 +13,7 @@ export interface TaskAssignment {
   readonly options: SpecOptions;
   /** The job's output folder, beside which the attempt stages its files; `null`: in the worker's own folder. */
   readonly out: string | null;
-  /** The folders of named outputs that have their own. */
+  /** The named outputs that are written to separate folders, with those folders. */
   readonly folders?: NonNullable<JobSpec["folders"]>;
   /** Partitions of the shuffle; 0 for a map-only job. */
   readonly partitions: number;
@@ -44,14 +44,20 @@ export interface TaskAssignment {
   readonly replica?: ReplicaTarget;
   /** The number of range boundaries, which were sent earlier in `sendBoundaries`. */
   readonly boundaryCount?: number;
-  /** For an async step: the attempt whose output was lost, and must be made again from the same results. */
+  /**
+   * Set if a task of an async step runs again because its output was lost: the attempt that made that output.
+   * The new attempt must reuse the results of its calls.
+   */
   readonly winner?: AttemptId;
   /** Set for a pipeline: the stage, its number of tasks, and the digest of the plan. */
   readonly pipeline?: {
     readonly stage: Stage;
     readonly tasks: number;
     readonly digest: string;
-    /** The job has a plan without broadcasts, so a task reports a broadcast side that does not fit. */
+    /**
+     * Set if the job has a fallback plan without broadcast joins. A task then reports a broadcast side that
+     * is too large, so that the job can switch plans.
+     */
     readonly canFallBack?: true;
     /** The output folder of the job. A task that only shows rows has no output, but reads the async results that are staged there. */
     readonly jobOut?: string | null;
@@ -61,7 +67,7 @@ export interface TaskAssignment {
 /** One partition, to be read from every segment of a stage. */
 export interface AssignedRead {
   readonly stage: number;
-  /** How many tasks that stage has. */
+  /** The number of tasks of the stage that wrote the segments. */
   readonly tasks: number;
   /** The partition's index, counted over all exchanges of the stage. */
   readonly partition: number;
@@ -78,7 +84,10 @@ export function addressOf({ workerId, shuffleUrl }: WorkerAddress): WorkerAddres
 
 /** The worker that is to hold a copy of a task's segment. */
 export interface ReplicaTarget extends WorkerAddress {
-  /** Others cannot fetch from the task's own worker, so the output counts only when a copy has arrived. */
+  /**
+   * Set if other workers cannot fetch from the task's own worker. The output then counts only once the copy
+   * has arrived.
+   */
   readonly isOnlyCopy?: true;
   /** With `isOnlyCopy`: the holder of the second copy, if the stage keeps two. */
   readonly second?: WorkerAddress;

@@ -13,9 +13,9 @@ export interface Invitation {
   /** SHA-256, in hex. */
   readonly secretHash: string;
   readonly expiresMs: number;
-  /** The only name that it admits. That name may already be in use. */
+  /** The only name that the invitation admits. That name may already be in use. */
   readonly name?: string;
-  /** Absent if there is no limit. */
+  /** How many more times the invitation can be used; absent if there is no limit. */
   readonly usesLeft?: number;
   readonly revokedMs?: number;
 }
@@ -42,7 +42,9 @@ export type AccessChange =
   | { readonly type: "revoked"; readonly ids: readonly string[] };
 
 export const noAccess: AccessList = { invitations: [], grants: [] };
-/** The limit of each list. All of it is in every snapshot of the log. */
+/**
+ * The maximum number of invitations, and of grants. Every snapshot of the log contains both lists in full.
+ */
 export const accessEntriesMax = 10_000;
 
 const dayMs = 24 * 3_600_000;
@@ -108,6 +110,7 @@ export function admissionRefusal({ invitations, grants }: AccessList, grant: Gra
   const advice = `Choose another name with --name, or ask for an invitation with --name ${name}.`;
   if (namesakes.some(({ revokedMs }) => revokedMs === undefined))
     return `A ${role} named ${name} already exists. ${advice}`;
-  // Jobs belong to a name, so the next holder of the name could cancel them.
+  // A revoked client's name cannot be reused, because jobs belong to a name and its next holder could cancel
+  // them.
   return role === "client" && namesakes.length > 0 ? `The client ${name} was revoked. ${advice}` : undefined;
 }

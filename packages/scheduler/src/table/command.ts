@@ -92,7 +92,10 @@ export interface OutputsLost extends JobCommand {
   readonly workerId: string;
 }
 
-/** A worker that was given up is back and still has these outputs. Those that have not been made again count again. */
+/**
+ * A worker that counted as lost has returned and still has these outputs. Those that have not been recomputed
+ * become valid again.
+ */
 export interface OutputsFound extends JobCommand {
   readonly type: "outputsFound";
   readonly outputs: readonly MapOutputRef[];
@@ -142,9 +145,9 @@ export interface JobPrepareBegan extends JobCommand {
 /** A participant votes for the commit: it can commit, whatever happens to it. A vote against is `jobFailed`. */
 export interface ParticipantPrepared extends JobCommand {
   readonly type: "participantPrepared";
-  /** Index in `participantsOf` the job. */
+  /** The index of the output folder or sink in the result of `participantsOf`. */
   readonly participant: number;
-  /** The files that it will publish. */
+  /** The files that the participant will publish. */
   readonly files: readonly PublishedFile[];
 }
 
@@ -175,7 +178,10 @@ export interface JobPublished extends JobCommand {
 export interface JobFailed extends JobCommand {
   readonly type: "jobFailed";
   readonly error: ErrorReport;
-  /** A publication with several participants failed, and may be tried again. Entries of earlier versions keep nothing in that case. */
+  /**
+   * Set if a commit of several folders or sinks failed, and may be tried again. Log entries of earlier
+   * versions lack this field, so their jobs keep no results in that case.
+   */
   readonly isResumable?: true;
 }
 
@@ -267,7 +273,7 @@ const commandTypes: { readonly [K in Command["type"]]: true } = {
   reignBegan: true,
 };
 
-/** Returns false for a command of a newer build. */
+/** Returns whether this build knows a command's type. It is false for a command of a newer build. */
 export function isKnownCommand({ type }: { readonly type: string }): boolean {
   return Object.hasOwn(commandTypes, type);
 }

@@ -39,8 +39,8 @@ export function applyFailure(
   events: TableEvent[],
 ): void {
   const { attempt, workerId } = failure;
-  // No worker waits for the acknowledgement of a lost attempt, and the attempt may have returned with its
-  // worker.
+  // A lost attempt gets no `failureRecorded` event: no worker waits for that acknowledgement, and the attempt
+  // may have returned with its worker.
   if (failure.kind !== "lost") events.push({ type: "failureRecorded", attempt, workerId });
   const stage = job?.stages[attempt.stage];
   if (job === undefined || stage === undefined || !stage.hasTask(attempt.task)) return;
@@ -54,7 +54,7 @@ export function applyFailure(
   const isConclusive = isFinal(stage, attempt.task, error, record);
   if (!stage.recordFailure(attempt, record === undefined ? known : { ...known, record })) return;
   if (error.code === "SKIP_LIMIT_EXCEEDED") {
-    // The same records will be bad again.
+    // Fail the job at once, because a retry would hit the same bad records.
     job.fail(error, atMs, events);
     return;
   }
@@ -163,7 +163,7 @@ function taskError(
   const { retry, ...details } = (error.details ?? {}) as { readonly [name: string]: unknown };
   const isMistake = retry === "never";
   const cause = isMistake ? "dataOrCode" : causeOf(stage, attempt.task, record);
-  // The file may differ on this worker alone.
+  // Name the worker if the input has changed, because the file may differ on that worker alone.
   const where = error.code === "INPUT_CHANGED" ? ` on worker ${workerId}` : "";
   const how = isMistake ? where : ` ${times}${verdicts[cause](workerId)}`;
   return {
@@ -199,7 +199,8 @@ function countFetchFailures(
     lostByStage.set(stage, [...(lostByStage.get(stage) ?? []), ref.task]);
   }
   for (const [stage, tasks] of lostByStage) {
-    // Outputs lost while others are being re-made belong to the round that runs.
+    // Count a new round only if the stage was complete. Outputs that are lost while others are being
+    // recomputed belong to the current round.
     if (stage.isDone) stage.fetchRounds += 1;
     if (stage.fetchRounds > fetchRoundsMax) {
       job.fail(unreachable(stage, tasks, failure), atMs, events);
@@ -231,8 +232,8 @@ function unreachable(stage: StageTable, tasks: readonly number[], { error }: Fai
 }
 
 /**
- * Reopens the tasks whose lost outputs are still needed, and earlier tasks whose outputs they need but were
- * dropped.
+ * Marks tasks to run again if their lost outputs are still needed. If the inputs of these tasks were already
+ * deleted, the earlier tasks that produced them run again too.
  */
 export function loseOutputs(
   job: JobRecord,

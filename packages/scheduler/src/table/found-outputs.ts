@@ -1,4 +1,4 @@
-/** Takes back the loss of outputs whose worker has returned before they were made again. */
+/** Marks lost outputs as available again, if their worker has returned before they were recomputed. */
 import type { OutputsFound } from "./command.js";
 import type { JobRecord } from "./job-record.js";
 import { closeStage } from "./plan-rules.js";
@@ -17,7 +17,8 @@ export function findOutputs(job: JobRecord, command: OutputsFound, events: Table
     changed.add(stage);
   }
   if (changed.size === 0) return;
-  // A lost output reopens the dropped stages that it was made from, in a loop back to the first round.
+  // The loss may have reopened earlier stages whose outputs were deleted, in a loop as far back as the first
+  // round. Close those that are no longer needed.
   for (const stage of job.stages.toReversed()) {
     const isReopened = stage.feedsShuffle && !stage.isDone && stage.won === stage.tasks && stage.tasks > 0;
     if (!isReopened || job.isNeeded(stage)) continue;

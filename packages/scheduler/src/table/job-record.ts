@@ -29,7 +29,7 @@ export class JobRecord {
   splits: Split[] = [];
   partitions = 0;
   storage: JobStorage | undefined = undefined;
-  /** Who has paused or cancelled it. */
+  /** The user who paused or cancelled the job. */
   stoppedBy: string | undefined = undefined;
   stages: StageTable[] = [];
   /** The workers that hold or produced outputs of this job. Task columns refer to them by index. */
@@ -38,7 +38,10 @@ export class JobRecord {
   isKept = false;
   /** Attempts with a lower inputs version started before the job was resumed, and do not count. */
   firstVersion = 0;
-  /** How often its sinks were aborted before it was resumed. Each round is a new transaction for them. */
+  /**
+   * How often the job was resumed after its sinks had been aborted. Each round is a new transaction for the
+   * sinks.
+   */
   publicationRound = 0;
   readonly counters: Totals = new Map();
   readonly skips: Skips = new Map();
@@ -46,7 +49,7 @@ export class JobRecord {
   readonly warnings: Map<string, string> = new Map();
   error: ErrorReport | undefined = undefined;
   manifest: ManifestSummary | undefined = undefined;
-  /** In the order of `participantsOf`. */
+  /** The commit state of each output folder and sink, in the order of `participantsOf`. */
   readonly participants: readonly ParticipantRecord[];
   preparedMs: number | null = null;
   plannedMs: number | null = null;
@@ -63,7 +66,7 @@ export class JobRecord {
     this.participants = participantsOf(spec).map(() => ({ state: "open", files: [] }));
   }
 
-  /** Whether results and failures of its tasks still count. */
+  /** Whether results and failures of the job's tasks are still accepted. */
   get takesResults(): boolean {
     return this.state === "running" || (this.state === "paused" && this.isPlanned);
   }
@@ -72,7 +75,7 @@ export class JobRecord {
     return isFinalState(this.state);
   }
 
-  /** Whether every task that makes output has a winner. */
+  /** Whether every task that writes final output has finished. */
   get areSinksDone(): boolean {
     return this.isPlanned && this.stages.every((stage) => stage.stage.output.type !== "sink" || stage.isDone);
   }
@@ -140,7 +143,10 @@ export class JobRecord {
     );
   }
 
-  /** Whether `read` may use this stage. It does not if a later round of the loop has run. */
+  /**
+   * Returns whether a shuffle read may still use the output of this stage. In a loop, it does not once a
+   * later round has run.
+   */
   #mayRead({ from }: StageRead, { stage }: StageTable): boolean {
     const at = from.findLastIndex((place) => place.stage === stage.id);
     const later = from.slice(at + 1).map((place) => this.stages[place.stage]!);

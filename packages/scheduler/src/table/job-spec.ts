@@ -31,7 +31,7 @@ export interface JobSpec {
   /** The name in the job's definition, for display. */
   readonly name: string;
   /**
-   * The user who submitted it. The leader sets this, whatever the client says. Absent in jobs of earlier
+   * The user who submitted the job. The leader sets this, whatever the client says. Absent in jobs of earlier
    * builds.
    */
   readonly owner?: string;
@@ -52,7 +52,7 @@ export interface JobSpec {
   readonly folders?: readonly { readonly output: string; readonly out: string }[];
   /** Named outputs that go to the job's own sinks of the same name; only with an `out`. */
   readonly sinks?: readonly string[];
-  /** Whether a sink has something to check before the first task. */
+  /** Set if one of the job's sinks has a check to run before the first task. */
   readonly checksSinks?: true;
   /** Warnings about the definition, which the client found. */
   readonly warnings?: readonly string[];
@@ -68,9 +68,15 @@ export interface SpecOptions extends JobOptions, OutputOptions {
    * Set if map tasks keep only one or two numbers per key, so their output does not grow with their splits.
    */
   readonly keepsNumbers?: boolean;
-  /** Also keep the main pairs as typed records, for the programmatic interface. */
+  /**
+   * Whether the pairs of the main output are also kept as typed records, so that a program that runs the job
+   * can read them.
+   */
   readonly collectRecords: boolean;
-  /** Workers keep the records for the client to fetch or, without `collectRecords`, all output files. */
+  /**
+   * Set if workers keep the result until the client downloads it. The result is the typed records with
+   * `collectRecords`, and otherwise all output files.
+   */
   readonly holdsOutput?: true;
 }
 

@@ -154,7 +154,8 @@ export class JobTable {
 
   #limitKept(jobId: string): void {
     const job = this.#jobs.get(jobId)!;
-    // The event of its failure already makes the leader clean up.
+    // The events of the release are discarded, because the job's failure event already makes the leader clean
+    // up.
     if (job.isKept && this.keptJobs().length > keptJobsMax) job.release([]);
   }
 
@@ -395,7 +396,7 @@ type StateCommand = Exclude<
   | { type: "participantCommitted" }
 >;
 
-/** Returns `undefined` if the command does not fit the job's state. */
+/** Returns the job's state after a command; `undefined` if the command does not fit the current state. */
 function nextState(job: JobRecord, command: StateCommand): JobState | undefined {
   const { state } = job;
   switch (command.type) {

@@ -31,10 +31,10 @@ export type PublicationStep = "prepare" | "commit" | "abort";
  */
 export const mainParticipant = 0;
 
-/** Votes and outcomes, by participant. */
+/** The commit state of one output folder or sink. */
 export interface ParticipantRecord {
   state: ParticipantState;
-  /** The files that it reported with its vote. */
+  /** The files that the participant reported when it prepared. */
   files: readonly PublishedFile[];
 }
 

@@ -42,7 +42,7 @@ export function partitionsPerGroup(partitions: number): number {
 export class PartitionSizes {
   readonly #groups: Float64Array;
 
-  /** `taken` is an earlier result of `take`. */
+  /** Starts empty, or restores the sizes from an earlier result of `take`. */
   constructor(taken: readonly number[] = []) {
     this.#groups = new Float64Array(partitionGroupsMax);
     this.#groups.set(taken);

@@ -75,7 +75,10 @@ class Checksum {
     if (names.length === 0) this.#addOther(String(value.valueOf()));
   }
 
-  /** Two lanes with different multipliers, so that together they hold 64 bits. */
+  /**
+   * Mixes values into the checksum. Its two 32-bit halves use different multipliers, so that together they
+   * hold 64 bits.
+   */
   #mix(tag: number, a: number, b: number): void {
     this.#low = Math.imul(rotate(this.#low, 5) ^ a, 0x85ebca6b) + tag;
     this.#low = Math.imul(rotate(this.#low, 13) ^ b, 0xc2b2ae35);

@@ -127,7 +127,9 @@ export function skipRounds(job: JobRecord, last: StageTable, events: TableEvent[
   }
 }
 
-/** To be called when a stage's last task is done, for the first time or again. */
+/**
+ * Finishes a stage. Call it when the stage's last task is done, for the first time or after a recomputation.
+ */
 export function closeStage(job: JobRecord, stage: StageTable, atMs: number, events: TableEvent[]): void {
   const comparable = (): StageTable[] =>
     job.skips.size > 0 ? [] : job.stages.filter((other) => other !== stage && other.isDone);
@@ -167,7 +169,10 @@ function dropOutputs(job: JobRecord, done: StageTable, events: TableEvent[]): vo
   }
 }
 
-/** Plans of 0.2.0 have the round only in the name, as in `ranks/gifts#7`. */
+/**
+ * Returns whether a stage may belong to a round of a loop. Plans from version 0.2.0 have the round only in
+ * the stage's name, as in `ranks/gifts#7`.
+ */
 function isOfRound({ stage: { name, round } }: StageTable): boolean {
   return name === undefined || round !== undefined || /#\d+$/.test(name);
 }

@@ -49,7 +49,10 @@ export function applyResult(
   }
 }
 
-/** Whether a result replaces an earlier release's output with other bytes, after some tasks have read the old ones. */
+/**
+ * Returns whether a result replaces a map output that an earlier Fanfold release wrote with different bytes,
+ * after some tasks have read the old output.
+ */
 export function changesLayout(job: JobRecord, { attempt, result, inputsVersion }: FinishedAttempt): boolean {
   const stage = job.stages[attempt.stage];
   if (!job.takesResults || stage?.hasTask(attempt.task) !== true || stage.isSkipped) return false;
@@ -107,7 +110,8 @@ function acceptWinner(
   addTotals(job.counters, result.counters, 1, counterNamesMax);
   addTotals(stage.metrics, result.metrics, 1, metricNamesMax);
   for (const [name, count] of Object.entries(result.metrics)) {
-    // Heavy keys may have used up the names, and every task must be accounted for.
+    // The metrics of heavy keys may have reached the limit on metric names. Cache reuse must be counted for
+    // every task, so its metrics get a higher limit.
     if (isReuseMetric(name) && !stage.metrics.has(name))
       addTotals(stage.metrics, { [name]: count }, 1, 2 * metricNamesMax);
   }

@@ -41,7 +41,8 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
   job.preparedMs = null;
   for (const participant of job.participants) Object.assign(participant, { state: "open", files: [] });
   job.state = "running";
-  // As when a job is submitted with this option: a broadcast join would skip all matches of a row for a bad one.
+  // If bad records are now skipped, use the plan without broadcast joins, as a submission with that option
+  // does. A broadcast join would skip all matches of a row because of one bad match.
   const skips = change !== undefined && (change.options.skipBadRecords ?? 0) > 0;
   restart(job, skips ? withoutBroadcasts(job, change) : change, atMs, events);
   if (job.isFinished) return;
@@ -49,7 +50,10 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
   events.push({ type: "jobStateChanged", jobId: job.id, from: "failed", state: "running" });
 }
 
-/** Returns the change with the stages that have no broadcast joins. Those that the job has already keep their results. */
+/**
+ * Returns the change with its plan replaced by the fallback plan, which has no broadcast joins. Stages that
+ * are the same in the job's current plan keep their results.
+ */
 function withoutBroadcasts(job: JobRecord, change: JobChange): JobChange {
   const { fallback: stages, ...plan } = change.plan;
   if (stages === undefined) return change;
@@ -76,7 +80,7 @@ export function startOver(job: JobRecord, atMs: number, events: TableEvent[]): v
   job.warn(
     "An earlier version of Fanfold began this job, and its intermediate data has another layout, so the job starts over.",
   );
-  // The leader notices new stages by the identity of the plan.
+  // Copy the plan, because the leader detects new stages by comparing plan objects by identity.
   const change = { bundle, options, plan: { ...plan }, anew: plan.stages.map(({ id }) => id) };
   changeRunning(job, change, atMs, events);
 }

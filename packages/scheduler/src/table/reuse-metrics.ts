@@ -18,7 +18,10 @@ export function isReuseMetric(name: string): boolean {
   return name === reusedMetric || name.startsWith(ranPrefix);
 }
 
-/** Returns `undefined` for the metrics of a stage that is not incremental, or has no finished task. */
+/**
+ * Returns how many of a stage's tasks came from the cache, and why the others ran; `undefined` if the stage
+ * is not incremental, or has no finished task.
+ */
 export function reuseOf(metrics: Readonly<Record<string, number>>): TaskReuse | undefined {
   const counts = Object.entries(metrics).filter(([name, count]) => isReuseMetric(name) && count > 0);
   if (counts.length === 0) return undefined;

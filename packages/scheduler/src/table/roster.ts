@@ -6,7 +6,7 @@ export interface Member {
 }
 
 export interface Roster {
-  /** Counts the changes, from 1. */
+  /** The version of the list of coordinators. It starts at 1, and increases with each change. */
   readonly version: number;
   readonly members: readonly Member[];
   /** A coordinator that is being added. Its address is logged first, so that every replica can reach it when it votes. */

@@ -26,18 +26,18 @@ export class StageTable {
   pieces: readonly number[] | undefined = undefined;
   /** Partition sizes, recorded if the next stage can split large partitions. */
   sizes: PartitionSizes | undefined = undefined;
-  /** Tasks in state `taskDone`. */
+  /** The number of tasks in state `taskDone`. */
   done = 0;
-  /** Tasks that have ever had a winner. Never falls. */
+  /** The number of tasks that have ever finished, even if their output was lost since. It never decreases. */
   won = 0;
   /** The number of failed attempts, excluding lost ones. */
   failedAttempts = 0;
   lostAttempts = 0;
-  /** Outputs that were lost, and have been made again. */
+  /** The number of outputs that were lost and have been recomputed. */
   remade = 0;
   /** The number of backups that finished before the original attempt. */
   backupsWon = 0;
-  /** When its tasks first became ready to run; `null` until then. */
+  /** When the stage's tasks first became ready to run; `null` until then. */
   startedMs: number | null = null;
   finishedMs: number | null = null;
   /** The failures of each task that has any. */
@@ -46,24 +46,29 @@ export class StageTable {
   readonly fetchFailures: Map<number, number> = new Map();
   /** How often the finished stage was reopened because its outputs could not be fetched. */
   fetchRounds = 0;
-  /** The version of its outputs. It increases when a recomputed output differs from the previous one. */
+  /**
+   * The version of the stage's outputs. It increases when a recomputed output differs from the previous one.
+   */
   inputsVersion = 0;
   /** Sample stages: keys by task, until the boundaries are computed from them. */
   readonly keySamples: Map<number, Uint8Array> = new Map();
   /** The range boundaries, if the stage is preceded by a sample. */
   boundaries: readonly Uint8Array[] | undefined = undefined;
-  /** Set if its loop ended before this round. It then counts as done. */
+  /** Set if the stage belongs to a round of a loop that ended earlier. The stage then counts as done. */
   isSkipped = false;
   /**
-   * Set if its outputs were deleted because nothing reads them any more. They are recomputed if a reader's
-   * outputs are lost.
+   * Set if the stage's outputs were deleted because nothing reads them any more. They are recomputed if a
+   * reader's outputs are lost.
    */
   isDropped = false;
   /** The ids of the stages that it reads, and of those that read it. Both are computed on first use. */
   sources: readonly number[] | undefined = undefined;
   consumers: readonly number[] | undefined = undefined;
   readonly metrics: Totals = new Map();
-  /** The observations of its winners; see `findings.ts` in `job`. */
+  /**
+   * The totals of the counts that winning attempts report for checks, such as the types of their keys; see
+   * `findings.ts` in `job`.
+   */
   readonly observed: Totals = new Map();
 
   constructor(stage: Stage, tasks: number) {
@@ -116,7 +121,7 @@ export class StageTable {
     return bytes === undefined || this.won === 0 ? undefined : Math.round((bytes / this.won) * this.tasks);
   }
 
-  /** Counts a failure once; `false` if it is known. */
+  /** Records a failed attempt. Returns `false` if it was already recorded. */
   recordFailure(id: AttemptId, record: FailureRecord): boolean {
     const records = this.failures.get(id.task) ?? [];
     if (records.some((known) => known.attempt === id.attempt && known.epoch === id.epoch)) return false;

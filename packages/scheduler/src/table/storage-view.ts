@@ -1,7 +1,10 @@
 /** How a worker sees the files of a job. Workers with the same path on different storage would give a wrong result. */
 
 export interface StorageView {
-  /** A digest of the names, sizes, times and edges of the input's files. Inputs in object stores are left out. */
+  /**
+   * A digest of the input files' names, sizes, times, and first and last bytes. Inputs in object stores are
+   * left out.
+   */
   readonly digest: string;
   readonly files: number;
   readonly bytes: number;
@@ -23,6 +26,9 @@ export interface JobStorage {
    */
   readonly mark: string;
   readonly view: StorageView;
-  /** Ids of the workers that saw other storage. They do no work for this job. */
+  /**
+   * The ids of the workers that saw different files than the job was planned on. They do no work for this
+   * job.
+   */
   readonly leftOut: readonly string[];
 }

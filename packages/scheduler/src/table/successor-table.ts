@@ -26,7 +26,8 @@ export function successorTable(table: JobTable, clusterId: string, member: Membe
 
 function successorJob(job: JobRecord): JobSnapshot {
   if (job.isFinished || job.state === "committing") {
-    // Workers delete their map outputs when they follow the new cluster, but keep their ids.
+    // Rename the workers in the job's record, because they keep their ids but delete their map outputs when
+    // they join the new cluster.
     return { ...takeJob(job), workers: job.workers.map((_, index) => `former-worker-${index}`) };
   }
   const fresh = new JobRecord(job.id, job.key, job.spec, job.submittedMs);

@@ -30,7 +30,7 @@ export const tableFormatsRead: readonly number[] = [3, 4, 5, tableFormat];
 export interface TableSnapshot {
   /** One of `tableFormatsRead`. */
   readonly version: number;
-  /** Null before the first term. */
+  /** The cluster's id; `null` until the first leader has been elected. */
   readonly clusterId: string | null;
   /** Ids of the connected workers. */
   readonly fleet: readonly string[];
@@ -104,16 +104,16 @@ export interface StageSnapshot {
 export interface ColumnsSnapshot {
   readonly length: number;
   readonly state: Uint8Array;
-  /** Four bytes per task. */
+  /** The attempt number of each task's winner, in four bytes. */
   readonly attempt: Uint8Array;
-  /** Eight bytes per task. */
+  /** The epoch of each task's winner, in eight bytes. */
   readonly epoch: Uint8Array;
-  /** Four bytes per task. */
+  /** The index of each task's worker, in four bytes. */
   readonly worker: Uint8Array;
-  /** Eight bytes per task. */
+  /** The size of each task's segment, in eight bytes. */
   readonly segmentBytes: Uint8Array;
   readonly segmentPath: readonly (string | null)[];
-  /** Four bytes per task. */
+  /** The index of the worker with the second copy of each task's segment, in four bytes. */
   readonly replica: Uint8Array;
   readonly replicaPath: readonly (string | null)[];
   readonly segmentDigest: readonly (string | null)[];

@@ -5,11 +5,11 @@
 import type { AttemptId } from "../attempt-id.js";
 import type { OutputFile, TaskResult } from "./task-result.js";
 
-/** Never finished so far. */
+/** The task has never finished. */
 export const taskPending = 0;
-/** Has a winner, whose output is there. */
+/** The task has finished, and its output is available. */
 export const taskDone = 1;
-/** Has a winner, but its output is lost: it is to be run again. */
+/** The task has finished, but its output is lost, so it must run again. */
 export const taskOutputLost = 2;
 
 /** A winner's contribution to the job's totals. It is kept if it may have to be subtracted again. */
@@ -19,7 +19,7 @@ export interface Contribution {
   readonly observed?: Readonly<Record<string, number>>;
 }
 
-/** Shared by the many map tasks that write no files. */
+/** One empty list, shared by the many map tasks that write no files. */
 const noOutputs: readonly OutputFile[] = [];
 
 export class TaskColumns {
@@ -32,7 +32,7 @@ export class TaskColumns {
    */
   readonly attempt: Uint32Array;
   readonly epoch: Float64Array;
-  /** Index in the job's list of workers. */
+  /** The worker that holds each task's output, as an index in the job's list of workers. */
   readonly worker: Int32Array;
   readonly segmentBytes: Float64Array;
   readonly segmentPath: (string | undefined)[];
@@ -43,7 +43,10 @@ export class TaskColumns {
   readonly replicaPath: (string | undefined)[];
   readonly segmentDigest: (string | undefined)[];
   readonly outputs: (readonly OutputFile[] | undefined)[];
-  /** Set only if the stage's outputs can be lost, or the job can be resumed. */
+  /**
+   * Each winning attempt's share of the job's totals. Set only if the stage's outputs can be lost, or the job
+   * can be resumed.
+   */
   readonly contributions: (Contribution | undefined)[];
 
   constructor(length: number) {

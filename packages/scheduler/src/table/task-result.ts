@@ -14,8 +14,8 @@ export interface OutputFile {
 }
 
 /**
- * Begins each digest of a segment. Change it when a task writes other bytes for the same rows than the last release did. Releases up to
- * 0.3.0 have no mark.
+ * The prefix of every segment digest, which names the segment's layout. Change it when a task writes
+ * different bytes for the same rows than in the last release. Releases up to 0.3.0 have no prefix.
  */
 export const segmentLayoutMark = "layout2:";
 
@@ -41,7 +41,7 @@ export interface SegmentReplica {
 
 export interface SkippedRecords {
   readonly count: number;
-  /** Descriptions of the first few, for messages. */
+  /** Descriptions of the first few skipped records, for messages. */
   readonly first: readonly string[];
 }
 
@@ -61,7 +61,10 @@ export interface TaskResult {
   readonly skipped?: SkippedRecords;
   /** `recordsIn`, `bytesIn`, `recordsOut`, `bytesOut` and whatever else the executor measures; added up by name. */
   readonly metrics: Readonly<Record<string, number>>;
-  /** Counts that are added up by name, and judged when the stage is done. */
+  /**
+   * Counts for checks, such as the types of the task's keys. They are added up by name, and checked when the
+   * stage is done.
+   */
   readonly observed?: Observed;
   readonly warnings?: readonly JobWarning[];
 }

@@ -75,7 +75,8 @@ function commitStep(state: JobState): CommitStep | null {
 }
 
 function describeStage(job: JobRecord, table: StageTable, run: StageRun | undefined): StageSummary {
-  // An output that was lost after its last reader had fetched it is not made again.
+  // Once all tasks are over, count every task that has ever finished: an output that was lost after its last
+  // reader had fetched it is not recomputed.
   const isOver = job.state === "succeeded" || commitStep(job.state) !== null;
   const done = isOver && !table.isSkipped ? table.won : table.done;
   const outputsLost = table.remade + table.won - table.done;
@@ -112,7 +113,10 @@ function describeStage(job: JobRecord, table: StageTable, run: StageRun | undefi
   };
 }
 
-/** The minimum wait that is reported. A shorter one may only be the setup of a connection. */
+/**
+ * The minimum waiting time of an async `map` that is reported. A shorter wait may only be the setup of a
+ * connection.
+ */
 const awaitMsMin = 3_000;
 
 function waitsOf(table: StageTable, run: StageRun | undefined): Pick<StageSummary, "calls" | "mostlyWaits"> {

@@ -18,10 +18,10 @@ export interface JobSummary {
   /** The user who paused or cancelled the job. */
   readonly stoppedBy?: string;
   readonly state: ShownJobState;
-  /** `null` in any state but `committing`. */
+  /** How far the commit has come; `null` in any state but `committing`. */
   readonly commit: CommitStep | null;
   readonly out: string | null;
-  /** Empty until the input is listed. */
+  /** The job's stages; empty until the input is listed. */
   readonly stages: readonly StageSummary[];
   /** The slots that the job could use now: its running tasks and those that could start. Absent once it has ended. */
   readonly slotsWanted?: number;
@@ -40,7 +40,7 @@ export interface JobSummary {
   readonly times: JobTimes;
 }
 
-/** Milliseconds since 1970; `null` for what has not happened. */
+/** When a job reached each milestone, in milliseconds since 1970; `null` if it has not reached it. */
 export interface JobTimes {
   readonly submittedMs: number;
   readonly plannedMs: number | null;
@@ -50,7 +50,7 @@ export interface JobTimes {
 
 export interface SlowWorker {
   readonly workerId: string;
-  /** Its time per task relative to the median worker; at least 2. */
+  /** The worker's time per task, relative to the median worker; at least 2. */
   readonly slowness: number;
 }
 
@@ -70,7 +70,7 @@ export interface StageSummary {
   readonly done: number;
   /** Progress from 0 to 1. Running tasks count by the share of their input that they have read. */
   readonly share: number;
-  /** Why its waiting tasks cannot start, if the reason is not a lack of free slots. */
+  /** Why the stage's waiting tasks cannot start, if the reason is not a lack of free slots. */
   readonly heldUp?: {
     readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots" | "noReachableWorker" | "waitsForStage";
     readonly text: string;
@@ -90,17 +90,20 @@ export interface StageSummary {
   readonly backupsWon: number;
   /** Workers that are much slower at this stage's tasks than others, slowest first. They do not get its last tasks. */
   readonly slowWorkers: readonly SlowWorker[];
-  /** Includes both finished tasks and the progress of running ones. */
+  /** The records read so far, by both finished and running tasks. */
   readonly recordsIn: number;
   readonly bytesIn: number;
   readonly recordsOut: number;
   readonly bytesOut: number;
-  /** Over the last few seconds; 0 when not known. */
+  /** The input rate over the last few seconds; 0 if it is unknown. */
   readonly recordsInPerSecond: number;
   readonly bytesInPerSecond: number;
-  /** For an async step: its counts so far. */
+  /** Set for an async step: the counts of its calls so far. */
   readonly calls?: CallCounts;
-  /** In an incremental run, once a task has finished: how many came from the cache, and why the others ran. */
+  /**
+   * How many tasks came from the cache, and why the others ran. Set in an incremental run, once a task has
+   * finished.
+   */
   readonly incremental?: TaskReuse;
   /** Set if the stage's `map` is async and spends most of its time waiting, for one record at a time. */
   readonly mostlyWaits?: true;
