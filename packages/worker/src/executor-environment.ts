@@ -3,7 +3,9 @@
  * process gets only those that programs need in order to run, and those that the worker's operator names.
  */
 
-/** Needed by Node and by programs that user code may start. */
+/**
+ * The variables that are always passed on, because Node or the programs that user code may start need them.
+ */
 const kept: ReadonlySet<string> = new Set([
   "PATH",
   "HOME",

@@ -63,7 +63,10 @@ export class JobFolders {
     return join(this.#jobDir(attempt.jobId), "output", formatAttemptId(attempt));
   }
 
-  /** Holds the values for a sink while it prepares, if they come from an object store. @throws `PATH_ESCAPES` */
+  /**
+   * Returns the folder to which a sink's values are downloaded from an object store while the sink prepares
+   * its commit. @throws `PATH_ESCAPES`
+   */
   sinkValuesDir(jobId: string, participant: number): string {
     return this.#inside(join(this.#jobDir(jobId), `sink-${participant}`));
   }
@@ -102,7 +105,8 @@ export class JobFolders {
           .filter((name) => name.startsWith(jobId) && /(-\d{1,15}){4}$/.test(name))
           .map(parseAttemptId);
       } catch {
-        // The folder is being removed, or job code has left something else there.
+        // Skip the job if its folder cannot be listed: it is being removed, or job code has replaced it with
+        // something else.
         return [];
       }
     });
@@ -138,7 +142,10 @@ export class JobFolders {
     for (const name of readdirSync(dir).filter(isDone)) this.#discard(join(dir, name));
   }
 
-  /** Some file systems take milliseconds to remove a folder, during which no task could start. A rename is immediate. */
+  /**
+   * Renames a folder and deletes it in the background. Some file systems take milliseconds to remove a
+   * folder, during which no task could start, but a rename is immediate.
+   */
   #discard(dir: string): void {
     const discarded = join(this.#dataDir, discardedPrefix + basename(dir));
     try {
@@ -163,7 +170,7 @@ export class JobFolders {
   }
 }
 
-/** If this fails, the next start of the worker tries again. */
+/** Removes a folder in the background. If that fails, the worker tries again at its next start. */
 function removeSoon(dir: string): void {
   rm(dir, { recursive: true, force: true }).catch(() => undefined);
 }

@@ -9,7 +9,10 @@ export class RepeatedSources {
   /** The list that was sent last for each shuffle that the task reads. */
   readonly #last: SegmentSources["entries"][] = [];
 
-  /** Leaves out the lists that the other end has. The result must be sent. */
+  /**
+   * Leaves out the lists that the other end already has. The caller must send the result, or the two ends
+   * disagree afterwards.
+   */
   shorten(sources: readonly FirstSources[]): FirstSources[] {
     return sources.map(({ holders, entries }, read) => {
       if (entries === undefined || entries === this.#last[read]) return { holders };

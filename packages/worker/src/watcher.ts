@@ -18,9 +18,9 @@ export type WorkerEvent =
 
 /** The current state of a worker. */
 export interface WorkerStatus {
-  /** Its address for other workers: `ws://…` or `wss://…`. */
+  /** The worker's address for other workers: `ws://…` or `wss://…`. */
   readonly url: string;
-  /** Whether a leader has welcomed it and can be heard. */
+  /** Whether a leader has accepted the worker and is still responding. */
   readonly isConnected: boolean;
   readonly isDraining: boolean;
   /** Attempts that are assigned and have not ended, including those that wait for an executor. */
@@ -30,17 +30,17 @@ export interface WorkerStatus {
   /** Jobs with files on this worker. */
   readonly heldJobs: number;
   readonly executorPids: readonly number[];
-  /** Why the coordinators refuse it. */
+  /** Why the coordinators refuse the worker, if they do. */
   readonly problem?: string | undefined;
 }
 
-/** The questions that a watcher may ask. */
+/** The information about a worker that is available to its watcher. */
 export interface WorkerInside {
   readonly slots: number;
   readonly dataDir: string;
   /** Identifies callers. */
   readonly authenticator: Authenticator;
-  /** Its host names, besides loopback and bare addresses. */
+  /** The host names that the worker accepts in requests, besides loopback and IP addresses. */
   readonly hostNames: ReadonlySet<string>;
   status(): WorkerStatus;
 }

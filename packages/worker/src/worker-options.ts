@@ -16,7 +16,10 @@ export interface WorkerOptions {
   readonly name: string;
   /** The number of attempts that run at once, each in its own executor process. */
   readonly slots: number;
-  /** Its resources and labels. Without them it takes tasks whatever they need, as in an embedded cluster. */
+  /**
+   * The worker's resources and labels. Without them, it takes any task, whatever the task needs, as in an
+   * embedded cluster.
+   */
   readonly has?: Resources;
   /** How many executors start with the worker; see `PoolOptions`. */
   readonly slotsAhead?: number;
@@ -43,9 +46,9 @@ export interface WorkerOptions {
   readonly nodeFlags?: readonly string[];
   /** The memory limit of one executor, including heap and buffers. An executor that exceeds it is killed. */
   readonly executorBytesMax?: number;
-  /** `false`: fetch segments of this machine over the network too. */
+  /** Whether segments on this machine are read as files. If false, they are fetched over the network too. */
   readonly readsLocalSegments?: boolean;
-  /** Whether it is the only worker of its cluster, so that nobody fetches its segments over a network. */
+  /** Whether this is the only worker of its cluster, so that nobody fetches its segments over a network. */
   readonly isAlone?: boolean;
   /** Called the first time that a leader accepts this worker. */
   onJoined?(): void;

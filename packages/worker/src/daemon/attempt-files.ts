@@ -59,7 +59,7 @@ export class AttemptFiles {
       this.#folders.removeWorkDir(assignment.attempt);
       removeTree(this.#outputDirOf(assignment))?.catch(() => undefined);
     } catch {
-      // The storage is unreachable right now. The job's whole staging folder is removed later.
+      // Ignore an unreachable storage, because the job's whole staging folder is removed later.
     }
   }
 

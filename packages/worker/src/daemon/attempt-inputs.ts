@@ -12,7 +12,7 @@ import { MapOutputs } from "./map-outputs.js";
 export interface AttemptInputsOptions {
   readonly workerId: string;
   readonly hostId: string;
-  /** `false`: segments of this machine are fetched over the network too. */
+  /** Whether segments on this machine are read as files. If false, they are fetched over the network too. */
   readonly readsLocalSegments: boolean;
   /** Whether no other worker reads segments from here. */
   readonly isAlone: boolean;
@@ -76,7 +76,10 @@ export class AttemptInputs {
     return this.#waiting.has(attempt);
   }
 
-  /** Stores new locations, and returns them for the `live` attempts that read that stage. Those may still be fetching. */
+  /**
+   * Stores new locations of map outputs. Returns an update for each attempt in `live` that reads that stage,
+   * since it may still be fetching.
+   */
   learn(
     update: Omit<SendMapOutputs, "workerId" | "type">,
     live: ReadonlyMap<string, Assigned>,

@@ -105,7 +105,10 @@ export class AttemptRunner {
     );
   }
 
-  /** Passes new locations to reduce attempts. With the last one, they stop waiting and must make progress. */
+  /**
+   * Passes new locations of map outputs to reduce attempts. Once an attempt has them all, it no longer counts
+   * as waiting, and must show progress.
+   */
   learn(order: Parameters<AttemptInputs["learn"]>[0]): void {
     for (const { assignment, read, sources, isLast } of this.inputs.learn(order, this.live)) {
       const isRunning = this.pool.tell({ type: "sources", attempt: assignment.attempt, read, sources });
@@ -231,7 +234,7 @@ export class AttemptRunner {
     else if (!this.live.has(key) || !this.pool.stop(attempt, isUrgent)) this.#forget(attempt);
   }
 
-  /** Removes the files of an attempt that does not count. */
+  /** Forgets an attempt whose result is not used, and removes its files. */
   #forget(attempt: AttemptId): void {
     const key = formatAttemptId(attempt);
     const known = this.live.get(key) ?? this.unsettled.get(key);

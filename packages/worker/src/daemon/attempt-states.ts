@@ -13,7 +13,7 @@ export interface LiveAttempt {
   readonly assignment: TaskAssignment;
   /** The token for fetching the job's map outputs; empty for an attempt that fetches nothing. */
   readonly segmentsToken: string;
-  /** It was told to stop. */
+  /** Set once the attempt has been told to stop. */
   isStopping: boolean;
   metrics: Readonly<Record<string, number>>;
 }

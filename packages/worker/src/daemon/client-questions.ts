@@ -1,4 +1,7 @@
-/** Answers the questions that clients send through the leader, and removes the held outputs that no client has taken. */
+/**
+ * Answers the requests that clients send through the leader, and removes the outputs that were kept for a
+ * client but never downloaded.
+ */
 import { access, open, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { QuestionAnswered, QuestionAsked, WorkerQuestion } from "@fanfold/protocol";
@@ -55,6 +58,6 @@ export async function removeOldHeld(folders: JobFolders, nowMs: number): Promise
         await rm(dir, { recursive: true, force: true });
     }
   } catch {
-    // Usually the folder does not exist.
+    // Ignore the error. Usually it only means that the folder does not exist.
   }
 }

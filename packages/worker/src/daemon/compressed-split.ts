@@ -15,7 +15,7 @@ export async function compressedSplit(split: Split): Promise<Split> {
   if (split.ranges.length < rangesMin) return split;
   const rest = split.ranges.slice(1);
   const inputBytes = rest.reduce((sum, { start, end }) => sum + end - start, 0);
-  // Copied, because a short result is a view of a much larger buffer.
+  // Copy the result, because a short one is a view of a much larger buffer.
   const ranges = new Uint8Array(await promisify(deflate)(encodePlain(rest)));
   return { ...split, ranges: split.ranges.slice(0, 1), compressed: { ranges, inputBytes } };
 }

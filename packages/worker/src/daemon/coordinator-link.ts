@@ -25,8 +25,8 @@ const defaultLeaseMs = 10_000;
 /** After this many heartbeat intervals of silence, the search for another leader starts. A false alarm costs only a few connections. */
 const suspectIntervals = 1.2;
 /**
- * The search adds to an overload. So after repeatedly late heartbeats, it is delayed by this fraction of the
- * extra timeout that they have caused.
+ * Searching for a leader adds load. So when heartbeats are repeatedly late, the search is delayed by this
+ * fraction of the extra timeout that they have caused.
  */
 const suspectSlackShare = 0.1;
 
@@ -49,15 +49,16 @@ export interface CoordinatorLinkHandlers {
    */
   onWelcome(isNewTerm: boolean, welcome: Welcome): void;
   /**
-   * The leader has another log than earlier ones, so it does not know this worker's attempts and files. The worker says
-   * hello again when the result has resolved. `isSuccessor`: the log continues an earlier state of the old one.
+   * Called when the leader belongs to a different cluster than earlier ones, and so does not know this
+   * worker's attempts and files. The worker sends `hello` again when the returned promise has resolved.
+   * `isSuccessor` means that the new cluster was restored from an earlier state of the old one.
    */
   onOtherCluster(isSuccessor: boolean): Promise<unknown> | undefined;
   onOrder(order: WorkerOrder): void;
   onSignal(signal: SnapshotSignal): void;
-  /** The link to a coordinator that had welcomed this worker is lost. */
+  /** Called when the link to a coordinator that had accepted this worker is lost. */
   onLost(reason: string): void;
-  /** All coordinators that answer refuse this worker. Called after each round of dialling. */
+  /** Called after each round of dialling in which all coordinators that answer refuse this worker. */
   onRefused(): void;
   onLeaseLost(): void;
 }
@@ -99,7 +100,10 @@ export class CoordinatorLink {
   /** The epoch of the latest known leader. */
   #epoch = 0;
   #clusterId: string | undefined;
-  /** The latest log line about each coordinator that does not lead, so that it is logged once. */
+  /**
+   * For each coordinator that does not lead, the last line that was logged about it, so that the line is not
+   * repeated.
+   */
   readonly #told = new Map<string, string>();
   #heardMs = 0;
   #heardBytes = 0;
@@ -111,7 +115,7 @@ export class CoordinatorLink {
   #leaseMs = defaultLeaseMs;
   #hasLease = false;
   readonly #lateness = new Lateness();
-  /** The overload slack from the leader's latest heartbeat. */
+  /** The time to add to timeouts because of overload, from the leader's latest heartbeat. */
   #leaderSlackMs = 0;
   #leaderLateness = new Lateness();
   #isUnheard = false;
@@ -240,7 +244,10 @@ export class CoordinatorLink {
     return visit;
   }
 
-  /** The leader closes the old link when it gets the hello on the new one. */
+  /**
+   * Switches to a newly opened connection to the same leader. The leader closes the old link when it receives
+   * `hello` on the new one.
+   */
   #changeTo(successor: Visit): void {
     const [visit, link] = [this.#visit, this.#link];
     [this.#visit, this.#successor, this.#isWelcome] = [successor, undefined, false];
@@ -270,7 +277,9 @@ export class CoordinatorLink {
     end(false);
   }
 
-  /** Ends the visit without waiting for its link to close, which a silent coordinator would delay. */
+  /**
+   * Gives up the current connection without waiting for it to close, which a silent coordinator would delay.
+   */
   #leave(reason: string): void {
     const [visit, link, wasWelcome] = [this.#visit, this.#link, this.#isWelcome];
     if (visit === undefined) return;
@@ -284,8 +293,8 @@ export class CoordinatorLink {
 
   #lookAround(): void {
     const { urls } = this.#book;
-    // Also ask the current leader if it does not hear this worker. Receiving the question shows it that it
-    // can be reached.
+    // Ask the current leader too if it does not hear this worker. When the request arrives, that leader
+    // learns that it is reachable.
     const own = this.#isWelcome && !this.#isUnheard ? this.#visit?.url : undefined;
     if (urls.length > 1) this.#search.ask(urls.filter((url) => url !== own));
   }
@@ -316,7 +325,7 @@ export class CoordinatorLink {
     else if (!this.#book.trusts(visit.url, cluster))
       this.#leave(`it belongs to another cluster, ${cluster.clusterId}`);
     else if (epoch === 0 || this.#isWelcome) this.#book.learn(cluster, this.#isWelcome);
-    // The leader has stepped down.
+    // Epoch 0 means that the leader has stepped down, so search for the next one.
     if (epoch === 0 && this.#isWelcome) this.#lookAround();
   }
 
@@ -379,8 +388,8 @@ export class CoordinatorLink {
   }
 
   /**
-   * Returns false for an earlier leader that does not know it was replaced. Its orders must not undo those of the
-   * current one.
+   * Returns whether a message's epoch is current. It is false for an earlier leader that does not know it was
+   * replaced, whose orders must not undo those of the current one.
    */
   #isOfPresentTerm(epoch: number): boolean {
     if (epoch >= this.#epoch) return true;
@@ -437,7 +446,8 @@ export class CoordinatorLink {
       suspectIntervals * this.#intervalMs + suspectSlackShare * this.#leaderLateness.slackMs;
     if (!this.#isWelcome || this.#isUnheard || isSuspect) this.#lookAround();
     if (nowMs - this.#heardMs < this.#leaseMs + this.slackMs) return;
-    // If an open link is silent, the network drops its packets. Only a new connection can show that.
+    // Cut a silent link, because the network may be dropping its packets. Only a new connection can show
+    // whether the leader is reachable.
     this.#link?.cut("silent for too long");
     if (!this.#hasLease) return;
     this.#hasLease = false;

@@ -156,15 +156,15 @@ export class WorkerDaemon {
     return (jobId) => this.#folders.recordsDir(jobId);
   }
 
-  /** Lets executors load code that is already on this disk. */
+  /** Stores a job's code on this worker, and lets the executors load it before the first task arrives. */
   preload(digest: string, code: Uint8Array, jobName: string, params?: Uint8Array): void {
     this.#bundles.store(digest, code);
     void this.#bundles.pathOf(digest).then((path) => this.#attempts.pool.preload(path, jobName, params));
   }
 
   /**
-   * Takes no new tasks, finishes running ones, and hands its map outputs over to other workers. Resolves
-   * then, or at the time limit; other workers do the rest.
+   * Drains the worker: it takes no new tasks, finishes the running ones, and hands its map outputs over to
+   * other workers. Resolves when that is done, or at the time limit. Other workers redo any unfinished work.
    */
   drain(timeoutMs: number = drainTimeoutMsDefault): Promise<void> {
     const drained = this.#drain.begin(this.#surroundings.clock, timeoutMs, () =>
@@ -321,7 +321,10 @@ export class WorkerDaemon {
     return Promise.all(jobIds.map((id) => this.discardJob(id, isSuccessor ? null : (outs.get(id) ?? null))));
   }
 
-  /** Leaves if nothing is left to do. Files of jobs may still be read until the coordinator releases this worker. */
+  /**
+   * Ends the drain if nothing is left to do. Other workers may still read files of jobs from here until the
+   * coordinator releases this worker.
+   */
   #checkDrained(): void {
     if (
       !this.#drain.hasBegun ||

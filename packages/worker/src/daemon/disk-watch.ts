@@ -6,10 +6,10 @@ import type { Cancel, Clock } from "@fanfold/transport";
 import type { NodeLog } from "../ports.js";
 
 const intervalMs = 2_000;
-/** With less than this free, hardly any task can write its output. */
+/** The free space below which the disk counts as full, because hardly any task could write its output. */
 const freeBytesMin: number = 1024 * 1024;
 
-/** Adding up the files' sizes takes at most this fraction of the time. */
+/** The largest fraction of the time that may be spent on adding up the sizes of the data folder's files. */
 const measuringShare = 0.05;
 
 export interface DiskState {

@@ -7,7 +7,7 @@ export const drainTimeoutMsDefault = 300_000;
 export class Drain {
   #onDone: (() => void) | undefined;
   #stopTimer: Cancel | undefined;
-  /** The coordinator has said that nobody needs the worker any more. */
+  /** Set once the coordinator has said that nobody needs the worker any more. */
   isReleased = false;
 
   get hasBegun(): boolean {

@@ -10,7 +10,7 @@ interface Memory {
 interface JobDiscardsOptions {
   readonly folders: JobFolders;
   readonly outputs: OutputService;
-  /** Disposes of what executors keep for a job. Returns a promise only if there is something. */
+  /** Disposes of the resources that executors keep for a job. Returns a promise only if there are any. */
   readonly release: (jobId: string) => Promise<void> | undefined;
   readonly memories: readonly Memory[];
   readonly log: NodeLog;
@@ -65,7 +65,10 @@ export class JobDiscards {
     this.#onDone.delete(jobId);
   }
 
-  /** Returns a promise only if the removal continues in the background. */
+  /**
+   * Removes a job's work files and staged output. Returns a promise only if the removal continues in the
+   * background.
+   */
   #removeJob(jobId: string, out: string | null): Promise<unknown> | undefined {
     const { folders, outputs } = this.#options;
     const removals: Promise<void>[] = [];

@@ -16,7 +16,10 @@ const flushMs = 100;
 export const linesAtOnce = 10_000;
 const linesPerSecond = 2_000;
 export const linesLeast = 200;
-/** A failure with its whole stack may be long. The report has it in full. */
+/**
+ * The maximum length of a failure in the job's log, since its stack may be long. The attempt's report has the
+ * full text.
+ */
 const failureCharsMax = 4_096;
 
 type Logged = Extract<ExecutorToDaemon, { type: "log" }>;
@@ -62,7 +65,8 @@ export class JobLogBuffer {
   }
 
   addFailure(attempt: AttemptId, { message, details }: ErrorReport): void {
-    // The job continues with a fallback and reports this as a warning instead.
+    // Do not log a failure that only makes the job switch to its fallback plan. The job reports that as a
+    // warning.
     if (details?.["fallsBack"] === true) return;
     const text = `attempt failed: ${message}`.slice(0, failureCharsMax);
     this.add({ attempt, atMs: this.#with.clock.nowMs(), level: "error", source: "failure", message: text });
@@ -91,7 +95,7 @@ export class JobLogBuffer {
     this.#told.add(lines);
   }
 
-  /** Returns how many of this many lines may be sent. */
+  /** Applies the rate limit: returns how many of `lines` waiting lines may be sent now. */
   #allow(lines: number): number {
     const nowMs = this.#with.clock.elapsedMs();
     const earned = ((nowMs - this.#allowedAtMs) / 1_000) * linesPerSecond;

@@ -96,7 +96,10 @@ export class JobWork {
     }
   }
 
-  /** A new leader repeats the order. It gets the answer of the running listing, which may take minutes and a gigabyte. */
+  /**
+   * Lists a job's inputs, unless the same listing is already running. A new leader repeats the order, and
+   * then gets the answer of the running listing, which may take minutes and a gigabyte of memory.
+   */
   #listOnce(given: ListOrder): Promise<WorkerToCoordinator> {
     // A lone worker leaves no marker file, because no other worker would look for it.
     const { mark: _mark, ...unmarked } = given;

@@ -11,7 +11,10 @@ import {
 import type { Link, Surroundings } from "@fanfold/transport";
 
 export const workerPath = "/v1/worker";
-/** A link may have been cut without notice, so it is replaced after this time. */
+/**
+ * An unanswered connection to a coordinator is replaced after this time, because it may have been cut without
+ * notice.
+ */
 const askMs = 3_000;
 
 export type MembersNews = Extract<CoordinatorToWorker, { type: "members" }>;
@@ -34,7 +37,10 @@ export class LeaderSearch {
     this.#onNews = onNews;
   }
 
-  /** Asks those coordinators that are not being asked. Call it again and again until `stop`. */
+  /**
+   * Asks each of these coordinators whether it leads, unless a request to it is still open. Call it
+   * repeatedly until `stop`.
+   */
   ask(urls: readonly string[]): void {
     const nowMs = this.#surroundings.clock.elapsedMs();
     for (const [url, { sinceMs }] of this.#questions) if (nowMs - sinceMs > askMs) this.#end(url);

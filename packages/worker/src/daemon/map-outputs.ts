@@ -26,7 +26,7 @@ interface StageOutputs {
   /** Indexed by task. Tasks whose output is not known yet have no entry. */
   readonly known: KnownEntry[];
   count: number;
-  /** All known entries. Attempts share it until they change. */
+  /** A cached list of all known output locations. Attempts share it until a location changes. */
   listing: Listing | undefined;
 }
 

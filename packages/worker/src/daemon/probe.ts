@@ -41,7 +41,8 @@ async function findings({ probe, step, path, peers }: Probe, prober: Prober): Pr
     }
     case "reach": {
       const errors = await Promise.all(peers.map((peer) => dialError(peer, prober)));
-      // A worker that has only just joined may not know the key for tokens yet.
+      // Report only connection errors. An authentication error may just mean that the peer has only just
+      // joined, and does not know the key for tokens yet.
       return {
         unreached: errors.flatMap((error) => (error?.code === "CONNECTION_LOST" ? [error.message] : [])),
       };

@@ -1,4 +1,7 @@
-/** Answers the question `profile`: finds the executor of a task, and samples it while it works for that job. */
+/**
+ * Handles a request for a CPU profile: finds the executor of a task, and samples it while it works for that
+ * job.
+ */
 import { FanfoldError } from "@fanfold/job";
 import {
   type ProfileAnswer,

@@ -75,8 +75,8 @@ export class WorkerSnapshot {
   /** Processes a leader's welcome. Call it before any other handling of the message. */
   welcomed({ snapshots }: Extract<CoordinatorToWorker, { type: "welcome" }>): void {
     const named = new Set(snapshots.map(({ snapshot }) => snapshot));
-    // This worker has recorded its part of the snapshot, but the coordinator has not: later messages of the
-    // coordinator would be in neither part.
+    // Abort each snapshot that this worker has recorded but the coordinator has not. The coordinator's later
+    // messages would be in neither node's part of it.
     for (const { snapshot } of this.#channels.names)
       if (!named.has(snapshot)) this.#channels.abort(snapshot, `${this.#workerId} came back`);
     const send = (signal: SnapshotSignal): void => this.#send({ type: "snapshotSignal", signal });
@@ -129,13 +129,16 @@ export class WorkerSnapshot {
     }
   }
 
-  /** The executor of a fetch is gone. This has no effect if the fetch was over. */
+  /**
+   * Records that the executor of a fetching reduce attempt has died. This has no effect if the fetch was
+   * over.
+   */
   fetchBroke(attempt: AttemptId, how: string): void {
     const key = formatAttemptId(attempt);
     this.#channels.close(key, false, `the executor of ${key} at ${this.#workerId} ${how}`);
   }
 
-  /** Greets a worker that will fetch segments or send a copy. */
+  /** Registers a link from a worker that will fetch segments or send a copy, and sends it the greeting. */
   accept(link: Link<ShuffleReply>): AcceptedLink {
     this.#accepted += 1;
     const channel = `accepted-${this.#accepted}`;

@@ -1,4 +1,7 @@
-/** Measures how much of its time an `async map` waits, so that `fanfold why` can point to `mapAsync`. */
+/**
+ * Measures how much of its time an async `map` function spends waiting, so that `fanfold why` can suggest
+ * `mapAsync`.
+ */
 import { performance } from "node:perf_hooks";
 import { type AnyJob, isAsyncFunction } from "@fanfold/job";
 

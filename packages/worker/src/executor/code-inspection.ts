@@ -1,6 +1,7 @@
 /**
- * Hashes a job's code for `explain` and `resume`. That happens in a process like an executor's, because the hashes depend on its
- * globals and variables, and observing the code changes them.
+ * Hashes a job's code for `explain` and `resume`. This runs in a separate process that is set up like an
+ * executor, because the hashes depend on the process's globals and environment variables, and observing the
+ * code changes them.
  */
 import { decodeValue, encodeValue } from "@fanfold/dataflow";
 import { type ErrorReport, FanfoldError, isPipelinePlan } from "@fanfold/job";
@@ -24,7 +25,9 @@ interface Question {
 }
 
 export interface StageHash {
-  /** If two are equal, so is the code. It is `null` if the code has no such hash. */
+  /**
+   * The hash of the stage's code: equal hashes mean equal code. It is `null` if no such hash can be computed.
+   */
   readonly hash: string | null;
   /** Whether a different hash shows that the stage's own code is different. */
   readonly isExact: boolean;
@@ -63,7 +66,7 @@ async function ask(question: Question): Promise<Answer> {
   return answer;
 }
 
-/** The inspection itself; called in its process. */
+/** Computes the hashes or the forecast that `order` asks for. It runs in the child process. */
 export async function performInspection({ inspects }: InspectionOrder): Promise<Answer> {
   const { bundlePath, spec, run, s3Access } = decodeValue(Buffer.from(inspects, "base64")) as Question;
   if (s3Access !== undefined) acceptS3Access(s3Access);

@@ -1,4 +1,7 @@
-/** Connects the tasks of async steps in one executor to their journals, to the leader's leases and to their resources. */
+/**
+ * Provides the tasks of async steps (`mapAsync`, `mapBatches`) in one executor with their result journals,
+ * their share of the step's call limits, and the resources that `open` creates.
+ */
 import { dirname } from "node:path";
 import { type CallPorts, Resources } from "@fanfold/dataflow";
 import type { CallLease } from "@fanfold/job";

@@ -32,19 +32,23 @@ import type { UserAnswer } from "./user-process.js";
  */
 const interruptBudgetBytes = 250_000;
 
-/** Call it after Node's own modules are loaded: with a changed flag, V8 refuses their compiled code. */
+/**
+ * Makes V8 optimise functions later than by default. Call it after Node's own modules are loaded, because V8
+ * refuses their precompiled code once a flag has changed.
+ */
 function optimiseLater(): void {
   // Since Node 22, V8 counts calls instead, and would complain about an unknown flag.
   if (Number.parseInt(process.versions.node, 10) >= 22) return;
   setFlagsFromString(`--interrupt-budget=${interruptBudgetBytes}`);
-  // Compiling takes a quarter of a short query. With these, the compiler works on fewer copies of the same code.
+  // Compiling takes a quarter of a short query's time. These flags limit inlining and loop peeling, so that
+  // less code is compiled.
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=400");
   setFlagsFromString("--no-turbo-loop-peeling");
 }
 
-// User errors name the user's own file and line.
+// Enable source maps, so that errors in user code name the user's own file and line.
 process.setSourceMapsEnabled(true);
-// The terminal's Ctrl-C reaches every process of the group. The command handles it, not its executors.
+// Ignore Ctrl-C, which the terminal sends to every process of the group. The `fanfold` command handles it.
 process.on("SIGINT", () => undefined);
 
 const parentCheckMs = 1_000;
@@ -85,7 +89,10 @@ async function answer(work: Promise<UserAnswer>): Promise<void> {
   process.send?.(told, () => process.exit(0));
 }
 
-/** If memory runs out, the system should kill a task, which can run again, and not a daemon. */
+/**
+ * Makes this process the preferred victim of Linux's out-of-memory killer. A task can run again, so it should
+ * be killed before a daemon.
+ */
 function goFirstWhenMemoryRunsOut(): void {
   try {
     // The highest value is 1,000, at which a process is killed before all others.
@@ -121,10 +128,13 @@ function watchParent(): void {
   new Worker(source, { eval: true, workerData, resourceLimits: { maxOldGenerationSizeMb: 8 } }).unref();
 }
 
-/** Call it before user code runs, which may never return. The thread starts beside this one, and then sleeps. */
+/**
+ * Starts the profiler thread, which sleeps until a profile is requested. Call it before user code runs, since
+ * that may never return.
+ */
 function startProfiler(fd: number): void {
   const workerData: ProfilerData = { fd, ownRoot: new URL("../../../../", import.meta.url).href };
-  // With streams of its own, the thread adds no listeners to those of the process.
+  // Give the thread its own standard streams, so that it adds no listeners to those of the process.
   const options = { workerData, execArgv: [], stdout: true, stderr: true };
   const thread = new Worker(new URL("./profiler.cjs", import.meta.url), options);
   // If the thread fails, its pipe closes, so the daemon notices, and the task goes on.

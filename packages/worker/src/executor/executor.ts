@@ -69,10 +69,13 @@ export interface ExecutorMeans {
   readonly network: Network;
   readonly clock?: Clock;
   loadJob(bundlePath: string, jobName: string): Promise<AnyJob | AnyPipeline>;
-  /** Without it, an incremental job runs all its tasks. */
+  /** Loads the code for incremental runs. If it is absent, an incremental job runs all its tasks. */
   loadIncremental?(): Promise<typeof import("./incremental-code.js")>;
   readonly runTask: typeof runTask;
-  /** Resolves after this turn's promises have settled and their unhandled rejections have been reported. */
+  /**
+   * Resolves after the current turn of the event loop, when its promises have settled and their unhandled
+   * rejections have been reported.
+   */
   endOfTurn(): Promise<void>;
   /** Returns the bytes that this process has written to its standard streams. Absent if nobody reads them. */
   printedBytes?(): PrintedBytes;
@@ -80,9 +83,9 @@ export interface ExecutorMeans {
   startWatch?(): () => Readonly<Record<string, number>>;
   /** Returns the approximate sizes of a segment's partitions; `undefined` if they are unknown. */
   partitionSizes?(segment: DataflowSegment): PartitionSizes | undefined;
-  /** Called between two attempts. */
+  /** Called between two attempts, to collect garbage. */
   tidy?(): void;
-  /** The key that makes a partition of a segment too large, if there is one; see `skewMetrics`. */
+  /** Returns metrics on the key that makes a partition of a segment too large, if there is one. */
   skewMetrics?(path: string): Readonly<Record<string, number>>;
 }
 
@@ -118,8 +121,8 @@ const badInput: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Limits an error that is likely to recur to one retry, unless it already has retry advice. A full disk
- * counts only if the retry would use the same disk.
+ * Limits an error that is likely to recur to one retry, unless the error already says how to retry. A full
+ * disk is such an error only if the retry would use the same disk.
  */
 function judged(report: ErrorReport, isLocal = false): ErrorReport {
   const isSameDisk = isLocal || report.details?.["use"] === "output";
@@ -130,7 +133,10 @@ function judged(report: ErrorReport, isLocal = false): ErrorReport {
 /** An attempt that fails sooner than this is cheap to repeat. */
 const cheapAttemptMsMax = 5_000;
 
-/** Allows a cheap attempt all its retries after an error in user code, which may be waiting for something. */
+/**
+ * Allows all retries, instead of one, if user code failed soon after the attempt began. Such an attempt is
+ * cheap to repeat, and what the code needs may become available.
+ */
 function afterTime(report: ErrorReport, tookMs: number): ErrorReport {
   const isCheap =
     report.code === "USER_CODE_FAILED" && report.details?.["retry"] === "once" && tookMs < cheapAttemptMsMax;
@@ -172,7 +178,7 @@ export class Executor {
   take(message: DaemonToExecutor): void {
     switch (message.type) {
       case "preload":
-        // A load error is reported by the task that needs the code.
+        // Ignore a load error here. The task that needs the code reports it.
         this.#preload(message).catch(() => undefined);
         return;
       case "run":
@@ -327,7 +333,10 @@ export class Executor {
     }
   }
 
-  /** Returns `undefined` for a task that only shows rows. */
+  /**
+   * Returns the observed job with which an incremental run executes this task; `undefined` if the job is not
+   * incremental, or the task only previews rows.
+   */
   async #incrementalJobOf({ assignment, bundlePath }: Run): Promise<IncrementalJob | undefined> {
     const cacheDir = taskCacheOf(assignment.options);
     if (cacheDir === undefined || assignment.pipeline?.stage.steps?.shows !== undefined) return undefined;
@@ -355,9 +364,11 @@ export class Executor {
     { assignment }: Run,
     { outputs, counters, metrics, skipped, keySample, segment, endsLoop, observed, warnings }: TaskOutcome,
   ): TaskResult {
-    // Where several exchanges share a segment, its partitions are not those of the job.
+    // If several shuffles share one segment, its partitions are not the job's partitions, so skew is not
+    // measured.
     const isShared = segment !== undefined && segment.partitions !== assignment.partitions;
-    // Stored rows have no keys, and each task puts them in one partition.
+    // Rows that are only stored for a later stage have no keys, and each task puts them in one partition, so
+    // they have no skew either.
     const isStored = assignment.pipeline?.stage.steps?.exchanges[0]?.isStored === true;
     const skew = segment === undefined || isShared || isStored ? {} : this.#means.skewMetrics?.(segment.path);
     const result = {
@@ -420,7 +431,10 @@ export class Executor {
     this.#link.send({ type: "progress", attempt, metrics: {} });
   }
 
-  /** The cache serves one job at a time, and takes a fraction of the memory that the job may use. */
+  /**
+   * Returns the segment cache for a job. The cache serves one job at a time, and takes a fraction of the
+   * memory that the job may use.
+   */
   #cacheFor({ attempt: { jobId }, options }: Run["assignment"]): SegmentCache {
     if (this.#cached?.jobId !== jobId)
       this.#cached = {

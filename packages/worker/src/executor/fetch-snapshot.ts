@@ -56,7 +56,10 @@ export class FetchSnapshot {
     return `${formatAttemptId(this.#attempt)}#${this.#links}`;
   }
 
-  /** Opens the channel once the holder's greeting has arrived. No request may be sent before this. */
+  /**
+   * Opens the snapshot channel of a link, once the greeting of the worker that serves the segments has
+   * arrived. No request may be sent before this.
+   */
   opened(
     name: string,
     { snapshots }: Extract<ShuffleReply, { type: "holderHello" }>,

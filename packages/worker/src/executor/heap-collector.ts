@@ -6,7 +6,7 @@ import { getHeapSpaceStatistics } from "node:v8";
 import { collectGarbage } from "@fanfold/dataflow";
 import type { Clock } from "@fanfold/transport";
 
-/** With less garbage, a collection is not worth it. */
+/** The old generation must have grown by this many bytes for a collection to be worthwhile. */
 const grownBytesLeast: number = 4 * 1024 * 1024;
 /** The old generation must have grown by this fraction since the last collection. */
 const grownShareLeast = 0.5;
@@ -25,14 +25,17 @@ export class HeapCollector {
   #leastBytes: number;
   #restsUntilMs = 0;
 
-  /** Create it before the first task, which may leave a lot of garbage. */
+  /**
+   * Create the collector before the first task, because it records the initial heap size and a task may leave
+   * a lot of garbage.
+   */
   constructor(clock: Pick<Clock, "elapsedMs">, heap: Heap = ownHeap()) {
     this.#clock = clock;
     this.#heap = heap;
     this.#leastBytes = heap.oldBytes();
   }
 
-  /** Call it when a task has ended and its result was sent. */
+  /** Collects garbage if that is worthwhile. Call it when a task has ended and its result was sent. */
   tidy(): void {
     const bytes = this.#heap.oldBytes();
     this.#leastBytes = Math.min(this.#leastBytes, bytes);

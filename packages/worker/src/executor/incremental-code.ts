@@ -18,7 +18,10 @@ let preloaded:
     }
   | undefined;
 
-/** Loads the code for the next job, which must be the one that is being submitted. A task reports any error. */
+/**
+ * Loads a job's code ahead of its first task. The job must be the next one to run. Errors are left for a task
+ * to report.
+ */
 export function preloadObserved(bundlePath: string, jobName: string, params: Uint8Array): void {
   if (loads > 0) return;
   preloaded = { bundlePath, params, job: observedJobOf(bundlePath, jobName, params).catch(() => undefined) };
@@ -48,7 +51,10 @@ export async function incrementalJobOf(
   return job;
 }
 
-/** The module is evaluated anew, because the files that it reads may have changed since an earlier job with the same bundle. */
+/**
+ * Loads a job while observing what its code reads. The module is evaluated anew, because the files that it
+ * reads may have changed since an earlier job with the same bundle.
+ */
 export function observedJobOf(
   bundlePath: string,
   jobName: string,

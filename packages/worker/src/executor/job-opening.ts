@@ -31,7 +31,7 @@ export interface OpeningOrder {
   readonly bundlePath: string;
   readonly jobId: string;
   readonly jobName: string;
-  /** Encoded, in base64. */
+  /** The job's parameters, encoded and then in base64. */
   readonly params: string;
   readonly splitBytes?: number | undefined;
   readonly files?: SourceFiles;
@@ -44,12 +44,12 @@ export interface OpeningOptions extends UserProcessOptions {
 }
 
 export interface OpeningAnswer {
-  /** For each input of the job; `null` for files. A split is encoded, in base64. */
+  /** The splits of each input of the job, each encoded and then in base64; `null` for an input of files. */
   readonly splits?: readonly (readonly string[] | null)[];
   readonly error?: ErrorReport;
 }
 
-/** Tracks the processes on this worker that are opening a job. */
+/** Tracks the processes on this worker that run a job's setup code. */
 export class JobOpenings {
   readonly #options: OpeningOptions;
   readonly #running = new Map<string, AbortController>();
@@ -99,7 +99,7 @@ export class JobOpenings {
     }
   }
 
-  /** Kills the process that is opening a job, once that job has ended. */
+  /** Kills the process that runs a job's setup code, once that job has ended. */
   forget(jobId: string): void {
     this.#running.get(jobId)?.abort();
   }
@@ -109,7 +109,10 @@ export class JobOpenings {
   }
 }
 
-/** Opens a job in this process, which has already loaded its code. The result is as for `JobOpenings.run`. */
+/**
+ * Runs a job's setup code in this process, which has already loaded the job. The result is as for
+ * `JobOpenings.run`.
+ */
 export async function openedSplits(order: OpeningOrder): Promise<readonly (readonly Split[] | null)[]> {
   return splitsIn(await performOpening(order));
 }

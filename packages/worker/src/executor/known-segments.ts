@@ -83,7 +83,7 @@ export class KnownSegments {
     return { holders, entries };
   }
 
-  /** Resolves when there is something to take. @throws the signal's reason. */
+  /** Resolves when `take` has new locations to return. @throws the signal's reason. */
   async more(signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     if (this.#fresh.size > 0) return;
@@ -100,7 +100,10 @@ export class KnownSegments {
   }
 }
 
-/** Compares addresses as well as paths, because workers in containers use the same paths. */
+/**
+ * Returns whether two locations of an output are the same. It compares addresses as well as paths, because
+ * workers in containers use the same paths.
+ */
 function isSamePlace(known: Place | undefined, place: Place): boolean {
   const textOf = ({ entry, holder, replicaHolder }: Place): string =>
     [

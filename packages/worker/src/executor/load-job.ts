@@ -54,7 +54,7 @@ export async function loadDefinition(
   return isPipeline(definition) ? checkPipeline(definition) : checkJob(definition as AnyJob);
 }
 
-/** Returns the names and versions of the packages outside a bundle that is loaded. */
+/** Returns the names and versions of the external packages that a loaded bundle imports. */
 export function packagesOf(bundlePath: string): readonly string[] {
   return locatedBundles.get(bundlePath)!.packages;
 }

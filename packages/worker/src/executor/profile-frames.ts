@@ -39,18 +39,19 @@ function inlineMapOf(url: string): SourceMap["payload"] | undefined {
     if (at < 0) return undefined;
     return JSON.parse(Buffer.from(code.toString("latin1", at + mapMark.length), "base64").toString());
   } catch {
-    // The function keeps its place in the generated file.
+    // Without a readable source map, the profile shows positions in the generated file.
     return undefined;
   }
 }
 
-/** Lines and columns count from 0 here. */
+/** Maps a profile frame to the name and position in the original source. Lines and columns count from 0. */
 function sourceOf(frame: Runtime.CallFrame, map: SourceMap | undefined): Omit<ProfileFrame, "origin"> {
   const { functionName: name, url, lineNumber: line, columnNumber: column } = frame;
   const entryAt = (at: number): Partial<SourceMapping & { name: string }> => map?.findEntry(line, at) ?? {};
   const { generatedLine, originalSource = url, originalLine = 0, originalColumn = 0 } = entryAt(column);
   if (generatedLine !== line) return { name, url, line, column };
-  // The bundler numbers functions whose names collide. V8 points to the parameters, and the name is just before them.
+  // Restore the original name if the bundler has added a number to avoid a collision. V8's position is that
+  // of the parameter list, and the name is just before it.
   const named = entryAt(column - name.length);
   const isRenamed = named.name !== undefined && /^\d+$/.test(name.replace(named.name, ""));
   return {

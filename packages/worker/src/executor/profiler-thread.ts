@@ -19,7 +19,7 @@ export interface ProfilerData {
   readonly ownRoot: string;
 }
 
-/** A longer profile has fewer samples per second, so that its size does not grow. */
+/** The maximum number of samples in a profile. A longer profile takes fewer samples per second. */
 const samplesMax = 5_000;
 const intervalUsMin = 1_000;
 
@@ -50,8 +50,9 @@ async function record(durationMs: number): Promise<object> {
   const { Session } = await import("node:inspector/promises");
   const session = new Session();
   session.connectToMainThread();
-  // V8 cannot name a loop that it optimised before the profile began, and code from during the profile is slow.
-  // Counting calls discards all optimised code and allows none, so it is compiled again after the command.
+  // Runs a profiler command and makes V8 recompile the code afterwards. V8 cannot name a loop that it
+  // optimised before the profile began, and code that it compiles during a profile is slow. Turning on call
+  // counts (precise coverage) around the command discards all optimised code.
   const recompiling = async (command: string): Promise<unknown> => {
     const [, result] = await Promise.all([
       session.post("Profiler.startPreciseCoverage", { callCount: true }),
@@ -65,7 +66,8 @@ async function record(durationMs: number): Promise<object> {
     await session.post("Profiler.enable");
     const interval = Math.max(intervalUsMin, Math.ceil((durationMs * 1_000) / samplesMax));
     await session.post("Profiler.setSamplingInterval", { interval });
-    // A user's function that is inlined into a generated loop would be charged to Fanfold.
+    // Turn off inlining, because the time of a user's function that is inlined into a generated loop would be
+    // charged to Fanfold.
     setFlagsFromString("--no-turbo-inlining");
     await recompiling("Profiler.start");
     timer = setTimeout(() => endEarly?.(), durationMs);

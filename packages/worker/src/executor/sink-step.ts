@@ -29,7 +29,7 @@ export interface SinkStepOrder {
   readonly jobId: string;
   readonly jobName: string;
   readonly output: string;
-  /** Encoded, in base64. */
+  /** The job's parameters, encoded and then in base64. */
   readonly params: string;
   /** The files with the sink's values from the winning attempts, in task order. */
   readonly paths: readonly string[];
@@ -37,7 +37,7 @@ export interface SinkStepOrder {
 }
 
 export interface SinkStepsOptions extends UserProcessOptions {
-  /** The coordinator is in this process too, so jobs end with it. */
+  /** Set if the coordinator runs in this process too, so that jobs end with the process. */
   readonly isAlone?: boolean;
 }
 

@@ -9,7 +9,10 @@ import {
 
 export type PartitionSizes = Required<Pick<SegmentSummary, "partitions" | "partitionSizes">>;
 
-/** Summed over the tasks of a stage, these are its task time and its processor time. */
+/**
+ * Starts measuring an attempt. The returned function gives its wall time and CPU time so far, as metrics that
+ * are summed over the stage's tasks.
+ */
 export function startWatch(): () => Readonly<Record<string, number>> {
   const [startMs, startCpu] = [performance.now(), process.cpuUsage()];
   return () => {

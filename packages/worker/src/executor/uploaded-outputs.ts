@@ -25,7 +25,7 @@ export async function uploadedOutputs<F extends OutputFile>(
       ...(pipeline === undefined ? {} : { stageId: attempt.stage }),
     },
     inFolders: pipeline !== undefined,
-    // The job's reduce tasks may write outputs of the same names later.
+    // A map task shares its output names with the job's reduce tasks, which may write to them later.
     isShared: isMap && partitions > 0,
     isUpdate: isUpdate(assignment.options),
     sinks,

@@ -1,6 +1,7 @@
 /**
- * Finds the packages that a bundle leaves outside. The bundle names them by their folders on the client, and lists them in a comment. On a
- * machine without those folders, they are looked up by name, and a copy of the bundle with the new paths is loaded.
+ * Finds the external packages that a bundle imports. The bundle refers to them by their folders on the
+ * client, and lists them in a comment. On a machine without those folders, they are looked up by name, and a
+ * copy of the bundle with the new paths is loaded.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -51,7 +52,10 @@ export function withOwnPackages(bundlePath: string): LocatedBundle {
 
 const loadedVersions = new Map<string, string>();
 
-/** A process keeps the version that it has loaded first, even if another is installed later. */
+/**
+ * Returns the version that a package had when this process first looked at it. A process keeps the code that
+ * it has loaded, even if another version is installed later.
+ */
 function loadedVersionAt(folder: string): string {
   if (!loadedVersions.has(folder)) loadedVersions.set(folder, versionAt(folder));
   return loadedVersions.get(folder)!;

@@ -1,13 +1,17 @@
 /**
- * Observes what user code reads by itself: files, variables, services, the clock. It wraps Node's functions for the rest of the
- * process's life. The engine calls the same functions, so the nearest caller outside Node decides whose access it is.
+ * Observes what user code reads by itself: files, environment variables, services and the clock. It wraps
+ * Node's functions for the rest of the process's life. Fanfold calls the same functions, so an access counts
+ * as the user's only if the nearest caller outside Node is user code.
  */
 import { createRequire, Module, syncBuiltinESMExports } from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isWrapper, noteModule, noteWrapper } from "./built-ins.js";
 
-/** Each is also the reason that users see for a task that is not cached. */
+/**
+ * The kinds of outside access that user code can make. Each text is also shown to users as the reason why a
+ * task is not cached.
+ */
 export type Access =
   | "reads a file"
   | "calls a service"
@@ -25,9 +29,12 @@ export interface FileRead {
 }
 
 export interface AccessObserver {
-  /** Whether code outside the bundle may be the user's. */
+  /** Whether the job imports external packages, so that code outside its bundle may be user code too. */
   readonly hasPackages: boolean;
-  /** Finding the caller takes microseconds, so it is skipped if nothing would be learned. */
+  /**
+   * Returns whether an access of this kind would tell the observer anything new. If not, the search for its
+   * caller, which takes microseconds, is skipped.
+   */
   wants(access: Access): boolean;
   knows(variable: string): boolean;
   saw(access: Access, read?: FileRead): void;
@@ -44,7 +51,7 @@ const fileMethods =
     .concat("createReadStream", "openAsBlob", "watch", "watchFile");
 const randomMethods = /^(?:random|pseudoRandom|getRandom|generate|createECDH|createDiffie)/;
 
-/** All functions of these modules count. */
+/** Node modules in which a call of any function counts as an access, with the kind of that access. */
 const modules: Readonly<Record<string, Access>> = {
   http: "calls a service",
   https: "calls a service",
@@ -61,9 +68,15 @@ const modules: Readonly<Record<string, Access>> = {
   os: "asks the system",
 };
 
-/** Names that stand for more than one environment variable. No variable has `=` in its name. */
+/**
+ * Pseudo-variables for the list of all environment variable names, and for the working directory. They cannot
+ * collide with a real variable, whose name never contains `=`.
+ */
 const [allNames, workingFolder] = ["=names", "=cwd"];
-/** Each executor has its own temporary folder, and Fanfold's switches are in every key. */
+/**
+ * Environment variables whose reads are ignored. Each executor has its own temporary folder, and Fanfold's
+ * switches are already part of every task's cache key.
+ */
 const unwatched = /^(?:TMPDIR|TEMP|TMP|FANFOLD_\w+)$/;
 
 const environment = process.env;
@@ -71,7 +84,10 @@ const cwd = process.cwd.bind(process);
 const load = createRequire(import.meta.url);
 const done = new Set<string>();
 let observer: AccessObserver | undefined;
-/** Node's functions call each other, and observers read files. */
+/**
+ * Set during an observed file call, so that nested calls are not reported. Node's functions call each other,
+ * and observers read files themselves.
+ */
 let isInside = false;
 
 export function valueOfVariable(name: string): string | undefined {
@@ -84,7 +100,10 @@ export function observeWith(next: AccessObserver | undefined): void {
   observer = next;
 }
 
-/** Wraps what the code may use. A module that it does not name is not even loaded. */
+/**
+ * Wraps the Node functions that `code` may use, so that calls are reported to the observer. Unless the job
+ * imports packages, a module that the code does not name is not even loaded.
+ */
 export function watchAccess(code: string, hasPackages: boolean): void {
   const once = (name: string, isUsed: boolean, wrapAll: () => void): void => {
     if (done.has(name) || !(isUsed || hasPackages)) return;
@@ -108,7 +127,10 @@ export function watchAccess(code: string, hasPackages: boolean): void {
   syncBuiltinESMExports();
 }
 
-/** These print a warning when they are loaded, or change their own members. */
+/**
+ * Node modules that are not watched, because they print a warning when they are loaded, or change their own
+ * members.
+ */
 const unsteadyModule =
   /^(?:_|sys$|punycode$|domain$|repl$|trace_events$|process$|module$|console$|constants$)/;
 
@@ -117,7 +139,8 @@ function watchModule(name: string): void {
   const module = load(`node:${name}`) as Record<string, unknown>;
   const access = modules[name];
   if (access !== undefined) {
-    // Only classes that open something are wrapped, because programs compare and extend the others.
+    // Wrap all functions, but only those classes that open something, because programs compare and extend the
+    // other classes.
     const keys = Object.keys(module).filter((key) =>
       /^(?:[a-z]|Worker$|DatabaseSync$|WASI$|Resolver$)/.test(key),
     );
@@ -154,7 +177,10 @@ function wrap(holder: object, key: string, access: Access): void {
   });
 }
 
-/** A proxy keeps the function's own properties, such as those for `promisify`. */
+/**
+ * Replaces a function with a proxy that calls `around`. A proxy keeps the function's own properties, such as
+ * those for `promisify`.
+ */
 function replace(holder: object, key: string, around: Around): void {
   const original: unknown = Reflect.get(holder, key);
   if (typeof original !== "function" || isWrapper(original)) return;
@@ -189,7 +215,10 @@ function wrapFiles(holder: object): void {
   }
 }
 
-/** Not a proxy, because rows are full of dates. */
+/**
+ * Wraps `Date` so that reads of the clock are reported. It uses a plain function, because rows contain many
+ * dates and a proxy would be slow.
+ */
 function wrapDate(): void {
   const Original = Date;
   wrap(Original, "now", "reads the clock");
@@ -244,13 +273,20 @@ const engineRoot = dirname(fileURLToPath(import.meta.resolve("@fanfold/worker/ex
   /packages\/worker\/.*$/,
   "",
 );
-/** Enough for Node's deepest calls, those of an HTTPS request. */
+/**
+ * The number of stack frames that are searched for a caller. It is enough for Node's deepest calls, those of
+ * an HTTPS request.
+ */
 const framesMax = 20;
 
-/** @param entry the function that the caller has called; its frame and those above it are left out */
+/**
+ * Returns whether the nearest caller outside Node is user code.
+ *
+ * @param entry the wrapper that was called; its frame and those above it are left out
+ */
 function isCalledByUser({ hasPackages }: AccessObserver, entry: Entry): boolean {
   const isOutsideNode = (each: string): boolean => each !== "" && !each.startsWith("node:");
-  // Each frame takes time, and the first one mostly decides.
+  // Try one stack frame first, because each frame takes time and the first is usually outside Node.
   const file = callersOf(entry, 1).find(isOutsideNode) ?? callersOf(entry, framesMax).find(isOutsideNode);
   if (file === undefined) return false;
   if (bundleFile.test(file)) return true;
@@ -266,7 +302,7 @@ function callersOf(entry: Entry, frames: number): readonly string[] {
     Error.stackTraceLimit = frames;
     Error.prepareStackTrace = (_, sites) => sites.map((site) => site.getFileName() ?? "");
     Error.captureStackTrace(holder, entry);
-    // While an error's stack is being formatted, V8 returns text.
+    // If another error's stack is being formatted, V8 skips `prepareStackTrace` and returns a string.
     return Array.isArray(holder.stack) ? holder.stack : [];
   } finally {
     Object.assign(Error, { prepareStackTrace, stackTraceLimit });

@@ -1,4 +1,7 @@
-/** Tells the objects of JavaScript and Node, which their version identifies, from those that user code has added to them. */
+/**
+ * Distinguishes the built-in objects of JavaScript and Node from the changes that user code has made to them.
+ * Built-ins need no hashing, because the runtime's version identifies them.
+ */
 
 /** A property that user code has added, replaced or deleted. */
 export type Patch = readonly [holder: string, key: string | symbol, value: unknown];
@@ -18,7 +21,8 @@ export function noteGlobals(): void {
   noteHolder("globalThis", globalThis);
   for (const [key, value] of holders.get(globalThis)!.members)
     if (typeof key === "string" && key !== "console") noteWithPrototype(key, value);
-  // Other globals with getters would load their modules.
+  // Record some built-ins that the loop above misses. Other globals with getters are left out, because
+  // reading them would load their modules.
   noteWithPrototype("Buffer", Buffer);
   noteWithPrototype("TypedArray", Object.getPrototypeOf(Uint8Array));
   noteWithPrototype(
@@ -53,7 +57,7 @@ function noteHolder(name: string, holder: object): void {
   names = undefined;
 }
 
-/** A getter stands for its value, and is not called. */
+/** Returns an object's own properties. A getter is recorded as a function, and is not called. */
 function membersOf(holder: object): Map<string | symbol, unknown> {
   const members = new Map<string | symbol, unknown>();
   for (const key of Reflect.ownKeys(holder)) {
@@ -97,11 +101,18 @@ export function builtInName(value: object): string | undefined {
   return names.get(originalOf(value));
 }
 
-/** The engine and Node change these themselves, and no result depends on them. */
+/**
+ * Global properties whose changes are ignored, because Fanfold and Node change them and no result depends on
+ * them.
+ */
 const unsteady =
   /^Error\.(?:stackTraceLimit|prepareStackTrace)$|^globalThis\.(?:Symbol\((?:fanfold|undici)\.|fanfold)/;
 
-/** Returns the changes to the remembered objects. @param isUsers tells whether a function's text is that of the job */
+/**
+ * Returns the changes that were made to the built-in objects since they were recorded.
+ *
+ * @param isUsers tells whether a function's source text is part of the job's code
+ */
 export function patches(isUsers: (text: string) => boolean): readonly Patch[] {
   const found: Patch[] = [];
   for (const [holder, { name, members: before }] of holders) {

@@ -1,4 +1,7 @@
-/** Says which tasks an incremental run would run, without running any. It looks them up as a run would, and changes nothing in the cache. */
+/**
+ * Predicts which tasks an incremental run would run, without running any. It looks them up in the cache as a
+ * run would, and changes nothing there.
+ */
 import { join } from "node:path";
 import { boundariesOf, type SegmentSlice, sliceOf, type TaskOutcome } from "@fanfold/dataflow";
 import {
@@ -24,14 +27,21 @@ export interface PlannedRun {
   readonly spec: JobSpec;
   readonly splits: readonly Split[];
   readonly partitions: number;
-  /** For the segments of reused tasks, whose bytes are in the keys of later ones. */
+  /**
+   * A temporary folder for the segments of reused tasks. The cache keys of later tasks depend on their bytes.
+   */
   readonly dir: string;
 }
 
-/** A task runs for this reason only if the tasks before it give other results than they did. */
+/**
+ * The reason shown for a task that runs only if earlier tasks give different results than in the last run.
+ */
 const undecided = "input may change";
 
-/** Returns the tasks of each stage; none for the rounds after the end of a loop. */
+/**
+ * Returns for each stage how many tasks would be reused, and why the others would run. The rounds after the
+ * end of a loop have no tasks.
+ */
 export function forecast(job: IncrementalJob, run: PlannedRun): Promise<readonly TaskReuse[]> {
   return new Forecast(job, run).all();
 }
@@ -75,7 +85,8 @@ class Forecast {
     const tasks: IncrementalTask[] = [];
     const places: [number, PartitionPiece | undefined][] = [];
     for (let at = 0; at < count; at += 1) {
-      // The scheduler cuts equal partitions in the same way.
+      // Assume that a partition is split into as many pieces as in the earlier run, because the scheduler
+      // splits equal partitions in the same way.
       const mayBeCut = isDecided && stage.cut !== undefined;
       const of = mayBeCut ? earlier.piecesOf(stageOf(stage), slotOf(undefined, at)) : 1;
       for (let index = 0; index < of; index += 1)
@@ -85,7 +96,7 @@ class Forecast {
       tasks.push(this.#taskOf(stage, { index, tasks: places.length, at, piece }, isDecided));
     const results: (TaskOutcome | string)[] = [];
     for (const task of tasks) {
-      // The query has not run, so its result is unknown.
+      // The task reads the result of a query that has not run, so its input is unknown.
       if (sourceOf(this.#job.observed, task)?.file !== undefined) {
         results.push(undecided);
         continue;

@@ -1,9 +1,12 @@
-/** Reads what JavaScript cannot: the scopes of a function, the target of a bound one, private fields. It asks V8's inspector. */
+/**
+ * Uses V8's inspector to read state that JavaScript cannot access: the scopes of a function, the target of a
+ * bound function, and private fields.
+ */
 import type { Runtime, Session } from "node:inspector";
 import { createRequire } from "node:module";
 
 export interface Scope {
-  /** Such as `Closure (plan)`, `Module` or `Global`. */
+  /** V8's name of the scope, such as `Closure (plan)`, `Module` or `Global`. */
   readonly description: string;
   readonly object: Readonly<Record<string, unknown>>;
 }
@@ -13,11 +16,14 @@ const wanted = /^(?:#|\[\[(?:Scopes|TargetFunction|BoundThis|BoundArgs|Entries)\
 
 export class HiddenState {
   readonly #session: Session;
-  /** Carries values to the inspector and back. */
+  /** An object through which values are passed to the inspector and back. */
   readonly #box: { value?: unknown } = {};
   readonly #boxId: string;
 
-  /** Returns `undefined` if the runtime does not show scopes as expected, because that interface is not stable. */
+  /**
+   * Opens an inspector session. Returns `undefined` if the runtime has no inspector or does not show scopes
+   * as expected, since that interface is not stable.
+   */
   static open(): HiddenState | undefined {
     let state: HiddenState | undefined;
     try {
@@ -50,7 +56,7 @@ export class HiddenState {
       Record<string, readonly Runtime.InternalPropertyDescriptor[] | undefined>
     >("Runtime.getProperties", { objectId, ownProperties: true });
     return [...internalProperties, ...privateProperties].flatMap(({ name, value: remote }) => {
-      // A private getter has no value, and its class has its text.
+      // Skip private getters: they have no value, and their code is part of their class's source text.
       if (remote === undefined || !wanted.test(name)) return [];
       const { objectId, unserializableValue, value } = remote;
       this.#call("function (value) { this.value = value; }", [{ objectId, unserializableValue, value }]);
@@ -70,7 +76,10 @@ export class HiddenState {
     }).result;
   }
 
-  /** A session with its own thread answers before `post` returns. */
+  /**
+   * Sends a request to the inspector and returns the answer. A session that inspects its own thread answers
+   * synchronously.
+   */
   #post<Answer = { readonly result: Runtime.RemoteObject }>(method: string, parameters: object): Answer {
     let answer: object | undefined;
     this.#session.post(method, parameters, (error, result) => {

@@ -16,7 +16,7 @@ export interface IncrementalTask extends KeyedTask, TaskFolders {
 
 export interface RunnableTask extends Omit<IncrementalTask, "onChunk"> {
   readonly outputDir: string;
-  /** Also aborted if user code fails outside of an awaited call. */
+  /** Aborted when the attempt must stop, and also if user code fails outside of an awaited call. */
   readonly signal: AbortSignal;
   readonly endOfTurn: () => Promise<void>;
   readonly showLife: () => void;
@@ -25,7 +25,10 @@ export interface RunnableTask extends Omit<IncrementalTask, "onChunk"> {
 
 export interface TaskWatch {
   readonly onContextRead: (field: ContextField) => void;
-  /** Call it when the task's program is made, and before it runs. Returns the ports to run it with. */
+  /**
+   * Call it after the task's code is prepared, and before it runs. Returns the input and output interfaces
+   * that the task must use, which may be wrapped for observation.
+   */
   begin(ports: AttemptPorts): AttemptPorts;
 }
 
@@ -41,7 +44,10 @@ export class IncrementalJob {
   readonly #cache: TaskCache;
   #earlier: Promise<EarlierRuns> | undefined;
   #started: Promise<void> | undefined;
-  /** Set after the first failed write. A store that is down would delay every task. */
+  /**
+   * Set after the first failed write to the cache. No more writes are tried then, because a store that is
+   * down would delay every task.
+   */
   #warning: JobWarning | undefined;
 
   constructor(observed: ObservedJob, identity: JobIdentity) {
@@ -50,14 +56,17 @@ export class IncrementalJob {
     this.#cache = new TaskCache(identity.cacheDir, observed.code.compiled.name);
   }
 
-  /** Call it before any user code of an attempt. */
+  /** Starts observing the accesses of this job's code. Call it before any user code of an attempt runs. */
   beginAttempt(): void {
     const { seen } = this.observed;
     [seen.phase, seen.access] = ["planning", undefined];
     observeWith(seen);
   }
 
-  /** Call it before an attempt of any job. Until then, this job's timers and callbacks are observed. */
+  /**
+   * Stops observing the accesses of this job's code. Call it before the next attempt of any job, and not
+   * earlier, so that this job's late timers and callbacks are still observed.
+   */
   leave(): void {
     observeWith(undefined);
   }
@@ -75,12 +84,14 @@ export class IncrementalJob {
     const reason = key.doubt ?? (await this.earlier()).reasonFor(key, found?.fault);
     const read = new Set<string>();
     const outcome = await task.compute(this.#watchOf(task, read));
-    // A rejection that nobody handles is reported at the end of the turn, and makes the result incomplete.
+    // Wait for the end of the event loop's turn, when unhandled rejections are reported. Such a rejection
+    // makes the result incomplete.
     await task.endOfTurn();
     task.signal.throwIfAborted();
     const doubt = key.doubt ?? (await this.#doubtAfter(task, key));
     await this.#note(key, doubt);
-    // A skipped record is saved with the number of its task and the line that threw.
+    // If records were skipped, the result also depends on the task's index and on the bundle, because each
+    // skipped record is saved with its task's number and the line that threw.
     const ofSkips = (outcome.skipped?.count ?? 0) > 0 ? ["task.index", "bundle"] : [];
     const variables = [...this.observed.seen.variables].map((name) => `$${name}`);
     if (doubt === undefined)
@@ -128,7 +139,10 @@ export class IncrementalJob {
     return this.#write(() => this.#cache.noteTask(this.#identity.jobId, key.key, noteOf(key, doubt)));
   }
 
-  /** The job does not need the cache, so a failure is a warning. */
+  /**
+   * Runs a write to the cache. A failure becomes a warning, because the job does not need the cache to
+   * succeed.
+   */
   async #write(action: () => Promise<void>, signal?: AbortSignal): Promise<void> {
     try {
       if (this.#warning === undefined) await action();
@@ -150,7 +164,10 @@ export class IncrementalJob {
   }
 }
 
-/** Chunks have up to a few mebibytes. */
+/**
+ * The number of chunks, of up to a few mebibytes each, after which hashing or copying yields to the event
+ * loop.
+ */
 const chunksPerTurn = 8;
 
 function paceOf({ signal, endOfTurn, showLife }: RunnableTask): () => Promise<void> {
@@ -165,7 +182,10 @@ function paceOf({ signal, endOfTurn, showLife }: RunnableTask): () => Promise<vo
   };
 }
 
-/** The version of a split stands for what the source reads, but not for what the functions of its stage do. */
+/**
+ * Wraps a versioned source so that its own accesses are ignored, since the split's version already identifies
+ * what it reads. The stage's functions are still observed between batches.
+ */
 function unobserved(source: RecordSource, seen: Observations): RecordSource {
   return {
     async *batches(split) {

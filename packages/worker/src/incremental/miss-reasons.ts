@@ -1,7 +1,13 @@
-/** Explains why a task is not in the cache, by comparing the parts of its key with those of earlier runs. It never decides a hit. */
+/**
+ * Explains why a task is not in the cache, by comparing the parts of its cache key with those of earlier
+ * runs. It never decides whether a task is reused.
+ */
 import type { RunRecord } from "@fanfold/storage";
 
-/** The parts of a key, each with the reason that a change of it gives. The first that differs is named. */
+/**
+ * The parts of a cache key, each with the reason that users see if it has changed. The first part that
+ * differs is reported.
+ */
 const reasons = {
   runtime: "runtime changed",
   params: "parameters changed",
@@ -20,18 +26,21 @@ const partNames = Object.keys(reasons) as (keyof KeyParts)[];
 
 export interface TaskKey {
   readonly key: string;
-  /** Hashes in hex. */
+  /** The hash of each part of the cache key, in hex. */
   readonly parts: KeyParts;
-  /** The hash of the split's state, which must be the same after the task. */
+  /**
+   * The hash of the state of the task's input split. The result is cached only if this is still the same
+   * after the task has run.
+   */
   readonly split: string;
-  /** Hashes that recognize the stage, and the task within it, in another run. */
+  /** Hashes that identify the same stage (`stage`), and the same task within it (`slot`), across runs. */
   readonly stage: string;
   readonly slot: string;
-  /** The number of tasks that read its partition. */
+  /** The number of tasks among which the task's partition is split; 1 if it is not split. */
   readonly pieces: number;
   readonly reads: "file" | "files" | "source" | "other";
   readonly isNarrow: boolean;
-  /** Why it cannot be cached. */
+  /** Why the task cannot be cached; `undefined` if it can. */
   readonly doubt: string | undefined;
 }
 
@@ -43,7 +52,10 @@ interface EarlierTask {
   readonly doubt: string;
 }
 
-/** A note is part of a file name. A collision would only give a wrong reason. */
+/**
+ * Shortens a hash so that it fits into a file name. A collision would only show a wrong reason for a cache
+ * miss.
+ */
 function short(hash: string): string {
   return hash.slice(0, 8);
 }
@@ -58,10 +70,13 @@ export function noteOf({ stage, slot, pieces, parts }: TaskKey, doubt = ""): str
 export class EarlierRuns {
   readonly #runs: readonly RunRecord[];
   readonly #stages = new Set<string>();
-  /** By stage and slot, from the latest run that had it. */
+  /**
+   * The tasks of earlier runs, keyed by the hashes of their stage and of their file or partition. Each key
+   * has only the tasks of the latest run in which it occurred.
+   */
   readonly #tasks = new Map<string, EarlierTask[]>();
 
-  /** @param runs the latest first */
+  /** @param runs the records of the earlier runs, the latest first */
   constructor(runs: readonly RunRecord[]) {
     this.#runs = runs;
     for (const run of runs) {
@@ -76,12 +91,16 @@ export class EarlierRuns {
     }
   }
 
-  /** Returns how many tasks have read a partition. */
+  /** Returns among how many tasks a partition was split in the latest run that read it; 1 if none did. */
   piecesOf(stage: string, slot: string): number {
     return this.#like({ stage, slot })[0]?.pieces ?? 1;
   }
 
-  /** @param found what the lookup has found wrong with an entry that is there */
+  /**
+   * Returns the reason why a task cannot be reused from the cache.
+   *
+   * @param found why the lookup rejected the task's cache entry, if there was one
+   */
   reasonFor(task: TaskKey, found: string | undefined): string {
     if (found !== undefined) return found;
     const earlier = this.#like(task);

@@ -1,15 +1,22 @@
-/** What a job's code has read by itself in this process: while it was loaded, and in the present task. */
+/**
+ * Records the files, environment variables and services that a job's code has accessed in this process, both
+ * while it was loaded and in the current task.
+ */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { type Access, type AccessObserver, type FileRead, valueOfVariable } from "./access-watch.js";
 import { digestOf } from "./value-graph.js";
 
 /**
- * `loading`: the top level and `plan` run for the first time. `planning`: `plan` may run again, and may repeat its reads.
- * `versioned`: a source reads a split whose version is known.
+ * The phase in which an access of user code happens. `loading`: the top level and `plan` run for the first
+ * time. `planning`: `plan` may run again, and may repeat its reads. `running`: a task runs. `versioned`: a
+ * source reads a split whose version is known.
  */
 export type Phase = "loading" | "planning" | "running" | "versioned";
 
-/** A larger file is not read twice. */
+/**
+ * The largest file that is read a second time to hash its content. The content of a larger one counts as
+ * unknown.
+ */
 const hashedBytesMax: number = 256 * 1024 * 1024;
 
 export class Observations implements AccessObserver {
@@ -17,15 +24,26 @@ export class Observations implements AccessObserver {
   phase: Phase = "loading";
   /** Digests of the files and variables that were read while loading. */
   readonly loaded: Map<string, string> = new Map();
-  /** The first access while loading that `loaded` does not describe. */
+  /**
+   * The first access during loading whose result cannot be recorded in `loaded`, such as a read of the clock.
+   */
   unrepeatable: Access | undefined;
-  /** Digests of the files that loading has opened; `undefined` if unknown. A task may read one by its descriptor, which is a plain number. */
+  /**
+   * Digests of the files that were opened during loading; `undefined` for one whose content is unknown. A
+   * task may later read such a file by its descriptor, which is only a number in the hash of the code.
+   */
   readonly opened: (string | undefined)[] = [];
-  /** Whether loading has started a read, whose result may arrive after the code was hashed. */
+  /**
+   * Whether the code started an asynchronous read while loading. Its result may arrive after the code was
+   * hashed.
+   */
   hasLateReads = false;
-  /** The variables that any task has read. A later task may use a value that an earlier one has kept. */
+  /**
+   * The environment variables that any task has read. They count for all later tasks too, which may use a
+   * value that an earlier one has kept.
+   */
   readonly variables: Set<string> = new Set();
-  /** The first access in the present task, and in any task. */
+  /** The first outside access by the current task. `firstAccess` is the first by any task. */
   access: Access | undefined;
   firstAccess: Access | undefined;
 
@@ -65,7 +83,7 @@ export class Observations implements AccessObserver {
   }
 }
 
-/** Returns a digest of what a read gives; `undefined` if that cannot be known. */
+/** Returns a digest of the result of a file operation; `undefined` if that cannot be determined. */
 function stateOf({ method, given: [path, options], result }: FileRead): string | undefined {
   if (method.endsWith("Sync") && result instanceof Error)
     return String((result as NodeJS.ErrnoException).code);

@@ -1,8 +1,9 @@
 /**
- * A job's code, loaded while its reads were observed, and the hash of each stage's code.
+ * Loads a job's code while observing what it reads, and computes a hash of each stage's code.
  *
- * The narrow hash covers the values that a stage can reach, so it also covers whatever loading has put into them. If it is unsure,
- * the hash is that of the whole bundle with the files and variables that loading has read. If those are unknown too, there is none.
+ * The preferred, *narrow* hash covers only the values that a stage can reach, including any data that loading
+ * has put into them. If that hash cannot be computed, the hash covers the whole bundle, with the files and
+ * environment variables that were read during loading. If those are unknown too, the stage cannot be cached.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
@@ -25,7 +26,10 @@ export interface LoadedCode {
 export interface HashedStage extends StageCode {
   readonly hash: string;
   readonly isNarrow: boolean;
-  /** Why the hash does not identify the code. */
+  /**
+   * Why the hash may stay the same although the code behaves differently; `undefined` if the hash is
+   * reliable.
+   */
   readonly doubt: string | undefined;
 }
 
@@ -41,7 +45,12 @@ export class ObservedJob {
   readonly #patches: readonly Patch[];
   readonly #stages = new Map<number | string, HashedStage>();
 
-  /** @param load must evaluate the bundle anew @throws what `load` throws */
+  /**
+   * Loads a job while its accesses are observed.
+   *
+   * @param load loads the job, and must evaluate the bundle anew
+   * @throws what `load` throws
+   */
   static async load(bundlePath: string, load: () => Promise<LoadedCode>): Promise<ObservedJob> {
     const all = readFileSync(bundlePath, "utf8");
     // The source map and attached files follow the code.
@@ -65,7 +74,8 @@ export class ObservedJob {
     this.#graph = new ValueGraph(this.#engineNames);
     this.#codes = new StageCodes(code.compiled);
     this.#patches = this.#patchesNow();
-    // Before any task can change a variable, so that every process gets the same hashes.
+    // Read the job's values now, before any task can change a variable, so that every process gets the same
+    // hashes.
     if (!isSwitchedOff("FANFOLD_ANALYSIS"))
       this.#graph.visit([this.#patches, code.params, ...this.#codes.all]);
   }
@@ -78,8 +88,8 @@ export class ObservedJob {
   }
 
   /**
-   * Returns why a task that has just run cannot be cached. Without an access of its own, it may still have used what an earlier
-   * task or a late callback has left in a variable.
+   * Returns why a task that has just run cannot be cached; `undefined` if it can. Even a task that made no
+   * outside access may have used data that an earlier task or a late callback has left in a variable.
    */
   doubtAfter({ versions, isNarrow, parts }: HashedStage): string | undefined {
     const { access, firstAccess, hasLateReads } = this.seen;
@@ -96,13 +106,15 @@ export class ObservedJob {
     const roots = [code.parts, this.#patches, this.code.params, opened];
     const narrow =
       isSwitchedOff("FANFOLD_ANALYSIS") || opened.includes(undefined) ? undefined : this.#graph.hash(roots);
-    // As in `map(Math.random)`, where no frame of the user's shows the access.
+    // A step's function may itself be a watched built-in, as in `map(Math.random)`. No user code is then on
+    // the stack, so the access would go unnoticed.
     const direct = code.functions.some(isWrapper) ? "reads outside data" : undefined;
     const doubtOf = (doubt: string | undefined): string | undefined =>
       code.versions.length > 0 ? undefined : doubt;
     if (narrow !== undefined) return { ...code, hash: narrow, isNarrow: true, doubt: doubtOf(direct) };
     const reads = [...loaded].map((entry) => JSON.stringify(entry)).sort();
-    // A package is loaded once for all jobs, and native code reads files unseen.
+    // The reads of external packages cannot be tracked: a package is loaded once for all jobs, and native
+    // code reads files unobserved.
     const unseen = hasPackages ? "uses an external package" : unrepeatable && `${unrepeatable} while loading`;
     const hash = digestOf(this.#text, this.#graph.hash(this.#patches) ?? "", ...reads);
     return { ...code, hash, isNarrow: false, doubt: doubtOf(direct ?? unseen) };
@@ -132,11 +144,14 @@ function runtimeOf(packages: readonly string[]): string {
   );
 }
 
-/** The executor's file is named by its content, so it tells builds apart that have the same version number. */
+/**
+ * Returns the file name of the executor's bundle. It contains a hash of the content, so it distinguishes
+ * builds with the same version number.
+ */
 function engineBuild(): string | undefined {
   const isProgram = (name: string): boolean => /^executor-[\da-f]+\.cjs$/.test(name);
   const own = basename(import.meta.url);
-  // The folder may hold a newer build than the one that runs.
+  // Prefer the name of the running file, because the folder may hold a newer build.
   return isProgram(own)
     ? own
     : readdirSync(new URL(".", import.meta.resolve("@fanfold/worker/executor"))).find(isProgram);

@@ -9,14 +9,20 @@ import { digestOf } from "./value-graph.js";
 
 export interface InputState {
   readonly hash: string;
-  /** Why the hash may stay the same though the input changes. */
+  /** Why the hash may stay the same although the input changes; `undefined` if the hash is reliable. */
   readonly doubt?: string | undefined;
 }
 
-/** A file that is written twice within one tick of its file system's clock keeps its times, so a task waits for the tick to end. */
+/**
+ * The resolution of file timestamps, on file systems with fine and with coarse clocks. A file that is written
+ * twice within one tick keeps its timestamps, so a task waits for the tick to end.
+ */
 const tickMs = { fine: 20, coarse: 2_000 } as const;
 
-/** The whole description of the split counts, so a field that a store or a format adds is part of the key. */
+/**
+ * Hashes a split together with the current state of its files. All fields of the split are included, so any
+ * field that a store or a format adds becomes part of the cache key.
+ */
 export async function stateOfFiles(split: Split): Promise<InputState> {
   let states = split.ranges.map(stateOfRange);
   const waitMs = states.reduce((most, { unsettledMs = 0 }) => Math.max(most, unsettledMs), 0);
@@ -35,20 +41,26 @@ function stateOfRange(range: InputRange): RangeState {
   if (isAttached(range)) return { hash: digestOf(attachedBytes(range.path) ?? "") };
   if (mountedLocations([range.path]).length === 0) return stateInStore(range);
   try {
-    // Programs such as `cp -p` and `rsync` set the modification time, but none can set the time of the last change.
+    // Include `ctime`, because programs such as `cp -p` and `rsync` can set the modification time, but none
+    // can set `ctime`.
     const { size, mtimeMs, ctimeMs } = statSync(range.path);
     return { hash: [size, mtimeMs, ctimeMs].join(), ...unsettled(ctimeMs) };
   } catch {
-    // The task reports it.
+    // The file cannot be accessed. The task reports that error when it reads the file.
     return { hash: "", doubt: "file changed" };
   }
 }
 
-/** The range itself holds the version. */
+/**
+ * Returns the state of a range in a remote store. It needs no hash of its own, because the range already
+ * contains the file's version.
+ */
 function stateInStore({ path, version, details, modifiedMs }: InputRange): RangeState {
-  // A table with a log never changes a file that it has named.
+  // A file without a version is safe only if it has `details` from a table's log, because such a table never
+  // changes a file that it has listed.
   if (!version && details === undefined) return { hash: "", doubt: "input has no version" };
-  // Web servers give times in whole seconds, and many make the ETag from that time and the size.
+  // A recent change on a web server may not show: servers give times in whole seconds, and many derive the
+  // ETag from that time and the size.
   return { hash: "", ...(/^https?:/.test(path) && unsettled(modifiedMs)) };
 }
 
@@ -62,7 +74,10 @@ export function isQueryResult(source: SourceSpec | undefined, split: Split | und
   return source?.file !== undefined && split?.ranges[0]?.details !== undefined;
 }
 
-/** The caller decides whether a source without versions may be cached. */
+/**
+ * Hashes a split of a custom source, with its version if the source has versions. The caller decides whether
+ * a source without versions may be cached.
+ */
 export async function stateOfSource(
   source: SourceSpec,
   split: Split,
@@ -81,7 +96,9 @@ export async function stateOfSource(
   }
 }
 
-/** Returns plain data as a text that does not depend on the order of fields, which a message's schema changes. */
+/**
+ * Serializes plain data with its fields sorted, because passing through a message's schema may reorder them.
+ */
 export function textOf(data: unknown): string {
   return JSON.stringify(inOrder(data));
 }
@@ -99,8 +116,8 @@ function inOrder(value: unknown): unknown {
 const chunkBytes: number = 1024 * 1024;
 
 /**
- * Hashes the bytes themselves and not the tasks that wrote them. So a task is reused if an earlier one has run again with the same
- * result, and never if that one is not deterministic.
+ * Hashes a task's shuffle input by its bytes, not by the tasks that wrote it. So the task is reused if an
+ * earlier task has run again with the same result, but not if that result differs.
  */
 export async function stateOfShuffles(
   reads: readonly (readonly SegmentSlice[])[],
@@ -120,7 +137,7 @@ export async function stateOfShuffles(
       chunk ??= Buffer.allocUnsafe(chunkBytes);
       for (let at = start; at < end; at += chunkBytes) {
         const wanted = chunk.subarray(0, Math.min(chunkBytes, end - at));
-        // The task reports it, so that the segment is made again.
+        // The segment is unreadable. The task reports that when it runs, so that the segment is recomputed.
         if (!readFully(path, at, wanted)) return { hash: "", doubt: "input changed" };
         hash.update(wanted);
         await onChunk();

@@ -1,4 +1,4 @@
-/** Computes the key of a task: a hash of everything that its result depends on. */
+/** Computes the cache key of a task: a hash of everything that its result depends on. */
 import type { TaskInputs } from "@fanfold/dataflow";
 import type { SourceSpec, Split } from "@fanfold/job";
 import type { SpecOptions } from "@fanfold/scheduler";
@@ -18,7 +18,7 @@ export interface KeyedTask {
   readonly inputs: TaskInputs;
   readonly index: number;
   readonly options: SpecOptions;
-  /** Encoded, as they were given. */
+  /** The job's parameters in encoded form, as they were submitted. */
   readonly params: Uint8Array;
   /** Awaited during long reads and writes. It shows that the attempt is alive, and throws if the attempt must stop. */
   readonly onChunk: () => Promise<void>;
@@ -33,7 +33,8 @@ export async function keyOf(job: ObservedJob, task: KeyedTask): Promise<TaskKey>
   const source = sourceOf(job, task);
   const isOfQuery = isQueryResult(source, split);
   const paths = isOfQuery ? [] : (split?.ranges.map(({ path }) => path) ?? []);
-  // Only tables of joins and stored rows can cause a fallback, so a later step that adds one leaves other stages as they are.
+  // Whether the job has a fallback plan matters only to a stage that reads side values or stores rows. Leave
+  // it out of other stages' keys, so that adding a broadcast join later does not invalidate them.
   const mayFallBack = stage.steps?.values.length || stage.steps?.exchanges.some(({ isStored }) => isStored);
   const exchanges = stage.output?.type === "shuffle" && stage.output.exchanges;
   const parts: KeyParts = {
@@ -64,7 +65,8 @@ export async function keyOf(job: ObservedJob, task: KeyedTask): Promise<TaskKey>
     stage: stageOf(stage),
     slot: isOfQuery ? slotOf(undefined, task.index) : slotOf(split, partition),
     pieces: piece?.of ?? 1,
-    // A sample takes other splits when their number changes.
+    // A sample task does not count as reading a particular file, because it gets different splits when the
+    // number of splits changes.
     reads: split === undefined || stage.kind === "sample" ? "other" : reads,
     isNarrow: code.isNarrow,
     doubt:

@@ -7,7 +7,10 @@ import { digestOf } from "./value-graph.js";
 
 export interface TaskFolders {
   readonly workDir: string;
-  /** Without it, output files are checked but not restored. */
+  /**
+   * The folder for the task's output files. If it is undefined, cached output files are checked but not
+   * restored.
+   */
   readonly outputDir: string | undefined;
 }
 
@@ -19,10 +22,13 @@ export interface EntryPlace extends TaskFolders {
   readonly onChunk: () => Promise<void>;
 }
 
-/** Its paths are relative. */
+/** A task's outcome as it is stored in the cache, with relative file paths. */
 interface StoredOutcome {
   readonly outcome: TaskOutcome;
-  /** What the task has read that is not known before it runs, with a digest of each value. All must be the same for a hit. */
+  /**
+   * The values that the task turned out to read while it ran, such as environment variables, each with a
+   * digest. The entry is reused only if all are unchanged.
+   */
   readonly conditions: readonly (readonly [name: string, digest: string])[];
 }
 
@@ -33,7 +39,10 @@ export type Lookup =
 const segmentName = "segment";
 const outputFolder = "output";
 
-/** Reasons for the conditions that are not variables. */
+/**
+ * The cache miss reason that users see when one of these values has changed. Environment variables share one
+ * other reason.
+ */
 const conditionReasons: Readonly<Record<string, string>> = {
   "job.id": "uses the id of the job",
   "task.index": "position changed",
@@ -41,7 +50,7 @@ const conditionReasons: Readonly<Record<string, string>> = {
   bundle: "bundle changed",
 };
 
-/** Restores a task's files. Whatever goes wrong is a miss. */
+/** Looks a task up in the cache, and restores its files on a hit. Any error counts as a miss. */
 export async function lookUp(place: EntryPlace): Promise<Lookup> {
   const { cache, key, workDir, outputDir } = place;
   const pathOf = (name: string): string | undefined =>
@@ -65,7 +74,10 @@ export async function lookUp(place: EntryPlace): Promise<Lookup> {
   }
 }
 
-/** Stores all files in the output folder, because formats write notes and listed files beside those that they report. */
+/**
+ * Stores a task's outcome and files in the cache. It takes all files of the output folder, because formats
+ * write metadata and listed files besides those that they report.
+ */
 export async function store(
   place: EntryPlace & { readonly outputDir: string },
   outcome: TaskOutcome,
@@ -83,7 +95,10 @@ export async function store(
   await cache.store(key, { outcome: stored, files }, place.onChunk);
 }
 
-/** With the key as salt, because a variable may hold a secret. */
+/**
+ * Returns a digest of the current value of something that a task has read. It is salted with the cache key,
+ * because an environment variable may hold a secret.
+ */
 function digestAt(place: EntryPlace, condition: string): string {
   return digestOf(place.key, JSON.stringify([place.presentValue(condition)]));
 }

@@ -1,8 +1,9 @@
 /**
- * Hashes a value with everything that it can reach: properties, prototypes, and the variables that its functions capture. Two values
- * with the same hash behave the same. If anything on the way has state that cannot be read, there is no hash.
+ * Hashes a value with everything that it can reach: properties, prototypes, and the variables that its
+ * functions capture. Two values with the same hash behave the same. If any reachable object has state that
+ * cannot be read, there is no hash.
  *
- * Each object is read once, into a node, so hashes describe the moment of the first visit.
+ * Each object is read only once, so a hash describes the object as it was when it was first visited.
  */
 import { createHash } from "node:crypto";
 import { types } from "node:util";
@@ -11,22 +12,28 @@ import { builtInName, isObject } from "./built-ins.js";
 import { HiddenState, scopesIn } from "./hidden-state.js";
 
 interface Node {
-  /** Everything but the children, which have a mark in their place. */
+  /**
+   * The object's content as text, with a placeholder for each reference to another object. Those objects are
+   * in `children`.
+   */
   label: string;
   readonly children: (object | symbol)[];
   /** The children that are not top-level variables of Fanfold's own part of the bundle. */
   readonly usersChildren: (object | symbol)[];
-  /** For a function: its text, and the variables of other functions that it uses and assigns. */
+  /** Set for a function: its source text, and the captured variables that it uses and assigns. */
   shared?: OuterNames & { readonly text: string };
 }
 
-/** Beyond these, hashing would take seconds. */
+/** Limits on the objects that are visited and on inspector calls. Beyond them, hashing would take seconds. */
 const nodesMax = 500_000;
 const inspectionsMax = 2_000;
 /** A longer label is replaced by its hash, so that each stage need not hash it again. */
 const labelCharsMax = 256;
 
-/** Objects that inherit from another built-in, such as a `Promise` or an `Intl.Collator`, have hidden state. */
+/**
+ * The built-in prototypes whose instances can be read completely. Objects that inherit from any other
+ * built-in, such as a `Promise` or an `Intl.Collator`, have hidden state.
+ */
 const readablePrototype =
   /^(?:Object|Array|Function|Map|Set|WeakMap|WeakSet|Date|RegExp|URL|Buffer|\w*Array|ArrayBuffer|DataView|\w*Error|(?:Async)?Generator)\.prototype$/;
 
@@ -46,7 +53,9 @@ export class ValueGraph {
     this.#engineNames = engineNames;
   }
 
-  /** Reads these values now, for later hashes. */
+  /**
+   * Records the current state of these values and everything that they reach. Later hashes use that state.
+   */
   visit(roots: readonly unknown[]): void {
     this.#inspecting(() => {
       for (const root of roots) {
@@ -62,14 +71,15 @@ export class ValueGraph {
   }
 
   /**
-   * Returns the SHA-256 in hex; `undefined` if unsure.
+   * Returns the SHA-256 of a value and everything that it reaches, in hex; `undefined` if some state cannot
+   * be read reliably.
    *
    * @param which `usersChildren` leaves out Fanfold's own variables, some of which are scratch space
    */
   hash(root: object, which: "children" | "usersChildren" = "children"): string | undefined {
     return this.#inspecting(() => {
       const hash = createHash("sha256");
-      // Numbering the objects shows cycles, and which references are to the same object.
+      // Number the objects, so that the hash reflects cycles and which references point to the same object.
       const numbers = new Map<object | symbol, number>([[root, 0]]);
       const functions: NonNullable<Node["shared"]>[] = [];
       for (const value of numbers.keys()) {
@@ -108,7 +118,9 @@ export class ValueGraph {
     return node;
   }
 
-  /** @throws if the value has state that cannot be read */
+  /**
+   * Records a value's content and references in `node`. @throws if the value has state that cannot be read
+   */
   #read(value: object | symbol, node: Node): void {
     const name = typeof value === "symbol" ? `${Symbol.keyFor(value)} ${String(value)}` : builtInName(value);
     if (typeof value === "symbol" || name !== undefined) {
@@ -129,7 +141,10 @@ export class ValueGraph {
     }
   }
 
-  /** Adds the content of a collection, a date and the like. Returns true if it has no properties to add. */
+  /**
+   * Adds the internal content of a built-in object, such as a `Map` or a `Date`, to `node`. Returns true if
+   * the object's properties need not be added.
+   */
   #readBuiltIn(value: object, node: Node): boolean {
     checkPrototypes(value);
     if (types.isMap(value)) Map.prototype.forEach.call(value, (held, key) => add(node, key, held));
@@ -145,7 +160,7 @@ export class ValueGraph {
       return true;
     } else if (ArrayBuffer.isView(value)) {
       const { buffer, byteOffset, byteLength } = value;
-      // A small Buffer lies in a pool with unrelated bytes.
+      // Hash only a Buffer's own bytes, because a small one shares its memory with unrelated Buffers.
       if (Buffer.isBuffer(value)) add(node, digestOf(value));
       else add(node, buffer, byteOffset, byteLength);
       return true;
@@ -172,7 +187,7 @@ export class ValueGraph {
     const used: string[] = [];
     for (const name of names.used) {
       const depth = scopes.findIndex(({ object }) => Object.hasOwn(object, name));
-      // A global is built in, or is among the patches.
+      // Skip globals: each is either built in, or hashed with the user's changes to the built-ins.
       if (depth < 0) continue;
       const { description, object } = scopes[depth]!;
       const isTop = description === "Module";
@@ -180,7 +195,8 @@ export class ValueGraph {
       if (!isTop || !this.#engineNames.has(name)) add(node, name, isTop || depth, object[name]);
       else {
         add(node, name);
-        // In an array, because a primitive would become part of the label.
+        // Wrap a primitive in an array, because only objects can be children. In the label, it could not be
+        // left out of the hash of the user's values.
         node.children.push(isObject(object[name]) ? object[name] : [object[name]]);
       }
     }
@@ -231,13 +247,20 @@ function mayHavePrivateFields(value: object): boolean {
   return false;
 }
 
-/** The inspector shows the values of variables, but not whether two functions have the same variable or two equal ones. */
+/**
+ * Returns whether one function assigns a captured variable whose name another function uses. Such functions
+ * cannot be hashed, because the inspector does not show whether they share one variable or have two equal
+ * ones.
+ */
 function mayShareVariable(functions: readonly NonNullable<Node["shared"]>[]): boolean {
   const writers = new Map(functions.flatMap(({ assigned, text }) => assigned.map((name) => [name, text])));
   return functions.some(({ used, text }) => used.some((name) => (writers.get(name) ?? text) !== text));
 }
 
-/** The inspector does not show what `super` means in a method, but the method's class leads there. */
+/**
+ * Returns whether a method uses `super` although its class is not among the functions. Such a method cannot
+ * be hashed, because the inspector shows what `super` refers to only through the class.
+ */
 function lacksClass(functions: readonly NonNullable<Node["shared"]>[]): boolean {
   const classes = functions.filter(({ text }) => /^class\b/.test(text));
   return functions.some(

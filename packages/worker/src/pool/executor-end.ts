@@ -8,9 +8,9 @@ export interface ExecutorEnd {
   readonly how: string;
   /** The last lines on standard error. */
   readonly printed: string;
-  /** The record or key that it was processing, if it was traced. */
+  /** The record or key that the executor was processing, if records were being traced. */
   readonly details: ErrorDetails | undefined;
-  /** Set if it was killed for hanging: how long it had been silent. */
+  /** Set if the executor was killed for hanging: how long it had been silent. */
   readonly silentMs: number | undefined;
 }
 

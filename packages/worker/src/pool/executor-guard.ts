@@ -40,7 +40,7 @@ export class ExecutorGuard {
     this.#tell();
   }
 
-  /** Call it when the process has ended, because its id may soon be reused. */
+  /** Stops guarding a process. Call it when the process has ended, because its id may soon be reused. */
   remove(pid: number): void {
     if (this.#pids.delete(pid)) this.#tell();
   }
@@ -70,7 +70,7 @@ export class ExecutorGuard {
     shell.once("exit", isGone);
     shell.once("error", isGone);
     shell.stdin.on("error", () => {
-      // The shell has ended. Its other events handle that.
+      // Ignore write errors. They mean that the shell has ended, which its other event handlers deal with.
     });
     // The shell must not keep this process alive.
     shell.unref();

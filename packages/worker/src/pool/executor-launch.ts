@@ -47,11 +47,14 @@ export function launch(
 
 interface EarlyExecutor {
   readonly child: ChildProcessWithoutNullStreams;
-  /** The options that it was launched with, as JSON. */
+  /** The options that the process was launched with, as JSON. */
   readonly launched: string;
 }
 
-/** The early executor is started by one bundle and taken by another, which has its own copy of this module. */
+/**
+ * Holds the executor that was started early. It is a global, because one bundle starts the executor and
+ * another adopts it, and each has its own copy of this module.
+ */
 const shared = globalThis as { fanfoldEarlyExecutor?: EarlyExecutor };
 
 /**

@@ -53,13 +53,13 @@ export interface PoolOptions {
 /** An executor's process, or its stand-in within this process. */
 export interface ExecutorHandle {
   readonly pid: number | undefined;
-  /** The pipe to its profiler. Only the executors of `fanfold worker` have one. */
+  /** The pipe to the executor's profiler. Only the executors of `fanfold worker` have one. */
   readonly profiler?: ProfilerPipe | undefined;
-  /** Kills it. `onExit` is called when it has ended. */
+  /** Kills the executor. `onExit` is called when it has ended. */
   kill(): void;
   /**
-   * Calls `then` when this many bytes of its output have arrived, or it has ended. Only executors with their own
-   * process have it.
+   * Calls `then` when this many bytes of the executor's output have arrived, or it has ended. Only executors
+   * with their own process have this method.
    */
   whenPrinted?(bytes: PrintedBytes, then: () => void): void;
 }
@@ -83,11 +83,14 @@ export interface PoolHandlers {
    * `send` reaches its executor.
    */
   fetchNode(attempt: AttemptId, send: (message: DaemonToExecutor) => void): FetchNode;
-  /** A message of the attempt: progress, log, finished, failed, fetchFailed. */
+  /** Called with each message of an attempt: progress, log, finished, failed or fetchFailed. */
   onMessage(message: AttemptMessage): void;
-  /** The executor died while it ran the attempt. `wasStopped`: it was killed on purpose. */
+  /**
+   * Called when the executor has died while it ran the attempt. `wasStopped` means that it was killed on
+   * purpose.
+   */
   onDeath(attempt: AttemptId, how: string, lastPrinted: string, wasStopped: boolean): void;
-  /** The attempt has ended after it was told to stop. */
+  /** Called when an attempt that was told to stop has ended. */
   onStopped(attempt: AttemptId): void;
   onPrinted(attempt: AttemptId | undefined, stream: "stdout" | "stderr", line: string): void;
 }
@@ -110,12 +113,12 @@ interface Slot {
   sources: RepeatedSources;
   running: RunningAttempt | undefined;
   startFailures: number;
-  /** The certificate authority that its process was started with. */
+  /** The certificate authority that the slot's executor was started with. */
   tlsCa?: string | undefined;
-  /** Set while the executor is not ready. */
+  /** Cancels the executor's start timeout. Set while the executor is not ready. */
   stopTimer: Cancel | undefined;
   stderrTail: StderrTail;
-  /** How much its process has printed, as last reported. */
+  /** How many bytes the slot's executor has printed, as last reported. */
   printed: PrintedBytes | undefined;
 }
 
@@ -127,7 +130,7 @@ export class ExecutorPool {
   readonly #token: string = createToken();
   readonly #slots: Slot[] = [];
   readonly #queue: RunOrder[] = [];
-  /** Messages for attempts in the queue. */
+  /** Messages for attempts that are still queued. They are delivered when the attempt starts. */
   #untold: Told[] = [];
   readonly #preloads = new Map<string, Extract<DaemonToExecutor, { type: "preload" }>>();
   #url = "";
@@ -190,7 +193,7 @@ export class ExecutorPool {
     return this.#slots.flatMap((slot) => slot.process?.pid ?? []);
   }
 
-  /** Queues an attempt. If no executor could start before, they are tried once more. */
+  /** Queues an attempt. If all executors have failed to start so far, starting them is tried once more. */
   run(order: RunOrder): void {
     this.#queue.push(order);
     this.#dispatch();
@@ -223,8 +226,9 @@ export class ExecutorPool {
   }
 
   /**
-   * Sends a message to the executor that runs an attempt, and returns whether it runs. An attempt in the queue gets
-   * the message when it starts, except credentials, which are sent again.
+   * Sends a message to the executor that runs an attempt, and returns whether the attempt is running. For a
+   * queued attempt, the message is held until it starts. S3 credentials are not held, because the worker
+   * sends them again later.
    */
   tell(message: Told): boolean {
     const { attempt } = message;

@@ -21,11 +21,14 @@ export interface ExecutorHandshake {
   readonly executorId: string;
   /** The cluster's certificate authority, if links are encrypted. */
   readonly tlsCa?: string;
-  /** Whether `ExecutorGuard` kills it when the worker dies, so that it need not watch its parent. */
+  /**
+   * Whether `ExecutorGuard` kills the executor when the worker dies, so that the executor need not watch its
+   * parent.
+   */
   readonly isGuarded?: boolean;
-  /** The file descriptor of the pipe for its profiler; without one it starts no profiler. */
+  /** The file descriptor of the pipe for the executor's profiler. Without one, no profiler is started. */
   readonly profilerFd?: number;
-  /** The folder for its temporary files, including those of user code. */
+  /** The folder for the executor's temporary files, including those of user code. */
   readonly tempDir?: string | undefined;
 }
 
@@ -155,7 +158,8 @@ class ExecutorProcess {
       ended(signal === null ? `exited with code ${code}` : endedBy(signal)),
     );
     child.stdin.on("error", () => {
-      // The executor died before it read its handshake. The `close` event reports that.
+      // Ignore a write error. It means that the executor died before it read its handshake, which the `close`
+      // event reports.
     });
     const pipe = child.stdio[profilerFd] as Duplex | undefined;
     this.profiler = pipe && new ProfilerPipe(pipe);

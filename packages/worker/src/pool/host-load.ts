@@ -38,7 +38,10 @@ const answersOfPs = new Map<number, { bytes: number; isAsked: boolean }>();
  */
 const answersMax = 1024;
 
-/** For systems without /proc. Returns the last answer and asks for the next, because waiting would hold up the daemon. */
+/**
+ * Returns a process's resident memory from `ps`, on systems without /proc. It returns the previous
+ * measurement and starts the next, because waiting for `ps` would hold up the daemon.
+ */
 function rssByPs(pid: number): number {
   if (answersOfPs.size >= answersMax) answersOfPs.clear();
   const answer = answersOfPs.get(pid) ?? { bytes: 0, isAsked: false };

@@ -13,7 +13,7 @@ import { dirname, join } from "node:path";
 
 /** The paths of the cgroup files. Tests substitute their own. */
 export interface ControlGroups {
-  /** The file that lists the groups of this process. */
+  /** The file that lists the cgroups of this process, normally `/proc/self/cgroup`. */
   readonly membership: string;
   readonly root: string;
 }

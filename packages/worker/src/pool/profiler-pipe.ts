@@ -17,7 +17,10 @@ export class ProfilerPipe {
     pipe.on("close", () => this.#end(executorGone()));
   }
 
-  /** The result is not checked against its schema yet. @throws `LIMIT_EXCEEDED`, `EXECUTOR_EXITED`, `INTERNAL` */
+  /**
+   * Takes a CPU profile. The result is not checked against its schema yet. @throws `LIMIT_EXCEEDED`,
+   * `EXECUTOR_EXITED`, `INTERNAL`
+   */
   record(durationMs: number): Promise<CpuProfile> {
     return new Promise((resolve, reject) => {
       if (this.#pipe.destroyed) throw executorGone();

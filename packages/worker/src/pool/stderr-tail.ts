@@ -5,7 +5,7 @@
 
 /** How many lines are quoted. */
 const quotedLinesMax = 5;
-/** V8 prints its last garbage collections and its own stack around the reason. Neither helps the user. */
+/** Lines of V8's crash report that do not help the user: its last garbage collections and its own stack. */
 const noise = /^(\s*|\s*\d+: 0x[0-9a-f]+ .*|\[\d+:0x[0-9a-f]+\] .*|<--- .* --->|-+ Native stack trace -+)$/;
 const fatal = /^(?:FATAL ERROR|#\s+Fatal error)\b/;
 

@@ -7,7 +7,10 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import { readSegmentIndex, type SegmentIndex } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 
-/** The maximum size of a part that counts as tiny: the system calls cost more than reading its bytes. */
+/**
+ * The maximum size of one partition of a segment that counts as tiny. Up to this size, the system calls cost
+ * more than reading the bytes.
+ */
 export const smallPartBytesMax = 4_096;
 export const segmentCacheBytesMax: number = 64 * 1024 * 1024;
 /** Whole segments may take this fraction of the cache. The rest is left to indexes, which save more per byte. */
@@ -82,7 +85,11 @@ export class SegmentCache {
       if (stage === undefined ? key.startsWith(`${jobId}/`) : key === `${jobId}/${stage}`) this.#drop(key);
   }
 
-  /** A stage never evicts its own segments: readers go through all of them in turn, so none would be left when it is needed again. */
+  /**
+   * Reads a segment's index, or a whole small segment, and caches it if there is room. A stage never evicts
+   * its own segments: readers go through all of them in turn, so each would be evicted before it is needed
+   * again.
+   */
   #load(key: string, name: string, path: string): Entry {
     const index = readSegmentIndex(path);
     const { ino: inode } = statSync(path);

@@ -1,4 +1,4 @@
-/** Writes the parts that one worker sends into one file, in the order of the request. */
+/** Writes the segment parts that one worker sends into one file, in the order of the request. */
 import { writeSync } from "node:fs";
 import type { SegmentSlice } from "@fanfold/dataflow";
 import { type ErrorReport, FanfoldError } from "@fanfold/job";

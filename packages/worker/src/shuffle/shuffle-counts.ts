@@ -5,7 +5,7 @@ import type { LinkCount, ShuffleReply, ShuffleRequest } from "@fanfold/protocol"
 const endedLinksMax = 10_000;
 
 export class ShuffleCounts {
-  /** In the order they were opened. */
+  /** The counts of each link, in the order in which the links were opened. */
   readonly #links = new Map<string, LinkCount>();
 
   /**

@@ -38,7 +38,7 @@ export interface FetchRequest {
   readonly workDir: string;
   readonly signal: AbortSignal;
   readonly network: Network;
-  /** Default: the system clock. */
+  /** The clock for timeouts. Default: the system clock. */
   readonly clock?: Clock | undefined;
   /** Records the traffic for snapshots of the cluster. */
   readonly snapshot: FetchSnapshot;
@@ -88,7 +88,7 @@ export function asFetchFailure(
   if (!(error instanceof FanfoldError)) return undefined;
   if (error.code !== "SEGMENT_CORRUPT" && error.code !== "SEGMENT_UNAVAILABLE") return undefined;
   const { path, mapTask } = error.details as { readonly path?: unknown; readonly mapTask?: unknown };
-  // A spilled run of this attempt was not fetched.
+  // Ignore errors in the attempt's own spill files, which were not fetched.
   const isFetched = segments.some((slice) => slice.path === path && slice.order === mapTask);
   const entry = typeof mapTask === "number" ? known.takenOf(mapTask) : undefined;
   if (!isFetched || entry === undefined) return undefined;
@@ -164,7 +164,7 @@ async function fetchAll(
       );
       request.onProgress?.();
       if (error === undefined) return;
-      // The segments that had not arrived when the link broke.
+      // Report as unfetched the segments that had not arrived when the link broke.
       const had = new Set(slices.map((slice) => slice.order));
       const reported = new Set(failures.map((failure) => failure.entry));
       for (const entry of entries) {
@@ -265,8 +265,9 @@ async function receive(
         }
         if (reply.type !== "done") return;
         snapshot.closed(name, true, "done");
-        // A closing handshake could outlast the task. Its socket would then look like unfinished work of the user's code, which costs
-        // a full garbage collection to rule out (`PendingWork`).
+        // Cut the link without a closing handshake, which could outlast the task. The open socket would then
+        // look like unfinished work of the user's code, which costs a full garbage collection to rule out
+        // (`PendingWork`).
         from.cut("done");
       };
       // A frozen or unreachable worker keeps the connection open without sending, or does not answer the dial at all.
