@@ -8,7 +8,7 @@ export interface Decompressor {
    * @throws `CompressedDataError`
    */
   decompress(bytes: Buffer, isLast: boolean): Iterable<Buffer>;
-  /** Releases its memory. */
+  /** Releases the decompressor's memory. */
   close(): void;
 }
 

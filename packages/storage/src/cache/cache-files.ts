@@ -10,9 +10,12 @@ import { chunksOf, type UploadedPart } from "../stores/object-store.js";
 export interface CacheFiles {
   /** Returns the names of all files below a folder, relative to it. */
   list(folder: string): Promise<readonly string[]>;
-  /** The same with their sizes and times, which is slower on a disk. */
+  /** Like `list`, with the size and time of each file, which is slower on a disk. */
   measure(folder: string): Promise<readonly MeasuredFile[]>;
-  /** Yields nothing if the file does not exist. A chunk is valid until the next one is requested. */
+  /**
+   * Reads a file in chunks; yields nothing if it does not exist. A chunk is valid until the next one is
+   * requested.
+   */
   read(name: string): AsyncGenerator<Uint8Array>;
   /** Writes about `bytes` bytes. If `chunks` throws, no file appears. */
   write(name: string, chunks?: AsyncIterable<Uint8Array>, bytes?: number): Promise<void>;
@@ -80,7 +83,10 @@ function filesOnDisk(root: string): CacheFiles {
   };
 }
 
-/** Nothing is synced: a file that a crash has cut fails its checksum. */
+/**
+ * Writes a file under a temporary name, and renames it. It is not synced, because a file that a crash has
+ * truncated fails its checksum.
+ */
 async function writeWhole(path: string, chunks: AsyncIterable<Uint8Array>): Promise<void> {
   const unfinished = `${path}.${randomUUID()}${unfinishedEnding}`;
   const file = fs.openSync(unfinished, "wx");
@@ -97,7 +103,10 @@ async function writeWhole(path: string, chunks: AsyncIterable<Uint8Array>): Prom
   }
 }
 
-/** The cache is mostly on the disk of the output, whose last space the job itself needs. */
+/**
+ * The free disk space that the cache leaves unused. The cache is usually on the output's disk, whose last
+ * space the job itself needs.
+ */
 const spare = { share: 0.05, bytesMax: 1024 * mebibyte } as const;
 
 function checkRoom(root: string, bytes: number): void {
@@ -115,7 +124,7 @@ function ifGone<T>(value: T): (error: NodeJS.ErrnoException) => T {
 
 const requestsAtATime = 16;
 const partBytesLeast: number = 8 * mebibyte;
-/** S3 takes 10,000. */
+/** The maximum number of parts of an upload, safely below the 10,000 that S3 allows. */
 const partsMax = 9_000;
 
 function filesInStore(root: string): CacheFiles {
@@ -163,7 +172,7 @@ function filesInStore(root: string): CacheFiles {
   };
 }
 
-/** All parts but the last have `partBytes`. */
+/** Regroups chunks into parts. All parts but the last have `partBytes` bytes. */
 async function* inParts(chunks: AsyncIterable<Uint8Array>, partBytes: number): AsyncGenerator<Uint8Array> {
   let [part, filled] = [Buffer.allocUnsafe(partBytes), 0];
   for await (const chunk of chunks) {

@@ -11,14 +11,20 @@ interface CommitInfo {
   readonly operationParameters?: { readonly mode?: string };
 }
 
-/** A table that does not exist yet has no rows of others. @throws if a log cannot be read */
+/**
+ * Returns whether all Delta tables of the destination hold only rows of the named job. A table that does not
+ * exist yet counts as such. @throws if a log cannot be read
+ */
 export async function areTablesOf(jobName: string, destination: Destination): Promise<boolean> {
   for (const table of destination.tables!)
     if (!(await isTableOf(jobName, new TableTarget(table, destination).root))) return false;
   return true;
 }
 
-/** Commits of other programs that change no rows, such as a compaction or a vacuum, do not count. */
+/**
+ * Returns whether a Delta table holds only the rows of one run of the named job. Commits of other programs
+ * that change no rows, such as a compaction or a vacuum, are ignored.
+ */
 async function isTableOf(jobName: string, root: string): Promise<boolean> {
   const latest = await Snapshot.of(root);
   for (let version = latest.version; version >= 0; version -= 1) {

@@ -6,8 +6,9 @@
  *     runs/<job id>/task.<key>.<note>                  the run has used or made that entry
  *     runs/<job id>/succeeded
  *
- * The files of runs are empty, so a listing reads them all. They decide what is pruned and explain misses, but never a hit. No file
- * is changed in place, so runs can share a cache without a lock.
+ * The files under `runs` are empty, and their names hold all their data, so one listing reads them all. They
+ * decide what is pruned and explain cache misses, but never decide a hit. No file is changed in place, so
+ * runs can share a cache without a lock.
  */
 import { type CacheFiles, cacheFilesAt, unfinishedEnding } from "./cache-files.js";
 import { type EntryFile, entryOf, type OpenEntry, openEntry } from "./task-entry.js";
@@ -18,7 +19,7 @@ export interface RunRecord {
   readonly partitions: number;
   readonly hasSucceeded: boolean;
   readonly tasks: readonly { readonly key: string; readonly note: string }[];
-  /** Its files, relative to the job's folder. */
+  /** The files that record the run, relative to the job's cache folder. */
   readonly names: readonly string[];
 }
 
@@ -32,7 +33,7 @@ export interface CachedJob {
 
 const tasksFolder = "tasks";
 const successesKept = 3;
-/** An entry that was last written to this long ago belongs to a killed process. */
+/** An unfinished entry that was last written to this long ago belongs to a killed process. */
 const unfinishedMsMax = 3_600_000;
 const ownName =
   /^(?:entries\/[\da-f]{64}(?:\.[\w.-]+)?|runs\/[\w.-]+\/(?:succeeded|(?:started|task)\.[\w.-]+))$/;
@@ -44,7 +45,10 @@ export class TaskCache {
     this.#files = cacheFilesAt(`${cacheDir.replace(/\/$/, "")}/${tasksFolder}/${jobName}`);
   }
 
-  /** Returns `undefined` if there is no such entry. @throws if it is damaged or cannot be read */
+  /**
+   * Opens a cache entry; `undefined` if there is none with this key. @throws if it is damaged or cannot be
+   * read
+   */
   open(key: string): Promise<OpenEntry | undefined> {
     return openEntry(key, this.#files.read(`entries/${key}`));
   }
@@ -69,7 +73,10 @@ export class TaskCache {
     return this.#files.write(`runs/${jobId}/started.${Date.now()}.${partitions}`);
   }
 
-  /** Call it before `store`, so that no other run prunes the entry. `note` becomes part of a file name. */
+  /**
+   * Records that a run uses an entry. Call it before `store`, so that no other run prunes the entry. `note`
+   * becomes part of a file name.
+   */
   noteTask(jobId: string, key: string, note: string): Promise<void> {
     return this.#files.write(`runs/${jobId}/task.${key}.${note}`);
   }
@@ -91,9 +98,13 @@ export class TaskCache {
     return runs.find(({ partitions }) => partitions > 0)?.partitions;
   }
 
-  /** Removes the runs before the last three that succeeded, and the entries that only they used. May be repeated. */
+  /**
+   * Records that a run has succeeded, and prunes the cache: it removes the runs before the last three
+   * successful ones, and the entries that only they used. Idempotent.
+   */
   async noteSuccess(jobId: string): Promise<void> {
-    // Entries are listed first, so that a concurrent run has noted each one that it has stored.
+    // List the entries before the runs. A concurrent run records each entry before storing it, so none of its
+    // entries can then look unused.
     const entries = await this.#files.list("entries");
     if (entries.length === 0 && (await this.#files.list("runs")).length === 0) return;
     await this.#files.write(`runs/${jobId}/succeeded`);

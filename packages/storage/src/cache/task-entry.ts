@@ -62,7 +62,10 @@ export function entryOf(
   return { bytes, chunks: chunks() };
 }
 
-/** Returns `undefined` if there are no bytes. @throws if the head is damaged, or is that of another key */
+/**
+ * Opens a cache entry from its bytes; `undefined` if there are none. @throws if the head is damaged, or is
+ * that of another key
+ */
 export async function openEntry(
   key: string,
   chunks: AsyncGenerator<Uint8Array>,

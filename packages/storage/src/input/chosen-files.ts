@@ -27,7 +27,8 @@ export async function chosenFiles(
     };
     const matching = await list((path) => isInOnly?.(path) !== false && isWanted(path));
     if (matching.some(({ bytes }) => bytes > 0)) return matching;
-    // Without a task, the outputs would not get their empty files. So one file is read, and the filter drops its rows.
+    // If the conditions rule out all files, read one anyway, and let the filter drop its rows. Without a
+    // task, the outputs would not get their empty files.
     const first = (await list(isInOnly)).find(({ bytes }) => bytes > 0);
     if (first !== undefined) return [first];
   }

@@ -49,7 +49,10 @@ import { isManifestName, type Manifests, OutputWatch } from "./pending-input.js"
 
 /** The number of files that are examined between two turns of the event loop. */
 const filesPerTurn = 200;
-/** Reading the names of a larger folder synchronously would delay heartbeats. */
+/**
+ * The size of a folder above which its names are read asynchronously, because a synchronous read would delay
+ * heartbeats.
+ */
 const largeFolderBytes = 100_000;
 
 const manifests: Manifests = {
@@ -57,18 +60,25 @@ const manifests: Manifests = {
   head: async (folder, name) => (existsSync(join(folder, name)) ? manifestHead(folder, name) : undefined),
   parts: (folder, name) => paced(manifestParts(join(folder, name))),
   isChange: () => true,
-  // An additional folder of a job is committed as soon as the job's main folder is published.
+  // A job may write several output folders. Each of the others counts as committed as soon as the job's main
+  // folder is published.
   isCommitted: (folder, { main, jobId }) =>
     existsSync(join(folder, manifestName)) || (main !== undefined && manifestIfAny(main)?.jobId === jobId),
 };
 
-/** Serves all inputs of one listing, because several of them may lie in the same output. */
+/**
+ * Lists the input files on a disk. One instance serves all inputs of a job, because several of them may lie
+ * in the same output of another job.
+ */
 export class DiskFiles {
   readonly #options: ListOptions;
   readonly #isChosen: ListOptions["isChosen"];
   readonly #excluded: ReadonlySet<string>;
   readonly #outputs = new OutputWatch(manifests);
-  /** By folder: the staging folders in it. This is cached because many missing paths may share a large parent. */
+  /**
+   * Caches the names of the staging folders in each folder, because many missing paths may share a large
+   * parent.
+   */
   readonly #stagings = new Map<string, string[]>();
   /** The first broken link that the current input's glob matches. */
   #brokenMatch: string | undefined;
@@ -129,18 +139,27 @@ export class DiskFiles {
     };
   }
 
-  /** Call it after all inputs are listed. @throws as `OutputWatch.check` */
+  /**
+   * Removes the files that an unfinished update of a table has added or replaced. Call it after all inputs
+   * are listed. @throws as `OutputWatch.check`
+   */
   async withoutUncounted(files: PlannedFile[]): Promise<PlannedFile[]> {
     const uncounted = await this.#outputs.check();
     return uncounted.size === 0 ? files : files.filter(({ path }) => !uncounted.has(realPathIfAny(path)));
   }
 
-  /** Watches a folder and those above it, because an input may be one table of an output. */
+  /**
+   * Watches a folder and its ancestors, to detect a job that publishes there during the listing. The
+   * ancestors matter because an input may be one table of a larger output.
+   */
   async #watch(folder: string): Promise<void> {
     for (let at = folder; !this.#outputs.has(at); at = dirname(at)) await this.#outputs.add(at);
   }
 
-  /** Watches the wanted outputs that have a staging folder among the `names` in `folder`. */
+  /**
+   * Watches the outputs that jobs are preparing in `folder`, if `isWanted` accepts their names. They are
+   * recognized by their staging folders among `names`.
+   */
   async #watchStaged(
     folder: string,
     names: readonly string[],
@@ -154,7 +173,10 @@ export class DiskFiles {
     }
   }
 
-  /** Watches a folder that has vanished, or the missing target of a link. */
+  /**
+   * Watches a folder that has vanished, or the missing target of a link, because a job may be replacing the
+   * output there.
+   */
   async #watchMissing(path: string): Promise<void> {
     await this.#watch(path);
     let top = path;
@@ -189,7 +211,7 @@ export class DiskFiles {
       link: async (path) => {
         if (!isWanted(path)) return;
         const stats = quietly(() => statSync(path));
-        // A link to a file is watched later, if it matches.
+        // Skip a link to a file. It is watched later, if the glob matches it.
         if (stats?.isFile() === true) return;
         if (stats === undefined && matches(path)) this.#brokenMatch ??= path;
         await this.#watchLink(path, stats);
@@ -243,7 +265,8 @@ export class DiskFiles {
       !name.startsWith(".") && !name.startsWith("_") && this.#isChosen?.(join(path, name)) !== false;
     if (names.some(isSignOfOutput)) {
       if (names.some(isManifestName)) {
-        // A damaged `_PENDING` is an error inside the input. Above the input, it may be another program's file.
+        // Report a damaged `_PENDING` manifest here, inside the input. In a folder above the input it is
+        // ignored, because it may be another program's file.
         const isPending = existsSync(join(real, pendingName)) && !existsSync(join(real, manifestName));
         if (isPending && manifestHead(real, pendingName) === undefined) readManifest(real, pendingName);
         await this.#watch(real);
@@ -332,7 +355,8 @@ async function matchesOf(pattern: string, visitorOf: (tests: GlobTests) => GlobV
       reaches: (path) => isShown(relative(root, path)) && reaches(relative(root, path)),
       matches: (path) => matches(relative(root, path)),
     });
-    // The contents of folders need their own pattern, because a link to a folder does not match by itself.
+    // Add a second pattern for the contents of matching folders, because a link to a folder does not match by
+    // itself.
     const shown: string[] = [];
     for await (const match of paced(await globFiles(root, [rest, `${rest}/**`], visitor)))
       if (isShown(match)) shown.push(join(root, match));
@@ -353,8 +377,8 @@ function globRoot(pattern: string): string {
 }
 
 /**
- * Files such as those in /proc are generated as they are read. They cannot be split, and would be mistaken
- * for empty files.
+ * Returns the error for a file that has content but reports no size, as in /proc. Such files cannot be split,
+ * and would be mistaken for empty ones.
  */
 function withoutSize(path: string): FanfoldError {
   const message = `${path} has content but no size, like files in /proc; copy it first, with cp, or pipe it to standard input`;
@@ -401,8 +425,8 @@ function quietly<T>(look: () => T): T | undefined {
 }
 
 /**
- * Returns `undefined` for a broken or cyclic link, and for an entry that has vanished since the folder was
- * read.
+ * Returns the stats of a folder's entry; `undefined` for a broken or cyclic link, and for an entry that has
+ * vanished since the folder was read.
  */
 function statInFolder(path: string, found: Search): Stats | undefined {
   try {

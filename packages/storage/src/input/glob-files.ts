@@ -5,8 +5,8 @@ import { glob } from "tinyglobby";
 type Listed = (error: Error | null, entries: Dirent[]) => void;
 
 /**
- * The glob library starts reading all subfolders at once. With a million folders, that would delay heartbeats
- * for many seconds.
+ * The maximum number of folders that are read at once. The glob library would start on all subfolders
+ * together, which with a million folders delays heartbeats for many seconds.
  */
 const readsAtATime = 64;
 
@@ -16,15 +16,15 @@ const readsAtATime = 64;
  */
 export interface GlobVisitor {
   /**
-   * Returns true to have the folder read again. A folder that was reached through a link is given by its real
-   * path.
+   * Called with the entries of each folder. Returns true to have the folder read again. A folder that was
+   * reached through a link is given by its real path.
    */
   folder(path: string, entries: readonly Dirent[]): Promise<boolean>;
-  /** Is called before the link is followed. */
+  /** Called for each link, before it is followed. */
   link(path: string): Promise<void>;
 }
 
-/** Returns paths relative to `root`, in no order. */
+/** Returns the paths that match the patterns, relative to `root` and in no order. */
 export async function globFiles(
   root: string,
   patterns: readonly string[],

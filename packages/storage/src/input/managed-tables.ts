@@ -14,12 +14,15 @@ import { type FoundTable, type TableFormat, tableFormats } from "./table-logs.js
 /** The maximum number of folders to check, outermost first. In a store, each check takes three requests. */
 const foldersMax = { onDisk: 2_000, inStore: 32 } as const;
 const looksAtATime = 32;
-/** A folder that only happens to be called `metadata` may be of any size. */
+/**
+ * The maximum number of files that are listed in a metadata folder. A folder that only happens to be called
+ * `metadata` may be of any size.
+ */
 const metadataFilesMax = 100_000;
 
 /**
- * Warns about each such table. Files that are named individually as inputs are not checked, so that users can
- * pass a list of a table's current files.
+ * Warns if the input's files belong to a Delta Lake, Iceberg or Hudi table. Files that are named individually
+ * as inputs are not checked, so that users can pass a list of a table's current files.
  *
  * @throws `INPUT_UNSUPPORTED` if the metadata shows that the files contain rows that are not in the table
  */
@@ -33,7 +36,7 @@ export async function checkManagedTables(
   const folders = await inTurns(possibleRoots(paths));
   const places = folders.flatMap((folder) => tableFormats.map((format) => ({ folder, format })));
   await inParallel(places, looksAtATime, async ({ folder, format }) => {
-    // The job may lack permission to list a folder above its input.
+    // Ignore errors, because the job may lack permission to list a folder above its input.
     const metadata = await filesIn(`${folder}/${format.metadataFolder}`, metadataFilesMax).catch(
       () => undefined,
     );
@@ -55,7 +58,7 @@ async function checkTable(
   try {
     reason = await mismatch({ metadata, files: data });
   } catch {
-    // If the metadata cannot be parsed, there is only the warning.
+    // If the metadata cannot be parsed, only warn about the table instead of failing.
   }
   if (data.length < files.length) reason ??= `the files in ${metadataFolder}/ are not part of its data`;
   const table = `${folder} is ${name === "Iceberg" ? "an" : "a"} ${name} table, and parquet() reads its files without regard to ${metadataFolder}/`;

@@ -21,7 +21,10 @@ export function outputNameOf(staging: string, names: readonly string[]): string 
   return names.find((name) => createHash("sha256").update(name).digest("hex").startsWith(short)) ?? short;
 }
 
-/** @throws `INPUT_UNREADABLE` */
+/**
+ * Fails if a job has moved the output at `path` into this staging folder in order to replace it. @throws
+ * `INPUT_UNREADABLE`
+ */
 export function checkNotMoved(path: string, stagingName: string): void {
   const staging = join(dirname(path), stagingName);
   if (!namesIfAny(staging).some((name) => name.startsWith("replaced-")) || existsSync(path)) return;

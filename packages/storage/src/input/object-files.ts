@@ -68,7 +68,9 @@ interface Choice {
   isChosen(location: string): boolean;
 }
 
-/** Returns the chosen objects; `undefined` if the key matches none, chosen or not. */
+/**
+ * Returns the objects that a key names and `choice` accepts; `undefined` if the key matches no object at all.
+ */
 async function objectsOf(
   store: InputStore,
   key: string,
@@ -108,7 +110,10 @@ async function objectsOf(
   );
 }
 
-/** An output without files consists only of its manifest. A pipeline's manifest is one folder higher. */
+/**
+ * Returns whether the key is a job's output that has no files, and so consists only of its manifest. For a
+ * pipeline's output, the manifest is one folder higher.
+ */
 async function isEmptyOutput(store: InputStore, key: string): Promise<boolean> {
   if ((await store.find(key === "" ? manifestName : `${key}/${manifestName}`)) !== undefined) return true;
   const nameAt = key.lastIndexOf("/") + 1;
@@ -163,7 +168,7 @@ async function shownBelow(
     return isVisible(name) && wanted.reaches(name);
   };
   const watch = await watchOutputs(store, wanted.folder, locationOf);
-  /** By folder: whether its first listed manifest is only `_PENDING`. */
+  /** For each folder with a manifest, whether the listing showed only `_PENDING` and no `_SUCCESS`. */
   const arePending = new Map<string, boolean>();
   for (let mustList = true; mustList; ) {
     mustList = false;
@@ -180,7 +185,8 @@ async function shownBelow(
         const isUnchanged = async (): Promise<boolean> =>
           name === manifestName && (await store.find(key).catch(ignoreRefusal))?.version === version;
         watch.addListed(locationOf(folder), { isOwn, isUnchanged });
-        // The output began on an earlier page than its manifest, and may have been replaced between the two.
+        // List again if the output's files began on an earlier page than its manifest, because a job may have
+        // replaced the output between the two pages.
         mustList ||= isOwn && previousKey?.startsWith(folder) === true;
       }
       previousKey = page.at(-1)?.key ?? previousKey;
@@ -191,8 +197,8 @@ async function shownBelow(
     }
   }
   const uncounted = await watch.check();
-  // A `_PENDING` that is not a valid manifest matters only if there are files next to it. Files that were not
-  // chosen were not kept, so the folder is listed again.
+  // A `_PENDING` that is not a valid manifest matters only if there are files next to it. List the folder
+  // again to find out, because the first listing kept only the files that the job reads.
   for (const [folder, isPending] of arePending) {
     if (!isPending) continue;
     for await (const page of store.list(folder, mayMatch)) {
@@ -202,7 +208,10 @@ async function shownBelow(
   return hasShown ? chosen.filter(({ key }) => !uncounted.has(locationOf(key))) : undefined;
 }
 
-/** Watches a folder, whose key is empty or ends in a slash, and the folders above it. @throws `INPUT_UNREADABLE` */
+/**
+ * Starts watching a folder and its ancestors for jobs that publish there during the listing. The folder's key
+ * is empty or ends in a slash. @throws `INPUT_UNREADABLE`
+ */
 export async function watchOutputs(
   store: InputStore,
   folder: string,

@@ -20,22 +20,34 @@ export interface Manifests {
   parts(folder: string, name: string): AsyncIterable<ManifestPart>;
   /** Whether an error of `parts` means that the manifest was removed or replaced. */
   isChange(error: unknown): boolean;
-  /** Whether a folder may be read although its only manifest is `pending`. */
+  /**
+   * Whether a folder that has only the `_PENDING` manifest `pending` is already committed, and so may be
+   * read.
+   */
   isCommitted?(folder: string, pending: ManifestHead): boolean;
 }
 
-/** A folder that was first seen in the listing itself, which shows the version of its manifest but not the job. */
+/**
+ * An output folder that was discovered during the listing. The listing shows the version of its manifest, but
+ * not which job wrote it.
+ */
 export interface ListedOutput {
-  /** False if `_SUCCESS` is missing, or is empty like those of other programs. */
+  /**
+   * Whether Fanfold wrote the folder's `_SUCCESS`. False if the file is missing, or is empty like those of
+   * other programs.
+   */
   readonly isOwn: boolean;
   isUnchanged(): Promise<boolean>;
 }
 
-/** The folders that a listing depends on. */
+/** Watches the folders that a listing reads, and detects if a job has changed an output in them meanwhile. */
 export class OutputWatch {
   /** The watched folders that a job has published. */
   readonly published: Set<string> = new Set();
-  /** By folder: the id of the job that had published it, if any. */
+  /**
+   * For each watched folder, the id of the job that had published it, or what the listing showed of its
+   * manifest; `undefined` if it had no output.
+   */
   readonly #watched = new Map<string, string | ListedOutput | undefined>();
   readonly #manifests: Manifests;
 
@@ -47,7 +59,10 @@ export class OutputWatch {
     return this.#watched.has(folder);
   }
 
-  /** Call it before the folder is listed. @throws `INPUT_UNREADABLE` if a job is publishing the folder */
+  /**
+   * Starts watching a folder. Call it before the folder is listed. @throws `INPUT_UNREADABLE` if a job is
+   * publishing the folder
+   */
   async add(folder: string): Promise<void> {
     const jobId = await this.#publisherOf(folder);
     this.#watched.set(folder, jobId);
@@ -55,11 +70,15 @@ export class OutputWatch {
   }
 
   addListed(folder: string, listed: ListedOutput): void {
-    // A folder that was watched before the listing keeps its stricter check.
+    // Do not replace the entry of a folder that was watched before the listing, because its check is
+    // stricter.
     if (!this.has(folder) || typeof this.#watched.get(folder) === "object") this.#watched.set(folder, listed);
   }
 
-  /** Call it after the listing. Returns the paths of the files to leave out. @throws `INPUT_CHANGED`, `INPUT_UNREADABLE` */
+  /**
+   * Checks that no watched output has changed, and returns the paths of the files to leave out. Call it after
+   * the listing. @throws `INPUT_CHANGED`, `INPUT_UNREADABLE`
+   */
   async check(): Promise<ReadonlySet<string>> {
     const uncounted = new Set<string>();
     await eachInParallel(paced(this.#watched), checksAtATime, async ([folder, seen]) => {
@@ -71,7 +90,10 @@ export class OutputWatch {
     return uncounted;
   }
 
-  /** Adds the files that an unfinished update has added to a table, or has replaced. */
+  /**
+   * Adds to `uncounted` the files that are not part of a table because of an unfinished update: its new files
+   * before the commit, or the replaced ones after it.
+   */
   async #addUncounted(folder: string, uncounted: Set<string>): Promise<void> {
     const { head, parts, pathOf, isChange } = this.#manifests;
     const pending = await head(folder, pendingName).catch(ignoreRefusal);
@@ -87,9 +109,12 @@ export class OutputWatch {
     }
   }
 
-  /** Other programs write files of these names too, so only a manifest counts. */
+  /**
+   * Returns the id of the job that has published a folder, if any. Other programs write `_SUCCESS` and
+   * `_PENDING` files too, so only a valid manifest counts.
+   */
   async #publisherOf(folder: string): Promise<string | undefined> {
-    // In this order, because `_PENDING` does not disappear before `_SUCCESS` exists.
+    // Read `_PENDING` first. It does not disappear before `_SUCCESS` exists, so this order cannot miss both.
     const pending = await this.#manifests.head(folder, pendingName).catch(ignoreRefusal);
     const complete = await this.#manifests.head(folder, manifestName).catch(ignoreRefusal);
     if (pending === undefined || complete !== undefined) return complete?.jobId;
@@ -103,7 +128,10 @@ export function isManifestName(name: string): boolean {
   return name === manifestName || name === pendingName;
 }
 
-/** The credentials may cover nothing but the input. Only S3 distinguishes such a refusal from a failure. */
+/**
+ * Ignores a failure to read a manifest, because the credentials may cover nothing but the input. Only S3
+ * distinguishes such a refusal from other failures, which are then rethrown.
+ */
 export function ignoreRefusal(error: unknown): undefined {
   if (error instanceof S3Error && error.status !== 403) throw error;
   return undefined;

@@ -51,18 +51,18 @@ export interface SplitRequest {
 const mebibyte = 1024 * 1024;
 const splitBytesLeast = 4 * mebibyte;
 /**
- * Slightly over 32 MiB, so that an input a little over 512 MiB still has sixteen splits, which two slots
- * share evenly.
+ * The largest default split size. It is slightly over 32 MiB, so that an input a little over 512 MiB still
+ * has sixteen splits, which two slots share evenly.
  */
 const splitBytesMost = 33 * mebibyte;
 /**
- * The target number of splits within those bounds: a few per slot on one machine, one or two on a small
- * cluster.
+ * The target number of splits, within the bounds on their size: a few per slot on one machine, one or two on
+ * a small cluster.
  */
 const splitsAimedAt = 16;
 /**
- * The maximum with `keepsNumbers`. Each map task fills and sorts a table that is merged later, and that costs
- * as much for 33 MiB as for this size. Larger splits would spill if keys rarely repeat.
+ * The largest default split size with `keepsNumbers`. Each map task fills and sorts a table that is merged
+ * later, and that costs as much for 33 MiB as for this size. Larger splits would spill if keys rarely repeat.
  */
 const numbersSplitBytesMost = 84 * mebibyte;
 /**
@@ -78,13 +78,13 @@ const splitsBeforeGrouping = 256;
  */
 const lookedAtMax = 100;
 /**
- * The same limit for bzip2 files. Checking one means decompressing a whole block, which takes a quarter of a
- * second.
+ * The number of bzip2 files that are checked against the reader's options. Checking one means decompressing a
+ * whole block, which takes a quarter of a second.
  */
 const slowlyLookedAtMax = 4;
 /**
- * The scheduler's columnar task state takes a few hundred bytes per task. A job with more splits needs a
- * larger split size.
+ * The maximum number of splits, because the scheduler needs a few hundred bytes per task. A job with more
+ * needs a larger split size.
  */
 export const splitsMax = 1_000_000;
 

@@ -11,13 +11,16 @@ import type { Steps } from "../steps.js";
 
 const mebibyte = 1024 * 1024;
 /**
- * Larger than the minimum of a plain run, so that an input of many files of a few megabytes is not split
- * further.
+ * The smallest split size of an incremental run. It is larger than that of a plain run, so that files of a
+ * few megabytes are not split further.
  */
 const splitBytesLeast = 16 * mebibyte;
 const splitBytesMost = 33 * mebibyte;
 const splitsPerFile = 16;
-/** A pack ends at this size regardless of the hashes. The average pack is much smaller, so this is rare. */
+/**
+ * The maximum size of a split that combines small files, regardless of their hashes. The average one is much
+ * smaller, so this limit is rarely reached.
+ */
 const packBytesMost = 64 * mebibyte;
 const meanPackShare = 1 / 8;
 
@@ -62,7 +65,10 @@ export function stableSplits(fileCount: number, askedBytes: number | undefined):
   };
 }
 
-/** All packs change when an input grows past one of these thresholds, so there are only a few. */
+/**
+ * Returns how many small files share a split on average. There are only a few thresholds, because all
+ * combined splits change when an input grows past one.
+ */
 function meanFilesPerPack(fileCount: number): number {
   if (fileCount <= 1_024) return 1;
   return fileCount <= 65_536 ? 32 : 512;

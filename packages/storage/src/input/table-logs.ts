@@ -9,7 +9,7 @@ import { beginningOf } from "../formats/open-input.js";
 import { fileRecords } from "../formats/record-source.js";
 
 export interface FoundTable {
-  /** The files of its metadata folder, by name. */
+  /** The files of the table's metadata folder, by name. */
   readonly metadata: ReadonlyMap<string, () => Promise<InputRange>>;
   /** The files that the job would read, relative to the table's folder. */
   readonly files: readonly string[];
@@ -18,7 +18,7 @@ export interface FoundTable {
 export interface TableFormat {
   readonly name: string;
   readonly metadataFolder: string;
-  /** Matches a file name in that folder that identifies the format. */
+  /** Matches the name of a file in the metadata folder that identifies the table format. */
   readonly sign: RegExp;
   /** Tells the user how to read such a table. */
   readonly advice: string;
@@ -26,7 +26,10 @@ export interface TableFormat {
   mismatch(table: FoundTable): Promise<string | undefined> | string | undefined;
 }
 
-/** Longer logs and metadata files are not read, so that listing an input stays quick. */
+/**
+ * Limits on the metadata that is read, so that listing an input stays quick. Longer logs and larger files are
+ * not checked.
+ */
 const limits = { commits: 1_000, fileBytes: 64 * 1024 * 1024 } as const;
 
 async function textOf(range: InputRange): Promise<string> {
@@ -100,7 +103,11 @@ async function deltaMismatch({ metadata, files }: FoundTable): Promise<string | 
 
 const icebergMetadata = /^v?(\d+)(?:-[\w-]+)?(?:\.gz)?\.metadata\.json(?:\.gz)?$/;
 
-/** The lists of files are in Avro, but the summary of a snapshot counts them ("Iceberg Table Spec", "Optional Snapshot Summary Fields"). */
+/**
+ * Compares the number of files with that of an Iceberg table's current snapshot. The lists of files are in
+ * Avro and are not read, but the snapshot's summary counts them ("Iceberg Table Spec", "Optional Snapshot
+ * Summary Fields").
+ */
 async function icebergMismatch({ metadata, files }: FoundTable): Promise<string | undefined> {
   const versionOf = (name: string): number => Number(icebergMetadata.exec(name)?.[1] ?? -1);
   const latest = [...metadata.keys()].reduce((one, other) =>
@@ -112,13 +119,17 @@ async function icebergMismatch({ metadata, files }: FoundTable): Promise<string 
   const { summary = {} } =
     snapshots.find((each) => each["snapshot-id"] === table["current-snapshot-id"]) ?? {};
   const [found, current] = [files.length, Number(summary["total-data-files"])];
-  // The deleted rows may all be in a part of the table that the job does not read.
+  // Report deleted rows only if the job reads all data files. If it reads only some, the deleted rows may all
+  // be in the others.
   if (Number(summary["total-delete-files"]) > 0 && found >= current)
     return "it has files that list deleted rows";
   return found > current ? `its current snapshot has only ${current} of these ${found} files` : undefined;
 }
 
-/** A base file is named `GROUP_TOKEN_INSTANT.parquet`, and replaces the earlier ones of its group. */
+/**
+ * Detects several versions of one Hudi file group. A base file is named `GROUP_TOKEN_INSTANT.parquet`, and
+ * replaces the earlier ones of its group.
+ */
 function hudiMismatch({ files }: FoundTable): string | undefined {
   const groups = new Map<string, string>();
   for (const path of files) {

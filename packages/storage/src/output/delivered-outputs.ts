@@ -30,7 +30,7 @@ export async function deliverOutputs<F extends WinningFile>(
   for (const out of new Set(outputs.map(outOf))) {
     const files = outputs.filter((file) => outOf(file) === out);
     if (isInStore(out)) delivered.push(...(await uploadOutputs({ ...finished, out }, files)));
-    // An additional folder has one output, and so one file or file list.
+    // A separate output folder belongs to one named output, so there is only one file or file list to move.
     else if (isInStore(finished.out)) delivered.push(await stage({ ...finished, out }, files[0]!));
     else delivered.push(...files);
   }
@@ -50,7 +50,7 @@ async function stage<F extends WinningFile>(
     return to;
   };
   try {
-    // Not recursive: if the staging folder is gone, the job has ended.
+    // Do not create parent folders: if the staging folder is gone, the job has ended.
     await mkdir(dir);
     const noteBytes = sizeIfAny(schemaNotePath(output.path));
     if (noteBytes !== undefined) await move(schemaNotePath(output.path), noteBytes);

@@ -44,13 +44,13 @@ async function check(destination: Destination): Promise<void> {
   const site = await siteOf(out);
   const isUpdated = async (): Promise<boolean> =>
     mode !== undefined && (await isTable(site).catch(() => false));
-  // If the output cannot be reached, `checkTarget` reports why.
+  // Do not throw a failure of the cleanup. If the output cannot be reached, `checkTarget` reports why.
   const failure = await removeAbandoned(site, warn).catch((error: unknown) => error);
   if (failure === undefined && (await isUpdated())) return;
   try {
     await site.checkTarget(destination);
   } catch (error) {
-    // Another job may have created the table meanwhile.
+    // Ignore the error if another job has created the table meanwhile, so that this job can update it.
     if (!(await isUpdated())) throw error;
   }
 }

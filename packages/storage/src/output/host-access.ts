@@ -12,7 +12,7 @@ export async function checkDeliverable(
   folder: string,
 ): Promise<void> {
   if (isInStore(folder)) await prepareDestination(folder, jobId);
-  // Between two folders on disks, the publisher moves the files.
+  // If both folders are on disks, there is nothing to check, because the publishing worker moves the files.
   else if (isInStore(out)) await access(stagingDirOf(folder, jobId), constants.W_OK);
 }
 

@@ -9,18 +9,21 @@ import type { ShortManifest } from "./short-manifest.js";
 /** A small text file that a job keeps at the output, such as its lock. */
 export interface Note {
   readonly text: string;
-  /** Changes with every write. */
+  /** A text that changes with every write of the file. */
   readonly version: string;
   readonly modifiedMs: number;
 }
 
-/** Checked before each change, so that a worker that was frozen notices that its job has ended meanwhile. */
+/**
+ * A condition that is checked before each change, so that a worker that was frozen notices that its job has
+ * ended meanwhile.
+ */
 export type Condition = () => Promise<boolean>;
 
 /** The files of the output itself. Names are relative to it. */
 export interface SiteFiles {
   head(name: string): Promise<ManifestHead | undefined>;
-  /** @throws if there is no such manifest */
+  /** Reads a manifest in parts. @throws if there is no such manifest */
   parts(name: string): AsyncIterable<ManifestPart>;
   /** Replaces a manifest atomically, unless the job's staging is gone. */
   write(jobId: string, name: string, text: AsyncIterable<string>, holds: Condition): Promise<void>;

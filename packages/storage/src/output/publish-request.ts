@@ -20,8 +20,8 @@ export interface WinningTask {
   readonly stageId?: number;
   readonly index: number;
   /**
-   * The number in its file names, if that is not `index`. Tasks with the same partition share one file, in
-   * the order of their indexes.
+   * The number in the task's file names, if that is not `index`. Tasks with the same partition share one
+   * file, in the order of their indexes.
    */
   readonly partition?: number;
   readonly attempt: number;
@@ -34,7 +34,7 @@ export interface PublishRequest {
   readonly jobId: string;
   readonly jobName: string;
   readonly force: boolean;
-  /** The job changes the existing output, instead of making a new one. */
+  /** Set if the job changes the existing output, instead of making a new one. */
   readonly mode?: OutputMode | undefined;
   readonly tables?: readonly OutputTable[] | undefined;
   /** Every task that wrote output, in the order of stages and indexes. */
@@ -48,7 +48,10 @@ export interface PublishRequest {
   /** Receives warnings about the files that are replaced. */
   readonly warn?: ((message: string) => void) | undefined;
   readonly fanfoldVersion: string;
-  /** In ISO 8601. It must be the same in every retry, so that the manifest is too. */
+  /**
+   * The creation time of the output, in ISO 8601. It must be the same in every retry, so that the manifest is
+   * too.
+   */
   readonly createdAt: string;
   /**
    * Set only for an additional folder: the job's main folder. The files are staged there, and both folders
@@ -58,8 +61,8 @@ export interface PublishRequest {
   /** Set only for the main folder: the job's additional folders, which appear together with it. */
   readonly others?: readonly string[];
   /**
-   * The folder in which twins are kept, named by `recordsFileOf`. Without it, they are removed with the
-   * staging folder.
+   * The folder in which the typed copies for `collect` are kept, named by `recordsFileOf`. Without it, they
+   * are removed with the staging folder.
    */
   readonly recordsDir?: string;
 }

@@ -10,7 +10,10 @@ import { paced } from "../steps.js";
 import { OwnNames } from "./own-names.js";
 import type { PublishRequest, WinningFile, WinningTask } from "./publish-request.js";
 
-/** It is next to the manifest, and its underscore likewise hides it from readers of the folder. */
+/**
+ * The folder for skipped records. It is next to the manifest, and its underscore hides it from readers of the
+ * output.
+ */
 const skippedFolder = "_skipped";
 
 /** Returns the file name of a twin (a typed copy for `collect`); `undefined` for any other file. */
@@ -25,7 +28,10 @@ export function recordsFileOf(winner: Pick<WinningFile, "name" | "path">, task: 
  */
 export interface NamedFile {
   readonly winners: readonly [WinningFile, ...WinningFile[]];
-  /** With several sources, the SHA-256 is not known yet, and that of the first source is a placeholder. */
+  /**
+   * The file's entry in the manifest. If several files are concatenated, the SHA-256 is not known yet, and
+   * that of the first is a placeholder.
+   */
   readonly file: ManifestFile;
 }
 

@@ -20,7 +20,7 @@ export interface ReportFiles {
   /** The file appears atomically. */
   write(name: string, bytes: Uint8Array): Promise<void>;
   list(prefix: string): Promise<readonly ReportFile[]>;
-  /** Not needed for files that are removed with the staging folder. */
+  /** Removes all report files. Absent if they are removed with the staging folder. */
   removeAll?(): Promise<void>;
 }
 
@@ -34,7 +34,8 @@ export function reportFilesOf(out: string, jobId: string): Promise<ReportFiles> 
 }
 
 async function inFolder(folder: string): Promise<ReportFiles> {
-  // Not recursive: a task that cannot see the staging folder must fail before it does any work.
+  // Do not create parent folders: a task that cannot see the staging folder must fail before it does any
+  // work.
   await mkdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "EEXIST") throw error;
   });
@@ -61,7 +62,7 @@ async function inStore(location: string): Promise<ReportFiles> {
     return files;
   };
   return {
-    // A store charges for each listing.
+    // Poll less often than on a disk, because a store charges for each listing.
     pollMs: 1_000,
     write: (name, bytes) => store.write(`${folder}/${name}`, bytes),
     list,

@@ -53,10 +53,10 @@ export async function withSharedSchemas(
     file,
     text: await staged.noteOf(file),
   }));
-  /** By output, and then by the text of a schema note: the files with that note. */
+  /** The files of each output, grouped by the text of their schema. */
   const outputs = new Map<string, Map<string, WinningFile[]>>();
   for await (const { file, text } of noted) {
-    // A note is not synced, so a crash of the machine may have left it empty.
+    // Skip an incomplete schema file. It is not synced, so a crash of the machine may have left it empty.
     if (!text?.endsWith("}")) continue;
     const notes = outputs.get(file.name) ?? new Map<string, WinningFile[]>();
     outputs.set(file.name, notes);
@@ -100,7 +100,8 @@ async function rewrittenTo(
   try {
     for (const file of others.flatMap(([, own]) => own)) files.set(file, await staged.rewrite(file, schema));
   } catch (error) {
-    // An earlier attempt to publish also stopped at this file, and has moved it unchanged.
+    // A missing file means that an earlier try to publish also stopped at this file, and has already moved it
+    // unchanged.
     if (osCodeOf(error) === "ENOENT") return { files, isWhole: false };
     if (!(error instanceof FanfoldError) || error.code !== "VALUE_UNSUPPORTED") throw error;
     warn(error.message);
@@ -109,7 +110,10 @@ async function rewrittenTo(
   return { files, isWhole: true };
 }
 
-/** Returns undefined if the types have no common schema, and for CSV. */
+/**
+ * Returns the schema that can hold all files of an output; undefined if their types have no common schema,
+ * and for CSV.
+ */
 function sharedSchema(output: string, texts: readonly string[], warn: Warn): SchemaNote | undefined {
   const notes = texts.map(schemaNoteIn);
   const { writer } = notes[0]!;
@@ -161,7 +165,7 @@ async function rewrite(
   schema: SchemaNote,
   { staging, check }: Place,
 ): Promise<WinningFile> {
-  // Unique, because another worker may be rewriting the same file.
+  // Use a unique folder, because another worker may be rewriting the same file.
   const folder = join(staging, `rewritten-${randomUUID()}`);
   mkdirSync(folder);
   if (!isFileList(file)) return rewriteFile(file, schema, join(folder, "part"));
@@ -211,7 +215,10 @@ export async function rewriteFile(
   }
 }
 
-/** Declares the exact types, because a reader would otherwise truncate times to milliseconds. */
+/**
+ * Returns a reader that declares the file's exact column types, because by default times would be truncated
+ * to milliseconds.
+ */
 async function exactReader(
   kind: string,
   columns: SchemaNote["columns"],

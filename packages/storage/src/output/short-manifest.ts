@@ -6,8 +6,8 @@ import type { Manifest, ManifestFile } from "../manifest.js";
 import type { ManifestPart } from "../manifest-text.js";
 
 /**
- * The maximum number of files in partition folders that are reported individually. Their entries take about
- * 1.5 MB.
+ * The maximum number of files in partition folders that a job's result lists individually. Their entries take
+ * about 1.5 MB.
  */
 const namedFilesMax = 10_000;
 
@@ -37,8 +37,8 @@ export async function shortManifest(parts: AsyncIterable<ManifestPart>): Promise
 }
 
 /**
- * Whether the number of such files depends on the data: they are in partition folders, or their names come
- * from rows.
+ * Returns whether a file is of a kind whose number depends on the data: it is in a partition folder, or its
+ * name comes from a row.
  */
 function isOfMany(name: string): boolean {
   return isValueFolder(name) || !/(?:^|\/)part-[^/]+$|^[^/]+-\d{5,}\.[^/]+$/.test(name);

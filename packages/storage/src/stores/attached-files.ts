@@ -9,14 +9,17 @@ import type { InputRange, SourceSpec, Split } from "@fanfold/job";
 import { inputError } from "../os-error.js";
 import { type InputStore, ObjectMissing } from "./object-store.js";
 
-/** Replaces the reader of such an input in the log, so that no worker tries to list its files. */
+/**
+ * The reader that the log stores for an input with attached files, so that no worker tries to list those
+ * files.
+ */
 export const attachedReader: SourceSpec = { kind: "source", name: "attached-files" };
 
 const version = "attached";
 const mark = "\n//# fanfoldFiles=";
 
 interface Attachment {
-  /** By input; `null` for one that is not attached. */
+  /** The splits of each input; `null` for an input that is not attached. */
   readonly splits: readonly (readonly Split[] | null)[];
   readonly files: ReadonlyMap<string, Uint8Array>;
 }

@@ -15,11 +15,14 @@ export interface Download {
   readonly handle: FileHandle;
 }
 
-/** A small cache is enough: a task reads one file at a time, and a listing opens each file twice. */
+/**
+ * The number of downloads that are kept. A few are enough: a task reads one file at a time, and a listing
+ * opens each file twice.
+ */
 const downloadsMax = 16;
 const idleMs = 60_000;
 
-/** By URL, the least recently used first. */
+/** The cached downloads by URL, the least recently used first. */
 const kept = new Map<string, Download & { readonly timer: NodeJS.Timeout }>();
 
 /**
@@ -56,7 +59,10 @@ export async function download(url: string, body: AsyncIterable<Buffer>): Promis
   return saved;
 }
 
-/** The caller must start reading immediately, because an eviction waits only for reads in progress. */
+/**
+ * Returns the cached download of a URL, if any. The caller must start reading immediately, because an
+ * eviction waits only for reads in progress.
+ */
 export function downloadOf(url: string): Download | undefined {
   const found = kept.get(url);
   if (found === undefined) return undefined;

@@ -8,7 +8,7 @@ import { elementsOf, textOf } from "./s3-xml.js";
 
 type Settings = ReadonlyMap<string, string>;
 
-/** Hadoop's default, which means all addresses of the NameNode's machine. */
+/** Hadoop's default HTTP address of the NameNode. The host `0.0.0.0` means all addresses of its machine. */
 const httpAddressDefault = "0.0.0.0:9870";
 
 export function isOnHdfs(location: string): boolean {

@@ -17,7 +17,7 @@ export interface HdfsRequest {
 }
 
 export class HdfsError extends Error {
-  /** The name of Java's exception, or `unreachable`. */
+  /** The name of the Java exception that HDFS reported, or `unreachable`. */
   readonly kind: string;
 
   constructor(kind: string, message: string) {
@@ -26,17 +26,26 @@ export class HdfsError extends Error {
   }
 }
 
-/** Each round asks every NameNode. The waits add up to about 40 seconds, enough for a failover. */
+/**
+ * The maximum number of rounds of a request, each of which tries every NameNode. The waits between them add
+ * up to about 40 seconds, enough for a failover.
+ */
 const roundsMax = 10;
-/** Fewer rounds for an address that has never answered, because it is probably misspelt. */
+/**
+ * The maximum number of rounds if the NameNodes have never answered. It is lower, because their address is
+ * probably misspelt.
+ */
 const unknownRoundsMax = 3;
 const backoff: Backoff = { firstMs: 100, maxMs: 10_000 };
-/** The same as in Hadoop's own client. */
+/** The socket timeout, which is the same as in Hadoop's own client. */
 const silenceMaxMs = 60_000;
-/** DataNodes report a broken write pipeline as a plain `IOException`. */
+/**
+ * The kinds of errors that are retried. They include a plain `IOException`, because DataNodes report a broken
+ * write pipeline that way.
+ */
 const transientKinds = /^(?:unreachable|HTTP 5\d\d|(?:Standby|Retriable|ObserverRetryOnActive|IO)Exception)$/;
 
-/** By list of NameNodes: the address that answered last. */
+/** For each list of NameNodes, the address that answered last. */
 const answering = new Map<string, string>();
 
 /**
@@ -73,7 +82,8 @@ async function askOnce(
   const { method, key, query, body } = request;
   const path = key.split("/").map(encodeURIComponent).join("/");
   const search = new URLSearchParams({ ...query, "user.name": hdfsUser() });
-  // The NameNode takes minutes to declare a DataNode dead, and would redirect to it again.
+  // Exclude the DataNodes that have failed. The NameNode takes minutes to declare one dead, and would
+  // redirect to it again.
   const excluded = [...failedNodes].join();
   if (excluded !== "") search.set("excludedatanodes", excluded);
   let answer = await send(`http://${address}/webhdfs/v1/${path}?${search}`, method);
@@ -82,12 +92,13 @@ async function askOnce(
   if (answer.status === 307) {
     const { location } = answer;
     answer = await send(location, method, body).catch((error: unknown) => {
-      // Without the port, because the NameNode knows the DataNode by a different one.
+      // Record the DataNode without its port, because the NameNode knows it by a different one.
       failedNodes.add(new URL(location).hostname);
       throw error;
     });
   } else if (answer.status >= 400 && excluded !== "") {
-    // The excluded DataNode may be the only one with the block, and its failure may have been transient.
+    // Retry without exclusions, because an excluded DataNode may be the only one with the block, and its
+    // failure may have been transient.
     failedNodes.clear();
     return askOnce(address, request, failedNodes, onAnswer);
   }
@@ -103,11 +114,14 @@ interface Answer {
   readonly body: Buffer;
 }
 
-/** `fetch` cannot be used, because it fails on the unrequested `100 Continue` that DataNodes send. */
+/**
+ * Sends one HTTP request. It does not use `fetch`, which fails on the unrequested `100 Continue` that
+ * DataNodes send.
+ */
 async function send(url: string, method: string, body?: Uint8Array): Promise<Answer> {
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      // HttpFS refuses data of another type.
+      // Set the content type, because the HttpFS gateway refuses data of any other type.
       const headers = body === undefined ? {} : { "Content-Type": "application/octet-stream" };
       const sent = requestHttp(url, { method, headers, timeout: silenceMaxMs }, resolve);
       sent.on("timeout", () =>

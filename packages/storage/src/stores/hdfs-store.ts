@@ -39,7 +39,7 @@ interface Answers {
 
 const unfinishedPrefix = ".fanfold-upload-";
 const ownerAttribute = "user.fanfold.owner";
-/** The paths of the parts must fit into one URL. */
+/** The maximum number of parts that one request concatenates, because their paths must fit into one URL. */
 const partsPerJoin = 32;
 
 class HdfsStore implements ObjectStore {
@@ -77,8 +77,8 @@ class HdfsStore implements ObjectStore {
 
   async read(key: string, { start, end, version }: Parameters<ObjectStore["read"]>[1]): Promise<Uint8Array> {
     const query = { op: "OPEN", offset: String(start), length: String(end - start) };
-    // A read cannot request a version. But if the file has the version afterwards, it also had it during the
-    // read.
+    // HDFS cannot read a specific version, so check the version afterwards. If the file still has it, it also
+    // had it during the read.
     const bytes = await this.#ask("GET", key, query).finally(async () => {
       const file = await this.#fileAt(key);
       if (file === undefined) throw new ObjectMissing(key);
@@ -93,12 +93,13 @@ class HdfsStore implements ObjectStore {
     const isManifest = name === manifestName || name === pendingName;
     const hidden = hiddenPathOf({ key, id: isManifest ? `${name}-${randomUUID()}` : randomUUID() });
     await this.#create(hidden, bytes, { createparent: "true" });
-    // The creation may have been retried.
+    // Check again that the write is still wanted, because creating the hidden file may have taken retries.
     await beforeRetry?.().catch(async (error: unknown) => {
       await this.remove(hidden);
       throw error;
     });
-    // The hidden file is also missing if the rename was retried after a lost response.
+    // A missing hidden file may only mean that the rename was retried after a lost response, so check whether
+    // the target is there.
     if (!(await this.#rename(hidden, key, beforeRetry)) && (await this.#fileAt(key))?.bytes !== bytes.length)
       throw new Error(`/${key} was removed while it was written`);
     if (isManifest) await this.#removeUnfinished(folderOf(key), name);
@@ -113,7 +114,10 @@ class HdfsStore implements ObjectStore {
       if (pathSuffix.startsWith(`${unfinishedPrefix}${name}-`)) await this.remove(folder + pathSuffix);
   }
 
-  /** Only the creation is atomic: HDFS cannot make a rename depend on a version. */
+  /**
+   * Writes a file if it has the given version. This is atomic only when the file is created, because HDFS
+   * cannot make a rename depend on a version.
+   */
   async writeIf(key: string, bytes: Uint8Array, version: string | undefined): Promise<void> {
     if (version !== undefined) {
       if ((await this.#fileAt(key))?.version === version) await this.write(key, bytes);
@@ -126,7 +130,10 @@ class HdfsStore implements ObjectStore {
     await this.remove(hidden);
   }
 
-  /** Also removes Fanfold's hidden folders once they are empty. Other folders stay: they may have permissions and quotas. */
+  /**
+   * Removes a file, and Fanfold's hidden folders above it once they are empty. Other folders stay, because
+   * they may have permissions and quotas.
+   */
   async remove(key: string, beforeRetry?: () => Promise<void>): Promise<void> {
     try {
       await askHdfs(this.#nameNodes, { method: "DELETE", key, query: { op: "DELETE" }, beforeRetry });
@@ -145,7 +152,8 @@ class HdfsStore implements ObjectStore {
 
   async uploadPart(upload: Upload, number: number, bytes: Uint8Array): Promise<UploadedPart> {
     const folder = hiddenPathOf(upload);
-    // Fail now rather than in the commit, which would already have removed the earlier output.
+    // Check at the second part that HDFS can concatenate files in this folder. A failure in the commit would
+    // come after the earlier output was removed.
     if (
       number === 2 &&
       (folder.includes(",") || (await this.#get("GETFILESTATUS", folder))?.FileStatus.encBit)
@@ -164,8 +172,8 @@ class HdfsStore implements ObjectStore {
   }
 
   /**
-   * Each step is atomic and depends only on the folder's contents, so another worker can repeat or continue
-   * the work.
+   * Concatenates the parts and renames the result. Each step is atomic and depends only on the folder's
+   * contents, so another worker can repeat or continue the work.
    */
   async completeUpload(upload: Upload, parts: readonly UploadedPart[]): Promise<boolean> {
     const folder = hiddenPathOf(upload);

@@ -25,8 +25,8 @@ export async function inParallel<T, R>(
 }
 
 /**
- * Limits the items in memory. It is large enough that little time is lost waiting for the slowest item of a
- * batch.
+ * The number of items that are held in memory at once. It is large enough that little time is lost waiting
+ * for the slowest item of a batch.
  */
 const batchSize = 1024;
 

@@ -22,7 +22,8 @@ export async function storeOf(
   const { scheme, bucket, key } = objectPlaceOf(location);
   const definition = (await builtIn.get(scheme)?.()) ?? (await ownStore(scheme));
   if (definition !== undefined) return { store: definition.open(bucket), key: key.replace(/\/+$/, "") };
-  // The user's own store for http or https takes precedence, because it may predate the built-in one.
+  // Use the built-in web store only as a last resort. A user's own store for http or https may predate it,
+  // and takes precedence.
   if (isWebScheme(scheme))
     return { store: new (await import("./web-store.js")).WebStore(`${scheme}://${bucket}`), key };
   const message = `No store is registered for ${scheme}:// paths: set ${storesVariable} to its module on every machine that reads or writes the data.`;

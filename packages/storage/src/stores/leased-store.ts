@@ -7,11 +7,14 @@
  */
 import type { ObjectStore } from "./object-store.js";
 
-/** Shorter than the time that another worker and then another job need to publish. */
+/**
+ * How long a confirmed condition is trusted. This is shorter than the time in which another worker could
+ * finish the job and a later job could publish.
+ */
 const leaseMs = 500;
 /**
- * On a slow store publishing also takes longer, so a lease is extended by the duration of this many
- * confirmations.
+ * The lease is extended by this many times the duration of a check of the condition, because on a slow store
+ * publishing also takes longer.
  */
 const leaseAnswers = 4;
 
@@ -38,11 +41,14 @@ export async function whileTrue(
 function leaseCheck(holds: () => Promise<boolean>): () => Promise<void> {
   let last: { readonly askedMs: number; readonly answer: Promise<boolean> } | undefined;
   /**
-   * The durations of the last two confirmations. The shorter one is used, because the worker may have been
-   * frozen during the other.
+   * The durations of the last two checks of the condition. The shorter one is used, because the worker may
+   * have been frozen during the other.
    */
   let tookMs: readonly [number, number] = [0, 0];
-  /** Only one confirmation runs at a time, so that a freeze inflates only one duration. */
+  /**
+   * Set while the condition is being checked. Only one check runs at a time, so that a freeze inflates only
+   * one duration.
+   */
   let isAsking = false;
   // Uses the wall clock, because the monotonic clock stops while a machine is suspended.
   const ageOf = (askedMs: number): number => Math.abs(Date.now() - askedMs);
@@ -77,7 +83,8 @@ function checkedStore(store: ObjectStore, check: () => Promise<void>): ObjectSto
     dropUpload: (upload) => store.dropUpload(upload),
     write: (key, bytes) => check().then(() => store.write(key, bytes, check)),
     remove: (key) => check().then(() => store.remove(key, check)),
-    // A late retry is harmless, because a job's uploads are dropped when it ends.
+    // Retries of this request need no lease, because a job's uploads are dropped when it ends and can then no
+    // longer be completed.
     completeUpload: (upload, parts) => check().then(() => store.completeUpload(upload, parts)),
   };
 }

@@ -5,13 +5,14 @@ import { bufferOf, chunksOf, type InputStore, isMissing, isReplaced, ObjectMissi
 
 const triesMax = 3;
 
-/** Returns undefined if there is no manifest. */
+/** Reads the head of a manifest, which identifies its job; undefined if there is no manifest. */
 export async function manifestHeadAt(store: InputStore, key: string): Promise<ManifestHead | undefined> {
   for (let tries = 1; ; tries += 1) {
     try {
       return await readHead(store, key);
     } catch (error) {
-      // Another worker may publish between the two requests.
+      // Retry if the manifest was replaced or removed, because another worker may publish between the two
+      // requests.
       if (tries === triesMax || !(isMissing(error) || isReplaced(error))) throw error;
     }
   }

@@ -22,13 +22,13 @@ const pieceBytes = 8 * 1024 * 1024;
 const piecesAhead = 3;
 /** The minimum size of a request. It covers the beginning of a file with its first records. */
 const requestBytesLeast = 256 * 1024;
-/** Prefetched beyond the end of the range, to finish its last record. */
+/** The number of bytes that are prefetched beyond the end of the range, to finish its last record. */
 const overreadBytes = 64 * 1024;
 
 interface Piece {
   readonly start: number;
   readonly end: number;
-  /** Undefined until the response has arrived. */
+  /** The piece's bytes; undefined until the response has arrived. */
   bytes: Buffer | undefined;
   readonly arrives: Promise<unknown>;
 }
@@ -37,14 +37,14 @@ export class ObjectFile implements InputFile {
   readonly range: InputRange;
   readonly #store: Pick<InputStore, "read">;
   readonly #key: string;
-  /** The parts that are worth prefetching, in ascending order. */
+  /** The byte ranges of the file that are worth prefetching, in ascending order. */
   #spans: readonly ByteSpan[];
   #position: number;
   /** Where the last `read` ended. */
   #reached = -1;
   /** The prefetched pieces, in ascending order. */
   #ahead: Piece[] = [];
-  /** The piece of the latest random read. */
+  /** The bytes that were fetched for the latest random read. */
   #aside: Piece | undefined;
   #bytesRead = 0;
   #countedTo: number;
@@ -66,7 +66,8 @@ export class ObjectFile implements InputFile {
     this.#spans = joined(
       spans.filter(({ end }) => end <= this.range.fileBytes).sort((a, b) => a.start - b.start),
     );
-    // Otherwise the object is small, and all of it has been requested.
+    // Start prefetching, unless a random read has fetched from the start of the object. The object is then
+    // small, and all of it has been requested.
     if (this.#ahead.length === 0 && this.#aside?.start !== 0) this.#readAhead(0);
   }
 
@@ -84,7 +85,7 @@ export class ObjectFile implements InputFile {
     return bytes;
   }
 
-  /** An object cannot grow: a longer object is a new version. */
+  /** Always returns false, because an object cannot grow: a longer object is a new version. */
   hasGrown(): boolean {
     return false;
   }
@@ -119,8 +120,8 @@ export class ObjectFile implements InputFile {
   }
 
   /**
-   * Whether a read starts at the beginning of the range, or one character before it. Such a reader reads the
-   * whole range. Others, such as the Parquet reader, choose what they read.
+   * Whether the read position is at the start of the split's byte range, or one character before it. A reader
+   * that starts there reads the whole range. Others, such as the Parquet reader, choose what they read.
    */
   get #isAtStartOfPart(): boolean {
     const { start } = this.range;
@@ -170,7 +171,7 @@ export class ObjectFile implements InputFile {
 
 const widestCharacter = 4;
 
-/** Joins spans where the bytes between them cost less than another request. */
+/** Merges neighbouring byte ranges if reading the gap between them costs less than another request. */
 function joined(spans: readonly ByteSpan[]): ByteSpan[] {
   const all: { start: number; end: number }[] = [];
   for (const { start, end } of spans) {

@@ -41,7 +41,7 @@ export function objectPlaceOf(location: string): ObjectPlace {
   if (isWebScheme(scheme)) return webPlace(location);
   if (scheme === "hdfs") return hdfsPlace(nameNodesOf(bucket), key);
   if (scheme === "webhdfs") return hdfsPlace(bucket, key);
-  // The text may contain a secret, so the message leaves it out.
+  // The bucket name may contain a secret here, so the message leaves it out.
   if (/[@:]/.test(bucket))
     throw new FanfoldError(
       "USAGE",
@@ -57,8 +57,8 @@ export function isWebScheme(scheme: string): boolean {
 }
 
 /**
- * For a URL, the bucket is the host and port. The key is the rest, including the query and any trailing
- * slash.
+ * Parses an HTTP URL as a location. The bucket is the host and port. The key is the rest, including the query
+ * and any trailing slash.
  */
 function webPlace(location: string): ObjectPlace {
   const [, scheme = "", bucket = "", rest = ""] = /^(\w+):\/\/([^/?#]*)\/?([^#]*)/s.exec(location) ?? [];
@@ -72,7 +72,7 @@ function webPlace(location: string): ObjectPlace {
   return { scheme, bucket, key: rest };
 }
 
-/** For HDFS, the bucket is the list of NameNode addresses. */
+/** Parses an HDFS location. The bucket is the list of NameNode addresses. */
 function hdfsPlace(nameNodes: string, path: string): ObjectPlace {
   if (nameNodes.split(",").every((address) => /^[\w.-]+:\d+$/.test(address)))
     return { scheme: "webhdfs", bucket: nameNodes, key: posix.resolve("/", path).slice(1) };

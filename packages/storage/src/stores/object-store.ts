@@ -6,7 +6,7 @@
 export interface StoredObject {
   readonly key: string;
   readonly bytes: number;
-  /** Changes with the content, such as the ETag. */
+  /** A text that changes whenever the content does, such as the ETag. */
   readonly version: string;
   readonly modifiedMs: number;
 }
@@ -79,8 +79,8 @@ export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-// These errors are recognized by name, because a user's store may import them from another copy of this
-// package.
+// The errors below are recognized by name instead of `instanceof`, because a user's store may import them
+// from another copy of this package.
 
 /** A store's `read` throws this if the object does not exist. */
 export class ObjectMissing extends Error {

@@ -25,7 +25,7 @@ type AskForRole = (region: string) => Promise<Credentials | undefined>;
 const renewedBeforeMs = 5 * 60_000;
 const rolePauseMs = 5_000;
 /**
- * Files are read again after this time, because they do not say when their session token expires, and other
+ * How often credential files are read again. They do not say when their session token expires, and other
  * programs rewrite them.
  */
 const filePauseMs = 1_000;
@@ -86,7 +86,8 @@ export class S3AccessSource {
 
   async #ask(): Promise<S3Access> {
     const [found, last] = [this.#found ?? (await this.#find()), this.#access];
-    // The source may be briefly unavailable, or a file may be half written.
+    // If the renewal fails, keep the old credentials until they expire. The source may be briefly
+    // unavailable, or a file may be half written.
     const renewed = await found.renew().catch((error: unknown) => {
       if (last === undefined || Date.now() >= (last.expiresMs ?? Number.POSITIVE_INFINITY)) throw error;
     });

@@ -1,8 +1,8 @@
 /** An error response of S3, or a failure to reach it. It contains no signed data. */
 export class S3Error extends Error {
-  /** 0 if there was no response. */
+  /** The HTTP status; 0 if there was no response. */
   readonly status: number;
-  /** Such as `NoSuchBucket`, or `ECONNREFUSED`. */
+  /** The error code, such as `NoSuchBucket` or `ECONNREFUSED`. */
   readonly code: string;
   readonly endpoint: string;
 

@@ -37,8 +37,8 @@ export interface S3Answer {
 /** The number of tries that AWS recommends for 5xx responses. */
 const triesMax = 10;
 /**
- * Fewer tries if connections are refused or the name does not resolve. The endpoint is probably misspelt, and
- * the user is waiting for the error.
+ * The number of tries if connections are refused or the name does not resolve. It is lower, because the
+ * endpoint is probably misspelt and the user is waiting for the error.
  */
 const unreachableTriesMax = 4;
 const expiredTriesMax = 3;
@@ -68,7 +68,7 @@ export async function askS3(bucket: string, request: S3Request): Promise<S3Answe
       if (error instanceof FanfoldError) throw error;
       failure = unreached(error, placeOf(bucket, access).origin);
     }
-    // The credentials may be about to be renewed.
+    // Wait and retry if the credentials may have expired, because they may be about to be renewed.
     if (tries <= expiredTriesMax && mayHaveExpired(failure, access)) {
       await setTimeout(expiredWaitMs);
       continue;
@@ -79,10 +79,13 @@ export async function askS3(bucket: string, request: S3Request): Promise<S3Answe
   }
 }
 
-/** S3 sends status 200 before it has assembled an upload, and may report an error in the body afterwards. */
+/**
+ * Returns whether a response with status 200 reports a failure in its body. S3 sends that status before it
+ * has assembled an upload.
+ */
 function hasFailedLate({ hasResult }: S3Request, { body }: S3Answer): boolean {
   if (hasResult === undefined) return false;
-  // Services agree only on the suffix of the root element's name.
+  // Check only the suffix of the root element's name, because services differ in the rest.
   const root = /<(\w+)[\s>]/.exec(body.toString("latin1"))?.[1] ?? "";
   return !/(?:Result|Output|Response)$/.test(root) || !body.includes(`</${root}>`);
 }
@@ -98,7 +101,10 @@ function isUnreachable({ code }: S3Error): boolean {
   return ["ECONNREFUSED", "ENOTFOUND", "EHOSTUNREACH", "ENETUNREACH"].includes(code) || isUntrusted(code);
 }
 
-/** A response to `HEAD` has no error code, only a status. */
+/**
+ * Returns whether an error may be caused by expired temporary credentials. It cannot be certain, because a
+ * response to `HEAD` has only a status and no error code.
+ */
 function mayHaveExpired({ code }: S3Error, { sessionToken }: S3Access): boolean {
   return sessionToken !== undefined && ["ExpiredToken", "HTTP 400"].includes(code);
 }
@@ -130,7 +136,8 @@ function placeOf(
   const aws = `https://${awsService}.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
   const { protocol, host, pathname } = new URL(endpoint ?? aws);
   const path = pathname.replace(/\/$/, "");
-  // Certificates do not cover names with dots.
+  // By default, put a bucket name with dots into the path, because AWS's certificates do not cover such host
+  // names.
   const isVirtual =
     addressing === undefined ? endpoint === undefined && !bucket.includes(".") : addressing === "virtual";
   return isVirtual
@@ -138,7 +145,7 @@ function placeOf(
     : { origin: `${protocol}//${host}`, path: `${path}/${bucket}` };
 }
 
-/** S3 refuses these on any request that does not create an object. */
+/** The headers that S3 refuses on any request that does not create an object. */
 const creationHeader =
   /^(?:x-amz-(?:server-side-encryption(?!-customer)|storage-class|acl|grant-|tagging|meta-|object-lock-)|cache-control)/;
 
@@ -183,7 +190,7 @@ function askOnce(bucket: string, request: S3Request, access: S3Access): Promise<
     },
     access,
   );
-  // Not signed, because proxies and Google's service change it.
+  // `Accept-Encoding` is not signed, because proxies and Google Cloud Storage change it.
   const headers = { ...signed.headers, ...(acceptsGzip ? { "Accept-Encoding": "gzip" } : {}) };
   return new Promise((resolve, reject) => {
     const sent = openRequest(service, { method, path: signed.path ?? path, headers }, access);

@@ -29,7 +29,10 @@ export interface S3Settings {
 /** URLs of proxies by the protocol of the service, and the hosts that are reached directly. */
 export type Proxies = Readonly<Partial<Record<"http:" | "https:" | "except", string>>>;
 export type Variables = Readonly<Record<string, string | undefined>>;
-/** A setting that is indented below another has the name `outer.inner`. */
+/**
+ * The settings of an AWS profile, by name. A setting that is indented below another has the name
+ * `outer.inner`.
+ */
 export type Profile = Readonly<Record<string, string>>;
 
 /** @throws `USAGE` */
@@ -108,7 +111,8 @@ export async function profileOf(variables: Variables): Promise<Profile> {
     throw new FanfoldError("USAGE", `AWS_PROFILE names the profile ${name}, which ${folder} does not have.`);
   const profile = Object.assign({}, ...known) as Profile;
   if (!profile["services"]) return profile;
-  // A missing section is an error, because the requests would otherwise go to AWS.
+  // Fail if the profile's `services` section is missing, because the requests would otherwise go to AWS
+  // instead of the intended endpoint.
   const services = config.get(`services ${profile["services"]}`);
   if (services === undefined)
     throw new FanfoldError(

@@ -70,7 +70,7 @@ export class S3Store implements ObjectStore {
     try {
       const headers = { Range: `bytes=${start}-${end - 1}`, "If-Match": version };
       const { body, headers: answered } = await this.#asStored({ method: "GET", key, headers });
-      // Some services ignore `If-Match`.
+      // Compare the ETag here too, because some services ignore `If-Match`.
       if (answered.etag !== version) throw new ObjectReplaced(`${key} was replaced`);
       if (body.length === end - start) return body;
       throw new ObjectReplaced(`${key} was replaced`);
@@ -88,7 +88,7 @@ export class S3Store implements ObjectStore {
   }
 
   async writeIf(key: string, body: Buffer, version: string | undefined): Promise<void> {
-    // Some versions of Ceph match an ETag only without its quotes.
+    // Also try the ETag without its quotes, because some versions of Ceph match it only in that form.
     const conditions =
       version === undefined
         ? [{ "If-None-Match": "*" }]
@@ -123,7 +123,7 @@ export class S3Store implements ObjectStore {
         (await isObeyed({ "If-None-Match": "*" })) && (await isObeyed({ "If-Match": `"${"0".repeat(32)}"` }));
       return this.#obeysConditions;
     } finally {
-      // If this fails, the object is removed with the job's staging.
+      // Ignore a failure to remove the test object. It is removed later with the job's staging.
       await this.remove(key).catch(() => undefined);
     }
   }
@@ -189,7 +189,8 @@ export class S3Store implements ObjectStore {
     try {
       return (await this.#unlessMissing(request)) !== undefined;
     } catch (error) {
-      // Ceph reports an internal error for an upload that was dropped.
+      // Ceph reports an internal error for an upload that was dropped, so check whether the upload still has
+      // parts.
       const left = await this.partsOf(upload).catch(async (refusal: unknown) => {
         // The service answers 403 for a missing upload, as for a missing key. A successful listing shows that
         // the credentials are valid.
@@ -214,7 +215,10 @@ export class S3Store implements ObjectStore {
     throw new FanfoldError("INPUT_UNSUPPORTED", message, { details: { retry: "never" } });
   }
 
-  /** S3 answers 403 for a missing key unless the credentials may list the whole bucket. */
+  /**
+   * Sends `HEAD` for a key; undefined if the object does not exist. A 403 is checked with a listing, because
+   * S3 also answers 403 for a missing key unless the credentials may list the whole bucket.
+   */
   async #head(key: string): Promise<S3Answer | undefined> {
     for (let isRetry = false; ; isRetry = true) {
       try {
@@ -222,20 +226,21 @@ export class S3Store implements ObjectStore {
       } catch (error) {
         const isListed = isForbidden(error) ? await this.#isListed(key) : undefined;
         if (isListed === false) return undefined;
-        // A listed object may have appeared after the request.
+        // If the listing shows the key, retry once, because the object may have appeared after the `HEAD`
+        // request.
         if (isListed === undefined || isRetry) throw error;
       }
     }
   }
 
   /**
-   * Whether a listing shows the key; undefined if the credentials may not list it. If they are limited to the
-   * folder of that name, the key is not an object.
+   * Returns whether a listing shows the key; undefined if the credentials may not list it. If they may list
+   * only the folder `key/`, the key counts as not being an object.
    */
   async #isListed(key: string): Promise<boolean | undefined> {
     for (const prefix of [key, `${key}/`]) {
       try {
-        // A key sorts before all others that begin with it.
+        // One entry is enough, because a key sorts before all others that begin with it.
         for await (const [first] of new S3Store(this.#bucket, 1).list(prefix))
           if (first !== undefined) return first.key === key;
         return false;
@@ -246,11 +251,15 @@ export class S3Store implements ObjectStore {
     return undefined;
   }
 
-  /** R2 and Google's service decompress an object with `Content-Encoding: gzip` unless the request accepts that. */
+  /**
+   * Requests an object's bytes as they are stored. It accepts gzip, because R2 and Google Cloud Storage would
+   * otherwise decompress an object with `Content-Encoding: gzip`.
+   */
   async #asStored(request: S3Request): Promise<S3Answer> {
     const answer = await askS3(this.#bucket, { ...request, acceptsGzip: true });
     const { etag = "", "content-encoding": encoding, "content-length": length } = answer.headers;
-    // In that case a proxy has compressed an object that is stored uncompressed.
+    // A gzip response with a weak ETag or without a length means that a proxy has compressed an uncompressed
+    // object. Ask again without accepting gzip.
     const isRecoded = encoding === "gzip" && (etag.startsWith("W/") || length === undefined);
     return isRecoded ? askS3(this.#bucket, request) : answer;
   }

@@ -14,7 +14,7 @@ import { proxiesOf } from "./s3-settings.js";
 const redirectsMax = 10;
 const redirects: readonly number[] = [301, 302, 303, 307, 308];
 const transientStatuses: readonly number[] = [408, 425, 429, 500, 502, 503, 504];
-/** About ten seconds in all, unless the server asks for longer pauses. */
+/** The retries of a request. They take about ten seconds in all, unless the server asks for longer pauses. */
 const retries = { count: 6, firstMs: 200, maxMs: 30_000 } as const;
 
 class TransientStatus extends Error {
@@ -81,7 +81,7 @@ async function followed(first: string, given: OutgoingHttpHeaders): Promise<Inco
       { method: "GET", path: url.pathname + url.search, headers },
       proxies ? { proxies } : {},
     );
-    // A later failure also ends the response body, and is reported there.
+    // Ignore errors after the response has begun. They also end its body, and are reported there.
     sent.on("error", () => undefined).end();
     const [answer] = (await once(sent, "response")) as [IncomingMessage];
     const {
@@ -114,7 +114,10 @@ function refusal(path: string, reason: string): FanfoldError {
   });
 }
 
-/** Each line of the variable is an origin and a header: `https://data.example.com Authorization: Bearer …`. @throws `USAGE` */
+/**
+ * Returns the headers that `HTTP_INPUT_HEADERS` gives for a URL's origin. Each line of that variable is an
+ * origin and a header: `https://data.example.com Authorization: Bearer …`. @throws `USAGE`
+ */
 function headersFor({ origin }: URL): OutgoingHttpHeaders {
   const headers: OutgoingHttpHeaders = {};
   for (const [index, line] of (env[headersVariable] ?? "").split("\n").entries()) {

@@ -25,7 +25,7 @@ export class WebStore implements InputStore {
     yield [];
   }
 
-  /** Uses GET rather than HEAD, because a signed URL is valid for only one method. */
+  /** Looks a file up with GET rather than HEAD, because a signed URL is valid for only one method. */
   async find(key: string): Promise<StoredObject | undefined> {
     const url = `${this.#origin}/${key}`;
     try {
@@ -80,14 +80,17 @@ function downloadOnce(url: string): Promise<Download> {
   return running;
 }
 
-/** The version is compared here, because some servers ignore `If-Match`, and it never matches a weak ETag. */
+/**
+ * Returns the requested range from a response. It compares the version itself, because some servers ignore
+ * `If-Match`, and that header never matches a weak ETag.
+ */
 async function bytesFrom(
   answer: IncomingMessage,
   { start, end, version }: Parameters<InputStore["read"]>[1],
 ): Promise<Buffer> {
   if (answer.statusCode === 416 || versionOf(answer) !== version)
     throw new ObjectReplaced("it has another ETag");
-  // A cache may send the whole file until it has a copy.
+  // Accept a response with the whole file, because a caching proxy may send that until it has a copy.
   const first = answer.statusCode === 200 ? 0 : partOf(answer)?.start;
   if (first === undefined || first > start)
     throw new Error("the server sent another range than it was asked for");

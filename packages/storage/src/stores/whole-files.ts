@@ -7,7 +7,7 @@ import { isInStore } from "./object-place.js";
 import type { InputStore } from "./object-store.js";
 import { openFile } from "./open-file.js";
 
-/** By name: a function that returns the file as one range. */
+/** The files of a folder by name, each as a function that returns the file as one range. */
 export type FolderFiles = ReadonlyMap<string, () => Promise<InputRange>>;
 
 function whole(path: string, bytes: number, modifiedMs: number): InputRange {

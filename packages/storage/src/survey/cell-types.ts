@@ -99,7 +99,7 @@ export function dateTypeOf(texts: readonly string[], isDayFirst: boolean): TypeG
     if (digits > 0) return { type: digits > 9 ? "string" : digits > 6 ? "timestamp_ns" : "timestamp_us" };
     return { type: distinct.every((text) => /^[\d-]+$/.test(text)) ? "date" : "timestamp" };
   }
-  // Ids can look like dates without separators.
+  // Try no date patterns on texts of digits only, because ids can look like dates without separators.
   const patterns = /^\d+$/.test(distinct[0]!) ? [] : patternsFitting(...distinct);
   if (patterns.length === 0) return undefined;
   const [dateFormat, rival] = (

@@ -6,7 +6,10 @@ import { planSplits } from "../input/plan-splits.js";
 import { isInStore } from "../stores/object-place.js";
 import type { Table, TableInput } from "./table.js";
 
-/** The estimate stops after this many entries. It must be quick, because a worker lists the inputs again. */
+/**
+ * The number of folder entries after which the estimate of an input's size stops. It must be quick, because a
+ * worker lists the inputs again.
+ */
 const entriesMax = 2_000;
 /**
  * The assumed size of an input that has more entries, or that is in a store, which the client may be unable

@@ -3,7 +3,10 @@ import type { Split } from "@fanfold/job";
 import { tableOf } from "./known-tables.js";
 import type { SplitOptions, TableInput } from "./table.js";
 
-/** By input: the splits that are already known, because the job's code has listed them in another process. */
+/**
+ * The splits of each input that the job's own code has already listed in another process; `null` for the
+ * other inputs.
+ */
 export type KnownSplits = readonly (readonly Split[] | null)[];
 
 /**

@@ -5,7 +5,10 @@ import { SourceRecords, sourceFailed, withoutFunctions } from "../formats/own/so
 import { splitsMax } from "../input/plan-splits.js";
 import type { Table } from "./table.js";
 
-/** Splits are stored in the log, so a split must describe its records rather than contain them. */
+/**
+ * The maximum size of a custom split's data. Splits are stored in the log, so a split must describe its
+ * records rather than contain them.
+ */
 const splitDataBytesMax: number = 16 * 1024;
 
 export function sourceTable(source: SourceSpec): Table {

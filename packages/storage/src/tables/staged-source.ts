@@ -59,13 +59,13 @@ interface StagingJob extends Pick<SplitOptions, "splitBytes" | "keepsNumbers"> {
   readonly jobId: string;
   readonly sources: readonly TableInput[];
   readonly out: string | null;
-  /** The job ends with this process. */
+  /** Set if the job ends with this process. */
   readonly isAlone?: boolean | undefined;
   /** Set for an incremental job. The file has a new name in every run, so its splits get the hash of its bytes. */
   readonly cache?: unknown;
 }
 
-/** By input: the path to which its source must write its file, or `null`. */
+/** For each input, the path to which its source must write its file, or `null`. */
 export type SourceFiles = readonly (string | null)[];
 
 /** Calls `open`, which runs the job's code, and adds the splits of the files that it has written. */

@@ -11,7 +11,8 @@ export function taskPorts({ program, params, skipBadRecords = 0 }: AttemptOption
   const { reader, scan } = program.kind === "map" ? program : { ...textLines(), scan: {} };
   const sinks = createSinkFactory();
   const skipsMalformed = skipBadRecords > 0;
-  // With `--skip-bad-records`, no data is skipped, because all bad records must be counted and saved.
+  // With `--skip-bad-records`, do not pass the filter to the reader, because all bad records must be read,
+  // counted and saved.
   const request = { ...scan, ...(skipsMalformed && { where: undefined }), skipsMalformed, params };
   return {
     source: createRecordSource(reader, request),

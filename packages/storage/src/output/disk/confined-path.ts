@@ -37,10 +37,11 @@ export function isConfined(root: string, path: string): boolean {
  */
 function real(path: string): string | undefined {
   try {
-    // This is one call to the system library, whereas plain `realpathSync` examines each folder of the path.
+    // The native variant makes one call to the system library, whereas plain `realpathSync` examines each
+    // folder of the path.
     return realpathSync.native(path);
   } catch (error) {
-    // Writing to a broken link would create the file at the link's target.
+    // A broken link has no safe resolution, because writing to it would create the file at the link's target.
     if (osCodeOf(error) !== "ENOENT" || isLink(path)) return undefined;
     const parent = real(dirname(path));
     return parent === undefined ? undefined : join(parent, basename(path));

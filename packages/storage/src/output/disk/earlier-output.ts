@@ -16,15 +16,15 @@ import { unlistedEntries } from "./unlisted-entries.js";
 export const namedMax = 3;
 /** The prefix of the folders that jobs keep inside an output folder while they fill it. */
 export const insidePrefix = ".fanfold-";
-/** Held by the job that changes the output in place; see `output-lock.ts`. */
+/** The name of the lock that a job holds while it changes the output in place; see `output-lock.ts`. */
 export const lockName: string = `${insidePrefix}lock`;
 /** The suffix of a staging folder that is being removed. */
 export const discardedSuffix = ".discarded";
 /** The names that the prepared folder has in each phase of filling an output; see `filled-folder.ts`. */
 export const fillingPhases = ["publish", "clearing", "moving", "stopped", "undone", "restoring"] as const;
-/** The subfolder of the prepared folder that receives the old output. */
+/** The subfolder of the prepared folder into which the old output is moved first. */
 export const asideName = ".replaced";
-/** The subfolder to which the old output moves before the new files are moved in. */
+/** The subfolder to which the old output moves on, just before the new files enter the output folder. */
 export const retiredName = ".retired";
 /** Files that file managers and network file systems leave in folders. They may be deleted. */
 const litter = /^(\.DS_Store|Thumbs\.db|desktop\.ini|\.nfs[0-9a-f]+)$/;
@@ -32,7 +32,7 @@ const litter = /^(\.DS_Store|Thumbs\.db|desktop\.ini|\.nfs[0-9a-f]+)$/;
 /** Whether an entry counts as content of the folder, unlike Fanfold's staging and the system's files. */
 export function isShown(out: string, name: string): boolean {
   if (name.startsWith(insidePrefix) || litter.test(name)) return false;
-  // Many file systems create this folder in their root.
+  // Ignore `lost+found` in the root of a file system, because many file systems create it there.
   return name !== "lost+found" || !isFileSystemRoot(out);
 }
 
@@ -114,7 +114,7 @@ function* namesIfAny(manifest: string): Generator<string, undefined> {
     for (const part of manifestParts(manifest)) yield* [...namesOf([part]), ...(part.replaces ?? [])];
     yield* [manifestName, pendingName];
   } catch {
-    // The manifest is missing or damaged, so it is not counted as Fanfold's file either.
+    // Skip a missing or damaged manifest. It is then not counted as a file of Fanfold's either.
   }
 }
 

@@ -51,11 +51,12 @@ const manifestNames = [manifestName, pendingName];
 
 interface Filling extends TargetOptions {
   readonly out: string;
-  /** A folder inside `out`. */
+  /** The job's staging folder, which is inside `out`. */
   readonly staging: string;
   readonly jobId: string;
   /**
-   * Whether this is an additional folder of the job, which gets its `_SUCCESS` only after the main folder.
+   * Whether `out` is one of the job's additional output folders, which get their `_SUCCESS` only after the
+   * main folder.
    */
   readonly isFurther: boolean;
   readonly afterStep: (step: string) => void;
@@ -84,13 +85,14 @@ export async function fillFolder(filling: Filling): Promise<void> {
   await inTurns(retireOldFiles(moving));
   for await (const { name } of paced(entriesToTake(moving))) {
     if (ownNames.includes(name)) continue;
-    // Both can exist only if another program has written the one in the output folder.
+    // If a file is both in the output folder and still waiting to be moved, another program has written the
+    // one in the output folder.
     if (existsSync(join(out, name)) && existsSync(join(moving, name))) throw holdsForeignFiles(out, [name]);
     renameIfAny(join(moving, name), join(out, name));
     afterStep(`move in ${name}`);
   }
-  // Another worker has either finished, or undone the job and taken the files that seemed to be moved
-  // already.
+  // If the `moving` folder is gone, another worker has either finished the job or undone it. In the second
+  // case, the files that seemed to be moved already were taken back.
   if (!existsSync(moving)) return checkNotUndone(filling);
   await syncFolderIfAny(out);
   if (!isFurther) await settlePending(out, jobId);
@@ -98,7 +100,8 @@ export async function fillFolder(filling: Filling): Promise<void> {
 }
 
 /**
- * The folder's existence proves nothing, because a delayed worker that is still preparing creates it again.
+ * Returns whether the `publish` folder is complete, which its manifest shows. The folder's existence proves
+ * nothing, because a delayed worker that is still preparing creates it again.
  */
 function isPrepared(publish: string): boolean {
   return existsSync(join(publish, pendingName));
@@ -114,12 +117,13 @@ function* moveManifestAside({ out, jobId, force, afterStep }: Filling, publish: 
   try {
     yield* checkReplaceable(out, { force });
   } catch (error) {
-    // Otherwise another worker is ahead, and the check has found its files.
+    // Ignore the error if the prepared folder is gone: another worker is ahead, and the check has found the
+    // files that it moved in.
     if (isPrepared(publish)) throw error;
   }
   if (!isPrepared(publish)) return;
   yield* undoOthers(out, jobId);
-  // Created now, so that the old output can be restored even if the disk fills up.
+  // Create the subfolders now, so that the old output can be restored even if the disk fills up.
   for (const name of ownNames) makeIfParent(join(publish, name));
   afterStep("check the folder");
   if (!isPrepared(publish)) return;
@@ -139,7 +143,7 @@ function* moveFilesAside({ out, afterStep }: Filling, clearing: string): Steps {
     afterStep(`move ${name} aside`);
     yield;
   }
-  // If there are obstacles, the job fails and everything is restored.
+  // If users' files conflict with the new output, fail the job. The old output is then restored.
   const foreign = yield* obstaclesIn(aside, clearing);
   if (foreign.length > 0) throw holdsForeignFiles(out, foreign.slice(0, namedMax));
 }
@@ -162,7 +166,8 @@ function* retireOldFiles(moving: string): Steps {
 }
 
 /**
- * Restores the files that dead jobs have moved aside. Until then, the owner of a file cannot be determined.
+ * Restores the files that dead jobs have moved aside in this folder. Until that is done, it is impossible to
+ * tell which files Fanfold wrote.
  */
 function* undoOthers(out: string, jobId: string): Steps {
   for (const name of yield* stagingInside(out)) {
@@ -190,8 +195,8 @@ export function* undoFilling(out: string, staging: string, jobId: string): Steps
   const [undone, restoring] = [join(staging, "undone"), join(staging, "restoring")];
   if (isComplete(out, jobId)) return yield* returnKeptFiles(retiredFolderOf(staging), out);
   if (!hasBegun(staging)) return;
-  // This has its own name, because a delayed worker that is still preparing may create `publish` again next
-  // to a later phase.
+  // Rename `publish` to a name that no later phase uses, because a delayed worker that is still preparing may
+  // create `publish` again next to the folder of a later phase.
   const stopped = join(staging, "stopped");
   if (!existsSync(stopped)) renameIfAny(join(staging, "publish"), stopped);
   yield* restoreOldFiles(out, stopped);
@@ -202,7 +207,7 @@ export function* undoFilling(out: string, staging: string, jobId: string): Steps
       if (existsSync(undone) || renameIfAny(join(staging, phase), undone)) break;
     if (manifestHead(out, pendingName)?.jobId === jobId)
       renameIfAny(join(out, pendingName), join(undone, pendingName));
-    // The worker that fills the folder has finished first.
+    // There is nothing to undo if the worker that fills the folder has finished first.
     if (isComplete(out, jobId)) return;
     yield* takeBack(out, undone);
     renameIfAny(undone, restoring);

@@ -113,7 +113,8 @@ function renameUnlessTaken(from: string, to: string): void {
   try {
     renameSync(from, to);
   } catch (error) {
-    // Windows reports EPERM.
+    // Ignore the failure if another job holds the lock. Windows reports that as EPERM, so check whether the
+    // lock exists too.
     if (!["ENOTEMPTY", "EEXIST"].includes(osCodeOf(error) ?? "") && !existsSync(to)) throw error;
   }
 }

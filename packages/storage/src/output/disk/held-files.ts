@@ -12,7 +12,9 @@ import type { PublishRequest, WinningFile } from "../publish-request.js";
 import { publishedName, recordsFileOf, winnersOf } from "../published-names.js";
 import { moveFile } from "./moved-file.js";
 
-/** The prefix of such a file's path in a task's result, and of its name in the job's list. */
+/**
+ * The prefix that marks a file kept on its worker, both in a task's result and in the job's list of files.
+ */
 export const heldPrefix = "held:";
 
 export function isHeld({ path }: Pick<WinningFile, "path">): boolean {

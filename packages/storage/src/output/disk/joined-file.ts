@@ -21,7 +21,8 @@ export async function joinFiles(parts: readonly WinningFile[], to: string, parti
   try {
     const joining = missing === undefined ? writeJoined(parts, to, partial) : hashOf(to);
     const sha256 = await joining.catch((error: unknown) => {
-      // Another worker has finished meanwhile.
+      // Another worker may have joined the parts and removed them meanwhile. Its result is accepted if it has
+      // the right size.
       if (osCodeOf(error) !== "ENOENT" || sizeIfAny(to) !== bytes) throw error;
       return hashOf(to);
     });

@@ -40,12 +40,15 @@ export function* obstaclesIn(folder: string, prepared: string): Steps<string[]> 
   return added.filter((name) => isLikeOutput(name) || exists(join(prepared, withoutSlash(name))));
 }
 
-/** Moves the added entries of the old output in `aside` into the published one. Idempotent, and several workers may do it at once. */
+/**
+ * Moves the files that users had added to the old output, now in `aside`, into the newly published one.
+ * Idempotent, and several workers may do it at once.
+ */
 export function* returnKeptFiles(aside: string, out: string): Steps {
   if (manifestIfAny(aside) === undefined) return;
   const added = yield* addedEntries(aside);
-  // Another worker has done this and is removing the old output. Without the manifest, all its files would
-  // look like added ones.
+  // Stop if the old manifest is gone: another worker has finished and is removing the old output. Without the
+  // manifest, all its files would look like users' files.
   if (manifestIfAny(aside) === undefined) return;
   for (const name of added.map(withoutSlash)) {
     if (isLikeOutput(name) || exists(join(out, name))) continue;

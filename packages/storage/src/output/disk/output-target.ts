@@ -23,7 +23,7 @@ import { blockedError, existingFolder } from "./made-folders.js";
 import { sizeIfAny } from "./moved-file.js";
 
 export interface TargetOptions {
-  /** An earlier output will be replaced when the new one is published. */
+  /** Whether an earlier output may be replaced when the new one is published. */
   readonly force: boolean;
 }
 
@@ -43,7 +43,10 @@ export function* checkTarget(out: string, options: TargetOptions): Steps {
   }
 }
 
-/** Writes a real file, because permissions alone prove nothing, and a full disk still accepts new folders. */
+/**
+ * Tests whether a folder is writable by writing a real file. Permissions alone prove nothing, and a full disk
+ * still accepts new folders.
+ */
 function tryToWrite(folder: string): void {
   const probe = mkdtempSync(join(folder, `${insidePrefix}check-`));
   const file = join(probe, "file");
@@ -63,7 +66,8 @@ function tryToWrite(folder: string): void {
  */
 export function* checkReplaceable(out: string, { force }: TargetOptions): Steps {
   if (targetStats(out) === undefined) return;
-  // The refusal is certain, and a search of many files would only delay it.
+  // Without `force`, a large manifest already shows that the output exists. Fail at once, because searching
+  // its many files would only delay the error.
   if (!force && (sizeIfAny(join(out, manifestName)) ?? 0) > manifestChunkBytes) throw outputExists(out);
   const foreign = yield* foreignFiles(out);
   if (foreign.length > 0) {
@@ -94,7 +98,7 @@ export function isFixedInPlace(out: string): boolean {
     mkdirSync(entry);
     renameSync(out, probe);
   } catch (error) {
-    // Not recursive, so that no user file can ever be deleted here.
+    // Remove the probe folders non-recursively, so that no user file can ever be deleted here.
     rmdirSync(entry);
     rmdirSync(probe);
     const osCode = osCodeOf(error);

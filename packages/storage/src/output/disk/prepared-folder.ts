@@ -30,7 +30,7 @@ import { isInside, stagingDirOf } from "./staging.js";
 import { syncFolderIfAny } from "./sync-folder.js";
 import { newFolders, unlistedEntries, withFolders } from "./unlisted-entries.js";
 
-/** Folders that are synced together share a flush of the disk. */
+/** The number of folders that are synced concurrently. Concurrent syncs share one flush of the disk. */
 const syncsAtATime = 8;
 
 export class PreparedFolder {
@@ -42,7 +42,10 @@ export class PreparedFolder {
   readonly #source: string;
   readonly #partial: string;
   readonly #manifestName: string;
-  /** It creates no parents: if the staging folder is gone, the job has ended and must not recreate it. */
+  /**
+   * Creates subfolders, but never their missing parents: if the staging folder is gone, the job has ended and
+   * must not recreate it.
+   */
   readonly #folders = new ExactFolders();
 
   /** `folder` is inside the job's staging folder. */
@@ -54,12 +57,12 @@ export class PreparedFolder {
     this.#staging = dirname(folder);
     this.#source = main === undefined || isInStore(main) ? this.#staging : stagingDirOf(main, jobId);
     this.#partial = join(this.#staging, `partial-${randomUUID()}`);
-    // The manifest is named `_PENDING` until the output is committed: in an additional folder until the main
-    // one is published, and in a folder that is filled in place until all files are there.
+    // Name the manifest `_PENDING` if the folder appears before the output is committed. That is the case for
+    // a job's additional folder, which waits for the main one, and for a folder that is filled file by file.
     this.#manifestName = main === undefined && !isInside(out, this.#staging) ? manifestName : pendingName;
   }
 
-  /** Idempotent. */
+  /** Moves the winning attempts' files into the folder, and writes its manifest. Idempotent. */
   async fill(): Promise<ShortManifest> {
     this.#folders.make(this.#folder);
     this.#afterStep("make folder");
@@ -114,7 +117,10 @@ export class PreparedFolder {
     this.#afterStep(`place ${relative(this.#folder, to)}`);
   }
 
-  /** Only files that the job's own tasks have staged are published. */
+  /**
+   * Returns the file after checking that it is inside the job's staging folder, so that only files of the
+   * job's own tasks are published.
+   */
   #checked(winner: WinningFile): WinningFile {
     const way = relative(this.#source, winner.path);
     if (way === "" || way.startsWith("..") || winner.path.includes("\0")) {
@@ -145,8 +151,8 @@ export class PreparedFolder {
   }
 
   /**
-   * On a disk that changes names or treats two names as one, a listed file looks like a stray and gets
-   * removed.
+   * Checks that all files of the manifest still exist. A disk that changes names, or treats two names as one,
+   * makes a listed file look unlisted, so that it gets removed.
    */
   async #checkAllThere(manifest: string): Promise<void> {
     for await (const name of paced(namesOf(manifestParts(manifest)))) {

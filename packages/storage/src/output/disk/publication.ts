@@ -42,7 +42,7 @@ export class Publication {
   readonly #afterStep: AfterStep;
   readonly #staging: string;
   readonly #folder: string;
-  /** The target cannot be replaced by a rename. */
+  /** Set if a rename cannot replace the output folder, so that it is filled file by file. */
   readonly #isInPlace: boolean;
 
   constructor(request: PublishRequest, afterStep: AfterStep) {
@@ -65,7 +65,8 @@ export class Publication {
   async #warnOfReplacement(): Promise<void> {
     const { out, warn } = this.#request;
     if (warn === undefined) return;
-    // Another worker may move either folder meanwhile. In that case it has already given the warnings.
+    // Ignore errors, because another worker may move the old or the new output meanwhile. That worker has
+    // already given the warnings.
     const warnings = await inTurns(replacementWarnings(out, this.#folder)).catch(() => []);
     if (this.#isPrepared() && !this.#isPublished()) for (const message of warnings) warn(message);
   }
@@ -89,11 +90,12 @@ export class Publication {
     if (published === undefined || !isSettled) fail(out, force);
     for (const aside of this.#isInPlace ? [retiredFolderOf(this.#staging)] : closeGates(this.#staging))
       await inTurns(returnKeptFiles(aside, out));
-    // The new name tells a later job to remove the rest if this one is killed.
+    // Rename the staging folder before removing it. If this process is killed, the new name tells a later job
+    // to remove the rest.
     takeAway(this.#staging, this.#staging + discardedSuffix);
     for (const folder of [this.#staging, this.#staging + discardedSuffix]) {
       await inTurns(valueFolderRemoval(folder));
-      // Asynchronous, because an earlier output may have large files.
+      // Remove the folder asynchronously, because it may hold an earlier output with large files.
       await rm(folder, wholeTree);
     }
     this.#afterStep("remove staging");
@@ -112,19 +114,20 @@ export class Publication {
   }
 
   /**
-   * The folder's existence proves nothing, because a delayed worker that is still preparing creates it again.
+   * Returns whether the prepared folder is complete, which its manifest shows. The folder's existence proves
+   * nothing, because a delayed worker that is still preparing creates it again.
    */
   #isPrepared(): boolean {
     return manifestIfAny(this.#folder) !== undefined;
   }
 
-  /** The output folder must be published by this job, unused, or replaceable. */
+  /** Checks that the output folder is unused, may be replaced, or was already published by this job. */
   async #checkTarget(): Promise<void> {
     if (this.#isPublished()) return;
     try {
       await inTurns(checkReplaceable(this.#request.out, this.#request));
     } catch (error) {
-      // Another worker may have published during the check.
+      // Ignore the error if another worker has published this job during the check.
       if (!this.#isPublished()) throw error;
     }
   }
@@ -150,12 +153,13 @@ export class Publication {
     if (stats === undefined || gate === undefined) return;
     const [first] = entriesIn(out);
     const isTaken = !force && holdsOutput(out);
-    // The prepared folder has already been published. So the folder seen above is newer, and this job must
-    // not replace it.
+    // If the prepared folder is gone or published, another worker has committed. The existing output is then
+    // the new one or a later job's, and must not be replaced.
     if (!this.#isPrepared() || this.#isPublished()) return;
     // Keep the permissions that the user has given the existing folder.
     unlessGone(() => chmodSync(this.#folder, stats.mode & 0o7777));
-    // The rename replaces an empty folder, and fails if it is not empty any more.
+    // An empty output folder need not be moved aside. The final rename replaces it, and fails if it is no
+    // longer empty.
     if (first === undefined) return;
     if (isTaken) throw outputExists(out);
     renameIfAny(out, gate);
@@ -163,8 +167,9 @@ export class Publication {
   }
 
   /**
-   * Only after the move can no more files be added to the old output by its name. Every worker checks,
-   * because the one that moved it may have died.
+   * Checks the old output for users' files that conflict with the new one, and moves it back if there are
+   * any. This runs after the output was moved aside, when nobody can add files by its old path. Every worker
+   * checks, because the one that moved it may have died.
    */
   async #checkAside(): Promise<void> {
     const { out } = this.#request;

@@ -2,7 +2,7 @@
 import { mkdirSync, renameSync, rmdirSync } from "node:fs";
 import { osCodeOf } from "../../os-error.js";
 
-/** Returns `undefined` if a path that `act` needs is gone. */
+/** Runs `act` and returns its result; `undefined` if a path that it needs is gone. */
 export function unlessGone<T>(act: () => T): T | undefined {
   try {
     return act();
@@ -31,7 +31,7 @@ export function makeIfParent(folder: string): void {
   }
 }
 
-/** Returns false if `from` is gone, because another worker has renamed it first. */
+/** Renames a path. Returns false if `from` is gone, because another worker has renamed it first. */
 export function renameIfAny(from: string, to: string): boolean {
   try {
     renameSync(from, to);

@@ -15,17 +15,24 @@ const replacedPrefix = "replaced-";
 const gatePrefix: string = `${replacedPrefix}via-`;
 const nameInGate = "output";
 
-/** Returns the path to move the output to; `undefined` if the staging folder is gone. */
+/**
+ * Creates this worker's private folder (its *gate*), and returns the path in it to which the old output is
+ * moved; `undefined` if the staging folder is gone.
+ */
 export function openGate(staging: string): string | undefined {
   return unlessGone(() => join(mkdtempSync(join(staging, gatePrefix)), nameInGate));
 }
 
-/** Closes all gates, and returns the outputs that were moved aside, oldest first. */
+/**
+ * Removes the private folders of all workers, so that none can move an output aside any more. Returns the
+ * outputs that were moved aside, oldest first.
+ */
 export function closeGates(staging: string): string[] {
   for (const name of namesIn(staging).filter((each) => each.startsWith(gatePrefix))) {
     const gate = join(staging, name);
     if (removeIfEmpty(gate)) continue;
-    // A gate is used only once, so nothing can arrive after its current content.
+    // Each worker's folder is used only once, so nothing can arrive in it after this output has been taken
+    // out.
     const next = `${replacedPrefix}${String(replacedIn(staging).length).padStart(5, "0")}`;
     renameIfAny(join(gate, nameInGate), join(staging, next));
     removeIfEmpty(gate);

@@ -26,15 +26,22 @@ export async function hasStagingMark(out: string, jobId: string, mark: string): 
       () => false,
     );
   if (await look()) return true;
-  // A network file system caches that a name was missing until its folder is read again.
+  // Read the parent folders and look again, because a network file system remembers that a name was missing
+  // until its folder is read.
   for (const folder of [...parentsOf(out).reverse(), out]) await readdir(folder).catch(() => undefined);
   return await look();
 }
 
-/** Inputs ignore these files, because their names begin with a dot. */
+/**
+ * The prefix of the marker files of `fanfold cluster check`. Inputs ignore them, because their names begin
+ * with a dot.
+ */
 const probePrefix = ".storage-check-";
 
-/** Returns undefined for a location in a store, which is the same for all workers. */
+/**
+ * Returns the marker files of one check at a location; undefined for a location in a store, which is the same
+ * for all workers.
+ */
 export function probeMarksAt(location: string, probe: string): ProbeMarks | undefined {
   return isInStore(location) ? undefined : new ProbeMarks(location, probe);
 }

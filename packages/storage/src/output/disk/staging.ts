@@ -80,7 +80,8 @@ export function prepareStaging(out: string, jobId: string): string {
   const isInPlace = !existsSync(known) && isFixedInPlace(out);
   const staging = isInPlace ? join(out, `${insidePrefix}${jobId}`) : known;
   makeFolders(join(staging, "attempts"));
-  // Fail now rather than at the end if the name is too long, or has characters that the file system refuses.
+  // Look the output up now, so that a name which is too long, or has characters that the file system refuses,
+  // fails before the job runs.
   targetStats(out);
   return staging;
 }
@@ -117,7 +118,8 @@ export function prepareAttemptOutputDir(
  * @throws `OUTPUT_UNWRITABLE`
  */
 export function discardStaging(out: string, jobId: string): void {
-  // An exiting process has no time for requests to a store. Unfinished uploads are invisible, and docs/s3.md says how to expire them.
+  // Skip outputs in a store, because an exiting process has no time for requests. Unfinished uploads are
+  // invisible, and docs/s3.md says how to expire them.
   if (!isInStore(out)) atOnce(stagingRemoval(out, jobId));
 }
 
@@ -127,7 +129,8 @@ export function* stagingRemoval(out: string, jobId: string): Steps {
   try {
     yield* restoreOutput(out, staging, jobId);
     takeAway(staging, staging + discardedSuffix);
-    // `stagingDirOf` no longer finds a staging folder inside the output after it has been renamed.
+    // Compute the path inside the output too, because `stagingDirOf` no longer finds a staging folder there
+    // once it has been renamed.
     const inside = join(out, `${insidePrefix}${jobId}`);
     for (const folder of [staging, staging + discardedSuffix, inside + discardedSuffix])
       if (existsSync(folder)) yield* treeRemoval(folder);
@@ -141,13 +144,13 @@ export function takeAway(folder: string, to: string): void {
   try {
     renameSync(folder, to);
   } catch {
-    // The folder is already gone, or the disk is too full for a new name. In that case it is removed in
-    // place.
+    // Ignore the error: the folder is already gone, or the disk is too full for a new name. The caller then
+    // removes it under its old name.
   }
 }
 
 function* restoreOutput(out: string, staging: string, jobId: string): Steps {
-  // This comes first, so that no worker can start a commit during the removal.
+  // Rename the prepared folder first, so that no worker can start a commit during the removal.
   takeAway(join(staging, "publish"), join(staging, "stopped"));
   if (isInside(out, staging)) yield* undoFilling(out, staging, jobId);
   else {

@@ -14,10 +14,10 @@ export interface CachedStep {
   readonly folder: string;
   readonly step: string;
   readonly version: string;
-  /** A row for which the step was called twice counts twice. */
+  /** The number of stored results. A row for which the step was called twice counts twice. */
   readonly results: number;
   readonly bytes: number;
-  /** The creation time of its newest journal, in milliseconds since 1970. */
+  /** The creation time of the step's newest journal, in milliseconds since 1970. */
   readonly writtenMs: number;
 }
 

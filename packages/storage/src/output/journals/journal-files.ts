@@ -113,7 +113,9 @@ class JournalFile implements JournalWriter {
   }
 }
 
-/** Returns undefined if the file is missing, because a cache may be pruned at any time. */
+/**
+ * Returns the result of a read; undefined if the file is missing, because a cache may be pruned at any time.
+ */
 async function unlessGone<T>(dir: string, reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;

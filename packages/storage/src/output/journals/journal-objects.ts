@@ -11,7 +11,7 @@ import { journalError } from "./journal-files.js";
 
 const pieceBytes: number = 1024 * 1024;
 const uploadMs = 500;
-/** New calls wait while unsaved results are older or larger than this. */
+/** New calls of the async step wait while its unsaved results are older or larger than this. */
 const backlog = { ms: 1_000, bytes: 8 * pieceBytes } as const;
 
 export function journalsInStore(location: string): JournalFolder {
@@ -59,7 +59,8 @@ function offsetOf({ key }: StoredObject): number {
 }
 
 /**
- * The writer may have replaced the piece since it was listed, with a longer one that has the same beginning.
+ * Reads one object of a journal. The writer may have replaced it since it was listed, with a longer one that
+ * has the same beginning.
  */
 async function readPiece(store: ObjectStore, listed: StoredObject, bytesMax: number): Promise<Uint8Array> {
   for (

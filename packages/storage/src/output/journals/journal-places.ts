@@ -27,7 +27,7 @@ export function cacheFolder(cacheDir: string, name: string): JournalFolder {
 }
 
 export interface JournalPlaces extends Pick<Journals, "jobId" | "attempt" | "winner"> {
-  /** Temporary journals are staged with this output, and removed with its staging. */
+  /** The job's output. Temporary journals are kept in its staging area, and removed with it. */
   readonly out: string | null;
   /** The folder for temporary journals if the job has no output. */
   readonly localDir: string;

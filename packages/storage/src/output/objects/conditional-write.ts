@@ -20,16 +20,16 @@ const backoff: Backoff = { firstMs: 100, maxMs: 2_000 };
 export interface ConditionalWrite {
   readonly key: string;
   readonly bytes: Buffer;
-  /** Undefined if the object must not exist. */
+  /** The version that the object must have; undefined if it must not exist. */
   readonly version: string | undefined;
   /** The key prefix under which a temporary object may be written. */
   readonly scratchPrefix: string;
   /**
-   * Workers of the same job do not wait for each other, so that one can take over from another that is
-   * frozen.
+   * The job that writes. Workers of the same job do not wait for each other's claims, so that one can take
+   * over from another that is frozen.
    */
   readonly jobId: string;
-  /** The claims of a job that is no longer running are removed. */
+  /** Returns whether a job is still running. The claims of one that is not are removed. */
   isRunning(jobId: string): Promise<boolean>;
 }
 
@@ -43,15 +43,15 @@ export async function obeysConditions(store: ProbedStore, scratchKey: string): P
   return store.writeIf !== undefined && (await store.obeysConditions?.(scratchKey)) !== false;
 }
 
-/** Does nothing if the object has another version. */
+/** Writes an object, unless its current version differs from the expected one. */
 export async function writeConditionally(store: ProbedStore, write: ConditionalWrite): Promise<void> {
   const { key, bytes, version, scratchPrefix } = write;
   if (await obeysConditions(store, scratchPrefix + randomUUID()))
     return await store.writeIf!(key, bytes, version);
   const isExpected = async (): Promise<boolean> => (await store.find(key))?.version === version;
   /**
-   * By claim: how long this writer has waited for it. Unlike the clock, this does not advance while the
-   * process is frozen.
+   * How long this writer has waited for each claim of another job. Unlike the clock, this does not advance
+   * while the process is frozen.
    */
   let waitedMs = new Map<string, number>();
   for (let tries = 0; await isExpected(); tries += 1) {

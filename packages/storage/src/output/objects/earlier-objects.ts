@@ -22,8 +22,8 @@ import { below } from "./object-staging.js";
 export async function checkObjects(out: string, options: TargetOptions): Promise<void> {
   const { store, key } = await outputStoreOf(out);
   try {
-    // A later job that reads this name would get that object instead of the output. An empty object is only a
-    // folder marker.
+    // Refuse an object with the output's own key, because a later job would read that object instead of the
+    // output. An empty object is only a folder marker.
     if (key !== "" && ((await store.find(key))?.bytes ?? 0) > 0) {
       const message = `${out} is an object, but the output must be a folder; remove it, or choose another name`;
       throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
@@ -73,7 +73,8 @@ export async function* replacedNames(
   try {
     for (const name of [manifestName, pendingName]) names.addKnown(name);
     for await (const { name } of files) names.addKnown(name);
-    // A store may resolve `..` in a key, and a manifest may have been edited.
+    // Skip names with `..`, because a manifest may have been edited, and a store may resolve them to keys
+    // outside the output.
     for await (const name of earlierNames(store, key))
       if (!/(^|\/)\.\.(\/|$)/.test(name)) names.addFound(name);
     yield* paced(names.unknown());

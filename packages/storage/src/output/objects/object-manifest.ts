@@ -39,7 +39,8 @@ export async function writeText(
     }
     parts.push(await store.uploadPart(upload, parts.length + 1, bytes));
   }
-  // False may mean that the upload was completed, but the response was lost.
+  // `completeUpload` also returns false if an earlier try succeeded but its response was lost, so check
+  // whether the object is there.
   if (await store.completeUpload(upload!, parts)) return;
   if ((await store.find(key))?.owner !== jobId) throw new Error(`the upload of ${key} was aborted`);
 }

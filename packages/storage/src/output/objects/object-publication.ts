@@ -63,7 +63,8 @@ export class ObjectPublication {
   }
 
   async prepare(): Promise<ShortManifest> {
-    // Once the commit has begun, the uploads no longer exist, so the earlier preparation stays valid.
+    // If the commit has begun, return its manifest. Preparing again is impossible, because completed uploads
+    // no longer exist.
     const begun = (await this.#ownManifest(manifestName)) ?? (await this.#ownManifest(pendingName));
     if (begun !== undefined) return begun;
     await checkReplaceableObjects(this.#store, this.#key, this.#request);
@@ -121,7 +122,7 @@ export class ObjectPublication {
   async #commit(plan: PublicationPlan | undefined): Promise<ShortManifest> {
     const { out, jobId, main, others = [] } = this.#request;
     const lock = new OutputLock(storeSite(out, this.#store, this.#key), jobId, this.#request.warn);
-    // The plan is removed only after all files are published.
+    // If the plan is gone, there is nothing left to publish, because it is removed only after all files are.
     if (plan !== undefined && !(await this.#isOwn(manifestName))) await lock.during(() => this.#fill(plan));
     let published = await this.#ownManifest(manifestName);
     if (main !== undefined) published ??= await this.#ownManifest(pendingName);
@@ -147,7 +148,8 @@ export class ObjectPublication {
       this.#write(store, below(this.#key, manifestName), { files: plan.files(), totals: plan.totals });
     if (isFilled && (this.#request.main !== undefined || (await this.#step("write manifest", writeManifest))))
       return;
-    // If another worker finished at that moment, the withdrawn manifest may have been the new one.
+    // If another worker finished just as this one removed `_SUCCESS`, the removed manifest may have been the
+    // new one. Write it again if only the manifest is missing.
     if (hasWithdrawn) await whileTrue(this.#store, () => this.#lacksOnlyManifest(plan), writeManifest);
   }
 
@@ -192,7 +194,7 @@ export class ObjectPublication {
         });
       if (!(await whileTrue(this.#store, () => this.#isOpen(), write))) return false;
     } catch (error) {
-      // Another worker may have begun to publish during the check.
+      // Ignore the error if another worker has begun to publish this job during the check.
       if (!(await this.#isOwn(pendingName)) && !(await this.#isOwn(manifestName))) throw error;
     }
     this.#afterStep("announce");
@@ -212,7 +214,7 @@ export class ObjectPublication {
       for await (const { replaces = [] } of manifestPartsAt(store, below(this.#key, pendingName)))
         await inParallel(replaces, requestsAtATime, (name) => store.remove(below(this.#key, name)));
     } catch (error) {
-      // Otherwise another worker has finished.
+      // A missing `_PENDING` means that another worker has finished.
       if (!isMissing(error)) throw error;
     }
   }
@@ -220,7 +222,8 @@ export class ObjectPublication {
   #completeUploads(store: ObjectStore, uploads: AsyncIterable<PlannedFile["upload"]>): Promise<void> {
     return eachInParallel(uploads, requestsAtATime, async (upload) => {
       if (await store.completeUpload(upload, upload.parts)) return;
-      // Another worker has already completed the upload, or it was dropped.
+      // The upload no longer exists. That is fine if another worker has completed it, and an error if it was
+      // dropped.
       const found = await store.find(upload.key);
       if (found?.owner !== this.#request.jobId) throw this.#lost(upload.key, "is gone");
     });
@@ -284,7 +287,7 @@ function leaveToDiscard(): void {}
  */
 export async function discardObjects(store: ObjectStore, key: string, jobId: string): Promise<void> {
   const pending = below(key, pendingName);
-  // This comes first, so that a worker that is still publishing stops.
+  // Remove the job's marker first, so that a worker that is still publishing stops.
   await store.remove(stagingPrefix(key, jobId) + markName);
   const announced = await manifestHeadAt(store, pending);
   if (announced?.jobId === jobId && announced.mode === undefined) {
@@ -299,8 +302,8 @@ export async function discardObjects(store: ObjectStore, key: string, jobId: str
         await whileTrue(store, isOwn, (leased) => leased.remove(below(key, name)));
       });
     }
-    // Otherwise `_PENDING` is the only list of the earlier output's remaining files. It lets later jobs
-    // replace them, and keeps jobs from reading them.
+    // Keep `_PENDING` if an earlier output was partly replaced, because it is then the only list of that
+    // output's remaining files. It lets later jobs replace them, and keeps jobs from reading them.
     if (complete !== undefined || !hasEarlier) await removeManifest(store, pending, jobId);
   }
   await removeStaging(store, stagingPrefix(key, jobId));

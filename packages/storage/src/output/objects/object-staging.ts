@@ -36,18 +36,19 @@ import type { WinningFile, WinningTask } from "../publish-request.js";
 export const requestsAtATime = 16;
 const partsAtATime = 4;
 /**
- * This is small, because uploads that a killed attempt has started but not yet recorded cannot be dropped.
+ * The number of uploads that are started before they are recorded in the staging area. It is small, because
+ * the unrecorded uploads of a killed attempt cannot be dropped.
  */
 export const uploadsPerNote: number = 2 * requestsAtATime;
 const mebibyte = 1024 * 1024;
 /** The size of a part, unless the upload would then have too many parts. */
 export const partBytesLeast: number = 8 * mebibyte;
 const partsMax = 10_000;
-/** The object that exists while the job is running. */
+/** The name of the marker object that exists while the job is running. */
 export const markName = "job";
-/** The object that names the process with which the job ends, if there is one. */
+/** The name of the object that identifies the process with which the job ends, if there is one. */
 export const ownerName = "owner";
-/** The object that lists the uploads to publish. */
+/** The name of the object that lists the uploads to publish. */
 export const planName = "plan";
 /** Holds complete objects: values for sinks, lists of files, copies of tables and their schemas, and the journals of async steps. */
 export const valuesFolder = "values/";
@@ -79,20 +80,20 @@ export async function prepareObjects(out: string, jobId: string): Promise<void> 
 }
 
 export interface FinishedAttempt {
-  /** Unique among all attempts of the job. */
+  /** A name of the attempt that is unique within the job. */
   readonly attempt: string;
   readonly jobId: string;
   readonly out: string;
   readonly task: Pick<WinningTask, "stage" | "stageId" | "index">;
   readonly inFolders: boolean;
-  /** Other tasks may write outputs of the same names. */
+  /** Whether the job's reduce tasks may write outputs of the same names as this map task. */
   readonly isShared: boolean;
-  /** The job updates a table, so its files have its id in their names. */
+  /** Set if the job updates a table, so that its files get the job's id in their names. */
   readonly isUpdate?: boolean;
   /** Names of the outputs that go to sinks. */
   readonly sinks?: readonly string[];
   readonly onProgress: () => void;
-  /** Once it is aborted, no further uploads begin. */
+  /** Once this signal is aborted, no further uploads begin. */
   readonly signal?: AbortSignal;
 }
 
@@ -131,7 +132,8 @@ export async function uploadFiles<F extends WinningFile>(
     const upload = uploads[index]!;
     const bytes = isFileList(file) ? (await stat(file.path)).size : file.bytes;
     const parts = await uploadFile(store, upload, { ...file, bytes }, onProgress);
-    // False may mean that a response was lost. If the upload was dropped instead, the job has ended.
+    // Ignore a result of false, which may only mean that a response was lost. If the upload was dropped
+    // instead, the job has ended anyway.
     if (upload.key.startsWith(staging)) await store.completeUpload(upload, parts);
     await rm(file.path, { force: true });
     return { ...file, path: uploadPath(upload) + (isFileList(file) ? fileListExtension : "") };
@@ -144,8 +146,8 @@ export function noteUploads(store: ObjectStore, key: string, uploads: readonly U
 }
 
 /**
- * Partitioned tables have many small files. The files in flight together take no more memory than the parts
- * of one large file.
+ * Returns how many files to upload at once, since partitioned tables have many small ones. Together they take
+ * no more memory than the parts of one large file.
  */
 function filesAtATime(files: readonly WinningFile[]): number {
   const largest = files.reduce((most, { bytes }) => Math.max(most, bytes), 1);
@@ -278,13 +280,15 @@ export async function removeStaging(
     uploads.close();
     objects.close();
   }
-  // These are removed last: another worker needs the plan to continue, and a later job needs the owner to
-  // clean up.
+  // Remove the plan, the marker and the owner last: another worker needs the plan to continue, and a later
+  // job needs the owner to clean up.
   for (const name of [planName, markName, ownerName])
     if (last.includes(staging + name)) await store.remove(staging + name);
 }
 
-/** Returns an empty list if another worker has removed the note. */
+/**
+ * Returns the uploads that a staged object records; an empty list if another worker has removed that object.
+ */
 async function notedUploads(
   store: ObjectStore,
   { key, bytes, version }: StoredObject,

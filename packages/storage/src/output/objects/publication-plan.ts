@@ -22,10 +22,13 @@ export function withoutUpload({ upload: _, ...file }: PlannedFile): ManifestFile
 export class PublicationPlan {
   /** All entries use the same sort key, so they keep their order. */
   readonly #files = new DiskSort<PlannedFile>();
-  /** These differ from the job's totals if files were rewritten with another schema. */
+  /**
+   * The totals of the published files. They differ from the job's totals if files were rewritten with another
+   * schema.
+   */
   totals: Manifest["totals"] = {};
 
-  /** Returns undefined if the plan is gone. */
+  /** Reads the plan from the store; undefined if it is gone. */
   static async read(store: ObjectStore, key: string): Promise<PublicationPlan | undefined> {
     const plan = new PublicationPlan();
     try {

@@ -38,9 +38,9 @@ import {
 type Place = Pick<UploadTarget, "store" | "key" | "out" | "jobId">;
 
 export interface TableCopy {
-  /** Unique among the copies of the job. */
+  /** A name that is unique among the job's copies. */
   readonly name: string;
-  /** The text of its schema note. */
+  /** The text of the file's schema note, which records the schema that the task inferred. */
   readonly note: string;
 }
 
@@ -55,7 +55,7 @@ export async function copyTable(
 ): Promise<TableCopy | undefined> {
   const note = unlessGone(() => readFileSync(schemaNotePath(file.path), "utf8"));
   if (note === undefined) return undefined;
-  // CSV files are never rewritten, so the note is enough.
+  // CSV files are never rewritten, so only their schema is needed, and no copy of their bytes.
   if (infersHeader(schemaNoteIn(note).writer)) return { name, note };
   async function* bytes(): AsyncGenerator<Uint8Array> {
     for await (const files of isFileList(file) ? listedFiles(file) : [[file]]) {
@@ -111,7 +111,9 @@ class Rewrite {
   readonly #place: Place;
   readonly #schema: SchemaNote;
   readonly #folder: string;
-  /** Unique, because another worker may be rewriting the same output. */
+  /**
+   * The name for the rewritten files. It is unique, because another worker may be rewriting the same output.
+   */
   readonly #name = `rewritten-${randomUUID()}`;
   #batches = 0;
   /** The offset of the next file in the copy. */
@@ -167,7 +169,10 @@ function copyKey(place: Place, name: string): string {
   return folderOf(place, "copies") + name;
 }
 
-/** The path of an uploaded file has the upload's id, so it differs between attempts. */
+/**
+ * Returns the key of the object that records an uploaded file's schema and copy. The file's path contains the
+ * upload's id, so the key differs between attempts.
+ */
 function noteKey(place: Place, { path }: WinningFile): string {
   return folderOf(place, "schemas") + createHash("sha256").update(path).digest("hex");
 }

@@ -6,7 +6,10 @@ import { isOwnerGone } from "./job-owner.js";
 import { hasDeadOwner, lockHolder, OutputLock } from "./output-lock.js";
 import { discardAt } from "./pending-update.js";
 
-/** A failed cleanup only causes a warning, because the caller's own work does not depend on it. */
+/**
+ * Cleans up after the killed jobs at an output. A failure only causes a warning, because the caller's own
+ * work does not depend on it.
+ */
 export async function removeAbandoned(site: OutputSite, warn?: (message: string) => void): Promise<void> {
   const holder = await lockHolder(site);
   const dead = new Set(holder !== undefined && hasDeadOwner(holder) ? [holder.jobId] : []);
@@ -26,6 +29,7 @@ async function cleanUp(site: OutputSite, jobId: string): Promise<void> {
   const isPublished = published?.jobId === jobId;
   for (const folder of isPublished ? (published.folders ?? []) : []) await settlePending(folder, jobId);
   await discardAt(site, jobId);
-  // After a committed append the lock is kept. It tells the next append that it may be a retry of this job.
+  // Keep the lock of a killed job that has committed an append. It tells the next append that it may be a
+  // retry of that job.
   if (!isPublished || published.mode !== "append") await new OutputLock(site, jobId).release();
 }

@@ -38,8 +38,8 @@ export async function schemasToTry(
       return { name, type: isDeclared ? type : choose(type, stored.get(name)) };
     }),
   });
-  // A column that had no values was stored with the null type, and pyarrow cannot convert any other type to
-  // that.
+  // Try first to keep the null type of a column that had no values in the table, because pyarrow cannot
+  // convert any other type to it.
   const untyped = schemaBy((type, earlier) =>
     earlier?.kind === "nothing" && !("item" in type || "fields" in type)
       ? earlier
@@ -53,7 +53,7 @@ export async function schemasToTry(
 function likeStored(type: ColumnType, stored: ColumnType | undefined): ColumnType {
   if (type.kind === "list" && stored?.kind === "list")
     return { kind: "list", item: likeStored(type.item, stored.item) };
-  // Writing a double as `float32` would round it.
+  // Do not adopt a stored type of `float32`, because writing a double as that type would round it.
   if (stored === undefined || stored.kind === "float32") return type;
   return families.some((kinds) => kinds.includes(type.kind) && kinds.includes(stored.kind)) ? stored : type;
 }
@@ -74,7 +74,7 @@ async function storedTypes(
       }
       return undefined;
     } catch (error) {
-      // Another job may have replaced the manifest or the file.
+      // Retry if another job has replaced the manifest or the file meanwhile.
       const before = head.jobId;
       head = await files.head(manifestName);
       if (head?.jobId !== before) continue;
@@ -95,7 +95,8 @@ async function typesIn(path: string, kind: string): Promise<ReadonlyMap<string, 
 }
 
 /**
- * A column without a type is reported as `any`. So is a column of objects, which keeps the job's type in any
+ * Converts a declared type to a column type. `any` becomes the null type, because that is how a column
+ * without a type is reported. A column of objects is reported as `any` too, but keeps the job's type in any
  * case.
  */
 function typeOf(declared: string): ColumnType {

@@ -24,7 +24,7 @@ const pollMs = 250;
 export interface Holder {
   readonly jobId: string;
   readonly owner?: string | undefined;
-  /** The most recent jobs that died in succession while they held the lock. */
+  /** The most recent jobs that died in succession while they held the lock before this holder. */
   readonly after: readonly string[];
 }
 
@@ -37,7 +37,7 @@ export async function lockHolder({ lock }: OutputSite): Promise<Held | undefined
     const holder = JSON.parse(note.text) as Holder;
     if (isPortableName(holder.jobId)) return { ...holder, note };
   } catch {
-    // A crash of the machine may leave the file empty.
+    // A crash of the machine may leave the lock file empty, so treat its holder as unknown.
   }
   return { jobId: "unknown", after: [], note };
 }
@@ -73,7 +73,8 @@ export class OutputLock {
     } finally {
       clearInterval(timer);
       await renewal;
-      // A delayed worker may have acquired the lock for a job that has already ended.
+      // Release the lock if the job has already ended, since a delayed worker may have acquired it
+      // afterwards.
       if (!(await this.#site.staging.exists(this.#jobId))) await this.release();
     }
   }

@@ -4,7 +4,7 @@ import type { OutputSite } from "../output-site.js";
 
 /** Stops a job permanently, and removes all its leftovers except its lock. Idempotent. */
 export async function discardAt(site: OutputSite, jobId: string): Promise<void> {
-  // This comes first, so that the job cannot commit after the manifest has been read.
+  // Remove the staging first, so that the job cannot commit after the manifest has been read.
   await site.staging.remove(jobId);
   if (!(await removeUncounted(site, jobId))) return;
   await site.files.remove([pendingName], () => isPending(site, jobId));
@@ -20,7 +20,8 @@ export async function removeUncounted(site: OutputSite, jobId: string): Promise<
         isPending(site, jobId),
       );
   } catch (error) {
-    // Otherwise another worker has finished.
+    // Ignore the error if the update is no longer pending, because another worker has then finished the
+    // cleanup.
     if (await isPending(site, jobId)) throw error;
   }
   return true;

@@ -17,7 +17,10 @@ import { filesOf } from "../objects/object-manifest.js";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { manifestOf, type PublishRequest } from "../publish-request.js";
 
-/** A repeated commit must find its job in the manifest, even if other jobs have committed since. */
+/**
+ * How many earlier jobs a table's manifest lists. A repeated commit must find its own job there, even if
+ * other jobs have committed since.
+ */
 const earlierJobsMax = 100;
 
 export class TableChange {
@@ -28,15 +31,18 @@ export class TableChange {
   readonly #base: ManifestHead | undefined;
   /** The folders whose files are replaced, as `partitionOf` names them. */
   readonly #partitions = new Set<string>();
-  /** By table: the layouts of the job's files in it. */
+  /**
+   * For each table of the output, the file format and partition columns of the job's new files, as `layoutOf`
+   * describes them.
+   */
   readonly #layouts = new Map<string, Set<string>>();
-  /** An interrupted job that has already appended the same files as this one. */
+  /** The id of an interrupted job that has already appended the same files as this one. */
   #repeated: string | undefined;
   readonly #totals = { records: 0, bytes: 0 };
 
   /**
-   * `interrupted` lists the jobs that died while they were publishing. @throws `OUTPUT_EXISTS` if the new
-   * files do not fit the table
+   * Computes the change that a job's new files make to the table. `interrupted` lists the jobs that died
+   * while they were publishing. @throws `OUTPUT_EXISTS` if the new files do not fit the table
    */
   static async of(
     site: OutputSite,
@@ -44,7 +50,8 @@ export class TableChange {
     files: NewFiles,
     interrupted: readonly string[],
   ): Promise<TableChange> {
-    // In this order, because a replacement of the whole output removes the manifest only while it has a pending one.
+    // Read `_SUCCESS` before `_PENDING`. A job that replaces the whole output removes `_SUCCESS` only while
+    // its `_PENDING` exists, so this order notices it.
     const base = await site.files.head(manifestName);
     const pending = base === undefined ? await site.files.head(pendingName) : undefined;
     if (pending !== undefined && pending.mode === undefined) throw outputExists(site.out);
@@ -71,7 +78,8 @@ export class TableChange {
   /** The manifest after the update. Its totals cover the whole table. */
   get manifest(): Manifest {
     const [base, own] = [this.#base, manifestOf(this.#request)];
-    // Files that were rewritten with another schema differ in size from what their tasks reported.
+    // Use the measured totals, because files that were rewritten with another schema differ in size from what
+    // their tasks reported.
     if (base === undefined) return { ...own, totals: { ...own.totals, ...this.#totals } };
     const { files, counters, totals: _, ...head } = own;
     const outputs = [...new Set([...(base.outputs ?? []), ...(own.outputs ?? [])])];
@@ -106,7 +114,8 @@ export class TableChange {
   async *#oldFiles(): AsyncGenerator<ManifestFile> {
     if (this.#base === undefined) return;
     for await (const file of filesOf(this.#site.files.parts(manifestName))) {
-      // Another worker has committed. Continuing would replace the job's own files.
+      // If the manifest lists this job's files, another worker has committed. Continuing would replace the
+      // job's own files.
       if (file.jobId === this.#request.jobId) throw new Error("the table has already been updated");
       yield file;
     }
@@ -114,7 +123,8 @@ export class TableChange {
 
   #isReplaced({ name, jobId, records }: ManifestFile): boolean {
     if (jobId !== undefined && jobId === this.#repeated) return true;
-    // Such a file is only a placeholder for an empty table.
+    // A file without rows outside the partition folders is only a placeholder for an empty table, so new
+    // files replace it.
     if (records === 0 && !isValueFolder(name) && this.#layouts.has(tableOf(name))) return true;
     return this.#partitions.size > 0 && this.#partitions.has(partitionOf(name));
   }
@@ -171,8 +181,9 @@ export class TableChange {
   }
 
   /**
-   * The user cannot know whether the interrupted job committed. If this job has the same files, it is a retry
-   * of that one.
+   * Checks whether this job repeats an interrupted append, and if so makes its files replace those of that
+   * job. The user cannot know whether the interrupted job committed, so a job with the same files counts as a
+   * retry.
    */
   async #compareWith(jobId: string): Promise<void> {
     if ((await contentOf(this.#oldFiles(), jobId)) !== (await contentOf(this.added(), this.#request.jobId))) {

@@ -38,12 +38,13 @@ export class TableUpdate {
       const manifest = await this.#new.prepare();
       // If the files do not fit the table, fail now, before a sink commits.
       await TableChange.of(this.#site, this.#request, this.#new, []).catch((error: unknown) => {
-        // Another job may replace the manifest while it is read. The commit checks again.
+        // Ignore other errors, because another job may replace the manifest while it is read. The commit
+        // checks again.
         if (error instanceof FanfoldError) throw error;
       });
       return manifest;
     } catch (error) {
-      // Another worker may have begun to move the files.
+      // Ignore the error if another worker has already begun to move the files.
       return (await this.#begunManifest()) ?? Promise.reject(error);
     }
   }
@@ -54,7 +55,8 @@ export class TableUpdate {
       await this.#lock
         .during((holder) => this.#change(holder))
         .catch(async (error: unknown) => {
-          // Otherwise another worker was faster, or the job was discarded.
+          // Ignore the error if the staging is gone: another worker has committed, or the job was discarded.
+          // The next check tells which.
           if (await this.#site.staging.exists(jobId)) throw error;
         });
     }

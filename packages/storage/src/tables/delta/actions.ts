@@ -18,7 +18,7 @@ export interface FileAction {
   /** A URI, usually relative to the table. */
   readonly path: string;
   readonly deletionVector?: DeletionVector | null | undefined;
-  /** By the stored name of the column. */
+  /** The file's partition values, keyed by the physical name of each column. */
   readonly partitionValues: Readonly<Record<string, string | null>>;
   readonly size: number;
   readonly dataChange: boolean;

@@ -23,7 +23,7 @@ export async function addedFile(
   const texts = folderValues(name);
   const textOf = ({ name, type }: ColumnSpec): string | null => {
     const text = texts.get(name) ?? null;
-    // Without a zone, Spark would read it as local time.
+    // Add the zone to a timestamp, because Spark would otherwise read it as local time.
     return text !== null && type === "timestamp_us" ? `${text.replace(" ", "T")}Z` : text;
   };
   const input = await openRange(range);
@@ -41,7 +41,10 @@ export async function addedFile(
   }
 }
 
-/** The JSON is built by hand, because `JSON.stringify` cannot write a 64-bit integer. */
+/**
+ * Returns a file's statistics as JSON. The text is built by hand, because `JSON.stringify` cannot write a
+ * 64-bit integer.
+ */
 function statisticsOf(file: ParquetFile): string {
   const columns = file.columns.slice(0, indexedColumnsMax).filter(isFlat);
   const all = columns.map(

@@ -6,7 +6,10 @@ import type { LogWriter } from "./log-writer.js";
 import type { Snapshot } from "./snapshot.js";
 
 const commitsPerCheckpoint = 100;
-/** Row groups are small, because encoding one blocks the event loop, and a worker must send heartbeats. */
+/**
+ * The number of rows in a checkpoint's row group. It is small, because encoding one blocks the event loop,
+ * and a worker must send heartbeats.
+ */
 const groupRows = 2_000;
 
 type Shape = "string" | "int" | "long" | "boolean" | "list" | "map" | { readonly [name: string]: Shape };
@@ -48,7 +51,10 @@ const shapes: Readonly<Record<string, Shape>> = {
   domainMetadata: { domain: "string", configuration: "string", removed: "boolean" },
 };
 
-/** Tables with V2 checkpoints are left to the programs that write those. */
+/**
+ * Returns whether this version should get a checkpoint. Tables with V2 checkpoints never do; they are left to
+ * the programs that write those.
+ */
 export function isCheckpointDue({ version, metadata, protocol }: Snapshot): boolean {
   const interval = Number(metadata?.configuration?.["delta.checkpointInterval"]) || commitsPerCheckpoint;
   return (
@@ -87,8 +93,8 @@ export async function writeCheckpoint(snapshot: Snapshot, log: LogWriter): Promi
 }
 
 /**
- * A removed file stays in checkpoints for as long as a vacuum must keep it: a week by default. If the table
- * sets its own duration, all are kept.
+ * Returns whether an action belongs in a checkpoint. A removed file stays for as long as a vacuum must keep
+ * it: a week by default. If the table sets its own duration, all are kept.
  */
 function isKept({ remove, domainMetadata }: Action, { metadata }: Snapshot): boolean {
   if (domainMetadata) return !domainMetadata.removed;

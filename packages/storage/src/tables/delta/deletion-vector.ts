@@ -13,7 +13,10 @@ export type LocatedVector = Pick<DeletionVector, "sizeInBytes" | "cardinality"> 
 const uuidChars = 20;
 const magic = 1681511377;
 const cookies = { withoutRuns: 12346, withRuns: 12347 } as const;
-/** A container holds the rows that share all but their last 16 bits. */
+/**
+ * The number of rows in a container of a Roaring bitmap, which holds the row numbers that share all but their
+ * last 16 bits.
+ */
 const containerRows = 2 ** 16;
 const arrayRowsMax = 4096;
 
@@ -48,7 +51,7 @@ export async function deletedRows(vector: LocatedVector, path: string): Promise<
   }
 }
 
-/** In its file, a vector is preceded by its size and followed by its checksum. */
+/** Reads a deletion vector from its file, where it is preceded by its size and followed by its checksum. */
 async function storedBytes({
   path,
   offset,
@@ -83,7 +86,7 @@ function fromZ85(text: string): Buffer {
 
 class RowSet {
   count = 0;
-  /** By the number of a container: one bit for each of its rows. */
+  /** The bitmap of each container, with one bit per row, keyed by the container's number. */
   readonly #containers = new Map<number, Uint8Array>();
   readonly #bytes: Buffer;
   #at = 0;

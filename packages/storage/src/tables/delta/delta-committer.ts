@@ -27,8 +27,8 @@ import { TableTarget, transactionOf } from "./table-target.js";
 
 const footersAtATime = 16;
 /**
- * Each lost race means that another writer has committed, so only a continuously written table approaches
- * this limit.
+ * The maximum number of tries to commit. Each lost race means that another writer has committed, so only a
+ * continuously written table approaches this limit.
  */
 const triesMax = 200;
 
@@ -82,8 +82,8 @@ class DeltaCommitter implements Committer {
     const files = this.#newFiles(request, afterStep);
     if ((await this.#openTables(request.jobId)).length === 0)
       return summaryOf(request, await listOf(files).catch(() => []));
-    // If the list exists, an earlier try has succeeded, and another worker may have started to move the
-    // files.
+    // Ignore a failure if the list of files exists: an earlier try has then succeeded, and another worker may
+    // have started to move the files.
     await files.prepare().catch((error: unknown) => listOf(files).catch(() => Promise.reject(error)));
     const listed = await listOf(files);
     const stray = listed.find(
@@ -108,7 +108,8 @@ class DeltaCommitter implements Committer {
       afterStep("add the files");
       for (const table of open) await this.#commitTo(table, listed, request, afterStep);
     } catch (error) {
-      // Otherwise another worker was faster, and has removed the staging.
+      // Ignore the error if all tables have this job's commit: another worker was faster, and has removed the
+      // staging.
       if ((await this.#openTables(jobId)).length > 0) throw error;
     }
     await this.#site.staging.remove(jobId);
@@ -116,7 +117,10 @@ class DeltaCommitter implements Committer {
     return summaryOf(request, listed);
   }
 
-  /** Files that were already moved into the table stay there, unlisted, until a vacuum. */
+  /**
+   * Removes the job's staging. Files that were already moved into the table stay there, unlisted, until a
+   * vacuum.
+   */
   async abort(jobId: string): Promise<void> {
     await discardDestination(this.#destination.out, jobId);
   }
@@ -144,8 +148,8 @@ class DeltaCommitter implements Committer {
       const version = snapshot.version + 1;
       await log.create(`${versionName(version)}.json`, Buffer.concat(lines));
       afterStep(`write version ${version} of ${root}`);
-      // Read only up to that version first, so that its checkpoint is written even if other writers have
-      // committed since.
+      // Read only up to the version that was just written, so that its checkpoint is written even if other
+      // writers have committed since.
       await snapshot.update(version).catch(unlessAbsent);
       if (!snapshot.hasTransaction(transactionOf(request.jobId))) await snapshot.update();
     }
@@ -173,8 +177,8 @@ class DeltaCommitter implements Committer {
   }
 
   /**
-   * The files are named and moved as in an append. Empty files are left out, because the log already records
-   * the table's columns.
+   * Returns the job's files, which are named and moved as in an append. Empty files are left out, because the
+   * log already records the table's columns.
    */
   #newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles {
     const tasks = request.tasks.map((task) => ({
@@ -185,7 +189,10 @@ class DeltaCommitter implements Committer {
   }
 }
 
-/** The version may still be missing, because a store may reject both of two simultaneous writers. */
+/**
+ * Rethrows an error unless it says that a log version is missing. That can happen after a write, because a
+ * store may reject both of two simultaneous writers.
+ */
 function unlessAbsent(error: unknown): void {
   if (!(error instanceof FanfoldError) || error.code !== "INPUT_NOT_FOUND") throw error;
 }

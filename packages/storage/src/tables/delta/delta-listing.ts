@@ -46,7 +46,10 @@ export async function readableSnapshot({ inputs, reader }: DeltaInput): Promise<
   return snapshot;
 }
 
-/** Splits do not name the version, so those of unchanged files stay the same from one version to the next. */
+/**
+ * Returns the splits of a table version. They do not name the version, so the splits of unchanged files stay
+ * the same from one version to the next.
+ */
 export async function deltaSplits(
   snapshot: Snapshot,
   { reader, where = [] }: DeltaInput,

@@ -55,7 +55,10 @@ function columnsIn({ data }: Split): readonly DeltaColumn[] {
   return data === undefined ? [] : JSON.parse(Buffer.from(data).toString());
 }
 
-/** A table never changes a file, so its name and size identify it. Its time or ETag may differ in a copy of the table. */
+/**
+ * Opens a data file of a table. It is identified by name and size only, because a table never changes a file,
+ * while its time or ETag may differ in a copy of the table.
+ */
 async function opened(
   range: InputRange,
   columns: readonly DeltaColumn[],
@@ -120,7 +123,7 @@ function reshapeOf(
     Object.fromEntries(Object.entries(value as Fields).map(([key, each]) => [key, apply(inner, each)]));
 }
 
-/** Delta Lake ignores the case of names. */
+/** Returns a struct's field by name, ignoring case as Delta Lake does. */
 function fieldIn(struct: Fields, name: string | undefined): unknown {
   if (name === undefined) return null;
   const key = Object.hasOwn(struct, name)

@@ -21,7 +21,7 @@ export interface LoggedField {
 /** A column, or a field of a struct. */
 export interface DeltaColumn {
   readonly name: string;
-  /** Its name in files, partition values and statistics. */
+  /** The column's physical name, which is used in files, partition values and statistics. */
   readonly stored: string;
   /** Set if the column is found in files by this field id, rather than by name. */
   readonly id?: number;
@@ -58,7 +58,7 @@ export function columnsOf(snapshot: Snapshot): readonly DeltaColumn[] {
   }
 }
 
-/** By Delta type: the declared type that is written as that type. */
+/** For each Delta type, the declared field type that is written as that type. */
 const writtenTypes: ReadonlyMap<string, ColumnSpec["type"]> = new Map([
   ["string", "string"],
   ["integer", "int32"],
@@ -92,7 +92,7 @@ export function declarationOf({ type, nullable }: DeltaColumn): string {
   return nullable ? `${own}?` : own;
 }
 
-/** Returns undefined for a type that Delta Lake lacks. */
+/** Converts a declared field to a field of a Delta schema; undefined for a type that Delta Lake lacks. */
 export function loggedFieldOf({ name, type, isOptional, elements }: ColumnSpec): LoggedField | undefined {
   const scalar = isDecimalType(type)
     ? type

@@ -1,4 +1,4 @@
-/** `delta()` as an input. Its code is loaded when a job uses it. */
+/** Implements `delta()` as an input. The code that reads Delta tables is loaded only when a job uses it. */
 import { sizeOfFiles } from "../file-table.js";
 import type { Table } from "../table.js";
 import type { DeltaInput } from "./delta-listing.js";
@@ -6,7 +6,8 @@ import type { DeltaInput } from "./delta-listing.js";
 export function deltaTable(input: DeltaInput): Table {
   const { inputs, reader } = input;
   return {
-    // This includes the files of earlier versions, but needs no replay of the log.
+    // Estimate the size from all files in the folder. That includes the files of earlier versions, but avoids
+    // replaying the log.
     statistics: () => sizeOfFiles(inputs),
     async splits(options) {
       const { deltaSplits, readableSnapshot } = await import("./delta-listing.js");

@@ -37,8 +37,8 @@ export function fileMayMatch(
   const statistics = statisticsOf(file);
   const hasNulls = ({ isPartition, stored }: DeltaColumn): boolean =>
     isPartition ? !file.partitionValues[stored] : Number(statistics.nullCount?.[stored]) > 0;
-  // A null in a required field is a bad record, which the job must report. Lists are exempt, because their
-  // null count includes more than null lists.
+  // Keep a file that has a null in a required field, because the job must report that bad record. Lists are
+  // exempt, because their null count includes more than null lists.
   if (
     declared.some(
       ({ field, column }) => !field.isOptional && typeof column.type === "string" && hasNulls(column),
@@ -78,7 +78,7 @@ function statisticsOf({ stats }: AddAction): FileStatistics {
   try {
     return JSON.parse(stats ?? "{}") ?? {};
   } catch {
-    // Some writers emit a bare NaN, which is not valid JSON.
+    // Ignore unparsable statistics. Some writers emit a bare NaN, which is not valid JSON.
     return {};
   }
 }
@@ -89,7 +89,7 @@ function boundOf({ type }: DeltaColumn, value: unknown): unknown {
     case "timestamp_us":
       return typeof value === "string" ? folderDate(value).getTime() : undefined;
     case "bigint":
-      // JSON.parse has rounded larger integers.
+      // Use only safe integers as bounds, because `JSON.parse` has rounded larger ones.
       return Number.isSafeInteger(value) ? value : undefined;
     case "float32":
       return typeof value === "number" ? Math.fround(value) : undefined;

@@ -11,7 +11,9 @@ import { isInStore } from "../../stores/object-place.js";
 import { logFolder } from "./actions.js";
 
 export interface LogWriter {
-  /** Does nothing if the file exists. The caller must read the file to learn who wrote it. */
+  /**
+   * Creates a log file, or does nothing if it exists. The caller must read the file to learn who wrote it.
+   */
   create(name: string, bytes: Buffer): Promise<void>;
   replace(name: string, bytes: Buffer): Promise<void>;
 }
@@ -45,7 +47,7 @@ function onDisk(root: string): LogWriter {
     }
     await syncFolderIfAny(folder);
   };
-  // Unlike a rename, a link never replaces a file.
+  // Create files with a hard link, because unlike a rename it never replaces an existing file.
   return {
     create: (name, bytes) => write(name, bytes, link),
     replace: (name, bytes) => write(name, bytes, rename),

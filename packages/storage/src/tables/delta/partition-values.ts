@@ -5,7 +5,10 @@ import { folderDate } from "../../formats/folders/folder-names.js";
 import type { Constant } from "../../formats/parquet/file-view.js";
 import { type DeltaColumn, scalarTypeOf, typeText } from "./delta-schema.js";
 
-/** An empty string also means null. @throws `Error` if the text is not a value of the column's type */
+/**
+ * Parses a partition value. An empty string also means null. @throws `Error` if the text is not a value of
+ * the column's type
+ */
 export function partitionValue(column: DeltaColumn, text: string | null | undefined): Constant {
   const kind = scalarTypeOf(column.type);
   if (text === null || text === undefined || text === "") return { type: { kind: "nothing" }, values: [] };

@@ -32,7 +32,7 @@ const checkpointFields = ["add", "remove", "protocol", "metaData", "txn", "domai
 export class Snapshot {
   /** The table's folder, without a final slash. */
   readonly root: string;
-  /** -1 if the table does not exist. */
+  /** The table's version; -1 if the table does not exist. */
   version = -1;
   protocol: Protocol | undefined;
   metadata: Metadata | undefined;
@@ -97,7 +97,8 @@ export class Snapshot {
       (_, index) => `${versionName(this.version + 1 + index)}.json`,
     );
     const pathOf = (name: string): string => `${this.root}/${logFolder}/${name}`;
-    // A listing can miss a commit that is made while it runs, and show the next one.
+    // Look up a commit that is missing from the listing directly, because a listing can miss one that is made
+    // while it runs, and yet show the next.
     const texts = await inParallel(names, count, async (name) =>
       bytesOf(await (log.get(name)?.() ?? wholeFile(pathOf(name)))),
     );
@@ -201,7 +202,9 @@ function checkpointsIn(log: FolderFiles): ReadonlyMap<number, readonly string[]>
   return complete;
 }
 
-/** The same file with a different deletion vector is a separate entry. */
+/**
+ * Returns the identity of a file action. The same file with a different deletion vector is a separate entry.
+ */
 function keyOf({ path, deletionVector: vector }: FileAction): string {
   if (typeof path !== "string") throw new Error("a file has no path");
   const name = decodedPath(withoutFileScheme(path));
