@@ -65,6 +65,46 @@ describe("a query", () => {
     expect(await rowsOf({ query, fields }, params)).toEqual([{ ...params, unused: undefined, plain: "$n" }]);
   });
 
+  it("gets every element of an array, whatever the first one is", async () => {
+    const cases: [unknown, string][] = [
+      [[null, "de"], "[NULL, 'de']"],
+      [[], "[]"],
+      [[7, 0.25], "[7, 0.25::DOUBLE]"],
+      [[7, 2 ** 40], "[7, 1099511627776]"],
+      [[7, 2n ** 53n + 1n], "[7, 9007199254740993]"],
+      [[[], null, [null, true]], "[[], NULL, [NULL, true]]"],
+      [[null, new Date(1000)], "[NULL, to_timestamp(1)]"],
+      [[null, Uint8Array.of(65)], "[NULL, 'A'::BLOB]"],
+      [1e30, "1e30"],
+    ];
+    const params = Object.fromEntries(cases.map(([value], index) => [`p${index}`, value]));
+    const query = `SELECT [${cases.map((_, index) => `$p${index}::VARCHAR`)}] AS bound, [${cases.map(([, sql]) => `(${sql})::VARCHAR`)}] AS written`;
+    const [row] = await rowsOf({ query, fields: { bound: "string[]", written: "string[]" } }, params);
+    const { bound, written } = row as Record<string, string[]>;
+    expect(bound).toEqual(written);
+  });
+
+  it.each([
+    [["a", 1], "values of different types"],
+    [[0.5, 2n ** 53n + 1n], "would be rounded"],
+    [{}, "holds an object"],
+  ])("refuses a parameter that no type holds (%#)", async (list, message) => {
+    await expect(rowsOf({ query: "SELECT $list AS v", fields: { v: "any" } }, { list })).rejects.toThrow(
+      message,
+    );
+  });
+
+  it.each(["$$a; -- b$$ AS v", "'a; -- b' AS v; -- it's done\n/* ; */;", "-- ;\n'a; -- b' AS v;"])(
+    "ends at its own semicolon: %j",
+    async (rest) => {
+      expect(await rowsOf({ query: `SELECT ${rest}`, fields: { v: "string" } })).toEqual([{ v: "a; -- b" }]);
+    },
+  );
+
+  it("needs fields", () => {
+    expect(() => duckdb({ query: "SELECT 1" } as never)).toThrow("declare the columns to take");
+  });
+
   it("keeps the digits of an integer sum, the order of its rows, and times in UTC", async () => {
     const query = `SELECT n, sum(9007199254740993) AS total, sum(1) AS small, [sum(9007199254740993)] AS list, current_setting('TimeZone') AS "a ""zone"""
       FROM t GROUP BY n ORDER BY n DESC`;

@@ -38,9 +38,11 @@ export async function copyQuery(
     const names = Array.from({ length: statement.parameterCount }, (_, index) =>
       statement.parameterName(index + 1),
     );
-    statement.bind(
-      Object.fromEntries(names.map((name) => [name, boundValue(api, name, parameterOf(params, name))])),
-    );
+    for (const [index, name] of names.entries()) {
+      const value = parameterOf(params, name);
+      const { type, convert } = bindingOf(api, name, [value]);
+      statement.bindValue(index + 1, converted(value, convert), type);
+    }
     return statement.runAndReadAll();
   };
   const stopProgress = onProgress && reportProgress(connection, onProgress);
@@ -53,7 +55,7 @@ export async function copyQuery(
     if ((await connection.extractStatements(query)).count !== 1)
       throw refusal("query must be one statement; run others in setup");
     // The line break ends a comment.
-    const source = `(${query.replace(/;\s*(?:--[^\n']*\s*)?$/, "")}\n)`;
+    const source = `(${await withoutTerminator(connection, query)}\n)`;
     const described = (await run(`DESCRIBE SELECT * FROM ${source}`)).getRows();
     const types = new Map(described.map(([name, type]) => [String(name), String(type)]));
     const columns = fields.map((field) => columnOf(field, types)).join(", ");
@@ -65,6 +67,16 @@ export async function copyQuery(
     connection.closeSync();
     instance.closeSync();
   }
+}
+
+/** A semicolon may also be in a comment or a quoted text, so DuckDB's parser says which one ends the statement. */
+async function withoutTerminator(connection: Api.DuckDBConnection, query: string): Promise<string> {
+  for (const { index } of query.matchAll(/;/g)) {
+    const head = query.slice(0, index);
+    const statements = await connection.extractStatements(`${head}; SELECT 1`).catch(() => undefined);
+    if (statements?.count === 2) return head;
+  }
+  return query;
 }
 
 /** Returns a function that stops the reports. */
@@ -118,14 +130,62 @@ function parameterOf(params: unknown, name: string): unknown {
   return found[1];
 }
 
-function boundValue(api: typeof Api, name: string, value: unknown): Api.DuckDBValue {
-  if (value === null || value === undefined) return null;
-  if (value instanceof Date) return api.timestampTZValue(BigInt(value.getTime()) * 1000n);
-  if (value instanceof Uint8Array) return api.blobValue(value);
-  if (Array.isArray(value)) return api.listValue(value.map((each) => boundValue(api, name, each)));
-  if (typeof value === "object")
-    throw refusal(`the parameter ${name} is an object, which cannot be bound to $${name}`);
-  return value as Api.DuckDBValue;
+interface Binding {
+  readonly type: Api.DuckDBType;
+  /** Takes a value that is not null. */
+  readonly convert: (value: never) => Api.DuckDBValue;
+}
+
+function converted(value: unknown, convert: Binding["convert"]): Api.DuckDBValue {
+  return value === null || value === undefined ? null : convert(value as never);
+}
+
+/**
+ * Chooses a type that holds all the values. The package would type a list by its first element, and turn all
+ * of `[null, "a"]` into nulls.
+ */
+function bindingOf(api: typeof Api, name: string, values: readonly unknown[]): Binding {
+  const present = values.filter((value) => value !== null && value !== undefined);
+  const are = (...kinds: string[]): boolean => present.every((value) => kinds.includes(typeof value));
+  if (present.length === 0) return { type: api.SQLNULL, convert: () => null };
+  if (are("string")) return { type: api.VARCHAR, convert: String };
+  if (are("boolean")) return { type: api.BOOLEAN, convert: Boolean };
+  if (are("number", "bigint")) return numberBinding(api, name, present as (number | bigint)[]);
+  if (present.every((value) => value instanceof Uint8Array))
+    return { type: api.BLOB, convert: api.blobValue };
+  if (present.every((value) => value instanceof Date))
+    return {
+      type: api.TIMESTAMPTZ,
+      convert: (date: Date) => api.timestampTZValue(BigInt(date.getTime()) * 1000n),
+    };
+  if (!present.every(Array.isArray)) {
+    const what = present.length === 1 ? "an object" : "objects or values of different types";
+    throw refusal(`the parameter ${name} holds ${what}, which cannot be bound to $${name}`);
+  }
+  const { type, convert } = bindingOf(api, name, present.flat());
+  return {
+    type: api.LIST(type),
+    convert: (list: unknown[]) => api.listValue(Array.from(list, (each) => converted(each, convert))),
+  };
+}
+
+function numberBinding(api: typeof Api, name: string, values: readonly (number | bigint)[]): Binding {
+  const fit = (bits: number): boolean =>
+    values.every(
+      (value) =>
+        (typeof value === "bigint" || Number.isInteger(value)) &&
+        BigInt.asIntN(bits, BigInt(value)) === BigInt(value),
+    );
+  const hasBigints = values.some((value) => typeof value === "bigint");
+  if (!hasBigints && fit(32)) return { type: api.INTEGER, convert: Number };
+  if (!hasBigints && fit(64)) return { type: api.BIGINT, convert: BigInt };
+  if (hasBigints && fit(128)) return { type: api.HUGEINT, convert: BigInt };
+  const rounded = values.find((value) => typeof value === "bigint" && !Number.isSafeInteger(Number(value)));
+  if (rounded !== undefined)
+    throw refusal(
+      `the parameter ${name} holds ${rounded}, which would be rounded to a DOUBLE; pass it as text, and cast it in the query`,
+    );
+  return { type: api.DOUBLE, convert: Number };
 }
 
 const integers = /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|DECIMAL\(\d+,0\))$/;

@@ -53,7 +53,9 @@ export function duckdb<const F extends ColumnDeclaration>(
   if (!Array.isArray(extensions) || !extensions.every((name) => /^\w+$/.test(name)))
     throw invalid("extensions must be an array of names");
   if (setup !== undefined && typeof setup !== "function") throw invalid("setup must be a function");
-  const fields = columnSpecs("duckdb", options.fields ?? {});
+  if (!options.fields)
+    throw invalid('declare the columns to take, as in duckdb({ query, fields: { id: "int32" } })');
+  const fields = columnSpecs("duckdb", options.fields);
   const write = (path: string, context: SourceFileContext): Promise<void> =>
     copyQuery({ query, fields, extensions, setup, ...context }, path);
   return {
