@@ -375,6 +375,15 @@ describe("delta()", () => {
     expect([readdirSync(other), existsSync(logPath(path, 1))]).toEqual([["mine.parquet"], false]);
   });
 
+  it.each([
+    [{ n: 1, town: "" }, 'delta(): the partition column "town" has the text ""'],
+    [{ n: 1, town: "__HIVE_DEFAULT_PARTITION__" }, "counts as a missing value"],
+    [{ town: "Ulm" }, 'delta(): the column "n" has a missing value'],
+  ])("refuses a null in a required column: %j", async (row, message) => {
+    const towns = delta({ fields: { n: "int32", town: "string" }, partitionBy: ["town"] });
+    await expect(writeTable(newPath(), towns, [row])).rejects.toThrow(message);
+  });
+
   it("checks its options", () => {
     expect(() => delta({ version: -1 })).toThrow("version must be");
     expect(() => delta({ fields, partitionBy: ["day" as "id"] })).toThrow(

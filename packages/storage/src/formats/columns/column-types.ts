@@ -103,6 +103,14 @@ export function unfit(name: string, problem: string): Error {
   return new UnfitValue(name, problem, false);
 }
 
+/** Returns the name of the function that the user called. */
+export function formatNameOf(writer: {
+  readonly kind: string;
+  readonly table?: { readonly kind: string } | undefined;
+}): string {
+  return writer.table?.kind ?? writer.kind;
+}
+
 /**
  * Converts an `UnfitValue` to a `VALUE_UNSUPPORTED` error that names the format. Other errors are returned
  * unchanged.

@@ -9,7 +9,7 @@ import type { ColumnSpec } from "@fanfold/job";
 import { OutputFile } from "../../bytes/output-file.js";
 import { warnOnce } from "../reader-warning.js";
 import type { ColumnBuffer } from "./column-buffers.js";
-import { type ColumnType, declaredType, lacksType, namingFormat } from "./column-types.js";
+import { type ColumnType, declaredType, formatNameOf, lacksType, namingFormat } from "./column-types.js";
 import { isFields } from "./json-text.js";
 import { OutputColumn } from "./output-column.js";
 import { pairCells, valueCells } from "./row-cells.js";
@@ -144,7 +144,7 @@ export class TableSink implements RecordSink {
     try {
       this.#group.addCells(names, values);
     } catch (error) {
-      throw namingFormat(error, this.#spec.kind);
+      throw namingFormat(error, formatNameOf(this.#spec));
     }
     if (this.#group.isFull) this.#writeGroup();
   }
@@ -176,7 +176,7 @@ export class TableSink implements RecordSink {
       group.hasFixedColumns = true;
       return writer;
     } catch (error) {
-      throw namingFormat(error, this.#spec.kind);
+      throw namingFormat(error, formatNameOf(this.#spec));
     }
   }
 

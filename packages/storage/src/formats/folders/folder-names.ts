@@ -4,7 +4,7 @@ import { FanfoldError, type FolderSpec, type FolderValue, secondsOfZone, timeOf 
 import { msPerDay } from "../columns/whole-days.js";
 
 /** Hive's folder name for a null value. */
-const nullName = "__HIVE_DEFAULT_PARTITION__";
+export const nullName = "__HIVE_DEFAULT_PARTITION__";
 /**
  * The characters that Hive escapes (`FileUtils.escapePathName`). All are ASCII, because DuckDB and pyarrow
  * read an escape as one byte of UTF-8.

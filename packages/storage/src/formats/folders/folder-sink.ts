@@ -23,7 +23,7 @@ import { ExactFolders } from "../../exact-folders.js";
 import { osCodeOf, outputError } from "../../os-error.js";
 import { valueFolderRemoval } from "../../removed-tree.js";
 import { atOnce } from "../../steps.js";
-import { checkDeclared } from "../columns/column-types.js";
+import { checkDeclared, formatNameOf } from "../columns/column-types.js";
 import { decimalValue, exactTimeText } from "../columns/exact-values.js";
 import { isFields } from "../columns/json-text.js";
 import {
@@ -38,7 +38,7 @@ import type { TableSpec } from "../columns/table-sink.js";
 import { warnOnce } from "../reader-warning.js";
 import { FileList } from "./file-list.js";
 import { fileWriter } from "./folder-columns.js";
-import { folderName } from "./folder-names.js";
+import { folderName, nullName } from "./folder-names.js";
 
 type OpenSink = (writer: WriterSpec, fileStem: string) => RecordSink;
 
@@ -105,9 +105,7 @@ export class FolderSink implements RecordSink {
       const message = `inFolders takes rows with the fields ${this.#names.join(", ")}, and got a value that is not an object`;
       throw new FanfoldError("VALUE_UNSUPPORTED", message);
     }
-    // An empty text is read back as null.
-    for (const column of this.#declared)
-      checkDeclared(value[column.name] === "" ? null : value[column.name], column, this.#writer.kind);
+    for (const column of this.#declared) this.#check(value[column.name], column);
     for (const name of this.#unseen) if (name in value) this.#unseen.delete(name);
     const rest: Record<string, unknown> = { ...value };
     for (const name of this.#names) delete rest[name];
@@ -116,6 +114,18 @@ export class FolderSink implements RecordSink {
     );
     this.#rows.add(folders.join("/"), rest);
     this.#schema?.see(rest);
+  }
+
+  /** Two texts are read back as null. In a required column of a Delta table, a null would make the table unreadable. */
+  #check(value: unknown, column: ColumnSpec): void {
+    const format = formatNameOf(this.#writer);
+    const isNull = value === "" || (value === nullName && format === "delta");
+    if (isNull && !column.isOptional && column.type === "string")
+      throw new FanfoldError(
+        "VALUE_UNSUPPORTED",
+        `${format}(): the partition column "${column.name}" has the text "${value}", which counts as a missing value, but its type has no "?"; declare it as "string?", or write another text`,
+      );
+    checkDeclared(value === "" ? null : value, column, format);
   }
 
   /** Equal values of an exact type must get one folder, whichever way they were given. */
