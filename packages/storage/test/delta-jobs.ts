@@ -19,7 +19,7 @@ import { temporaryFolder } from "./files.js";
 
 const folder = temporaryFolder();
 
-/** Returns a job whose tasks have written these rows, two each. */
+/** Returns a job whose tasks have written these rows or pairs, two each. */
 export async function stagedJob(
   out: string,
   { writer }: Writer,
@@ -42,7 +42,9 @@ export async function stagedJob(
         ? mkdtempSync(join(folder, "task-"))
         : prepareAttemptOutputDir(staging, 0, index, 1);
     const sink = sinks.open(writer, join(dir, "part"));
-    for (const row of rows.slice(2 * index, 2 * index + 2)) sink.writeValue(row);
+    for (const row of rows.slice(2 * index, 2 * index + 2))
+      if (Array.isArray(row)) sink.writePair(row[0], row[1]);
+      else sink.writeValue(row);
     await sink.settled?.();
     const task = { stage: "map", index, attempt: 1 } as const;
     const finished = {

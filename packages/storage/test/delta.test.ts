@@ -384,6 +384,21 @@ describe("delta()", () => {
     await expect(writeTable(newPath(), towns, [row])).rejects.toThrow(message);
   });
 
+  it.each([[[]], [["year"]]] as const)(
+    "fills its columns from a pair, partitioned by %j",
+    async (partitionBy) => {
+      const totals = delta({ fields: { town: "string?", year: "int32?", sums: "number[]?" }, partitionBy });
+      const path = newPath();
+      await writeTable(path, totals, [
+        [
+          ["Ulm", 2026],
+          [1, 2],
+        ],
+      ]);
+      expect(await readTable(path, totals)).toEqual([{ town: "Ulm", year: 2026, sums: [1, 2] }]);
+    },
+  );
+
   it("checks its options", () => {
     expect(() => delta({ version: -1 })).toThrow("version must be");
     expect(() => delta({ fields, partitionBy: ["day" as "id"] })).toThrow(

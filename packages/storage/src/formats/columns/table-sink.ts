@@ -55,6 +55,21 @@ export type BeginTable = (
 
 const pairNames: readonly string[] = ["key", "value"];
 
+/**
+ * Returns a pair's cells, one per declared column. An array value is spread over the columns after the key's,
+ * unless only a list column is left.
+ */
+export function declaredPairCells(
+  names: readonly string[],
+  endsInList: boolean,
+  key: unknown,
+  value: unknown,
+): unknown[] {
+  const keyColumns = Array.isArray(key) ? key.length : 1;
+  const isOneList = endsInList && Array.isArray(value) && keyColumns === names.length - 1;
+  return pairCells(names, key, isOneList ? [value] : value);
+}
+
 export class TableSink implements RecordSink {
   readonly #spec: TableSpec;
   readonly #file: OutputFile;
@@ -83,21 +98,12 @@ export class TableSink implements RecordSink {
 
   writePair(key: unknown, value: unknown): void {
     if (this.#names === undefined) this.#add(pairNames, [key, value]);
-    else this.#addDeclared(pairCells(this.#names, key, this.#isOneList(key, value) ? [value] : value), value);
+    else this.#addDeclared(declaredPairCells(this.#names, this.#endsInList, key, value), value);
   }
 
   #addDeclared(cells: readonly unknown[], value: unknown): void {
     this.#add(this.#names!, cells);
     this.#unused.see(cells, value);
-  }
-
-  /**
-   * Whether an array value goes into a single list column. Otherwise it is spread over the columns after the
-   * key's.
-   */
-  #isOneList(key: unknown, value: unknown): boolean {
-    const keyColumns = Array.isArray(key) ? key.length : 1;
-    return this.#endsInList && Array.isArray(value) && keyColumns === this.#group.columns.length - 1;
   }
 
   writeValue(value: unknown): void {

@@ -34,7 +34,7 @@ import {
   noteSchema,
   RowSchema,
 } from "../columns/table-schema.js";
-import type { TableSpec } from "../columns/table-sink.js";
+import { declaredPairCells, type TableSpec } from "../columns/table-sink.js";
 import { warnOnce } from "../reader-warning.js";
 import { FileList } from "./file-list.js";
 import { fileWriter } from "./folder-columns.js";
@@ -64,6 +64,8 @@ export class FolderSink implements RecordSink {
    * see them.
    */
   readonly #declared: readonly ColumnSpec[];
+  /** All columns of a table with a log. */
+  readonly #tableFields: readonly ColumnSpec[] | undefined;
   readonly #timestamps: ReadonlySet<string>;
   readonly #schema: RowSchema | undefined;
   /** The partition columns that no row has contained so far. */
@@ -84,6 +86,7 @@ export class FolderSink implements RecordSink {
     this.#names = writer.folders?.names ?? [];
     const fields = typedColumnsOf(writer);
     this.#declared = fields.filter(({ name }) => this.#names.includes(name));
+    this.#tableFields = writer.table === undefined ? undefined : fields;
     this.#unseen = new Set(this.#names);
     const own = fileWriter(writer);
     this.#hasNoColumns = own.kind === "csv" && own.columns?.length === 0;
@@ -95,9 +98,19 @@ export class FolderSink implements RecordSink {
     this.#open = open;
   }
 
-  /** Writes a pair as a row with `key` and the value's fields, or with `key` and `value`. */
+  /**
+   * Writes a pair as a row with `key` and the value's fields, or with `key` and `value`. In a table with a log,
+   * it fills the columns as it does without partitions.
+   */
   writePair(key: unknown, value: unknown): void {
-    this.writeValue(isFields(value) ? { key, ...value } : { key, value });
+    const fields = this.#tableFields;
+    if (isFields(value)) this.writeValue({ key, ...value });
+    else if (fields === undefined) this.writeValue({ key, value });
+    else {
+      const names = fields.map(({ name }) => name);
+      const cells = declaredPairCells(names, fields.at(-1)?.elements !== undefined, key, value);
+      this.writeValue(Object.fromEntries(names.map((name, index) => [name, cells[index]])));
+    }
   }
 
   writeValue(value: unknown): void {
