@@ -55,7 +55,8 @@ it("a worker warns of its token's end, is not ready after it, and comes back wit
   writeFileSync(file, tokenFor("worker", 15 * dayMs));
   worker.child.kill("SIGHUP");
   await worker.printed(/the token was reloaded[\s\S]*the token was reloaded/);
-  expect(await readiness(origin)).toEqual([200, "ok"]);
+  // It connects again with the new token, and has no leader until then.
+  await expect.poll(() => readiness(origin), { timeout: 60_000 }).toEqual([200, "ok"]);
   expect(await metricsOf(origin)).toMatch(/^fanfold_credentials_expiring 0$/m);
 
   // Its next connection uses the token that is in the file.
