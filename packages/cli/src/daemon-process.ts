@@ -19,7 +19,7 @@ export async function createLog(name: string, isJson: boolean, lines: RecentLine
   }
   const shown = isJson || !process.stderr.isTTY ? (line: string): string => line : await forPeople();
   const write = (line: string): void => {
-    // Not pino's own destination, which does not recover from a full disk.
+    // Write to standard error directly, because pino's own destination does not recover from a full disk.
     process.stderr.write(shown(line));
     lines.write(line);
   };

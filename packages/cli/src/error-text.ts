@@ -34,7 +34,7 @@ const nextSteps: Partial<Readonly<Record<ErrorCode, string>>> = {
  */
 export function withoutResults(thrown: unknown): unknown {
   if (!(thrown instanceof FanfoldError) || thrown.code === "JOB_CANCELLED") return thrown;
-  // No work has been done when a check fails.
+  // Leave the error of a sink's initial check unchanged: no task has run yet, so no results were lost.
   if (/\bcheck of sink "/.test(thrown.message)) return thrown;
   const report = thrown.toReport();
   return FanfoldError.fromReport({ ...report, details: { ...report.details, resumable: false } });

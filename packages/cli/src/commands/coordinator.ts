@@ -64,7 +64,7 @@ async function optionsOfJoined(
   });
   // After a restore, the login may name a folder that no longer exists.
   if (currentLogin() === undefined) logInOnCoordinator(folder);
-  // A coordinator whose log is lost must not found a second cluster.
+  // Check for other members, because a coordinator whose log is lost must not found a second cluster.
   const hasOthers = identity.isNewcomer !== undefined || identity.coordinators.length > 1;
   const entry = hasOthers && !hasMembers(given.dataDir) ? { join: identity.coordinators } : {};
   const defaults = {

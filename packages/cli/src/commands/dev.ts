@@ -103,7 +103,9 @@ async function runOnce(
   process.stderr.write(`${terminalSafe(summary)}\n`);
 }
 
-/** Each input of a pipeline gets an equal share. */
+/**
+ * Copies a sample of the job's input to `dir`. Each input of a pipeline gets an equal share of `bytesMax`.
+ */
 async function sampleOf(
   { spec, steps }: Awaited<ReturnType<typeof prepareRun>>,
   dir: string,

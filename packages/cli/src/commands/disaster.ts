@@ -150,7 +150,7 @@ function lossText({ id, members, table, index, lastMs }: Survivor, dataDir: stri
   ].join("\n");
 }
 
-/** Returns false if standard input ends without an answer. */
+/** Asks the user to confirm the recovery. Returns false if standard input ends without an answer. */
 async function confirmed(): Promise<boolean> {
   process.stderr.write('Type "recover" to continue: ');
   const lines = createInterface({ input: process.stdin });

@@ -8,7 +8,7 @@ import { type TlsOptions, tlsIdentityOf } from "../connection/tls-options.js";
 import { printJson } from "../display/json-answer.js";
 import { currentLogin, knownCoordinators } from "../joining/current-login.js";
 
-/** Health checks run every few seconds, so a longer wait is useless. */
+/** The time limit of one check. Health checks run every few seconds, so a longer wait is useless. */
 const timeoutMs = 2_500;
 const defaultUrl = "http://127.0.0.1:7101/healthz";
 

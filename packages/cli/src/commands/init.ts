@@ -99,7 +99,7 @@ function nextSteps(target: string, written: readonly string[], template: Project
 }
 
 function projectOf(name: TemplateName): Project {
-  // npm leaves files named `.gitignore` out of packages.
+  // The template stores `.gitignore` without its dot, because npm leaves files of that name out of packages.
   const files = filesBelow(join(templates, name)).map(
     (file) =>
       [file === "gitignore" ? ".gitignore" : file, readFileSync(join(templates, name, file))] as const,

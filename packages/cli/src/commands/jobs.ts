@@ -96,7 +96,7 @@ export async function showLogs(
     const client = await CoordinatorClient.connect(targetOf(options), {
       onJobLog: (entries) => void known.push(...entries),
     });
-    // Lines arrive before the reply.
+    // The job's log lines arrive before the reply to this request.
     const result = await client.request({ type: "watchJob", jobId: id });
     client.close();
     for (const entry of known) print(entry, result.type === "job" ? result.job : undefined);

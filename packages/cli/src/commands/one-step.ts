@@ -38,7 +38,7 @@ export async function reduceStep(jobFile: string, options: StepCommandOptions): 
 function stepOptions({ set, external }: StepCommandOptions): StepOptions {
   const dir = makeTemporaryFolder("fanfold-step-");
   process.once("exit", () => rmSync(dir, { recursive: true, force: true }));
-  // User errors name the user's own file and line.
+  // Enable source maps, so that errors of user code name the user's own file and line.
   process.setSourceMapsEnabled(true);
   const sinks: StepOptions["sinks"] = { open: (_writer, stem) => sinkFor(stem) };
   return {

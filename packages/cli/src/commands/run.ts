@@ -276,7 +276,7 @@ class Interruption {
 
   errorFor(error: unknown): unknown {
     if (this.#signal === undefined) return error;
-    // The cause is printed by `--json`.
+    // Attach a cause, which `--json` prints as the error.
     const cause = new FanfoldError("JOB_CANCELLED", "The job was interrupted.");
     return new ExitError(signalExitCodes[this.#signal], "interrupted", { isTold: true, cause });
   }

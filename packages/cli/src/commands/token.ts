@@ -59,7 +59,10 @@ function signedToken({ role, ttl, name }: TokenCreateOptions, secret: string): s
   return new TokenSigner(secret).create(name === undefined ? request : { ...request, name });
 }
 
-/** A person without the secret gets a token in their own name from a coordinator. */
+/**
+ * Asks a coordinator for a token in the name of the logged-in user. This is for users who do not have the
+ * cluster's secret.
+ */
 async function tokenOfLogin({ role, ttl, name }: TokenCreateOptions, login: IdentityFolder): Promise<string> {
   if (name !== undefined && name !== login.identity?.name)
     throw new FanfoldError(

@@ -102,7 +102,8 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
   const log = await createLog("worker", options.json, lines);
   if (warning !== undefined) log.warn({}, warning);
   const { coordinators, token: own } = targetOf(options);
-  // A token in the environment may be that of another cluster.
+  // A worker that joined by invitation uses no token, because one in the environment may be that of another
+  // cluster.
   const token = joined === undefined ? own : "";
   const dataDir = resolve(options.dataDir);
   if (joined !== undefined) renewInBackground(joined, dataDir, log);

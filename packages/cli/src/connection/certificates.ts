@@ -121,7 +121,7 @@ async function sign(
     signingKey: (await webcrypto.subtle.importKey("pkcs8", der, algorithm, false, ["sign"])) as never,
     extensions: [
       ...extensions,
-      // Strict verifiers ask for both (RFC 5280, 4.2.1.1 and 4.2.1.2).
+      // Strict verifiers require both key identifiers (RFC 5280, 4.2.1.1 and 4.2.1.2).
       await x509.AuthorityKeyIdentifierExtension.create(issuer?.publicKey ?? publicKey),
       await x509.SubjectKeyIdentifierExtension.create(publicKey),
     ],

@@ -18,7 +18,10 @@ import {
 import { readToken } from "../files/token-file.js";
 import { type TlsOptions, tlsIdentityOf } from "./tls-options.js";
 
-/** Files are compared by content, because a mounted secret is replaced by way of links that no watcher follows. */
+/**
+ * How often the files are read. They are compared by content, because a mounted secret is replaced by way of
+ * links that no file watcher follows.
+ */
 const pollMs = 1_000;
 const warningIntervalMs: number = 24 * 3_600_000;
 

@@ -11,7 +11,10 @@ export interface HealthAddress {
 
 const fileName = "health.json";
 
-/** `listenerUrl` is the address that the daemon listens on. */
+/**
+ * Records the daemon's health URL in its data folder. `listenerUrl` is the address that the daemon listens
+ * on.
+ */
 export function recordHealthAddress(dataDir: string, listenerUrl: string, { tlsCa }: TlsOptions): void {
   const url = new URL("/healthz", listenerUrl.replace(/^ws/, "http"));
   if (url.hostname === "0.0.0.0" || url.hostname === "[::]") url.hostname = "127.0.0.1";
@@ -19,7 +22,7 @@ export function recordHealthAddress(dataDir: string, listenerUrl: string, { tlsC
   try {
     writeFileSync(join(dataDir, fileName), `${JSON.stringify(address)}\n`);
   } catch {
-    // The daemon reports a full disk itself, and must start in order to do so.
+    // Ignore a failed write. The daemon reports a full disk itself, and must start in order to do so.
   }
 }
 

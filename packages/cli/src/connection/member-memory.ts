@@ -8,7 +8,10 @@ import { join } from "node:path";
 import type { ClusterMembers } from "@fanfold/protocol";
 import type { MemberMemory } from "@fanfold/transport";
 
-/** Keeps a file for each list of given addresses. The files are only a cache: one that cannot be read or written is ignored. */
+/**
+ * Returns a cache of clusters' current coordinators, with one file in `dir` per list of addresses that the
+ * user has given. A file that cannot be read or written is ignored.
+ */
 export function memberMemoryIn(dir: string): MemberMemory {
   const pathOf = (given: readonly string[]): string =>
     join(dir, `${createHash("sha256").update(given.join()).digest("hex").slice(0, 16)}.json`);
@@ -30,7 +33,7 @@ export function memberMemoryIn(dir: string): MemberMemory {
         writeFileSync(part, `${JSON.stringify(cluster)}\n`);
         renameSync(part, pathOf(given));
       } catch {
-        // The given addresses still work, as long as one of them is a member's.
+        // Ignore a failed write. The given addresses still work, as long as one of them is a member's.
       }
     },
   };

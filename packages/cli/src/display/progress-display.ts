@@ -17,7 +17,7 @@ export interface ProgressDisplay {
 }
 
 const barWidth = 24;
-/** With fewer columns than this beside the name, the bar is short. */
+/** If fewer terminal columns than this remain beside the stage's name, a short bar is drawn. */
 const roomyColumns = 58;
 const shortBarWidth = 8;
 const columnsDefault = 80;
@@ -80,7 +80,7 @@ async function liveDisplay(): Promise<ProgressDisplay> {
 const stagesShownMax = 8;
 
 interface ShownStage extends StageSummary {
-  /** The estimated time until its loop has run the maximum number of rounds. */
+  /** The estimated time until the stage's loop has run its maximum number of rounds. */
   readonly loopLeftMs?: number;
 }
 

@@ -4,7 +4,7 @@ import type { ClusterEvent, ClusterSummary, JobSummary } from "fanfold";
 import { countText, durationText } from "./figures.js";
 
 export interface WhySources {
-  /** Undefined when there is no leader to ask. */
+  /** The job's summary; undefined when there is no leader to ask. */
   readonly job: JobSummary | undefined;
   readonly cluster: ClusterSummary;
   /** The job's events, oldest first. */

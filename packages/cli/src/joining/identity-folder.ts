@@ -13,9 +13,9 @@ export interface Identity {
   readonly coordinators: readonly string[];
   /** The options of the daemon that were given to `cluster init` or `join`. */
   readonly options: Readonly<Record<string, unknown>>;
-  /** Only for a coordinator. */
+  /** The cluster's shared settings. Set only for a coordinator. */
   readonly settings?: ClusterSettings;
-  /** A coordinator that has yet to add itself to the members. */
+  /** Set for a coordinator that has yet to add itself to the cluster's members. */
   readonly isNewcomer?: boolean;
 }
 
@@ -86,7 +86,7 @@ export class IdentityFolder {
     try {
       stored = JSON.parse(text);
     } catch {
-      // It is refused below.
+      // Ignore invalid JSON here. The format check below refuses the file.
     }
     if (stored?.format === identityFormat) return stored;
     throw new FanfoldError(

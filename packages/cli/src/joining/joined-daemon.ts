@@ -13,7 +13,10 @@ export interface Joined {
   readonly identity: Identity;
 }
 
-/** Returns `undefined` for another folder, and if the options name a certificate. @throws `FOLDER_MISMATCH` */
+/**
+ * Returns the credentials in a data folder that `cluster init` or `join` has made. Returns `undefined` for
+ * any other folder, and if the options name a certificate. @throws `FOLDER_MISMATCH`
+ */
 export function joinedIn(
   options: TlsOptions & { readonly dataDir: string },
   role: Identity["role"],

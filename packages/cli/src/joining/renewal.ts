@@ -15,7 +15,10 @@ export interface Renewer {
   onFailure(error: Error): void;
 }
 
-/** A coordinator checks this often, so that it recovers soon after its clock is corrected. */
+/**
+ * The longest pause between checks of the certificate. A coordinator checks often, so that it recovers soon
+ * after its clock is corrected.
+ */
 const pauseMaxMs = { coordinator: 5_000, others: 600_000 } as const;
 
 /** Whether the certificate has expired, is missing or is damaged. */

@@ -12,7 +12,7 @@ export interface ClusterPlan {
 export interface PlannedProcess {
   readonly name: string;
   readonly args: readonly string[];
-  /** Set only for a coordinator. */
+  /** The process's address. Set only for a coordinator. */
   readonly url?: string;
   readonly pid?: number;
 }

@@ -40,7 +40,7 @@ export interface ProcessStatus {
   readonly isRunning: boolean;
   readonly url: string | null;
   readonly log: string;
-  /** The error with which it ended; `null` while it runs, or if it ended normally. */
+  /** The error with which the process ended; `null` while it runs, or if it ended normally. */
   readonly error: string | null;
 }
 
@@ -60,7 +60,10 @@ const downTimeoutMs = 15_000;
  * interval if they change.
  */
 const quietMs = 3_000;
-/** Processes that end for the same reason end at about the same time, so they are reported together. */
+/**
+ * How long to wait for further processes to end after the first. Those that end for the same reason do so at
+ * about the same time, and are reported together.
+ */
 const endedTogetherMs = 500;
 const lookPauseMs = 50;
 
@@ -276,7 +279,10 @@ export class LocalProcesses {
     return lastWords(readFileSync(log).toString("utf8", this.#logStarts.get(name) ?? 0));
   }
 
-  /** After a normal end, earlier errors in the log do not matter, so only its last line counts. */
+  /**
+   * Returns the error with which a process ended, if any. Only the last line of its log counts, because
+   * earlier errors do not matter after a normal end.
+   */
   #errorOf(each: PlannedProcess): string | null {
     const log = this.#logOf(each.name);
     if (this.#isRunning(each) || !existsSync(log)) return null;
@@ -314,11 +320,11 @@ function signal(pid: number | undefined, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch {
-    // It has ended meanwhile.
+    // The process has ended meanwhile.
   }
 }
 
-/** Returns `undefined` on systems without this information. */
+/** Reads a file of `/proc/PID`; `undefined` if it cannot be read, as on systems without `/proc`. */
 function readProc(pid: number, file: string): string | undefined {
   try {
     return readFileSync(`/proc/${pid}/${file}`, "utf8").replaceAll("\0", " ");

@@ -20,7 +20,7 @@ export interface SampleRequest {
 
 /** The largest number of files in a sample. */
 const filesMax = 16;
-/** Longer records are refused by every reader. */
+/** The largest record that is read for a sample. Every reader refuses longer ones. */
 const recordBytesMax: number = 256 * 1024 * 1024;
 
 /**

@@ -67,7 +67,10 @@ export default definePipeline({
   ]);
 }
 
-/** Returns the field with the fewest distinct values, if they differ and repeat. */
+/**
+ * Chooses the field that the generated pipeline groups by: the one with the fewest distinct values, among
+ * those whose values vary and repeat.
+ */
 function groupFieldOf(fields: readonly FieldGuess[], rows: readonly unknown[]): FieldGuess | undefined {
   return fields
     .filter(({ type }) => /^(?:string|boolean|date)\??$/.test(type))

@@ -10,7 +10,7 @@ export interface Verb {
   /** One word, or two for a verb of a group: `token create`. */
   readonly name: string;
   readonly summary: string;
-  /** Heading in the list of verbs. */
+  /** The heading under which the help lists this subcommand. */
   readonly group: string;
   /** Syntax and description of each argument, e.g. `["<id>", "the job's id"]`; a third element is its default. */
   readonly args?: readonly (readonly [syntax: string, description: string, fallback?: string])[];
