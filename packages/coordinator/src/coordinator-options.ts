@@ -25,11 +25,11 @@ export interface CoordinatorOptions {
 
 export interface CoordinatorDependencies {
   readonly log: NodeLog;
-  /** Default: those of this machine. */
+  /** The clock, network and locks. Default: those of this machine. */
   readonly surroundings?: Surroundings;
   /** Opens the folder of the replica's log. Default: on this machine's disk. */
   openFiles?(dir: string): Promise<LogFiles>;
-  /** Without it, the cluster has no invitations. */
+  /** Signs certificates. Without it, the cluster has no invitations. */
   readonly issuer?: Issuer | undefined;
   /** Serves the page, metrics and traces. */
   readonly watcher?: CoordinatorWatcher;

@@ -54,7 +54,9 @@ import type { CoordinatorInside, CoordinatorWatcher } from "./watcher.js";
 import { WorkerService } from "./workers/worker-service.js";
 
 const defaultHeartbeatIntervalMs = 500;
-/** Ten heartbeats, because a machine under full load may miss several. */
+/**
+ * How long a worker may be silent. It is ten heartbeats, because a machine under full load may miss several.
+ */
 const defaultLeaseMs = 5_000;
 const defaultReconnectGraceMs = 1_000;
 

@@ -78,7 +78,9 @@ export class Engine {
     }
   }
 
-  /** Commands get the time of the latest tick, so ticks are frequent. */
+  /**
+   * Tells the scheduler the current time. Commands get the time of the latest tick, so ticks are frequent.
+   */
   #tick(isDue: boolean): void {
     const nowMs = this.#originMs + Math.floor(this.#clock.elapsedMs());
     if (!isDue && nowMs - this.#toldMs < clockStepMs) return;

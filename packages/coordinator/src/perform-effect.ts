@@ -14,7 +14,10 @@ export interface EffectTargets {
   readonly clock: Clock;
 }
 
-/** Orders have the epoch of their term, so that workers can refuse those of an earlier term. */
+/**
+ * Carries out one effect. Orders to workers get the epoch of their term, so that workers can refuse those of
+ * an earlier term.
+ */
 export function performEffect(
   effect: OutwardEffect,
   epoch: number,

@@ -177,7 +177,10 @@ export class Enrolment {
   }
 }
 
-/** The key is rebuilt from its coordinates, so that one key has one encoding and one id. */
+/**
+ * Parses the public key of a request. The key is rebuilt from its coordinates, so that one key has one
+ * encoding and one id.
+ */
 function keyIn(request: JoinRequest): { readonly publicKey: KeyObject; readonly id: string } {
   try {
     const jwk = createPublicKey(request.publicKey).export({ format: "jwk" });

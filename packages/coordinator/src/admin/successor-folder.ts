@@ -31,7 +31,7 @@ export interface Predecessor {
 export interface Survivor extends Predecessor {
   readonly id: string;
   readonly members: readonly Member[];
-  /** The time of the last command in its log; `undefined` if all are in its snapshot. */
+  /** The time of the last command in the replica's log; `undefined` if all are in its snapshot. */
   readonly lastMs: number | undefined;
 }
 
@@ -110,7 +110,10 @@ function replay({ snapshot, slots }: DurableState): Omit<Survivor, "id" | "membe
   return { table, index, lastMs };
 }
 
-/** Writes the log of the new cluster and returns its table. A log that is there is kept as `replica.old`. The caller holds the folder's lock. */
+/**
+ * Writes the log of the new cluster and returns its job table. An existing log is kept as `replica.old`. The
+ * caller holds the folder's lock.
+ */
 export async function writeSuccessor(
   dataDir: string,
   member: Member,

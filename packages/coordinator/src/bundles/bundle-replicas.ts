@@ -17,7 +17,7 @@ interface Peers {
   send(to: string, message: ReplicaMessage): void;
   /** Sends a message to all peers whose link has room for it. */
   broadcast(message: ReplicaMessage): void;
-  /** Changes while a large message is being transferred from or to a peer. */
+  /** Returns a byte count that changes while a large message is being transferred from or to a peer. */
   transferredBytes(): number;
   readonly clock: Clock;
 }

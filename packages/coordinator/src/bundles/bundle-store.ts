@@ -22,7 +22,8 @@ export class BundleStore {
       this.#inMemory.set(digest, Uint8Array.from(code));
       return;
     }
-    // Many jobs have the same code, and the synchronous write holds up everything else.
+    // Skip the write if the bundle is stored already. Many jobs have the same code, and the synchronous write
+    // holds up everything else.
     const stored = this.get(digest);
     if (stored !== undefined && Buffer.compare(stored, code) === 0) return;
     const path = join(this.#dir, `${digest}.mjs`);

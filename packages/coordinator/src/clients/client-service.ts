@@ -387,7 +387,8 @@ export class ClientService {
     this.#dependencies
       .confirmLeading()
       .then(() => {
-        // The term may have ended since the confirmation, and a coordinator without one knows no jobs.
+        // Check again: the term as leader may have ended since the confirmation, and only a leader knows the
+        // jobs.
         this.#dependencies.assertLeading();
         answer();
       })

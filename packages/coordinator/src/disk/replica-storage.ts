@@ -82,8 +82,8 @@ interface OpenedDisk {
 }
 
 /**
- * A new segment costs five operations, and each removal another sync. With this size that happens once in some ten
- * thousand votes.
+ * The default size of a log segment. A new segment costs five file operations, and each removal another sync.
+ * With this size, that happens once in some ten thousand votes.
  */
 const segmentBytesMaxDefault: number = 16 * 1024 * 1024;
 
@@ -254,7 +254,10 @@ export class ReplicaStorage implements PaxosStorage {
     return stored;
   }
 
-  /** The log notes its new start before the first file is removed. Otherwise a missing file means lost data. */
+  /**
+   * Removes the segments that are not needed for slots above `upTo`. The log's new start is recorded before
+   * the first file is removed, because a missing file would otherwise look like lost data.
+   */
   async #drop(upTo: number): Promise<void> {
     const firstSequence = this.#log.firstNeeded(upTo);
     if (firstSequence <= this.#facts.firstSequence) return;

@@ -51,7 +51,10 @@ export type StoredRecord =
   | { readonly type: "snapshotReplaced"; readonly index: number }
   /** The first record of every segment. */
   | { readonly type: "checkpoint"; readonly facts: ReplicaFacts }
-  /** Segments before this one are not needed any more. It is durable before the first of them is removed. */
+  /**
+   * Says that the segments before `firstSequence` are no longer needed. This record is durable before the
+   * first of them is removed.
+   */
   | { readonly type: "startsAt"; readonly firstSequence: number }
   /** The replica has learned the cluster's name. */
   | { readonly type: "clusterNamed"; readonly cluster: string }

@@ -16,7 +16,7 @@ import type { NodeLog } from "../ports.js";
 import type { Members } from "./members.js";
 import type { PaxosLog } from "./paxos-log.js";
 
-/** More replicas would slow down every command for little benefit. */
+/** The maximum number of coordinators. More would slow down every command for little benefit. */
 export const replicasMax = 9;
 /** How long a change waits for the coordinators that it needs, while nothing is transferred to them. */
 const readyTimeoutMs = 10_000;

@@ -3,7 +3,10 @@
  * leader. Paxos sees only the links between coordinators, so it would keep such a leader forever.
  */
 
-/** The imbalance must last this long. Workers that have just found a new leader are still counted as searching. */
+/**
+ * How long most workers must be searching for a leader before it resigns. The delay is needed because workers
+ * that have just found a new leader are still counted as searching.
+ */
 const confirmMs = 1_000;
 /** The minimum time between resignations, in case the next leader is no better. */
 const pauseMs = 30_000;

@@ -46,7 +46,10 @@ export async function startingMembers(
   return { members, joins: clusterId ?? "", ...(isMember ? { hasJoined: true } : {}) };
 }
 
-/** The folder of an earlier build does not list the members, but it remembers each peer that it has heard. */
+/**
+ * Reconstructs the members for a data folder of an earlier build. Such a folder does not list them, but it
+ * remembers each peer that the replica has heard.
+ */
 function migratedMembers(place: ReplicaPlace, { remembered, snapshot }: DurableState): readonly Member[] {
   const { id, peers = new Map([[id, place.url ?? ""]]) } = place;
   const known = [...new Set([id, ...remembered.keys(), ...(snapshot?.members ?? [])])].sort();

@@ -120,8 +120,8 @@ export class PeerDialler {
   }
 
   /**
-   * Notes at every heartbeat whether the peer hears this replica. If it has not for long, the link is useless and is
-   * replaced.
+   * Records at every heartbeat whether the peer receives this replica's messages. If it has received none for
+   * a long time, the link is useless and is replaced.
    */
   noteHearsUs(hearsUs: boolean, slackMs: number): void {
     this.#slackMs = slackMs;

@@ -58,7 +58,7 @@ export function refusalOf(hello: ReplicaHello, own: OwnPlace): ErrorReport | und
   return difference === undefined ? undefined : mismatch("peersDiffer", difference);
 }
 
-/** Returns false if either of them does not know its cluster yet. */
+/** Whether two cluster ids differ. Returns false if either side does not know its cluster yet. */
 export function isOtherCluster(theirs: string | null, own: string | null): boolean {
   return theirs !== null && own !== null && theirs !== own;
 }

@@ -231,7 +231,7 @@ export class ReplicaNetwork {
     return false;
   }
 
-  /** Changes while a large message is on its way from or to a peer. */
+  /** A byte count that changes while a large message is on its way from or to a peer. */
   get transferredBytes(): number {
     const dialled = [...this.#diallers.values()].map(({ link }) => link);
     return [...dialled, ...this.#accepted.keys()].reduce(
@@ -281,7 +281,7 @@ export class ReplicaNetwork {
       .find((status) => status?.role === "leader");
   }
 
-  /** Changes while a large message is on its way to this peer. */
+  /** Returns a byte count that changes while a large message is on its way to this peer. */
   transferredTo(id: string): number {
     return this.#diallers.get(id)?.link?.transferredBytes ?? 0;
   }

@@ -10,7 +10,7 @@ export interface ClusterViewSources {
   readonly log: LogSummary;
   readonly clusterId: string | null;
   readonly formerClusters?: readonly string[];
-  /** Undefined if this coordinator does not lead. */
+  /** The epoch of the current term; undefined if this coordinator does not lead. */
   readonly epoch: number | undefined;
   readonly url: string;
   readonly slackMs?: number;

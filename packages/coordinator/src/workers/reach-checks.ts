@@ -11,7 +11,7 @@ import type { Reach, WorkerInfo } from "@fanfold/scheduler";
 import type { Clock } from "@fanfold/transport";
 
 const partnersMax = 3;
-/** A dial that gets no answer fails after 5 s. */
+/** How long to wait for a worker's report of a dial. The dial itself fails after 5 s without an answer. */
 const answerTimeoutMs = 10_000;
 /** The pause before a failed dial is repeated. It doubles each time. */
 const retry: Backoff = { firstMs: 2_000, maxMs: 60_000 };

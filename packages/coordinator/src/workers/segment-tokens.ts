@@ -23,7 +23,7 @@ export class SegmentTokens {
     return this.#authenticator?.signer;
   }
 
-  /** Call it when the secret has changed. */
+  /** Discards the cached tokens. Call it when the cluster's secret has changed. */
   forget(): void {
     this.#ofJobs.clear();
   }

@@ -37,7 +37,7 @@ export function schedulerInputOf(
       return { type: "inputsListed", workerId, jobId, outcome, view, mark, partitions };
     }
     case "outputsCopied":
-      // Each term counts its orders from 1.
+      // Drop answers from other terms, because each term numbers its orders from 1.
       return message.epoch === epoch ? { ...message, workerId } : undefined;
     case "outputPublished": {
       const { type, jobId, step, participant, round, manifest, error } = message;

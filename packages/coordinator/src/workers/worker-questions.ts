@@ -18,7 +18,7 @@ const timeoutsMs: Readonly<Record<WorkerQuestion["type"], number>> = {
   seesPath: 3_000,
   readHeld: 30_000,
   dropHeld: 1_000,
-  // The worker's own limit ends first, so that its explanation arrives.
+  // This is longer than the worker's own limit, so that the worker's error message arrives first.
   profile: profileSlackMs + 5_000,
 };
 
