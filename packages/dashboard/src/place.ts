@@ -2,7 +2,7 @@
 import { type ReadonlySignal, signal } from "@preact/signals";
 
 export interface Place {
-  /** `["jobs", "j1", "stages", "0"]` */
+  /** The segments of the path, such as `["jobs", "j1", "stages", "0"]`. */
   readonly path: readonly string[];
   readonly query: URLSearchParams;
 }

@@ -7,7 +7,7 @@ export interface ReportFiles {
   hash(text: string): string;
 }
 
-/** `report` is a `SavedReport`. */
+/** Returns the HTML of a self-contained report. `report` is a `SavedReport`. */
 export function reportHtml(report: object, title: string, { script, style, hash }: ReportFiles): string {
   const code = script.replaceAll("</script", "<\\/script");
   const policy = [

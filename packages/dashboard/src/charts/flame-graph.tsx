@@ -6,7 +6,10 @@ import { useEffect } from "preact/hooks";
 import { counted } from "../parts/job-figures.js";
 
 const rowHeight = 24;
-/** Narrower calls could not be seen or clicked; zooming in shows them. */
+/**
+ * The minimum share of the width at which a call is drawn. Narrower ones could not be seen or clicked;
+ * zooming in shows them.
+ */
 const shareMin = 0.003;
 
 interface Bar {

@@ -18,7 +18,10 @@ export interface Point {
 export interface Edge {
   readonly from: number;
   readonly to: number;
-  /** The part of `to` that it points at, measured from the top of that node. Default: the whole node. */
+  /**
+   * The part of the node `to` that the edge points at, measured from the top of that node. Default: the whole
+   * node.
+   */
   readonly part?: { readonly top: number; readonly height: number };
 }
 
@@ -166,7 +169,10 @@ function mean(values: readonly number[], otherwise: number): number {
   return values.length === 0 ? otherwise : values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** Returns the ranks of a cell's neighbours on one side. A fraction orders the parts of one reader. */
+/**
+ * Returns the ranks (positions within their column) of a cell's neighbours on one side. A fraction is added
+ * for where an edge enters its target, which orders edges that end at different parts of one node.
+ */
 function ranksAround(cell: Cell, side: "before" | "after"): number[] {
   return cell[side].map(({ y, height, entries }) => y + (entries.get(cell) ?? 0) / (height + 1));
 }

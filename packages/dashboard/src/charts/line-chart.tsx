@@ -14,7 +14,7 @@ export interface Line {
 
 interface LineChartProps {
   readonly title: string;
-  /** Milliseconds since 1970. */
+  /** The time of each point, in milliseconds since 1970. */
   readonly times: readonly number[];
   readonly lines: readonly Line[];
   readonly text: (value: number) => string;

@@ -182,7 +182,10 @@ function StepBox(props: {
   );
 }
 
-/** A line must not break between a descending field of `orderBy` and its minus sign. */
+/**
+ * Splits a step's name for display, so that no line breaks between a descending field of `orderBy` and its
+ * minus sign.
+ */
 function withSignsKept(name: string): (string | JSX.Element)[] {
   return name.split(/(?<= )(-\S+)/).map((part, i) => (i % 2 === 0 ? part : <span key={i}>{part}</span>));
 }

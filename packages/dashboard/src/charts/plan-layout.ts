@@ -64,7 +64,7 @@ function sizeOf({ joins }: Step): Size {
   return { width: stepBox.width, height: joinTop(joins.size) };
 }
 
-/** The title of a loop with one step is wider than the step. */
+/** The minimum width of a loop's frame, because the title of a loop with one step is wider than the step. */
 const frameWidthMin = 280;
 
 function framed({ width, height }: Size): Size {

@@ -3,7 +3,10 @@ import { durationText } from "../figures.js";
 import type { AttemptStore } from "../live/attempt-store.js";
 import type { FoldedPlan } from "../parts/plan-steps.js";
 
-/** The colours of attempts that did not succeed. They follow those of the steps, and later ones are drawn over earlier ones. */
+/**
+ * The colours of attempts that did not succeed. Their indexes come after those of the steps' colours. Where
+ * attempts overlap, a colour later in this list is drawn over an earlier one.
+ */
 export const stateTones = ["spare", "warn", "bad"] as const;
 
 export interface Lane {

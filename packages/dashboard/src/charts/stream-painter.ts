@@ -18,7 +18,7 @@ export const laneHeight = 22;
 export const axisHeight = 24;
 export const gutter = 132;
 const barHeight = 17;
-/** A narrower bar has no room for the name of its step. */
+/** The minimum width of a bar that is labelled with the name of its step. */
 const labelWidthMin = 36;
 const stripePeriod = 8;
 /** The opacity of the other steps while one is highlighted. */

@@ -91,7 +91,7 @@ class StreamStage {
   readonly #growth: ReturnType<typeof setInterval>;
   #layout: StreamLayout | undefined;
   #view: StreamView = { fromMs: 0, msPerPixel: 1, top: 0, width: 0, height: 0 };
-  /** The whole stream stays in view until the user pans or zooms. */
+  /** Whether the whole stream is kept in view, which lasts until the user pans or zooms. */
   #isFitted = true;
   #isRunning = false;
   #picked: number | undefined;

@@ -17,7 +17,7 @@ export type Standing = "connecting" | "live" | "noLeader" | "lost" | "saved";
 export const standing: Signal<Standing> = signal<Standing>(report === undefined ? "connecting" : "saved");
 /** Id of the replica that answers. */
 export const answeredBy: Signal<string> = signal("");
-/** Newest first. */
+/** The jobs by id, newest first. */
 export const jobs: Signal<ReadonlyMap<string, JobSummary>> = signal<ReadonlyMap<string, JobSummary>>(
   new Map(),
 );
@@ -25,7 +25,7 @@ export const cluster: Signal<ClusterSummary | undefined> = signal<ClusterSummary
 export const workers: Signal<readonly WorkerView[]> = signal<readonly WorkerView[]>([]);
 /** The workers that have left or were lost, newest first. */
 export const goneWorkers: Signal<readonly GoneWorker[]> = signal<readonly GoneWorker[]>([]);
-/** Oldest first. */
+/** The events, oldest first. */
 export const events: Signal<readonly HistoryEvent[]> = signal<readonly HistoryEvent[]>([]);
 /** The log lines of the watched job that have arrived since it was opened. */
 export const newLines: Signal<readonly JobLogEntry[]> = signal<readonly JobLogEntry[]>([]);
@@ -135,7 +135,7 @@ function take({ event, id, data }: ServerEvent, jobId: string | undefined): void
 interface ClusterNews {
   readonly cluster: ClusterSummary;
   readonly workers: readonly WorkerView[];
-  /** Absent if the coordinator is an older build. */
+  /** The workers that have left or were lost; absent if the coordinator is an older build. */
   readonly gone?: readonly GoneWorker[];
 }
 

@@ -8,18 +8,24 @@ import { counted } from "./job-figures.js";
 type Stage = JobView["plan"][number];
 
 export interface Step {
-  /** The index in `FoldedPlan.steps`, which also chooses its colour. */
+  /** The step's index in `FoldedPlan.steps`, which also chooses its colour. */
   readonly id: number;
-  /** Unique within its loop. */
+  /** The step's name, which is unique within its loop. */
   readonly name: string;
-  /** Unique within the job. */
+  /** The step's full name, which is unique within the job. */
   readonly fullName: string;
   readonly loop: Loop | undefined;
   /** One stage, or one per round. */
   readonly stages: number[];
-  /** The steps that it reads in the same round or from outside its loop, and whether it reads only a side value of them. */
+  /**
+   * The steps that this step reads in the same round or from outside its loop, and whether it reads only a
+   * side value of them.
+   */
   readonly sources: Map<Step, boolean>;
-  /** The broadcast joins that run in its tasks, by name, each with the steps that write its table. `sources` leaves those out. */
+  /**
+   * The broadcast joins that run in this step's tasks, by name, each with the steps that write its table.
+   * `sources` leaves those out.
+   */
   readonly joins: Map<string, Set<Step>>;
 }
 
@@ -33,7 +39,7 @@ export interface Loop {
 export interface FoldedPlan {
   readonly steps: readonly Step[];
   readonly loops: readonly Loop[];
-  /** Indexed by stage, as is `roundOf`. The round is 0 outside of loops. */
+  /** The step of each stage. `roundOf` is indexed by stage too, and is 0 outside of loops. */
   readonly stepOf: readonly Step[];
   readonly roundOf: readonly number[];
 }
@@ -51,7 +57,8 @@ export function foldPlan(plan: readonly Stage[]): FoldedPlan {
   const passes = new Map<string, number>();
   const stepOf = plan.map((stage, id) => {
     const { loop: loopName, round, name: own } = places[id]!;
-    // Rows that wait for a side value are computed again by a later stage of the same name.
+    // Number the stages that share a name. They occur when a later stage computes rows again, because the
+    // rows need a value that another stage had to produce first.
     const same = `${round} ${stepName(stage)}`;
     const pass = (passes.get(same) ?? 0) + 1;
     passes.set(same, pass);
@@ -123,7 +130,10 @@ function rowSourcesOf({ input }: Stage): readonly number[] {
   return input.type === "exchanges" ? input.reads.flatMap(({ from }) => from.map(({ stage }) => stage)) : [];
 }
 
-/** A step of a round is named `loop/step#3`, and one of a loop within it `loop/inner#3/step#1`. */
+/**
+ * Parses a stage's name. A step of a round is named `loop/step#3`, and one of a loop within it
+ * `loop/inner#3/step#1`.
+ */
 function namedPlace(stage: Pick<Stage, "kind" | "name">): Place {
   const match = /^([^/]*)\/(.*?)#(\d+)(\/.*#\d+)?$/s.exec(stage.name ?? "");
   if (match === null) return { loop: undefined, round: 0, name: stepName(stage) };
@@ -132,7 +142,10 @@ function namedPlace(stage: Pick<Stage, "kind" | "name">): Place {
   return { loop, round: Number(round), name };
 }
 
-/** A stage that lies between two rounds keeps a plain name, such as an input that each round reads. It joins the later round. */
+/**
+ * Returns the loop and round of each stage. A stage between two rounds, such as an input that each round
+ * reads, keeps a plain name and is assigned to the later round.
+ */
 function placesOf(plan: readonly Stage[]): Place[] {
   const places = plan.map(namedPlace);
   const loopsBefore: Set<string | undefined>[] = [];

@@ -129,7 +129,10 @@ function Lag({ view }: { readonly view: ReplicaView }): JSX.Element {
   );
 }
 
-/** Replicas have their own clocks, so their samples are moved to one axis. */
+/**
+ * Charts the replicas' disk sync times. Replicas have their own clocks, so their samples are shifted to one
+ * time axis.
+ */
 function Disks({ replicas }: { readonly replicas: readonly ReplicaView[] }): JSX.Element {
   const byTime = new Map<number, (number | null)[]>();
   replicas.forEach(({ syncMs }, i) => {

@@ -63,7 +63,7 @@ function Facts({
   );
 }
 
-/** A saved report has no parameters, because it may be passed on to anybody. */
+/** Shows a job's parameters. A saved report has none, because it may be passed on to anybody. */
 export function Parameters({ job }: Pick<JobView, "job">): JSX.Element | null {
   const { data: me } = useData<MeView>("/v1/me");
   if (report !== undefined || me === undefined) return null;

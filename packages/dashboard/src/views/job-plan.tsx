@@ -130,7 +130,7 @@ const callColumns: readonly Column<Row>[] = [
   ),
 ];
 
-/** Columns that would be all zeros are left out. */
+/** Returns the table columns that sum a row's stages. Columns that would be all zeros are left out. */
 function sumColumns(job: JobSummary): Column<Row>[] {
   const [done, tasks] = [sumOf((stage) => stage.done), sumOf((stage) => stage.tasks)];
   const counts = [

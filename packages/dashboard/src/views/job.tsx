@@ -127,7 +127,7 @@ function Outcome({ job }: { readonly job: JobSummary }): JSX.Element {
   );
 }
 
-/** Errors come first, with the user's own file and line. */
+/** Shows a job's error and failed attempts, with the user's own file and line. */
 function Trouble({ job, failures }: FailureProps): JSX.Element | null {
   if (job.error === null) {
     if (failures.length === 0) return null;

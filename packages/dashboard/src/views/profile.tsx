@@ -26,7 +26,10 @@ import { place, replaceQuery } from "../place.js";
 import { JobFrame } from "./job-head.js";
 
 const durationsMs = [1_000, 5_000, 15_000, 60_000] as const;
-/** Longer than the cluster waits beyond a profile's duration, so that its explanation arrives. */
+/**
+ * The time that a profile request may take beyond the profile's duration. It is longer than the cluster's own
+ * limit, so that the cluster's error message arrives first.
+ */
 const slackMs = 30_000;
 const offeredTasksMax = 200;
 

@@ -109,7 +109,7 @@ function Disk({ bytes, freeBytes }: { readonly bytes: number; readonly freeBytes
   );
 }
 
-/** Shown only to users who may drain workers. */
+/** The column with the drain button. It is shown only to users who may drain workers. */
 const drainColumn: Column<WorkerView> = {
   name: "Drain",
   show: ({ workerId, state }) =>
