@@ -5,7 +5,7 @@
  * as a key by mistake.
  */
 export const keyBytesMax: number = 1024 * 1024;
-/** Nested tuples deeper than this are a mistake, and recursion must end. */
+/** The maximum nesting depth of tuples in a key. Deeper nesting is a mistake, and recursion must end. */
 export const keyDepthMax: number = 32;
 /** The maximum size of a value, which is always held in memory whole. */
 export const valueBytesMax: number = 256 * 1024 * 1024;
@@ -14,25 +14,34 @@ export const valueDepthMax: number = 256;
 
 export const memoryBytesDefault: number = 256 * 1024 * 1024;
 
-/** Raw bytes of a block: large enough to amortise its header and a read, small enough that many fit in a merge. */
+/**
+ * The uncompressed size of a block: large enough to amortise its header and a read, small enough that many
+ * fit in a merge.
+ */
 export const blockBytes: number = 128 * 1024;
-/** Sorting packs a record's index into 24 bits, so a buffer is spilled before it holds more records than that. */
+/**
+ * The maximum number of records in a buffer before it is spilled, because sorting packs a record's index into
+ * 24 bits.
+ */
 export const bufferRecordsMax: number = 2 ** 24;
-/** Positions in a buffer are 32-bit; beyond this, a larger buffer sorts no faster anyway. */
+/** The maximum size of a buffer. Positions in it are 32-bit, and a larger one sorts no faster anyway. */
 export const bufferBytesMax: number = 2 ** 30;
 /**
  * The maximum number of slots in the table of a numeric combiner, so that the positions of its words fit into
  * 31 bits.
  */
 export const numericTableEntriesMax: number = 2 ** 24;
-/** Sources of one merge. More are merged in several passes, so that memory stays bounded. */
+/**
+ * The maximum number of sources of one merge. More are merged in several passes, so that memory stays
+ * bounded.
+ */
 export const mergeSourcesMax: number = 512;
 /** A source up to this size is read at once. A kernel needs so little memory for it that eight count as one source. */
 export const tinySourceBytesMax: number = 4096;
 export const tinySourceWeight: number = 1 / 8;
 /**
- * Files that one merge keeps open. Further sources reopen their file for every read. Some systems allow a
- * process only 256, and user code needs some.
+ * The maximum number of files that one merge keeps open. Further sources reopen their file for every read.
+ * Some systems allow a process only 256, and user code needs some.
  */
 export const mergeFilesMax: number = 100;
 /** The maximum read-ahead of one source of a merge. Reading more at once gains nothing. */
@@ -47,7 +56,7 @@ export const compressionRatioMin: number = 1.25;
 /** After a block was found not worth compressing, this many are stored before another one is tried. */
 export const compressionRetryBlocks: number = 32;
 
-/** Named outputs open at once in one attempt: each is a file and a buffer. */
+/** The maximum number of named outputs that one attempt has open. Each takes a file and a buffer. */
 export const namedOutputsMax: number = 256;
 /** The maximum number of counters, because they are sent with every report of an attempt. */
 export const countersMax: number = 1000;

@@ -86,7 +86,7 @@ export interface RecordSource {
   lineNumbers?(split: Split): LineNumbers | undefined;
 }
 
-/** Fastest if offsets are looked up in ascending order. */
+/** Maps the byte offsets of records to line numbers. Look-ups are fastest in ascending order of offset. */
 export interface LineNumbers {
   /**
    * Returns the line number of the record at `offset`, as editors show it; `undefined` if finding it would
@@ -132,7 +132,7 @@ export interface RecordSink {
   settled?(rest?: () => Promise<void> | undefined): Promise<void>;
   /** Whether there is nothing to write, not even columns. The sink is then aborted instead of closed. */
   readonly hasNothing?: boolean;
-  /** Flushes, fsyncs and closes. */
+  /** Flushes, fsyncs and closes the file. */
   close(): SinkSummary;
   /** Closes and removes the file. Never throws. */
   abort(): void;

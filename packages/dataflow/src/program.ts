@@ -67,7 +67,7 @@ export interface ProgramOutputs {
   readonly main?: WriterSpec;
   /** The declared outputs for `context.output(name)`. If none are declared, any name may be used. */
   readonly named?: Readonly<Record<string, Writer>> | undefined;
-  /** Outputs of a pipeline. Each task has a file of each, even an empty one. */
+  /** The outputs of a pipeline's stage. Each task writes one file per output, even if it is empty. */
   readonly rows: readonly {
     readonly name: string;
     readonly writer: WriterSpec;
@@ -81,7 +81,7 @@ export interface ProgramOutputs {
 /** An output of a pipeline. Its functions do not use `this`. */
 export interface RowOutput {
   readonly write: (value: unknown) => void;
-  /** As `RecordSink.writeColumns`. */
+  /** Appends a batch of rows that is given as columns; see `RecordSink.writeColumns`. */
   readonly writeColumns?: (batch: ColumnBatch) => boolean;
 }
 
@@ -196,7 +196,7 @@ export interface PendingJoined extends PendingRows {
 
 /** Takes what is read from a shuffle. */
 export interface ReduceChain extends ChainParts {
-  /** Takes each key with its aggregate or joined pair, or what `reduce` emits. */
+  /** Takes each key with its aggregate or joined pair, or each pair that `reduce` emits. */
   readonly take?: EmitFunction;
   /** Takes the joined pairs that share a value with other pairs. Default: `take`. */
   readonly takeShared?: EmitFunction | undefined;

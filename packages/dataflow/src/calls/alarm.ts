@@ -15,8 +15,8 @@ export class Alarm {
   };
 
   /**
-   * Sleeps, and may wake early. Does not wait if the alarm was rung since the last sleep. @param untilMs the
-   * deadline, on the clock of `performance.now()`
+   * Sleeps, and may wake early. Does not wait if the alarm was rung since the last sleep.
+   * @param untilMs the deadline, on the clock of `performance.now()`
    */
   sleep(untilMs: number): Promise<void> | undefined {
     if (this.#wasRung) {

@@ -93,7 +93,7 @@ export class CallGate<Call extends { readonly cost: number }> {
     [this.#waiting, this.#requested, this.#scheduled] = [[], [], []];
   }
 
-  /** Sends a request if one is due, and returns the time at which it must be called again. */
+  /** Sends a lease request if one is due, and returns the time at which this method must be called again. */
   tend(nowMs: number): number {
     if (nowMs >= this.#requestDueMs) this.request(nowMs);
     const pauseEndsMs = this.#pausedUntilMs > nowMs ? this.#pausedUntilMs : Number.POSITIVE_INFINITY;

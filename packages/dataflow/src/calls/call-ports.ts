@@ -59,7 +59,10 @@ export interface JournalFolder {
 }
 
 export interface JournalWriter {
-  /** Takes over the bytes, and makes them durable within a second. @throws earlier failures to do so */
+  /**
+   * Takes ownership of the bytes, and makes them durable within a second. @throws the error of an earlier
+   * failed write
+   */
   append(bytes: Uint8Array): void;
   /** Returns a promise while the storage is behind; no more calls should start until it resolves. */
   backlog(): Promise<void> | undefined;

@@ -7,7 +7,10 @@
  */
 import { latin1Slice } from "./native-text.js";
 
-/** Texts are copied in words, so this many bytes behind the last one must be readable. */
+/**
+ * Padding after the last text. Texts are copied four bytes at a time, so this many bytes after it must be
+ * readable.
+ */
 export const textSlackBytes = 4;
 
 export class AsciiTexts {

@@ -1,6 +1,6 @@
 /** Byte strings: comparison, equality and copying, tuned for the short ones that keys are. */
 
-/** From this length on, the native routine is faster than a loop. */
+/** From this length on, Node's native comparison is faster than a loop. */
 const nativeFrom = 64;
 const loopedCopyMax = 24;
 const wordCopyMax = 256;
@@ -71,7 +71,7 @@ export function copyBytes(target: Buffer, at: number, source: Buffer, start: num
   } else if (length <= wordCopyMax) {
     copyWords(target, at, source, start, end);
   } else {
-    // Cheaper than `source.subarray`, which makes a `Buffer`.
+    // A plain `Uint8Array` view is cheaper than `source.subarray`, which makes a `Buffer`.
     target.set(new Uint8Array(source.buffer, source.byteOffset + start, length), at);
   }
 }

@@ -32,7 +32,7 @@ const doubleView = new Float64Array(1);
 const wordView = new Uint32Array(doubleView.buffer);
 
 const scratchBytes = 4096;
-/** Up to this length a loop over the characters beats a native call. */
+/** Strings up to this length are encoded with a loop, which is faster for them than a native call. */
 const loopedStringMax = 24;
 /** The size of an encoded number, including its tag. */
 const numberBytes = 9;
@@ -160,7 +160,10 @@ export class KeyEncoder {
     this.bytes[this.length - numberBytes] = tag;
   }
 
-  /** Head byte with sign and length, then the magnitude, big-endian; all complemented for negatives. */
+  /**
+   * Writes a bigint: a head byte with its sign and length, then its magnitude, big-endian. All bytes are
+   * complemented for a negative value.
+   */
   #writeBigint(value: bigint): void {
     if (value === 0n) {
       this.#put(bigintZero);
@@ -306,7 +309,10 @@ export function writeOther(bytes: Buffer, at: number, element: unknown): number 
   return at + numberBytes;
 }
 
-/** The tag of numbers, then big-endian IEEE 754 with the sign flipped, and all bits of negatives, so that bytes sort like numbers. */
+/**
+ * Writes the type tag and the number as big-endian IEEE 754. The sign bit is flipped, and for a negative
+ * number all bits are, so that the bytes sort like the numbers.
+ */
 function writeNumber(bytes: Buffer, at: number, value: number): number {
   doubleView[0] = value === 0 ? 0 : value;
   let high = wordView[1]!;

@@ -20,7 +20,7 @@ import * as tag from "./value-tags.js";
 
 const doubleView = new Float64Array(1);
 const doubleWords = new Int32Array(doubleView.buffer);
-/** Up to this length a loop over the characters beats a native call. */
+/** Strings up to this length are encoded with a loop, which is faster for them than a native call. */
 export const loopedStringMax = 24;
 const numberBytesMax = 9;
 

@@ -4,7 +4,9 @@ export const valueUndefined = 0x00;
 export const valueNull = 0x01;
 export const valueFalse = 0x02;
 export const valueTrue = 0x03;
-/** 32-bit whole numbers as variable-length magnitudes; the negative form holds `-1 - n`. */
+/**
+ * The tags of 32-bit integers. The magnitude follows as a varint; for a negative number `n`, it is `-1 - n`.
+ */
 export const valueInt = 0x04;
 export const valueNegativeInt = 0x05;
 export const valueDouble = 0x06;

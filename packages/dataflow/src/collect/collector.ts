@@ -33,7 +33,7 @@ export interface CollectorOptions {
   readonly memoryBytes: number;
   readonly workDir: string;
   readonly compression: Compression;
-  /** Limits on the number of records, which tests lower. */
+  /** Limits on the number of buffered records. Tests lower them. */
   readonly recordsMax?: number | undefined;
   readonly trialRecords?: number | undefined;
 }
@@ -143,7 +143,7 @@ export class Collector {
     return this.#strategy instanceof NumberPairs ? this.#strategy.kernelTable() : undefined;
   }
 
-  /** Makes room in the table of `kernelTable` for another entry, and for `keyBytes` of long keys. */
+  /** Makes room in the combiner's hash table for another entry, and for `keyBytes` of long keys. */
   makeRoom(keyBytes: number): void {
     (this.#strategy as NumberPairs).makeRoom(keyBytes);
   }

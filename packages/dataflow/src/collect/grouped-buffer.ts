@@ -55,14 +55,14 @@ const notSeen = -1;
 export interface GroupedBufferOptions {
   readonly partitions: number;
   readonly bytesMax: number;
-  /** The memory for all records, once many are expected. */
+  /** The memory that holds all records once the initial sample has shown that grouping is worthwhile. */
   readonly memory: GrowingMemory;
   readonly chooser: PartitionChooser;
   readonly keys: KeyEncoder;
   readonly values: ValueEncoder;
   /** Whether only the first value of each key is needed. */
   readonly keepsFirst: boolean;
-  /** Limits on the number of records, which tests lower. */
+  /** Limits on the number of buffered records. Tests lower them. */
   readonly recordsMax?: number | undefined;
   readonly trialRecords?: number | undefined;
 }
@@ -260,7 +260,10 @@ export class GroupedBuffer {
     return true;
   }
 
-  /** Changes to encoded values. Returns false if the current values do not fit then. */
+  /**
+   * Switches from storing values as numbers to storing them encoded. Returns false if the current values
+   * would then not fit.
+   */
   #encodeAll(): boolean {
     const { values, bytesMax } = this.#options;
     const encodedMax = 10;

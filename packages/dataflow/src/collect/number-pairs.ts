@@ -26,7 +26,7 @@ export class NumberPairs implements Strategy {
   readonly #kernel: Kernel | undefined;
   readonly #table: NumericTable;
   readonly #handOver: HandOver;
-  /** Pairs that a kernel will add to the table. */
+  /** Pairs with short keys that are queued for a WebAssembly kernel to add to the table. */
   readonly #shortKeys: ShortKeys | undefined;
   readonly #numbered: NumberedSums | undefined;
   #number = -1;
@@ -161,7 +161,7 @@ export class NumberPairs implements Strategy {
     for (const number of zeros) this.#addText(texts[number]!, 0);
   }
 
-  /** Adds the sums of the texts `[from, to)` to the table by a kernel. Returns how many it has done. */
+  /** Adds the sums of the texts `[from, to)` to the table with a kernel. Returns how many it added. */
   #addEntries(source: TextNumberer, from: number, to: number): number {
     const kernel = this.#kernel!;
     this.#entriesAt ??= kernel.allocate(sumsAtOnce * entryBytes);

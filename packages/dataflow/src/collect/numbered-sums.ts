@@ -124,7 +124,10 @@ export class NumberedSums {
     this.#count = 0;
   }
 
-  /** Completes the sums of the source, and returns the texts whose sum is zero. */
+  /**
+   * Applies the pending corrections to the sums in `source`, and returns the numbers of the texts whose sum
+   * is zero.
+   */
   #zeros(source: TextNumberer): number[] {
     this.#settle();
     this.#addLogged();

@@ -46,7 +46,7 @@ const listBytesMax = 2 ** 24;
 const skippingMissing: readonly string[] = ["sum", "mean", "countWhere", "countDistinct", "topK"];
 
 export class PartialGroups {
-  /** The values that generated code has added without `emit`. */
+  /** The number of values that generated code has added without `emit`. */
   directPairs = 0;
   /**
    * Checks that rows have the fields that the aggregator takes. To add a row, generated code passes it to
@@ -196,7 +196,7 @@ export class PartialGroups {
     const [keys, encoder] = [this.keys, this.#encoder];
     for (let group = 0; group < keys.size; group++) {
       this.#states.write(group, encoder);
-      // The buffer chooses the partitions later, from the bytes of the keys.
+      // Pass 0 as the partition: the buffer chooses the partitions later, from the bytes of the keys.
       this.#collector.append(0, keys.entryBytes, keys.startOf(group), keys.endOf(group), encoder);
     }
     for (const held of [keys, ...this.#lists, ...this.memos]) held.clear();

@@ -72,7 +72,10 @@ export class RecordBuffer {
   readonly #rowsAt: number;
   readonly #spaceAt: number;
   readonly #otherAt: number;
-  /** Partitions' starts and cursors, then the histograms of the sort. */
+  /**
+   * The address of the partitions' start positions and cursors, which are followed by the histograms of the
+   * sort.
+   */
   readonly #startsAt: number;
   readonly #ownArenaAt: number;
   #arenaAt: number;

@@ -11,7 +11,10 @@ import { type NumericFold, type NumericTable, numericFolds } from "../fold/numer
 import type { Kernel } from "../kernel/kernel.js";
 
 const keysMax = 512;
-/** The longest encoded key: strings of usual length, and tuples of a few of them. */
+/**
+ * The maximum length of an encoded key that counts as short. It covers strings of usual length, and tuples of
+ * a few of them.
+ */
 export const shortKeyBytesMax = 64;
 /** The longest string that is encoded here. */
 const loopedStringMax = 24;
@@ -22,7 +25,7 @@ export class ShortKeys {
   count = 0;
   readonly #fold: number;
   readonly #kernel: Kernel;
-  /** Where the kernel finds keys, lengths and numbers. */
+  /** The addresses in the kernel's memory of the keys, their lengths and the numbers. */
   readonly #keysAt: number;
   readonly #lengthsAt: number;
   readonly #numbersAt: number;

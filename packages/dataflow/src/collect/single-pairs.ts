@@ -20,7 +20,10 @@ export class SinglePairs {
   readonly runs: SpilledRuns;
   #buffer: RecordBuffer | undefined;
 
-  /** @param buffer by default created on first use, because a strategy may need its memory instead */
+  /**
+   * @param buffer the record buffer. By default it is created on first use, because a strategy may need its
+   *   memory instead.
+   */
   constructor(
     options: RecordBufferOptions,
     combine: Combine | undefined,

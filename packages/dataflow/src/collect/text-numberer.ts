@@ -20,7 +20,7 @@ import { type WordClass, WordMarker } from "../kernel/word-class.js";
 
 /** The largest block of text, in bytes. The caller handles longer ones. */
 export const numberedBytesMax: number = 128 * 1024;
-/** At most every other byte starts a word. */
+/** The maximum number of words in a block, since at most every other byte starts a word. */
 const wordsMax = numberedBytesMax / 2 + 1;
 /** Padding after a text, because kernels read sixteen bytes at a time and may read past its end. */
 export const paddingBytes: number = 64;
@@ -80,7 +80,7 @@ export class TextNumberer {
 
   private constructor(kernel: Kernel) {
     this.kernel = kernel;
-    // Kernels overwrite the byte before the text.
+    // The text is padded on both sides, because kernels overwrite the byte before it.
     this.#inputAt = kernel.allocate(numberedBytesMax + 2 * paddingBytes) + paddingBytes;
     this.#numbersAt = kernel.allocate(wordsMax * 4);
     this.#startsAt = kernel.allocate(wordsMax * 4);
@@ -131,7 +131,7 @@ export class TextNumberer {
     this.clearSums();
   }
 
-  /** Ends the use of the sums. */
+  /** Stops keeping sums, and frees their memory. */
   releaseSums(): void {
     this.#beforeLoss = undefined;
     this.countsWords = false;
@@ -175,7 +175,7 @@ export class TextNumberer {
     this.#table.copyEntries(from, to, target, at);
   }
 
-  /** Returns the sum of a text. */
+  /** Returns the sum of the values that were added for the text with this number. */
   sumOf(number: number): number {
     return this.#table.valueAt(number);
   }

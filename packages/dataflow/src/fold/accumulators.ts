@@ -24,7 +24,7 @@ export class Accumulators {
   readonly parts: readonly Accumulator[];
   /** The number of groups. */
   size = 0;
-  /** Keeps the compiler from dropping the loads of `prefetch`. */
+  /** Receives the values that `prefetch` loads, so that the compiler does not remove those loads. */
   touched = 0;
   readonly #cells: Cells = { numbers: new Float64Array(0), initial: [] };
   /**
@@ -40,7 +40,7 @@ export class Accumulators {
     this.#resultOf = isComposition(by) ? by.resultOf : undefined;
   }
 
-  /** The bytes of a group in the typed array. */
+  /** The bytes that one group takes in the typed array. */
   get groupBytes(): number {
     return 8 * this.#cells.initial.length;
   }
@@ -83,7 +83,7 @@ export class Accumulators {
     for (let i = 0; i < parts.length; i++) parts[i]!.write(group, encoder);
   }
 
-  /** Adds a state that `write` has encoded. */
+  /** Merges into a group an aggregator state that `write` has encoded. */
   merge(group: number, bytes: Buffer, start: number, end: number): void {
     const { parts } = this;
     if (bytes[start] !== statesMark) {

@@ -21,8 +21,8 @@ const restBytes = 16;
 const entriesPerRest = 8;
 const restsLeast = 32;
 /**
- * A kernel that has started a batch of keys may add up to this many values beyond the maximum of the overflow
- * list.
+ * Spare room in the overflow list. A kernel that has started a batch of keys may add up to this many values
+ * beyond the list's maximum.
  */
 const restsBeyond = 256;
 

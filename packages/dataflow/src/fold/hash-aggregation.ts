@@ -39,7 +39,7 @@ export class HashAggregation {
   readonly #table: NumericTable;
   readonly #fold: number;
   #sorted: SortedEntries | undefined;
-  /** The space for a block. */
+  /** The address and size of the space for one segment block in the kernel's memory. */
   #blockAt = 0;
   #blockRoom = 0;
 
@@ -142,7 +142,7 @@ export class HashAggregation {
 export function foldOf(aggregator: Aggregator<unknown, unknown>): (typeof numericFolds)[number] | undefined {
   const { kind } = aggregator;
   if (kind === "all") return undefined;
-  // Partial counts are added up. Means need their counts.
+  // Partial counts are combined by adding them. A mean needs partial results, which carry their counts.
   if (isPartial(aggregator)) return kind === "count" ? "sum" : numericFolds.find((fold) => fold === kind);
   return kind === "mean" ? undefined : numericFolds.find((fold) => fold === kind);
 }

@@ -300,7 +300,7 @@ export class NumericTable {
     this.#sums.round(this.count);
   }
 
-  /** Writes the partition into each entry, for tables whose partitions a kernel cannot compute. */
+  /** Stores each key's partition in its entry, for partitions that a WebAssembly kernel cannot compute. */
   choosePartitions(): void {
     const chooser = this.#chooser;
     if (!chooser.looksAtBytes) return;

@@ -45,7 +45,7 @@ export interface Lines {
 export interface SortOptions {
   readonly partitions: number;
   readonly chooser: PartitionChooser;
-  /** Leaves out entries whose sum is zero. */
+  /** Whether to leave out entries whose sum is zero. */
   readonly leavesOut?: boolean;
 }
 
@@ -53,7 +53,7 @@ export class SortedEntries {
   readonly count: number;
   readonly #kernel: Kernel;
   readonly #items: number;
-  /** The address of the lines; 0 before the first. */
+  /** The address of the buffer for output lines; 0 until it is allocated. */
   #linesAt = 0;
   #textsAt = 0;
   /** Whether the latest values included fractions, which kernels cannot print. */

@@ -35,7 +35,10 @@ export class Slots {
     this.size += 1;
   }
 
-  /** A table that was mostly empty shrinks, so that clearing costs no more than filling. */
+  /**
+   * Removes all entries. A table that was mostly empty also shrinks, so that clearing costs no more than
+   * filling.
+   */
   clear(): void {
     if (this.size === 0) return;
     if (16 * this.size >= this.pairs.length) this.pairs.fill(0);
@@ -109,7 +112,10 @@ export class IntegerSlots {
     this.#size = 0;
   }
 
-  /** The array grows by at least half, so that ascending or descending keys are copied only a few times. */
+  /**
+   * Moves the keys to a dense array. The array grows by at least half, so that ascending or descending keys
+   * are copied only a few times.
+   */
   #makeDense(): void {
     const [old, oldBase, { pairs }] = [this.#dense, this.#base, this.#slots];
     const spare = (this.#greatest - this.#least) >> 1;

@@ -29,7 +29,7 @@ export class KeyTable {
   view: DataView = new DataView(new ArrayBuffer(0));
   /** The bytes of the staged keys. */
   stagedBytes = 0;
-  /** Keeps the compiler from dropping the loads of `#prefetch`. */
+  /** Receives the values that `#prefetch` loads, so that the compiler does not remove those loads. */
   touched = 0;
   #words: Int32Array = new Int32Array(0);
   /** Position 0 stays unused, so that it can mark a free slot. */

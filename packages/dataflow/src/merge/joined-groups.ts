@@ -147,7 +147,7 @@ export class JoinedGroups {
 function nextValue({ groups, fold, decode }: JoinSide): unknown {
   if (fold !== undefined) {
     const value = fold.fold(groups);
-    // `first()` does not consume the other values.
+    // Skip the remaining values, because an aggregator such as `first()` does not consume them.
     while (groups.isInGroup) groups.advance();
     return fold.finish(value);
   }

@@ -235,7 +235,8 @@ function groupsWithin(
 function openAll(slices: readonly ProbedSlice[], options: MergeOptions): Opened {
   const { partition, memoryBytes, kernel } = options;
   const share = Math.floor(Math.min(mergeWindowsBytesMax, memoryBytes) / Math.max(1, slices.length));
-  // A window that is hardly larger than a block would mostly read the same bytes twice.
+  // Read block by block if the read-ahead buffer would be hardly larger than a block, because it would mostly
+  // read the same bytes twice.
   const windowBytes = share < 2 * blockBytes ? blockHeaderBytes : Math.min(mergeWindowBytesMax, share);
   const compressed = windowBytes === blockHeaderBytes ? new Room() : undefined;
   const readerOptions = (slice: SegmentSlice, index: number): BlockReaderOptions => {

@@ -37,7 +37,7 @@ export class RepeatedValues implements Iterable<unknown> {
     if (groups.isInGroup) this.#spill(groups);
   }
 
-  /** The same values, in the same order, each time. */
+  /** Yields the buffered values. Every iteration gives the same values in the same order. */
   *[Symbol.iterator](): Generator<unknown, void, undefined> {
     yield* this.#values;
     if (this.#fileBytes > 0) yield* this.#spilled();

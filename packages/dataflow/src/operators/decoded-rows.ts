@@ -94,7 +94,7 @@ export abstract class DecodedRows implements PendingRows {
   }
 }
 
-/** Keeps the view of the buffer that was read last. */
+/** Caches a `DataView` of the buffer that was read last. */
 export class ViewCache {
   #bytes: Buffer | undefined;
   #view: DataView = new DataView(new ArrayBuffer(0));

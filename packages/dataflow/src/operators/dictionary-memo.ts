@@ -25,7 +25,9 @@ export class DictionaryMemo {
   }
 }
 
-/** The variables of a memo in generated code. The slot is -1 for a row that has none. */
+/**
+ * The variables with which generated code uses a `DictionaryMemo`. The slot is -1 for a row that has none.
+ */
 export interface MemoCode {
   readonly memo: DictionaryMemo;
   readonly slots: string;

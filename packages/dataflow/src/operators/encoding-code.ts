@@ -9,7 +9,10 @@ import { putInteger } from "../codec/value-encoder.js";
 import { valueArray, valueDouble, valueNull, valueObject, valueUndefined } from "../codec/value-tags.js";
 import { type Cell, type Code, textsOf } from "./row-code.js";
 
-/** An array's length must fit one byte, and V8 does not optimize very long functions. */
+/**
+ * The maximum number of fields that generated code encodes. An array's length must fit one byte, and V8 does
+ * not optimize very long functions.
+ */
 export const encodedCellsMax = 64;
 export const nameCharsMax = 64;
 
@@ -17,7 +20,7 @@ export const nameCharsMax = 64;
 export interface EncodedTarget {
   readonly bytes: Buffer;
   readonly view: DataView;
-  /** Returns the position from which so many bytes may be written, or -1. */
+  /** Returns the position from which `bytes` bytes may be written; -1 if there is no room. */
   reserve(bytes: number): number;
 }
 

@@ -44,8 +44,8 @@ export const groupBy: OperatorKind<Step> = {
     };
   },
   /**
-   * Used without a shuffle when the rows come from a `groupBy` with the same fields, so that each row is a
-   * whole group.
+   * Runs the step without a shuffle. This is used when the rows come from a `groupBy` with the same fields,
+   * so that each row is a whole group.
    */
   run({ fields, results, aggregators }, next) {
     const [getters, compiled] = [fields.map(getterOf), aggregators.map(compiledAggregator)];
@@ -152,7 +152,9 @@ interface Aggregation {
    * than `undefined`.
    */
   readonly hasMissingKeys: boolean;
-  /** Map tasks send the states of `by`, or the lists of values for its parts that have no `merge`. */
+  /**
+   * Whether map tasks send the states of `by` or, for its parts that have no `merge`, the lists of values.
+   */
   readonly merges?: boolean;
   /** The field that `project` returns, if it returns one. */
   readonly field?: string | undefined;

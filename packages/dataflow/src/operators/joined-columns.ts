@@ -26,7 +26,7 @@ export class JoinedColumns extends DecodedRows implements PendingJoined {
   readonly #sides: readonly [Side, Side];
   #shortBatches = 0;
 
-  /** @param carried the fields of each side */
+  /** @param carried the names of the fields that each side of the join sends through the shuffle */
   constructor(carried: readonly (readonly string[])[], next: Operator) {
     super(next);
     this.#carried = carried;
@@ -71,7 +71,10 @@ export class JoinedColumns extends DecodedRows implements PendingJoined {
     for (const side of this.#sides) side.keepLast();
   }
 
-  /** Adds the left record for a right one without a match. It has only the keys whose names both sides share. */
+  /**
+   * Adds a left record for a right one without a match. The added record has only the key fields whose names
+   * both sides share.
+   */
   #fillLeft(right: unknown): boolean {
     if (right !== held) return false;
     const [own, other] = this.#sides;

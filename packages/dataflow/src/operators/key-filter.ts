@@ -11,9 +11,15 @@ import { sharedTable } from "./shared-tables.js";
 
 /** The maximum number of keys in a Bloom filter. With more, it no longer fits into a processor's cache. */
 const hashesMax = 2 ** 22;
-/** With three bits set per key, about 1 in 100 rows without a match passes. */
+/**
+ * The size of the Bloom filter per key. With three bits set per key, about 1 in 100 rows without a match
+ * passes.
+ */
 const bitsPerKey = 16;
-/** A filter that has passed nearly all rows is bypassed for a while. */
+/**
+ * The filter is evaluated after this many rows. If it has passed nearly all of them, it is bypassed for the
+ * next `rowsPerPause` rows.
+ */
 const rowsPerTrial = 2 ** 14;
 const rowsPerPause = 2 ** 18;
 

@@ -19,7 +19,10 @@ export interface Operator {
 
 export type Pairs = readonly (readonly [key: unknown, value: unknown])[];
 
-/** The segments of a result that each task reads whole, and the memory that it may take. */
+/**
+ * The segments of an earlier stage's result that each task reads whole, and the memory that this result may
+ * take.
+ */
 export interface Given {
   readonly slices: readonly SegmentSlice[];
   readonly bytesMax: number;

@@ -227,7 +227,10 @@ export function cellOf(
   return { ...cell, ...(source && { source: { ...source, unless: `${made} !== undefined` } }) };
 }
 
-/** Returns `columnLoop` for an operator. It compiles each layout once. */
+/**
+ * Returns a function that gives the generated loop (`columnLoop`) which passes a batch's rows to this
+ * operator. It compiles one loop per column layout.
+ */
 export function columnLoops(operator: Operator): (batch: ColumnBatch) => ColumnLoop | undefined {
   const loops = new Map<string, ColumnLoop | undefined>();
   let last: { readonly batch: ColumnBatch; readonly loop: ColumnLoop | undefined } | undefined;

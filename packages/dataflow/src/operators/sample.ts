@@ -31,13 +31,18 @@ function samplesUpTo({ steps }: PipelineSteps, id: number): number {
   return [...ancestors].filter((each) => steps[each]!.type === "sample").length;
 }
 
-/** A task remembers this many different rows, in 8 MiB, and then starts again. */
+/**
+ * The number of distinct rows that a task remembers, in 8 MiB. After that, it forgets them and starts again.
+ */
 const rememberedMax = 2 ** 20;
 const recentSlots = 2 ** 16;
 
 /** Gives each repeat of a row a number that the task has not given before. */
 class Repeats {
-  /** Open addressing. The first hash of a row chooses the slot, and the second is stored there. */
+  /**
+   * A hash set of the rows seen, with open addressing. A row's first hash chooses the slot, which stores its
+   * second hash.
+   */
   readonly #seen = new Int32Array(2 * rememberedMax);
   #size = 0;
   #repeats = 0;

@@ -88,7 +88,10 @@ export class StageChain {
     }
   }
 
-  /** @param filters the steps before a built-in mapper */
+  /**
+   * Returns the chain of operators for a task that reads a split.
+   * @param filters the steps that filter the rows before a built-in mapper
+   */
   ofSplit(filters: readonly number[]): MapChain {
     const { steps } = this.#place.pipeline;
     const { context } = this.#task;

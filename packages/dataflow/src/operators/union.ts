@@ -7,7 +7,7 @@ export const union: OperatorKind<StepOf<"union">> = {
   write({ sides }, emit, { id, pipeline: { steps } }) {
     const all = [...(steps[id]!.schema?.keys() ?? [])];
     if (sides.every((side) => all.every((field) => steps[side]!.schema!.has(field)))) return withoutKey(emit);
-    // A writer may take its columns from the first row, so every row gets all fields, in one order.
+    // Give every row all fields in one order, because a writer may take its columns from the first row.
     const makers = new ByFields("union()", (names) => rowMaker(copied([...new Set([...all, ...names])], 0)));
     return { push: (row) => emit(null, makers.of(row)(row)) };
   },

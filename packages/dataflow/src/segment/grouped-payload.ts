@@ -76,7 +76,10 @@ export class GroupedPayload {
     }
   }
 
-  /** See `RecordStream.takeNumbers`. */
+  /**
+   * Copies the current key's integer values to `into`, and returns their number; see
+   * `RecordStream.takeNumbers`.
+   */
   takeNumbers(into: Float64Array): number {
     if (!this.#areNumbers) return 0;
     const view = this.#view;

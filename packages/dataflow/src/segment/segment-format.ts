@@ -18,15 +18,22 @@ export const blockMagic = 0x31424646;
 export const trailerMagic = 0x31544646;
 export const blockHeaderBytes = 36;
 export const indexEntryBytes = 16;
-/** Index offset (8), partitions (4), digest (32), CRC-32 of index and trailer so far (4), magic (4). */
+/**
+ * The size of a segment's trailer: index offset (8), partitions (4), digest (32), CRC-32 of the index and the
+ * trailer so far (4), magic (4).
+ */
 export const trailerBytes = 52;
 export const digestBytes = 32;
 
-/** Payload head: key width, value width (one byte each, 0 = all equal), 2 unused, common key and value length. */
+/**
+ * The size of a payload's header. It has the widths of the key lengths and of the value lengths (one byte
+ * each, 0 if all are equal), 2 unused bytes, and the common key length and value length.
+ */
 export const payloadHeadBytes = 12;
 /**
- * In a grouped payload, the unused bytes hold the layout and the width of counts. The number of groups and
- * the common count follow.
+ * The header size of a grouped payload, which stores each key once. The 2 bytes that the ordinary header
+ * leaves unused hold the layout and the width of the record counts. The number of groups and the common
+ * record count follow that header.
  */
 export const groupedHeadBytes = 20;
 /** Zeros at the end of a payload of numbers, into which its reader encodes the current number. */

@@ -18,7 +18,9 @@ export interface SegmentIndex {
   readonly partitions: number;
   /** SHA-256 of the records, in hex. */
   readonly digest: string;
-  /** @throws RangeError for a partition that the segment does not have. */
+  /**
+   * Returns the byte range of a partition. @throws RangeError for a partition that the segment does not have.
+   */
   partition(index: number): PartitionRange;
 }
 

@@ -32,7 +32,7 @@ export interface SortedOrder {
 export const indexMask = 0xffffff;
 export const rowWords = 4;
 const prefixBytes = 5;
-/** Runs this short are sorted by comparing. */
+/** Runs of up to this many records are sorted by insertion sort. */
 const insertionMax = 12;
 
 /** Sorts into `space`, which must have room for all records; at most 2^24 of them. */
@@ -156,7 +156,10 @@ class RunSorter {
     this.#sortPacked(from, end, shared);
   }
 
-  /** Keys that end before `depth` are prefixes of all others in the run. They come first, shortest first. */
+  /**
+   * Moves the keys that end before `depth` to the front of the run, shortest first. They are prefixes of all
+   * others in the run.
+   */
   #putEndedFirst(start: number, end: number, depth: number): number {
     const rows = this.#input.rows;
     let areAllEnded = true;

@@ -35,7 +35,10 @@ import { Trial } from "./trial.js";
 /** Delivers a task's input to the program's code. */
 export interface Feed {
   run(): Promise<void>;
-  /** Calls the code once more after the last record. Returns true if the stage's loop has ended. */
+  /**
+   * Calls the program's `end` function after the last record. Returns true if the stage belongs to a loop
+   * that has now ended.
+   */
   end(): boolean;
   progress(): Omit<AttemptProgress, "recordsOut">;
   /**

@@ -115,7 +115,10 @@ export class BlockMapper {
     kernel.calls.useFold(lines.fold, memo, memoSlots);
   }
 
-  /** Returns whether `mapBlock` may be called: not if the block is too long or has another layout, nor after the table was given up. */
+  /**
+   * Returns whether `mapBlock` may be called. It may not if the block is too long or has another layout, or
+   * if the collector has stopped using the combiner's hash table.
+   */
   canMap(block: RecordBlock): boolean {
     if (this.#layoutText !== undefined && JSON.stringify(block.layout) !== this.#layoutText) return false;
     return block.end - block.start <= blockBytesMax && this.#hasTable();

@@ -179,7 +179,7 @@ export class Exchanges {
   }
 }
 
-/** Counts pairs by replacing each value with 1. The value is only checked for being valid. */
+/** Counts pairs by replacing each value with 1. The original value is only checked for validity. */
 class Counted {
   readonly #collector: Collector;
   readonly #values: ValueEncoder = new ValueEncoder();

@@ -5,7 +5,7 @@ import type { KeyHashes } from "../program.js";
 import type { EmitTarget } from "./emitter.js";
 
 const examplesMax = 16;
-/** The types of this many first keys are checked, and then those of every n-th. */
+/** The types of this many initial keys are checked. After that, only a sample of the keys is checked. */
 const lookedFirst = 64;
 
 export class HashedKeys implements EmitTarget {

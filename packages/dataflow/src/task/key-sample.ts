@@ -32,7 +32,7 @@ export class KeySample {
     this.#keysMax = options.sampleRecordsMax * sampleKeysPerRecord;
   }
 
-  /** The keys of every `stride`-th record of a block. */
+  /** Adds the key of every `stride`-th record of a block to the sample. */
   emitFixed({ bytes, count, size, keyBytes }: FixedBlock, stride: number): void {
     for (let i = 0; i < count; i += stride) this.emit(bytes.subarray(i * size, i * size + keyBytes));
   }

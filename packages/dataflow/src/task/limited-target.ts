@@ -12,7 +12,10 @@ export class LimitedTarget implements EmitTarget {
   readonly #limit: NonNullable<Shuffle["limit"]>;
   readonly #encoder = new KeyEncoder();
   #passed = 0;
-  /** The least keys so far, with a character per byte. They are sorted and cut when there are twice as many as needed. */
+  /**
+   * The smallest keys so far, as strings with one character per byte. When there are twice as many as needed,
+   * they are sorted and the larger half is dropped.
+   */
   #keys: string[] = [];
   /** An upper bound for keys: the limit is already reached by keys that are less than or equal to it. */
   #bound: string | undefined;

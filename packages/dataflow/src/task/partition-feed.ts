@@ -69,7 +69,10 @@ export abstract class PartitionFeed implements Feed {
     for (const side of this.sides) side.close();
   }
 
-  /** @param count how many sides share the memory for merges */
+  /**
+   * Opens the merged segments of one shuffle.
+   * @param count how many sides share the memory for merges
+   */
   protected async openSide(
     segments: readonly SegmentSlice[],
     shuffle: Shuffle,

@@ -34,7 +34,7 @@ import { type TaskInputs, taskOptionsOf } from "./task-options.js";
 export interface PlannedJob {
   readonly plan: Plan;
   readonly splits: readonly Split[];
-  /** 0 for a job without `reduce`. */
+  /** The number of partitions; 0 for a job without `reduce`. */
   readonly partitions: number;
   /** The range boundaries of a total order, if they are known. No sample is taken then. */
   readonly boundaries?: readonly Uint8Array[] | undefined;

@@ -30,7 +30,10 @@ export class RawPairView implements RawPair {
   valueStart = 0;
   valueEnd = 0;
 
-  /** Shows the current record. Returns false unless its key and value are certainly text or bytes. */
+  /**
+   * Points this view at the current record. Returns false unless its key and value are certainly text or
+   * bytes.
+   */
   show(view: RecordView): boolean {
     this.bytes = view.bytes;
     return this.#showKey(view) && this.#showValue(view);

@@ -117,7 +117,10 @@ export class ShuffleFeed extends PartitionFeed {
     }
   }
 
-  /** One key may have all rows of the partition, so the clock is checked between rows. */
+  /**
+   * Passes each value to `push` as a row. One key may have all rows of the partition, so the clock is checked
+   * between rows.
+   */
   async #pushAll(groups: GroupStream, push: (row: unknown) => void): Promise<void> {
     const { pace } = this.attempt;
     const { view } = groups;
