@@ -54,7 +54,7 @@ export async function copyQuery(
     await setup?.(connection as DuckdbConnection, { params });
     if ((await connection.extractStatements(query)).count !== 1)
       throw refusal("query must be one statement; run others in setup");
-    // The line break ends a comment.
+    // The line break ends any SQL comment at the end of the query.
     const source = `(${await withoutTerminator(connection, query)}\n)`;
     const described = (await run(`DESCRIBE SELECT * FROM ${source}`)).getRows();
     const types = new Map(described.map(([name, type]) => [String(name), String(type)]));
@@ -83,7 +83,7 @@ async function withoutTerminator(connection: Api.DuckDBConnection, query: string
 function reportProgress(connection: Api.DuckDBConnection, onProgress: (message: string) => void): () => void {
   const startMs = performance.now();
   const report = (pauseMs: number): void => {
-    // It is negative if DuckDB has no estimate.
+    // The percentage is negative if DuckDB has no estimate.
     const { percentage } = connection.progress;
     const done = percentage < 0 ? "" : `, about ${Math.floor(percentage)} % done`;
     onProgress(`duckdb: the query has run for ${Math.round((performance.now() - startMs) / 1000)} s${done}`);
@@ -97,7 +97,8 @@ async function loadDuckdb(): Promise<typeof Api> {
   try {
     return await import("@duckdb/node-api");
   } catch {
-    // It was not next to Fanfold when the job was bundled.
+    // The DuckDB package was not installed next to Fanfold when the job was bundled, so try the working
+    // directory.
   }
   try {
     return createRequire(join(process.cwd(), "job.js"))("@duckdb/node-api");
@@ -117,7 +118,10 @@ function refusal(reason: string): FanfoldError {
   return new FanfoldError("USER_CODE_FAILED", `duckdb: ${reason}`, { details: { retry: "never" } });
 }
 
-/** SQL ignores the case of names. */
+/**
+ * Returns the job parameter for `$name` in a query. An exact match is preferred, but case may differ, because
+ * SQL ignores the case of names.
+ */
 function parameterOf(params: unknown, name: string): unknown {
   const entries = Object.entries(params ?? {});
   const found =
@@ -191,7 +195,7 @@ function numberBinding(api: typeof Api, name: string, values: readonly (number |
 const integers = /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|DECIMAL\(\d+,0\))$/;
 const numbers = /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|DECIMAL\(.*\)|FLOAT|DOUBLE)$/;
 const times = /^(?:DATE|TIMESTAMP[\w ]*)$/;
-/** By declared type: the types of DuckDB that it reads. */
+/** For each declared type, a pattern of the DuckDB types that it can read. */
 const fitting: Readonly<Record<string, RegExp>> = {
   string: /^(?!STRUCT|MAP|UNION).*[^\]]$/s,
   int32: integers,

@@ -6,7 +6,10 @@ import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coo
 type Link = Pick<CoordinatorClient, "request" | "close">;
 type Connect = (target: ClientOptions) => Promise<Link>;
 
-/** Keeps its link for further questions, until `close`. */
+/**
+ * Sends questions to workers through the leader. It keeps its connection open for further questions, until
+ * `close`.
+ */
 export class WorkerAsker {
   readonly #target: ClientOptions;
   readonly #connect: Connect;

@@ -61,8 +61,8 @@ const aliveIntervalMs = 2_000;
 const aliveTimeoutMs = 4_000;
 
 /**
- * `undefined` if the coordinator sets the limit itself and explains its refusal. It may wait for other nodes
- * meanwhile.
+ * Returns the time limit of a request; `undefined` if the coordinator sets the limit itself and explains its
+ * refusal. The coordinator may wait for other nodes meanwhile.
  */
 function timeoutOf(request: ClientRequest): number | undefined {
   switch (request.type) {

@@ -9,7 +9,10 @@ import { heldPrefix } from "@fanfold/storage";
 import { WorkerAsker } from "./ask-workers.js";
 import type { ClientOptions } from "./coordinator-client.js";
 
-/** The worker may be reconnecting to a new leader. */
+/**
+ * How often a download is retried, and the pause between tries. The worker may be reconnecting to a new
+ * leader.
+ */
 const retries = { count: 20, pauseMs: 500 } as const;
 
 export class HeldOutput {

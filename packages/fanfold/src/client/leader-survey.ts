@@ -43,7 +43,7 @@ export interface LeaderSurveyOptions<Client> {
    * is not an error.
    */
   readonly given: readonly string[];
-  /** There are further addresses to try, so silent coordinators are not waited for. */
+  /** Whether there are further addresses to try, in which case silent coordinators are not waited for. */
   readonly hasFallback: boolean;
   /**
    * Whether to wait for a leader as long as the others name it. A busy leader accepts connections slowly and in order, so a client that
@@ -133,7 +133,8 @@ class LeaderSurvey<Client extends Closable> {
     const { clock, slackMs, awaitsLeader } = this.#options;
     this.#stopWaiting ??= clock.after(stragglerTimeoutMs + slackMs, () => {
       this.#stopWaiting = undefined;
-      // If that leader is frozen, one of them takes over.
+      // Keep asking the followers while the leader that they name is silent. If it is frozen, one of them
+      // takes over.
       if (awaitsLeader && this.#isLeaderPending()) for (const url of this.#views.keys()) this.#ask(url);
       else this.#end(undefined);
     });

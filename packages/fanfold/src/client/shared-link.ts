@@ -31,7 +31,7 @@ export interface Watch extends Omit<ClientHandlers, "onClusterEvents"> {
 interface Connection {
   readonly client: Promise<CoordinatorClient>;
   readonly users: Set<{ readonly watch: Watch | undefined }>;
-  /** How many users it has had. */
+  /** How many users the connection has had. */
   opened: number;
   /** Bundles that are being stored, by digest. */
   readonly uploads: Map<string, Promise<void>>;

@@ -8,7 +8,10 @@ import PQueue from "p-queue";
 import { type Bundle, type BundleOptions, bundleJob } from "../submission/bundle-job.js";
 import { loadBundle } from "../submission/submission.js";
 
-/** More than one, so that a module that awaits something at its top level does not hold up all others. */
+/**
+ * Limits how many bundles are built or loaded at once. The limit is above one, so that a module that awaits
+ * something at its top level does not hold up all others.
+ */
 const queue = new PQueue({ concurrency: 4 });
 /** Bundles that are being built. A finished one is not kept, because its files may change. */
 const building = new Map<string, Promise<Bundle>>();

@@ -16,7 +16,10 @@ import { WorkerAsker } from "./ask-workers.js";
 import type { ClientOptions } from "./coordinator-client.js";
 import { SharedLink } from "./shared-link.js";
 
-/** Coordinators keep the files with the job's code, and each executor holds them in memory. */
+/**
+ * The limits for input files that are sent with a job. Coordinators keep the files with the job's code, and
+ * each executor holds them in memory.
+ */
 const attachedMax = { bytes: 8 * 1024 * 1024, files: 1_000 } as const;
 
 /** @throws `LIMIT_EXCEEDED` for a larger input, `STORAGE_MISMATCH` for an output or a cache that would be lost on a worker's disk */

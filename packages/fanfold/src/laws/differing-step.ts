@@ -5,7 +5,7 @@ import { compile } from "@fanfold/dataflow";
 import type { Difference } from "./answer.js";
 import type { LawInput } from "./arranged-run.js";
 
-/** Each step costs two runs, and a loop may have hundreds. */
+/** The maximum number of steps that are compared. Each costs two runs, and a loop may have hundreds. */
 const stepsMax = 30;
 
 /** Returns a line that names the first step that differs, else the last that was compared; undefined if there is neither. */

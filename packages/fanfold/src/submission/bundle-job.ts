@@ -44,7 +44,7 @@ const entries: ReadonlyMap<string, string> = new Map([
   ["fanfold/postgres", fileURLToPath(import.meta.resolve("fanfold/postgres"))],
 ]);
 
-/** A bundle must fit in one message. */
+/** The maximum size of a bundle, which must fit in one message. */
 export const bundleBytesMax: number = 32 * 1024 * 1024;
 
 /**
@@ -74,7 +74,10 @@ export async function bundleJob(file: string, options: BundleOptions = {}): Prom
   return { jobFile, code, digest: createHash("sha256").update(code).digest("hex") };
 }
 
-/** Synchronous, so that the bundler starts before the rest of a job's start-up. */
+/**
+ * Returns a file's stats, or undefined. It is synchronous, so that the bundler starts before the rest of a
+ * job's start-up.
+ */
 function statsOf(file: string): Stats | undefined {
   try {
     return statSync(file);

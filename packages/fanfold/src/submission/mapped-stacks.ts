@@ -16,7 +16,7 @@ export async function withMappedStacks<T>(run: () => T): Promise<Awaited<T>> {
   }
 }
 
-/** Returns the function that undoes it. */
+/** Enables source maps for stack traces, and returns a function that restores the previous settings. */
 function mapStacks(): () => void {
   const wasEnabled = (process as { sourceMapsEnabled?: boolean }).sourceMapsEnabled ?? false;
   // Test runners replace Node's formatter by one that knows only the files that they have compiled.
@@ -25,7 +25,7 @@ function mapStacks(): () => void {
   process.setSourceMapsEnabled(true);
   return () => {
     process.setSourceMapsEnabled(wasEnabled);
-    // Unless the job has installed its own meanwhile.
+    // Restore the previous formatter, unless the job has installed its own meanwhile.
     Error.prepareStackTrace ??= formatter;
   };
 }

@@ -58,7 +58,10 @@ function askedBy(importer: string, name: string): string {
   return `${name} of ${importer}`;
 }
 
-/** Undefined for an `import` statement: Node resolves it before any of its file's code runs. */
+/**
+ * Leaves an unresolved import to be resolved at run time. Returns undefined for an `import` statement, which
+ * Node resolves before any of its file's code runs.
+ */
 function leaveToRunTime(args: OnResolveArgs): OnResolveResult | undefined {
   const { path, kind, importer, resolveDir } = args;
   if (kind === "require-call")

@@ -165,7 +165,7 @@ async function leaveOutside(
     with: args.with,
     pluginData: { nested: true },
   });
-  // One that is not installed may still be guarded by a `try`, or never be reached.
+  // A package that is not installed may still be guarded by a `try`, or never be reached.
   if (found.errors.length > 0 || place === undefined)
     return isAsked ? { path: specifier, external: true } : undefined;
   const path = join(place.folder, relative(realpathSync(place.folder), found.path));

@@ -161,7 +161,10 @@ function checkNamesOfFiles({ job, pipeline }: Compiled, { mode }: SubmitOptions)
     );
 }
 
-/** Only an incremental job, or a pipeline with a cached step, has a cache. */
+/**
+ * Returns the cache settings of a job's spec. Only an incremental job, or a pipeline with a cached step, has
+ * a cache.
+ */
 function cachePart(
   pipeline: PipelineSteps | undefined,
   { cacheDir, out, incremental }: SubmitOptions,

@@ -95,7 +95,7 @@ const readingCases: readonly ReadingCase[] = [
 
 interface WritingCase {
   readonly name: string;
-  /** All keys that it uses begin with `prefix`. */
+  /** Runs the case. All keys that it uses begin with `prefix`. */
   run(store: ObjectStore, prefix: string): Promise<void>;
 }
 
