@@ -45,16 +45,16 @@ const firstCapacity = 64;
 
 export class AttemptColumns {
   length = 0;
-  /** Rises with every change of any row. */
+  /** A counter that rises with every change of any row. */
   version = 0;
   stage: Uint16Array<ArrayBuffer> = new Uint16Array(firstCapacity);
   task: Uint32Array<ArrayBuffer> = new Uint32Array(firstCapacity);
   attempt: Uint32Array<ArrayBuffer> = new Uint32Array(firstCapacity);
   epoch: Float64Array<ArrayBuffer> = new Float64Array(firstCapacity);
-  /** Index in the job's list of workers. */
+  /** Each attempt's worker, as an index in the job's list of workers. */
   worker: Uint32Array<ArrayBuffer> = new Uint32Array(firstCapacity);
   slot: Uint16Array<ArrayBuffer> = new Uint16Array(firstCapacity);
-  /** Milliseconds since 1970; NaN where it is not known. */
+  /** Each attempt's start in milliseconds since 1970; NaN where it is not known. */
   startMs: Float64Array<ArrayBuffer> = new Float64Array(firstCapacity);
   /** The end time; NaN while the attempt runs. */
   endMs: Float64Array<ArrayBuffer> = new Float64Array(firstCapacity);

@@ -161,7 +161,7 @@ export class ClusterHistory {
     this.#jobs.get(attempt.jobId)?.reported(attempt, workerId, atMs);
   }
 
-  /** The scheduler has quarantined a worker. */
+  /** Records that the scheduler has quarantined a worker. */
   quarantined(workerId: string, { text, untilMs }: Quarantine, atMs: number): void {
     const until = new Date(untilMs).toISOString();
     this.#tell(
@@ -397,7 +397,10 @@ export class ClusterHistory {
     this.#listener.attemptEnded({ ...end, attempt, workerId, durationMs });
   }
 
-  /** Starts an empty history for a job that came with a snapshot of the table. */
+  /**
+   * Returns a job's history; undefined if the job is not in the job table. A job that arrived with a snapshot
+   * of the table gets an empty history.
+   */
   #knownJob(jobId: string): JobHistory | undefined {
     return this.#listener.isKnown(jobId) ? this.#jobOf(jobId) : undefined;
   }

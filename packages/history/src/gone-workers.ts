@@ -8,7 +8,7 @@ import { goneWorkersMax } from "./limits.js";
 export interface GoneWorker {
   readonly workerId: string;
   readonly goneMs: number;
-  /** Whether it drained and left; otherwise it was lost. */
+  /** Whether the worker drained and left; otherwise it was lost. */
   readonly isDrained: boolean;
   /** The tasks that were lost with it, per job, in the order of each job's first loss. */
   readonly losses: readonly LostTasks[];
@@ -102,7 +102,7 @@ export class GoneWorkers {
     const loss = losses.get(jobId) ?? { jobId, running: 0, finished: 0, redone: 0, tasks: new Map() };
     losses.set(jobId, loss);
     const key = keyOf(task);
-    // A new leader may log a loss again.
+    // Ignore a duplicate, because a new leader may log a loss again.
     if (loss.tasks.has(key)) return;
     loss.tasks.set(key, false);
     loss[what] += 1;

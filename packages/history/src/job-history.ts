@@ -26,7 +26,7 @@ export class JobHistory {
   readonly workers: string[] = [];
   /** The number of attempts that were not recorded because of the limits. */
   unrecorded = 0;
-  /** Whether its rows were dropped to make room for other jobs. */
+  /** Whether the job's attempts were dropped to make room for other jobs. */
   isEvicted = false;
   readonly #lanes: SlotLanes;
   readonly #running = new Map<string, number>();

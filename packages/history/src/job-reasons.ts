@@ -53,7 +53,7 @@ export interface ReasonWorker {
 }
 
 export interface ReasonSources {
-  /** Undefined if there is no leader to ask. */
+  /** The job's summary; undefined if there is no leader to ask. */
   readonly job: JobSummary | undefined;
   readonly cluster: ReasonCluster;
   /** The description of the job's latest failed attempt. */

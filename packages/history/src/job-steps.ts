@@ -3,7 +3,7 @@ import type { StageSummary } from "@fanfold/scheduler";
 
 export interface NamedStage {
   readonly kind: string;
-  /** Only the stages of pipelines have names. */
+  /** The stage's name. Only the stages of pipelines have one. */
   readonly name?: string;
 }
 

@@ -11,7 +11,7 @@ export interface SampledFunction {
 
 export interface Samples {
   readonly frames: readonly SampledFunction[];
-  /** Each node comes after its parent. */
+  /** The nodes of the call tree. Each comes after its parent. */
   readonly nodes: readonly { readonly parent: number; readonly frame: number }[];
   readonly samples: readonly number[];
   readonly deltasUs: readonly number[];
@@ -21,12 +21,12 @@ export interface FunctionSamples {
   readonly frame: SampledFunction;
   /** Samples in the function itself. */
   self: number;
-  /** Samples in it and in the functions that it calls. */
+  /** Samples in the function itself and in the functions that it calls. */
   total: number;
 }
 
 export interface CallNode extends FunctionSamples {
-  /** The largest first. */
+  /** The functions that this one calls, those with the most samples first. */
   readonly children: CallNode[];
 }
 
@@ -64,7 +64,7 @@ export function callTree({ frames, nodes, samples }: Samples, foldsEngine: boole
   return root;
 }
 
-/** V8 reports time outside of functions under these names. */
+/** Whether a frame is not a real function. V8 reports time outside of functions under these names. */
 function isState({ name }: SampledFunction): boolean {
   return name === "(idle)" || name === "(program)" || name === "(garbage collector)";
 }

@@ -5,7 +5,7 @@
 
 export interface QuorumView {
   readonly leader: string | null;
-  /** Negative if too few coordinators can be reached. */
+  /** How many more coordinators may fail; negative if too few can be reached. */
   readonly toleratedFailures: number;
   readonly replicas: readonly QuorumReplica[];
 }
@@ -14,7 +14,7 @@ export interface QuorumReplica {
   readonly id: string;
   readonly reachable: boolean;
   readonly role?: string;
-  /** Why it cannot be reached; `null` while this is still being tried. */
+  /** Why the replica cannot be reached; `null` while the connection is still being tried. */
   readonly problem?: string | null;
 }
 

@@ -18,13 +18,13 @@ export interface SkewVerdict {
   readonly text: string;
 }
 
-/** Fewer tasks than this have no usual duration to compare with. */
+/** The minimum number of tasks for judging skew. Fewer have no usual duration to compare with. */
 const tasksMin = 4;
 /** The minimum ratio of the slowest task to the median that counts as skew. */
 const skewRatioMin = 2;
 /** Differences shorter than this are ignored. */
 const slackMsMin = 250;
-/** Reading this much more than the median explains a long task. */
+/** The minimum ratio of a task's input size to the median at which the size explains a long duration. */
 const sizeRatioMin = 1.5;
 /** The minimum ratio of a worker's median task time to the stage's that makes it a slow worker. */
 const workerRatioMin = 1.5;

@@ -31,8 +31,8 @@ export class SlotLanes {
   }
 
   /**
-   * Finds a lane for an attempt that is first seen after it ended: the one that has been free for the
-   * shortest time.
+   * Finds a lane (a row in the worker's timeline) for an attempt that is first seen after it ended. It takes
+   * the lane that has been free for the shortest time.
    */
   place(workerId: string, startMs: number, endMs: number): number {
     const lanes = this.#of(workerId);

@@ -16,7 +16,7 @@ export const storedHistoryFormat = 1;
 
 export interface StoredHistory {
   readonly format: typeof storedHistoryFormat;
-  /** The log index of the last command that it includes. */
+  /** The log index of the last command that the history includes. */
   readonly index: number;
   /** The latest timestamp of the commands that the history includes. */
   readonly atMs: number;
