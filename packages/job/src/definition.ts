@@ -292,7 +292,10 @@ export function isSink(given: unknown): given is TransactionalSink {
   return ["prepare", "commit", "abort"].every((step) => typeof steps?.[step] === "function");
 }
 
-/** Named outputs share a folder with `part-…` and `_SUCCESS`. */
+/**
+ * Whether a name can be used for a named output. Such outputs share a folder with `part-…` and `_SUCCESS`, so
+ * those names are excluded.
+ */
 export function isOutputName(name: string): boolean {
   return isPortableName(name) && name !== "part" && !name.startsWith("_");
 }

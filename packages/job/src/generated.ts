@@ -7,7 +7,10 @@ import { isSwitchedOff } from "./switches.js";
 
 type Factory = (...values: readonly unknown[]) => unknown;
 
-/** Equal sources share their optimized code. The limit keeps rows of many shapes from filling the memory. */
+/**
+ * Caches compiled code by its source text, so that equal sources share their optimized code. The size limit
+ * keeps rows of many shapes from filling the memory.
+ */
 const factories = new Map<string, Factory>();
 const factoriesMax = 1_000;
 

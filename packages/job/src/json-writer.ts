@@ -42,7 +42,7 @@ function numberJson(value: number): string {
   if (Object.is(value, -0)) return "-0";
   const text = String(value);
   if (Math.abs(value) <= Number.MAX_SAFE_INTEGER || text.includes("e")) return text;
-  // Digits that are not the number's exact value would be read back as a bigint.
+  // Append `.0` if the digits are not the number's exact value, because they would be read back as a bigint.
   return BigInt(text) === BigInt(value) ? text : `${text}.0`;
 }
 

@@ -63,13 +63,13 @@ export type StageOutput =
 /** The rows that one exchange of a stage carries. */
 export interface StepExchange {
   readonly of: number;
-  /** The step that reads it, unless it can be shared among steps. */
+  /** The step that reads the exchange; absent if several steps can share it. */
   readonly by?: number;
-  /** Which input of `by` it is, if that step treats its inputs differently. */
+  /** Which input of the step `by` the exchange is, if that step treats its inputs differently. */
   readonly side?: number;
   /** Set if the exchange carries only the key hashes of one side of a join, which filter the other side. */
   readonly isKeys?: true;
-  /** It stores the rows in their order, for stages with `isStored`. */
+  /** Set if the exchange stores the rows in their order, for later stages with `isStored`. */
   readonly isStored?: true;
 }
 
@@ -77,10 +77,10 @@ export interface StepExchange {
 export interface StageSteps {
   /** The first step of the stage: an input, or a step that reads a shuffle. */
   readonly head: number;
-  /** The rows of `head` were stored by an earlier stage, and are read from there. */
+  /** Set if the rows of `head` were stored by an earlier stage, and are read from there. */
   readonly isStored?: true;
   readonly exchanges: readonly StepExchange[];
-  /** Outputs that it writes. */
+  /** The names of the pipeline outputs that the stage writes. */
   readonly outputs: readonly string[];
   /** Steps whose values are read, in the order of `Stage.values`. */
   readonly values: readonly number[];
@@ -95,7 +95,7 @@ export interface StageSteps {
   readonly inPlace?: readonly number[];
   /** Joins that run in this stage on a table in memory, and the side that is in the table: 0 is the left one. */
   readonly broadcasts?: readonly { readonly step: number; readonly side: number }[];
-  /** The fields of the input that its steps use. Absent: all. */
+  /** The fields of the input that the stage's steps use. Absent: all. */
   readonly reads?: readonly string[];
   /** The conditions that the filters after the input imply. */
   readonly where?: readonly FieldCondition[];
@@ -147,18 +147,18 @@ export interface Stage {
    * not restart the loop.
    */
   readonly isKeptTwice?: true;
-  /** The resources that each of its tasks needs, besides those of the job. */
+  /** The resources that each task of the stage needs, besides those of the job. */
   readonly needs?: Resources;
   /** How a very large partition may be split among several tasks. If absent, it is never split. */
   readonly cut?: PartitionPiece["by"];
-  /** It calls the function of an async step, so its tasks get no backups. */
+  /** Set if the stage calls the function of an async step, so that its tasks get no backup attempts. */
   readonly makesCalls?: true;
   /**
    * The stage that may end the loop before this round. This stage is skipped if it does, or if it is skipped
    * itself.
    */
   readonly unless?: number;
-  /** The round of the innermost loop that it belongs to, from 1. Plans of 0.2.0 have it only in the name. */
+  /** The stage's round in its innermost loop, from 1. Plans of 0.2.0 have it only in the name. */
   readonly round?: number;
 }
 
@@ -285,6 +285,7 @@ export interface TaskPlace {
 }
 
 /**
+ * Returns the partition, or the piece of one, that a task reads.
  * @param pieces the number of pieces of each partition, if any was split. Tasks are numbered in row order.
  */
 export function taskPlace({ cut }: Stage, task: number, pieces: readonly number[] | undefined): TaskPlace {

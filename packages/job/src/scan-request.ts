@@ -2,7 +2,10 @@
 export interface ScanRequest {
   /** The fields that the stage uses. A reader may leave out others, unless that could hide a bad record. Default: all. */
   readonly columns?: readonly string[] | undefined;
-  /** The stage drops every row that fails one of these. A reader may skip data in which no row meets them all. */
+  /**
+   * Conditions that a row must meet, or the stage drops it. A reader may skip data in which no row meets them
+   * all.
+   */
   readonly where?: readonly FieldCondition[] | undefined;
 }
 
@@ -10,9 +13,9 @@ export interface ScanRequest {
 export interface FieldCondition {
   readonly field: string;
   readonly is: Comparison;
-  /** A `time` is in milliseconds since 1970. */
+  /** The type of the constant. A `time` is in milliseconds since 1970. */
   readonly type: (typeof conditionTypes)[number];
-  /** As text, because plans also travel as JSON. */
+  /** The constant as text, because plans also travel as JSON. */
   readonly value: string;
 }
 

@@ -146,7 +146,10 @@ export function defineAggregator<V, S, R = S>(definition: AggregatorDefinition<V
   };
 }
 
-/** A function that changes its state and forgets to return it would lose all earlier values. */
+/**
+ * Returns the new state, and throws if the user's function returned none. A function that changes its state
+ * and forgets to return it would lose all earlier values.
+ */
 function returned<S>(name: string, before: S, after: S): S {
   if (after !== undefined || before === undefined) return after;
   throw new FanfoldError(

@@ -63,7 +63,10 @@ function added(sketch: Sketch, hash: number): Sketch {
   return sketch;
 }
 
-/** The paper's correction for full registers is left out: it matters beyond 10^13 values. */
+/**
+ * Estimates the number of distinct values from the registers. The paper's correction for full registers is
+ * left out, because it matters only beyond 10^13 values.
+ */
 function estimateOf(sketch: Uint8Array): number {
   let [empty, sum] = [0, 0];
   for (const rank of sketch) {
@@ -73,7 +76,7 @@ function estimateOf(sketch: Uint8Array): number {
   return registers ** 2 / (2 * Math.LN2) / (sum + registers * sigma(empty / registers));
 }
 
-/** x + x² + 2x⁴ + 4x⁸ + …, for x below 1. */
+/** Computes x + x² + 2x⁴ + 4x⁸ + …, for x below 1. */
 function sigma(x: number): number {
   let sum = x;
   for (let power = x * x, weight = 1; power > 0; power *= power, weight *= 2) sum += power * weight;

@@ -15,7 +15,10 @@ type Numeric = number | bigint;
 /** Splits a double into two halves whose products are exact (Dekker, 1971). */
 const splitter = 2 ** 27 + 1;
 
-/** Adds the rounded product to `high`, and its rounding error to `low`. In one sum, they would often take its slow path. */
+/**
+ * Adds the rounded product `a * b` to `high`, and its rounding error to `low`. Two sums are used because a
+ * single `ExactSum` would often need its slow bigint path.
+ */
 function addProduct(high: ExactSum, low: ExactSum, a: number, b: number): void {
   const product = a * b;
   const aHigh = splitter * a - (splitter * a - a);
@@ -67,7 +70,10 @@ function spreadOf({ count, sums }: Moments, a: number, b: number, products: numb
   return total.value;
 }
 
-/** A square that underflows is not exact, and could make the result negative. */
+/**
+ * Returns n·Σx² − (Σx)², but at least 0. A square that underflows is not exact, and could make the result
+ * negative.
+ */
 function ownSpreadOf(moments: Moments, at: number): number {
   return Math.max(0, spreadOf(moments, at, at, at + 1));
 }

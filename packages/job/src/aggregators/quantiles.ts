@@ -12,7 +12,10 @@ import { ofField, type Taken } from "./composition.js";
 const relativeError = 0.01;
 const growth = (1 + relativeError) / (1 - relativeError);
 const logGrowth = Math.log(growth);
-/** Makes the bucket of every positive double positive, so that bucket numbers have the order of the values. */
+/**
+ * An offset that makes the bucket number of every positive double positive, so that bucket numbers have the
+ * order of the values.
+ */
 const bucketOffset = 40_000;
 
 interface Sketch {

@@ -89,7 +89,10 @@ function isUnordered(value: Key): boolean {
   return Number.isNaN(value instanceof Date ? value.getTime() : value);
 }
 
-/** Only the first part of a tuple must have an order, so that `[day, row]` finds the latest row. Objects in later parts tie. */
+/**
+ * Throws if a value cannot be ordered. Only the first part of a tuple must have an order, so that
+ * `[day, row]` finds the latest row. Objects in later parts tie.
+ */
 function checkOrdered(value: unknown, kind: string): void {
   const type = keyTypeOf(value);
   if (type === "tuple") checkOrdered((value as readonly unknown[])[0], kind);

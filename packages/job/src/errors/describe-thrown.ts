@@ -136,7 +136,7 @@ function isScalar(value: unknown): boolean {
   return ["string", "number", "boolean", "bigint"].includes(typeof value);
 }
 
-/** `within` lists the objects that contain the value. */
+/** Formats a value for a message. `within` lists the objects that contain the value. */
 function print(value: unknown, within: readonly object[]): string {
   switch (typeof value) {
     case "string":

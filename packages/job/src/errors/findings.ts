@@ -10,7 +10,7 @@ import type { KeyType } from "../values/key-order.js";
 import type { ErrorReport } from "./fanfold-error.js";
 import { nearestName } from "./option-names.js";
 
-/** `step` is the text that names the step in a message. */
+/** A fact that a task reports about its data. `step` is the text that names the step in a message. */
 export type Observation = { readonly step: string } & (
   | {
       /** Keys of this type. A `long` is a bigint beyond 2^53, which JSON readers give beside numbers. */
@@ -35,15 +35,15 @@ export type Observation = { readonly step: string } & (
   | { readonly type: "rows" | "hashes"; readonly id: number }
 );
 
-/** Counts by the JSON text of their observation. */
+/** How often each observation was made, keyed by the observation's JSON text. */
 export type Observed = Readonly<Record<string, number>>;
 
 /** The summed observations of one finished stage. */
 export interface ObservedStage {
   readonly observed: Iterable<readonly [string, number]>;
   /**
-   * The number of pieces of each partition. Hashes cover a sample of each task's rows, so they are comparable
-   * only between stages that were split in the same way.
+   * For each partition, the number of tasks that it was split among. Hashes cover a sample of each task's
+   * rows, so they are comparable only between stages that were split in the same way.
    */
   readonly pieces?: readonly number[] | undefined;
 }
@@ -150,7 +150,7 @@ const consequences = {
   group: "are in different groups",
 } as const;
 
-/** These types can spell the same id or day, so a mixture is rarely intended. */
+/** Key types that can represent the same id or day, so that a mixture of them is rarely intended. */
 const confusable: readonly string[] = ["boolean", "number", "bigint", "Date", "string"];
 
 function mixedKeys(stage: ObservedStage): readonly string[] {

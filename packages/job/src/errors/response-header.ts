@@ -2,7 +2,10 @@
 
 type Fields = { readonly [name: string]: unknown };
 
-/** `name` must be in lower case. @throws if a getter of the error throws */
+/**
+ * Returns a response header that is attached to an error. `name` must be in lower case. @throws if a getter
+ * of the error throws
+ */
 export function responseHeaderOf(thrown: unknown, name: string): string | undefined {
   const { headers, responseHeaders, response, $response } = Object(thrown) as Fields;
   // These cover the OpenAI and Anthropic clients, the AI SDK, axios, got, ky and the AWS SDK.

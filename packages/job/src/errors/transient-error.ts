@@ -40,7 +40,7 @@ const redisStates = /\b(?:LOADING|CLUSTERDOWN|MASTERDOWN|TRYAGAIN) /;
 const names: ReadonlySet<string> = new Set([
   "AbortError",
   "TimeoutError",
-  // AWS answers with these and status 400 when it throttles.
+  // AWS answers with these error names and status 400 when it throttles.
   "BandwidthLimitExceeded",
   "LimitExceededException",
   "PriorRequestNotComplete",
@@ -76,7 +76,10 @@ export function isTransientError(thrown: unknown): boolean {
   return chain.map(serviceVerdict).find((verdict) => verdict !== undefined) ?? chain.some(looksTransient);
 }
 
-/** OpenAI and Anthropic say in a header whether to try again. */
+/**
+ * Returns whether the service says that a request should be retried. OpenAI and Anthropic send a header for
+ * that.
+ */
 function serviceVerdict(thrown: unknown): boolean | undefined {
   try {
     const verdict = responseHeaderOf(thrown, "x-should-retry");

@@ -86,7 +86,10 @@ export interface CsvOptions extends TextOptions, DateOptions {
   readonly spreadsheet?: boolean;
 }
 
-/** `false` is not in the type, but released versions accept it from plain JavaScript. */
+/**
+ * Validates the `header` option. `false` is not in its type, but released versions accept it from plain
+ * JavaScript.
+ */
 function headerOf(given: unknown): boolean | readonly string[] {
   if (typeof given === "boolean" || Array.isArray(given)) return given;
   throw formatInvalid("csv: header must be an array of the columns' names, or true");

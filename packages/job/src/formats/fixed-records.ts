@@ -45,5 +45,7 @@ export function fixedRecords(options: FixedRecordsOptions): Reader<FixedRecord> 
 
 const fixedRecordsOptions: OptionNames<FixedRecordsOptions> = { bytes: ["size"], keyBytes: ["keySize"] };
 
-/** Larger records are better read with `wholeFiles()` or `textLines()`. */
+/**
+ * The maximum size of a fixed record. Larger records are better read with `wholeFiles()` or `textLines()`.
+ */
 const fixedRecordBytesMax = 1024 * 1024;

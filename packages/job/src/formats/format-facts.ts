@@ -51,9 +51,9 @@ export const writerFacts: Readonly<Record<WriterSpec["kind"], WriterFacts>> = {
   fixedRecords: records,
   own: records,
   tsv: { isJoinable: true, isTable: true },
-  // Its file names come from the rows, so the files of several tasks never have to be concatenated.
+  // This format's file names come from the rows, so the files of several tasks never have to be concatenated.
   wholeFiles: records,
-  // Each file has a header.
+  // CSV files cannot be concatenated, because each has a header.
   csv: { isJoinable: false, isTable: true },
   parquet: { isJoinable: false, isTable: true, standalone: { name: "Parquet", extensions: [".parquet"] } },
   arrow: {

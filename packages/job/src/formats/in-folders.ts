@@ -77,7 +77,10 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
   };
 }
 
-/** A reader is sent as JSON, so other values become the text that storage's `folderName` writes for them. */
+/**
+ * Validates the values that `only` lists for a column. A reader's options are sent as JSON, so a value that
+ * JSON cannot hold is converted to the text that it has in a folder's name (see `folderName` in `storage`).
+ */
 function chosenValues(column: string, values: unknown): readonly FolderValue[] {
   if (!Array.isArray(values))
     throw formatInvalid('inFolders: the "only" option must have an array of values for each column');

@@ -47,7 +47,8 @@ export function values<T, P = PlainParams>(given: readonly T[] | ((params: P) =>
           "The array of values() differs between processes. It must not depend on the time, the machine or random numbers; pass such values as parameters.";
         throw new FanfoldError("INPUT_CHANGED", message, { details: { retry: "never" } });
       }
-      // A function may modify its row, and another task of this process may read it again.
+      // Yield a copy, because a function may modify its row, and another task of this process may read it
+      // again.
       for (let index = start; index < end; index += 1) yield copyOf(list[index]) as T;
     },
   });

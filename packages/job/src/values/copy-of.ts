@@ -28,7 +28,10 @@ export function copyOf<T>(value: T, depth = 0): T {
   return value;
 }
 
-/** Rows of `csv()` have a prototype of their own, which names `Object` as its constructor. */
+/**
+ * Whether objects with this prototype count as plain rows. Rows of `csv()` have a prototype of their own,
+ * which names `Object` as its constructor.
+ */
 function isRowPrototype(prototype: unknown): boolean {
   return prototype === null || (prototype as object).constructor === Object;
 }
