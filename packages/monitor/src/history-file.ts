@@ -76,7 +76,8 @@ export class HistoryFile {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    // A write that is under way will be discarded.
+    // Skip the write only if the file is current and no write is under way, because such a write is
+    // discarded.
     if (!this.#isWriting && this.#history.index === this.#writtenIndex) return;
     const part = `${this.#path}.last`;
     try {

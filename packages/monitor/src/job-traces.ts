@@ -30,7 +30,7 @@ type Stage = JobSummary["stages"][number];
 export interface TracedAttempt extends AttemptEnd {
   readonly attempt: AttemptId;
   readonly workerId: string;
-  /** NaN if its start is unknown and it reported no duration. */
+  /** The attempt's duration; NaN if its start time is unknown and it reported no duration. */
   readonly durationMs: number;
 }
 

@@ -79,7 +79,8 @@ export class Monitor implements CoordinatorWatcher {
       stageOf: (jobId, stage) => this.#inside.table().job(jobId)?.spec.plan.stages[stage],
       attemptEnded: (end) => {
         this.#counts.attemptEnded(end);
-        // Commands that are read again after a start are old, and other replicas have already logged them.
+        // Trace only new attempts. Those that are replayed from the log after a restart have been traced
+        // already.
         if (end.endMs >= this.#startedMs && this.#isLeader()) this.#traces.attemptEnded(end);
       },
       attemptsChanged: (jobId) => this.#streams.attemptsChanged(jobId),
@@ -230,7 +231,8 @@ export class Monitor implements CoordinatorWatcher {
 
   #logEvent({ kind, level, jobId, atMs, text, attempt }: HistoryEvent): void {
     const { log } = this.#options;
-    // Commands that are read again after a start are old, and one replica is enough to report an event.
+    // Only the leader logs events, and it skips old ones that are replayed from the Paxos log after a
+    // restart.
     if (log === undefined || atMs < this.#startedMs || !this.#inside.describeCluster().isLeader) return;
     log[level]({ event: kind, ...(jobId === null ? {} : { job: jobId }), ...attempt }, text);
   }

@@ -8,7 +8,10 @@ const typesByKind: Readonly<Record<string, ClusterEventType>> = {
   planned: "jobPlanned",
 };
 
-/** The history has one kind for both steps of a commit, and the command has an event only for the second. */
+/**
+ * Returns `jobCommitDecided` for the event that says a job's output is being published. The history uses the
+ * kind `job committing` for both steps of a commit, but `fanfold events` lists only the second step.
+ */
 function stateType({ kind, text }: HistoryEvent): ClusterEventType | undefined {
   return kind === "job committing" && text.endsWith("published") ? "jobCommitDecided" : undefined;
 }

@@ -25,7 +25,7 @@ export interface ForwardTarget {
   /** A certificate with this role is trusted under any name, because the addresses of workers change. */
   readonly believedRole?: string;
   readonly ownId: string;
-  /** For a request that takes longer than usual to answer. */
+  /** A longer timeout, for a request that is known to be slow. */
   readonly timeoutMs?: number | undefined;
   /**
    * The authority to trust for https://. No client certificate is presented, because the token identifies the

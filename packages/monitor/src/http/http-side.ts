@@ -24,7 +24,7 @@ export interface HttpSideOptions extends AccessControlOptions {
   readonly ownId: string;
   /** The folder of the built page. */
   readonly pageDir: string | undefined;
-  /** The rate per address; default `requestRate`. */
+  /** The limit on requests per client address; default `requestRate`. */
   readonly requestRate?: RateLimit | undefined;
   /** The TLS settings for HTTPS requests to other replicas. */
   readonly tls?: (() => TlsIdentity | undefined) | undefined;
@@ -156,7 +156,10 @@ export class HttpSide {
     }
   }
 
-  /** @throws `UNAUTHORIZED` if its credentials have ended since the router checked them */
+  /**
+   * Returns the authenticated caller.
+   * @throws `UNAUTHORIZED` if the caller's credentials have become invalid since the router checked them
+   */
   #callerOf(request: IncomingMessage): Peer {
     const peer = this.#options.authenticator.identify(request);
     if (peer === undefined) throw new FanfoldError("UNAUTHORIZED", "The token has expired.");
@@ -175,7 +178,10 @@ export class HttpSide {
     return this.#options.authenticator.signer?.create(name === undefined ? wish : { ...wish, name });
   }
 
-  /** Confirms by the leader's lease, which costs nothing, or else by a round through the log. */
+  /**
+   * Returns whether this replica's state is current. It relies on the leader's lease, which costs nothing, or
+   * else on a round of consensus.
+   */
   #isCurrent(): Promise<boolean> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => resolve(false), confirmTimeoutMs);

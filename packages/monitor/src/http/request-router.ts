@@ -16,7 +16,7 @@ export interface RequestRouterOptions extends AccessControlOptions {
   readonly routes: readonly HttpRoute[];
   /** Response headers that pages of other origins of this cluster may read. */
   readonly exposedHeaders: readonly string[];
-  /** The rate per address; default `requestRate`. */
+  /** The limit on requests per client address; default `requestRate`. */
   readonly requestRate?: RateLimit | undefined;
 }
 

@@ -15,7 +15,7 @@ interface Panel {
   readonly [field: string]: unknown;
 }
 
-/** The variable of the dashboard, by the name that Grafana gives it. */
+/** Refers to the Grafana dashboard's `datasource` variable, which selects the Prometheus server. */
 const datasource = { type: "prometheus", uid: "$datasource" };
 
 export function grafanaDashboard(): object {
@@ -113,7 +113,7 @@ function targetsOf(metric: Metric): object[] {
   return [{ refId: "A", datasource, expr, legendFormat: legend }];
 }
 
-/** The same list for the documentation, in Markdown: one table for each kind of daemon. */
+/** Formats the list of metrics in Markdown for the documentation, with one table for each kind of daemon. */
 export function metricsTable(): string {
   const tables = [...new Set(metrics.map(({ source }) => source))].map((source) => {
     const rows = metrics

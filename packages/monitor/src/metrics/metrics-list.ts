@@ -6,7 +6,7 @@
 
 export type MetricType = "counter" | "gauge" | "histogram";
 
-/** The daemons that export it. */
+/** The daemons that export a metric. */
 export type MetricSource = "coordinators" | "workers" | "both";
 
 export interface Metric {
@@ -16,7 +16,7 @@ export interface Metric {
   readonly type: MetricType;
   readonly help: string;
   readonly labels: readonly string[];
-  /** The row of the dashboard that shows it. */
+  /** The row of the Grafana dashboard that shows the metric. */
   readonly group: "Jobs" | "Attempts" | "Workers" | "Consensus" | "At a worker" | "Process";
   /** The unit in Grafana. */
   readonly unit: "short" | "bytes" | "s" | "Bps" | "cps" | "bool";

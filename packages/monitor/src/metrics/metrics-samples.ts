@@ -54,7 +54,8 @@ function jobSamples({ jobs, counts, cluster }: MetricsSources): Sample[] {
         value: counts.jobs.get(outcome) ?? 0,
       }),
     ),
-    // Other replicas do not know which tasks run, and would count those as waiting.
+    // Only the leader reports task counts. Followers do not know which tasks run, and would count them as
+    // waiting.
     ...(cluster.isLeader
       ? [
           { name: "tasks_pending" as const, value: sum((stage) => waitingTasks(stage)) },
@@ -99,7 +100,8 @@ function workerSamples({ workers }: MetricsSources): Sample[] {
     ),
     { name: "slots", labels: { use: "busy" }, value: busy },
     { name: "slots", labels: { use: "free" }, value: slots - busy },
-    // The label is the name, which survives restarts. With the id, the number of series would grow without end.
+    // Label workers by name, which survives restarts. With ids, the number of time series would grow without
+    // end.
     ...workers.flatMap(({ name, load, phi }): Sample[] => [
       ...(load === null
         ? []

@@ -13,7 +13,7 @@ export interface SyncSummary {
 }
 
 export class SyncLatency {
-  /** In seconds, since the process began. */
+  /** All disk latencies since the process started, in seconds. */
   readonly histogram: Histogram = new Histogram([
     0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 5,
   ]);
