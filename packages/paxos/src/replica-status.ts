@@ -7,7 +7,7 @@ import { type Ballot, compareBallots, type ReplicaId } from "./protocol/ballot.j
 export interface ReplicaStatus {
   readonly id: ReplicaId;
   readonly role: "follower" | "preparing" | "leader" | "rejoining" | "halted";
-  /** The ballot it follows or leads in: the epoch that fences a leader's orders. */
+  /** The ballot that the replica follows or leads in. It is the epoch that fences a leader's orders. */
   readonly ballot: Ballot;
   readonly believedLeader: ReplicaId | undefined;
   readonly decidedIndex: number;

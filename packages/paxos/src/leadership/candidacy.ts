@@ -24,7 +24,7 @@ export interface CandidacyDependencies {
   readonly members: () => readonly ReplicaId[];
   /** Whether this replica may vote, which requires its full state. */
   readonly votes: () => boolean;
-  /** The state machine's `busyTicks`. */
+  /** Returns how long an operation on the whole state, such as a snapshot, may block a replica. */
   readonly busyTicks: () => number;
   /** Returns this replica's own promise to the ballot. */
   readonly promiseOf: (ballot: Ballot) => Promised;
@@ -41,9 +41,9 @@ export class Candidacy {
   #leader: Leader | undefined;
   /** This replica's next ballot, while it waits for it to become durable. */
   #ballotToBe: Ballot | undefined;
-  /** Whether it should campaign as soon as the lease that it granted is over. */
+  /** Whether this replica should campaign as soon as the lease that it granted is over. */
   #isWaiting = false;
-  /** After a resignation, it does not campaign before this tick. */
+  /** After a resignation, this replica does not campaign before this tick. */
   #abstainsUntil = 0;
 
   constructor(stored: DurableState, dependencies: CandidacyDependencies) {

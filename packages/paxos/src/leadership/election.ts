@@ -18,7 +18,8 @@ export interface PeerView {
   readonly leader: Ballot;
   readonly happy: boolean;
   /**
-   * Whether it leads with the promises of a quorum. A mere candidate may still be waiting for a lease to end.
+   * Whether the peer leads with the promises of a quorum. A mere candidate may still be waiting for a lease
+   * to end.
    */
   readonly leads: boolean;
 }
@@ -30,7 +31,7 @@ export interface Standing {
   readonly quorum: number;
   /** Whether this replica is preparing or leading in the ballot that it follows. */
   readonly leads: boolean;
-  /** Whether it may vote, and so stand for election. */
+  /** Whether this replica may vote, and so stand for election. */
   readonly votes: boolean;
 }
 

@@ -5,11 +5,11 @@ import type { HeartbeatReply } from "../protocol/messages.js";
 /** A member other than this replica, as last heard. */
 export interface PeerStatus {
   readonly id: ReplicaId;
-  /** Ticks since its last answer, or undefined if it never answered. */
+  /** Ticks since the peer's last answer, or undefined if it never answered. */
   readonly heardAgoTicks: number | undefined;
-  /** How far it knew the log to be decided. */
+  /** The index up to which the peer knew the log to be decided. */
   readonly decidedIndex: number;
-  /** False while its storage is not to be trusted. */
+  /** Whether the peer may vote; false while its storage is not to be trusted. */
   readonly votes: boolean;
 }
 

@@ -20,9 +20,9 @@ interface Follower {
   onTheWay: number[];
   /** The follower has not answered the last try, so it gets one message at a time. */
   silent: boolean;
-  /** When it last got entries or made progress. */
+  /** When the follower last got entries or made progress. */
   activeAt: number;
-  /** The decided index that it was last sent. */
+  /** The decided index that the follower was last sent. */
   told: number;
 }
 

@@ -15,7 +15,9 @@
 const stretchMax = 2;
 /** An answer may take this many times as long as the slowest recent one. */
 const allowance = 1.5;
-/** The half-life of the slowest answer, in usual rounds. */
+/**
+ * The half-life with which the slowest recent round-trip time decays, in election rounds of the usual length.
+ */
 const halfLifeRounds = 150;
 
 export class RoundLength {

@@ -36,7 +36,9 @@ const nameCharsMax = 1_000;
 const spanMax = 1_000_000;
 /** Names in a trail are truncated to this length, because they come from the network. */
 const trailPartCharsMax = 200;
-/** Far above any real round, and far below the limit of safe integers. */
+/**
+ * The largest accepted round of a ballot: far above any real one, and far below the limit of safe integers.
+ */
 const roundMax: number = 2 ** 48;
 
 const whole: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;

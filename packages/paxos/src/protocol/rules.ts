@@ -81,7 +81,10 @@ export interface Rules {
   trustsEmptyStorage(bootstrap: boolean, remembered: number): boolean;
   /** A boot must find every write that an earlier boot reported. */
   isDiskLost(found: number, told: number): boolean;
-  /** Writes that a boot reports later say nothing about the state that it found. */
+  /**
+   * Whether to compare `DiskMark`s within one boot. Writes that a boot reports later say nothing about the
+   * state that it found.
+   */
   judgesWithinStart(): boolean;
   /** A replica reports only the durable writes of its disk, because a crash may lose the others. */
   toldWrites(durable: number, written: number): number;

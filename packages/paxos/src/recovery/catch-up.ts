@@ -33,7 +33,9 @@ export class CatchUp {
     this.#askedAt = undefined;
   }
 
-  /** Returns the peer to ask now, if any. */
+  /**
+   * Returns the peer to ask now for missing decided entries; undefined if there is none or it is too early.
+   */
   poll(now: number, decidedIndex: number, urgent: boolean): ReplicaId | undefined {
     if (decidedIndex > this.#lastIndex) {
       this.#lastIndex = decidedIndex;
