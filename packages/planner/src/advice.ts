@@ -1,4 +1,4 @@
-/** Says what the user could change so that the planner's rules save more time. */
+/** Returns advice on what the user could change so that the planner's rules save more time. */
 import { aggregatesNumbers, type Plan, readerFacts } from "@fanfold/job";
 import { fieldsReadBy } from "./function-fields.js";
 import { nameOf, type PipelineSteps, type Step } from "./pipeline-steps.js";
@@ -40,7 +40,7 @@ const makesRows: readonly Step["type"][] = [
 function adviceOnInput({ pipeline, steps, needed, top }: StepGraph, input: number): readonly string[] {
   const { name, reader } = pipeline.sources[input]!;
   if (reader.kind === "source" || !readerFacts[reader.kind].hasColumns) return [];
-  // Undeclared lines of text are parsed whole in any case.
+  // Give no advice for text without declared fields, because its lines are parsed whole in any case.
   if (steps[input]!.schema === undefined && readerFacts[reader.kind].isText) return [];
   const carriers = new Set([input]);
   for (const id of needed) {

@@ -90,7 +90,8 @@ function entriesOf(
       return step.fields.map(kept);
     case "rename":
     case "drop": {
-      // A field without a known type may have one of the new names.
+      // Leave out a field that a renamed field overwrites. That matters even if the renamed field's own type
+      // is unknown.
       const known = [...types.keys()].filter(
         (name) => step.fields.includes(name) || !step.names.includes(name),
       );
@@ -123,7 +124,9 @@ function entriesOf(
   }
 }
 
-/** A key that both sides have comes from the left one. */
+/**
+ * Returns the field types of a join's rows. A key field that both sides have gets the type of the left side.
+ */
 function joined([left, right]: readonly Types[], keys: readonly string[]): Iterable<Entry> {
   return [...left!, ...[...right!].filter(([name]) => !keys.includes(name))];
 }
@@ -164,7 +167,8 @@ function typeOfWindow(field: WindowField, types: Types): FieldType | undefined {
 
 function typeOfResult(aggregator: Aggregator<unknown, unknown>, types: Types): FieldType | undefined {
   const [part, ...others] = partsOf(aggregator);
-  // `all()` of one aggregator puts its result into an object.
+  // The result has no scalar type if it combines several aggregators. Even `all()` of one aggregator puts its
+  // result into an object.
   if (others.length > 0 || (isComposition(aggregator) && aggregator.resultOf([0]) !== 0)) return undefined;
   const { field, by } = part!;
   if (by.inner !== undefined) return typeOfResult(by.inner, types);

@@ -22,7 +22,7 @@ const specOf = perFunction((tree): MapperSpec | undefined => {
   const isTuple = key.type === "ArrayExpression";
   const fields = (isTuple ? key.elements : [key]).map((node) => fieldAt(node, record));
   if (fields.length === 0 || !fields.every((field) => field !== undefined)) return undefined;
-  // For `countEach`, one field is not a tuple.
+  // `countEach` treats a single field as a plain key, so it cannot stand for a tuple of one field.
   if (value.type === "Literal" && value.value === 1 && isTuple === fields.length > 1)
     return { kind: "countEach", fields };
   const picked = fieldAt(value, record);

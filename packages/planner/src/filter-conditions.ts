@@ -106,7 +106,7 @@ class Terms {
     const field = this.#fields.find((each) => each.name === name);
     if (field === undefined || field.elements !== undefined || field.type === "any" || field.type === "bytes")
       return undefined;
-    // `getTime` of a missing value throws.
+    // An optional date does not qualify, because calling `getTime` on a missing value throws.
     return date === undefined || (isDateType(field.type) && !field.isOptional) ? field : undefined;
   }
 }

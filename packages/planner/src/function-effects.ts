@@ -48,12 +48,12 @@ export function isSelfContained(f: UserFunction): boolean {
 interface Effects {
   /** The function has unlisted syntax, calls an unlisted function, or assigns to an outer variable. */
   isUnknown: boolean;
-  /** It may modify an object. */
+  /** Whether the function may modify an object. */
   modifies: boolean;
   callsMethods: boolean;
-  /** An outer object or a function may be the value of one of its expressions. */
+  /** Whether an expression in the function may evaluate to a function, or to an object from outside it. */
   takesOutside: boolean;
-  /** It reads a property of an outer object, which may be a getter. */
+  /** Whether the function reads a property of an outer object, which may be a getter. */
   readsOutside: boolean;
 }
 
@@ -66,7 +66,7 @@ const syntax = words(
     "TemplateLiteral ExpressionStatement IfStatement ConditionalExpression LogicalExpression ChainExpression UnaryExpression " +
     "AssignmentExpression UpdateExpression ForInStatement ForOfStatement",
 );
-/** The results of these functions are primitives. */
+/** Global conversion functions, whose results are always primitives. */
 const conversions = words("Number String Boolean BigInt isNaN isFinite parseInt parseFloat");
 const conversionPattern =
   /^(Math\.(?!random)\w+|Number\.\w+|Array\.isArray|Date\.(UTC|parse)|JSON\.stringify)$/;
@@ -174,7 +174,8 @@ class EffectFinder {
       }
     }
     for (const [index, each] of given.entries()) {
-      // A function is known only as a callback that is written in place.
+      // A nested function can be analyzed only if it is an arrow function that is written directly as a
+      // callback.
       if (each.type === "ArrowFunctionExpression") this.#visitChildren(each, false);
       else if (!conversions.has(this.#globalName(each)))
         this.#visit(each, consumes && (index === 0 || name !== "JSON.stringify"));

@@ -16,7 +16,10 @@ import {
 /** Names of fields; `undefined` stands for the whole row. */
 export type Fields = ReadonlySet<string> | undefined;
 
-/** The functions at the top level of a job's bundle. The parser's types stay out of this, because the package's types would need them. */
+/**
+ * The functions at the top level of a job's bundle. This interface avoids the parser's types, because the
+ * package's type declarations would otherwise depend on them.
+ */
 export interface BundledFunctions {
   has(text: string): boolean;
   named(name: string): object | undefined;

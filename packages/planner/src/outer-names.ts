@@ -4,7 +4,7 @@ import { type AnyNode, declarationsOf, type FunctionNode, forEachChild, nodesOf 
 
 export interface OuterNames {
   readonly used: readonly string[];
-  /** Those of `used` that it may assign. */
+  /** The names in `used` that the function or class may assign. */
   readonly assigned: readonly string[];
   readonly usesSuper: boolean;
 }

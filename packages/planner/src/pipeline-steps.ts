@@ -22,19 +22,27 @@ export type Step = KindOfStep & {
    */
   readonly unless?: number | undefined;
   readonly schema?: Schema | undefined;
-  /** Its rows come from an outer join, so it is not an error if all of them lack a field. */
+  /**
+   * Whether the step's rows come from an outer join, so that it is not an error if all of them lack a field.
+   */
   readonly isSparse?: boolean;
-  /** Its rows are those of an outer join of unknown fields: a row without a match has fewer fields. */
+  /**
+   * Whether the step's rows come from an outer join of unknown fields, where a row without a match has fewer
+   * fields.
+   */
   readonly hasVaryingFields?: boolean;
-  /** A function may have added fields to its rows that `schema` does not list. */
+  /** Whether a function may have added fields to the step's rows that `schema` does not list. */
   readonly mayHaveMoreFields?: boolean;
-  /** Its rows are known to be plain data, without class instances or objects from a function's closure. */
+  /**
+   * Whether the step's rows are known to be plain data, without class instances or objects from a function's
+   * closure.
+   */
   readonly isPlain?: boolean;
-  /** Its functions are known to neither modify nor keep what they get. */
+  /** Whether the step's functions are known to neither modify nor keep their arguments. */
   readonly isHarmless?: boolean;
-  /** Its functions are harmless, and are known to have no state. */
+  /** Whether the step's functions neither modify nor keep their arguments, and are known to have no state. */
   readonly isPure?: boolean;
-  /** The arguments of `versioned()` on its rows. */
+  /** The arguments of the `versioned()` calls on the step's rows. */
   readonly versions?: readonly string[];
 };
 
@@ -43,7 +51,7 @@ export interface StepOutput {
   /** The step whose rows or value are written. */
   readonly of: number;
   readonly writer: WriterSpec;
-  /** Takes the rows in place of files. */
+  /** If set, the rows go to this sink instead of to files. */
   readonly sink?: TransactionalSink;
 }
 
@@ -56,7 +64,10 @@ export interface PipelineSteps {
   readonly rounds: readonly number[];
   /** Warnings about the plan, which are shown when it is submitted. */
   readonly warnings: readonly string[];
-  /** The `plan` function and its parameters, unless it has modified them. Rules look up constants there. */
+  /**
+   * The `plan` function and its parameters; undefined if `plan` has modified the parameters. Optimizer rules
+   * look up constants there.
+   */
   readonly origin?: { readonly plan: UserFunction; readonly params: unknown } | undefined;
 }
 

@@ -32,7 +32,8 @@ export function resolved(
   const text = Function.prototype.toString.call(f);
   const plan = origin && treeOf(origin.plan);
   const places = plan === undefined ? [] : placesOf(text, origin!.plan, plan);
-  // A function with the same text elsewhere would have other variables.
+  // Resolve variables only if the function's text is unique, because a function with the same text elsewhere
+  // would have other variables.
   if (places.length === 1 && top.count(text) === 1) {
     const constants = new Constants(plan!, top, { params: origin!.params });
     return { tree: places[0]!, evaluate: (node) => constants.valueOf(node) };
@@ -45,7 +46,7 @@ export function resolved(
 
 function placesOf(text: string, plan: UserFunction, tree: FunctionNode): readonly FunctionNode[] {
   const source = Function.prototype.toString.call(plan);
-  // A method is parsed inside braces.
+  // Correct the positions, because a method's text was wrapped in braces for parsing.
   const shift = tree.end - source.length;
   return nodesOf(tree.body).filter(
     (node): node is AnyNode & FunctionNode =>
@@ -170,7 +171,10 @@ export function timeReceiver(node: AnyNode): AnyNode | undefined {
   return nameOf(node.callee.property, node.callee.computed) === "getTime" ? node.callee.object : undefined;
 }
 
-/** Other texts mean a time in the local zone, which may differ between the client and the workers. */
+/**
+ * Matches a date, or a time with a zone. Other texts mean a time in the local zone, which may differ between
+ * the client and the workers.
+ */
 const absoluteTime = /^\d{4}-\d\d-\d\d(?:T[\d:.]+(?:Z|[+-]\d\d:\d\d))?$/;
 
 function dateOf(value: unknown): Date | undefined {

@@ -10,7 +10,7 @@ import { stagesOf } from "./stages/stages.js";
 import { type PlanHints, StepGraph } from "./step-graph.js";
 
 export interface PlannedStages extends Plan {
-  /** The names of the rules that decided something. */
+  /** The names of the optimizer rules that affected this plan. */
   readonly rules: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** The steps that a pipeline's outputs need, and who reads each. */
+/** The steps that a pipeline's outputs need, and the steps that read each of them. */
 import type { SourceBytes } from "@fanfold/job";
 import type { BundledFunctions } from "./function-fields.js";
 import { HelperLookups } from "./helper-lookups.js";
@@ -11,11 +11,14 @@ export interface PlanHints {
   readonly sourceBytes?: SourceBytes | undefined;
   /** The source code of the bundle that contains the steps' functions. */
   readonly bundle?: string | undefined;
-  /** No join may be a broadcast join. */
+  /** If set, no join is planned as a broadcast join. */
   readonly shufflesAll?: boolean | undefined;
-  /** The rows of a random function are not stored, because they are not plain data. */
+  /**
+   * If set, the rows of a function that uses random numbers are recomputed instead of stored. This is needed
+   * when they are not plain data.
+   */
   readonly recomputesAll?: boolean | undefined;
-  /** Later runs may reuse the results of its stages. */
+  /** Whether later runs may reuse the results of this run's stages. */
   readonly isIncremental?: boolean | undefined;
 }
 

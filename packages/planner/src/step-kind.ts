@@ -18,27 +18,27 @@ export interface StepKind<S> {
    * digest, so a released list must never change.
    */
   readonly hashed: readonly (keyof S & string)[];
-  /** Returns the earlier steps whose rows or value it takes, without its side values. */
+  /** Returns the earlier steps whose rows or value the step takes, without its side values. */
   inputs(step: S): readonly number[];
   needs(step: S, place: StepPlace): Needs;
-  /** Returns its arguments as plain data, without step numbers and functions. */
+  /** Returns the step's arguments as plain data, without step numbers and functions. */
   args?(step: S, pipeline: PipelineSteps): unknown;
-  /** Returns the user's functions that it calls. */
+  /** Returns the user's functions that the step calls. */
   functions?(step: S): readonly UserFunction[];
   /**
-   * Returns the fields that it needs of its input, if later steps use `wanted` of its rows. For pairs, these are fields of the values.
-   * Default: whole rows.
+   * Returns the input fields that the step needs, if later steps use the fields `wanted` of its rows. For
+   * pairs, these are fields of the values. Default: whole rows.
    */
   uses?(step: S, wanted: Fields, place: StepPlace & { readonly top: BundledFunctions }): Fields;
-  /** Returns the fields of its rows, if they are known. */
+  /** Returns the fields of the step's rows, if they are known. */
   schema?(
     step: S,
     inputs: readonly (Schema | undefined)[],
     sources: PipelineSteps["sources"],
   ): Schema | undefined;
-  /** Says what it does in a task, for `explain` and errors. */
+  /** Describes what the step does in a task, for `explain` and errors. */
   describe(step: S, place: { readonly isHead: boolean }): string;
-  /** Names the user's function that it calls with what it has read. */
+  /** Names the user's function that the step calls with the data that it has read. */
   describeCall?(step: S): string;
   /** Describes how a task writes its rows for this step. Undefined if it simply sorts them by key. */
   describeWrite?(step: S, exchange: StepExchange): string | undefined;
@@ -52,20 +52,22 @@ export interface StepPlace {
 
 /** How a step gets its input. */
 export type Needs =
-  /** It begins a stage with a task per split. */
+  /** The step begins a stage with one task per split. */
   | { readonly type: "source"; readonly source: number }
-  /** It runs in the tasks that have the rows of `of`. */
+  /** The step runs in the tasks that have the rows of the step `of`. */
   | {
       readonly type: "sameTask";
       readonly of: number;
       /** Rows that each of these tasks reads whole. */
       readonly table?: Wanted;
-      /** Its result depends on which rows are in one task, so partitions must not be split. */
+      /**
+       * Set if the step's result depends on which rows are in one task, so that partitions must not be split.
+       */
       readonly keepsTasks?: true;
     }
   /**
-   * It begins a stage that reads shuffles. Each side lists one or more exchanges, and the last one that was
-   * not skipped is read.
+   * The step begins a stage that reads shuffles. Each side lists one or more exchanges, and the last one that
+   * was not skipped is read.
    */
   | {
       readonly type: "shuffle";
@@ -74,13 +76,13 @@ export type Needs =
       /** How a large partition may be split among tasks. */
       readonly cut?: PartitionPiece["by"] | undefined;
       /**
-       * The keys of one side. The tasks that write the side with `awaits` read all of them, to filter their
-       * rows.
+       * The keys of one side of a join. The tasks that write the other side, which has `awaits` set, read all
+       * these keys to filter their rows.
        */
       readonly table?: Wanted;
-      /** Steps that it runs while it reads the shuffle. */
+      /** Other steps that this step runs while it reads the shuffle. */
       readonly absorbs?: readonly number[];
-      /** It calls the function of an async step. */
+      /** Set if the stage calls the function of an async step. */
       readonly makesCalls?: true;
     }
   /** A value that each task computes from other values. */

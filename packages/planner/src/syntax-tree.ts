@@ -138,7 +138,10 @@ const plainUses: ReadonlySet<string> = new Set([
 /** The functions at the top level of a job's bundle. */
 export class TopFunctions {
   readonly #source: string;
-  /** Fanfold's own modules are most of a small bundle, and parsing them takes a tenth of a second. */
+  /**
+   * The bundle's source, divided so that Fanfold's own modules are parsed only when needed. They are most of
+   * a small bundle, and parsing them takes a tenth of a second.
+   */
   readonly #parts: { readonly engine: string; readonly users: string };
   readonly #values = new Map<string, ReadonlyMap<string, AnyNode>>();
 

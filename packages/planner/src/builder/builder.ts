@@ -75,7 +75,10 @@ function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
   return outputs;
 }
 
-/** A value without a stage of its own gets a task that computes it. */
+/**
+ * Returns the step whose result an output writes. For a value without a stage of its own, it adds a step that
+ * computes the value in one task.
+ */
 function stepOfOutput(list: StepList, name: string, given: Planned): number {
   const { type } = list.steps[given.step]!;
   if (!(given instanceof PlannedValue) || type === "total" || type === "kept") return given.step;

@@ -134,7 +134,10 @@ function mixedIn(matches: readonly Match[], typeOf: TypeOf): string | undefined 
   return undefined;
 }
 
-/** Equal values have the same text in all decimals of one scale. */
+/**
+ * Returns a key that is equal for types whose values can be compared. For decimals it is the scale, because
+ * equal values have the same text in all decimals of one scale.
+ */
 function unitOf(type: string): string | number {
   return isDecimalType(type) ? digitsOf(type).scale : type;
 }

@@ -1,4 +1,4 @@
-/** Runs a job without `reduce` as the function of a `flatMap`. */
+/** Adapts a job without `reduce`, so that it can run as the function of a `flatMap` step. */
 import { type AnyJob, copyOf, FanfoldError } from "@fanfold/job";
 import type { RowFunction } from "../step-kind.js";
 

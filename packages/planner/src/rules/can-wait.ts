@@ -18,7 +18,10 @@ export function canWait(graph: StepGraph, decided: Decisions, last: number): boo
   return false;
 }
 
-/** An input with and without `withPath()` is read by one stage. */
+/**
+ * Whether two steps read the same input. An input with and without `withPath()` counts as the same, because
+ * one stage reads both.
+ */
 function isSameInput({ steps }: StepGraph, a: number, b: number): boolean {
   const [one, other] = [steps[a]!, steps[b]!];
   return one.type === "input" && other.type === "input" && one.source === other.source;

@@ -3,9 +3,15 @@ import { canWait } from "./can-wait.js";
 import type { Rule } from "./rule.js";
 import { bytesOf, type Size, sizesOf } from "./sizes.js";
 
-/** Below this size, shuffling all rows is as fast as waiting for the keys. */
+/**
+ * The minimum size of a join side that is filtered. Below it, shuffling all rows is as fast as waiting for
+ * the other side's keys.
+ */
 const filteredBytesMin = 2 ** 20;
-/** An unfiltered side probably has all keys of the other side, unless its relative size is below this. */
+/**
+ * A side without filters probably has all keys of the other side, so its keys are worth collecting only if
+ * its relative size is below this.
+ */
 const smallerShare = 1 / 64;
 
 /**

@@ -2,7 +2,7 @@ import type { Step } from "../pipeline-steps.js";
 import { pathToSameGroups } from "../steps/same-groups.js";
 import type { Rule } from "./rule.js";
 
-/** A step runs in the tasks of an earlier step that has formed the same groups. That saves a shuffle. */
+/** Runs a step in the tasks of an earlier step that has formed the same groups. That saves a shuffle. */
 export const keepPartitions: Rule = {
   name: "keep-partitions",
   apply: ({ steps, needed }) => ({

@@ -63,7 +63,7 @@ function canList(fields: readonly string[]): boolean {
 
 interface Shape {
   readonly schema: Schema | undefined;
-  /** Every row has just these fields, in this order. */
+  /** Whether every row has exactly these fields, in this order. */
   readonly isExact: boolean;
 }
 
@@ -109,7 +109,8 @@ function carriedBy(
   const sides = isFilter(step.kind) ? [step.of] : [step.of, step.other];
   if (sides.some((id) => shapes[id]!.schema === undefined || (wanted === undefined && !shapes[id]!.isExact)))
     return undefined;
-  // Rows without a match lack the fields that the builder does not know.
+  // Keep whole rows for an outer join of unknown fields, because its rows without a match lack the other
+  // side's fields.
   if (step.kind !== "inner" && !isFilter(step.kind) && step.schema === undefined) return undefined;
   const [left = [], right = []] = sides.map((id) => [...shapes[id]!.schema!.keys()]);
   if (clashOf(step, left, right) !== undefined) return undefined;

@@ -11,7 +11,7 @@ import type { StepGraph } from "../step-graph.js";
 export interface Rule {
   /** The rule's name, as `explain` shows it. */
   readonly name: string;
-  /** Returns the decisions that it changes. */
+  /** Returns the decisions that the rule changes. */
   apply(graph: StepGraph, decided: Decisions): Partial<Decisions>;
 }
 
@@ -40,7 +40,10 @@ export interface Decisions {
   readonly joins: ReadonlyMap<number, JoinFields>;
   /** Steps whose rows are stored, and read from there by all later steps. */
   readonly stored: ReadonlySet<number>;
-  /** Steps whose rows are compared between the stages that compute them. */
+  /**
+   * Steps that several stages compute. Each of those stages reports a digest of the step's rows, and the job
+   * fails if the digests differ.
+   */
   readonly compared: ReadonlySet<number>;
   /** Stages whose large partitions may be split among tasks, by their index in `Layout.drafts`. */
   readonly split: ReadonlySet<number>;

@@ -47,7 +47,7 @@ function longChains({ needed }: StepGraph, layout: Layout): readonly number[] {
   });
 }
 
-/** Their results have no bound on their size, so a row may be too large to store. */
+/** Aggregators whose results are unbounded in size, so that a row may be too large to store. */
 const growing: readonly AggregatorKind[] = ["collect", "distinct", "pivot", "own"];
 
 /**
@@ -71,7 +71,8 @@ function volatile(graph: StepGraph, layout: Layout): readonly number[] {
     const stages = layout.stagesOf(id);
     if (needs.type === "source") {
       const { reader } = graph.pipeline.sources[needs.source]!;
-      // The sample for a sort would run the query too.
+      // A sampled stage counts as repeated, because taking the sample for a sort would run the source's query
+      // too.
       const isRepeated = stages.length > 1 || stages.some(({ isSampled }) => isSampled);
       return reader.kind === "source" && reader.isPlain === true && isRepeated ? [id] : [];
     }

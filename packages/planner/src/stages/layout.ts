@@ -15,7 +15,7 @@ import { endsLoop, functionsOf, kindOf, sidesOf } from "../steps/known-steps.js"
 /** Where the rows of a stage come from. */
 interface Origin {
   readonly head: number;
-  /** The rows of `head` are read from where they were stored. */
+  /** Whether the stage reads the stored rows of `head` instead of computing them. */
   readonly isStored: boolean;
 }
 
@@ -23,11 +23,11 @@ interface Origin {
 export interface Draft extends Origin {
   readonly level: number;
   readonly unless: number | undefined;
-  /** It writes an exchange by ranges, so a sample is taken before it. */
+  /** Whether the stage partitions a shuffle by key ranges, so that a sample must be taken before it. */
   readonly isSampled: boolean;
   readonly exchanges: Wanted[];
   readonly outputs: string[];
-  /** The steps whose rows it computes, in ascending order. */
+  /** The steps whose rows the stage computes, in ascending order. */
   readonly within: number[];
 }
 

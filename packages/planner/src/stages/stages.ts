@@ -17,7 +17,10 @@ import { type Draft, Layout, storeOf } from "./layout.js";
 
 /** The total number of keys that are sampled to choose the ranges of a sort. */
 const sampleRecordsMax = 20_000;
-/** A hash partition is already a random sample, so a few are enough. */
+/**
+ * The most partitions that are read for a sample. A hash partition is already a random sample, so a few are
+ * enough.
+ */
 const samplePartitionsMax = 2;
 /**
  * The maximum number of steps that a stage compares. A loop that only maps rows branches in every round, and

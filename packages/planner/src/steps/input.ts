@@ -16,7 +16,7 @@ export const input: StepKind<InputStep> = {
   args: ({ source, withPath }, { sources }) => [sources[source], withPath],
   schema({ source, withPath }, _inputs, sources) {
     const { reader } = sources[source]!;
-    // The fields of `splitFields` are positions.
+    // `splitFields` has no schema, because its fields are positions, not names.
     if (withPath || !("fields" in reader) || reader.kind === "splitFields" || reader.fields === undefined)
       return undefined;
     const folders = (reader.folders?.names ?? []).map((name) => ({ name, isOptional: true }));

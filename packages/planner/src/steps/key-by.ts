@@ -20,7 +20,8 @@ export const keyBy: StepKind<KeyByStep> = {
   uses({ key, value }, wanted, { top }) {
     const fieldsOf = (given: typeof key | NonNullable<typeof value>): Fields =>
       typeof given === "function" ? fieldsReadBy(given, top) : new Set([given].flat());
-    // These names are the key and the value of the pair itself.
+    // The names "0" and "1" mean the key and the value of the pair itself, so a step that uses them needs the
+    // whole row.
     const ofValue = wanted?.has("0") || wanted?.has("1") ? undefined : wanted;
     return unionOf(fieldsOf(key), value === undefined ? ofValue : fieldsOf(value));
   },

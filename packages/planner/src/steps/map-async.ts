@@ -9,15 +9,15 @@ import type { Needs, SideSteps, SideValues, StepKind } from "../step-kind.js";
 
 /** The checked options of an async step. */
 export interface CallPolicy extends CallLimits {
-  /** Set if the function takes and returns arrays. */
+  /** The batch size. It is set only if the function takes and returns arrays. */
   readonly size: number | undefined;
   readonly cost: ((row: unknown) => unknown) | undefined;
   readonly retries: number;
-  /** Default: transient errors are retried. */
+  /** Decides whether an error is retried. Default: transient errors are retried. */
   readonly retryIf: ((error: unknown) => unknown) | undefined;
   readonly timeoutMs: number | undefined;
   readonly open: ((context: { readonly log: JobLog }) => unknown) | undefined;
-  /** Set if the results are cached. */
+  /** The version under which results are cached; undefined if they are not cached. */
   readonly version: string | undefined;
   /** Returns the part of a row that identifies its result. Default: the whole row. */
   readonly key: ((row: unknown) => unknown) | undefined;
@@ -38,7 +38,10 @@ export interface ResultsStep {
   readonly of: number;
 }
 
-/** Rows are numbered within the task that sends them. */
+/**
+ * Returns a shuffle that partitions rows by their position. Rows are numbered within the task that sends
+ * them.
+ */
 function byPosition(of: number, by: number): Extract<Needs, { type: "shuffle" }> {
   return { type: "shuffle", sides: [[{ of, by, partitions: "all", spread: "tasks" }]], tasks: "partitions" };
 }

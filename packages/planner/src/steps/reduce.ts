@@ -29,7 +29,8 @@ const aggregation: Omit<StepKind<ReduceStep | TotalStep>, "gives" | "needs"> = {
   inputs: ({ of }) => [of],
   args: ({ by }) => aggregatorSignature(by),
   functions: ({ by }) => functionsOfAggregator(by),
-  // Other aggregators get the values after the shuffle, and what a stage writes must not depend on a later stage.
+  // Fields are pruned only for aggregators that start before the shuffle. Others get the values after it, and
+  // what a stage writes must not depend on a later stage.
   uses: ({ by }, _wanted, { id, decided, top }) =>
     aggregatesNumbers(by) || decided.merges.has(id) ? fieldsOfAggregators([by], top) : undefined,
   describe: ({ name, by }, { isHead }) =>

@@ -5,7 +5,7 @@ import type { Needs } from "../step-kind.js";
 import { orderOf } from "./order-by.js";
 
 export interface SortedGroups {
-  /** Without fields, all rows are one group. */
+  /** The fields to group by. If there are none, all rows are one group. */
   readonly by: readonly string[];
   readonly order: readonly string[];
   /** The direction of each field in `order`. */
@@ -28,7 +28,7 @@ export function sortedGroupsOf(
   return { by, order: fields, descending };
 }
 
-/** One task gets all rows of a group, so a partition is never split. */
+/** Returns the shuffle that brings each group to one task. Its partitions are therefore never split. */
 export function inGroups(sides: readonly number[], id: number, by: readonly string[]): Needs {
   const isOne = by.length === 0;
   return {
