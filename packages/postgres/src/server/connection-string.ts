@@ -7,7 +7,8 @@ export type Keywords = Readonly<Record<string, string>>;
 export function parseConnectionString(given: string): Keywords | undefined {
   const text = given.trim();
   if (/^socket:|^\//.test(text)) return socketKeywords(text);
-  // libpq takes only `postgres` and `postgresql`. Other clients' URLs have schemes such as `postgresql+psycopg2`.
+  // Accept any scheme. libpq takes only `postgres` and `postgresql`, but other clients' URLs have schemes
+  // such as `postgresql+psycopg2`.
   const scheme = /^[a-z][\w+.-]*:\/\//i.exec(text)?.[0];
   return scheme === undefined ? pairKeywords(text) : urlKeywords(text.slice(scheme.length));
 }
@@ -45,7 +46,8 @@ function queryKeywords(query: string): Keywords {
   const pairs = query.split("&").flatMap((parameter) => {
     const [, name, value = ""] = /^([^=]+)=(.*)$/s.exec(parameter) ?? [];
     if (name === undefined) return [];
-    // A "+" is no space for libpq, but `URLSearchParams` writes "-c name=value" that way.
+    // libpq does not read "+" as a space. It is one here only in "-c+name=value", which `URLSearchParams`
+    // writes.
     return [[decoded(name), decoded(value.startsWith("-c+") ? value.replaceAll("+", " ") : value)]];
   });
   return Object.fromEntries(pairs);
@@ -61,7 +63,7 @@ function socketKeywords(text: string): Keywords | undefined {
   return folder === "" ? undefined : { ...others, host: `/${folder}`, dbname: db };
 }
 
-/** A "%" that begins no escape stands for itself. */
+/** Decodes percent escapes. A "%" that begins no escape stands for itself. */
 function decoded(text: string): string {
   return text.replaceAll(/(?:%[\da-f]{2})+/gi, (escapes) =>
     Buffer.from(escapes.replaceAll("%", ""), "hex").toString(),

@@ -72,7 +72,8 @@ async function connectTo(
       await checkKind(client, kind);
       return client;
     } catch (error) {
-      // A server that waits for the password, or is silent, would not answer a polite end.
+      // Destroy the socket, because a server that waits for the password, or is silent, would not answer a
+      // normal `end()`.
       client.connection.stream.destroy();
       const lacksTls = /does not support SSL/.test(String(error));
       if (!lacksTls || attempts.length === 1) errors.push(notConnected(error, client));
@@ -150,7 +151,10 @@ function configOf(
   };
 }
 
-/** @param rule methods that are allowed, or methods after "!" that are not */
+/**
+ * Whether an authentication method is allowed.
+ * @param rule methods that are allowed, or methods after "!" that are not
+ */
 function isAllowed(method: string, rule: string | undefined): boolean {
   if (rule === undefined) return true;
   const listed = rule.split(",");

@@ -20,8 +20,8 @@ export interface ForeignTable {
   readonly name: string;
   readonly wrapper: string;
   /**
-   * Whether a rollback undoes its writes. That is known only for `postgres_fdw`; `mysql_fdw` and `mongo_fdw`
-   * keep them.
+   * Whether a rollback undoes writes to the table. That is known only for `postgres_fdw`; `mysql_fdw` and
+   * `mongo_fdw` keep them.
    */
   readonly rollsBack: boolean;
 }

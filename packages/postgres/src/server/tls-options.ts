@@ -8,7 +8,7 @@ import { chosen, type Endpoint } from "./connection-settings.js";
 import type { Keywords } from "./connection-string.js";
 import { PostgresError } from "./server-options.js";
 
-/** `no-verify` comes from node-postgres. */
+/** The values of `sslmode`. All are libpq's, except `no-verify`, which comes from node-postgres. */
 const modes = ["prefer", "disable", "allow", "require", "verify-ca", "verify-full", "no-verify"] as const;
 type Mode = (typeof modes)[number];
 

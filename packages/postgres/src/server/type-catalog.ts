@@ -27,7 +27,7 @@ export async function typeCatalog(
   client: Client,
   ids: readonly number[],
 ): Promise<(id: number) => ResolvedType> {
-  // `int2vector` has elements too, but not the text of an array.
+  // Do not treat `int2vector` as an array: it has elements too, but a different text format.
   const { rows } = await client.query<TypeRow>(
     `WITH RECURSIVE used (id) AS (
        SELECT unnest($1::oid[]) UNION SELECT unnest(ARRAY[typbasetype, typelem]) FROM pg_type JOIN used ON oid = id)

@@ -16,9 +16,9 @@ import { PostgresError } from "../server/server-options.js";
 export interface Entry {
   readonly job: string;
   readonly output: string;
-  /** The id of its prepared transaction. */
+  /** The id of the output's prepared transaction. */
   readonly transaction: string;
-  /** The `application_name` of its transactions, which has at most 63 characters. */
+  /** The `application_name` of the output's transactions, which has at most 63 characters. */
   readonly session: string;
   readonly stagingTable: string;
 }
@@ -61,7 +61,10 @@ export class Ledger {
     this.#table = `${schema === undefined ? "" : `${quotedIdentifier(schema)}.`}${tableName}`;
   }
 
-  /** Returns the quoted name of its schema, which also has the staging tables; undefined if no job has made the ledger yet. */
+  /**
+   * Returns the quoted name of the ledger table's schema, which also has the staging tables; undefined if no
+   * job has made the ledger yet.
+   */
   async schema(): Promise<string | undefined> {
     const { rows } = await this.#client.query<{ name: string }>(
       "SELECT relnamespace::regnamespace::text AS name FROM pg_class WHERE oid = to_regclass($1)",
@@ -77,7 +80,7 @@ export class Ledger {
     await this.#client.query(`DELETE FROM ${this.#table} WHERE at < now() - interval '${keptDays} days'`);
   }
 
-  /** The table may have been made by the jobs of another role. */
+  /** Checks that this role may use the ledger table, which the jobs of another role may have created. */
   async #checkRights(): Promise<void> {
     const { rows } = await this.#client.query(
       "SELECT 1 FROM unnest('{SELECT,INSERT,DELETE}'::text[]) AS needed WHERE NOT has_table_privilege($1::regclass, needed)",
@@ -130,12 +133,12 @@ export class Ledger {
     return rowCount === 1;
   }
 
-  /** Removes a note that the current transaction has made. */
+  /** Removes the ledger row that the current transaction has inserted for an output. */
   async erase({ job, output }: Entry): Promise<void> {
     await this.#client.query(`DELETE FROM ${this.#table} WHERE job = $1 AND output = $2`, [job, output]);
   }
 
-  /** Returns the notes about a job in this ledger and in the role's own ledgers in other schemas. */
+  /** Returns the rows about a job in this ledger table and in the role's own ledgers in other schemas. */
   async notesOf(job: string): Promise<readonly Note[]> {
     const ledgers = await this.#client.query<{ name: string }>(
       `SELECT oid::regclass::text AS name FROM pg_class WHERE oid = $1::regclass OR relname = '${tableName}' AND relkind = 'r'
@@ -149,7 +152,7 @@ export class Ledger {
     return (await this.#client.query<Note>(selects.join(" UNION ALL "), [job])).rows;
   }
 
-  /** Whether another job has committed since this one's first note. */
+  /** Whether another job has committed since this job's first row in the ledger table. */
   async isOvertaken(job: string): Promise<boolean> {
     const { rowCount } = await this.#client.query(
       `SELECT FROM ${this.#table} WHERE job <> $1 AND state = 'committed' AND at > (SELECT min(at) FROM ${this.#table} WHERE job = $1) LIMIT 1`,

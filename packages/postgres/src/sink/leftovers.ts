@@ -22,7 +22,7 @@ const ownerSilenceMs: number = 12 * hourMs;
 interface Leftover {
   readonly job: string;
   readonly output: string;
-  /** Undefined for a prepared transaction. */
+  /** The description of the output's staging table; undefined if the output is in a prepared transaction. */
   readonly staged?: StagedOutput;
 }
 
@@ -33,7 +33,10 @@ export async function noteOwner({ ledger }: SinkSession, { job }: Entry, pid: nu
   await ledger.note({ job, output: "" }, `run by process ${pid} on ${machineId()}`);
 }
 
-/** Ends the leftovers, with a warning for each. A failure does not affect the current job. */
+/**
+ * Commits or aborts the outputs that dead jobs have left, with a warning for each. A failure does not affect
+ * the current job.
+ */
 export async function settleLeftovers(session: SinkSession, own: Entry): Promise<void> {
   for (const leftover of await leftoversIn(session)) {
     const { job, output } = leftover;

@@ -51,12 +51,13 @@ export function goneError({ transaction }: Entry): PostgresError {
   );
 }
 
-/** Aborts an output, and leaves a note that stops late runs of `prepare`. */
+/** Aborts an output, and leaves a row in the ledger table that stops late runs of `prepare`. */
 export async function abortOutput({ client, ledger, staging }: SinkSession, entry: Entry): Promise<void> {
   for (;;) {
     await endEarlierSessions(client, entry);
     await endPrepared(client, entry, "ROLLBACK");
-    // A late `prepare` may take the note's place meanwhile, and keep it in a prepared transaction.
+    // Limit the wait for locks: a late `prepare` may insert the output's ledger row first, and hold it in a
+    // prepared transaction.
     await beginWriting(client, entry, { lock_timeout: "1s" });
     try {
       await ledger.note(entry, "aborted");
@@ -70,7 +71,7 @@ export async function abortOutput({ client, ledger, staging }: SinkSession, entr
   }
 }
 
-/** Returns false if there is no such transaction. */
+/** Commits or rolls back an output's prepared transaction. Returns false if there is no such transaction. */
 async function endPrepared(client: Client, entry: Entry, end: "COMMIT" | "ROLLBACK"): Promise<boolean> {
   if (!(await isPrepared(client, entry))) return false;
   try {

@@ -13,8 +13,8 @@ import { type Entry, entryOf } from "./ledger.js";
 const lookEveryMs = 1_000;
 
 /**
- * A prepared transaction's locks have no process id. One of them is on its own transaction id, which gives
- * its name.
+ * Finds the prepared transactions that block a session. Their locks have no process id, but one of them is on
+ * the transaction's own id, which gives its name.
  */
 const blockersQuery = `
   WITH locks AS (SELECT *, concat_ws('/', locktype, database, relation, page, tuple, transactionid, classid, objid, objsubid) AS object FROM pg_locks)

@@ -1,6 +1,7 @@
 /**
  * `postgresSink`: writes rows to a table atomically with the job. They wait for the commit in a prepared
- * transaction or in a staging table.
+ * transaction or in a staging table. The ledger is a table that records what has been written or aborted, and
+ * a note is a row in it.
  *
  * | step | prepared transaction | staging table | when it runs again |
  * |---|---|---|---|
@@ -148,7 +149,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     };
   }
 
-  /** Ends the current transaction, which has the ledger's note. */
+  /** Writes the rows, and ends the current transaction, in which the output's ledger row was inserted. */
   async #write(
     { client, ledger, staging }: SinkSession,
     entry: Entry,
@@ -163,7 +164,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       );
     const rows = rowStream(table, this.#options.columns, values);
     if (isStaged) {
-      // A new table, like the note, must not appear before the commit.
+      // Roll back, because a new table, like the ledger row, must not appear before the commit.
       await client.query("ROLLBACK TO SAVEPOINT opening; RELEASE SAVEPOINT opening");
       await staging.stage(entry, table, rows);
       await ledger.erase(entry);

@@ -16,13 +16,15 @@ export interface StagedOutput {
   readonly output: string;
   /** The target table's quoted name, with its schema. */
   readonly target: string;
-  /** Whether it only adds rows, so that its order among other writes does not matter. */
+  /** Whether the output only adds rows, so that its order among other writes does not matter. */
   readonly isAppend: boolean;
   readonly statements: readonly string[];
   readonly stagedMs: number;
 }
 
-/** NOT NULL and CHECK, which the server tests on each row that an INSERT proposes. */
+/**
+ * The SQLSTATEs of NOT NULL and CHECK violations, which the server tests on each row that an INSERT proposes.
+ */
 const rowViolations: ReadonlySet<unknown> = new Set(["23502", "23514"]);
 
 export class StagingTables {
@@ -78,7 +80,7 @@ export class StagingTables {
       `CREATE TABLE ${name} (${columns.join(", ")}); ALTER TABLE ${name} ENABLE ROW LEVEL SECURITY`,
     );
     await rows.copyTo(this.#client, name).catch((error: { where?: string }) => {
-      // The user knows the table by its own name.
+      // Name the target table in the error instead of the staging table, which the user does not know.
       if (error.where !== undefined) error.where = error.where.replace(entry.stagingTable, () => table.name);
       throw error;
     });
@@ -112,7 +114,10 @@ export class StagingTables {
     return `${this.#schema}.${stagingTable}`;
   }
 
-  /** If two rows share a key, either might win. A row with null in its key matches none, and would be added again by every run. */
+  /**
+   * Rejects duplicate and null keys. If two rows share a key, either might win. A row with null in its key
+   * matches none, and would be added again by every run.
+   */
   async #checkKeys(name: string, table: string, key: readonly string[]): Promise<void> {
     const keys = key.map(quotedIdentifier).join(", ");
     const { rows } = await this.#client.query<[string, string, boolean]>({

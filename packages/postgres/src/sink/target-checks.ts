@@ -9,7 +9,7 @@ import { PostgresError } from "../server/server-options.js";
 import type { TargetTable } from "./target-table.js";
 
 type Command = "INSERT" | "UPDATE" | "DELETE" | "SELECT";
-/** `pg_policy.polcmd`. */
+/** The letter of each command in `pg_policy.polcmd`. */
 const policyLetters: Readonly<Record<Command, string>> = {
   INSERT: "a",
   UPDATE: "w",
@@ -51,7 +51,10 @@ async function checkRights(
   }
 }
 
-/** Without a policy, an INSERT fails for every row, and a DELETE silently deletes none. */
+/**
+ * Checks that row-level security has a policy for the command. Without one, an INSERT fails for every row,
+ * and a DELETE silently deletes none.
+ */
 async function checkPolicy(client: Client, { name, sqlName }: TargetTable, command: Command): Promise<void> {
   const { rows } = await client.query<{ role: string }>(
     `SELECT current_user AS role WHERE NOT EXISTS (
@@ -65,7 +68,10 @@ async function checkPolicy(client: Client, { name, sqlName }: TargetTable, comma
     );
 }
 
-/** Replacing deletes all rows, also those that come back with the same key, and a foreign key can cascade that. */
+/**
+ * Checks the foreign keys that refer to a table that is replaced. Replacing deletes all rows, also those that
+ * come back with the same key, and a foreign key can cascade that.
+ */
 async function checkReferences(client: Client, table: TargetTable): Promise<void> {
   // A view's rows are deleted in the tables that its rule depends on.
   const { rows } = await client.query<{ name: string; other: string }>(
@@ -84,7 +90,10 @@ async function checkReferences(client: Client, table: TargetTable): Promise<void
     );
 }
 
-/** Planning a statement finds views that cannot be written and keys without an index, and fires no trigger. */
+/**
+ * Has the server plan the sink's statements. That finds views that cannot be written and keys without an
+ * index, and fires no trigger.
+ */
 async function checkStatements(
   client: Client,
   { name, sqlName, key, isReplaced }: TargetTable,

@@ -10,9 +10,9 @@ import { columnOf, type Table } from "../values/copied-rows.js";
 import type { PostgresSinkOptions } from "./sink-options.js";
 
 export interface TargetColumn extends TableColumn {
-  /** Its type as it was declared, such as `numeric(10,2)`. */
+  /** The column's type as it was declared, such as `numeric(10,2)`. */
   readonly declared: string;
-  /** `GENERATED ALWAYS AS IDENTITY`, which no UPDATE may set. */
+  /** Whether the column is `GENERATED ALWAYS AS IDENTITY`, so that no UPDATE may set it. */
   readonly isFixed: boolean;
 }
 
@@ -23,12 +23,12 @@ export interface TargetTable extends Table {
   /** The columns of an upsert's key. */
   readonly key: readonly string[] | undefined;
   readonly isReplaced: boolean;
-  /** The statements that created it in this transaction; none if it existed. */
+  /** The statements that created the table in this transaction; none if it existed. */
   readonly creation: readonly string[];
-  /** Whether it, a partition or a child table has a user-defined trigger. */
+  /** Whether the table, a partition or a child table has a user-defined trigger. */
   readonly hasTriggers: boolean;
   readonly hasRowSecurity: boolean;
-  /** Whether it is an automatically updatable view. */
+  /** Whether the target is an automatically updatable view. */
   readonly isPlainView: boolean;
   /** The foreign tables that rows may reach: the table itself, its partitions, and the tables behind its views and rules. */
   readonly foreignTables: readonly ForeignTable[];
@@ -149,7 +149,7 @@ async function creationOf(
     const name = `${schema === null || table.includes(".") ? "" : `${quotedIdentifier(schema)}.`}${quotedName(table)}`;
     const columns = Object.entries(create).map(([column, type]) => `${quotedIdentifier(column)} ${type}`);
     return [
-      // IF NOT EXISTS fails if another transaction is creating the table.
+      // Take a lock first, because IF NOT EXISTS fails if another transaction is creating the table.
       `SELECT pg_advisory_xact_lock(hashtext('fanfold create'), hashtext(${quotedText(name)}))`,
       `CREATE TABLE IF NOT EXISTS ${name} (${columns.join(", ")})`,
     ];

@@ -28,7 +28,9 @@ export interface Relation {
   readonly splits?: number | undefined;
 }
 
-/** Reads by pages, which PostgreSQL finds without an index since version 14. */
+/**
+ * The `splitBy` value that splits a table by pages, which PostgreSQL finds without an index since version 14.
+ */
 export const byPlace = "ctid";
 const placeVersion = 140_000;
 

@@ -9,9 +9,9 @@ import type { Warn } from "./column-warnings.js";
 
 export interface LimitedColumn {
   readonly name: string;
-  /** The SQL name of its base type, such as `integer[]`. */
+  /** The SQL name of the column's base type, such as `integer[]`. */
   readonly type: string;
-  /** Its length, precision or scale, encoded as in `atttypmod`. Absent or -1 for none. */
+  /** The column's length, precision or scale, encoded as in `atttypmod`. Absent or -1 for none. */
   readonly modifier?: number;
   readonly warn?: Warn;
 }
@@ -19,7 +19,10 @@ export interface LimitedColumn {
 type Scalar = string | number | bigint | boolean | Date | Uint8Array;
 type Limit = (value: Scalar, text: string, column: LimitedColumn) => void;
 
-/** `text` is what will be sent for `value`. @throws `PostgresError` */
+/**
+ * Checks that the column stores a value unchanged. `text` is what will be sent for `value`. @throws
+ * `PostgresError`
+ */
 export function checkLimits(value: Scalar, text: string, column: LimitedColumn): void {
   if (typeof value === "string" && /[\0\ud800-\udfff]/.test(value) && /\p{Surrogate}|\0/u.test(value))
     refuse(column, "text with a NUL character or a lone surrogate; write it to a bytea column as bytes");
@@ -154,7 +157,7 @@ function checkDayOrder(value: Scalar, text: string, { type, warn }: LimitedColum
     );
 }
 
-/** The server refuses longer text itself, unless the excess is spaces. */
+/** Warns if the server will cut off trailing spaces. It refuses other text that is too long by itself. */
 function checkLength(_value: Scalar, text: string, { modifier = -1, warn }: LimitedColumn): void {
   const length = modifier - headerBytes;
   if (modifier >= 0 && text.length > length && text.endsWith(" ") && [...text].length > length)

@@ -63,7 +63,7 @@ function scalarText(value: unknown): string | undefined {
   }
 }
 
-/** PostgreSQL takes no year with a sign, and has no year 0. */
+/** Formats a date for PostgreSQL, which accepts no year with a sign, and has no year 0. */
 function dateText(date: Date): string {
   const year = date.getUTCFullYear();
   const text = date.toISOString().replace(/^[+-]?\d+/, String(year < 1 ? 1 - year : year).padStart(4, "0"));
@@ -72,7 +72,7 @@ function dateText(date: Date): string {
 
 function arrayText(values: readonly unknown[], column: TableColumn): string {
   const elements = Array.from(values, (value) => {
-    // Otherwise the inner array is one element: JSON, or of a domain over an array.
+    // An inner array is a further dimension, unless the element type is JSON or a domain over an array.
     if (Array.isArray(value) && !isJson(column.type) && !column.type.endsWith("[]")) {
       if (value.length > 0) return arrayText(value, column);
       throw new PostgresError(

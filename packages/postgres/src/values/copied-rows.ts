@@ -19,7 +19,7 @@ export interface Table {
 
 const chunkChars: number = 64 * 1024;
 
-/** @throws `PostgresError` if the table lacks it */
+/** Returns the column with this name. @throws `PostgresError` if the table lacks it */
 export function columnOf({ name, columns }: Table, column: string): TableColumn {
   const found = columns.find((each) => each.name === column);
   if (found !== undefined) return found;
