@@ -127,13 +127,13 @@ export interface WorkerView {
   readonly workerId: string;
   readonly name: string;
   readonly hostId: string;
-  /** The address at which other workers reach it. */
+  /** The address at which other workers reach this worker. */
   readonly url: string;
   readonly slots: number;
   readonly running: number;
-  /** Its state in the scheduler. A `quarantined` worker gets no tasks for a while. */
+  /** The worker's state in the scheduler. A `quarantined` worker gets no tasks for a while. */
   readonly state: WorkerState;
-  /** Why it gets no tasks, and until when; null when it is not quarantined. */
+  /** Why the worker gets no tasks, and until when; null when it is not quarantined. */
   readonly quarantine: Quarantine | null;
   /** The suspicion level, at most 99. The chance that the worker is only late is 10^-phi. */
   readonly phi: number;

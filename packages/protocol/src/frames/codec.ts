@@ -11,7 +11,10 @@ import { Packr } from "msgpackr";
 import * as v from "valibot";
 import { shapeProblem } from "./frame-shape.js";
 
-/** A codec of a link; the shape that `transport` declares. */
+/**
+ * Encodes and decodes the messages of a link. It has the same shape as the interface that package `transport`
+ * declares.
+ */
 export interface MessageCodec<In, Out> {
   encode(message: Out): Uint8Array;
   decode(frame: Uint8Array): In;
@@ -20,7 +23,7 @@ export interface MessageCodec<In, Out> {
   readonly messageBytesMax?: number;
 }
 
-/** The lane of all messages that have no lane of their own. */
+/** The lane (an ordered stream within a link) of all messages that have no lane of their own. */
 export const defaultLane = "";
 
 /**
@@ -85,7 +88,9 @@ export function decodeCommand(entry: Uint8Array): Command {
   return packr.unpack(entry) as Command;
 }
 
-/** Other plain data between nodes of one version, such as a snapshot of the job table. */
+/**
+ * Encodes plain data other than messages for nodes of the same version, such as a snapshot of the job table.
+ */
 export function encodePlain(value: unknown): Uint8Array {
   // The packer returns a view of a buffer that all messages share, and a log entry would keep that in memory. `Buffer.slice` does not copy.
   return Uint8Array.prototype.slice.call(packr.pack(value));

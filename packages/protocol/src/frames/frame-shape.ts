@@ -4,7 +4,7 @@
  * stack. One pass over the bytes detects that without building any values.
  */
 
-/** Our deepest message, a job's specification, nests nine deep. */
+/** The maximum nesting depth. The deepest real message, a job's specification, nests nine deep. */
 export const depthMax = 32;
 /**
  * The maximum number of values in a frame. Listing a million splits takes 16 million. Each needs at least ten

@@ -1,4 +1,7 @@
-/** Invitations and grants on the wire, and the HTTP requests by which a newcomer gets its certificate. */
+/**
+ * Messages about invitations and access rights, and the HTTP requests by which a new node or user gets a
+ * certificate.
+ */
 import {
   type AccessChange,
   type AccessList,
@@ -11,7 +14,10 @@ import {
 import * as v from "valibot";
 import * as s from "../schemas/schemas.js";
 
-/** Each takes a POST with JSON over TLS. A refusal has the body `{ error, members }`, with the URLs of all coordinators. */
+/**
+ * The HTTP paths for enrolment. Each takes a POST with JSON over TLS. A refusal has the body
+ * `{ error, members }`, with the URLs of all coordinators.
+ */
 export const enrolmentPaths = { join: "/v1/join", renew: "/v1/renew", token: "/v1/token" } as const;
 
 export interface JoinRequest {

@@ -55,7 +55,10 @@ export type ClientRequest =
       readonly stage: number;
       readonly task: number;
       readonly rows: number;
-      /** One of the stage's `within`. Default: its first step. */
+      /**
+       * The step whose rows are shown, which must be in the stage's `within` list. Default: the stage's first
+       * step.
+       */
       readonly step?: string;
     }
   /** Asks for a job's code. */
@@ -106,9 +109,9 @@ export interface ClusterSummary {
   readonly leader: string | null;
   /** Whether the coordinator leads and accepts requests. */
   readonly isLeader: boolean;
-  /** The epoch of its term; 0 if it does not lead. */
+  /** The epoch of the coordinator's term as leader; 0 if it does not lead. */
   readonly epoch: number;
-  /** The ballot that it follows or leads in. */
+  /** The Paxos ballot that the coordinator follows or leads in. */
   readonly ballot: string;
   readonly replicas: readonly ClusterReplica[];
   /**
@@ -118,7 +121,7 @@ export interface ClusterSummary {
   readonly toleratedFailures: number;
   /** The time that is added to timeouts because the coordinators are overloaded. Absent while they are not. */
   readonly slackMs?: number;
-  /** Only the leader knows the workers. */
+  /** The workers; only the leader knows them. */
   readonly workers: readonly ClusterWorker[];
 }
 
@@ -126,13 +129,13 @@ export interface ClusterReplica {
   readonly id: string;
   readonly url: string;
   readonly role: ReplicaRole;
-  /** Whether it and the coordinator that answers can send to each other. */
+  /** Whether this replica and the coordinator that answers can send to each other. */
   readonly reachable: boolean;
-  /** The reason why they cannot, if known, for display. */
+  /** Why this replica is not reachable, if known, for display. */
   readonly problem: string | null;
-  /** The index up to which it knows the log to be decided; `null` if it has not been heard. */
+  /** The index up to which this replica knows the log to be decided; `null` if it has not been heard. */
   readonly decidedIndex: number | null;
-  /** How far its clock is ahead of that of the coordinator that answers; absent below 5 s. */
+  /** How far this replica's clock is ahead of that of the coordinator that answers; absent below 5 s. */
   readonly clockSkewMs?: number;
 }
 
@@ -140,18 +143,24 @@ export interface ClusterWorker {
   readonly workerId: string;
   readonly name: string;
   readonly slots: number;
-  /** Other workers cannot dial it, so it sends its map outputs to them. */
+  /** Whether other workers cannot dial this worker, so that it sends its map outputs to them. */
   readonly isEdge?: boolean;
-  /** Its resources and labels in the syntax of the command line, such as `gpu=1`. */
+  /** The worker's resources and labels in the syntax of the command line, such as `gpu=1`. */
   readonly has?: readonly string[];
   readonly running: number;
-  /** `quarantined`: its failures look like a fault of its machine, and it gets no tasks for a while. */
+  /**
+   * The worker's state. `quarantined` means that its failures look like a fault of its machine, and it gets
+   * no tasks for a while.
+   */
   readonly state: WorkerState;
-  /** Why it gets no tasks, and until when; `null` if it is not quarantined. */
+  /** Why the worker gets no tasks, and until when; `null` if it is not quarantined. */
   readonly quarantine: Quarantine | null;
-  /** The suspicion level: 0 if it has just been heard, and 8 if the chance that it is only late is 10^-8. */
+  /**
+   * The suspicion level: 0 if the worker has just been heard, and 8 if the chance that it is only late is
+   * 10^-8.
+   */
   readonly phi: number;
-  /** How far its clock is ahead of the leader's; absent below 5 s. */
+  /** How far the worker's clock is ahead of the leader's; absent below 5 s. */
   readonly clockSkewMs?: number;
 }
 
@@ -268,7 +277,10 @@ const clientToCoordinator = s.record<ClientToCoordinator>({
   request: clientRequest,
 });
 
-/** The lane for answers that may be large and that no later message depends on. */
+/**
+ * The lane (an ordered stream within a link) for answers that may be large and that no later message depends
+ * on.
+ */
 export const answersLane = "answers";
 
 function laneToClient(message: CoordinatorToClient): string {
@@ -279,7 +291,7 @@ function laneToClient(message: CoordinatorToClient): string {
     case "snapshot":
     case "spec":
       return answersLane;
-    // It has its own lane, because it tells the client that the coordinator is alive.
+    // This answer has its own lane, because it tells the client that the coordinator is alive.
     case "cluster":
       return "cluster";
     default:

@@ -34,16 +34,16 @@ export interface FirstSources {
 }
 
 export interface SegmentHolder {
-  /** `undefined`: that worker is away. */
+  /** The URL of the worker that holds the segments; `undefined` while that worker is away. */
   readonly shuffleUrl: string | undefined;
-  /** Its files can be read from here. */
+  /** Whether the executor can read that worker's segment files directly from disk. */
   readonly isLocal: boolean;
   readonly token: string;
 }
 
 export interface FetchNode {
   readonly id: string;
-  /** The node of the daemon. */
+  /** The id of the worker's daemon in cluster snapshots. */
   readonly worker: string;
   readonly bornAfter: readonly SnapshotName[];
 }
@@ -71,7 +71,7 @@ export type DaemonToExecutor =
       readonly heldDir?: string;
       /** For each of the assignment's reads: the segments known so far. */
       readonly sources?: readonly FirstSources[];
-      /** For an attempt whose keys are cut into ranges. */
+      /** The boundary keys of the partitions. Set only if the attempt partitions its output by key ranges. */
       readonly boundaries?: readonly Uint8Array[];
       /** Set if a map attempt's segment never leaves this machine, so that compressing it would not pay. */
       readonly isLocal?: boolean;
@@ -117,9 +117,9 @@ export type ExecutorToDaemon =
   | { readonly type: "fetched"; readonly attempt: AttemptId; readonly counts: readonly LinkCount[] }
   | CallsRequested
   | { readonly type: "jobReleased"; readonly jobId: string }
-  /** First on the link: ready for work. */
+  /** The executor's first message on the link. It is ready for work. */
   | { readonly type: "ready"; readonly executorId: string }
-  /** A few times a second while it runs. */
+  /** Sent a few times a second while an attempt runs. */
   | {
       readonly type: "progress";
       readonly attempt: AttemptId;
@@ -252,5 +252,5 @@ const executorToDaemon = s.variant<ExecutorToDaemon>("type", [
 
 /** The executor's end of the link. */
 export const executorCodec: MessageCodec<DaemonToExecutor, ExecutorToDaemon> = createCodec(daemonToExecutor);
-/** The daemon's end of it. */
+/** The daemon's end of the link to an executor. */
 export const daemonCodec: MessageCodec<ExecutorToDaemon, DaemonToExecutor> = createCodec(executorToDaemon);

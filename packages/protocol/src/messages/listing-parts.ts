@@ -24,7 +24,7 @@ export class ListingJoiner {
   /** Returns `undefined` until the last part has come, and other messages as they are. */
   add<Message extends WorkerToCoordinator>(message: Message): Message | undefined {
     if (message.type !== "inputsListed") return message;
-    // With more than that, the job table refuses the job anyway.
+    // Stop collecting at the limit, because the job table refuses a job with more splits anyway.
     if (this.#splits.length <= tasksPerStageMax)
       for (const split of message.splits ?? []) this.#splits.push(split);
     return message.hasMore ? undefined : { ...message, splits: this.#splits.splice(0) };

@@ -38,7 +38,7 @@ export type ReplicaMessage =
       readonly tableFormat: number;
       readonly id: string;
       readonly to: string;
-      /** Null if the dialler does not know it yet, because it or its disk is new. */
+      /** The cluster's id; null if the dialler does not know it yet, because it or its disk is new. */
       readonly clusterId: string | null;
       readonly peers: readonly PeerAddress[];
       /** The version of the roster that `peers` is from; 0 if the log has none yet. */

@@ -29,7 +29,7 @@ export type ShuffleRequest =
       readonly partition: number;
       readonly jobId: string;
       readonly stage: number;
-      /** A wide shuffle asks for millions of these, so they are tuples. */
+      /** The map outputs to fetch from. They are tuples, because a wide shuffle asks for millions of them. */
       readonly outputs: readonly (readonly [task: number, attempt: number, epoch: number])[];
     })
   /** Keep copies of these segments, whose bytes follow in `part`s, one segment after the other. The answer is `stored` or `refused`. */
@@ -92,7 +92,7 @@ const reply = s.variant<ShuffleReply>("type", [
   s.record<Reply<"refused">>({ type: s.literal("refused"), error: s.errorReport }),
 ]);
 
-/** The fetching end. */
+/** The codec of the end that fetches segments. */
 export const fetcherCodec: MessageCodec<ShuffleReply, ShuffleRequest> = createCodec(reply);
-/** The holding end. */
+/** The codec of the end that holds segments. */
 export const holderCodec: MessageCodec<ShuffleRequest, ShuffleReply> = createCodec(request);

@@ -88,7 +88,10 @@ export type WorkerToCoordinator =
       readonly hasMore?: boolean;
       readonly error?: ErrorReport;
       readonly view?: StorageView;
-      /** The mark in the staging folders. It may be that of an earlier order for the same listing. */
+      /**
+       * The id of the marker file in the staging folders. It may come from an earlier order for the same
+       * listing.
+       */
       readonly mark?: string;
       /** The number of partitions of the earlier runs of an incremental job. */
       readonly partitions?: number;
@@ -150,7 +153,10 @@ export type WorkerOrder =
       /** The leader's clock, in milliseconds since 1970. */
       readonly clockMs?: number;
     }
-  /** `segmentsToken`: with it, a reduce attempt fetches the map outputs of its job from other workers. */
+  /**
+   * Assigns a task. A reduce attempt uses `segmentsToken` to fetch the map outputs of its job from other
+   * workers.
+   */
   | { readonly type: "assignTask"; readonly assignment: TaskAssignment; readonly segmentsToken?: string }
   | { readonly type: "stopAttempt"; readonly attempt: AttemptId; readonly reason: StopReason }
   | { readonly type: "settleAttempt"; readonly attempt: AttemptId; readonly hasWon: boolean }
@@ -433,7 +439,10 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
   }),
 ]);
 
-/** Heartbeats never wait. A list of inputs may have megabytes, and no later message of a worker depends on it. */
+/**
+ * Returns a message's lane (ordered stream). Heartbeats have their own, so that they never wait. So does a
+ * list of inputs, which may have megabytes, and on which no later message of a worker depends.
+ */
 function laneToCoordinator({ type }: WorkerToCoordinator): string {
   return type === "heartbeat" || type === "inputsListed" || type === "answered" ? type : defaultLane;
 }

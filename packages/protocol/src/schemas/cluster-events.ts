@@ -32,7 +32,7 @@ export type ClusterEventType = (typeof clusterEventTypes)[number];
 
 export interface ClusterEvent {
   /**
-   * The index of the log entry that caused it. Worker events are not logged, and have the index of the
+   * The index of the log entry that caused the event. Worker events are not logged, and have the index of the
    * preceding entry.
    */
   readonly index: number;

@@ -10,7 +10,7 @@ import * as s from "./schemas.js";
 export interface CoordinatorState {
   readonly kind: "coordinator";
   readonly role: ReplicaRole;
-  /** The epoch of its term; 0 if it does not lead. */
+  /** The epoch of the coordinator's term as leader; 0 if it does not lead. */
   readonly epoch: number;
   readonly ballot: string;
   readonly decidedIndex: number;
@@ -24,7 +24,7 @@ export interface CoordinatorState {
     readonly workerId: string;
     readonly hasReported: boolean;
   }[];
-  /** Workers that had a link. */
+  /** The workers that had a link to this coordinator. */
   readonly connected: readonly string[];
 }
 
@@ -37,20 +37,20 @@ export interface JobState {
 /** One worker's daemon. */
 export interface WorkerState {
   readonly kind: "worker";
-  /** The epoch of the leader that it follows. */
+  /** The epoch of the leader that the worker follows. */
   readonly epoch: number;
-  /** `ended`: reported, but the report is not yet answered. */
+  /** The worker's attempts. `ended` means that one was reported, but the report is not yet answered. */
   readonly attempts: readonly {
     readonly attempt: string;
     readonly state: "running" | "stopping" | "ended";
   }[];
-  /** Map outputs that it stores. */
+  /** The map outputs that the worker stores. */
   readonly segments: readonly string[];
   /** Background work: inputs being listed and outputs being published. */
   readonly errands: readonly string[];
   /** Segments sent to readers and to workers that keep a copy. */
   readonly sent: readonly LinkCount[];
-  /** Segments received by its finished fetches, and copies received from others. */
+  /** Segments received by the worker's finished fetches, and copies received from other workers. */
   readonly received: readonly LinkCount[];
 }
 

@@ -8,7 +8,10 @@ export const profileMsMin = 100;
 export const profileMsMax = 60_000;
 /** How much longer than its duration a profile may take: V8 walks the whole heap before the first sample. */
 export const profileSlackMs = 10_000;
-/** Above the size of a profile with the most nodes, each with the longest name and path. */
+/**
+ * The size limit of a profile. It exceeds the size of one with the most nodes, each with the longest name and
+ * path.
+ */
 export const profileBytesMax: number = 16 * 1024 * 1024;
 
 /** A function in the profile. */

@@ -22,7 +22,10 @@ export interface ProbedPeer {
   readonly url: string;
 }
 
-/** In step `write` every worker puts a mark into the folder, in `read` it looks for those of the others, and `remove` cleans up. `reach` only dials. */
+/**
+ * An order to check a shared folder. In step `write`, every worker puts a marker file into the folder. In
+ * `read` it looks for those of the others, and `remove` cleans up. `reach` only dials the other workers.
+ */
 export interface Probe {
   readonly type: "probe";
   readonly probe: string;
@@ -38,9 +41,9 @@ export interface Probed {
   readonly step: Probe["step"];
   /** The worker's clock, in milliseconds since 1970. */
   readonly clockMs: number;
-  /** Why the mark cannot be written. */
+  /** Why the worker cannot write its marker file. */
   readonly writeError?: string;
-  /** The first of the marks that the worker finds. Workers that share the folder find the same one. */
+  /** The first of the marker files that the worker finds. Workers that share the folder find the same one. */
   readonly firstMark?: string;
   readonly view?: StorageView;
   /** Describes each peer that cannot be reached. */
@@ -49,19 +52,22 @@ export interface Probed {
 
 /** The result of `fanfold cluster check`. */
 export interface ClusterCheck {
-  /** Empty if all is well. Each names the nodes concerned. */
+  /** The problems that were found, each naming the nodes concerned; empty if all is well. */
   readonly problems: readonly string[];
   readonly workers: readonly CheckedWorker[];
 }
 
 export interface CheckedWorker {
   readonly workerId: string;
-  /** `null` if it did not answer, or cannot list the path. */
+  /**
+   * The number of files that the worker sees at the path; `null` if it did not answer, or cannot list the
+   * path.
+   */
   readonly files: number | null;
   readonly bytes: number | null;
-  /** `null` if that was not tested, as in an object store. */
+  /** Whether the worker can write to the path; `null` if that was not tested, as in an object store. */
   readonly isWritable: boolean | null;
-  /** How far its clock is ahead of the leader's. */
+  /** How far the worker's clock is ahead of the leader's. */
   readonly clockSkewMs: number | null;
 }
 
