@@ -5,10 +5,10 @@
  * is for, and then its target task.
  */
 
-/** A piece of what one task has written for one route. */
+/** A piece of one task's output for one partition, which `route` identifies. */
 export interface Block {
   readonly route: number;
-  /** The task that wrote it. */
+  /** The task that wrote the block. */
   readonly task: number;
   /** The piece's position in the task's output for this route. `total` is the length of that output. */
   readonly offset: number;
@@ -21,8 +21,8 @@ export interface Block {
 export type WrittenBlock = Omit<Block, "read">;
 
 /**
- * A reserved route number. An empty block with it tells the engine that the task's loop has ended. No task
- * reads that block.
+ * A reserved route (partition number). An empty block with this route tells the engine that the task's loop
+ * has ended. No task reads that block.
  */
 export const loopEndRoute = 0xffff_ffff;
 
@@ -42,7 +42,7 @@ const saltBytes = 4;
 const keySizes: readonly number[] = [keyBytes, keyBytes + readBytes, keyBytes + readBytes + saltBytes];
 /** The maximum size of a block. Larger ones would make engines buffer more. */
 export const blockBytesMax: number = 128 * 1024;
-/** A larger length means that the stream is corrupt. */
+/** The largest accepted length of a block's value. A larger one means that the stream is corrupt. */
 const valueBytesMax: number = 16 * 1024 * 1024;
 
 export function encodeBlock({ route, task, offset, total, bytes }: WrittenBlock, address?: Address): Buffer {

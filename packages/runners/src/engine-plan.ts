@@ -14,7 +14,7 @@ import {
   taskCount,
 } from "@fanfold/job";
 
-/** Blocks with the routes `[first, first + routes)` of the stage. */
+/** The blocks of a stage whose routes (partition numbers) are in `[first, first + routes)`. */
 export interface EngineRoutes {
   readonly stage: number;
   readonly first: number;
@@ -22,7 +22,10 @@ export interface EngineRoutes {
 }
 
 export interface EngineRead extends EngineRoutes {
-  /** The earlier rounds of a loop, in order. If `stage` is skipped, the blocks come from the last of these that is not. */
+  /**
+   * The same blocks in the earlier rounds of a loop, in order. If `stage` is skipped, the blocks come from
+   * the last of these rounds that was not skipped.
+   */
   readonly earlier: readonly EngineRoutes[];
   /** Whether every task gets all of these blocks. Otherwise task n gets those with the route `first + n`. */
   readonly isForAll: boolean;
@@ -33,10 +36,11 @@ export interface EngineStage {
   /** The name for display. */
   readonly name: string;
   readonly tasks: number;
-  /** The stage's reads. Each block is marked with its index in this list. */
+  /** The stage's inputs from other stages. Each block is marked with the index of its input in this list. */
   readonly reads: readonly EngineRead[];
   /**
-   * Whether all of its tasks must end before the next stage begins, because that stage needs their reports.
+   * Whether all tasks of this stage must end before the next stage begins, because that stage needs their
+   * reports.
    */
   readonly isAwaited: boolean;
   /**

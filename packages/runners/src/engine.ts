@@ -2,13 +2,13 @@
 export interface Engine {
   /** The engine's name, as shown in messages. */
   readonly name: string;
-  /** Whether it can skip stages while the job runs, which a loop needs. */
+  /** Whether the engine can skip stages while the job runs, which a loop needs. */
   readonly runsLoops?: boolean;
   /** Checks that the engine can be used, before any work starts. @throws `USAGE` */
   check(): void;
   /**
-   * Probes the machines, then runs all stages of the job in `folder`. The run ends when the engine does;
-   * tasks report their results separately.
+   * Checks that the engine's machines can access the input and output, then runs all stages of the job in
+   * `folder`. The run ends when the engine does; tasks report their results separately.
    */
   start(folder: string): EngineRun;
 }
@@ -23,6 +23,8 @@ export interface EngineEnd {
   readonly isDone: boolean;
   /** A description of how the engine ended, with its last output. */
   readonly how: string;
-  /** Why a probe has refused the job. No task has run then. */
+  /**
+   * Set if the check of the machines failed: why a machine cannot run the job. No task has run in that case.
+   */
   readonly refusal?: string;
 }

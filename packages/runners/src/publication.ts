@@ -119,8 +119,8 @@ async function valuePaths(
 }
 
 /**
- * Returns the winners with the files of one participant: those of its named output or, for the job's folder,
- * all remaining files.
+ * Returns the successful attempts, each with only the files of one destination (`participant`): those of its
+ * named output or, for the job's folder, all remaining files.
  */
 function winnersFor(participant: Participant, { spec, winners }: Publication): readonly PublicationWinner[] {
   const [main, ...others] = participantsOf(spec);

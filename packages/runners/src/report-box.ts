@@ -32,7 +32,10 @@ export class ReportBox {
     this.#files = files;
   }
 
-  /** @param id unique among the attempts of the task */
+  /**
+   * Stores an attempt's report.
+   * @param id unique among the attempts of the task
+   */
   add(id: number, report: AttemptReport): Promise<void> {
     return this.#files.write(`${report.stage}-${report.task}-${id}`, encodeValue(report)).catch(this.#fail);
   }
@@ -59,7 +62,10 @@ export class ReportBox {
     return this.#seen.size > 0;
   }
 
-  /** Leftover reports are hidden and harmless, so a failure here does not change the job's outcome. */
+  /**
+   * Removes all reports. Leftover ones are hidden and harmless, so a failure here does not change the job's
+   * outcome.
+   */
   async remove(): Promise<void> {
     await this.#files.removeAll?.().catch(() => undefined);
   }

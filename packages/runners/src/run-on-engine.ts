@@ -160,7 +160,7 @@ async function jobOf(
     plan,
     splits,
     partitions,
-    // A backup would repeat the calls of an async step.
+    // Disable backup attempts, because they would repeat the calls of an async step.
     options: plan.stages.some(({ makesCalls }) => makesCalls) ? { ...options, backups: false } : options,
     params,
   };
@@ -186,7 +186,7 @@ async function storesOf(spec: JobSpec): Promise<Pick<EngineJob, "s3" | "hdfsUser
   };
 }
 
-/** Leaves out a customer's encryption key. */
+/** Returns the S3 request headers without a customer's encryption key. */
 function plainHeaders({ headers }: S3Access): S3Access["headers"] {
   return (
     headers && Object.fromEntries(Object.entries(headers).filter(([name]) => !name.includes("-customer-")))
@@ -240,7 +240,7 @@ async function follow(
     const advice = box.hasReadAny ? "" : `\n${adviceWithoutReports(job)}`;
     throw new FanfoldError("JOB_FAILED", `${engine.name} did not run the job: ${end.how}${advice}`);
   } finally {
-    // Running tasks would write into folders that are being removed.
+    // Stop the engine first, because running tasks would write into folders that are being removed.
     await run.stop();
     await box.remove();
   }

@@ -58,7 +58,8 @@ export function hadoop({ args, env = process.env }: HadoopOptions): Engine {
         cancel: { command: [mapred, "job", ...cluster, "-kill"], idPattern: /\bjob_\d+_\d+(?=\s)/.source },
         cleanUp: [
           [...fs, "-rm", "-r", "-f", "-skipTrash", stored],
-          // Without a cluster, Hadoop makes the link in the client's working folder, and leaves it when it is stopped.
+          // Remove the link to the job's files. In local mode, Hadoop creates it in the client's working
+          // folder, and leaves it behind when it is stopped.
           ["rm", "-f", link],
         ],
       });
@@ -67,8 +68,8 @@ export function hadoop({ args, env = process.env }: HadoopOptions): Engine {
 }
 
 /**
- * Whether the machines must be probed, which costs an extra Hadoop job. Paths on HDFS need no probe, because
- * the client has checked them as the same user.
+ * Whether to check that the machines can access the job's paths, which costs an extra Hadoop job. Paths on
+ * HDFS need no check, because the client has checked them as the same user.
  */
 function needsProbe({ out, folders = [], splits }: EngineJob): boolean {
   const inputs = splits.flatMap(({ ranges }) => ranges.map(({ path }) => path));

@@ -26,8 +26,8 @@ const nodeMegabytes = 200;
 const heapMegabytes = 256;
 const javaMegabytes = 256;
 /**
- * The maximum number of probes, each of which takes a container. A single one might run on the client's
- * machine.
+ * The maximum number of tasks that check a machine's access to the job's paths. Each takes a container. A
+ * single one might run on the client's machine, and so prove nothing.
  */
 const probesMax = 4;
 
@@ -45,7 +45,10 @@ export function streamingCommands(folder: JobFolder, setup: StreamingSetup): rea
   });
 }
 
-/** Returns the arguments of a job whose map tasks probe their machines, and write refusals as text to `output`. */
+/**
+ * Returns the arguments of a Hadoop job whose map tasks check that their machines can access the job's paths,
+ * and write any problems as text to `output`.
+ */
 export function probeCommand(folder: JobFolder, setup: StreamingSetup, output: string): readonly string[] {
   const probes = Math.max(1, Math.min(probesMax, folder.job.splits.length));
   writeFileSync(join(folder.path, "probes"), "probe\n".repeat(probes));

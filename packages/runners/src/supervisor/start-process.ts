@@ -11,12 +11,15 @@ const isChatter =
 /** How long the command may take to cancel its job before it is killed. */
 const stopGraceMs = 10_000;
 
-/** @param onPrinted gets the end of all output so far, since a chunk may stop in the middle of a word */
+/**
+ * Starts a command.
+ * @param onPrinted gets the end of all output so far, since a chunk may stop in the middle of a word
+ */
 export function startProcess(
   [program = "", ...args]: readonly string[],
   onPrinted?: (printed: string) => void,
 ): EngineRun {
-  // In a process group of its own, since the command may be a script that starts the real one.
+  // Start the command in a process group of its own, since it may be a script that starts the real one.
   const child = spawn(program, args, { detached: true, stdio: ["ignore", "pipe", "pipe"] });
   let printed = "";
   for (const stream of [child.stdout, child.stderr]) {

@@ -9,11 +9,11 @@ import { startProcess } from "./start-process.js";
 type Command = readonly string[];
 
 export interface Submission {
-  /** Run in order, until one fails or prints a refusal. */
+  /** The commands run in order, until one fails or prints that a machine cannot run the job. */
   readonly commands: readonly Command[];
   /** For an engine whose jobs outlive their command: `command` gets the job's id, which `idPattern` finds in what was printed. */
   readonly cancel?: { readonly command: Command; readonly idPattern: string };
-  /** Run at the end, whatever the outcome. */
+  /** Commands that run at the end, whatever the outcome. */
   readonly cleanUp?: readonly Command[];
 }
 

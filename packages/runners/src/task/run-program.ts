@@ -48,7 +48,7 @@ export interface TaskOrder {
   readonly task: number;
   /** The attempt number, from 1. */
   readonly attempt: number;
-  /** Unique among the task's attempts, even if the engine restarts its count. */
+  /** An id that is unique among the task's attempts, even if the engine restarts its count. */
   readonly id: number;
 }
 
@@ -157,7 +157,7 @@ async function run(job: EngineJob, order: TaskOrder, links: TaskSetting): Promis
   const options = plannedTaskOf(planned, { stage, task: order.task }, settings, {
     segments,
     boundaries: await boundariesFor(stage, job, links),
-    // The engine compresses what it moves.
+    // Segments are not compressed, because the engine compresses the data that it moves.
     compression: "none",
   });
   const {
@@ -242,7 +242,8 @@ async function boundariesFor(
     if (outcome !== undefined) samples.set(task, outcome.keySample);
   }
   const { tasks = 0 } = folder.order.stages.find(({ id }) => id === sample.id) ?? {};
-  // A shared folder may show them late, and tasks that know of different samples would cut different ranges.
+  // Require all samples: a shared folder may show reports late, and tasks with different samples would
+  // compute different ranges.
   if (samples.size < tasks) {
     const message = `only ${samples.size} of ${tasks} reports of a sample can be seen at ${out}`;
     throw new FanfoldError("JOB_FAILED", message);

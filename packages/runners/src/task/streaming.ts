@@ -44,7 +44,7 @@ export interface StreamingLinks {
 const noRead = 255;
 /** When a job is restarted, Hadoop numbers its attempts from the next thousand. */
 const attemptsPerStart = 1_000;
-/** Hadoop ends a task that says nothing for minutes. */
+/** How often a task reports its status, because Hadoop ends a task that is silent for minutes. */
 const statusIntervalMs = 5_000;
 
 export async function runStreaming(order: StreamingOrder, links: StreamingLinks): Promise<void> {
@@ -105,7 +105,7 @@ function* addressesOf(
   }
 }
 
-/** Blocks of a stage are stored in a folder with its number. */
+/** Returns the stage that wrote a file of stored blocks. The file's folder is named by the stage's number. */
 function storedStageOf(file: string): number {
   return Number(file.split("/").at(-2));
 }

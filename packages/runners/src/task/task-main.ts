@@ -1,6 +1,7 @@
 /**
- * The program that other engines start for each task: `node task.mjs FOLDER STAGE TASK ATTEMPT ID`, or for Hadoop Streaming
- * `node task.mjs FOLDER PART STAGE`. Before the tasks, `node task.mjs FOLDER probe` prints a refusal if the machine cannot run them.
+ * The program that other engines start for each task: `node task.mjs FOLDER STAGE TASK ATTEMPT
+ * ID`, or for Hadoop Streaming `node task.mjs FOLDER PART STAGE`. Before the tasks, `node task.mjs FOLDER
+ * probe` checks the machine, and prints the reason if it cannot run them.
  */
 
 import { text } from "node:stream/consumers";
