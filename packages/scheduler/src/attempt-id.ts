@@ -13,7 +13,7 @@ export interface AttemptId {
   readonly task: number;
   /** Counts from 1, per task and leader. */
   readonly attempt: number;
-  /** The epoch of the leader that assigned it. */
+  /** The epoch of the leader that assigned the attempt. */
   readonly epoch: number;
 }
 

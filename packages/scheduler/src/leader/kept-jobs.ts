@@ -51,7 +51,10 @@ export class KeptJobs {
     });
   }
 
-  /** Returns whether `run` is a placeholder from `idleRuns`, and its failed job still keeps its results. */
+  /**
+   * Returns whether `run` is the placeholder (see `idleRuns`) of a failed job that still keeps its results
+   * for a resume.
+   */
   isIdle(run: JobRun): boolean {
     return this.#idleRuns.get(run.job.id) === run && run.job.isKept && run.plan === run.job.spec.plan;
   }
