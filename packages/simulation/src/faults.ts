@@ -39,7 +39,10 @@ export const noFaults: Faults = {
 
 /** The faults of one seed. */
 export interface FaultPlan {
-  /** Only one coordinator at a time fails, mostly by going silent, and workers only drain. No task may run twice then. */
+  /**
+   * Whether the faults must cost no work: only one coordinator at a time fails, mostly by going silent, and
+   * workers only drain. No task may then run twice.
+   */
   readonly sparesWorkers: boolean;
   /** The mean time between two changes of the members; `undefined` for none. */
   readonly changeEveryMs: number | undefined;
@@ -48,7 +51,7 @@ export interface FaultPlan {
   /** The mean time between two faults of a kind; `undefined` for none. */
   readonly killWorkerEveryMs: number | undefined;
   readonly killLeaderEveryMs: number | undefined;
-  /** In a plan that spares the workers, each drain gets all the time that it needs. */
+  /** The mean time between two drains. With `sparesWorkers`, each drain gets all the time that it needs. */
   readonly drainEveryMs: number | undefined;
   readonly cutEveryMs: number | undefined;
   readonly slowEveryMs: number | undefined;

@@ -22,7 +22,10 @@ import { type SequentialRun, sourcesOf } from "./sequential-run.js";
 import { Trace } from "./world/trace.js";
 import { World } from "./world/world.js";
 
-/** If a job has not ended this long after the repair, it never will. The slowest seed took half of it. */
+/**
+ * How long to wait for the job after all faults are repaired. If it has not ended by then, it counts as hung.
+ * The slowest seed took half of this time.
+ */
 const hangMs = 180_000;
 /** How long after the end of a job the workers must have removed its files. */
 const cleanUpMs = 30_000;
@@ -135,8 +138,8 @@ function repeatsOf({ runs }: Cluster): number {
 /** Options with which the first failure ends the job, and it can be resumed. */
 const resumable = { maxAttempts: 1, keepMs: 24 * 3_600_000 } as const;
 /**
- * The maximum number of resumes. Fewer crashes than this are injected, so further ones come from the job's
- * own code.
+ * The maximum number of times that the simulated user resumes a failed job. Fewer crashes than this are
+ * injected, so further failures come from the job's own code.
  */
 const resumedMax = 10;
 
@@ -149,7 +152,10 @@ class Life {
   /** How often the job has been resumed. */
   #resumed = 0;
   #jobId: string | undefined;
-  /** The fault that the second job has shown; `null` while it runs. */
+  /**
+   * What went wrong with the competing job of a second user (see `rival.ts`); `null` while it runs, and
+   * undefined if nothing did.
+   */
   #rivalFailure: string | null | undefined;
   #summary: JobSummary | undefined;
   /** How many snapshots of the running cluster were taken and checked. */

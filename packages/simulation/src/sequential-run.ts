@@ -34,7 +34,7 @@ export interface SequentialRun {
   readonly counters: Readonly<Record<string, number>>;
   /** Input records of all maps, and output records of all sinks. */
   readonly recordsIn: number;
-  /** Set if it has changed to its plan without broadcasts. */
+  /** Set if the run has switched to the job's fallback plan, which has no broadcast joins. */
   readonly hasFallenBack?: true;
 }
 
@@ -65,7 +65,10 @@ export async function runSequentially(
 /** The splits of each input that is `values()` or `range()`; `null` for other inputs. */
 export type OwnSplits = readonly (readonly Split[] | null)[];
 
-/** Other sources are real services, which a simulation must not read a thousand times. */
+/**
+ * Lists the splits of `values()` and `range()` inputs. Other sources are real services, which a simulation
+ * must not read a thousand times.
+ */
 export async function ownSplitsOf(job: AnyJob | AnyPipeline, spec: JobSpec): Promise<OwnSplits> {
   const params = await resolveParams(job, decodeValue(spec.params as Uint8Array));
   return Promise.all(

@@ -32,7 +32,7 @@ export interface SimulationOptions extends Omit<SubmitOptions, "out" | "force" |
 const splitsAimedAt = 6;
 const reducersDefault = 3;
 const memoryBytes: number = 8 * 1024 * 1024;
-/** Files in memory are an order of magnitude faster to make durable. */
+/** A folder in memory, where files are synced an order of magnitude faster than on disk. */
 const memoryDir = "/dev/shm";
 
 /** A job that is prepared to run with any number of seeds. */

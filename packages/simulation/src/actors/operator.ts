@@ -69,7 +69,8 @@ export class Operator {
     const removable = members.filter((member) => founders.length > 1 || !founders.includes(member));
     const kind = this.#chance.pick(["add", "remove", "replace"] as const);
     const remove = kind === "add" || removable.length === 0 ? undefined : this.#chance.pick(removable).id;
-    // With fewer than three, one silent coordinator stops the cluster for longer than the workers' leases.
+    // Keep at least three coordinators if the plan spares the workers. With fewer, one silent coordinator
+    // stops the cluster for longer than the workers' leases.
     if (kind === "remove")
       return remove === undefined || members.length <= (this.#plan.sparesWorkers ? 3 : 1)
         ? undefined

@@ -42,7 +42,10 @@ interface Host {
 
 interface CoordinatorHost extends Host {
   readonly disk: SimulatedDisk;
-  /** Its data folder knows the members, so it needs no list of them. */
+  /**
+   * Whether the coordinator has started before. Its data folder then knows the members, so it needs no list
+   * of them.
+   */
   hasStarted: boolean;
   isRemoved: boolean;
 }
@@ -340,10 +343,16 @@ export class Cluster {
 /** The fraction of attempts that crash while executor crashes are due. */
 const crashShare = 0.2;
 
-/** More steps than a small publication has, so some planned crashes never happen. */
+/**
+ * The range from which the step of a crash during publication is drawn. It exceeds the steps of a small
+ * publication, so some planned crashes never happen.
+ */
 const publishStepsMax = 14;
 
-/** The real paths and times of the input must not reach the log, where they would change the course of a seed. */
+/**
+ * Removes the input's real paths and times from a worker's answer. They must not reach the log, where they
+ * would change the course of a seed.
+ */
 function withoutRealTimes(answer: WorkerToCoordinator): WorkerToCoordinator {
   if (!("view" in answer) || answer.view === undefined) return answer;
   return { ...answer, view: { ...answer.view, digest: `${answer.view.files}`, newestMs: 0 } };

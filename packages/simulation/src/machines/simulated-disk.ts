@@ -18,7 +18,7 @@ export class SimulatedDisk {
   readonly #chance: Chance;
   #durableNames = new Map<string, Inode>();
   #names = new Map<string, Inode>();
-  /** A slow disk's syncs take so many times as long. */
+  /** The factor by which this disk's syncs are slower than usual. */
   slowness = 1;
 
   constructor(chance: Chance) {
