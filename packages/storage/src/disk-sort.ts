@@ -15,7 +15,7 @@ const bufferedBytesMax = 16 * 1024 * 1024;
 /** The memory that a value or a name takes in addition to its bytes. */
 const overheadBytes = 200;
 const lengthBytes = 4;
-/** Shared by all runs of a merge. */
+/** The total read-ahead buffer size, which is divided among the sorted runs of a merge. */
 const readAheadBytes = 1024 * 1024;
 
 /** Some values of one name. */

@@ -48,8 +48,8 @@ export function* entriesToTake(folder: string): Generator<Dirent> {
 }
 
 /**
- * A folder's link count is two plus its number of subfolders. File systems that do not count links usually
- * report one.
+ * Whether a folder is small and has no subfolders. A folder's link count is two plus its number of
+ * subfolders. File systems that do not count links usually report one.
  */
 function isSmallLeaf(folder: string): boolean {
   const { nlink, size } = statSync(folder);

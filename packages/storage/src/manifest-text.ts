@@ -12,8 +12,8 @@ import type { Manifest, ManifestFile, ManifestHead } from "./manifest.js";
 export const manifestChunkBytes: number = 1024 * 1024;
 const writtenCharsMin = 64 * 1024;
 /**
- * More unparsed text than this means a different layout, and searching it repeatedly would take quadratic
- * time.
+ * The most unparsed text that is searched for complete entries. More means a different layout, and searching
+ * it repeatedly would take quadratic time.
  */
 const searchedCharsMax = 8 * manifestChunkBytes;
 const lists = [
@@ -46,7 +46,7 @@ export async function* manifestText(
   yield `${rest}\n`;
 }
 
-/** Both methods throw `SyntaxError` for text that is not a manifest. */
+/** Parses a manifest chunk by chunk. Its methods throw `SyntaxError` for text that is not a manifest. */
 export class ManifestParser {
   readonly #decoder = new StringDecoder();
   #text = "";

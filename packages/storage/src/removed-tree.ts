@@ -11,7 +11,7 @@ import { atOnceIfFew, type Steps } from "./steps.js";
 
 export const wholeTree = { recursive: true, force: true, maxRetries: 3 } as const;
 
-/** Returns a promise only if the removal takes long. */
+/** Removes a folder with its content. Returns a promise only if the removal takes long. */
 export function removeTree(path: string): Promise<void> | undefined {
   return atOnceIfFew(treeRemoval(path));
 }
@@ -40,7 +40,10 @@ function* folderRemoval(path: string): Steps {
   yield;
 }
 
-/** Another worker may remove the same tree, and an attempt may still write to it. */
+/**
+ * Calls `remove`, and ignores a missing path or a non-empty folder: another worker may remove the same tree,
+ * and an attempt may still write to it.
+ */
 function unlessRaced(remove: (path: string) => void, path: string): void {
   try {
     remove(path);

@@ -9,7 +9,10 @@ import { setImmediate } from "node:timers/promises";
 export type Steps<Result = void> = Generator<undefined, Result>;
 
 const turnMs = 10;
-/** A count rather than a time, so that a simulated run is repeatable. */
+/**
+ * The most steps that `atOnceIfFew` runs without pausing. It is a count rather than a time, so that a
+ * simulated run is repeatable.
+ */
 const promptStepsMax = 500;
 
 export function atOnce<Result>(steps: Steps<Result>): Result {
@@ -29,7 +32,10 @@ export async function inTurns<Result>(steps: Steps<Result>): Promise<Result> {
   }
 }
 
-/** Returns a promise only if there are many steps. */
+/**
+ * Runs the steps synchronously if they are few. If there are many, it runs the rest with pauses and returns a
+ * promise.
+ */
 export function atOnceIfFew(steps: Steps): Promise<void> | undefined {
   for (let count = 0; count < promptStepsMax; count += 1) if (steps.next().done === true) return undefined;
   return inTurns(steps);

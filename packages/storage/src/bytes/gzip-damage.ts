@@ -161,7 +161,8 @@ async function inflateFrom(read: Read, start: number, goodBytes: number): Promis
 
 function pieceBytesAt(at: number, goodBytes: number): number {
   if (at < goodBytes) return Math.min(chunkBytes, goodBytes - at);
-  // zlib finds the damage within the next chunk that it reads or makes.
+  // Read small pieces here: the damage lies within the next chunk that zlib reads or produces after
+  // `goodBytes`.
   return at < goodBytes + 2 * chunkBytes ? pieceBytes : chunkBytes;
 }
 

@@ -155,7 +155,7 @@ export class LineBlocks {
     this.#isDone = this.#isCutOff;
   }
 
-  /** Where the next block ends: 0 if there is not one whole line. */
+  /** Returns where the next block ends; 0 if the buffer holds no complete line. */
   #cut(): number {
     const { bytes: width } = this.#units;
     if (this.#offset + this.#filled >= this.#end) {
@@ -214,7 +214,7 @@ export class LineBlocks {
   /** Doubles the buffer, so that a long record is scanned only a bounded number of times. */
   #growIfFull(): void {
     const { path, recordBytesMax: limit } = this.#options;
-    // One byte more may still be the `\r` of a line end.
+    // Allow one byte over the limit, because it may be the `\r` of a line end.
     if (this.#filled > limit + 1) throw recordTooLarge(path, this.#offset, limit);
     if (this.#filled < this.#room) return;
     this.#makeRoom(Math.min(this.#room * 2, Math.max(limit + 2, this.#room + 1)));

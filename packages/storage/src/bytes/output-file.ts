@@ -11,7 +11,7 @@ import { dirname } from "node:path";
 import { returnBytes, type SinkSummary, takeBuffer } from "@fanfold/dataflow";
 import { osCodeOf, outputError } from "../os-error.js";
 
-/** Up to this many bytes a loop beats a call. */
+/** Up to this many bytes are copied with a loop, which is faster for them than a call. */
 const loopedCopyMax = 32;
 /**
  * How much text is buffered before it is encoded. More is not faster, since it falls out of the CPU cache.
@@ -84,7 +84,7 @@ export class OutputFile {
     else for (let i = start; i < end; i += 1) this.#buffer[this.#filled++] = bytes[i]!;
   }
 
-  /** Waits for what is being synced in the background. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`. */
+  /** Waits for the pending background sync, if any. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`. */
   async settled(): Promise<void> {
     this.#isEnding = true;
     if (this.#sync !== undefined) await this.#sync;
@@ -167,8 +167,8 @@ export class OutputFile {
     this.#isOpen = false;
     returnBytes(this.#buffer);
     this.#buffer = nothing;
-    // A pending sync closes the descriptor itself. Otherwise it could be reused for another file before the
-    // sync starts.
+    // A pending sync closes the descriptor itself. If it were closed here, its number could be reused for
+    // another file before the sync starts.
     if (this.#sync === undefined) closeSync(this.#descriptor);
   }
 }

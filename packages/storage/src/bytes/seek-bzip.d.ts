@@ -6,7 +6,7 @@ declare module "seek-bzip" {
   interface Source {
     /** The next byte. */
     readByte(): number;
-    /** Copies so many bytes, and returns how many there were. */
+    /** Copies up to `length` bytes, and returns how many were copied. */
     read(target: Uint8Array, at: number, length: number): number;
   }
 

@@ -34,7 +34,10 @@ function writeEmpty(
   return flat && formatWriter(flat).open(flat, fileStem).close();
 }
 
-/** Returns a writer of one file with all columns, those of folders too; undefined if they are unknown. */
+/**
+ * Returns the writer for a single file with all columns, including partition columns; undefined if the
+ * columns are unknown.
+ */
 function withColumns(
   { folders: _, ...given }: WriterSpec,
   names?: readonly string[],

@@ -10,7 +10,7 @@ import type { FieldGuess } from "./survey.js";
 export type TypeGuess = Omit<FieldGuess, "name">;
 
 export interface CellStyle extends Pick<CellOptions, "decimal" | "currency"> {
-  /** Decides a date such as `03/04/2026`, if no other value of its column does. */
+  /** Whether a date such as `03/04/2026` has the day first, if no other value of its column decides that. */
   readonly isDayFirst: boolean;
 }
 
@@ -57,12 +57,17 @@ function numberTypeOf(texts: readonly string[], style: CellStyle): TypeGuess | u
   return { type: numbers.every((text) => wholeDigits(text) !== undefined) ? "bigint" : "string" };
 }
 
-/** With a decimal comma, `192.168.100.200` has the form of a number. */
+/**
+ * Whether a text is an IPv4 address. With a decimal comma, `192.168.100.200` could be mistaken for a number.
+ */
 function isIpAddress(text: string): boolean {
   return /^\d{1,3}(?:\.\d{1,3}){3}$/.test(text) && text.split(".").every((part) => Number(part) < 256);
 }
 
-/** A double that was printed in full has at most 17 digits, so a longer number is likely to be meant exactly. */
+/**
+ * Returns a note if a number has too many digits for a double. A double that was printed in full has at most
+ * 17 digits, so a longer number is likely to be meant exactly.
+ */
 function roundingNote(numbers: readonly string[]): Pick<TypeGuess, "note"> {
   const long = numbers.find(
     (text) => /^[+-]?[\d.]+$/.test(text) && text.replace(/^[+\-0.]+|\.|0+$/g, "").length > 17,

@@ -36,7 +36,8 @@ export async function surveyCsv(
     const own = isNumberType(guess.type) ? byFile.map((values) => values.get(column.name) ?? []) : [];
     return { ...column, guess: { ...noteOfOneFile(own as Texts[], style), ...guess } };
   });
-  // The option applies to all columns, and "NA" may be a country.
+  // Take null markers only from columns that are not strings: the `nulls` option applies to all columns, and
+  // "NA" may be a country.
   const nulls = [...new Set(typed.flatMap(({ guess, marks }) => (guess.type === "string" ? [] : marks)))];
   const fields = typed.map(({ name, guess, marks, hasBlanks, present }) => {
     const mark = marks.find((each) => nulls.includes(each));
@@ -63,7 +64,10 @@ function isNumberType(type: string): boolean {
   return /^(int32|number|bigint)$/.test(type);
 }
 
-/** Files may follow different conventions, so the other files do not settle that the `1.500` in one of them means 1500. */
+/**
+ * Returns a note if the numbers of any single file are ambiguous. Files may follow different conventions, so
+ * the other files do not prove that `1.500` in one of them means 1500.
+ */
 function noteOfOneFile(byFile: readonly Texts[], style: CellStyle): ReturnType<typeof ambiguityNote> {
   const thousands = style.decimal === "," ? "." : ",";
   const files = byFile.map((cells) => columnOf("", cells).present);
@@ -128,7 +132,7 @@ interface Cells {
   readonly name: string;
   /** The distinct texts, excluding empty ones and those in `marks`. */
   readonly present: readonly string[];
-  /** The texts in it that may stand for a missing value. */
+  /** The texts in the column that may stand for a missing value. */
   readonly marks: readonly string[];
   readonly hasBlanks: boolean;
 }

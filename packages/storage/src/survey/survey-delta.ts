@@ -7,7 +7,7 @@ import { noteOn } from "./survey-table.js";
 
 /** Returns undefined unless the input is the folder of a Delta table. */
 export async function surveyDelta(inputs: readonly string[]): Promise<Survey | undefined> {
-  // A store may refuse to list below the name of a file.
+  // Ignore errors, because an object store may refuse to list a path below the name of a file.
   const log =
     inputs.length === 1
       ? await filesIn(`${inputs[0]!.replace(/\/$/, "")}/${logFolder}`).catch(() => undefined)

@@ -16,7 +16,7 @@ import { surveyTable } from "./survey-table.js";
 
 const filesSeenMax = 8;
 const signatureBytes = 1024;
-/** Enough to hold a title, the header and some rows. */
+/** The number of lines that are inspected. It is enough for a title, the header and some rows. */
 const startLines = 200;
 
 /**

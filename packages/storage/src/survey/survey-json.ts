@@ -35,7 +35,10 @@ interface Leaf {
   readonly present: readonly unknown[];
 }
 
-/** An object with more keys is more likely a map than a record. */
+/**
+ * The limits for turning nested objects into fields. An object with more keys is more likely a map than a
+ * record.
+ */
 const nesting = { depthMax: 4, keysMax: 100 } as const;
 
 function leavesOf(objects: readonly object[], above: readonly string[]): readonly Leaf[] {

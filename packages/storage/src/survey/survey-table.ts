@@ -30,7 +30,7 @@ function commonType(types: readonly StoredType[]): TypeGuess {
     : { type: widest, ...noteOn(widest) };
 }
 
-/** Each type holds all values of those before it. */
+/** Lists of types from narrow to wide. Each type holds all values of those before it. */
 const widenings: readonly (readonly string[])[] = [
   ["date", "timestamp", "timestamp_us", "timestamp_ns"],
   ["int32", "number"],

@@ -16,12 +16,12 @@ import { fileRecords } from "../formats/record-source.js";
 
 export interface FieldGuess {
   readonly name: string;
-  /** As it is declared, such as `"int32?"`. */
+  /** The type as a job would declare it, such as `"int32?"`. */
   readonly type: string;
   readonly dateFormat?: string;
   /** Set for a nested value of JSON. */
   readonly path?: string | readonly string[];
-  /** Why it has this type, or which other reading is possible. */
+  /** Why the field has this type, or which other reading is possible. */
   readonly note?: string;
 }
 
@@ -41,7 +41,7 @@ export interface ReaderCall {
 
 /** The result of inspecting some files of one format. */
 export interface Findings extends ReaderCall {
-  /** Set if rows were read to guess. */
+  /** Set if the types were guessed from sampled rows. */
   readonly sample?: Pick<Sample, "count" | "isWhole">;
   readonly notes: readonly string[];
 }
@@ -49,7 +49,7 @@ export interface Findings extends ReaderCall {
 export interface Survey extends Findings {
   /** All files of the input that are not empty. */
   readonly files: readonly InputRange[];
-  /** How many of them were inspected. */
+  /** How many of the input's files were inspected. */
   readonly filesSeen: number;
   /** The value of `Split.data` that is needed to read the files, if any. */
   readonly data?: Split["data"];

@@ -141,7 +141,10 @@ async function openFile(file: InputFile): Promise<ArrowInput> {
   };
 }
 
-/** A stream may end without its end marker. In a file, the footer follows that marker. */
+/**
+ * Yields the messages in order. A stream may end without its end marker. A file may not, because its footer
+ * follows that marker.
+ */
 async function* streamMessages(
   bytes: ByteReader,
   isFile: boolean,

@@ -16,7 +16,7 @@ export interface ArrowSchema extends Schema {
   readonly message: Buffer;
 }
 
-/** The numbers of the fields of the table `Field`. */
+/** The field numbers of the FlatBuffers table `Field` in Schema.fbs. */
 const slots = { name: 0, typeId: 2, type: 3, children: 5, metadata: 6 } as const;
 /** The maximum nesting depth of a schema. Arrow's own libraries stop at 64 levels. */
 const depthMax = 128;
@@ -132,12 +132,12 @@ class Substitutes {
     // Polars writes 128-bit integers.
     if (typeId === Int && type?.integer(0, 4) === 128)
       return { typeId, bitWidth: 128, signed: type.integer(1, 1) !== 0, stride: 16 };
-    // Flechette refuses nanoseconds from 2^53 on.
+    // Substitute this interval type, because Flechette refuses nanosecond counts of 2^53 or more.
     if (typeId === Interval && type?.integer(0, 2) === monthDayNano)
       return { typeId, unit: monthDayNano, stride: 16 };
     if (typeId !== Decimal || type === undefined) return undefined;
     const [scale, bitWidth] = [type.integer(1, 4), type.integer(2, 4, 128)];
-    // Flechette computes ten to the power of the scale for every batch.
+    // Limit the scale, because Flechette computes ten to the power of the scale for every batch.
     if (Math.abs(scale) > scaleMax) throw new Error("a decimal has an invalid scale");
     const isUndecodable = scale < 0 && [32, 64, 128, 256].includes(bitWidth);
     return isUndecodable ? { typeId, scale, bitWidth, stride: bitWidth / 8 } : undefined;

@@ -123,7 +123,7 @@ class BatchWalk {
     } else this.#buffer(length * this.#widthOf(type));
   }
 
-  /** Returns the bytes of one value. */
+  /** Returns the size of one value in bytes; 1/8 for a boolean. */
   #widthOf(type: DataType): number {
     const { Type } = this.#library;
     if ("stride" in type) return type.stride;

@@ -39,7 +39,7 @@ export function decompressLz4(bytes: Uint8Array, length: number): Uint8Array {
   return target;
 }
 
-/** Returns the end of the output. */
+/** Decompresses one block into `target` at `start`, and returns the position after the output. */
 function decompressBlock(block: Uint8Array, target: Uint8Array, start: number): number {
   let to = start;
   for (let at = 0; at < block.length; ) {
@@ -54,7 +54,7 @@ function decompressBlock(block: Uint8Array, target: Uint8Array, start: number): 
     for (let more = match === tokenLengthMax; more; more = block[at++] === 255) match += block[at] ?? 0;
     const end = to + match + matchBytesMin;
     if (at > block.length || distance === 0 || distance > to || end > target.length) throw damaged();
-    // Byte by byte, because a match may overlap its own output.
+    // Copy byte by byte, because a match may overlap its own output.
     for (; to < end; to += 1) target[to] = target[to - distance]!;
   }
   return to;
@@ -83,7 +83,10 @@ const hashBits = 14;
 const lastLiterals = 5;
 const lastMatchBytes = 12;
 
-/** Takes the first match that a table of hashes finds, and looks at fewer positions the longer it finds none. */
+/**
+ * Compresses one block greedily: it takes the first match that a hash table finds. The longer it finds none,
+ * the more positions it skips.
+ */
 function compressBlock(block: Buffer): Uint8Array {
   const target = Buffer.allocUnsafe(block.length + Math.ceil(block.length / 255) + 16);
   const seen = new Int32Array(2 ** hashBits).fill(-distanceMax - 1);

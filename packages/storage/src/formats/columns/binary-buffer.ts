@@ -6,11 +6,14 @@ import { AsciiTexts, type Column, copyWords, textSlackBytes } from "@fanfold/dat
 import { ColumnBuffer } from "./column-buffers.js";
 import { entriesMax, isWorthGrowing } from "./dictionary-limits.js";
 
-/** Up to this length, a loop is faster than a call of Node's own code. */
+/**
+ * Values up to this length are copied with a loop, which is faster for them than a call into Node's native
+ * code.
+ */
 const loopedMax = 40;
 /** The largest dictionary, since readers must hold it in memory. */
 const dictionaryBytesMax = 4 * 1024 * 1024;
-/** More memory than this is not kept for the next row group. */
+/** A buffer larger than this is released instead of being reused for the next row group. */
 const keptBytesMax = 4 * 1024 * 1024;
 
 /** Byte strings in Parquet's plain encoding: each follows its length, which has four bytes. */
@@ -227,7 +230,10 @@ export class BinaryBuffer extends ColumnBuffer {
     if (this.#known.base >= 2 ** 30) this.#known = undefined;
   }
 
-  /** Counts the value that was just added as an entry. If the dictionary has it, the entry is taken back. */
+  /**
+   * Records the value that was just appended to `entries`. If the dictionary already has that value, the new
+   * entry is removed and the existing one is used.
+   */
   #countLast(): void {
     if (!this.#hasDictionary) {
       this.count += 1;

@@ -71,7 +71,8 @@ export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnTy
   }
   if (a.kind === b.kind) return a;
   if ([a, b].every(({ kind }) => ["number", "float32", "int32"].includes(kind))) return { kind: "number" };
-  // A job that ran across an upgrade has some files with the plan's types and some without.
+  // Dates and timestamps can mix: a job that ran across an upgrade has some files with the types from its
+  // plan, and some with inferred types.
   if ([a, b].every(({ kind }) => kind === "date" || kind === "timestamp")) return { kind: "timestamp" };
   // A column of 64-bit integers is read as a mix of numbers and bigints. A fraction among them is rejected
   // when it is stored.

@@ -28,9 +28,9 @@ export function timeIn(
   const pattern = DatePattern.of(field.dateFormat);
   const time = pattern.read(text, onCut);
   if (time !== undefined || pattern.yearDaySeparator === undefined) return time ?? readIso(text, onCut);
-  // Writers keep a timestamp in this form if the pattern has no hours.
+  // Accept ISO 8601 here, because Fanfold's writers use it for a timestamp if the pattern has no hours.
   if (!pattern.hasTime && /T\d\d:\d\d:\d\d\.\d{3}Z$/.test(text)) return readIso(text);
-  // A text that begins like the pattern probably has its day first too.
+  // Do not read a text that begins like the pattern as ISO 8601: its day probably precedes its month too.
   if (!field.sharesDateFormat && /^\d{4}(-?)\d/.exec(text)?.[1] === pattern.yearDaySeparator)
     return undefined;
   const iso = readIso(text, onCut);

@@ -49,8 +49,8 @@ export function exactValue(line: string, bigints: Bigints = "needed"): unknown {
   const text = line.includes("\\u00") ? line.replace(escapes, withoutEscape) : line;
   const marks = new NumberMarks(text, bigints);
   try {
-    // Try the quick replacement first. If it hits a number inside a string, the mark's quotes make the JSON
-    // invalid, and the careful way follows.
+    // Try the quick replacement first. If it marks a number inside a string, the added quotes make the JSON
+    // invalid. The `catch` block then marks only the numbers outside strings.
     return marks.valueIn(text.replace(longNumbers, (number) => marks.marked(number)));
   } catch {
     return marks.valueIn(
@@ -80,7 +80,10 @@ export function severalValues(
   }
 }
 
-/** Marks are recognized by their spelling, so `\u` escapes of `#` and of digits are resolved first. */
+/**
+ * Matches escape sequences. Numbers are temporarily replaced by strings that begin with `#` and digits (see
+ * `NumberMarks`), so `\u` escapes of those characters must be resolved first.
+ */
 const escapes = /\\(?:u00(?:23|3\d)|.)/g;
 const withoutEscape = (pair: string): string =>
   pair.length > 2 ? String.fromCharCode(Number.parseInt(pair.slice(2), 16)) : pair;

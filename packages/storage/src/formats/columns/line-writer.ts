@@ -15,11 +15,14 @@ export interface LineFormat {
   readonly special: string;
   /** Whether ordinary strings are written between double quotes. */
   readonly quotesStrings: boolean;
-  /** Whether a row whose cells are all empty must take the slow path. */
+  /** Whether a row whose cells are all empty is refused, and so left to the sink's general code. */
   readonly refusesEmpty: boolean;
   /** Whether a string without special characters can be written as it is. */
   isOrdinary(text: string): boolean;
-  /** Returns the text of any other value, or undefined if its row must take the slow path. */
+  /**
+   * Returns the text of a value that is not an ordinary number or string. Undefined leaves the whole row to
+   * the sink's general code.
+   */
   textOf(value: unknown): string | undefined;
 }
 

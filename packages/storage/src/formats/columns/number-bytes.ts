@@ -4,7 +4,10 @@
 export const numberBytesMax = 18;
 
 const scale = 1e6;
-/** Below this, a number with six decimals has at most 15 digits. Two such decimals are never the same double, so none is shorter. */
+/**
+ * Below this limit, a number with six decimals has at most 15 digits. Two such numbers never round to the
+ * same double, so these digits are the shortest form, which `String()` also prints.
+ */
 const wholeMax = 1e9;
 
 /**

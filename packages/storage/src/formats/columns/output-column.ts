@@ -63,7 +63,10 @@ export class OutputColumn {
   testName: TestName = "none";
   /** Whether the buffer takes the value as it is. */
   takes: Test = tests.none;
-  /** For each entry of the last dictionary that `takes` has accepted: its size plus one. */
+  /**
+   * Caches the checks of the most recent batch dictionary. `sizes` holds the size plus one of each entry that
+   * `takes` has accepted.
+   */
   #checked: { readonly values: Column["values"]; readonly sizes: Int32Array } | undefined;
 
   constructor(spec: Omit<ColumnSpec, "type">, type: ColumnType | undefined) {

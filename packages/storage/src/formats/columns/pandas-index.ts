@@ -2,7 +2,7 @@
 import type { StoredColumn } from "./table-rows.js";
 
 export interface PandasIndex {
-  /** Its stored values are the numbers of the rows in the file. */
+  /** The index as a column. Its stored values are the numbers of the rows in the file. */
   readonly column: StoredColumn;
   /**
    * The length of the range. Like pandas, readers must ignore the index in a file of a different length,
@@ -11,7 +11,10 @@ export interface PandasIndex {
   readonly rows: number;
 }
 
-/** Returns the index if it is such a range, and has a name that no stored column has. `note` is the metadata called "pandas". */
+/**
+ * Returns the pandas index if it is stored as a range, and has a name that no stored column has. `note` is
+ * the file's metadata entry called "pandas".
+ */
 export function pandasIndexOf(
   note: string | undefined,
   stored: readonly StoredColumn[],

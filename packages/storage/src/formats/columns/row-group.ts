@@ -13,11 +13,17 @@ import { type RowSplitter, rowSplitter } from "./row-splitter.js";
 const groupRowsMax = 64 * 1024;
 /** The approximate memory limit for the values of a row group. */
 const groupBytesMax = 32 * 1024 * 1024;
-/** Code is generated for a row's shape once per this many rows on the slow path, so small files get none. */
+/**
+ * Code is generated for a row's shape (its list of field names) once per this many rows that go through
+ * `addCells`, so small files get none.
+ */
 const slowRowsPerShape = 64;
-/** V8 does not optimize the code for much wider rows. */
+/** The most fields of a row that gets generated code. V8 does not optimize the code for much wider rows. */
 const shapeFieldsMax = 128;
-/** The number of shapes is limited because they are tried in turn. */
+/**
+ * The most row shapes (lists of field names) that get generated code. The number is limited because the
+ * shapes are tried in turn.
+ */
 const shapesMax = 8;
 
 export class RowGroup {

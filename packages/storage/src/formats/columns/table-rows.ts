@@ -22,12 +22,15 @@ export interface StoredType {
 /** A column as it is stored in a file. */
 export interface StoredColumn {
   readonly name: string;
-  /** Whether it, or a part of it, has decimals, which are read as strings. */
+  /** Whether the column, or a nested part of it, has decimals, which are read as strings. */
   readonly hasDecimals: boolean;
   /** Whether its values are numbers or bigints, depending on their size. */
   readonly isInt64: boolean;
   type(): StoredType;
-  /** Is called only for columns that are read. `asText` keeps all digits of times. */
+  /**
+   * Returns the conversion of the column's values. It is called only for columns that are read. `asText`
+   * keeps all digits of times.
+   */
   conversion(asText: boolean): Conversion;
   /**
    * Returns a conversion for many values at once, if there is one. `field` is undefined for an undeclared
@@ -75,7 +78,7 @@ export class TableRows {
       ? table.reads
       : undefined;
     this.#isRead = (name) => reads?.includes(name) ?? true;
-    // A column that no step uses is still read if it may make a record bad.
+    // A column that no step uses is still read if one of its values could make a record malformed.
     this.#columns = all.filter(
       ({ name, index }, place) =>
         this.#isRead(name) || table.columns[index]?.isValid?.(spec.fields?.[place]) !== true,
@@ -99,7 +102,8 @@ export class TableRows {
   }
 
   /**
-   * Makes the batch of the rows that have the numbers from `from` to `to` in the file. `cellsOf` returns their values in a wanted column.
+   * Returns the batch of the file's rows from `from` to `to`. `cellsOf` returns the values of those rows in
+   * one of the `wanted` columns.
    *
    * @throws `RECORD_MALFORMED`, unless `skipsMalformed` is set, in which case the batch lists the malformed rows
    */

@@ -48,7 +48,7 @@ export function noteHeader(
     );
 }
 
-/** Returns the reason and the fix for a warning. */
+/** Returns the text of the warning about two files with different headers: the reason and the fix. */
 export function differingHeaders(...headers: readonly (readonly string[])[]): string {
   const [one, other] = headers.map((names) => JSON.stringify(names));
   return `one has the header ${one} and another ${other}; declare the columns with csv({ columns })`;

@@ -26,8 +26,8 @@ export interface TableSpec {
   /** The types of all columns, if they were inferred from more rows than this file gets. */
   readonly columnTypes?: readonly TypedColumn[] | undefined;
   /**
-   * Whether to record the inferred types in a note. Publication then compares the notes and gives any
-   * warnings.
+   * Whether to record the inferred types in a `.schema` file beside the output. These files are compared when
+   * the output is published, and any warnings are given then.
    */
   readonly notesSchema?: boolean;
 }

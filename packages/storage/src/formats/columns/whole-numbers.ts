@@ -4,7 +4,7 @@ import { isFirstWarning } from "../reader-warning.js";
 
 /** Every integer with at most this many digits fits in a double. */
 const exactDigits = 15;
-/** From here on, JavaScript writes numbers with an exponent. */
+/** JavaScript writes numbers of this size or larger with an exponent. */
 const exponentFrom = 1e21;
 /** Matches an integer, also with zeros after a point, as programs write it from decimal types. */
 const wholeNumber = /^([+-]?\d+)(?:\.0*)?$/;

@@ -45,8 +45,8 @@ function decimalOptionsOf(
   // Earlier releases read such files with decimal points, and their jobs must keep working.
   const prefersPoints = delimiter !== undefined || style.delimiter === ",";
   const warnOfPoint = (text: string): void => warn("numbers", readWithPoint(text));
-  // Those releases rejected a table whose declared numbers have decimal commas, so no job relies on points
-  // there.
+  // Earlier releases rejected a table whose declared numbers have decimal commas, so no existing job relies
+  // on decimal points in such a table.
   const hasOwnCommas = unsettled.length < fieldsOfColumns.filter(isNumeric).length;
   if (separator !== undefined)
     return {

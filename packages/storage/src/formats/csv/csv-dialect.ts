@@ -22,7 +22,7 @@ import { usualDialect } from "./usual-dialect.js";
 export interface CsvDialect {
   readonly style: CsvStyle;
   readonly columns: ColumnNames;
-  /** Cells that are missing at the end of a row are empty. */
+  /** Whether cells that are missing at the end of a row are read as empty. */
   readonly fills: boolean;
   /** The number of characters before the first data row. */
   readonly dataAt: number;

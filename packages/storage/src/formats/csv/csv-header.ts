@@ -78,7 +78,10 @@ function isOfPeriods(
   );
 }
 
-/** Returns the row at which a table begins whose title and notes outnumber its rows, so that the file seems to have one column. */
+/**
+ * Returns the index of a table's header if the title and notes above it outnumber its rows. Such a file seems
+ * to have only one column.
+ */
 export function shortTableAt(rows: readonly (readonly string[])[]): number | undefined {
   const index = rows.findIndex((row) => row.length > 1);
   const table = rows.slice(index);
@@ -126,7 +129,7 @@ export function firstRowOf(rows: readonly (readonly string[])[]): FirstRow {
   const hasOnlyNumbers = numbers.length === columns.length;
   if (numbers.every(({ name, cells }) => isYear(name) && !cells.every(isYear))) return "header";
   if (names.length > 2 && isCounted(names, hasOnlyNumbers ? [0] : [0, 1])) return "header";
-  // Different numbers may be names, such as status codes.
+  // Distinct numbers may be column names, such as status codes. Repeated numbers are data.
   return hasOnlyNumbers && new Set(names).size < names.length ? "data" : "open";
 }
 

@@ -41,9 +41,9 @@ interface Table {
   readonly makeRow: RowMaker | undefined;
   /** The column of each declared field, or -1. */
   readonly columnsOfFields: readonly number[];
-  /** How its cells are written. */
+  /** How the file writes numbers and missing values in its cells. */
   readonly cells: CellOptions;
-  /** The format for reading rows with kernels; undefined if they cannot read this file. */
+  /** The format for reading rows with the WebAssembly kernels; undefined if they cannot read this file. */
   readonly quick: BlockFormat | undefined;
 }
 
@@ -85,7 +85,8 @@ export class CsvRecords {
     const dialect = dialectOf({ text: head.text, isWhole }, this.#spec, problem);
     if (dialect === undefined) return undefined;
     const dataAt = mark + head.offsetOf(dialect.dataAt);
-    // Invalid bytes in the header are an error, as in any line. The constructor throws it.
+    // Invalid bytes in the header are an error, as in any line. The `TextBlock` constructor throws that
+    // error.
     if (!head.isValid) new TextBlock(path, { bytes, length: dataAt, offset: 0 }, context.decoding);
     const data = { text: head.text.slice(dialect.dataAt), isWhole };
     const warn = (kind: string, reason: string): void => context.warn?.(kind, `${path}: ${reason}`);

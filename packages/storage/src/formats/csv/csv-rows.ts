@@ -26,11 +26,14 @@ export interface CsvStyle {
    * data.
    */
   readonly quote: string | null;
-  /** Quotes and backslashes in quoted cells have a backslash before them. Doubled quotes are read either way. */
+  /**
+   * Whether quotes and backslashes in quoted cells are escaped with a backslash. Doubled quotes are read
+   * either way.
+   */
   readonly hasBackslashes: boolean;
   /** The prefix of comment lines. */
   readonly comment: string | null;
-  /** Cells have blanks around them that are not part of them. */
+  /** Whether cells are padded with spaces that are not part of their values. */
   readonly hasBlanks: boolean;
   /** In cells without quotes, a backslash makes the next delimiter, quote or backslash data. */
   readonly hasUnquotedEscapes?: true;
@@ -66,9 +69,9 @@ export class CsvScanner {
   /** The positions of the next quote and delimiter, cached so that no part of the text is searched twice. */
   #nextQuote = -1;
   #nextDelimiter = -1;
-  /** The number of cells in the last plain row. */
+  /** The number of cells in the last row without quotes. */
   #width = 0;
-  /** After a row with quotes, the next one probably has some too. */
+  /** Whether the previous row had quotes, in which case the next one probably has some too. */
   #hadQuotes = false;
   #fields: string[] = [];
   #isLast = false;

@@ -132,7 +132,10 @@ export class CsvSink implements RecordSink {
     this.#file.writeRecord(this.#row(cells, columns));
   }
 
-  /** @param columns is left out for the header */
+  /**
+   * Formats one line.
+   * @param columns the column names of the cells; omitted for the header row
+   */
   #row(cells: readonly unknown[], columns?: readonly string[]): string {
     const { path } = this.#file;
     const texts = cells.map((cell, index) => {

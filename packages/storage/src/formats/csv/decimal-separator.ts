@@ -19,7 +19,7 @@ export interface FoundDecimal {
   readonly openText?: string;
   /** Whether other cells have decimal commas, as in a table that combines the output of two programs. */
   readonly isMixed?: boolean;
-  /** With decimal commas: the numeric fields whose own column has shown none. */
+  /** Set if decimal commas were detected: the numeric fields whose own column had no decimal comma. */
   readonly unsettled?: readonly FieldSpec[];
 }
 

@@ -17,7 +17,9 @@ export class RepeatedHeader {
   readonly names: readonly string[];
   /** A lookup table of the names' signatures, for rejecting most rows quickly. */
   readonly #signatures = new Uint8Array(256);
-  /** Decided at the first repetition, since most files have none. */
+  /**
+   * Whether repeated headers are skipped. It is decided at the first repetition, since most files have none.
+   */
   #isSkipped: boolean | undefined;
 
   /** `data` is the beginning of the file from its first row on, which is the same for all tasks. */

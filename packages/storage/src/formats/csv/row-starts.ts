@@ -94,7 +94,7 @@ export class RowStarts {
     const mark = this.#style.quote!;
     for (let at = 0; at < bytes.length; at += 1) {
       if (text !== undefined && now <= state.quoted && bytes[at] !== quote) {
-        // Only quotes matter, and line ends from the next wanted position on.
+        // Skip to the next quote. Line ends matter only from the next wanted position on.
         const wanted =
           now === state.cell ? (this.#wanted[this.#next] ?? 0) - this.#position - 1 : bytes.length;
         if (at < wanted) {

@@ -9,9 +9,15 @@ import type { CsvDialect } from "./csv-dialect.js";
 import { isBlank, isNumeric } from "./csv-header.js";
 import { type CsvSample, sampleChars, tryStyle } from "./csv-separator.js";
 
-/** The most plus signs that are examined per block. Time zones and phone numbers put one in every row. */
+/**
+ * The most plus signs that are examined per block in the search for exponents. Time zones and phone numbers
+ * put one in every row.
+ */
 const signsMax = 16;
-/** The most blocks per range that are parsed for the search. Measurements put exponents in every block. */
+/**
+ * The most blocks per range that are parsed in the search for shortened ids. A table of measurements has
+ * exponents in every block.
+ */
 const parsedBlocksMax = 2;
 const [plus, letterE, lowerCaseBit, digitOne, digitTwo] = [0x2b, 0x65, 0x20, 0x31, 0x32];
 
@@ -66,7 +72,7 @@ function shortenedIds(
   { columns }: CsvDialect,
   fields: readonly FieldSpec[] | undefined,
 ): string | undefined {
-  // The other types refuse such cells.
+  // Check only string and number fields, because the other types refuse such cells.
   const taken = fields?.filter(({ type }) => type === "string" || type === "number");
   for (const column of taken?.map(({ name }) => columns.indexOf(name)) ?? columns.names.keys()) {
     const cellOf = (row: readonly string[]): string => row[column] ?? "";

@@ -117,7 +117,7 @@ export class FolderColumns {
       const { count, columns } = batch.columns;
       const indices = new Int32Array(count);
       const added = Object.entries(values).map(([name, value]) => constantColumn(name, value, indices));
-      // A column of the file that has a folder's name keeps its place.
+      // If the file has a column with the name of a partition column, that column keeps its position.
       const all = new Map([...columns, ...added].map((column) => [column.name, column]));
       return new ColumnsBatch({ path, inputBytes, offsetOf }, { count, columns: [...all.values()] });
     }

@@ -44,13 +44,17 @@ type OpenSink = (writer: WriterSpec, fileStem: string) => RecordSink;
 
 function typedColumnsOf(writer: WriterSpec): readonly ColumnSpec[] {
   if ("fields" in writer) return writer.fields ?? [];
-  // The other types of a plan give the same names as their values do.
+  // Of the types that the pipeline's plan knows, only exact times and decimals affect folder names. For the
+  // others, the value alone gives the same name.
   if ("planned" in writer) return (writer as TableSpec).planned!.filter(({ type }) => isExactType(type));
   const dates = "dates" in writer ? (writer.dates?.columns ?? []) : [];
   return dates.flatMap(({ name, type }) => (type === undefined ? [] : { name, type, isOptional: true }));
 }
 
-/** A CSV file needs a column to have a header. DuckDB gives this name to one that has none. */
+/**
+ * The row that is written if a CSV file would have no columns, since a header needs at least one. DuckDB
+ * gives this name to an unnamed column.
+ */
 const blankRow = { column0: "" } as const;
 
 export class FolderSink implements RecordSink {
@@ -129,7 +133,10 @@ export class FolderSink implements RecordSink {
     this.#schema?.see(rest);
   }
 
-  /** Two texts are read back as null. In a required column of a Delta table, a null would make the table unreadable. */
+  /**
+   * Checks a partition value against its column. The empty string is read back as null, and in a Delta table
+   * so is `nullName`. In a required column of a Delta table, a null would make the table unreadable.
+   */
   #check(value: unknown, column: ColumnSpec): void {
     const format = formatNameOf(this.#writer);
     const isNull = value === "" || (value === nullName && format === "delta");
@@ -141,7 +148,9 @@ export class FolderSink implements RecordSink {
     checkDeclared(value === "" ? null : value, column, format);
   }
 
-  /** Equal values of an exact type must get one folder, whichever way they were given. */
+  /**
+   * Normalizes an exact time or decimal, so that equal values get the same folder however they were written.
+   */
   #folderValue(name: string, value: unknown): unknown {
     const type = this.#declared.find((column) => column.name === name)?.type ?? "any";
     if (isExactTime(type))
@@ -205,7 +214,7 @@ export class FolderSink implements RecordSink {
     try {
       this.#rows.close();
       if (this.hasNothing) return;
-      // The attempt has failed, so the folders that its other outputs share may go too.
+      // The attempt has failed, so the folders that it shares with its other outputs can be removed too.
       atOnce(valueFolderRemoval(dirname(this.#stem)));
     } catch {
       // Leftovers are removed with the attempt's folder.

@@ -36,7 +36,7 @@ class WholeFileSink implements RecordSink {
     this.#folder = `files=${basename(fileStem)}`;
   }
 
-  /** The key is the path, unless the value has one. */
+  /** Writes a pair as one file. The key is the file's path, unless the value specifies a path. */
   writePair(key: unknown, value: unknown): void {
     if (typeof value === "string") this.writeValue({ path: key, text: value });
     else this.writeValue(value instanceof Uint8Array ? { path: key, bytes: value } : value);
@@ -80,7 +80,7 @@ class WholeFileSink implements RecordSink {
     return this.#summary!;
   }
 
-  /** The files themselves are removed with the attempt's folder. */
+  /** Discards the list of files. The files themselves are removed with the attempt's folder. */
   abort(): void {
     this.#list?.abort();
   }

@@ -8,7 +8,7 @@ import { decimalValue, exactTime } from "../columns/exact-values.js";
 import { isWrittenAsDouble, warnIfRounded } from "../columns/whole-numbers.js";
 import { quotedStart } from "../quoted-start.js";
 
-/** JSON has no such numbers, so `jsonLines()` writes them as strings. */
+/** The strings that `jsonLines()` writes for non-finite numbers, which JSON cannot represent. */
 const nonFinite: ReadonlySet<unknown> = new Set(["NaN", "Infinity", "-Infinity"]);
 
 /** Returns the value that a field names in a JSON object. */

@@ -96,7 +96,10 @@ export function jsonLineBatch(
   const lines = linesOf(block, context);
   const isPlain = hasPlainNumbers(block.bytes, block.length);
   const records: unknown[] = [];
-  /** Line numbers of the records; made for the first line that does not hold one record. */
+  /**
+   * The line number of each record. The array is created at the first line that does not hold exactly one
+   * record.
+   */
   let lineOfRecord: number[] | undefined;
   const recordOf = (value: unknown, line: number, text: string): unknown =>
     project === undefined
@@ -138,7 +141,9 @@ function parsed(line: string, isPlain: boolean, bigints: Bigints): unknown {
   }
 }
 
-/** The values of a line that holds none, or several. @throws `RECORD_MALFORMED` for one that is not JSON. */
+/**
+ * Parses a line that holds no JSON value, or several. @throws `RECORD_MALFORMED` for a line that is not JSON.
+ */
 function severalOf(
   line: string,
   bigints: Bigints,

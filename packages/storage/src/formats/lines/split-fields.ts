@@ -21,7 +21,7 @@ export function splitFieldsParser(
   session: ReadSession,
 ): (block: LineBlock, context: BlockContext) => RecordBatch {
   const fallback = (block: LineBlock, context: BlockContext): RecordBatch => splitBatch(spec, block, context);
-  // A kernel cannot put one field into two columns.
+  // The WebAssembly kernel cannot put one field into two columns, so JavaScript parses such lines.
   if (new Set(spec.fields).size < spec.fields.length) return fallback;
   const layout = layoutOf(spec);
   const columns = new ColumnRecords(layout, "tuple");

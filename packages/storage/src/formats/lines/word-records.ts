@@ -62,9 +62,9 @@ function uncheckedParser({ pattern }: WordsSpec, expression: RegExp, session: Re
 }
 
 /**
- * Decides whether words are worth interning, which costs more than it saves if most occur only once. After
- * such a block, the fallback reads the next one. The number of fallback blocks doubles each time this
- * repeats.
+ * Decides whether words are worth interning, which costs more than it saves if most occur only once. After a
+ * block of mostly new words, the JavaScript parser reads the next one without interning. The number of such
+ * blocks doubles each time this repeats.
  */
 class Repetition {
   #passed = 0;
@@ -77,7 +77,7 @@ class Repetition {
     this.#passed = 0;
   }
 
-  /** Whether the next block is better read by the fallback. */
+  /** Whether the next block should be read without interning, because its words are unlikely to repeat. */
   isRare(): boolean {
     this.#passed += 1;
     return this.#passed <= this.#toPass;
@@ -110,8 +110,8 @@ function numberedWords(
 }
 
 /**
- * Reads a block in which the word numbering restarted. Its numbers are not consistent, so the words are
- * returned as strings.
+ * Reads a block during which the table of interned words was restarted. The words' numbers are then
+ * inconsistent, so the words are returned as strings.
  */
 function joined(
   block: RecordBlock,

@@ -24,7 +24,7 @@ export interface ChunkValues {
 export function chunkValuesOf(buffer: ColumnBuffer): ChunkValues {
   if (buffer instanceof BinaryBuffer) return binaryValues(buffer);
   const isFixed = buffer instanceof NumberBuffer || buffer instanceof Int64Buffer;
-  // A column without a fixed-width buffer has only nulls here.
+  // A column that has no fixed-width buffer at this point contains only nulls, so it has no values to encode.
   return fixedValues(isFixed ? buffer.stored() : new Int32Array());
 }
 
@@ -68,7 +68,7 @@ function plainBinary({ bytes, starts }: BinaryEntries, bounds: Bounds): ChunkVal
 
 function fixedValues(values: FixedValues): ChunkValues {
   const bounds = fixedBounds(values);
-  // Spark before 3.3 and StarRocks refuse booleans in RLE.
+  // Booleans are bit-packed in the plain encoding, because Spark before 3.3 and StarRocks refuse them in RLE.
   if (values instanceof Uint8Array)
     return {
       bounds,

@@ -20,9 +20,9 @@ export interface Leaf {
 
 interface Place {
   readonly path: string[];
-  /** The definition level of a null here. */
+  /** The definition level of a null in this part of the column. */
   readonly definition: number;
-  /** The number of lists around it. */
+  /** The number of lists that enclose this part of the column. */
   readonly depth: number;
 }
 

@@ -1,4 +1,7 @@
-/** Lets a table with a log decide which columns and rows one of its Parquet files has. */
+/**
+ * Lets a table format with a transaction log, such as Delta Lake, decide which columns and rows one of its
+ * Parquet files has.
+ */
 import type { SchemaElement, SchemaTree } from "hyparquet";
 import type { ColumnType } from "../columns/column-types.js";
 import { converted } from "../columns/stored-values.js";
@@ -9,7 +12,7 @@ import { schemaOf } from "./parquet-schema.js";
 export interface FileView {
   /** Returns the table's columns, given all elements of the file's schema. */
   columns(schema: readonly SchemaElement[]): readonly ViewColumn[];
-  /** Takes the number of a row in the file. */
+  /** Returns whether the row with this number in the file is deleted. */
   readonly isDeleted?: ((row: number) => boolean) | undefined;
 }
 
@@ -34,7 +37,10 @@ export interface SourcedColumn extends StoredColumn {
   cells?(from: number, to: number): StoredCells;
 }
 
-/** @param columnOf describes a column that is not in the file */
+/**
+ * Returns the table's columns, each with the source of its values.
+ * @param columnOf describes a column that is not in the file
+ */
 export function viewedColumns(
   wanted: readonly ViewColumn[],
   stored: readonly SourcedColumn[],

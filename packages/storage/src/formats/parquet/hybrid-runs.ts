@@ -4,7 +4,7 @@
 const quickWidthMax = 25;
 /** In a run of up to this many values, a bit position fits in a 32-bit integer. */
 const quickCountMax = 2 ** 26;
-/** Up to so many values, a loop is faster than a call. */
+/** Runs of up to this many values are filled with a loop, which is faster for them than a call. */
 const loopedFillMax = 32;
 
 /** Fills `into` with values of `width` bits, and returns the greatest. @throws `Error` if the bytes end before that */
@@ -23,7 +23,7 @@ export function readRuns(bytes: Uint8Array, width: number, into: Int32Array): nu
     let value = 0;
     if (isPacked) {
       if (8 * at + (end - done) * width > 8 * bytes.length) cut();
-      // The last values of the bytes are too near their end to be read as words.
+      // Values near the end of the buffer are read bit by bit, because a 32-bit read would go past the end.
       const isQuick = width <= quickWidthMax && end - done <= quickCountMax;
       const quickEnd = isQuick
         ? Math.max(done, Math.min(end, done + Math.floor((8 * (bytes.length - at - 4)) / width)))

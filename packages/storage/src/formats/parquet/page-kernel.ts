@@ -13,9 +13,12 @@ interface Calls {
 
 /** The initial memory size, which is enough for all but unusually large pages. */
 const bytesAtFirst = 16 * 1024 * 1024;
-/** The kernel reads and writes a little beyond the ends. */
+/**
+ * Padding after the input and the output, because the WebAssembly decoders read and write a little beyond
+ * their ends.
+ */
 const slackBytes = 128;
-/** Addresses are 32-bit integers. */
+/** The memory limit, which keeps addresses within 32-bit integers. */
 const memoryBytesMax = 2 ** 30;
 /** Two values of up to this width fit in one 64-bit read, wherever they begin. */
 const widthMax = 28;

@@ -79,7 +79,7 @@ export function isValidByFooter(
   if (bulk === undefined) return false;
   if (meaning === "decimal") return (element.precision ?? Number.POSITIVE_INFINITY) <= precisionMax;
   if (meaning === "text" || element.type === "FLOAT" || element.type === "DOUBLE") return true;
-  // The other conversions fail only outside some range.
+  // The remaining conversions fail only for values outside some range, so checking the bounds is enough.
   const bounds = [statistics?.min_value, statistics?.max_value];
   if (bounds.every((bound) => bound instanceof Date))
     return bounds.every((bound) => !Number.isNaN(bound.getTime()));

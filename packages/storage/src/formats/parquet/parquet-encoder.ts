@@ -57,7 +57,7 @@ export class ParquetEncoder implements TableEncoder {
           ? wideDecimalsOf(buffer)
           : chunkValuesOf(buffer),
       );
-      // Bounds leave NaN out, so Spark and DuckDB would skip the group in a search for it.
+      // Bounds exclude NaN, so Spark and DuckDB would wrongly skip this row group in a search for NaN.
       const hasNaN = values.some(({ bounds }) => bounds.hasNaN);
       return leaves.map((leaf, n) => this.#chunk(leaf, values[n]!, { element: elements[n]!, rows, hasNaN }));
     });

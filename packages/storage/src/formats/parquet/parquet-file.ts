@@ -122,7 +122,10 @@ function otherThanParquet(head: Buffer): string {
 
 const encrypted = "encrypted, and Fanfold cannot decrypt Parquet; write a copy without encryption";
 
-/** A file with a plain footer may have some encrypted columns, and others that can be read. @throws `INPUT_UNSUPPORTED` */
+/**
+ * Rejects a file in which a wanted column is encrypted. A file with a plaintext footer may have some
+ * encrypted columns, and others that can be read. @throws `INPUT_UNSUPPORTED`
+ */
 export function checkNotEncrypted(
   { metadata }: ParquetFile,
   wanted: ReadonlySet<string>,

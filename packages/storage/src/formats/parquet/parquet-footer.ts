@@ -32,7 +32,7 @@ export function renameEqualColumns(metadata: FileMetaData, root: SchemaTree): bo
 
 /** Which values of a file count days in the Julian calendar before 15 October 1582. */
 export interface Calendar {
-  /** Dates, and timestamps of 64 bits. */
+  /** Whether dates and 64-bit timestamps use the Julian calendar. */
   readonly isJulian: boolean;
   readonly isInt96Julian: boolean;
   /** Called with each timestamp, in milliseconds since 1970, that was stored in that calendar. */

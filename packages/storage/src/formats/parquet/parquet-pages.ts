@@ -11,7 +11,9 @@ export interface PageDecoder<Page> {
   page(bytes: Uint8Array, header: PageHeader): Page;
 }
 
-/** Enough for a header, unless its statistics quote long values. */
+/**
+ * The bytes that are read first for a page header. They suffice unless its statistics contain long values.
+ */
 const headerBytesUsual = 16 * 1024;
 const headerBytesMax = 16 * 1024 * 1024;
 
@@ -61,7 +63,10 @@ export class ChunkPages<Page> {
     return undefined;
   }
 
-  /** The library allocates what a header asks for, so a damaged one could exhaust the memory. */
+  /**
+   * Checks the sizes in a page header. The library allocates what a header asks for, so a damaged one could
+   * exhaust the memory.
+   */
   #checkCounts(header: PageHeader): void {
     const {
       uncompressed_page_size: bytes,

@@ -42,7 +42,7 @@ export interface ParquetInput {
   readonly skipsMalformed: boolean;
   /** The fields that records need. Default: all. */
   readonly reads?: readonly string[] | undefined;
-  /** Row groups in which no row meets these are skipped. */
+  /** Conditions on rows. A row group is skipped if none of its rows can meet them. */
   readonly where?: ScanRequest["where"];
   readonly warn?: Warn | undefined;
   readonly view?: FileView | undefined;

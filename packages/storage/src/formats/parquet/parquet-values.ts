@@ -170,7 +170,7 @@ function nested(tree: SchemaTree, times: Times, asText: boolean): Conversion {
       times,
       asText,
     );
-    // The library takes a list of structs in the old layout, without a level for the element, for a struct.
+    // The library decodes a list of structs in the legacy layout, which has no element level, as a struct.
     const itemsOf = (raw: unknown): unknown[] => (isOld ? entriesOf(raw) : (raw as unknown[]));
     return (raw) => itemsOf(raw).map((each) => converted(item, each));
   }

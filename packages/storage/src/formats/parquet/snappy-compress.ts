@@ -11,11 +11,11 @@ const blockBytes = 64 * 1024;
 const hashBits = 14;
 /** The last position in the block of each four-byte sequence, by its hash. */
 const seen = new Uint16Array(1 << hashBits);
-/** Holds the result for all but unusually large pages. */
+/** The size of the reused output buffer. It is enough for all but unusually large pages. */
 const sharedBytes = 1536 * 1024;
 let shared: Uint8Array | undefined;
 
-/** The result is valid until the next call. */
+/** Compresses one page. The result is valid until the next call. */
 export function snappyCompress(input: Uint8Array): Uint8Array {
   const most = 32 + input.length + Math.ceil(input.length / 6);
   shared ??= new Uint8Array(sharedBytes);

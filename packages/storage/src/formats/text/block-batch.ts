@@ -1,6 +1,7 @@
 /**
- * A batch that parses its block of lines only when records are requested. Kernels parse several lines at a
- * time, and the fallback handles those that they skip. A mapper that works on blocks never requests records.
+ * A batch that parses its block of lines only when records are requested. WebAssembly functions (*kernels*)
+ * parse several lines at a time, and a JavaScript parser (the *fallback*) handles the lines that they skip. A
+ * mapper that works on blocks never requests records.
  */
 import { isAscii, isUtf8 } from "node:buffer";
 import {
@@ -26,12 +27,12 @@ export interface MadeRecords {
   readonly numbered?: Numbers;
 }
 
-/** A format that kernels can read. */
+/** A format that the WebAssembly kernels can read. */
 export interface BlockFormat {
   readonly layout: BlockLayout;
   /** Parses all records of a block in JavaScript. */
   fallback(block: LineBlock, context: BlockContext): RecordBatch;
-  /** Parses all records of a block with kernels. */
+  /** Parses all records of a block with the WebAssembly kernels. */
   make(block: RecordBlock, numberer: TextNumberer): MadeRecords;
   /** Parses the same records into batches of columns, if they are objects. */
   parts?(block: RecordBlock, numberer: TextNumberer, path: string): Iterable<RecordBatch>;
@@ -39,11 +40,14 @@ export interface BlockFormat {
 
 /** State that lasts while one split is read. It borrows a `TextNumberer` on first use. */
 export class ReadSession {
-  /** Whether malformed records are listed and skipped, which only the fallback can do. */
+  /** Whether malformed records are listed and skipped, which only the JavaScript parser can do. */
   readonly skipsMalformed: boolean;
   /** The fields that records need. Default: all. */
   readonly reads: readonly string[] | undefined;
-  /** Cached, because reading the environment takes longer than a kernel needs for a thousand records. */
+  /**
+   * Whether the WebAssembly kernels are enabled. This is cached, because reading the environment takes longer
+   * than a kernel needs for a thousand records.
+   */
   readonly areKernelsOn: boolean = areKernelsOn();
   #numberer: TextNumberer | undefined;
 
@@ -103,8 +107,8 @@ function canBeRead(block: LineBlock, context: BlockContext): boolean {
 }
 
 /**
- * Blocks that kernels map create no garbage, so they can be larger, which saves calls. This factor times the
- * usual size is the most that kernels accept.
+ * Blocks that are mapped in WebAssembly create no garbage, so they can be larger, which saves calls. This
+ * factor times the usual size is the most that the kernels accept.
  */
 const mappedBlocksFactor = 4;
 

@@ -1,4 +1,7 @@
-/** Makes batches of the columns that a kernel has read, and of the lines that it has left to the fallback. */
+/**
+ * Makes batches of the columns that a WebAssembly kernel has read, and of the lines that it has left to the
+ * JavaScript parser.
+ */
 
 import {
   type Column,
@@ -54,7 +57,10 @@ export class ColumnRecords {
     return { records, starts };
   }
 
-  /** The columns of each batch are valid until the next one is asked for. */
+  /**
+   * Yields the block's records as batches of columns. The columns of a batch are valid until the next one is
+   * requested.
+   */
   *parts(block: RecordBlock, numberer: TextNumberer, path: string): Generator<RecordBatch, void, undefined> {
     const reader = this.#readerOf(numberer);
     const from = numberer.load(block.bytes, block.start, block.end, lineFeed);
@@ -83,7 +89,10 @@ export class ColumnRecords {
     return this.#reader.reader;
   }
 
-  /** Returns undefined if a text is not a date. The fallback then reads these lines again, and reports the record. */
+  /**
+   * Returns the columns that were read; undefined if a text is not a date. The JavaScript parser then reads
+   * these lines again, and reports the record.
+   */
   #columns(reader: ColumnReader, count: number): Column[] | undefined {
     const columns: Column[] = [];
     for (const [index, field] of this.#layout.fields.entries()) {

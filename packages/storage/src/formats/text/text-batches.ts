@@ -27,8 +27,8 @@ export type FileContext = Omit<BlockContext, "inputBytes">;
 export interface BlockRecords {
   readonly batch: BatchParser;
   /**
-   * Sees how the file begins, whichever range of it is read. Returns where its first record may be, or undefined if more of the
-   * beginning is needed.
+   * Receives the beginning of the file, whichever range is read. Returns the earliest position of a record,
+   * or undefined if more of the beginning is needed.
    */
   begin?(beginning: LineBlock, context: FileContext): number | undefined;
   /** Whether a record may have several lines. Ranges are then cut exactly between records. */

@@ -55,7 +55,7 @@ export async function plainInputOf(
     };
   }
   const { start, fileBytes } = file.range;
-  // Small files are not read twice.
+  // If `head` already holds the whole file, do not read it again.
   if (head.length === fileBytes && fileBytes > 0) return heldInput(head, textFormOf(path, head, decoding));
   const peek = async (count: number): Promise<Buffer> => {
     if (count <= head.length || head.length < edgeBytes) return head.subarray(0, count);

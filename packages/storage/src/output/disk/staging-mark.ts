@@ -47,8 +47,8 @@ export function probeMarksAt(location: string, probe: string): ProbeMarks | unde
 }
 
 /**
- * The markers of one run of `fanfold cluster check`. They are in the given folder or, if it does not exist,
- * in its nearest ancestor.
+ * The marker files with which one run of `fanfold cluster check` tests that workers share a folder. They are
+ * in the given folder or, if it does not exist, in its nearest ancestor.
  */
 export class ProbeMarks {
   readonly #path: string;

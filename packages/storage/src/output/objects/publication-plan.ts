@@ -28,7 +28,7 @@ export class PublicationPlan {
    */
   totals: Manifest["totals"] = {};
 
-  /** Reads the plan from the store; undefined if it is gone. */
+  /** Reads the list of files to publish from the object store; undefined if the list has been removed. */
   static async read(store: ObjectStore, key: string): Promise<PublicationPlan | undefined> {
     const plan = new PublicationPlan();
     try {
