@@ -8,7 +8,7 @@
 import type { ClusterMembers } from "@fanfold/protocol";
 import { hostNameOf, isLoopback } from "./access/host-header.js";
 
-/** Keeps the members that were learned from the given addresses. */
+/** Caches the coordinators that a cluster has announced, keyed by the addresses that the user has given. */
 export interface MemberMemory {
   read(given: readonly string[]): ClusterMembers | undefined;
   write(given: readonly string[], cluster: ClusterMembers): void;
@@ -27,7 +27,7 @@ export class AddressBook {
     this.#known = memory?.read(given);
   }
 
-  /** The given addresses first. */
+  /** All addresses to try, the given ones first. */
   get urls(): readonly string[] {
     const members = [...(this.#known?.members ?? []), ...(this.#hinted?.members ?? [])];
     return [
@@ -47,7 +47,10 @@ export class AddressBook {
     return wanted === undefined || wanted.clusterId === null || areRelated(wanted, cluster);
   }
 
-  /** Returns whether this cluster continues the known one, or a cluster that the known one continues too. */
+  /**
+   * Returns whether this cluster shares its history with the known one: one was restored or recovered from
+   * the other, or both from the same cluster.
+   */
   isRelated(cluster: ClusterMembers): boolean {
     return this.#known !== undefined && areRelated(this.#known, cluster);
   }
@@ -93,7 +96,10 @@ export function isWildcardUrl(url: string): boolean {
   return ["0.0.0.0", "::", ""].includes(hostOfUrl(url));
 }
 
-/** A process talks to few clusters; the one that was written first is forgotten first. */
+/**
+ * The most clusters that are remembered. A process talks to few; the one that was stored first is forgotten
+ * first.
+ */
 const clustersMax = 100;
 
 /** Returns a memory that lasts as long as the process. */

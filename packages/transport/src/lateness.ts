@@ -5,13 +5,18 @@
  */
 
 const samplesMax = 40;
-/** The worst samples do not count: a process that was stopped once is not overloaded. */
+/**
+ * The number of worst samples that are ignored, because a process that was stopped once is not overloaded.
+ */
 const outliers = 3;
 /** Lateness up to this is normal on a busy machine, and the usual timeouts allow for it. */
 const normalMs = 100;
-/** The longest stalls of an overloaded process last many times as long as its usual ones. */
+/**
+ * The extra timeout as a multiple of the usual lateness. The longest stalls of an overloaded process last
+ * many times as long as its usual ones.
+ */
 const slackPerLateness = 10;
-/** Even on an overloaded cluster, a dead node must be noticed at some time. */
+/** The maximum extra timeout. Even on an overloaded cluster, a dead node must be noticed eventually. */
 export const slackMaxMs = 60_000;
 
 export class Lateness {

@@ -24,12 +24,12 @@ import type { Codec, Link, LinkHandlers } from "./ports.js";
 
 /** A peer that has not sent its whole request within this time is disconnected (slow loris). */
 const requestTimeoutMs = 10_000;
-/** Further connections are refused. A laptop, or a fleet of 2,000 workers, needs fewer. */
+/** The maximum number of connections; further ones are refused. Even a fleet of 2,000 workers needs fewer. */
 const connectionsMax = 10_000;
 
-/** How often connections are checked for that timeout. */
+/** How often connections are checked against `requestTimeoutMs`. */
 const connectionCheckMs = 1_000;
-/** Our own requests have some 300 bytes of headers. */
+/** The maximum size of a request's headers. Fanfold's own requests have some 300 bytes. */
 const headerBytesMax: number = 8 * 1024;
 /** The peer must send its first message within this time. */
 const firstMessageTimeoutMs = 10_000;
@@ -158,7 +158,8 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
           },
           { stream: request.socket, frameBytesMax: options.frameBytesMax },
         );
-        // User code may block an executor for minutes. Its daemon watches the process, and the stall timeout limits the task.
+        // Skip the liveness checks for an executor's link, because user code may block the executor for
+        // minutes. Its daemon watches the process, and the stall timeout limits the task.
         if (route.access !== "execute") watchOver(webSocket, link, { ...admission, ...options }, told);
         limitRate(webSocket, link, route.access ?? "control", options.rates ?? {}, told);
         const isAdmitted = (): boolean => typeof admit(request, route, options) !== "number";

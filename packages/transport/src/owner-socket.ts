@@ -79,7 +79,7 @@ async function takeNumber(dir: string, own: string): Promise<string | undefined>
     } catch (error) {
       // Another process took the number first. Check whether it is still alive.
       if (codeOf(error) === "EEXIST") continue;
-      // A new owner has swept the folder.
+      // A new owner has cleaned up the folder, and removed this process's socket.
       if (codeOf(error) === "ENOENT") return undefined;
       throw error;
     }

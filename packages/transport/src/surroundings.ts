@@ -17,7 +17,7 @@ export interface Clock {
   nowMs(): number;
   /** Monotonic milliseconds, for measuring intervals. */
   elapsedMs(): number;
-  /** Calls once. A timer `inBackground` does not keep the process alive. */
+  /** Calls `call` once, after `delayMs`. With `inBackground`, the timer does not keep the process alive. */
   after(delayMs: number, call: () => void, inBackground?: boolean): Cancel;
   every(intervalMs: number, call: () => void, inBackground?: boolean): Cancel;
 }

@@ -54,7 +54,7 @@ export class Authenticator {
     return () => void this.#listeners.delete(listener);
   }
 
-  /** The grants whose certificates and tokens are refused. */
+  /** The ids of revoked keys (*grants*), whose certificates and tokens are refused. */
   get revoked(): readonly string[] {
     return [...this.#revoked];
   }

@@ -5,7 +5,10 @@
 import { FanfoldError } from "@fanfold/job";
 import { protocolVersion } from "@fanfold/protocol";
 
-/** In a dialler's request, and in the answer of a listener that speaks another one. */
+/**
+ * The header's name. It is sent in a dialler's request, and in the answer of a listener with another protocol
+ * version.
+ */
 export const protocolHeader = "x-fanfold-protocol";
 /** "Upgrade Required" (RFC 9110, section 15.5.22). */
 export const mismatchStatus = 426;

@@ -9,7 +9,10 @@ export function clockSkewText(skewMs: number): string {
   return `${Math.round(Math.abs(skewMs) / 1_000)} s ${skewMs > 0 ? "ahead of" : "behind"}`;
 }
 
-/** `theirMs` is `NaN` if the listener has not sent its time. */
+/**
+ * Returns the likely reason why a listener has refused this token. `theirMs` is the listener's time, or `NaN`
+ * if it has not sent it.
+ */
 export function tokenRefusalText(token: string, theirMs: number, ownMs: number): string {
   const claims = claimsOf(token);
   if (claims === undefined || Number.isNaN(theirMs)) return "it is wrong, or has expired";

@@ -7,7 +7,7 @@ export const diallerHeader = "x-fanfold-dialler";
 
 /** A peer that was refused. */
 export interface RefusedPeer {
-  /** The name it gives, if it is a valid name. */
+  /** The name that the peer gives, if it is a valid name. */
   readonly name: string | undefined;
   readonly address: string;
   readonly path: string;
@@ -27,7 +27,10 @@ const shownCharsMax = 100;
 export class RefusedPeers {
   readonly #known = new Set<string>();
 
-  /** Returns true for the first refusal, and for the first one after the peer was accepted. */
+  /**
+   * Records a refused peer, and returns whether to log it: true for its first refusal, and for the first one
+   * after it was accepted.
+   */
   refused(stranger: RefusedPeer): boolean {
     const key = keyOf(stranger);
     if (this.#known.has(key)) return false;

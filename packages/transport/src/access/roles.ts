@@ -49,7 +49,7 @@ export interface Peer {
   readonly name: string | undefined;
   /** The only job that the token is valid for, if it is restricted. */
   readonly job?: string | undefined;
-  /** The key to which its certificate or token was given, by which it can be revoked. */
+  /** The id of the key to which the peer's certificate or token was issued. Access is revoked by this id. */
   readonly grant?: string | undefined;
   /** When the token ends, in milliseconds since 1970. */
   readonly expiresMs: number | undefined;

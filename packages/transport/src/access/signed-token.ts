@@ -20,9 +20,9 @@ export interface TokenClaims {
   readonly role: GrantedRole;
   /** The holder's name, for logs. */
   readonly name: string | undefined;
-  /** The only job whose map outputs it gives access to; `undefined` for all jobs. */
+  /** The only job whose map outputs the token gives access to; `undefined` for all jobs. */
   readonly job: string | undefined;
-  /** It is revoked together with this grant. */
+  /** The id of the key to which the token was issued. Revoking that id also revokes the token. */
   readonly grant?: string | undefined;
   readonly issuedMs: number;
   readonly expiresMs: number;
@@ -44,7 +44,7 @@ export interface TokenRequest {
 export const tokenTtlMaxMs: number = 366 * 24 * 3_600_000;
 /** The tolerated difference between the clocks of two hosts. */
 export const clockSkewMs = 60_000;
-/** Our tokens have about 300 characters. */
+/** The longest accepted token. Fanfold's own have about 300 characters. */
 const tokenCharsMax = 2_048;
 const headerText: string = encode({ alg: "EdDSA", typ: "JWT" });
 /** The bytes before an Ed25519 key in PKCS #8 (RFC 8410, section 7). */

@@ -30,7 +30,10 @@ export class OpenLinks {
       if (!isAdmitted()) link.cut("its credentials are no longer valid");
   }
 
-  /** Only a handshake checks a certificate, so all who have shown one must connect again when an authority is dropped. */
+  /**
+   * Sets the trusted authorities. Only a handshake checks a certificate, so all peers that have shown one
+   * must connect again when an authority is dropped.
+   */
   trust(ca: string | undefined): void {
     const before = this.#authorities;
     this.#authorities = certificatesIn(ca);

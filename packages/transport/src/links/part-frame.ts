@@ -66,7 +66,7 @@ export class PartAssembler {
   /** Adds a part. Returns the whole message if it was the last one. @throws `MESSAGE_INVALID` */
   add({ type, number, bytes }: Extract<PartFrame, { bytes: Uint8Array }>): Uint8Array | undefined {
     const isLast = type === "lastPart";
-    // Otherwise a peer could make this process keep millions of empty parts.
+    // Reject short parts, with which a peer could make this process keep millions of empty ones.
     if (!isLast && bytes.length < partBytes) throw invalid(`A part has ${bytes.length} bytes.`);
     this.#bytes += bytes.length;
     if (this.#bytes > this.#bytesMax)
