@@ -64,7 +64,10 @@ function notesIn(path: string): (note: ErrorDetails) => void {
   };
 }
 
-/** Reads the last note, in the daemon. Returns `undefined` if there is none or it is incomplete. */
+/**
+ * Returns the record or key that a dead executor last noted in its trace file; `undefined` if there is none
+ * or the entry is incomplete. Runs in the daemon.
+ */
 export function readRecordTrace(workDir: string): ErrorDetails | undefined {
   try {
     return JSON.parse(readFileSync(join(workDir, fileName), "utf8")) as ErrorDetails;

@@ -157,7 +157,8 @@ export class CoordinatorLink {
   }
 
   /**
-   * Sends a message. Without a leader it is dropped, because everything important is repeated after the next welcome.
+   * Sends a message. Without a leader it is dropped, because everything important is repeated once a leader
+   * has accepted this worker again.
    */
   send(message: WorkerToCoordinator): void {
     if (this.#isWelcome) this.#link?.send(message);

@@ -103,7 +103,10 @@ async function usedBytesIn(dir: string): Promise<number> {
   return bytes;
 }
 
-/** Network file systems report exabytes, which the schema of a heartbeat would refuse. */
+/**
+ * Converts blocks to bytes, capped at the largest safe integer. Network file systems report exabytes, which
+ * the schema of a heartbeat would refuse.
+ */
 function bytesOf(blocks: number, blockBytes: number): number {
   return Math.min(blocks * blockBytes, Number.MAX_SAFE_INTEGER);
 }

@@ -78,7 +78,7 @@ export async function listInputs(
   }
 }
 
-/** Errors that another worker may not have, because this one lacks a mount or a permission. */
+/** Errors that may be specific to this worker, which may lack a mount or a permission that others have. */
 const ownErrors: ReadonlySet<string> = new Set(["INPUT_NOT_FOUND", "INPUT_UNREADABLE", "OUTPUT_UNWRITABLE"]);
 
 /**

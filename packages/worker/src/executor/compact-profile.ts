@@ -4,8 +4,8 @@ import type { CpuProfile, ProfileFrame } from "@fanfold/protocol";
 import type { FrameResolver } from "./profile-frames.js";
 
 /**
- * Recursive code can have a different stack in every sample, so nodes are limited. Each kept node may get one
- * extra child that stands for the dropped ones.
+ * The maximum number of nodes that are kept, because recursive code can have a different stack in every
+ * sample. Each kept node may get one extra child that stands for the dropped ones.
  */
 export const keptNodesMax = 4_000;
 

@@ -10,7 +10,10 @@ import type { Clock } from "@fanfold/transport";
 import { withoutOwnVariables } from "../executor-environment.js";
 import { PrintedLines } from "../printed-lines.js";
 
-/** Work that takes longer is killed and counts as failed, because the job is waiting for it. */
+/**
+ * The time limit of such a process. Work that takes longer is killed and counts as failed, because the job is
+ * waiting for it.
+ */
 const userProcessMs: number = 10 * 60_000;
 /** How many printed lines are passed on. The limit is low because each is sent to the leader immediately. */
 const passedLinesMax = 100;

@@ -73,7 +73,7 @@ class Forecast {
     return stages;
   }
 
-  /** Returns the outcome of each task, or why it would run. */
+  /** Returns, for each task of a stage, its cached outcome or the reason why it would run. */
   async #resultsOf(stage: Stage): Promise<readonly (TaskOutcome | string)[]> {
     const { unless = -1, id, after } = stage;
     if (this.#skipped.has(unless) || this.#known.get(unless)?.some(({ endsLoop }) => endsLoop)) {

@@ -22,7 +22,10 @@ const stopGraceMs = 1_000;
 const urgentStopGraceMs = 250;
 /** If an executor dies this many times in a row before it is ready, the machine has a problem. */
 const startFailuresMax = 5;
-/** An executor that is not ready by then is frozen or lost, and is replaced, because attempts may be waiting. */
+/**
+ * The time limit for an executor's start. One that is not ready by then is frozen or lost, and is replaced,
+ * because attempts may be waiting.
+ */
 const startTimeoutMs = 60_000;
 /**
  * How long an attempt waits for a busy executor before the remaining executors are started. Most short

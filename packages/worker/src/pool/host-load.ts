@@ -5,7 +5,10 @@ import { loadavg } from "node:os";
 import type { HostLoad } from "@fanfold/protocol";
 import { availableCores, memoryShare } from "./machine-share.js";
 
-/** Reads a few small files; called every few heartbeats. */
+/**
+ * Returns the machine's memory and CPU load. It only reads a few small files, and is called every few
+ * heartbeats.
+ */
 export function readHostLoad(executorPids: readonly number[]): HostLoad {
   const executors = executorPids.reduce((sum, pid) => sum + rssOf(pid), 0);
   const memory = memoryShare();
