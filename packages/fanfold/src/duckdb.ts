@@ -20,7 +20,7 @@ export interface DuckdbConnection {
 export interface DuckdbOptions<F extends ColumnDeclaration> {
   /** One query. `$name` stands for the job's parameter of that name, which is bound and never pasted into the text. */
   readonly query: string;
-  /** The columns to take from its result. */
+  /** The names and types of the columns to read from the query's result. */
   readonly fields: F;
   /** Extensions to load. They must be installed, because none is downloaded. */
   readonly extensions?: readonly string[];

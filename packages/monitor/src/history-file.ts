@@ -92,7 +92,7 @@ export class HistoryFile {
     const part = `${this.#path}.part`;
     try {
       await writeFile(part, bytes);
-      // The file that `close` wrote is newer.
+      // `close` has already written a newer history, which this one must not replace.
       if (this.#isClosed) rmSync(part, { force: true });
       else renameSync(part, this.#path);
     } catch (error) {

@@ -39,7 +39,7 @@ export class WorkerMonitor implements WorkerWatcher {
     this.#router = new RequestRouter(
       { authenticator, hostNames, peers: () => [], routes: workerRoutes, exposedHeaders: [], requestRate },
       {
-        // The router answers all routes of a worker.
+        // A worker has no routes besides those that the router answers itself.
         answer: () => undefined,
         answered: (route, status) => this.#counts.answered(route, status),
         readiness: () => this.#options.problem?.() ?? readiness(inside.status()),

@@ -1,4 +1,4 @@
-/** Takes one object apart without calling its getters, and makes a new one of such parts. */
+/** Reads the contents of an object without calling its getters, and builds a new object from such contents. */
 import { KeyMap } from "@fanfold/job";
 
 /** The elements of a container, the bytes of a typed array, or the names and values of an object in turn. */

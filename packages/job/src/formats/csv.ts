@@ -11,7 +11,7 @@ import {
   fieldSpecs,
 } from "./schema.js";
 
-/** Most files need none of these: their dialect is detected from their first rows. */
+/** The options of `csv()`. Most files need none, because their dialect is detected from their first rows. */
 export interface CsvOptions extends TextOptions, DateOptions {
   /** One character. Reading: by default `,`, `;`, tab or `|`, detected for each file. Writing: default `,`. */
   readonly delimiter?: string;

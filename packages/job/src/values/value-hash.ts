@@ -11,7 +11,7 @@ export function mixBits(hash: number, bits: number): number {
   return mixed ^ (mixed >>> 16);
 }
 
-/** Returns 32 bits. `depth` limits how far objects are followed, so cycles are allowed. */
+/** Returns a 32-bit hash of a value. `depth` limits how far objects are followed, so cycles are allowed. */
 export function hashOf(value: unknown, seed: number, depth = 6): number {
   if (typeof value === "number") {
     double[0] = Number.isNaN(value) ? Number.MIN_VALUE : value + 0;
