@@ -39,3 +39,11 @@ export function submitJob(): never {
 export function retryJob(): never {
   refuse("retryJob");
 }
+
+/** @throws `JOB_API_IN_JOB` always. */
+export function resumeJob(): never {
+  refuse("resumeJob");
+}
+
+/** Its `start` throws `JOB_API_IN_JOB`. */
+export const LocalCluster: { start(): never } = { start: () => refuse("LocalCluster.start") };

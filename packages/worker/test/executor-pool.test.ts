@@ -228,3 +228,19 @@ describe("executors that are not started ahead", () => {
     expect(started).toHaveLength(1);
   });
 });
+
+it("replaces a spent executor once for a later job, and not for jobs that alternate", () => {
+  const { pool, started } = poolOf(1);
+  let link = ready(pool, started[0]!);
+  const processes = ["a", "a", "b", "a", "b", "c"].map((jobId, task) => {
+    const attempt = { ...order(task).assignment.attempt, jobId };
+    const before = started.length;
+    pool.run({ type: "run", assignment: { kind: "map", attempt } } as never);
+    if (started.length > before) link = ready(pool, started.at(-1)!);
+    link.onMessage({ type: "spent" });
+    link.onMessage({ type: "finished", attempt, result: {} as never });
+    return started.length;
+  });
+  expect(processes).toEqual([1, 1, 2, 2, 2, 3]);
+  expect(pool.runningCount).toBe(0);
+});

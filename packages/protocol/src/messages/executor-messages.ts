@@ -117,6 +117,8 @@ export type ExecutorToDaemon =
   | { readonly type: "fetched"; readonly attempt: AttemptId; readonly counts: readonly LinkCount[] }
   | CallsRequested
   | { readonly type: "jobReleased"; readonly jobId: string }
+  /** The process keeps something of its jobs that a later job must not see, or that takes too much memory. */
+  | { readonly type: "spent" }
   /** The executor's first message on the link. It is ready for work. */
   | { readonly type: "ready"; readonly executorId: string }
   /** Sent a few times a second while an attempt runs. */
@@ -213,6 +215,7 @@ const executorToDaemon = s.variant<ExecutorToDaemon>("type", [
   s.record<FromExecutor<"fetched">>({ type: s.literal("fetched"), attempt: s.attemptId, counts: linkCounts }),
   callsRequested,
   s.record<FromExecutor<"jobReleased">>({ type: s.literal("jobReleased"), jobId: s.name }),
+  s.record<FromExecutor<"spent">>({ type: s.literal("spent") }),
   s.record<FromExecutor<"ready">>({ type: s.literal("ready"), executorId: s.name }),
   s.record<FromExecutor<"progress">>({
     type: s.literal("progress"),

@@ -452,6 +452,7 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
   folders: optional(furtherFolders),
   partitions: whole,
   inputsVersion: whole,
+  firstVersion: optional(whole),
   stallTimeoutMs: whole,
   tracesRecords: optional(literalTrue),
   split: optional(split),

@@ -46,6 +46,7 @@ export function assignmentOf(
     ...(spec.folders === undefined ? {} : { folders: spec.folders }),
     partitions,
     inputsVersion,
+    ...(job.firstVersion === 0 ? {} : { firstVersion: job.firstVersion }),
     stallTimeoutMs: options.stallTimeoutMs ?? stallTimeoutMs,
     ...(stage.hasUntoldFailure(attempt.task) ? { tracesRecords: true as const } : {}),
   };

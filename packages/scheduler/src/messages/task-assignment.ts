@@ -19,6 +19,8 @@ export interface TaskAssignment {
   readonly partitions: number;
   /** The version of the attempt's inputs when it started. Its report must repeat it. */
   readonly inputsVersion: number;
+  /** Set once the job has been resumed, and higher after each resume. */
+  readonly firstVersion?: number;
   /** An attempt that shows no progress for this long is stopped, and counts as failed. */
   readonly stallTimeoutMs: number;
   /** The cluster is overloaded, so the attempt waits this much longer for other workers. */

@@ -21,6 +21,7 @@ import { type InspectionOrder, performInspection } from "./code-inspection.js";
 import { Executor, ownMeans, reportOf } from "./executor.js";
 import { HeapCollector } from "./heap-collector.js";
 import { type OpeningOrder, performOpening } from "./job-opening.js";
+import { Leftovers } from "./leftovers.js";
 import type { ProfilerData } from "./profiler-thread.js";
 import { performSinkStep, type SinkStepOrder } from "./sink-step.js";
 import type { UserAnswer } from "./user-process.js";
@@ -186,7 +187,14 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     stdout: process.stdout.bytesWritten ?? 0,
     stderr: process.stderr.bytesWritten ?? 0,
   });
-  executor = new Executor(link, replaced, { printedBytes, ...ownMeans, network, tidy: () => heap.tidy() });
+  const leftovers = new Leftovers();
+  executor = new Executor(link, replaced, {
+    printedBytes,
+    ...ownMeans,
+    network,
+    tidy: () => heap.tidy(),
+    isSpent: (jobStart) => leftovers.areThere(jobStart),
+  });
   link.send({ type: "ready", executorId: handshake.executorId });
   if (handshake.profilerFd !== undefined) startProfiler(handshake.profilerFd);
   optimiseLater();

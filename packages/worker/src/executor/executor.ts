@@ -34,6 +34,7 @@ import {
 import { acceptS3Access, holdFiles, isAttached, taskPorts, useAttachedFiles } from "@fanfold/storage";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
 import type { IncrementalJob, TaskWatch } from "../incremental/incremental-job.js";
+import { jobStartOf } from "../job-start.js";
 import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
 import { RepeatedSources } from "../repeated-sources.js";
@@ -45,7 +46,7 @@ import { compiledHere } from "./compiled-here.js";
 import { ExecutorCalls } from "./executor-calls.js";
 import { FetchSnapshot } from "./fetch-snapshot.js";
 import { KnownSegments } from "./known-segments.js";
-import { loadDefinition, resolveParams } from "./load-job.js";
+import { loadForJob, resolveParams } from "./load-job.js";
 import { withShownRows } from "./shown-rows.js";
 import { type PartitionSizes, partitionSizesOf, skewMetrics, startWatch } from "./task-measures.js";
 import { uploadedOutputs } from "./uploaded-outputs.js";
@@ -68,7 +69,10 @@ interface Running {
 export interface ExecutorMeans {
   readonly network: Network;
   readonly clock?: Clock;
-  loadJob(bundlePath: string, jobName: string): Promise<AnyJob | AnyPipeline>;
+  /** `jobStart` is absent for a preload. */
+  loadJob(bundlePath: string, jobName: string, jobStart?: string): Promise<AnyJob | AnyPipeline>;
+  /** Whether later jobs need a new process. Absent if there can be none. */
+  isSpent?(jobStart: string): boolean;
   /** Loads the code for incremental runs. If it is absent, an incremental job runs all its tasks. */
   loadIncremental?(): Promise<typeof import("./incremental-code.js")>;
   readonly runTask: typeof runTask;
@@ -91,7 +95,7 @@ export interface ExecutorMeans {
 
 export const ownMeans: ExecutorMeans = {
   network: systemSurroundings.network,
-  loadJob: loadDefinition,
+  loadJob: loadForJob,
   loadIncremental: () => import("./incremental-code.js"),
   runTask,
   endOfTurn: () => new Promise((resolve) => setImmediate(resolve)),
@@ -152,6 +156,7 @@ export class Executor {
   #cached: { readonly jobId: string; readonly cache: SegmentCache } | undefined;
   #running: Running | undefined;
   #observed: IncrementalJob | undefined;
+  #isSpent = false;
 
   /** `onTainted` is called when stray code of an attempt may still be running, and the process should be replaced. */
   constructor(link: Link<ExecutorToDaemon>, onTainted: () => void, means: ExecutorMeans = ownMeans) {
@@ -248,11 +253,13 @@ export class Executor {
       const result = { ...executed, metrics: { ...executed.metrics, ...running?.elapsed?.() } };
       await Promise.race([this.#means.endOfTurn(), stray]);
       this.#tellPrinted(attempt);
+      this.#tellSpent(run);
       this.#link.send({ type: "finished", attempt, result });
     } catch (error) {
       isStray ||= error instanceof LateCall;
       snapshot?.end();
       this.#tellPrinted(attempt);
+      this.#tellSpent(run);
       if (error instanceof FetchFailure) {
         this.#link.send({ type: "fetchFailed", attempt, error: error.report, missing: error.missing });
       } else {
@@ -265,6 +272,12 @@ export class Executor {
     }
     // Collect garbage now, while the next attempt is on its way.
     this.#means.tidy?.();
+  }
+
+  #tellSpent({ assignment }: Run): void {
+    if (this.#isSpent || this.#means.isSpent?.(jobStartOf(assignment)) !== true) return;
+    this.#isSpent = true;
+    this.#link.send({ type: "spent" });
   }
 
   #tellPrinted(attempt: AttemptId): void {
@@ -281,7 +294,8 @@ export class Executor {
     const job = assignment.options.incremental ? await this.#incrementalJobOf(run) : undefined;
     this.#observed = job;
     const loaded =
-      job?.observed.code.definition ?? (await this.#means.loadJob(run.bundlePath, assignment.jobName));
+      job?.observed.code.definition ??
+      (await this.#means.loadJob(run.bundlePath, assignment.jobName, jobStartOf(assignment)));
     const encoded = assignment.params as Uint8Array;
     const params = await resolveParams(loaded, decodeValue(encoded));
     const known = this.#running?.known ?? [];

@@ -3,6 +3,7 @@ import { decodeValue } from "@fanfold/dataflow";
 import type { TaskAssignment } from "@fanfold/scheduler";
 import { IncrementalJob } from "../incremental/incremental-job.js";
 import { ObservedJob } from "../incremental/observed-job.js";
+import { jobStartOf } from "../job-start.js";
 import { compiledHere } from "./compiled-here.js";
 import { loadDefinition, packagesOf, resolveParams } from "./load-job.js";
 
@@ -36,10 +37,12 @@ async function takePreloaded(bundlePath: string, params: Uint8Array): Promise<Ob
 
 /** Returns the job of an assignment, ready for an attempt. @throws as `loadDefinition` and `compile` */
 export async function incrementalJobOf(
-  { attempt: { jobId }, bundle, jobName, params }: TaskAssignment,
+  assignment: TaskAssignment,
   { bundlePath, cacheDir }: { readonly bundlePath: string; readonly cacheDir: string },
 ): Promise<IncrementalJob> {
-  const name = `${jobId} ${bundle} ${cacheDir}`;
+  const { bundle, jobName, params } = assignment;
+  const { jobId } = assignment.attempt;
+  const name = `${jobStartOf(assignment)} ${bundle} ${cacheDir}`;
   const encoded = params as Uint8Array;
   const load = async (): Promise<ObservedJob> =>
     (await takePreloaded(bundlePath, encoded)) ?? (await observedJobOf(bundlePath, jobName, encoded));

@@ -39,6 +39,8 @@ export interface TaskKey {
   /** The number of tasks among which the task's partition is split; 1 if it is not split. */
   readonly pieces: number;
   readonly reads: "file" | "files" | "source" | "other";
+  /** Whether it also reads results of other tasks, so that a changed input need not be its file. */
+  readonly hasSideInput: boolean;
   readonly isNarrow: boolean;
   /** Why the task cannot be cached; `undefined` if it can. */
   readonly doubt: string | undefined;
@@ -115,7 +117,9 @@ export class EarlierRuns {
       each.length < fewest.length ? each : fewest,
     );
     if (changed === "code" && !task.isNarrow) return "bundle changed";
-    return changed === "input" && task.reads.startsWith("file") ? "file changed" : reasons[changed];
+    return changed === "input" && task.reads.startsWith("file") && !task.hasSideInput
+      ? "file changed"
+      : reasons[changed];
   }
 
   #reasonForNew({ stage, reads }: TaskKey): string {

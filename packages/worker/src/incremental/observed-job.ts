@@ -5,11 +5,11 @@
  * has put into them. If that hash cannot be computed, the hash covers the whole bundle, with the files and
  * environment variables that were read during loading. If those are unknown too, the stage cannot be cached.
  */
-import { readdirSync, readFileSync } from "node:fs";
-import { isBuiltin } from "node:module";
+import { readdirSync } from "node:fs";
 import { basename } from "node:path";
 import { bundleParts, type Compiled, type StageCode, StageCodes, type StageOfTask } from "@fanfold/dataflow";
 import { type AnyJob, type AnyPipeline, isSwitchedOff } from "@fanfold/job";
+import { codeOf, importsPackages } from "../bundle-text.js";
 import { observeWith, valueOfVariable, watchAccess } from "./access-watch.js";
 import { isWrapper, noteGlobals, type Patch, patches } from "./built-ins.js";
 import { Observations } from "./observations.js";
@@ -52,10 +52,7 @@ export class ObservedJob {
    * @throws what `load` throws
    */
   static async load(bundlePath: string, load: () => Promise<LoadedCode>): Promise<ObservedJob> {
-    const all = readFileSync(bundlePath, "utf8");
-    // The source map and attached files follow the code.
-    const end = all.lastIndexOf("\n//# sourceMappingURL=");
-    const text = end < 0 ? all : all.slice(0, end);
+    const text = codeOf(bundlePath);
     const seen = new Observations(importsPackages(text));
     noteGlobals();
     watchAccess(text, seen.hasPackages);
@@ -123,12 +120,6 @@ export class ObservedJob {
   #patchesNow(): readonly Patch[] {
     return patches((text) => this.#text.includes(text));
   }
-}
-
-/** Whether a bundle imports anything but Node's own modules. */
-function importsPackages(text: string): boolean {
-  const imports = text.matchAll(/^import (?:[^"]*? from )?"([^"]*)"|(?<![\w$.])import\((?:"([^"]*)"\))?/gm);
-  return text.includes("\n//# fanfoldPackages=") || [...imports].some(([, a, b]) => !isBuiltin(a ?? b ?? ""));
 }
 
 function engineNamesIn(text: string): ReadonlySet<string> {

@@ -68,6 +68,7 @@ export async function keyOf(job: ObservedJob, task: KeyedTask): Promise<TaskKey>
     // A sample task does not count as reading a particular file, because it gets different splits when the
     // number of splits changes.
     reads: split === undefined || stage.kind === "sample" ? "other" : reads,
+    hasSideInput: segments.length > 0,
     isNarrow: code.isNarrow,
     doubt:
       (stage.makesCalls && "async step") ??

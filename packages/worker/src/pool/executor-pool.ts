@@ -8,6 +8,7 @@ import type { DaemonToExecutor, ExecutorToDaemon, FetchNode } from "@fanfold/pro
 import { daemonCodec } from "@fanfold/protocol";
 import { type AttemptId, isSameAttempt, type TaskAssignment } from "@fanfold/scheduler";
 import { type Cancel, type Clock, createToken, type Link, type Route } from "@fanfold/transport";
+import { jobStartOf } from "../job-start.js";
 import type { PrintedBytes } from "../printed-lines.js";
 import { RepeatedSources } from "../repeated-sources.js";
 import type { ExecutorProcessHandlers, ExecutorProcessOptions } from "./executor-process.js";
@@ -32,6 +33,8 @@ const startTimeoutMs = 60_000;
  * attempts end within this time.
  */
 const patienceMs = 50;
+/** How many jobs keep their number. One that has lost it counts as new. */
+const numberedJobsMax = 1_000;
 
 export type RunOrder = Extract<DaemonToExecutor, { type: "run" }>;
 
@@ -99,7 +102,10 @@ export interface PoolHandlers {
 }
 
 /** Messages of an executor about its attempt. */
-export type AttemptMessage = Exclude<ExecutorToDaemon, { type: "ready" | "printed" | "jobReleased" }>;
+export type AttemptMessage = Exclude<
+  ExecutorToDaemon,
+  { type: "ready" | "printed" | "jobReleased" | "spent" }
+>;
 
 type Told = Extract<DaemonToExecutor, { readonly type: "sources" | "s3Access" | "leaseCalls" }>;
 
@@ -123,6 +129,10 @@ interface Slot {
   stderrTail: StderrTail;
   /** How many bytes the slot's executor has printed, as last reported. */
   printed: PrintedBytes | undefined;
+  /** Set once its process keeps something that later jobs must not see, such as an outside package. */
+  isSpent?: boolean;
+  /** The number of the latest job that had arrived when its process started, or that it has run. */
+  latestJob: number;
 }
 
 export class ExecutorPool {
@@ -136,6 +146,9 @@ export class ExecutorPool {
   /** Messages for attempts that are still queued. They are delivered when the attempt starts. */
   #untold: Told[] = [];
   readonly #preloads = new Map<string, Extract<DaemonToExecutor, { type: "preload" }>>();
+  /** Numbers the job starts in the order of their first attempts here. */
+  readonly #jobNumbers = new Map<string, number>();
+  #jobs = 0;
   #url = "";
   #tlsCa: string | undefined;
   #isClosed = false;
@@ -175,6 +188,7 @@ export class ExecutorPool {
         stopTimer: undefined,
         stderrTail: new StderrTail(),
         printed: undefined,
+        latestJob: 0,
       };
       this.#slots.push(slot);
       if (index < Math.max(slotsAhead, 1)) this.#spawn(slot);
@@ -198,6 +212,7 @@ export class ExecutorPool {
 
   /** Queues an attempt. If all executors have failed to start so far, starting them is tried once more. */
   run(order: RunOrder): void {
+    this.#numberOf(order);
     this.#queue.push(order);
     this.#dispatch();
     if (this.#isClosed) return;
@@ -309,6 +324,8 @@ export class ExecutorPool {
     };
     slot.stderrTail = new StderrTail();
     slot.printed = undefined;
+    slot.isSpent = false;
+    slot.latestJob = this.#jobs;
     slot.process = this.#dependencies.startExecutor(
       {
         handshake,
@@ -340,6 +357,10 @@ export class ExecutorPool {
           return;
         }
         if (message.type === "jobReleased") return this.releases.remove(link, message.jobId);
+        if (message.type === "spent") {
+          if (slot?.link === link) slot.isSpent = true;
+          return;
+        }
         const running = slot?.running;
         if (slot === undefined || running === undefined || !isSameAttempt(running.attempt, message.attempt))
           return;
@@ -415,21 +436,41 @@ export class ExecutorPool {
     }
   }
 
+  #numberOf({ assignment }: RunOrder): number {
+    const name = jobStartOf(assignment);
+    if (!this.#jobNumbers.has(name)) this.#jobNumbers.set(name, ++this.#jobs);
+    if (this.#jobNumbers.size > numberedJobsMax)
+      this.#jobNumbers.delete(this.#jobNumbers.keys().next().value!);
+    return this.#jobNumbers.get(name)!;
+  }
+
   #dispatch(): void {
     for (const slot of this.#slots) {
       if (slot.tlsCa === this.#tlsCa || slot.link === undefined || slot.running !== undefined) continue;
-      slot.link = undefined;
-      slot.process?.kill();
+      replace(slot);
     }
     for (const slot of this.#slots) {
       if (this.#queue.length === 0) return;
       if (slot.link === undefined || slot.running !== undefined) continue;
-      const order = this.#queue.shift();
-      if (order === undefined) return;
+      const order = this.#queue[0]!;
+      const job = this.#numberOf(order);
+      // Jobs that alternate replace a process once each. The resources of async steps must be disposed of first.
+      if (slot.isSpent && job > slot.latestJob && !this.releases.isHolder(slot.link)) {
+        replace(slot);
+        continue;
+      }
+      this.#queue.shift();
+      slot.latestJob = Math.max(slot.latestJob, job);
       slot.running = { attempt: order.assignment.attempt, isStopping: false };
       this.#begin(slot.link, slot.sources, order);
     }
   }
+}
+
+/** Kills an idle executor. Another starts when it has exited. */
+function replace(slot: Slot): void {
+  slot.link = undefined;
+  slot.process?.kill();
 }
 
 function freshFolder(dir: string): string {

@@ -24,6 +24,10 @@ export class JobReleases {
     this.#holders.set(jobId, (this.#holders.get(jobId) ?? new Set()).add(link));
   }
 
+  isHolder(link: ExecutorLink): boolean {
+    return [...this.#holders.values()].some((links) => links.has(link));
+  }
+
   /** Resolves when the executors have confirmed; `undefined` if there is nothing to wait for. */
   release(jobId: string): Promise<void> | undefined {
     const links = this.#holders.get(jobId);
