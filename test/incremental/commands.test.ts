@@ -82,7 +82,9 @@ it("refuses to append, and to replace the output of another job", async () => {
   expect(appended.stderr).toContain("--incremental cannot be used with --mode append");
   await fanfold(run, here);
   project.edit("job.ts", '"words"', '"other"');
-  expect((await fanfold([...run, "--incremental"], here)).stderr).toContain("OUTPUT_EXISTS");
+  expect((await fanfold([...run, "--incremental"], here)).stderr).toMatch(
+    /OUTPUT_EXISTS: .* last run of "other" did not write/,
+  );
 });
 
 it.skipIf(!canMount)("warns if the disk of the cache is full, and gives the whole output", async () => {

@@ -40,7 +40,11 @@ export async function listInputs(
       const destination = { ...outputOptionsOf(order), out: each, warn };
       const isOwn =
         cache !== undefined && mode === undefined && (await isOutputOf(cache.jobName, destination));
-      await checkDestination(each, { ...destination, force: force || isOwn });
+      await checkDestination(each, { ...destination, force: force || isOwn }).catch((error: unknown) => {
+        throw cache === undefined || force || isOwn || mode !== undefined
+          ? error
+          : notOwnOutput(error, each, cache.jobName);
+      });
     }
     const known = open && (await withStagedSources(order, open));
     const list = new SplitList();
@@ -76,6 +80,18 @@ export async function listInputs(
       ...(isOwn ? { view: viewOfError(error) } : {}),
     };
   }
+}
+
+/** The usual message suggests `--mode append`, which an incremental run refuses. */
+function notOwnOutput(error: unknown, out: string, jobName: string): unknown {
+  if (
+    !(error instanceof FanfoldError) ||
+    error.code !== "OUTPUT_EXISTS" ||
+    !error.message.includes("--mode append")
+  )
+    return error;
+  const message = `${out} already exists, and may hold rows that the last run of "${jobName}" did not write. --incremental replaces only a job's own output. Choose another, or replace it with --force (in a program, force: true).`;
+  return new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out } });
 }
 
 /** Errors that may be specific to this worker, which may lack a mount or a permission that others have. */

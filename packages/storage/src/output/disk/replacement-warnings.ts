@@ -45,7 +45,7 @@ class DroppedFolders {
   warnings(out: string): string[] {
     if (this.#count === 0) return [];
     return [
-      `--force replaces all of ${out}, so folders that this job does not write are deleted: ${listOf(this.#names, this.#count)}. To keep other partitions, use --mode replace-partitions`,
+      `This job replaces all of ${out}, so folders that it does not write are deleted: ${listOf(this.#names, this.#count)}. To keep other partitions, use --mode replace-partitions`,
     ];
   }
 }
