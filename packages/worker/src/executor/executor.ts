@@ -47,6 +47,7 @@ import { ExecutorCalls } from "./executor-calls.js";
 import { FetchSnapshot } from "./fetch-snapshot.js";
 import { KnownSegments } from "./known-segments.js";
 import { loadForJob, resolveParams } from "./load-job.js";
+import { afterTime, judged } from "./retry-advice.js";
 import { withShownRows } from "./shown-rows.js";
 import { type PartitionSizes, partitionSizesOf, skewMetrics, startWatch } from "./task-measures.js";
 import { uploadedOutputs } from "./uploaded-outputs.js";
@@ -114,37 +115,6 @@ export function strayError(
     details: isTransientError(thrown) ? {} : { retry: "once" },
     cause: thrown,
   });
-}
-
-/** Errors in the input itself. Reading it again gives the same error, unless the disk was at fault. */
-const badInput: ReadonlySet<string> = new Set([
-  "RECORD_MALFORMED",
-  "RECORD_TOO_LARGE",
-  "INPUT_ENCODING",
-  "INPUT_CORRUPT",
-]);
-
-/**
- * Limits an error that is likely to recur to one retry, unless the error already says how to retry. A full
- * disk is such an error only if the retry would use the same disk.
- */
-function judged(report: ErrorReport, isLocal = false): ErrorReport {
-  const isSameDisk = isLocal || report.details?.["use"] === "output";
-  const isPermanent = badInput.has(report.code) || (report.code === "DISK_FULL" && isSameDisk);
-  return isPermanent ? { ...report, details: { retry: "once", ...report.details } } : report;
-}
-
-/** An attempt that fails sooner than this is cheap to repeat. */
-const cheapAttemptMsMax = 5_000;
-
-/**
- * Allows all retries, instead of one, if user code failed soon after the attempt began. Such an attempt is
- * cheap to repeat, and what the code needs may become available.
- */
-function afterTime(report: ErrorReport, tookMs: number): ErrorReport {
-  const isCheap =
-    report.code === "USER_CODE_FAILED" && report.details?.["retry"] === "once" && tookMs < cheapAttemptMsMax;
-  return isCheap ? { ...report, details: { ...report.details, retry: "atOnce" } } : report;
 }
 
 export class Executor {
