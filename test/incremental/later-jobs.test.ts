@@ -1,4 +1,6 @@
 /** A job sees nothing that an earlier job has left in a long-lived executor. */
+import { once } from "node:events";
+import { createServer } from "node:net";
 import { LocalCluster, resumeJob, submitJob } from "fanfold";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { bytesOf, Project } from "./project.js";
@@ -74,6 +76,26 @@ it("keeps the process after jobs that leave nothing, and loads a job once for al
   }
   expect(rows.size).toBe(3);
   expect(new Set([...rows].map((row) => JSON.parse(row)[0])).size).toBe(1);
+});
+
+it("closes the connection that the top level of an earlier job has opened", async () => {
+  const closings: Promise<unknown>[] = [];
+  const server = createServer((socket) =>
+    closings.push(once(socket.resume(), "close").catch(() => undefined)),
+  );
+  await once(server.listen(0, "127.0.0.1").unref(), "listening");
+  const { port } = server.address() as { port: number };
+  const top = `import { connect } from "node:net";
+    const socket = connect(${port}, "127.0.0.1").on("error", () => undefined);`;
+  // This process loads the file too, to plan the job.
+  const project = projectOf(`${top} if (process.pid === ${process.pid}) socket.destroy();`, "process.pid");
+  await project.run({ incremental: false, force: true });
+  const [first, earlier] = [rowIn(project), [...closings]];
+  await project.run({ incremental: false, force: true });
+  expect(rowIn(project)).not.toBe(first);
+  expect(earlier).not.toHaveLength(0);
+  await Promise.all(earlier);
+  server.close();
 });
 
 it("does not blame a file for a side value that has changed", async () => {

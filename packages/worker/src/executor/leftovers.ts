@@ -11,12 +11,15 @@ export class Leftovers {
   /** Incremental jobs replace `process.env` by a proxy that observes reads. */
   readonly #environment = process.env;
   readonly #ownVariables = JSON.stringify(process.env);
+  readonly #ownConnections = connectionCount();
   #checked = "";
 
   /** Call it after each attempt. */
   areThere(jobStart: string): boolean {
     if (Object.keys(cache).some((file) => !this.#ownModules.has(file) && !file.includes("lz4-napi")))
       return true;
+    // Each load could open them again, until the server refuses or the port is taken.
+    if (connectionCount() > this.#ownConnections) return true;
     // The other checks are too slow for every attempt.
     const state = `${jobStart} ${Reflect.ownKeys(globalThis).length}`;
     if (state === this.#checked) return false;
@@ -25,4 +28,9 @@ export class Leftovers {
     if (JSON.stringify(this.#environment) !== this.#ownVariables) return true;
     return hasLastingLoads() || patches(() => false).length > 0;
   }
+}
+
+/** Counts the sockets, servers and child processes that keep this process alive. */
+function connectionCount(): number {
+  return process.getActiveResourcesInfo().filter((kind) => /^(?:TCP|UDP|Process)/.test(kind)).length;
 }
