@@ -79,9 +79,9 @@ export async function performInspection({ inspects }: InspectionOrder): Promise<
     // A value that was read from the clock while loading differs even if the code is the same.
     const isRepeatable = observed.seen.unrepeatable === undefined;
     return {
-      hashes: stages.map(({ hash, versions, doubt, isNarrow }) => ({
-        hash: doubt ? null : JSON.stringify([hash, versions]),
-        isExact: !doubt && isNarrow && isRepeatable,
+      hashes: stages.map(({ hash, versions, whyUncached, isNarrow }) => ({
+        hash: whyUncached ? null : JSON.stringify([hash, versions]),
+        isExact: !whyUncached && isNarrow && isRepeatable,
       })),
     };
   }

@@ -102,10 +102,11 @@ class Forecast {
         continue;
       }
       const key = await keyOf(this.#job.observed, task);
-      const found = isDecided && key.doubt === undefined ? await lookUp(this.#job.placeOf(task, key)) : {};
+      const found =
+        isDecided && key.whyUncached === undefined ? await lookUp(this.#job.placeOf(task, key)) : {};
       const reason = (): string => earlier.reasonFor(key, "fault" in found ? found.fault : undefined);
       const isOfInput = (): boolean => ["input changed", "key ranges changed"].includes(reason());
-      results.push(found.outcome ?? key.doubt ?? (!isDecided && isOfInput() ? undecided : reason()));
+      results.push(found.outcome ?? key.whyUncached ?? (!isDecided && isOfInput() ? undecided : reason()));
     }
     return results;
   }

@@ -76,27 +76,30 @@ export class IncrementalJob {
     const key = await keyOf(this.observed, task);
     const place = { ...this.placeOf(task, key), outputDir: task.outputDir };
     this.#started ??= this.#write(() => this.#cache.noteStart(this.#identity.jobId, task.inputs.partitions));
-    const [found] = await Promise.all([key.doubt === undefined ? lookUp(place) : undefined, this.#started]);
+    const [found] = await Promise.all([
+      key.whyUncached === undefined ? lookUp(place) : undefined,
+      this.#started,
+    ]);
     if (found?.outcome !== undefined) {
       await this.#note(key);
       return this.#reported(found.outcome, reusedMetric);
     }
-    const reason = key.doubt ?? (await this.earlier()).reasonFor(key, found?.fault);
+    const reason = key.whyUncached ?? (await this.earlier()).reasonFor(key, found?.fault);
     const read = new Set<string>();
     const outcome = await task.compute(this.#watchOf(task, read));
     // Wait for the end of the event loop's turn, when unhandled rejections are reported. Such a rejection
     // makes the result incomplete.
     await task.endOfTurn();
     task.signal.throwIfAborted();
-    const doubt = key.doubt ?? (await this.#doubtAfter(task, key));
-    await this.#note(key, doubt);
+    const whyUncached = key.whyUncached ?? (await this.#whyUncachedAfter(task, key));
+    await this.#note(key, whyUncached);
     // If records were skipped, the result also depends on the task's index and on the bundle, because each
     // skipped record is saved with its task's number and the line that threw.
     const ofSkips = (outcome.skipped?.count ?? 0) > 0 ? ["task.index", "bundle"] : [];
     const variables = [...this.observed.seen.variables].map((name) => `$${name}`);
-    if (doubt === undefined)
+    if (whyUncached === undefined)
       await this.#write(() => store(place, outcome, [...read, ...ofSkips, ...variables]), task.signal);
-    return this.#reported(outcome, ranMetric(doubt ?? reason));
+    return this.#reported(outcome, ranMetric(whyUncached ?? reason));
   }
 
   placeOf({ workDir, outputDir, onChunk, index, attempt }: IncrementalTask, { key }: TaskKey): EntryPlace {
@@ -128,15 +131,15 @@ export class IncrementalJob {
     };
   }
 
-  async #doubtAfter(task: KeyedTask, { split }: TaskKey): Promise<string | undefined> {
-    const doubt = this.observed.doubtAfter(this.observed.stage(task.inputs.stage));
-    if (doubt !== undefined) return doubt;
+  async #whyUncachedAfter(task: KeyedTask, { split }: TaskKey): Promise<string | undefined> {
+    const whyUncached = this.observed.whyUncachedAfter(this.observed.stage(task.inputs.stage));
+    if (whyUncached !== undefined) return whyUncached;
     const now = await stateOfSplit(this.observed, task);
     return now.hash === split ? undefined : "input changed while it was read";
   }
 
-  #note(key: TaskKey, doubt?: string): Promise<void> {
-    return this.#write(() => this.#cache.noteTask(this.#identity.jobId, key.key, noteOf(key, doubt)));
+  #note(key: TaskKey, whyUncached?: string): Promise<void> {
+    return this.#write(() => this.#cache.noteTask(this.#identity.jobId, key.key, noteOf(key, whyUncached)));
   }
 
   /**

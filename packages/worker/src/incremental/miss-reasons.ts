@@ -43,7 +43,7 @@ export interface TaskKey {
   readonly hasSideInput: boolean;
   readonly isNarrow: boolean;
   /** Why the task cannot be cached; `undefined` if it can. */
-  readonly doubt: string | undefined;
+  readonly whyUncached: string | undefined;
 }
 
 interface EarlierTask {
@@ -51,7 +51,7 @@ interface EarlierTask {
   readonly key: string;
   readonly pieces: number;
   readonly parts: readonly string[];
-  readonly doubt: string;
+  readonly whyUncached: string;
 }
 
 /**
@@ -62,11 +62,15 @@ function short(hash: string): string {
   return hash.slice(0, 8);
 }
 
-export function noteOf({ stage, slot, pieces, parts }: TaskKey, doubt = ""): string {
+export function noteOf({ stage, slot, pieces, parts }: TaskKey, whyUncached = ""): string {
   const hashes = partNames.map((name) => short(parts[name]));
-  return [short(stage), short(slot), pieces, hashes.join("-"), doubt.replaceAll(" ", "-") || "cached"].join(
-    ".",
-  );
+  return [
+    short(stage),
+    short(slot),
+    pieces,
+    hashes.join("-"),
+    whyUncached.replaceAll(" ", "-") || "cached",
+  ].join(".");
 }
 
 export class EarlierRuns {
@@ -83,12 +87,12 @@ export class EarlierRuns {
     this.#runs = runs;
     for (const run of runs) {
       for (const { key, note } of run.tasks) {
-        const [stage = "", slot, pieces, parts = "", doubt = ""] = note.split(".");
+        const [stage = "", slot, pieces, parts = "", whyUncached = ""] = note.split(".");
         const known = this.#tasks.get(`${stage}.${slot}`) ?? [];
         this.#stages.add(stage);
         this.#tasks.set(`${stage}.${slot}`, known);
         if ((known[0]?.run ?? run) === run)
-          known.push({ run, key, pieces: Number(pieces), parts: parts.split("-"), doubt });
+          known.push({ run, key, pieces: Number(pieces), parts: parts.split("-"), whyUncached });
       }
     }
   }
@@ -108,7 +112,7 @@ export class EarlierRuns {
     const earlier = this.#like(task);
     const same = earlier.find(({ key }) => key === task.key);
     if (same !== undefined)
-      return same.doubt === "cached" ? "not in the cache" : same.doubt.replaceAll("-", " ");
+      return same.whyUncached === "cached" ? "not in the cache" : same.whyUncached.replaceAll("-", " ");
     if (earlier.length === 0) return this.#reasonForNew(task);
     const changes = earlier.map(({ parts }) =>
       partNames.filter((name, index) => parts[index] !== short(task.parts[name])),

@@ -30,7 +30,7 @@ export interface HashedStage extends StageCode {
    * Why the hash may stay the same although the code behaves differently; `undefined` if the hash is
    * reliable.
    */
-  readonly doubt: string | undefined;
+  readonly whyUncached: string | undefined;
 }
 
 export class ObservedJob {
@@ -88,7 +88,7 @@ export class ObservedJob {
    * Returns why a task that has just run cannot be cached; `undefined` if it can. Even a task that made no
    * outside access may have used data that an earlier task or a late callback has left in a variable.
    */
-  doubtAfter({ versions, isNarrow, parts }: HashedStage): string | undefined {
+  whyUncachedAfter({ versions, isNarrow, parts }: HashedStage): string | undefined {
     const { access, firstAccess, hasLateReads } = this.seen;
     if (versions.length > 0) return undefined;
     if (access !== undefined || !isNarrow) return access ?? firstAccess;
@@ -106,15 +106,16 @@ export class ObservedJob {
     // A step's function may itself be a watched built-in, as in `map(Math.random)`. No user code is then on
     // the stack, so the access would go unnoticed.
     const direct = code.functions.some(isWrapper) ? "reads outside data" : undefined;
-    const doubtOf = (doubt: string | undefined): string | undefined =>
-      code.versions.length > 0 ? undefined : doubt;
-    if (narrow !== undefined) return { ...code, hash: narrow, isNarrow: true, doubt: doubtOf(direct) };
+    const unlessVersioned = (whyUncached: string | undefined): string | undefined =>
+      code.versions.length > 0 ? undefined : whyUncached;
+    if (narrow !== undefined)
+      return { ...code, hash: narrow, isNarrow: true, whyUncached: unlessVersioned(direct) };
     const reads = [...loaded].map((entry) => JSON.stringify(entry)).sort();
     // The reads of external packages cannot be tracked: a package is loaded once for all jobs, and native
     // code reads files unobserved.
     const unseen = hasPackages ? "uses an external package" : unrepeatable && `${unrepeatable} while loading`;
     const hash = digestOf(this.#text, this.#graph.hash(this.#patches) ?? "", ...reads);
-    return { ...code, hash, isNarrow: false, doubt: doubtOf(direct ?? unseen) };
+    return { ...code, hash, isNarrow: false, whyUncached: unlessVersioned(direct ?? unseen) };
   }
 
   #patchesNow(): readonly Patch[] {

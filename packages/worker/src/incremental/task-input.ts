@@ -10,7 +10,7 @@ import { digestOf } from "./value-graph.js";
 export interface InputState {
   readonly hash: string;
   /** Why the hash may stay the same although the input changes; `undefined` if the hash is reliable. */
-  readonly doubt?: string | undefined;
+  readonly whyUncached?: string | undefined;
 }
 
 /**
@@ -29,7 +29,7 @@ export async function stateOfFiles(split: Split): Promise<InputState> {
   if (waitMs > 0) states = await pause(waitMs + 2).then(() => split.ranges.map(stateOfRange));
   return {
     hash: digestOf(textOf(split), states.map(({ hash }) => hash).join(" ")),
-    doubt: states.find(({ doubt }) => doubt !== undefined)?.doubt,
+    whyUncached: states.find(({ whyUncached }) => whyUncached !== undefined)?.whyUncached,
   };
 }
 
@@ -47,7 +47,7 @@ function stateOfRange(range: InputRange): RangeState {
     return { hash: [size, mtimeMs, ctimeMs].join(), ...unsettled(ctimeMs) };
   } catch {
     // The file cannot be accessed. The task reports that error when it reads the file.
-    return { hash: "", doubt: "file changed" };
+    return { hash: "", whyUncached: "file changed" };
   }
 }
 
@@ -58,7 +58,7 @@ function stateOfRange(range: InputRange): RangeState {
 function stateInStore({ path, version, details, modifiedMs }: InputRange): RangeState {
   // A file without a version is safe only if it has `details` from a table's log, because such a table never
   // changes a file that it has listed.
-  if (!version && details === undefined) return { hash: "", doubt: "input has no version" };
+  if (!version && details === undefined) return { hash: "", whyUncached: "input has no version" };
   // A recent change on a web server may not show: servers give times in whole seconds, and many derive the
   // ETag from that time and the size.
   return { hash: "", ...(/^https?:/.test(path) && unsettled(modifiedMs)) };
@@ -66,7 +66,7 @@ function stateInStore({ path, version, details, modifiedMs }: InputRange): Range
 
 function unsettled(changedMs: number): Omit<RangeState, "hash"> {
   const [tick, ageMs] = [changedMs % 1_000 === 0 ? tickMs.coarse : tickMs.fine, Date.now() - changedMs];
-  return Math.abs(ageMs) < tick ? { doubt: "file is being written", unsettledMs: tick - ageMs } : {};
+  return Math.abs(ageMs) < tick ? { whyUncached: "file is being written", unsettledMs: tick - ageMs } : {};
 }
 
 /** Whether a split is part of the file that a query has written for this run. Its `details` are the hash of that file. */
@@ -90,9 +90,9 @@ export async function stateOfSource(
   try {
     const given: unknown = await version(decodeValue(split.data!), context);
     if (typeof given === "string") return { hash: digestOf(textOf(split), given) };
-    return { hash: "", doubt: "version of the source is not a text" };
+    return { hash: "", whyUncached: "version of the source is not a text" };
   } catch {
-    return { hash: "", doubt: "version of the source failed" };
+    return { hash: "", whyUncached: "version of the source failed" };
   }
 }
 
@@ -138,7 +138,7 @@ export async function stateOfShuffles(
       for (let at = start; at < end; at += chunkBytes) {
         const wanted = chunk.subarray(0, Math.min(chunkBytes, end - at));
         // The segment is unreadable. The task reports that when it runs, so that the segment is recomputed.
-        if (!readFully(path, at, wanted)) return { hash: "", doubt: "input changed" };
+        if (!readFully(path, at, wanted)) return { hash: "", whyUncached: "input changed" };
         hash.update(wanted);
         await onChunk();
       }

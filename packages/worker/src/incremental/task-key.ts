@@ -70,10 +70,12 @@ export async function keyOf(job: ObservedJob, task: KeyedTask): Promise<TaskKey>
     reads: split === undefined || stage.kind === "sample" ? "other" : reads,
     hasSideInput: segments.length > 0,
     isNarrow: code.isNarrow,
-    doubt:
+    whyUncached:
       (stage.makesCalls && "async step") ??
-      code.doubt ??
-      (source !== undefined && !isVersioned ? "source has no version" : (own.doubt ?? shuffled.doubt)),
+      code.whyUncached ??
+      (source !== undefined && !isVersioned
+        ? "source has no version"
+        : (own.whyUncached ?? shuffled.whyUncached)),
   };
 }
 
