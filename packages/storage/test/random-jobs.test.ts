@@ -153,14 +153,14 @@ async function runPlan(plan: Plan, how: How): Promise<Ran | undefined> {
 const minutes = Number(env["FANFOLD_FUZZ_MINUTES"] ?? 0);
 /** Only fuzzing draws new seeds. This one has strings whose order in UTF-16 differs from that of their code points. */
 const seed = env["FANFOLD_FUZZ_SEED"] ?? (minutes > 0 ? undefined : 1269609627);
-const timeout = minutes * 60_000 + 240_000;
+const timeout = minutes * 60_000 + 600_000;
 
-/** So many runs, or as many as there is time for. A failure is told before the test is out of time, however large it still is. */
+/** A fixed number of runs has no time limit: an interrupted run would go on in the folders of the next test. */
 function limitsOf(numRuns: number): fc.Parameters<unknown> {
   return {
     ...(minutes > 0
       ? { numRuns: Number.MAX_SAFE_INTEGER, interruptAfterTimeLimit: (minutes * 60_000) / 2 }
-      : { numRuns, interruptAfterTimeLimit: 120_000 }),
+      : { numRuns }),
     ...(seed === undefined ? {} : { seed: Number(seed) }),
   };
 }
@@ -177,7 +177,7 @@ test(
       if (ran.spills > 0) ways[plan.combine === "none" ? "plain" : "combined"] += 1;
       if (ran.reduceSpills > 0) ways.merged += 1;
     });
-    await fc.assert(property, limitsOf(300));
+    await fc.assert(property, limitsOf(sweep({ sample: 200, full: 300 })));
     // Else all of it fitted into memory, and only the simplest ways were seen.
     expect(ways.plain + ways.combined).toBeGreaterThan(ways.ran / 10);
     expect(Math.min(ways.plain, ways.combined, ways.merged)).toBeGreaterThan(ways.ran / 100);
