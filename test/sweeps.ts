@@ -9,6 +9,9 @@ export function sweep<T>(choices: { readonly sample: T; readonly full: T }): T {
   return choices[extent as keyof typeof choices];
 }
 
+/** For `skipIf`, on a long test that only a full run includes. */
+export const isSample: boolean = extent === "sample";
+
 /** The sample of a list of like cases is every `step`-th, from `first` on. */
 export function sampled<T>(cases: readonly T[], step = 2, first = 0): T[] {
   return sweep({ sample: cases.filter((_, index) => index % step === first), full: [...cases] });

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { isSample } from "../../test/sweeps.js";
 import type { KernelResult } from "../speed/kernels/measure-kernels.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -15,7 +16,7 @@ describe("the benchmark of kernels", () => {
   });
   afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-  it("does the same work with a kernel and without", () => {
+  it.skipIf(isSample)("does the same work with a kernel and without", () => {
     const names = ["countWords", "foldKeys", "placeByRange", "gatherLines"];
     const options = ["--dir", dir, "--size", "256K", "--repeats", "1", "--json"];
     const only = names.flatMap((name) => ["--only", name]);

@@ -12,6 +12,7 @@ import { keys, type S3Server, s3Problem, startS3 } from "../../packages/storage/
 import { sorted } from "../engines/engine-jobs.js";
 import { standIn } from "../engines/engine-runs.js";
 import { S3Runs } from "../engines/s3-runs.js";
+import { isSample } from "../sweeps.js";
 import { FanfoldProcess, fanfold, jobs, startCoordinator, tempFolder } from "./fanfold-process.js";
 
 const bucket = "jobs";
@@ -134,7 +135,7 @@ describe.skipIf(s3Problem !== undefined)("a job with its data on S3", () => {
     expect(await namesBelow("again/.fanfold-cache/tasks/long/entries/")).toHaveLength(4);
   });
 
-  it("replaces its own Delta table there, and reads only the new files of one", async () => {
+  it.skipIf(isSample)("replaces its own Delta table there, and reads only the new files of one", async () => {
     const dir = tempFolder();
     const table = 'delta({ fields: { text: "string" } })';
     const run = async (input: string, steps: string, ...args: readonly string[]): Promise<unknown> => {
@@ -301,13 +302,20 @@ describe.skipIf(s3Problem !== undefined)("a job with its data on S3", () => {
       });
     });
 
-    it("does so in a table that an update begins, and in a further folder on a disk", async () => {
-      await run("sparse-rows.ts", "begun", "--mode", "append");
-      expect(await tablesIn(await downloaded("begun/"))).toEqual({ flat: rows, hours: rows, feather: rows });
-      const further = join(tempFolder(), "copy");
-      await run("sparse-output.ts", "beside", "--folder", `copy=${further}`);
-      expect(await tablesIn(further)).toEqual({ copy: rows });
-    });
+    it.skipIf(isSample)(
+      "does so in a table that an update begins, and in a further folder on a disk",
+      async () => {
+        await run("sparse-rows.ts", "begun", "--mode", "append");
+        expect(await tablesIn(await downloaded("begun/"))).toEqual({
+          flat: rows,
+          hours: rows,
+          feather: rows,
+        });
+        const further = join(tempFolder(), "copy");
+        await run("sparse-output.ts", "beside", "--folder", `copy=${further}`);
+        expect(await tablesIn(further)).toEqual({ copy: rows });
+      },
+    );
   });
 
   it("keeps the cache of an async step there, and calls only for new rows", async () => {

@@ -103,9 +103,9 @@ describe.skipIf(!hasPostgres).each([
     ["before-commit", ["worker", "leader"]],
     ["after-commit", ["worker", "leader", "server"]],
   ] as const;
-  // Each server gets the moment at which rows are prepared, where the two differ most, and half of the others.
+  // Each server gets the moment at which rows are prepared, where the two differ most, and a third of the others.
   const sample = kills.filter(
-    ([moment], index) => moment === "after-prepare" || index % 2 === Number(settings === defaultSettings),
+    ([moment], index) => moment === "after-prepare" || index % 3 === Number(settings === defaultSettings),
   );
 
   it.each(sweep({ sample, full: [...kills] }))(

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { sweep } from "../sweeps.js";
+import { isSample } from "../sweeps.js";
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
 const tools: string = fileURLToPath(new URL("../node_modules/.bin/", import.meta.url));
@@ -44,9 +44,6 @@ beforeAll(() => {
 
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-/** Each further way to install takes half a minute. */
-const isSample = sweep({ sample: true, full: false });
-
 describe("the installed package", () => {
   it("starts a project whose job runs, whose types and test pass, and which runs the program of the README", () => {
     const home = join(dir, "home");
@@ -77,7 +74,7 @@ describe("the installed package", () => {
     expect(type("npm install && npm test", join(dir, "linked"))).toMatch(/^# pass 2$/m);
   });
 
-  it("starts projects from the other templates, whose types and tests pass", () => {
+  it.skipIf(isSample)("starts projects from the other templates, whose types and tests pass", () => {
     const home = join(dir, "home");
     for (const template of ["tables", "api-calls"])
       type(`${fanfold} init ${template} --template ${template}`, home);

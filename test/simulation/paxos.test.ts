@@ -6,9 +6,9 @@ import { sweep } from "../sweeps.js";
 /** `PAXOS_SEED=123` replays one seed; `PAXOS_SEEDS=100000` runs more of them. */
 const first = Number(process.env["PAXOS_SEED"] ?? 1);
 const count = Number(
-  process.env["PAXOS_SEEDS"] ?? (process.env["PAXOS_SEED"] ? 1 : sweep({ sample: 250, full: 1000 })),
+  process.env["PAXOS_SEEDS"] ?? (process.env["PAXOS_SEED"] ? 1 : sweep({ sample: 100, full: 1000 })),
 );
-const batch = 250;
+const batch = 100;
 
 describe("clusters of 3 and 5 on virtual time, under every mixture of faults", () => {
   for (let from = first; from < first + count; from += batch) {

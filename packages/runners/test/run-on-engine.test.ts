@@ -13,6 +13,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runJob, type SubmitOptions } from "fanfold";
 import { afterAll, describe, expect, it, vi } from "vitest";
+import { isSample } from "../../../test/sweeps.js";
 import { type Engine, hadoop, runOnEngine } from "../src/index.js";
 import { installStandInHadoop } from "./install-stand-in-hadoop.js";
 import { standInEngine } from "./stand-in-engine.js";
@@ -97,7 +98,9 @@ const engines: Readonly<Record<string, () => Engine>> = {
   Hadoop: () => hadoop({ args: ["-D", "stand-in.loses=m1"], env: hadoopHome }),
 };
 
-describe.each(Object.entries(engines))("a job on %s", (_, engine) => {
+describe.each(Object.entries(engines))("a job on %s", (name, engine) => {
+  const isLeftOut = isSample && name === "Hadoop";
+
   it("gives the same files as on Fanfold's workers, whatever the engine loses or mixes up", async () => {
     const inputs = inputOf("texts", {
       "a.txt": "to be or not\nto be\n",
@@ -171,7 +174,7 @@ describe.each(Object.entries(engines))("a job on %s", (_, engine) => {
     });
   });
 
-  it("sorts by ranges that are cut from a sample", async () => {
+  it.skipIf(isLeftOut)("sorts by ranges that are cut from a sample", async () => {
     const job = jobFile(
       "sorted",
       `import { defineJob, identity, rangePartitioner, textLines } from "fanfold";
@@ -194,7 +197,7 @@ describe.each(Object.entries(engines))("a job on %s", (_, engine) => {
     expect(all).toEqual(numbers.toSorted((a, b) => a - b));
   });
 
-  it("runs pipelines: joins, side values, several outputs", async () => {
+  it.skipIf(isLeftOut)("runs pipelines: joins, side values, several outputs", async () => {
     const job = jobFile(
       "orders",
       `import { csv, definePipeline, jsonLines, sum, tsv } from "fanfold";
@@ -227,10 +230,12 @@ describe.each(Object.entries(engines))("a job on %s", (_, engine) => {
     expect(Object.values(files).join("")).toContain('{"country":"FR","share":0.2}');
   });
 
-  it("reads sources of the user's own, and writes named outputs to folders and sinks", async () => {
-    const job = jobFile(
-      "numbers",
-      `import { renameSync, rmSync, writeFileSync } from "node:fs";
+  it.skipIf(isLeftOut)(
+    "reads sources of the user's own, and writes named outputs to folders and sinks",
+    async () => {
+      const job = jobFile(
+        "numbers",
+        `import { renameSync, rmSync, writeFileSync } from "node:fs";
        import { defineJob, defineSource, sum, tsv } from "fanfold";
        const stored = ({ params, jobId }) => params.sink + "." + jobId;
        export default defineJob({
@@ -257,19 +262,20 @@ describe.each(Object.entries(engines))("a job on %s", (_, engine) => {
            },
          },
        });`,
-    );
-    const [folder, sink] = [join(dir, `even-${runs}`), join(dir, `large-${runs}`)];
-    const options = { reducers: 2, params: { half: "5", sink }, folders: { even: folder }, force: true };
-    const { files } = await bothOf(job, options, engine());
-    expect(Object.values(files).join("").split("\n").filter(Boolean).sort()).toEqual([
-      "0\t18",
-      "1\t12",
-      "2\t15",
-    ]);
-    expect(readFileSync(sink, "utf8")).toBe("7 8 9");
-    expect(Object.keys(contentOf(folder))).toHaveLength(2);
-    expect(readdirSync(dir).filter((name) => name.startsWith("large-") && name.includes("."))).toEqual([]);
-  });
+      );
+      const [folder, sink] = [join(dir, `even-${runs}`), join(dir, `large-${runs}`)];
+      const options = { reducers: 2, params: { half: "5", sink }, folders: { even: folder }, force: true };
+      const { files } = await bothOf(job, options, engine());
+      expect(Object.values(files).join("").split("\n").filter(Boolean).sort()).toEqual([
+        "0\t18",
+        "1\t12",
+        "2\t15",
+      ]);
+      expect(readFileSync(sink, "utf8")).toBe("7 8 9");
+      expect(Object.keys(contentOf(folder))).toHaveLength(2);
+      expect(readdirSync(dir).filter((name) => name.startsWith("large-") && name.includes("."))).toEqual([]);
+    },
+  );
 });
 
 describe("a slow engine", () => {

@@ -15,7 +15,7 @@ import { sweep } from "../../../test/sweeps.js";
 import { noFaults, Simulation, type SimulationOptions } from "../src/index.js";
 
 /** Longer runs are `fanfold sim`. */
-const seeds = 20;
+const seeds = sweep({ sample: 12, full: 20 });
 const pipelineSeeds = sweep({ sample: 1, full: 3 });
 
 let dir: string;

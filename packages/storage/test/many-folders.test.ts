@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { csv, inFolders } from "@fanfold/job";
 import { build } from "esbuild";
 import { describe, expect, test, vi } from "vitest";
-import { sampled } from "../../../test/sweeps.js";
+import { isSample, sampled } from "../../../test/sweeps.js";
 import { DiskSort } from "../src/disk-sort.js";
 import { FileList } from "../src/formats/folders/file-list.js";
 import {
@@ -193,7 +193,7 @@ test("20,000 files in 1,000 folders are published on disk with a heap of 64 MiB"
   expect(files).toMatchObject([{ name: "id=*/*.csv", count: 20_000 }]);
 });
 
-test("60,000 objects replace as many others with a heap of 64 MiB", async () => {
+test.skipIf(isSample)("60,000 objects replace as many others with a heap of 64 MiB", async () => {
   expect(await runInSmallHeap("many-objects-main.ts", "60000")).toMatchObject({
     files: [{ name: "id=*/*.csv", count: 60_000 }],
     first: 30_000,
