@@ -1,4 +1,4 @@
-/** What an incremental run reuses, and the reasons that it gives for the rest. */
+/** Tests which tasks an incremental run reuses, and the reasons that it reports for the others. */
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

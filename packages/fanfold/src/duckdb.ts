@@ -1,4 +1,4 @@
-/** What `import … from "fanfold/duckdb"` has: a SQL query as an input. */
+/** The entry point of `fanfold/duckdb`, which makes a SQL query an input. */
 import {
   type ColumnDeclaration,
   type ColumnRecord,

@@ -32,7 +32,7 @@ export interface MapperParts {
   /** Set for a job that skips bad records. */
   readonly trial: Trial | undefined;
   readonly skips: Skips | undefined;
-  /** The collector that is told the number of each record's text, if the reader numbers texts. */
+  /** If the reader assigns ids to texts, this collector receives the id of each record. */
   readonly collector: Collector | undefined;
 }
 

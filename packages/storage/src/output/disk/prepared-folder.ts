@@ -131,7 +131,7 @@ export class PreparedFolder {
     return winner;
   }
 
-  /** Removes everything but the listed files, whoever put it there. Returns whether anything was removed. */
+  /** Removes all entries except the listed files, even those of other workers. Returns whether anything was removed. */
   async #removeStrays(listed: Iterable<string>): Promise<boolean> {
     const comparison = {
       folder: this.#folder,
