@@ -64,6 +64,15 @@ const programs: readonly Program[] = [
   { name: "main", entry: "packages/cli/dist/main.js", dir: "packages/cli/dist/bundle", starter: "main.cjs" },
 ];
 
+interface Recording {
+  readonly dir: string;
+  readonly recorder: string;
+  /** A flag of Node for the executors. */
+  readonly flag?: string;
+  /** Options of `fanfold run`. */
+  readonly options?: readonly string[];
+}
+
 /** The jobs that are recorded, of `bench/speed/jobs`, each with the content of a small input. */
 const recordedJobs: Readonly<Record<string, string>> = {
   words: "one two two\n".repeat(2_000),
@@ -186,7 +195,11 @@ function recordCode(): void {
       writeFileSync(inputOf(name), content);
       record(name, inputOf(name), { dir, recorder });
     }
-    record("table-query", join(dir, "table-write", "sales"), { dir, recorder });
+    const sales = join(dir, "table-write", "sales");
+    record("table-query", sales, { dir, recorder });
+    // The first run fills the cache, and the second reads it.
+    const options = ["--incremental", "--cache-dir", join(dir, "cache")];
+    for (let run = 0; run < 2; run += 1) record("table-query", sales, { dir, recorder, options });
     // One job is enough for the executors of a daemon: most of their code is for starting.
     record("words", inputOf("words"), { dir, recorder, flag: "--no-flush-bytecode" });
   } finally {
@@ -198,12 +211,11 @@ function recordCode(): void {
 function record(
   name: string,
   input: string,
-  place: { readonly dir: string; readonly recorder: string; readonly flag?: string },
+  { dir, recorder, flag, options = ["--force"] }: Recording,
 ): void {
-  const { dir, recorder, flag } = place;
   const command = join(root, "packages/cli/bin/fanfold.js");
   const job = join(root, `bench/speed/jobs/${name}.ts`);
-  const args = [command, "run", job, input, "--out", join(dir, name), "--workers", "1", "--force"];
+  const args = [command, "run", job, input, "--out", join(dir, name), "--workers", "1", ...options];
   const env = {
     ...process.env,
     NODE_OPTIONS: `--require ${JSON.stringify(recorder)}`,

@@ -13,13 +13,14 @@ const writeEveryMs = 5;
 
 const { setFlagsFromString } = v8;
 
+const startedWithoutFlushing = process.execArgv.includes("--no-flush-bytecode");
+
 /**
- * V8 drops bytecode that has not run for five collections, which would lose the code of the jobs recorded earlier. The flag must have its
- * default while the code is written, and that default differs between versions of Node.
+ * V8 drops bytecode that has not run for a few collections. That would lose the code of the jobs recorded earlier, and
+ * the program's outermost function, without which V8 parses the whole file again.
  */
 function keepUnusedCode(isKept: boolean): void {
-  if (process.versions.node.startsWith("20."))
-    setFlagsFromString(`--bytecode-old-age=${isKept ? 10_000 : 5}`);
+  if (!startedWithoutFlushing) setFlagsFromString(isKept ? "--no-flush-bytecode" : "--flush-bytecode");
 }
 
 // V8 takes code only with the flags that it was made by, and a program is loaded before it can set its own.
@@ -39,9 +40,11 @@ Object.assign(globalThis, {
   fanfoldRecordCode(script: Script, codeFile: string): void {
     const write = (): void => {
       const own = `${codeFile}.${process.pid}`;
+      // The code is marked with the current flags, which must be those that the program starts with.
       keepUnusedCode(false);
-      writeFileSync(own, script.createCachedData());
+      const code = script.createCachedData();
       keepUnusedCode(true);
+      writeFileSync(own, code);
       renameSync(own, codeFile);
     };
     keepUnusedCode(true);

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -42,6 +42,12 @@ describe("a built program", () => {
       console.log(new (require("node:vm").Script)(source, options).cachedDataRejected);`;
     const args = [...flags, "--eval", load, program, join(programs, file)];
     expect(spawnSync(process.execPath, args, { encoding: "utf8" }).stdout).toBe("false\n");
+  });
+
+  it("keeps the code of all recorded jobs, which is more than that of the one job recorded for a daemon", () => {
+    const bytesOf = (ending: string): number =>
+      statSync(join(executor, readdirSync(executor).find((name) => name.endsWith(ending))!)).size;
+    expect(bytesOf(`${process.arch}.code`)).toBeGreaterThan(bytesOf(".no-flush.code"));
   });
 
   it("runs without the code, and with code that is none", () => {
