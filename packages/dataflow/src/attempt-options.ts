@@ -54,6 +54,8 @@ export interface AttemptLimits {
   readonly memoryBytesMin?: number | undefined;
   /** The number of records that are sampled to decide whether keys repeat often enough to group them. */
   readonly trialRecords?: number | undefined;
+  /** The table size above which a hash join divides its partition. */
+  readonly joinPartBytes?: number | undefined;
 }
 
 /** Returns the memory that an attempt's buffers may use. */

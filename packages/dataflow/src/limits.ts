@@ -79,3 +79,9 @@ export const progressIntervalMs: number = 100;
 
 /** Keys kept in a sample per requested record, because a map may emit many keys for one record. */
 export const sampleKeysPerRecord: number = 4;
+
+/**
+ * A hash join whose smaller side is larger than this divides its partition into parts of about this size. It
+ * leaves room for uneven parts in a quarter of the default memory.
+ */
+export const joinPartBytes: number = 48 * 2 ** 20;

@@ -24,6 +24,7 @@ const optional = [
   "top-n",
   "broadcast-join",
   "filter-join",
+  "hash-join",
   "split-partitions",
   "prune-fields",
 ];

@@ -69,6 +69,8 @@ export interface StepExchange {
   readonly side?: number;
   /** Set if the exchange carries only the key hashes of one side of a join, which filter the other side. */
   readonly isKeys?: true;
+  /** Set if the rows are partitioned but not sorted, because a hash join reads them. */
+  readonly isUnsorted?: true;
   /** Set if the exchange stores the rows in their order, for later stages with `isStored`. */
   readonly isStored?: true;
 }
@@ -79,6 +81,8 @@ export interface StageSteps {
   readonly head: number;
   /** Set if the rows of `head` were stored by an earlier stage, and are read from there. */
   readonly isStored?: true;
+  /** Set if `head` is a join that reads unsorted shuffles, and matches their rows by a hash table. */
+  readonly isHashed?: true;
   readonly exchanges: readonly StepExchange[];
   /** The names of the pipeline outputs that the stage writes. */
   readonly outputs: readonly string[];

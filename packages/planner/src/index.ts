@@ -14,7 +14,7 @@ export { nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeli
 export { planOf } from "./plan-of.js";
 export { knownRules } from "./rules/known-rules.js";
 export type { Rule } from "./rules/rule.js";
-export { sameStages, stagesWithOtherFields } from "./same-stages.js";
+export { sameStages, stagesWithOtherShuffles } from "./same-stages.js";
 export type { Schema } from "./schema.js";
 export { foldedChain, type StageWork, workOf } from "./stage-work.js";
 export type { PlanHints } from "./step-graph.js";

@@ -22,15 +22,17 @@ export function sameStages(before: PlannedSteps, after: PlannedSteps): ReadonlyS
 }
 
 /**
- * Returns the stages that now shuffle different fields for a join, because a changed function uses different
- * ones. Their steps are the same, but their stored results no longer fit the later stages.
+ * Returns the stages that now shuffle their rows for a join in another form, because a changed function uses
+ * other fields or may depend on the order. Their steps are the same, but their stored results no longer fit
+ * the later stages.
  */
-export function stagesWithOtherFields(before: Plan, after: Plan): readonly number[] {
+export function stagesWithOtherShuffles(before: Plan, after: Plan): readonly number[] {
   const textOf = ({ steps }: Stage): string =>
     plainText(
-      steps?.exchanges.map(
-        ({ by, side = 0 }) => steps.joins?.find(({ step }) => step === by)?.fields[side],
-      ) ?? [],
+      steps?.exchanges.map(({ by, side = 0, isUnsorted }) => [
+        steps.joins?.find(({ step }) => step === by)?.fields[side],
+        isUnsorted,
+      ]) ?? [],
     );
   return after.stages.flatMap((stage) => {
     const earlier = before.stages[stage.id];
@@ -41,6 +43,7 @@ export function stagesWithOtherFields(before: Plan, after: Plan): readonly numbe
 /**
  * Returns a text by which two versions of a stage are compared. It omits `round`, `within`, `reads`, `where`,
  * `compares`, `lends` and `repeats`, which do not change what a stage writes and which plans of 0.2.0 lack.
+ * The form of a join's shuffles is left to `stagesWithOtherShuffles`.
  */
 function stageText(
   { steps, round: _round, within: _within, ...rest }: Stage,
@@ -53,7 +56,7 @@ function stageText(
     rest,
     hashes[steps.head],
     steps.isStored,
-    steps.exchanges.map((exchange) => ({
+    steps.exchanges.map(({ isUnsorted: _isUnsorted, ...exchange }) => ({
       ...exchange,
       of: hashes[exchange.of],
       by: hashes[exchange.by ?? -1],

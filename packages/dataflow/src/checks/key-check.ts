@@ -1,7 +1,7 @@
 /** Observes the types of a step's keys: `1`, `1n` and `"1"` neither match nor sort together. */
 import { type KeyType, keyTypeOf, type Observation } from "@fanfold/job";
+import { decodeKeyAt } from "../codec/key-decoder.js";
 import { tagBigint, tagTuple } from "../codec/key-tags.js";
-import type { GroupStream } from "../group/group-stream.js";
 import type { Observer } from "./observer.js";
 
 type Use = Extract<Observation, { type: "keys" }>["use"];
@@ -24,6 +24,8 @@ export class KeyCheck {
   readonly #last: string[] = [];
   /** The type tag of the last key on each side of a join. */
   readonly #lastTags = [-1, -1];
+  /** The number of tuples and bigints on each side that followed a key with the same tag. */
+  readonly #repeatedTags = [0, 0];
   #hasNullMatches = false;
 
   constructor(observer: Observer, step: string, use: Use) {
@@ -66,15 +68,16 @@ export class KeyCheck {
     });
   }
 
-  /** Records the type of the current key of one side of a join, mostly without decoding the key. */
-  seeEncoded(groups: GroupStream, side: number): void {
-    const tag = groups.keyBytes[0]!;
+  /** Records the type of an encoded key of one side of a join, mostly without decoding the key. */
+  seeEncoded(bytes: Buffer, start: number, end: number, side: number): void {
+    const tag = bytes[start]!;
     if (tag === this.#lastTags[side]) {
       if (tag !== tagTuple && tag !== tagBigint) return;
-      if (groups.group > decodedFirst && groups.group % decodedInterval !== 0) return;
+      const count = ++this.#repeatedTags[side]!;
+      if (count > decodedFirst && count % decodedInterval !== 0) return;
     }
     this.#lastTags[side] = tag;
-    this.see(groups.keyOfGroup());
+    this.see(decodeKeyAt(bytes, start, end));
   }
 
   /** Records whether a key that both sides of a join have contains `null`. */

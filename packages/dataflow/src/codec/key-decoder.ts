@@ -86,9 +86,14 @@ function readTuple(bytes: Buffer, end: number, depth: number): Key {
 
 function readNumber(bytes: Buffer, end: number): number {
   if (position + 8 > end) throw corrupt(position);
-  const high = wordAt(bytes, position);
-  const low = wordAt(bytes, position + 4);
   position += 8;
+  return numberAt(bytes, position - 8);
+}
+
+/** Decodes the eight bytes that follow the tag of a number. */
+export function numberAt(bytes: Buffer, at: number): number {
+  const high = wordAt(bytes, at);
+  const low = wordAt(bytes, at + 4);
   const isNegative = high >= 0;
   wordView[1] = isNegative ? ~high : high ^ 0x80000000;
   wordView[0] = isNegative ? ~low : low;

@@ -3,7 +3,8 @@
  * file.
  *
  * Pairs are encoded at once and buffered as bytes, unless a strategy holds them more cheaply. What does not fit is
- * written as sorted runs. At the end the runs are merged, partition by partition, and combined again.
+ * written as sorted runs. At the end the runs are merged, partition by partition, and combined again. For
+ * a hash join, records are only partitioned, and the runs are concatenated.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -59,12 +60,13 @@ export class Collector {
     const chooser = new PartitionChooser(shuffle, partitions, options.boundaries);
     const bytesMax = Math.min(Math.floor(options.memoryBytes / (fold === undefined ? 2 : 4)), bufferBytesMax);
     this.#kernel = takeKernel();
-    const own = { partitions, recordsMax, bytesMax, chooser, memory: this.#kernel ?? new PlainMemory() };
+    const memory = this.#kernel ?? new PlainMemory();
+    const own = { partitions, recordsMax, bytesMax, chooser, memory, isUnsorted: shuffle.isUnsorted };
     // Allocate the buffer now if a combiner's table may be emptied into it. Allocating it later could move
     // the memory while the table's entries are being copied.
     const buffer = combine !== undefined || shuffle.isUngrouped === true ? new RecordBuffer(own) : undefined;
     if (this.#kernel !== undefined) this.#gatherer = new BlockGatherer(this.#kernel);
-    const runs = new SpilledRuns({ ...options, gatherer: this.#gatherer });
+    const runs = new SpilledRuns({ ...options, isUnsorted: shuffle.isUnsorted, gatherer: this.#gatherer });
     this.#single = new SinglePairs(own, combine, runs, buffer);
     const handOver = (key: unknown, value: unknown): void => {
       this.#strategy?.release();

@@ -13,6 +13,8 @@ export interface SpilledRunsOptions {
   readonly partitions: number;
   readonly memoryBytes: number;
   readonly workDir: string;
+  /** Set if the runs are not sorted, so that they are concatenated instead of merged. */
+  readonly isUnsorted?: boolean | undefined;
   /** Set if kernels are available. */
   readonly gatherer: BlockGatherer | undefined;
 }
@@ -66,13 +68,13 @@ export class SpilledRuns {
     kernel: Kernel | undefined,
     pace: Pick<Pace, "restWhenDue">,
   ): Promise<void> {
-    const { partitions, gatherer, workDir } = this.#options;
+    const { gatherer, workDir } = this.#options;
     const memoryBytes = Math.floor(this.#options.memoryBytes / 4);
-    for (let partition = 0; partition < partitions; partition++) {
+    for (const { partition, slices } of this.#merges()) {
       const mark = kernel?.mark;
       const grown = gatherer?.grown;
       const options = { partition, memoryBytes, workDir, runName: "spills", combine, pace, kernel };
-      const merge = await PartitionMerge.open(this.#slices(partition), options);
+      const merge = await PartitionMerge.open(slices, options);
       try {
         const steps = new StreamWriter({ stream: merge.stream, partition, writer, combine });
         while (!steps.writeSome()) await pace.restWhenDue();
@@ -84,6 +86,15 @@ export class SpilledRuns {
         // Free the merge's kernel memory, unless the block gatherer has allocated more after it meanwhile.
         if (mark !== undefined && grown === gatherer?.grown) kernel?.rewind(mark);
       }
+    }
+  }
+
+  /** Yields the inputs of each merge, in order. A merge of a single run copies it. */
+  *#merges(): Generator<{ readonly partition: number; readonly slices: readonly SegmentSlice[] }> {
+    for (let partition = 0; partition < this.#options.partitions; partition++) {
+      const slices = this.#slices(partition);
+      if (this.#options.isUnsorted) yield* slices.map((slice) => ({ partition, slices: [slice] }));
+      else yield { partition, slices };
     }
   }
 

@@ -1,12 +1,15 @@
 /**
- * Finds the key that makes a partition too large, so that it can be reported. A segment is sorted, so one
- * pass over the partition counts equal keys exactly, without a sketch or extra memory. If the partitions are
- * even, nothing is read.
+ * Finds the key that makes a partition too large, so that it can be reported. One pass over the partition
+ * counts its records by hash. A second one counts the keys of the most frequent hash exactly. If the
+ * partitions are even, nothing is read.
  */
 import { decodeKey } from "../codec/codec.js";
 import { keyOfDescending } from "../codec/descending-key.js";
+import type { SegmentSlice } from "../segment/block-reader.js";
+import type { RecordView } from "../segment/record-view.js";
 import { readSegmentIndex } from "../segment/segment-index.js";
 import { SegmentReader } from "../segment/segment-reader.js";
+import { bytesHash } from "./key-hash.js";
 
 export interface HeavyKey {
   readonly partition: number;
@@ -28,6 +31,7 @@ const suspiciousRecordsMin = 2_000;
 const bytesReadMax: number = 32 * 1024 * 1024;
 /** A key is reported as the cause of a large partition only if it has at least this share of its records. */
 const shareMin = 0.1;
+const hashes = 1024;
 const keyCharsMax = 60;
 const windowBytes: number = 256 * 1024;
 
@@ -46,30 +50,37 @@ export function heavyKeyOf(path: string): HeavyKey | undefined {
   return heaviest({ path, start: offset, end: offset + bytes, order: 0 }, largest);
 }
 
-function heaviest(
-  slice: ConstructorParameters<typeof SegmentReader>[0],
-  partition: number,
-): HeavyKey | undefined {
+function heaviest(slice: SegmentSlice, partition: number): HeavyKey | undefined {
+  const hashOf = ({ bytes, keyStart, keyEnd }: RecordView): number =>
+    bytesHash(bytes, keyStart, keyEnd) % hashes;
+  const byHash = new Int32Array(hashes);
+  const total = eachRecord(slice, partition, (record) => byHash[hashOf(record)]!++);
+  const least = Math.max(2, shareMin * total);
+  const most = Math.max(...byHash);
+  if (most < least) return undefined;
+  const byKey = new Map<string, number>();
+  let [best, records] = ["", 0];
+  eachRecord(slice, partition, (record) => {
+    if (byHash[hashOf(record)] !== most) return;
+    const key = record.bytes.toString("latin1", record.keyStart, record.keyEnd);
+    const count = (byKey.get(key) ?? 0) + 1;
+    byKey.set(key, count);
+    if (count > records) [best, records] = [key, count];
+  });
+  if (records < least) return undefined;
+  return { partition, key: keyText(Buffer.from(best, "latin1")), records, partitionRecords: total };
+}
+
+/** Passes the records in the first `bytesReadMax` bytes to `take`, and returns their number. */
+function eachRecord(slice: SegmentSlice, partition: number, take: (record: RecordView) => void): number {
   const reader = new SegmentReader(slice, { partition, windowBytes, keepsFileOpen: true });
-  const { view } = reader;
-  let [current, count, total] = [Buffer.alloc(0), 0, 0];
-  let [best, bestCount] = [current, 0];
+  let count = 0;
   try {
-    while (reader.bytesRead < bytesReadMax && reader.next()) {
-      total += 1;
-      const isSame =
-        count > 0 &&
-        view.keyEnd - view.keyStart === current.length &&
-        view.bytes.compare(current, 0, current.length, view.keyStart, view.keyEnd) === 0;
-      if (isSame) count += 1;
-      else [current, count] = [Buffer.from(view.bytes.subarray(view.keyStart, view.keyEnd)), 1];
-      if (count > bestCount) [best, bestCount] = [current, count];
-    }
+    for (; reader.bytesRead < bytesReadMax && reader.next(); count++) take(reader.view);
+    return count;
   } finally {
     reader.close();
   }
-  if (bestCount < shareMin * total || bestCount < 2) return undefined;
-  return { partition, key: keyText(best), records: bestCount, partitionRecords: total };
 }
 
 function keyText(bytes: Buffer): string {

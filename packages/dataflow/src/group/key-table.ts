@@ -5,7 +5,7 @@
  * without encoding it. In a large table, each look-up is a cache miss or two. So keys can be *staged*, and `intern` lets their misses overlap.
  */
 import { copyBytes } from "../codec/compare-bytes.js";
-import { decodeKeyAt } from "../codec/key-decoder.js";
+import { numberAt } from "../codec/key-decoder.js";
 import { KeyEncoder } from "../codec/key-encoder.js";
 import { tagNumber } from "../codec/key-tags.js";
 import { grown, IntegerSlots, Slots, slotOf } from "./hash-slots.js";
@@ -83,7 +83,7 @@ export class KeyTable {
 
   /** Like `stage`, for a key that is already encoded. */
   stageEncoded(place: number, bytes: Buffer, start: number, end: number): void {
-    const key = bytes[start] === tagNumber ? (decodeKeyAt(bytes, start, end) as number) : Number.NaN;
+    const key = bytes[start] === tagNumber ? numberAt(bytes, start + 1) : Number.NaN;
     if ((key | 0) === key) this.stageInteger(place, key | 0);
     else {
       const at = this.reserve(end - start);
@@ -138,6 +138,22 @@ export class KeyTable {
       numbers[staged[at]!] = number;
     }
     this.#stagedCount = this.stagedBytes = 0;
+  }
+
+  /** Like `intern`, but adds nothing: a key that is not in the table gets -1. */
+  lookUp(numbers: Int32Array): void {
+    const [staged, stagedIntegers, integers] = [this.#staged, this.#stagedIntegers, this.#integers];
+    const integersEnd = 2 * this.#integerCount;
+    this.#hashStaged();
+    if (this.size >= prefetchedKeysMin) {
+      this.#prefetch();
+      this.touched ^= integers.prefetch(stagedIntegers, integersEnd);
+    }
+    for (let at = 0; at < integersEnd; at += 2)
+      numbers[stagedIntegers[at]!] = integers.get(stagedIntegers[at + 1]!) - 1;
+    for (let at = 0, end = 4 * this.#stagedCount; at < end; at += 4)
+      numbers[staged[at]!] = this.#findEncoded(at);
+    this.#integerCount = this.#stagedCount = this.stagedBytes = 0;
   }
 
   /** Returns where a key begins in `entryBytes`. */

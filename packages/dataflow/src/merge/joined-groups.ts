@@ -67,8 +67,9 @@ export class JoinedGroups {
     }
     if (!this.#hasLeft && !this.#hasRight) return false;
     this.group += 1;
-    if (this.#order <= 0 && this.#hasLeft) this.#options.keys.seeEncoded(left, 0);
-    if (this.#order >= 0 && this.#hasRight) this.#options.keys.seeEncoded(right, 1);
+    if (this.#order <= 0 && this.#hasLeft) this.#options.keys.seeEncoded(left.keyBytes, 0, left.keyLength, 0);
+    if (this.#order >= 0 && this.#hasRight)
+      this.#options.keys.seeEncoded(right.keyBytes, 0, right.keyLength, 1);
     if (!this.#hasLeft) this.#order = 1;
     else if (!this.#hasRight) this.#order = -1;
     else this.#order = compareBytes(left.keyBytes, 0, left.keyLength, right.keyBytes, 0, right.keyLength);

@@ -108,10 +108,11 @@ function compareKeys(a: Buffer, b: Buffer): number {
   return compareBytes(a, 0, a.length, b, 0, b.length);
 }
 
-interface PlacedBlock {
+export interface PlacedBlock {
   readonly start: number;
   readonly end: number;
   readonly records: number;
+  readonly rawBytes: number;
   readonly isGrouped: boolean;
 }
 
@@ -184,13 +185,14 @@ class SearchedSegment {
   }
 }
 
-function blocksOf(slice: SegmentSlice, partition: number): readonly PlacedBlock[] {
+/** Lists the blocks of a slice, from their headers. @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
+export function blocksOf(slice: SegmentSlice, partition: number): readonly PlacedBlock[] {
   const reader = new BlockReader(slice, { partition, windowBytes: blockHeaderBytes, keepsFileOpen: true });
   const blocks: PlacedBlock[] = [];
   try {
     for (let start = slice.start; start < slice.end; start = blocks.at(-1)!.end) {
-      const { records, isGrouped } = reader.skip();
-      blocks.push({ start, end: slice.start + reader.bytesRead, records, isGrouped });
+      const { records, rawBytes, isGrouped } = reader.skip();
+      blocks.push({ start, end: slice.start + reader.bytesRead, records, rawBytes, isGrouped });
     }
     return blocks;
   } finally {

@@ -65,15 +65,19 @@ export abstract class DecodedRows implements PendingRows {
    * the current key of `groups`, or the row itself without `groups`.
    */
   protected endRow(groups: GroupStream | undefined): void {
-    if (groups !== undefined) {
-      const [{ keyBytes, keyLength }, at] = [groups, this.#keyEnds[this.count]!];
-      if (at + keyLength > this.#keys.length) this.#keys = Buffer.concat([this.#keys], 2 * (at + keyLength));
-      copyBytes(this.#keys, at, keyBytes, 0, keyLength);
-      this.#keyEnds[this.count + 1] = at + keyLength;
-      this.bytes += keyLength;
-    }
+    if (groups !== undefined) this.keepKey(groups.keyBytes, 0, groups.keyLength);
     this.count += 1;
     if (this.count === decodedRowsMax || this.bytes > 2 * batchBytes) this.flush();
+  }
+
+  /** Keeps the encoded key of the row that is being added, for errors. */
+  protected keepKey(bytes: Buffer, start: number, end: number): void {
+    const at = this.#keyEnds[this.count]!;
+    const keyEnd = at + end - start;
+    if (keyEnd > this.#keys.length) this.#keys = Buffer.concat([this.#keys], 2 * keyEnd);
+    copyBytes(this.#keys, at, bytes, start, end);
+    this.#keyEnds[this.count + 1] = keyEnd;
+    this.bytes += end - start;
   }
 
   #run(batch: ColumnBatch, from: number, to: number): void {

@@ -1,24 +1,26 @@
 /**
- * Runs `joinOn` as a sort-merge join or, if one side is broadcast, as a hash join in each task of the other
- * side.
+ * Runs `joinOn`: on two shuffles, as a sort-merge join or a hash join, or with the table of a broadcast side
+ * in each task of the other side.
  */
 import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { RecordBuffer } from "../collect/record-buffer.js";
+import { holdsScalars, type JoinTable } from "../group/join-table.js";
 import { areKernelsOn } from "../kernel/kernel.js";
+import { broadcastTableAt } from "./broadcast-table.js";
 import { EncodingCode, encodedCellsMax } from "./encoding-code.js";
 import { JoinKey, unmatchedKey } from "./join-key.js";
-import { holdsScalars, type JoinTable, joinTableAt } from "./join-table.js";
 import { JoinedColumns } from "./joined-columns.js";
 import { absent, carriedAt, joinedRows, sourcesOf } from "./joined-rows.js";
 import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
+import { MatchedColumns } from "./matched-columns.js";
 import type { Operator, OperatorKind, Place } from "./operator.js";
 import { type Cell, type Code, cellOf, RowCode } from "./row-code.js";
 import { type FieldValues, getterOf } from "./row-literal.js";
 import { sharedAmong } from "./shared-rows.js";
 
 export const joinOn: OperatorKind<StepOf<"joinOn">> = {
-  join: ({ name, kind }) => ({ kind, step: `"${name}"`, folds: [] }),
+  join: ({ name, kind }, { stage }) => ({ kind, isHashed: stage.isHashed, step: `"${name}"`, folds: [] }),
   shuffle: (_step, at, exchange) => shuffleOfJoin(at, exchange),
   write(step, emit, at, exchange) {
     const { side = 0, isKeys = false } = exchange;
@@ -70,6 +72,9 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
     const isDecoded = carried !== undefined && carried.flat().length <= encodedCellsMax && areKernelsOn();
     return {
       pendingJoined: isDecoded ? new JoinedColumns(carried, next) : undefined,
+      pendingMatches: isDecoded
+        ? (side, table, rows) => new MatchedColumns({ carried, side, table }, next, rows)
+        : undefined,
       take: (_key, pair) => give((pair as Pair)[0], (pair as Pair)[1]),
       takeShared(_key, pair) {
         const [left, right] = [(pair as Pair)[0], (pair as Pair)[1]];
@@ -82,7 +87,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
     const small = at.stage.broadcasts!.find((each) => each.step === at.id)!.side;
     const key = new JoinKey(step, 1 - small, at);
     const keys = new KeyCheck(at.task.observer, `"${step.name}"`, "join");
-    const table = joinTableAt(at, `"${step.name}"`, keys);
+    const table = broadcastTableAt(at, `"${step.name}"`, keys);
     const first = (own: unknown): number => {
       if (own === undefined) return -1;
       keys.see(own);

@@ -30,6 +30,7 @@ const rowsPerPause = 2 ** 18;
 export function shuffleOfJoin({ id, stage, tasks }: Place, exchange: StepExchange | undefined): Shuffle {
   if (exchange === undefined) return {};
   if (exchange.isKeys) return { hashesMax: Math.ceil((2 * hashesMax) / tasks) };
+  if (exchange.isUnsorted) return { reduce: identity(), isUngrouped: true, isUnsorted: true };
   return { reduce: identity(), isUngrouped: carriedAt({ id, stage }) !== undefined };
 }
 

@@ -23,12 +23,14 @@ const setShare = 1 / 8;
 /** From this attempt number on, a failing key is skipped even if its error is transient. */
 const skippingAttempt = 3;
 
+type Input = Pick<ShuffledSide, "bytesRead" | "keys" | "spills" | "spilledBytes" | "close">;
+
 export abstract class PartitionFeed implements Feed {
   protected readonly attempt: Attempt;
   protected readonly options: ReduceAttemptOptions;
   protected readonly chain: ReduceChain;
-  /** The merged inputs: one shuffle, or two that are joined. */
-  protected readonly sides: ShuffledSide[] = [];
+  /** The open inputs, such as the merged segments of one shuffle. */
+  protected readonly sides: Input[] = [];
   protected groups: Groups | undefined;
   /** Set if bad records are skipped. */
   protected tried: TriedGroups | undefined;
@@ -195,7 +197,7 @@ export abstract class PartitionFeed implements Feed {
     }
   }
 
-  #sum(of: (side: ShuffledSide) => number): number {
+  #sum(of: (side: Input) => number): number {
     return this.sides.reduce((total, side) => total + of(side), 0);
   }
 }

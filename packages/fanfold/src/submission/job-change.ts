@@ -11,7 +11,7 @@ import {
   type Plan,
   type Stage,
 } from "@fanfold/job";
-import { type PipelineSteps, plainText, sameStages, stagesWithOtherFields } from "@fanfold/planner";
+import { type PipelineSteps, plainText, sameStages, stagesWithOtherShuffles } from "@fanfold/planner";
 import { type JobChange, type JobSpec, type JobSummary, stageLabel } from "@fanfold/scheduler";
 import { resolveParams, stageHashesOf } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";
@@ -77,7 +77,7 @@ export async function changeOf(
     );
   checkSkipped(spec, next.spec);
   const same = await stagesThatStay(failed, next);
-  const refitted = stagesWithOtherFields(spec.plan, plan);
+  const refitted = stagesWithOtherShuffles(spec.plan, plan);
   const others = plan.stages.filter(({ id }) => !same.has(id) || refitted.includes(id));
   if (from === undefined) checkNoCallsRepeat(failed, same);
   const first =

@@ -18,6 +18,7 @@ import {
   snapshotSignal,
 } from "../schemas/cluster-snapshot.js";
 import { type JobLogLevel, jobLogLevel } from "../schemas/job-log-schema.js";
+import { mapOutputEntry } from "../schemas/map-output-schemas.js";
 import * as s from "../schemas/schemas.js";
 
 /** Where a reduce attempt finds its segments. */
@@ -160,7 +161,7 @@ type FromExecutor<T extends ExecutorToDaemon["type"]> = Extract<ExecutorToDaemon
 const holders = s.list(
   s.record<SegmentHolder>({ shuffleUrl: s.maybe(s.path), isLocal: s.flag, token: s.text }),
 );
-const entries = s.list(s.mapOutputEntry);
+const entries = s.list(mapOutputEntry);
 const sources = s.record<SegmentSources>({ holders, entries });
 
 const daemonToExecutor = s.variant<DaemonToExecutor>("type", [

@@ -41,6 +41,7 @@ import {
   snapshotNames,
 } from "../schemas/cluster-snapshot.js";
 import { type JobLogEntry, jobLogEntry } from "../schemas/job-log-schema.js";
+import { mapOutputEntry, mapOutputHolder } from "../schemas/map-output-schemas.js";
 import { manifestSummary, publicationWinner } from "../schemas/publication-schemas.js";
 import * as s from "../schemas/schemas.js";
 import { type Probe, type Probed, probed, probeFields, storageView } from "../schemas/storage-probe.js";
@@ -367,8 +368,8 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     stage: s.whole,
     version: s.whole,
     isComplete: s.flag,
-    holders: s.list(s.mapOutputHolder),
-    entries: s.list(s.mapOutputEntry),
+    holders: s.list(mapOutputHolder),
+    entries: s.list(mapOutputEntry),
   }),
   s.record<FromCoordinator<"sendBoundaries">>({
     type: s.literal("sendBoundaries"),

@@ -34,8 +34,6 @@ import type {
   JobChange,
   JobSource,
   JobSpec,
-  MapOutputEntry,
-  MapOutputHolder,
   MapOutputRef,
   OutputCopy,
   ReplicaTarget,
@@ -182,12 +180,14 @@ const fieldConditions = list(
 const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
   head: whole,
   isStored: optional(literalTrue),
+  isHashed: optional(literalTrue),
   exchanges: list(
     record<StageSteps["exchanges"][number]>({
       of: whole,
       by: optional(whole),
       side: optional(whole),
       isKeys: optional(literalTrue),
+      isUnsorted: optional(literalTrue),
       isStored: optional(literalTrue),
     }),
     readsMax,
@@ -480,21 +480,4 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
       jobOut: optional(orNull(path)),
     }),
   ),
-});
-
-export const mapOutputHolder: SchemaOf<MapOutputHolder> = record<MapOutputHolder>({
-  workerId: name,
-  shuffleUrl: maybe(path),
-  hostId: maybe(name),
-  isEdge: optional(flag),
-});
-
-export const mapOutputEntry: SchemaOf<MapOutputEntry> = record<MapOutputEntry>({
-  task: whole,
-  attempt: whole,
-  epoch: whole,
-  holder: whole,
-  path,
-  bytes: whole,
-  replica: optional(record<NonNullable<MapOutputEntry["replica"]>>({ holder: whole, path })),
 });
