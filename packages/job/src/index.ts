@@ -156,6 +156,7 @@ export {
 } from "./formats/format.js";
 export { isJoinable, readerFacts, writerFacts } from "./formats/format-facts.js";
 export { type FolderSpec, type FolderValue, type InFoldersOptions, inFolders } from "./formats/in-folders.js";
+export { type IsoSyntax, parseIso } from "./formats/iso-date.js";
 export { jsonLines } from "./formats/json-lines.js";
 export { type Moment, type OnCut, secondsOfZone, timeOf } from "./formats/moment.js";
 export {

@@ -1,7 +1,8 @@
 /** The spellings of `dateFormat`, and the advice for texts and patterns that cannot be read. */
 import { csv, jsonLines } from "@fanfold/job";
 import { expect, it } from "vitest";
-import { DatePattern } from "../src/formats/columns/date-pattern.js";
+import { DatePattern, readIso } from "../src/formats/columns/date-pattern.js";
+import { folderDate } from "../src/formats/folders/folder-names.js";
 import { fileOf, rowsIn, temporaryFolder } from "./files.js";
 import { withWarnings } from "./warnings.js";
 
@@ -82,4 +83,25 @@ it.each([
   ["%Y-%j", "strftime are not supported"],
 ])("suggests the equivalent of %s", (dateFormat, advice) => {
   expect(() => csv({ fields: { at: "timestamp" }, dateFormat })).toThrow(advice);
+});
+
+it.each([
+  ["2031-07-04", "2031-07-04T00:00Z", "both"],
+  ["-000044-03-15 10:30 +0530", "-000044-03-15T05:00Z", "both"],
+  ["2031-07-04T10:30:15.1239-02", "2031-07-04T12:30:15.123Z", "both"],
+  ["2031-07-04t10:30:15z", "2031-07-04T10:30:15Z", "files"],
+  ["2031-07-04 10:30:15,5", "2031-07-04T10:30:15.500Z", "files"],
+  ["2031-07-04 10:30 UTC", "2031-07-04T10:30Z", "files"],
+  ["1890-07-04 00:53:28+00:53:28", "1890-07-04T00:00Z", "files"],
+  ["20310704T103015Z", "2031-07-04T10:30:15Z", "files"],
+  ["20310704", "2031-07-04T00:00Z", "folders"],
+  ["2031-7-4", "2031-07-04T00:00Z", "folders"],
+  ["2031-07-04 24:00", "2031-07-05T00:00Z", "folders"],
+  ...["2031-02-29", "12031-07-04", "2031-07-04Z", "2031-07-04T10", "2031-07-04T1030", "2031-07-04T10:30:15."]
+    .concat("20310704 1030", "20310704T1030 Z", "2031-07-04 24:01", "")
+    .map((text) => [text, "no date", "both"]),
+])("the ISO text %j means %s in %s", (text, meaning, where) => {
+  const time = Date.parse(meaning);
+  expect(readIso(text) ?? Number.NaN).toBe(where === "folders" ? Number.NaN : time);
+  expect(folderDate(text).getTime()).toBe(where === "files" ? Number.NaN : time);
 });

@@ -1,4 +1,4 @@
-/** The calendar arithmetic behind every date parser. Files, folder names and PostgreSQL differ only in the syntax that they accept. */
+/** Converts the parts of a date to a time. Both the ISO 8601 parser and the patterns of `dateFormat` use it. */
 
 /** The parts of a date as they are written, not yet checked. */
 export interface Moment {
@@ -23,11 +23,16 @@ export type OnCut = (fraction: string) => void;
 /** Returns the offset of a zone such as `Z`, `+02`, `-0530` or `+00:53:28`; NaN if it is out of range. */
 export function secondsOfZone(text: string): number {
   if (text[0] !== "+" && text[0] !== "-") return 0;
-  const hours = Number(text.slice(1, 3));
-  const minutes = Number(text[3] === ":" ? text.slice(4, 6) : text.slice(3));
-  const seconds = Number(text.slice(7));
+  const hours = twoDigitsAt(text, 1);
+  const minutes = twoDigitsAt(text, text[3] === ":" ? 4 : 3);
+  const seconds = twoDigitsAt(text, 7);
   if (hours > 23 || minutes > 59 || seconds > 59) return Number.NaN;
   return (text[0] === "-" ? -1 : 1) * (hours * 3600 + minutes * 60 + seconds);
+}
+
+/** Parses two digits, faster than `Number` of a slice. Returns 0 beyond the end of the text. */
+function twoDigitsAt(text: string, at: number): number {
+  return at < text.length ? (text.charCodeAt(at) - 48) * 10 + text.charCodeAt(at + 1) - 48 : 0;
 }
 
 const daysOfMonths: readonly number[] = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
@@ -44,11 +49,18 @@ export function timeOf(moment: Moment, onCut?: OnCut): number {
   if (day < 1 || day > days || hour > 23 || minute > 59 || second > 59) return Number.NaN;
   // Date.UTC would take the years 0 to 99 for 1900 to 1999.
   const cycles = year >= 0 && year < 100 ? 1 : 0;
-  const ms = fraction === undefined ? 0 : Number(fraction.slice(0, 3).padEnd(3, "0"));
+  const ms = fraction === undefined ? 0 : millisecondsOf(fraction);
   const local = Date.UTC(year + cycles * 400, month - 1, day, hour, minute, second, ms) - cycles * msPerCycle;
   if (weekday !== undefined && weekday !== new Date(local).getUTCDay()) return Number.NaN;
   const time = local - zoneSeconds * 1000;
   if (!(Math.abs(time) <= timeMax)) return Number.NaN;
   if (fraction !== undefined && fraction.length > 3 && Number(fraction.slice(3)) > 0) onCut?.(fraction);
   return time;
+}
+
+/** Converts the digits of a fractional second, of which only the first three count. */
+function millisecondsOf(fraction: string): number {
+  let ms = 0;
+  for (let at = 0; at < 3; at += 1) ms = ms * 10 + (at < fraction.length ? fraction.charCodeAt(at) - 48 : 0);
+  return ms;
 }

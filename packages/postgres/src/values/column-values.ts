@@ -10,8 +10,10 @@ import {
   decimalOf,
   type ExactTimeType,
   exactTimeOf,
+  type IsoSyntax,
   isDecimalType,
   isExactTime,
+  parseIso,
   timeOf,
 } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
@@ -102,23 +104,26 @@ const parsers: ReadonlyMap<number, ColumnParser> = new Map<number, ColumnParser>
   [typeIds.date, dateFrom],
 ]);
 
-const datePattern = /^(\d{4,})-(\d\d)-(\d\d)(?: (\d\d):(\d\d):(\d\d)(?:\.(\d{1,6}))?(?:\+00)?)?( BC)?$/;
+const serverSyntax: IsoSyntax = {
+  longYears: "unsigned",
+  dayDigitsMin: 2,
+  basicForm: "none",
+  timeSeparators: " ",
+  requiresSeconds: true,
+  decimalMarks: ".",
+  fractionDigitsMax: 6,
+  zones: /^\+00$/,
+};
 
 /** Parses a date or timestamp. The session's settings make the server write them in UTC. */
 function dateFrom(text: string): Date | number {
   if (text === "infinity") return Number.POSITIVE_INFINITY;
   if (text === "-infinity") return Number.NEGATIVE_INFINITY;
-  const [, year, month, day, hour = 0, minute = 0, second = 0, fraction, bc] = datePattern.exec(text) ?? [];
-  const time = timeOf({
-    year: bc === undefined ? Number(year) : 1 - Number(year),
-    month: Number(month),
-    day: Number(day),
-    hour: Number(hour),
-    minute: Number(minute),
-    second: Number(second),
-    fraction,
-    zoneSeconds: 0,
-  });
+  const isBc = text.endsWith(" BC");
+  const moment = parseIso(isBc ? text.slice(0, -" BC".length) : text, serverSyntax);
+  // 1 BC is the year 0.
+  if (isBc && moment !== undefined) moment.year = 1 - moment.year;
+  const time = moment === undefined ? Number.NaN : timeOf(moment);
   if (!Number.isNaN(time)) return new Date(time);
   throw new PostgresError(`${text} is outside the range of a Date: declare the column as "string"`);
 }

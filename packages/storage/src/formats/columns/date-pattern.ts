@@ -1,5 +1,14 @@
 /** Reads and writes Dates as text: in ISO 8601, or by the pattern of `dateFormat`. All times are in UTC unless the text has a zone. */
-import { type DateToken, dateParts, type Moment, type OnCut, secondsOfZone, timeOf } from "@fanfold/job";
+import {
+  type DateToken,
+  dateParts,
+  type IsoSyntax,
+  type Moment,
+  type OnCut,
+  parseIso,
+  secondsOfZone,
+  timeOf,
+} from "@fanfold/job";
 
 interface Token {
   /** A regular expression without capturing groups. */
@@ -190,41 +199,21 @@ export class DatePattern {
   }
 }
 
-/** Matches ISO 8601, also with a space before the time or the zone, as databases write it. */
-const iso = new RegExp(
-  `^(\\d{4}|[+-]\\d{6})-(\\d\\d)-(\\d\\d)(?:[T ](\\d\\d):(\\d\\d)(?::(\\d\\d)(?:[.,](\\d+))?)? ?(${zoneSource})?)?$`,
-  "i",
-);
+/** ISO 8601 in either letter case, also with a space before the time or the zone, as databases write it. */
+const fileSyntax: IsoSyntax = {
+  longYears: "signed",
+  dayDigitsMin: 2,
+  // The time is required, because eight digits alone could be in any order.
+  basicForm: "timestamp",
+  timeSeparators: "Tt ",
+  requiresSeconds: false,
+  decimalMarks: ".,",
+  fractionDigitsMax: Number.POSITIVE_INFINITY,
+  zones: new RegExp(`^ ?(?:${zoneSource})?$`, "i"),
+};
 
-/**
- * Matches the basic form, as in 20261221T103000Z. The time is required, because eight digits alone could be
- * in any order.
- */
-const basicIso = new RegExp(
-  `^(\\d{4})(\\d\\d)(\\d\\d)T(\\d\\d)(\\d\\d)(?:(\\d\\d)(?:[.,](\\d+))?)?(${zoneSource})?$`,
-  "i",
-);
-
-/** Reads ISO 8601, with the results of `DatePattern.read`. */
+/** Reads ISO 8601. The result and `onCut` have the same meaning as for `DatePattern.read`. */
 export function readIso(text: string, onCut?: OnCut): number | undefined {
-  const found = iso.exec(text) ?? basicIso.exec(text);
-  if (found === null) return undefined;
-  return timeOf(
-    {
-      year: Number(found[1]),
-      month: twoDigits(found[2]),
-      day: twoDigits(found[3]),
-      hour: twoDigits(found[4]),
-      minute: twoDigits(found[5]),
-      second: twoDigits(found[6]),
-      fraction: found[7],
-      zoneSeconds: found[8] === undefined ? 0 : secondsOfZone(found[8]),
-    },
-    onCut,
-  );
-}
-
-/** Parses two digits, faster than `Number`. Returns 0 for an absent part. */
-function twoDigits(text: string | undefined): number {
-  return text === undefined ? 0 : (text.charCodeAt(0) - 48) * 10 + text.charCodeAt(1) - 48;
+  const moment = parseIso(text, fileSyntax);
+  return moment === undefined ? undefined : timeOf(moment, onCut);
 }

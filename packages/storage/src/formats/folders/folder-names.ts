@@ -1,6 +1,13 @@
 /** Formats and parses the names of partition folders, such as `country=de`, as Hive and Spark write them. */
 import { isUtf8 } from "node:buffer";
-import { FanfoldError, type FolderSpec, type FolderValue, secondsOfZone, timeOf } from "@fanfold/job";
+import {
+  FanfoldError,
+  type FolderSpec,
+  type FolderValue,
+  type IsoSyntax,
+  parseIso,
+  timeOf,
+} from "@fanfold/job";
 import { msPerDay } from "../columns/whole-days.js";
 
 /** Hive's folder name for a null value. */
@@ -12,8 +19,16 @@ export const nullName = "__HIVE_DEFAULT_PARTITION__";
 const escaped = /[^ -~\P{ASCII}]|["#%'*/:=?\\{[\]^]/gu;
 /** The characters that Windows forbids in a file name. */
 const refusedByWindows = /[<>|]|[. ]$/g;
-const folderTime =
-  /^(\d{4}|[+-]\d{6})-(\d\d?)-(\d\d?)(?:[ T](\d\d):(\d\d)(?::(\d\d)(?:\.(\d+))?)? ?(Z|[+-]\d\d(?::?\d\d)?)?)?$/;
+const folderSyntax: IsoSyntax = {
+  longYears: "signed",
+  dayDigitsMin: 1,
+  basicForm: "date",
+  timeSeparators: "T ",
+  requiresSeconds: false,
+  decimalMarks: ".",
+  fractionDigitsMax: Number.POSITIVE_INFINITY,
+  zones: /^ ?(?:Z|[+-]\d\d(?::?\d\d)?)?$/,
+};
 
 /** @throws `VALUE_UNSUPPORTED` for a value that cannot be written as a folder name */
 export function folderName(column: string, value: unknown, isTimestamp = false): string {
@@ -120,13 +135,9 @@ function valueChoice(
  * invalid Date for any other text, and for a day that does not exist.
  */
 export function folderDate(text: string): Date {
-  const found = folderTime.exec(text.replace(/^(\d{4})(\d\d)(\d\d)$/, "$1-$2-$3"));
-  if (found === null) return new Date(Number.NaN);
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = found
-    .slice(1, 7)
-    .map((part) => Number(part ?? 0));
-  const [fraction, zone = "Z"] = found.slice(7);
-  const moment = { year, month, day, hour, minute, second, fraction, zoneSeconds: secondsOfZone(zone) };
+  const moment = parseIso(text, folderSyntax);
+  if (moment === undefined) return new Date(Number.NaN);
+  const { hour, minute, second, fraction } = moment;
   // ISO 8601 allows 24:00 for the end of a day.
   const isEndOfDay = hour === 24 && minute + second + Number(fraction ?? 0) === 0;
   return new Date(isEndOfDay ? timeOf({ ...moment, hour: 0 }) + msPerDay : timeOf(moment));
