@@ -531,6 +531,9 @@ importers:
       hyparquet-writer:
         specifier: 0.17.0
         version: 0.17.0
+      lz4-napi:
+        specifier: ^2.10.0
+        version: 2.10.0
       picomatch:
         specifier: ^4.0.3
         version: 4.0.7

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { arrow, csv, parquet, type ReaderSpec, type WriterSpec } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
-import { compressLz4, decompressLz4 } from "../src/formats/arrow/lz4-frame.js";
+import { compressLz4, decompressLz4, nativeDecoder } from "../src/formats/arrow/lz4-frame.js";
 import { createRecordSource, createSinkFactory, planSplits } from "../src/index.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 import { hasPython, pythonAnswers } from "./python.js";
@@ -312,9 +312,41 @@ open(path, "wb").write(pa.compress(plain, "lz4", asbytes=True))`;
     ]) {
       const path = fileOf(folder, `${files++}`, compressLz4(plain));
       await python({ code, path });
-      expect(plain.equals(decompressLz4(readFileSync(path), plain.length))).toBe(true);
-      expect(() => decompressLz4(readFileSync(path), plain.length + 1)).toThrow("damaged");
+      const frame = readFileSync(path);
+      for (const decoder of [nativeDecoder(), null]) {
+        expect(plain.equals(decompressLz4(frame, plain.length, decoder))).toBe(true);
+        expect(() => decompressLz4(frame, plain.length + 1, decoder)).toThrow("damaged");
+      }
+      // The addon itself made the result, and not the fallback.
+      let native: Buffer | undefined;
+      const decoded = decompressLz4(frame, plain.length, (bytes) => {
+        native = nativeDecoder()!(bytes);
+        return native;
+      });
+      expect(decoded.buffer === native?.buffer).toBe(true);
     }
+  });
+});
+
+describe("the native LZ4 decoder", () => {
+  it("never gets a frame that can expand far beyond the stated length", () => {
+    const frame = compressLz4(Buffer.alloc(9 * 1024 * 1024));
+    let calls = 0;
+    const counting = (bytes: Buffer) => {
+      calls += 1;
+      return nativeDecoder()!(bytes);
+    };
+    expect(() => decompressLz4(frame, 100, counting)).toThrow("damaged");
+    expect(calls).toBe(0);
+  });
+
+  it("leaves a frame that it rejects to the JavaScript decoder", () => {
+    const plain = Buffer.alloc(100, "abc");
+    const frame = Buffer.from(compressLz4(plain));
+    const headerChecksumAt = 6;
+    frame[headerChecksumAt] = 0;
+    expect(() => nativeDecoder()!(frame)).toThrow();
+    expect(plain.equals(decompressLz4(frame, plain.length))).toBe(true);
   });
 });
 
