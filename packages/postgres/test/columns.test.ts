@@ -6,6 +6,17 @@ import { columnText } from "../src/values/column-texts.js";
 import { columnParser, declaredParser, typeIds } from "../src/values/column-values.js";
 import { decodedColumn, encodedColumn, linesOf } from "../src/values/copy-text.js";
 
+it("reads dates in the syntax of the server, and in no other", () => {
+  const parse = columnParser(
+    { id: typeIds.date, name: "date", modifier: -1, delimiter: "," },
+    () => undefined,
+  );
+  expect(parse("0044-03-15 10:30:00.5+00 BC")).toEqual(new Date("-000043-03-15T10:30:00.500Z"));
+  expect(parse("12031-07-04")).toEqual(new Date("+012031-07-04T00:00Z"));
+  for (const text of ["2031-07-04T10:30:00", "2031-07-04 10:30", "2031-07-04 10:30:00+02", "20310704"])
+    expect(() => parse(text)).toThrow("outside the range");
+});
+
 describe("the text of COPY", () => {
   it("gives back every text, wherever its bytes are cut", async () => {
     const rows = fc.array(fc.string({ unit: "grapheme" }), { minLength: 1, maxLength: 20 });
