@@ -18,7 +18,7 @@ const lengthBytes = 4;
 /** The total read-ahead buffer size, which is divided among the sorted runs of a merge. */
 const readAheadBytes = 1024 * 1024;
 
-/** Some values of one name. */
+/** A batch of values that have the same name. One name may have several batches. */
 interface Group<T> {
   readonly name: string;
   values(): Iterable<T>;

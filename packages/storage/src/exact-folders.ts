@@ -6,9 +6,7 @@ import { entriesIn } from "./folder-entries.js";
 import { osCodeOf } from "./os-error.js";
 
 export class ExactFolders {
-  /**
-   * By parent folder: its entries, if it had to be listed. On a case-sensitive disk, that is rarely needed.
-   */
+  /** The entries of each parent folder that had to be listed, by its path. On a case-sensitive disk, listing is rarely needed. */
   readonly #listings = new Map<string, ReadonlySet<string>>();
 
   /**

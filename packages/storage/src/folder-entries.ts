@@ -61,8 +61,8 @@ function byName(a: Dirent, b: Dirent): number {
 }
 
 /**
- * Whether a name in an output is a partition folder such as `date=2026-12-21`, or is inside one. Only those
- * can outnumber the tasks.
+ * Whether a name in an output is a partition folder such as `date=2026-12-21`, or is inside one. Only such entries
+ * can be more numerous than the job's tasks.
  */
 export function isValueFolder(name: string): boolean {
   return name.includes("=");

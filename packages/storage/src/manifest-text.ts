@@ -21,7 +21,7 @@ const lists = [
   ["replaces", ',\n    "'],
 ] as const;
 
-/** Some entries of the lists. The last part of a manifest has the remaining ones, and all other fields. */
+/** One part of a manifest, with some of the entries of its lists. The last part has the remaining entries and all other fields. */
 export type ManifestPart = Partial<Manifest>;
 
 /** Yields the text of `manifest`, with the given entries in place of its own. */

@@ -36,11 +36,11 @@ export interface ManifestFile {
 }
 
 export interface Manifest {
-  /** Version of Fanfold that wrote it. */
+  /** The version of Fanfold that wrote the output. */
   readonly fanfold: string;
   readonly jobId: string;
   readonly jobName: string;
-  /** ISO 8601. */
+  /** The time when the output was created, in ISO 8601. */
   readonly createdAt: string;
   /** Set if the job has updated a table. `files` and `totals` then include the files that it kept. */
   readonly mode?: OutputMode;

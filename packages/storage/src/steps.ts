@@ -41,7 +41,7 @@ export function atOnceIfFew(steps: Steps): Promise<void> | undefined {
   return inTurns(steps);
 }
 
-/** Yields the values that are defined, and lets the event loop run between any two. */
+/** Yields the values that are not `undefined`, and lets the event loop run in between. */
 export async function* paced<T>(values: Iterable<T | undefined>): AsyncGenerator<T> {
   const pause = pauses();
   for (const value of values) {

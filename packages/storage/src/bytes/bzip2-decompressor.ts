@@ -64,11 +64,11 @@ class Bzip2Decompressor implements Decompressor {
   }
 }
 
-/** Compressed bytes that are to be decoded. */
+/** A buffer of compressed bytes that have arrived and wait to be decoded. */
 class CompressedBytes {
   #bytes: Buffer = Buffer.alloc(0);
   #used = 0;
-  /** Position in the compressed data of the first of `#bytes`. */
+  /** The position of `#bytes[0]` in the compressed data. */
   #start = 0;
 
   get left(): number {

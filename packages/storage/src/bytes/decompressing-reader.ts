@@ -10,7 +10,7 @@ import type { ByteReader, InputFile } from "./input-file.js";
 import { inputName, isStandardInput } from "./standard-input.js";
 import { zstdDecompressor } from "./zstd-decompressor.js";
 
-/** The formats, by the names of their programs. */
+/** Creates the decompressor of each format. The keys are the names of the formats' command-line programs. */
 export const decompressors: Readonly<Record<"zstd" | "bzip2", () => Promise<Decompressor>>> = {
   zstd: zstdDecompressor,
   bzip2: bzip2Decompressor,
@@ -87,8 +87,8 @@ export class DecompressingReader implements ByteReader {
   }
 
   /**
-   * Whether the reported damage is really a normal end: a cut in a file that has since grown, or zero padding
-   * after the last frame.
+   * Whether the reported damage is really a normal end. That is so for truncated data in a file that has since
+   * grown, and for zero padding after the last frame.
    */
   async #isEnd({ kind, at }: CompressedDataError): Promise<boolean> {
     if (kind === "cut") return this.#file.hasGrown();
@@ -115,7 +115,7 @@ function damaged(
   const messages = {
     cut: `${name} is truncated: it ends within its ${program} data, at byte ${at}. Get the complete file, or ${rest}`,
     garbage: `${name} has ${fileBytes - at} trailing bytes after its ${program} data that are not ${program} data, from byte ${at}. To drop them, ${rest}`,
-    // Checksums come after the text that they cover, so the text before the failure cannot be recommended.
+    // A checksum follows the text that it covers, so the text before the failure may be wrong too. Do not suggest using it.
     data: `${name} is damaged: decompression fails near byte ${at}, and the text before may be wrong too. Get the file again`,
     memory: `${name} was compressed with a window of more than 128 MiB, which needs too much memory to read. Decompress it first: ${plain(`${program} -dc --long=31`)}`,
   };

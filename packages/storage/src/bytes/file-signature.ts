@@ -8,7 +8,7 @@ import { inputName, isStandardInput } from "./standard-input.js";
 
 /** A file type, and how to convert it to text. */
 export interface Signature {
-  /** Completes "FILE is …". */
+  /** The description of the file type, which completes the sentence "FILE is …" in a message. */
   readonly is: string;
   /** The command that turns its bytes into text, from standard input or a file to standard output. */
   readonly filter?: string;
@@ -143,8 +143,8 @@ function unmarkedSignatureOf(head: Buffer): Signature | undefined {
 }
 
 /**
- * Returns the signature of a file that `program` compressed and whose content is `inner`. `tar` undoes both
- * steps at once.
+ * Returns the signature of a file that `program` compressed and whose content is `inner`. For a tar archive, one
+ * `tar` command both decompresses and extracts it.
  */
 export function insideCompressed(inner: Signature, program: string): Signature {
   return inner === tar ? tar : { is: `${inner.is}, inside ${program} data`, filter: `${program} -dc` };

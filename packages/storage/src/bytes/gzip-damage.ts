@@ -27,7 +27,7 @@ interface MemberData {
 }
 
 const chunkBytes = 256 * 1024;
-/** The read size near the damage, which is the precision of the reported position. */
+/** The number of bytes that are read at a time near the damage. The reported position is only that precise. */
 const pieceBytes = 64;
 const fixedHeaderBytes = 10;
 const trailerBytes = 8;
@@ -100,7 +100,10 @@ async function findDamage(
   }
 }
 
-/** Length of the member header that `head` starts with; `cut` if the file ends within it, `none` if there is none. */
+/**
+ * Returns the length of the gzip member header at the start of `head`: `cut` if the file ends within it, or `none`
+ * if there is no header.
+ */
 function headerBytesOf(head: Buffer): number | "cut" | "none" {
   const magic = Buffer.from([0x1f, 0x8b, 0x08]).subarray(0, head.length);
   if (head.length === 0 || !head.subarray(0, magic.length).equals(magic)) return "none";

@@ -33,7 +33,7 @@ export interface LineBlocksOptions {
   readonly path: string;
   /** Position of the first byte that `reader` gives. */
   readonly start: number;
-  /** A line that starts here or later is not wanted. */
+  /** Lines that start at this position or later are not read. */
   readonly end: number;
   readonly recordBytesMax: number;
   /** The code units of the file's encoding. `start` must be at a character boundary. */
@@ -53,7 +53,7 @@ export interface LineBlock {
   readonly text?: string | undefined;
   /** Position of the first byte in the (uncompressed) file. */
   readonly offset: number;
-  /** Nothing comes after this block. */
+  /** Whether this is the last block of the range. */
   readonly isLast: boolean;
   /**
    * Returns the block's bytes from `at` on to the reader, because the record that starts there is incomplete.
@@ -66,7 +66,7 @@ export class LineBlocks {
   readonly #reader: ByteReader;
   readonly #options: LineBlocksOptions;
   readonly #units: Units;
-  /** A line that starts here or later is not wanted. */
+  /** Lines that start at this position or later are not read. */
   readonly #end: number;
   #buffer: Buffer;
   /** How many bytes of the buffer are filled at a time. */
@@ -75,7 +75,7 @@ export class LineBlocks {
   #filled = 0;
   /** Bytes at the start of the buffer that were already returned in a block. */
   #taken = 0;
-  /** Bytes after the taken ones that are known to contain no `\n`. */
+  /** The number of bytes after the first `#taken` that were already searched, and contain no `\n`. */
   #scanned = 0;
   #offset: number;
   #overread = overreadBytes;
@@ -181,7 +181,7 @@ export class LineBlocks {
     return last < 0 ? 0 : from + last + this.#units.bytes;
   }
 
-  /** Bytes in the buffer up to the last whole character. */
+  /** The number of bytes in the buffer, rounded down to whole code units. */
   get #wholeFilled(): number {
     return this.#filled - (this.#filled % this.#units.bytes);
   }

@@ -1,4 +1,4 @@
-/** Finds the numbers that editors show for lines. */
+/** Converts byte positions to line numbers, as editors show them. */
 import type { ByteReader } from "./input-file.js";
 import { firstLineFeed } from "./line-feeds.js";
 import type { Units } from "./text-encoding.js";

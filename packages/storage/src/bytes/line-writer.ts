@@ -8,7 +8,7 @@ import type { OutputFile } from "./output-file.js";
 const bufferBytes = 64 * 1024;
 /** Longer texts are encoded faster by Node than by a loop. */
 const loopedTextMax = 64;
-/** A UTF-16 unit is at most this long in UTF-8. */
+/** The most bytes that one UTF-16 code unit takes in UTF-8. */
 const bytesPerUnitMax = 3;
 /** The space for a 31-bit integer, which is written in words of four digits. */
 const digitBytesMax = 12;

@@ -128,7 +128,7 @@ export class LocalFile implements InputFile {
   }
 }
 
-/** Opens a file for reading, without waiting for the other side if it turns out to be a pipe. */
+/** Opens a file for reading. If it turns out to be a pipe, this does not block until a writer opens it. */
 export function openInput(path: string): number {
   try {
     return openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);

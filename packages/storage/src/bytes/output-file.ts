@@ -23,7 +23,7 @@ const bufferBytes = 512 * 1024;
 const writtenAtOnce = 128 * 1024;
 /** A background sync starts when this many bytes are unsynced. */
 const unsyncedBytesMax = 16 * 1024 * 1024;
-/** A UTF-16 unit is at most this long in UTF-8. */
+/** The most bytes that one UTF-16 code unit takes in UTF-8. */
 const bytesPerUnitMax = 3;
 
 export class OutputFile {
@@ -45,7 +45,7 @@ export class OutputFile {
    */
   #isEnding = false;
 
-  /** Creates the file, or empties the one that an earlier try left. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`. */
+  /** Creates the file, or truncates the one that an earlier attempt left. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`. */
   constructor(path: string) {
     this.path = path;
     try {
@@ -88,7 +88,7 @@ export class OutputFile {
   async settled(): Promise<void> {
     this.#isEnding = true;
     if (this.#sync !== undefined) await this.#sync;
-    // The system reports such an error only once: to the background sync, and not to the final one.
+    // The system reports a write error only once. If the background sync got it, the final sync will not.
     if (this.#syncError !== undefined) throw outputError(this.path, this.#syncError);
   }
 

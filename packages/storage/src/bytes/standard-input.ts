@@ -29,7 +29,10 @@ export async function spoolStandardInput(stream: Readable, dir: string): Promise
   }
 }
 
-/** Whether the file at `path` was written by `spoolStandardInput`: it is removed with its job, so no advice may name it. */
+/**
+ * Whether the file at `path` was written by `spoolStandardInput`. Such a file is removed with its job, so messages
+ * must not suggest commands that use it.
+ */
 export function isStandardInput(path: string): boolean {
   return basename(path) === spooledName && basename(dirname(path)).startsWith("fanfold-");
 }

@@ -7,7 +7,7 @@ import { encodingOf, markedEncoding, type TextEncoding } from "./text-encoding.j
 export interface TextForm {
   /** Undefined for UTF-8. */
   readonly encoding: TextEncoding | undefined;
-  /** Whether lines end in `\r` alone, as those of old Macintosh files. Elsewhere such a `\r` is part of the line. */
+  /** Whether lines end in `\r` alone, as in old Macintosh files. In other files, a lone `\r` is part of the line. */
   readonly endsInReturns: boolean;
   /** A warning if the text can be read with the job's options, but is probably misread. */
   readonly warning?: string;
@@ -45,7 +45,7 @@ function hasOnlyReturns(head: Buffer, encoding: TextEncoding | undefined): boole
 const lineFeed = 10;
 /** Shorter files are not checked for UTF-16. */
 const zerosBytesMin = 16;
-/** The share of zeros in UTF-16 that is mostly ASCII. */
+/** The smallest fraction of zero bytes that indicates UTF-16 text with mostly ASCII characters. */
 const utf16ZerosMin = 0.4;
 
 /**

@@ -2,7 +2,10 @@
 import type { RecordBatch } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 
-/** Returns the error as it is, unless the reader has chosen a bigint for a field of the record that `batch` has at the error's offset. */
+/**
+ * Adds advice to a TypeError about a bigint, if the record at the error's offset has a field that the reader made a
+ * bigint. Other errors are returned unchanged.
+ */
 export function withBigintAdvice(
   error: FanfoldError,
   fix: string | undefined,

@@ -35,7 +35,7 @@ export class FileHeaders {
     this.#warn(`${this.#reader.kind}: ${reason}`);
   }
 
-  /** Whether the job specifies what the first row is, or declares a field that the header has. */
+  /** Whether the first row is known not to be misread: the job's options say what it is, or it contains a declared field's name. */
   #isTold(columns: ColumnNames): boolean {
     const reader = this.#reader;
     if (reader.kind !== "csv" || Array.isArray(reader.header) || reader.skip !== undefined) return true;

@@ -1,4 +1,7 @@
-/** The table of formats: the only place that picks one by its kind. A new kind does not compile until it is listed here. */
+/**
+ * The registry of file formats, and the only place that selects one by its kind. A new kind does not compile until
+ * it is listed here.
+ */
 
 import type { InternalWriterSpec } from "@fanfold/dataflow";
 import type { ReaderSpec } from "@fanfold/job";

@@ -8,7 +8,10 @@ export type Warn = (kind: string, message: string) => void;
 /** The kinds that have been reported in the present attempt, by reader or writer. */
 let warned = new WeakMap<object, Set<string>>();
 
-/** Call it before each attempt. A job keeps only the warnings of attempts that win, so each must report its own. */
+/**
+ * Resets the reported warnings. Call it before each attempt: a job keeps only the warnings of winning attempts, so
+ * each attempt must report its own.
+ */
 export function beginWarnings(): void {
   warned = new WeakMap();
 }

@@ -21,7 +21,7 @@ export async function chosenFiles(
   if (folders !== undefined && where.length > 0) {
     const mayMatch = folderMayMatch(reader, where);
     const isWanted = (path: string): boolean => {
-      // A file name may look like a partition folder (`name=value`), but it gives no partition value.
+      // A file name may look like a partition folder (`name=value`), but it does not define a partition value.
       const isLikeFile = /=.*\.[A-Za-z]\w*$/.test(path.slice(dirname(path).length));
       return mayMatch(isLikeFile ? dirname(path) : path);
     };

@@ -23,7 +23,7 @@ export async function unreadFoldersWarning(
   const { kind, folders } = reader;
   if (!readerFacts[kind].hasColumns) return undefined;
   const declared = declaredFields(reader)?.map(({ name }) => name);
-  // A user who gives one partition as the input already knows its value.
+  // Do not warn about a partition column that is part of the input's own path, because the user already knows its value.
   const isNamed = (name: string): boolean =>
     inputs.some((input) => file.path.startsWith(input) && folderValues(`${input}/`).has(name));
   const wanted = [...folderValues(file.path).keys()].filter(

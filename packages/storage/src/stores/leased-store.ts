@@ -13,8 +13,8 @@ import type { ObjectStore } from "./object-store.js";
  */
 const leaseMs = 500;
 /**
- * The lease is extended by this many times the duration of a check of the condition, because on a slow store
- * publishing also takes longer.
+ * The lease is extended by the duration of one check of the condition, multiplied by this number. On a slow store,
+ * publishing takes longer too.
  */
 const leaseAnswers = 4;
 

@@ -34,7 +34,7 @@ let given: S3Access | undefined;
 let isLender = false;
 let own: S3AccessSource | undefined;
 
-/** Uses `access` in this process from now on. */
+/** Makes this process use the given S3 settings and credentials from now on. */
 export function useS3Access(access: S3Access): void {
   given = access;
 }

@@ -122,7 +122,7 @@ export function dateTypeOf(texts: readonly string[], isDayFirst: boolean): TypeG
   };
 }
 
-/** Adds the `?` of a field that may be missing. */
+/** Returns a column's field declaration, with `?` after the type if values may be missing. */
 export function fieldOf(name: string, guess: TypeGuess, isOptional: boolean): FieldGuess {
   return { name, ...guess, type: isOptional ? `${guess.type}?` : guess.type };
 }

@@ -3,7 +3,7 @@ import { collectWarnings } from "@fanfold/job";
 import { createRecordSource } from "../tables/known-tables.js";
 import { type ReaderCall, readerOf, type Survey } from "./survey.js";
 
-/** Returns up to `count` records. Times are given as the file has them, and JSON records whole. */
+/** Returns up to `count` records. Dates and times are read as text, and JSON records with all their fields. */
 export async function firstRows(survey: Survey, count: number): Promise<unknown[]> {
   const asText = survey.fields.map(({ name, type }) => ({
     name,

@@ -84,7 +84,7 @@ async function surveyText(files: readonly InputRange[], options: Findings["optio
   );
   if (/\.json$/i.test(name)) return await surveyJson(files, options);
   const lines = (await sampleOf(asLines, files.slice(0, 1))).records[0]!.slice(0, startLines) as string[];
-  // The output of `tsv()` has no header, and backslashes in place of quotes.
+  // The output of `tsv()` has no header, and uses backslash escapes instead of quotes.
   if (/^part-\d+.*\.tsv$/.test(name)) {
     const fields = [...(lines[0] ?? "").split("\t").keys()];
     return { ...asLines, format: "splitFields", options: { fields, escapes: true, ...options } };

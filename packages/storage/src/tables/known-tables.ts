@@ -1,5 +1,6 @@
 /**
- * Chooses the implementation of a table for reading, and its commit protocol for writing. No other file does.
+ * Chooses the implementation of a table for reading, and its commit protocol for writing. This is the only place
+ * that makes these choices.
  */
 import type { RecordSource } from "@fanfold/dataflow";
 import type { InputSpec } from "@fanfold/job";

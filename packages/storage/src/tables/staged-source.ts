@@ -61,7 +61,10 @@ interface StagingJob extends Pick<SplitOptions, "splitBytes" | "keepsNumbers"> {
   readonly out: string | null;
   /** Set if the job ends with this process. */
   readonly isAlone?: boolean | undefined;
-  /** Set for an incremental job. The file has a new name in every run, so its splits get the hash of its bytes. */
+  /**
+   * Set for an incremental job. The source's file has a new name in every run, so its splits are identified by the
+   * hash of its bytes.
+   */
   readonly cache?: unknown;
 }
 

@@ -1,4 +1,7 @@
-/** Writes each group of rows as a record batch. Flechette encodes it as a stream of its own, from which the batch is taken. */
+/**
+ * Writes each group of rows as an Arrow record batch. The Arrow library (Flechette) encodes the rows as a whole
+ * stream, and the batch is extracted from that.
+ */
 import { type ArrowSpec, digitsOf, isDecimalType, isExactTime } from "@fanfold/job";
 import type { DataType } from "@uwdata/flechette";
 import { type ColumnBuffer, ValueBuffer } from "../columns/column-buffers.js";

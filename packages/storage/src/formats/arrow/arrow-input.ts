@@ -22,7 +22,7 @@ import {
 } from "./ipc-messages.js";
 
 export interface Message extends MessageHeader {
-  /** Aligned to 8 bytes, as typed arrays over them must be. */
+  /** The message's bytes. They are aligned to 8 bytes, which typed arrays over them require. */
   readonly bytes: Buffer;
 }
 

@@ -1,4 +1,7 @@
-/** Flechette and its codecs, loaded with the first Arrow file. `scripts/lazy-packages.ts` lists the exports that are used. */
+/**
+ * Loads the Arrow library (Flechette) and its codecs when the first Arrow file is used. `scripts/lazy-packages.ts`
+ * lists the exports that are used.
+ */
 import { hasRoomForWasm } from "@fanfold/dataflow";
 import { type ArrowSpec, FanfoldError } from "@fanfold/job";
 import { noAddressSpace, zstdBufferDecompressor } from "../../bytes/zstd-library.js";

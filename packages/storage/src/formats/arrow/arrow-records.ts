@@ -95,10 +95,10 @@ async function openTable(
   return { library, opened, schema, rows };
 }
 
-/** Some record batches, decoded. */
+/** The decoded columns of several consecutive record batches. */
 interface DecodedBatches {
   readonly columns: Table["children"];
-  /** The rows of each batch. */
+  /** The number of rows in each batch. */
   readonly counts: readonly number[];
 }
 

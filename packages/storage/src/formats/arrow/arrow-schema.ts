@@ -58,13 +58,13 @@ export class DecodingBudget {
     this.#left = 16 * metadata.length;
   }
 
-  /** Charges the budget for one table with this content. @throws if the budget is exhausted */
+  /** Subtracts the size of one metadata table's content from the budget. @throws if the budget is exhausted */
   spend({ length }: Buffer): void {
     this.#left -= 16 + length;
     if (this.#left < 0) throw new Error("its metadata lists more than it contains");
   }
 
-  /** Charges the budget for a vector of key-value pairs. */
+  /** Subtracts the sizes of a vector of key-value pairs from the budget. */
   spendOnNotes(table: FlatTable, field: number): void {
     for (const note of table.tables(field)) for (const part of [0, 1]) this.spend(note.vector(part));
   }

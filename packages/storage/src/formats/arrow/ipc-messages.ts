@@ -30,7 +30,7 @@ const zstdCodec = 1;
 
 export interface MessageHeader {
   readonly type: "schema" | "dictionary" | "batch";
-  /** Bytes of prefix and metadata. */
+  /** The size of the message's prefix and metadata together. */
   readonly headBytes: number;
   readonly bodyBytes: number;
   readonly rows: number;

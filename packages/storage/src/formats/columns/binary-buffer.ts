@@ -135,10 +135,10 @@ interface KnownEntries {
 
 export class BinaryBuffer extends ColumnBuffer {
   readonly #isText: boolean;
-  /** The distinct values, or each value once the dictionary is given up. */
+  /** The distinct values. Once the dictionary has been abandoned, it holds every value, including repeated ones. */
   entries: BinaryEntries = new BinaryEntries();
   #ids: Int32Array = new Int32Array(8);
-  /** False once the dictionary is given up. */
+  /** False once the dictionary has been abandoned, because it grew too large or too few values repeated. */
   #hasDictionary = true;
   /**
    * A hash table with open addressing. A slot holds an entry's index plus one, and at most a quarter of the

@@ -48,7 +48,7 @@ export class ColumnNames {
   }
 }
 
-/** Returns the names with `name_2` for the second that is called `name`, and so on. */
+/** Makes the names unique by adding a number to repeated ones: the second `name` becomes `name_2`. */
 export function distinctNames(names: readonly string[]): string[] {
   const taken = new Set(names);
   const counts = new Map<string, number>();

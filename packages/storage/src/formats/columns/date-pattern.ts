@@ -125,7 +125,7 @@ const tokens: Readonly<Record<Exclude<DateToken, "SSS">, Token>> = {
 
 export class DatePattern {
   readonly hasTime: boolean;
-  /** If the pattern begins with the year and then the day, unlike ISO 8601: the text between the two. */
+  /** The text between the year and the day, if the pattern begins with those two. ISO 8601 has the month in second place instead. */
   readonly yearDaySeparator: string | undefined;
   readonly #parts: readonly (Token | string)[];
   readonly #tokens: readonly Token[];
@@ -189,7 +189,7 @@ export class DatePattern {
     return timeOf(moment, onCut);
   }
 
-  /** Returns undefined for a year that would be read back as another. */
+  /** Formats a date. Returns undefined if the pattern cannot represent its year, such as 1950 with `yy`. */
   write(date: Date): string | undefined {
     const year = date.getUTCFullYear();
     if (year < this.#years[0] || year > this.#years[1]) return undefined;

@@ -1,4 +1,7 @@
-/** Values of the fields that text formats declare as `"date"` or `"timestamp"`. Nothing is guessed: a text is in ISO 8601 or fits `dateFormat`. */
+/**
+ * Parses the fields that text formats declare as `"date"` or `"timestamp"`. Nothing is guessed: a text must be in
+ * ISO 8601 or fit `dateFormat`.
+ */
 import { type FieldSpec, warnJob } from "@fanfold/job";
 import { isFirstWarning } from "../reader-warning.js";
 import { cutTimesMessage } from "./cut-times.js";

@@ -23,7 +23,7 @@ export class DateWriter {
    * Returns the text of a Date, or of a value in a column of an exact type. Returns undefined for other
    * values, and if the job declares nothing for the column.
    *
-   * @throws `VALUE_UNSUPPORTED` for a Date that would be read back as another day, or lose its time of day.
+   * @throws `VALUE_UNSUPPORTED` for a Date that would be read back as a different day, or lose its time of day.
    */
   textOf(value: unknown, name: string): string | undefined {
     const { type, dateFormat } = this.#columns.get(name) ?? this.#others;

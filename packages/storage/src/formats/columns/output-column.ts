@@ -32,7 +32,7 @@ const tests: Readonly<Record<TestName, Test>> = {
 
 const inferredKinds = ["string", "number", "boolean", "timestamp", "bytes", "bigint"] as const;
 
-/** The greatest distance of a `Date` from 1970. */
+/** The range of a `Date`, in milliseconds before and after 1970. */
 const timeMsMax = 8.64e15;
 /** The assumed size of a value in a row group, except for text, bytes and objects. */
 export const scalarBytes = 8;
@@ -61,7 +61,7 @@ export class OutputColumn {
   type: ColumnType | undefined;
   buffer: ColumnBuffer;
   testName: TestName = "none";
-  /** Whether the buffer takes the value as it is. */
+  /** Tests whether the buffer can store a value without conversion. */
   takes: Test = tests.none;
   /**
    * Caches the checks of the most recent batch dictionary. `sizes` holds the size plus one of each entry that
@@ -147,7 +147,7 @@ export class OutputColumn {
     return isComplete ? scalarBytes * (to - from) : Number.NaN;
   }
 
-  /** Like `sizeOfRows`, for a dictionary column. Each entry is checked only once. */
+  /** Like `sizeOfRows`, for a column that is dictionary-encoded. Each dictionary entry is checked only once. */
   #sizeOfEntries(column: Column, indices: Int32Array, { from, to }: Rows): number {
     const { values } = column;
     if (this.#checked?.values !== values)

@@ -14,8 +14,8 @@ const groupRowsMax = 64 * 1024;
 /** The approximate memory limit for the values of a row group. */
 const groupBytesMax = 32 * 1024 * 1024;
 /**
- * Code is generated for a row's shape (its list of field names) once per this many rows that go through
- * `addCells`, so small files get none.
+ * Code is generated for a row's shape (its list of field names) only after this many rows have taken the slow path,
+ * `addCells`. Small files therefore get none.
  */
 const slowRowsPerShape = 64;
 /** The most fields of a row that gets generated code. V8 does not optimize the code for much wider rows. */
@@ -32,7 +32,7 @@ export class RowGroup {
   hasFixedColumns = false;
   readonly #columns: Map<string, OutputColumn>;
   readonly #declared: readonly string[] | undefined;
-  /** The types of columns that rows may add. */
+  /** The column types that the pipeline's plan knows, by name. They apply when a row first has such a column. */
   readonly #planned: ReadonlyMap<string, ColumnType | undefined>;
   #bytes = 0;
   #splitters: RowSplitter[] = [];

@@ -8,7 +8,10 @@ import { type Conversion, converted } from "./stored-values.js";
 /** The stored values of some rows. */
 export interface StoredCells {
   readonly values: ArrayLike<unknown> | AsciiTexts;
-  /** For each row: the index of its value, or one beyond the end for null. Absent: row `i` has value `i`, which may be null. */
+  /**
+   * The index in `values` of each row's value. An index just past the end means null. If absent, row `i` has value
+   * `i`, which may be null.
+   */
   readonly indices?: Int32Array | undefined;
   /** Whether an index may stand for null. */
   readonly hasNulls?: boolean;

@@ -95,7 +95,7 @@ export class TableRows {
     return this.#stored.map((column) => column.type());
   }
 
-  /** Says how many columns are read. */
+  /** A text for the user that says how many columns are read. */
   get description(): string {
     const { fields } = this.#spec;
     return `${fields === undefined ? "" : `${fields.length} of `}${this.names.names.length} columns`;

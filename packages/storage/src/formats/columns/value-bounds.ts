@@ -6,7 +6,7 @@ type Comparable = string | number | bigint | boolean;
 /** The range of a field's values, ignoring missing ones and `NaN`. A Date counts as its milliseconds. */
 export type Bounds = readonly [min: Comparable, max: Comparable];
 
-/** `none`: all values are missing. Undefined: nothing is known. */
+/** The bounds of a field. They are `none` if all values are missing, and undefined if nothing is known. */
 export type FieldBounds = Bounds | "none" | undefined;
 
 /**

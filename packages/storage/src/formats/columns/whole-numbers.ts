@@ -50,13 +50,13 @@ export function isExactInteger(value: unknown): boolean {
   );
 }
 
-/** Returns the digits of a whole number from 2^53 on, and undefined for any other text. */
+/** Returns the digits of an integer whose magnitude is 2^53 or more, and undefined for any other text. */
 export function unsafeDigits(text: string): string | undefined {
   const written = text.length <= exactDigits ? undefined : wholeDigits(text);
   return written === undefined || Number.isSafeInteger(Number(written)) ? undefined : written;
 }
 
-/** Warns once if a field that is declared as `"number"` gets a whole number that its double is only close to. */
+/** Warns once if a field that is declared as `"number"` gets an integer that a double can only approximate. */
 export function warnIfRounded(text: string, field: { readonly name: string }): void {
   if (isHeldByDouble(text) || !isFirstWarning(field, "rounded")) return;
   warnJob(

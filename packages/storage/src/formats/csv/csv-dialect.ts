@@ -186,7 +186,7 @@ function trialOf(sample: CsvSample, style: CsvStyle, spec: CsvReaderSpec): Trial
   return hasFields(other.rows, spec) ? other : { ...trial, rival };
 }
 
-/** Whether the first row lacks the delimiter, and no row below it is sure to be the header. */
+/** Whether the file may have a single column: its first row has one cell, and no later row is certainly the header. */
 function mayBeOneColumn({ rows }: Trial, { header }: CsvReaderSpec): boolean {
   if (Array.isArray(header)) return header.length === 1;
   const { index, isSure } = findHeader(rows);

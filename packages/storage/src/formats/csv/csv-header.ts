@@ -10,7 +10,7 @@ export interface FoundHeader {
   readonly width: number;
   /** Whether no other row is likely to be the header. */
   readonly isSure: boolean;
-  /** The index of another possible header, if the ambiguity deserves a warning but not an error. */
+  /** The index of another row that could be the header. It is set if the ambiguity deserves a warning but not an error. */
   readonly rival?: number;
 }
 
@@ -117,7 +117,7 @@ export function firstRowOf(rows: readonly (readonly string[])[]): FirstRow {
       return { name, cells };
     })
     .filter(({ cells }) => cells.length > 0);
-  // With nothing below it to compare, only the row's own cells can tell.
+  // Without rows below it to compare with, the first row is classified by its own cells.
   if (columns.length === 0) return first.some(isValue) ? "open" : "header";
   const numbers = columns.filter(({ name, cells }) => isWhole(name) && cells.every(isWhole));
   if (numbers.length === 0) {
@@ -150,7 +150,7 @@ function isRepetition(row: readonly string[], header: readonly string[]): boolea
   return header.every((name, column) => row[column] === name || row[column]?.startsWith("\uFEFF"));
 }
 
-/** Whether names are 0, 1, 2 and so on, as programs number columns. */
+/** Whether the names are consecutive numbers such as 0, 1, 2, which programs use for unnamed columns. */
 function isCounted(names: readonly number[], starts: readonly number[]): boolean {
   return starts.some((start) => names.every((name, index) => name === start + index));
 }

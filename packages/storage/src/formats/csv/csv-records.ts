@@ -166,8 +166,7 @@ export class CsvRecords {
     if (style.delimiter.charCodeAt(0) > 0x7f) return undefined;
     const width = columns.names.length;
     const openFields = unsettled.map((field) => fields.indexOf(field));
-    // A repeated header stops a kernel anyway if it has a name where a number is expected. The kernel then
-    // need not look for it.
+    // If a repeated header has a name where a number is expected, the kernel stops at that row anyway, and need not search for it.
     const stops = fields.some(
       ({ name, type }) => type !== "string" && hasLetters(name) && !/^(?:t|f|true|false)$/i.test(name),
     );
@@ -321,7 +320,7 @@ export class CsvRecords {
   }
 }
 
-/** Returns an encoding error if a row's U+FFFD characters stand for invalid bytes. */
+/** Returns an encoding error if the row's U+FFFD characters replaced invalid bytes, and were not in the file. */
 function invalidRow(
   text: TextBlock,
   { bytes, offset }: LineBlock,

@@ -53,8 +53,8 @@ export function tryStyle({ text, isWhole }: CsvSample, style: CsvStyle): Trial {
 }
 
 /**
- * Whether a text can be split without the character-by-character scanner. For a process that reads one file,
- * that scanner would cost more than the rest.
+ * Whether a text can be split without the character-by-character scanner. In a process that reads only one file,
+ * running that scanner would cost more than all other work.
  */
 function isPlain(text: string, style: CsvStyle): boolean {
   const { quote, comment, hasBlanks } = style;

@@ -43,10 +43,10 @@ export class CsvSink implements RecordSink {
   readonly #dates: DateWriter | undefined;
   readonly #unused: UnusedColumns;
   readonly #takesPairs: boolean;
-  /** Writes most rows that have the header's columns. */
+  /** The fast writer for ordinary rows, with the columns that it was created for. */
   #lines: { readonly columns: readonly string[]; readonly writer: LineWriter } | undefined;
 
-  /** @param takesPairs whether all rows are known to be pairs, so that a file without any can have their header */
+  /** @param takesPairs whether all rows are known to be pairs, so that even a file without rows can get the header for pairs */
   constructor(path: string, spec: CsvWriterSpec, takesPairs: boolean) {
     this.#spec = spec;
     this.#takesPairs = takesPairs;

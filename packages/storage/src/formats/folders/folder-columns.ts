@@ -21,7 +21,7 @@ import { folderDate, folderValues } from "./folder-names.js";
 
 type Column = FieldSpec | ColumnSpec;
 
-/** Returns the reader for the files themselves, without the partition columns. */
+/** Returns the reader for the files of a partitioned table, which do not contain the partition columns. */
 export function fileReader(reader: ReaderSpec): ReaderSpec {
   const { folders, ...rest } = reader;
   if (folders === undefined) return reader;
@@ -36,7 +36,7 @@ export function fileReader(reader: ReaderSpec): ReaderSpec {
   ) as ReaderSpec;
 }
 
-/** Returns the writer for the files themselves, without the partition columns. */
+/** Returns the writer for the files of a partitioned table, which do not contain the partition columns. */
 export function fileWriter(writer: WriterSpec): WriterSpec {
   const { folders, ...rest } = writer;
   if (folders === undefined) return writer;
@@ -62,13 +62,13 @@ function columnOf(reader: ReaderSpec, name: string): Column {
 
 const duckdbNull = "NULL";
 
-/** Returns the values in the names of a column's folders that stand for null, besides Hive's. */
+/** Returns the partition values that mean null for a column, in addition to Hive's name for null. */
 export function folderNulls(reader: ReaderSpec, name: string): readonly string[] {
   const { nulls = [] } = reader.folders ?? {};
   return ["string", "any", "bytes"].includes(columnOf(reader, name).type) ? nulls : [duckdbNull, ...nulls];
 }
 
-/** Returns a test of whether a file or folder may hold a row that meets the conditions, as far as its path tells. */
+/** Returns a test of whether a file or folder may hold a row that meets the conditions, judging only by its path. */
 export function folderMayMatch(
   reader: ReaderSpec,
   where: readonly FieldCondition[],

@@ -91,7 +91,7 @@ function unescaped(text: string): string {
   });
 }
 
-/** Returns a test of whether a file or folder may be read, as far as its path tells. */
+/** Returns a test of whether a file or folder should be read, judging only by its path. */
 export function folderChoice(
   { only = {} }: FolderSpec,
   nullsOf: (column: string) => readonly string[] = () => [],

@@ -68,7 +68,7 @@ export class FolderSink implements RecordSink {
    * see them.
    */
   readonly #declared: readonly ColumnSpec[];
-  /** All columns of a table with a log. */
+  /** All declared columns, if the table has a transaction log, as a Delta table does. */
   readonly #tableFields: readonly ColumnSpec[] | undefined;
   readonly #timestamps: ReadonlySet<string>;
   readonly #schema: RowSchema | undefined;
@@ -77,7 +77,7 @@ export class FolderSink implements RecordSink {
   readonly #stem: string;
   readonly #rows = new DiskSort<object>(() => dirname(this.#stemIn("")));
   readonly #folders = new ExactFolders();
-  /** The folder of the latest file, with a final slash. Its parents need not be made again. */
+  /** The folder of the most recent file, with a final slash. Its parent folders need not be created again. */
   #latest = "";
   #list: FileList | undefined;
   #summary: SinkSummary | undefined;
@@ -103,8 +103,8 @@ export class FolderSink implements RecordSink {
   }
 
   /**
-   * Writes a pair as a row with `key` and the value's fields, or with `key` and `value`. In a table with a log,
-   * it fills the columns as it does without partitions.
+   * Writes a pair as a row with `key` and the value's fields, or with `key` and `value`. For a Delta table, the
+   * pair fills the declared columns, as it does in an unpartitioned table.
    */
   writePair(key: unknown, value: unknown): void {
     const fields = this.#tableFields;

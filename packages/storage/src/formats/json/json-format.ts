@@ -19,7 +19,7 @@ export const jsonReader: FormatReader<JsonSpec> = {
   ...textReader<JsonSpec>({
     open: valueLinesOf,
     records: (spec, session) => lineRecords(parserOf(spec, session), session),
-    // A document cannot be cut, because its beginning is not valid without its end.
+    // A JSON document cannot be shortened to a sample, because its beginning is not valid without its end.
     wholeRecordsIn: (lines) => (isJsonDocument(lines.toString(), false) === true ? 0 : lines.length),
   }),
   async cuts(spec, file, wanted) {

@@ -18,7 +18,7 @@ export class JsonLinesSink implements RecordSink {
   readonly kernelLines?: "jsonLines";
   readonly #file: OutputFile;
   readonly #dates: DateWriter | undefined;
-  /** Writes flat objects of one shape. */
+  /** The fast writer for flat objects, with the field names that it was created for. */
   #lines: { readonly names: readonly string[]; readonly writer: LineWriter } | undefined;
   #slowRows = 0;
 

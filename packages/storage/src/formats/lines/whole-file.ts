@@ -21,7 +21,7 @@ export async function wholeFileBatch(
 ): Promise<RecordBatch> {
   const { path, recordBytesMax: limit } = context;
   if (sizeHint > limit) throw recordTooLarge(path, 0, limit);
-  // One byte more than expected, so that the end is seen without growing.
+  // Allocate one byte more than expected, so that the end of the file is detected without growing the buffer.
   let bytes: Buffer = Buffer.allocUnsafeSlow(sizeHint + 1);
   let length = 0;
   while (true) {

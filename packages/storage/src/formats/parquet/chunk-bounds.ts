@@ -4,7 +4,7 @@ import type { FixedValues } from "../columns/column-buffers.js";
 
 type Bound = number | bigint | boolean | Uint8Array;
 
-/** A chunk without values has no `min` and `max`. Bytes are views of the column's buffer. */
+/** The statistics of a column chunk. A chunk without values has no `min` and `max`. Byte values are views of the column's buffer. */
 export interface Bounds {
   readonly min?: Bound;
   readonly max?: Bound;

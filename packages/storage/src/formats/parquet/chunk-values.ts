@@ -29,7 +29,7 @@ export function chunkValuesOf(buffer: ColumnBuffer): ChunkValues {
 }
 
 /**
- * Encodes wide decimals as 16 bytes in two's complement. They get no bounds, because bytes sort differently
+ * Encodes wide decimals as 16 bytes in two's complement. They get no minimum and maximum in the statistics, because bytes sort differently
  * from signed numbers.
  */
 export function wideDecimalsOf(integers: ColumnBuffer): ChunkValues {

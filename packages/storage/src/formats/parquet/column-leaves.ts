@@ -9,11 +9,14 @@ export interface Leaf {
   /** Holds only the values, without nulls and empty lists. */
   readonly buffer: ColumnBuffer;
   readonly entries: number;
-  /** For each entry: how many of its optional parts are there. Undefined if every entry is a value. */
+  /** The definition level of each entry, which is how many of its optional parts are present. Undefined if every entry is a value. */
   readonly definitions: Int32Array | undefined;
   /** The definition level of a value. */
   readonly definitionMax: number;
-  /** For each entry: the depth of the list that it continues, or 0 where it begins a row. Undefined without lists. */
+  /**
+   * The repetition level of each entry: the depth of the list that it continues, or 0 if it begins a row. Undefined
+   * if the column has no lists.
+   */
   readonly repetitions: Int32Array | undefined;
   readonly repetitionMax: number;
 }

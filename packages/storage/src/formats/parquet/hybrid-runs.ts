@@ -87,7 +87,7 @@ const repeatsMin = 24;
 /** Returns values of `width` bits as runs. `width` is from 1 to 16. */
 export function runsOf(values: Int32Array, width: number): Uint8Array {
   const { length } = values;
-  // A repeated run takes at most 7 bytes, and the header of the packed run before it 5.
+  // A repeated run takes at most 7 bytes, and the header of the bit-packed run before it takes at most 5.
   const bytes = Buffer.allocUnsafe(Math.ceil(length / 8) * width + 12 * Math.ceil(length / repeatsMin) + 8);
   let [at, packedFrom] = [0, 0];
   // A bit-packed run has a multiple of eight values, so a repeated run can begin only at such a boundary.

@@ -11,7 +11,7 @@ import { meaningOf, scaleOf, unitOf } from "./parquet-values.js";
 type Declared = ColumnSpec["type"] | undefined;
 type Stored = ArrayLike<unknown>;
 
-/** The days that a `Date` holds, on either side of 1970. */
+/** The range of a `Date`, in days before and after 1970. */
 const daysMax = 100_000_000;
 /** Higher powers of ten are not exact as doubles, so a division would round twice. */
 const scaleMax = 22;
@@ -65,7 +65,7 @@ export function bulkConversionOf(
   }
 }
 
-/** Whether the footer shows that every value of a column chunk, other than null, is one of the declared type. */
+/** Whether the footer proves that every non-null value of a column chunk is valid for the declared type. */
 export function isValidByFooter(
   element: SchemaElement,
   type: Declared,

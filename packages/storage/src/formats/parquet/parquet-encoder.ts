@@ -22,7 +22,7 @@ type Statistics = NonNullable<ColumnMetaData["statistics"]>;
 const pageBytesMax = 1024 * 1024;
 const magic = Buffer.from("PAR1");
 
-/** A position in a leaf. */
+/** A page boundary in a leaf column, as the numbers of entries, values and rows before it. */
 interface Cut {
   readonly entry: number;
   readonly value: number;
@@ -202,7 +202,7 @@ export class ParquetEncoder implements TableEncoder {
     return this.#thrift.offset - start - compressed.length + data.length;
   }
 
-  /** Writes what the library has encoded, and then the bytes. */
+  /** Writes any header that is waiting in the Thrift buffer, followed by `bytes`. */
   #put(bytes: Uint8Array): void {
     if (this.#thrift.index > 0) this.#append(this.#thrift.getBytes());
     this.#thrift.index = 0;

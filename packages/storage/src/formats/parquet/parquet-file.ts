@@ -53,9 +53,9 @@ const magic = "PAR1";
 
 const footerOptions = {
   geoparquet: false,
-  // The default of 512 KiB would be most of what a job reads of a file that it skips.
+  // Fetch little at first. If the statistics let a job skip the file, the default of 512 KiB would be most of what it reads.
   initialFetchSize: 16 * 1024,
-  // The default drops a byte order mark, which would make a bound wrong.
+  // The library's default parser drops a byte order mark, which would change a column's minimum or maximum.
   parsers: {
     stringFromBytes: (bytes: Uint8Array): string => Buffer.from(bytes).toString(),
   } as ParquetParsers,

@@ -1,4 +1,4 @@
-/** Reads what other programs note in the footer of a Parquet file, and gives columns of equal names distinct ones. */
+/** Reads the metadata that other programs put in a Parquet footer, and renames columns that have the same name. */
 import type { FileMetaData, SchemaTree } from "hyparquet";
 import { distinctNames } from "../columns/column-names.js";
 

@@ -114,9 +114,15 @@ interface Page {
   readonly entries: number;
   /** The non-null values. */
   readonly values: DecodedArray;
-  /** For each entry, how many of its optional parts are present; empty if it has no such parts. */
+  /**
+   * The definition level of each entry, which is how many of its optional parts are present. Empty if the column
+   * has no optional parts.
+   */
   readonly definitions: Levels;
-  /** The depth of the list that an entry continues, or 0 where it begins a row; empty without lists. */
+  /**
+   * The repetition level of each entry: the depth of the list that it continues, or 0 if it begins a row. Empty if
+   * the column has no lists.
+   */
   readonly repetitions: Levels;
 }
 

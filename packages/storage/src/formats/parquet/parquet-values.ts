@@ -67,7 +67,10 @@ export function meaningOf({
   return meanings[logical?.type ?? ""] ?? meanings[converted ?? ""] ?? "plain";
 }
 
-/** Number types that the library decodes correctly, and that need their annotation for it. */
+/**
+ * The number types that the library decodes correctly. Their logical type stays in the schema, because the library
+ * needs it to decode them.
+ */
 const readNumbers: ReadonlySet<string> = new Set(["INTEGER", "UINT_32", "UINT_64", "FLOAT16"]);
 
 /** Returns the schema to pass to the library: numbers and bytes stay as stored, and only text is decoded. */

@@ -42,7 +42,7 @@ function compressBlock(
   const limit = (end - 8) | 0;
   let at = first | 0;
   let literal = start | 0;
-  // The longer no match is found, the more bytes are skipped: one more for each 32.
+  // Skip ahead faster in data that does not compress: the step grows by one byte for every 32 misses.
   let misses = 32;
   for (let position = (start + 1) | 0; position < limit; ) {
     const word = source.getInt32(position, true);
@@ -93,7 +93,7 @@ function putLongLiteral(source: DataView, from: number, to: number, target: Data
 function putCopy(target: DataView, first: number, offset: number, length: number): number {
   let at = first;
   let rest = length;
-  // A copy has at most 64 bytes, and the last one at least 4.
+  // One Snappy copy covers at most 64 bytes, and at least 4 must remain for the last one.
   for (; rest > 64; at = (at + 3) | 0) {
     const part = rest < 68 ? 60 : 64;
     target.setInt32(at, 2 | ((part - 1) << 2) | (offset << 8), true);

@@ -23,7 +23,7 @@ export interface MadeRecords {
   /** The records, unless `numbered` is set. */
   readonly records?: readonly unknown[];
   readonly starts: ArrayLike<number> | ((index: number) => number);
-  /** The records as numbers of interned strings. */
+  /** The records as the ids of interned strings. */
   readonly numbered?: Numbers;
 }
 

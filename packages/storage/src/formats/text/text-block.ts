@@ -13,7 +13,7 @@ import { invalidText } from "./encoding-error.js";
 
 /** The decoding options of a text, whose bytes have already been converted to UTF-8. */
 export interface TextRules {
-  /** For messages: the reader's function, whether the job calls it with options, and the encoding. */
+  /** The name of the reader's function. Like `hasOptions` and `encoding`, it is used only in messages. */
   readonly reader: string;
   readonly hasOptions: boolean;
   readonly encoding: string;

@@ -50,7 +50,10 @@ export const markName = "job";
 export const ownerName = "owner";
 /** The name of the object that lists the uploads to publish. */
 export const planName = "plan";
-/** Holds complete objects: values for sinks, lists of files, copies of tables and their schemas, and the journals of async steps. */
+/**
+ * The prefix in the staging area for objects that are not published: values for sinks, file lists, copies of tables
+ * and their schemas, and the journals of async steps.
+ */
 export const valuesFolder = "values/";
 
 /** Returns the prefix of all keys in a job's staging. */
