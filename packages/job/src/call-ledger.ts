@@ -2,8 +2,9 @@
  * Divides the `concurrency` and `rateLimit` of an async step among the attempts that run it.
  *
  * Concurrency is leased in shares. A share counts until its holder confirms that it uses less, so the sum never exceeds the limit while
- * shares move. The rate is a schedule of start times, one per call (the generic cell rate algorithm, without bursts). The ledger is
- * volatile: attempts repeat their state in every request, so a new one is complete once the leases of the old one have run out.
+ * shares move. The rate is a schedule of start times, one per call (the generic cell rate algorithm, without bursts).
+ * The ledger is kept only in memory. Attempts repeat their state in every request, so a new leader's ledger is complete
+ * once the old leases have expired.
  */
 
 /** An attempt may start calls for this long after it sent the last request that was answered. */
@@ -15,7 +16,7 @@ export const callStartsMax = 1_000;
 
 export interface CallLimits {
   readonly concurrency?: number | undefined;
-  /** The time that one unit of cost takes from the rate limit. */
+  /** The share of the rate limit that one unit of cost uses, as the time until the next call may start. */
   readonly intervalMs?: number | undefined;
 }
 
@@ -32,7 +33,7 @@ export interface CallRequest extends CallLimits {
   readonly costs: readonly number[];
   /** The remaining time of a pause that the service asked for. */
   readonly pauseMs: number;
-  /** The remaining time for which the attempt's last call occupies the rate limit. */
+  /** How much longer the attempt's last call counts against the rate limit. */
   readonly busyMs: number;
 }
 
@@ -40,13 +41,13 @@ export interface CallLease {
   /** The sequence number of the request that this lease answers. */
   readonly sequence: number;
   readonly concurrency: number;
-  /** The start times of the first requested calls. Later calls must be requested again. */
+  /** The start times that were granted, for the first of the requested calls. The other calls must be requested again. */
   readonly startsMs: readonly number[];
   readonly pauseMs: number;
   readonly renewMs: number;
 }
 
-/** Counts of an async step, in rows. */
+/** The statistics of an async step. They are counted in rows. */
 export interface CallCounts {
   /** Rows that this job has called the function for. */
   readonly called: number;
@@ -93,7 +94,7 @@ export class CallLedger<Holder> {
     const concurrency = request.concurrency === undefined ? 1 : this.#shareOf(own, request.concurrency);
     own.held = Math.max(held, concurrency);
     const costs = lease.pauseMs > 0 ? [] : request.costs.slice(0, Math.max(0, concurrency - using));
-    // Start times are only given shortly ahead, so that they fall within the lease.
+    // Grant start times only for the near future, so that they fall within the lease.
     const startsMs = this.#schedule(costs, request.intervalMs ?? 0, { nowMs, aheadMs: 3 * renewMs });
     return { ...lease, concurrency, startsMs };
   }

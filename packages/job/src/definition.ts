@@ -76,7 +76,7 @@ export type ReduceFunction<G, V, K2, V2, P, N extends string> = (
  * parameters, and `N` the names of the named outputs.
  */
 export interface JobDefinition<I, K extends Key, V, G, K2, V2, P, N extends string> {
-  /** Letters, digits, `.`, `_` and `-`, at most 100. */
+  /** The job's name: at most 100 letters, digits, `.`, `_` and `-`. */
   readonly name: string;
   readonly input: Reader<I> | Source<I>;
   /** A Standard Schema (zod, valibot, arktype …) for the run's parameters. */

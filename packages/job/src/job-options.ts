@@ -52,7 +52,10 @@ export interface JobOptions {
   readonly cacheDir?: string;
 }
 
-/** The setting names of options that end in a unit. Flags and settings have the unit in the value instead. */
+/**
+ * The setting names of options whose name ends in a unit, such as `splitBytes`. Flags and settings have the unit in
+ * their value instead, as in `64M`.
+ */
 const unitless = {
   splitBytes: "splitSize",
   memoryBytes: "memory",
@@ -75,7 +78,7 @@ export interface JobOption {
   /** The type of the flag's value. A switch is on by default, unless it `isOff`. */
   readonly kind: "n" | "bytes" | "time" | "dir" | "resources" | "switch";
   readonly isOff?: true;
-  /** Default 1. */
+  /** The smallest allowed value. Default 1. */
   readonly least?: number;
   readonly most?: number;
   /** Another name that users may try, for suggestions in errors. */

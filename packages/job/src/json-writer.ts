@@ -1,6 +1,6 @@
 /** The JSON writer for files and databases. Unlike `JSON.stringify`, it never silently turns a value into `null` or `{}`. */
 
-/** The rules in which the destinations of JSON differ. */
+/** The rules for writing JSON that differ between destinations, such as files and databases. */
 export interface JsonDialect {
   /** A value that is nested more deeply is assumed to be a cycle. */
   readonly depthMax: number;

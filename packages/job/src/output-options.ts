@@ -7,11 +7,11 @@ export const outputModes: readonly OutputMode[] = ["append", "replace-partitions
 
 /** How a job treats its output folder. Only `storage` acts on these options; the scheduler passes them on as a whole. */
 export interface OutputOptions {
-  /** Replace an existing output, at publication only. */
+  /** Whether to replace an existing output. It stays in place until the new one is published. */
   readonly force: boolean;
   /** Update an existing output. */
   readonly mode?: OutputMode;
-  /** Set if the outputs are tables with a log. */
+  /** Set if the outputs are tables with a transaction log, such as Delta tables. */
   readonly tables?: readonly OutputTable[];
 }
 

@@ -65,7 +65,10 @@ export interface StepExchange {
   readonly of: number;
   /** The step that reads the exchange; absent if several steps can share it. */
   readonly by?: number;
-  /** Which input of the step `by` the exchange is, if that step treats its inputs differently. */
+  /**
+   * The input of the step `by` that this exchange feeds, such as the left or right side of a join. It is set if
+   * that step treats its inputs differently.
+   */
   readonly side?: number;
   /** Set if the exchange carries only the key hashes of one side of a join, which filter the other side. */
   readonly isKeys?: true;
@@ -75,7 +78,7 @@ export interface StepExchange {
   readonly isStored?: true;
 }
 
-/** Which steps of a pipeline a stage does. Workers get the steps from the pipeline's module, and find them by number. */
+/** The steps of a pipeline that a stage runs. Workers get the steps from the pipeline's module, and find them by number. */
 export interface StageSteps {
   /** The first step of the stage: an input, or a step that reads a shuffle. */
   readonly head: number;
@@ -88,10 +91,7 @@ export interface StageSteps {
   readonly outputs: readonly string[];
   /** Steps whose values are read, in the order of `Stage.values`. */
   readonly values: readonly number[];
-  /**
-   * Steps that the head runs while it reads their shuffle: a `reduce` before a join, or a sort before a
-   * limit.
-   */
+  /** Steps that are computed while the first step (`head`) reads their shuffle: a `reduce` before a join, or a sort before a limit. */
   readonly folds?: readonly number[];
   /** Steps of this stage or the next whose shuffle carries the states of their aggregator, and not rows. */
   readonly merges?: readonly number[];
@@ -108,7 +108,10 @@ export interface StageSteps {
    * left first.
    */
   readonly joins?: readonly { readonly step: number; readonly fields: readonly (readonly string[])[] }[];
-  /** Steps whose rows another stage computes too. Both report a digest of them. */
+  /**
+   * Steps whose rows another stage also computes. Both stages report a hash of the rows, to detect functions that
+   * are not deterministic.
+   */
   readonly compares?: readonly number[];
   /**
    * Steps whose functions may look up rows by identity in a helper, and so get the original rows instead of
@@ -123,7 +126,7 @@ export interface StageSteps {
   readonly shown?: number;
 }
 
-/** Returns what a stage asks of its input. A stage that shows the input's rows needs all of it. */
+/** Returns the columns and rows that a stage needs from its input. A stage that previews the input needs all of it. */
 export function scanOf({ reads, where, shows }: StageSteps): ScanRequest {
   return shows === undefined ? { columns: reads, where } : {};
 }
@@ -139,8 +142,8 @@ export interface Stage {
   /** The name of the pipeline step, for display. */
   readonly name?: string;
   /**
-   * Other named steps that run in this stage: broadcast joins, steps that need no shuffle, and a sort whose
-   * limit is the head.
+   * The other named steps that run in this stage: broadcast joins, steps that need no shuffle, and a sort that is
+   * merged into the stage's first step, a limit.
    */
   readonly within?: readonly { readonly name: string; readonly step: number }[];
   readonly steps?: StageSteps;
@@ -158,8 +161,8 @@ export interface Stage {
   /** Set if the stage calls the function of an async step, so that its tasks get no backup attempts. */
   readonly makesCalls?: true;
   /**
-   * The stage that may end the loop before this round. This stage is skipped if it does, or if it is skipped
-   * itself.
+   * Set for a stage in a loop: the id of the stage that may end the loop before this round. This stage is skipped
+   * if that one ends the loop or is skipped itself.
    */
   readonly unless?: number;
   /** The stage's round in its innermost loop, from 1. Plans of 0.2.0 have it only in the name. */
@@ -177,7 +180,7 @@ export interface PartitionPiece {
   readonly by: "keys" | "rows";
 }
 
-/** The size of each input's files, as the client saw them; `null` where it could not tell. */
+/** The size of each input's files, as measured by the client; `null` if it is unknown. */
 export type SourceBytes = readonly (number | null)[];
 
 export interface Plan {
@@ -282,7 +285,7 @@ export function splitIndexOf(stage: Stage, task: number, planned: PlannedInput):
   return first + Math.floor((task * (planned.sources[source] ?? 0)) / taskCount(stage, planned));
 }
 
-/** Which partition a task reads, and which part of it where several tasks do. */
+/** The partition that a task reads, and its piece if the partition is split among several tasks. */
 export interface TaskPlace {
   readonly partition: number;
   readonly piece?: PartitionPiece;

@@ -7,7 +7,10 @@ import { FanfoldError } from "./errors/fanfold-error.js";
  */
 export type ResourceNeeds = Readonly<Record<string, number | string | true>>;
 
-/** Amounts by name. The value of a label is part of its name, as in `zone=eu`. A task takes 1 of a label, and a worker has no limit. */
+/**
+ * The amount of each resource, by name. A label's value is part of its name, as in `zone=eu`. A task needs 1 of a
+ * label, and a worker has an unlimited amount.
+ */
 export type Resources = Readonly<Record<string, number>>;
 
 export const labelAmount: number = Number.MAX_SAFE_INTEGER;

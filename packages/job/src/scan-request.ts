@@ -9,7 +9,7 @@ export interface ScanRequest {
   readonly where?: readonly FieldCondition[] | undefined;
 }
 
-/** A comparison of a declared field with a constant, as JavaScript makes it. A missing value and `NaN` meet none. */
+/** A comparison of a declared field with a constant, by the rules of JavaScript. A missing value or `NaN` never meets a condition. */
 export interface FieldCondition {
   readonly field: string;
   readonly is: Comparison;

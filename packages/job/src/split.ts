@@ -18,7 +18,10 @@ export interface InputRange {
   readonly edgesCrc?: number;
   /** The version of an object in a store when the job was planned, such as its ETag. */
   readonly version?: string;
-  /** Set for a file that a table's log names: what else determines its rows, such as deleted ones. Only that kind of table reads it. */
+  /**
+   * Set for a file that is listed in a table's transaction log: other facts that determine its rows, such as which
+   * are deleted. Only that table's reader interprets it.
+   */
   readonly details?: string;
 }
 
@@ -26,7 +29,10 @@ export interface InputRange {
 export interface Split {
   /** Empty for a split of a source. */
   readonly ranges: readonly InputRange[];
-  /** Further ranges, and the sum of their sizes. Only coordinators see this: a worker expands it before it runs the task. */
+  /**
+   * More ranges in compressed form, and the sum of their sizes. Only coordinators see this field, because a worker
+   * expands it before it runs the task.
+   */
   readonly compressed?: { readonly ranges: Uint8Array; readonly inputBytes: number };
   /** The encoded split value of a custom source, or the schema of a table with a log. */
   readonly data?: Uint8Array;

@@ -1,6 +1,6 @@
 /**
- * The interface of Standard Schema v1 (https://standardschema.dev), by which zod, valibot, arktype and others can
- * validate a job's parameters without Fanfold knowing any of them.
+ * The interface of Standard Schema v1 (https://standardschema.dev). It lets zod, valibot, arktype and others
+ * validate a job's parameters, without Fanfold depending on any of them.
  */
 export interface StandardSchema<Input = unknown, Output = Input> {
   readonly "~standard": {

@@ -5,8 +5,8 @@ import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { copyOf } from "../values/copy-of.js";
 
 /**
- * Computes one result from the values of a key: `initial`, then `add` for each value, then `finish`, once per state. Make your own with
- * `defineAggregator`.
+ * Computes one result from the values of a key. For each key, the engine calls `initial`, then `add` for each
+ * value, and then `finish` once. Make your own with `defineAggregator`.
  */
 export interface Aggregator<in V, out R> {
   /** Identifies a built-in aggregator, so that the engine can choose a faster implementation. */
@@ -20,7 +20,7 @@ export interface Aggregator<in V, out R> {
    * values.
    */
   readonly addNumbers?: (state: never, numbers: NumberSummary) => unknown;
-  /** Returns a state as plain data, which a map task sends in place of the values. Absent: the state is plain data. */
+  /** Returns a state as plain data, which a map task sends in place of the values. It is absent if the state is already plain data. */
   readonly save?: (state: never) => unknown;
   /** Merges a saved state, whose values come later in the input, and returns the new state. */
   readonly merge?: (state: never, saved: never) => unknown;
@@ -29,7 +29,7 @@ export interface Aggregator<in V, out R> {
    * run again.
    */
   readonly args?: readonly unknown[];
-  /** The field or function by which it ranks values. */
+  /** The field or function by which the aggregator ranks values. */
   readonly rank?: string | ((value: never) => unknown) | undefined;
 }
 
@@ -47,7 +47,7 @@ export interface AggregatorRoom {
 /** A summary of many numbers, which is enough for `sum`, `count`, `mean`, `min` and `max`. */
 export interface NumberSummary {
   readonly count: number;
-  /** `NaN` only if all numbers are `NaN`. */
+  /** The smallest number. It is `NaN` only if all numbers are `NaN`. */
   readonly least: number;
   readonly greatest: number;
   /** Numbers that add up to the exact sum. */

@@ -11,11 +11,11 @@ import { hashOf } from "../values/value-hash.js";
 import type { Aggregator, FieldOf, WithField } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
 
-/** The standard error is 1.04 / √registers. */
+/** The number of HyperLogLog registers. The standard error of the estimate is 1.04 / √registers. */
 const registers = 2 ** 14;
 /** The number of hash bits that follow the register index. */
 const rankBits = 32;
-/** Above this many hashes, the registers take less memory. */
+/** The most hashes that are kept individually. Beyond that, the registers take less memory. */
 const hashesMax = 1024;
 
 type Sketch = Set<number> | Uint8Array;

@@ -5,7 +5,7 @@ import type { Aggregator, AggregatorRoom, FieldOf, Missing, WithField } from "./
 import { ofField, type Taken } from "./composition.js";
 import { numberOf } from "./moments.js";
 
-/** Above this count, the numbers move to the `AggregatorRoom`, if there is one. */
+/** The most numbers that are held in memory. More move to the storage that spills to disk (`AggregatorRoom`), if there is one. */
 const heldMax = 4096;
 /** Below this length, sorting in place is faster than through a typed array. */
 const shortMax = 32;
@@ -15,7 +15,10 @@ class Numbers {
   readonly #room: AggregatorRoom | undefined;
   #stored: ReturnType<AggregatorRoom["numbers"]> | undefined;
   #count = 0;
-  /** How many numbers at the start of `held` are in order. A running median adds one at a time. */
+  /**
+   * The number of values at the start of `held` that are already sorted. This saves work for a running median,
+   * which adds one value at a time.
+   */
   #sorted = 0;
 
   constructor(room: AggregatorRoom | undefined) {

@@ -31,7 +31,7 @@ function addProduct(high: ExactSum, low: ExactSum, a: number, b: number): void {
 
 interface Moments {
   count: number;
-  /** Σx and the two parts of Σx². For pairs, those of y follow, and then the two parts of Σxy. */
+  /** The sums Σx and Σx², the latter in two parts. For `corr`, the same sums of y follow, and then Σxy in two parts. */
   readonly sums: readonly ExactSum[];
 }
 

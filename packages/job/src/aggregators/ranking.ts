@@ -52,7 +52,7 @@ export function max(of?: Taken): Aggregator<never, unknown> {
 function extreme(kind: "min" | "max"): Combiner<unknown> {
   const sign = kind === "min" ? -1 : 1;
   const add = (best: unknown, value: unknown): unknown => {
-    // If all values are missing, the result is `null` if one of them was.
+    // If all values are missing, the result is `null` if at least one of them was `null`.
     if (isMissing(value)) return best === undefined ? value : best;
     if (typeof value === "object" || typeof value === "function") checkOrdered(value, kind);
     return isMissing(best) || beats(value as Key, best as Key, kind, sign) ? copyOf(value) : best;

@@ -1,6 +1,6 @@
 /**
- * The one error class of Fanfold. Callers branch on `code`; `details` carries the fields that the message was
- * built from, so that it survives the wire.
+ * The only error class of Fanfold. Callers branch on `code`. `details` holds the fields that the message was built
+ * from, and is kept when the error is sent to another process.
  */
 import { isErrorLike, messageOfThrown } from "./describe-thrown.js";
 
@@ -78,10 +78,10 @@ export const errorCodes = [
 
 export type ErrorCode = (typeof errorCodes)[number];
 
-/** Fields of an error, as they travel over the wire. */
+/** The fields of an error. They are kept when the error is sent to another process. */
 export type ErrorDetails = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** The wire form of a `FanfoldError`. */
+/** A `FanfoldError` as plain data, for sending to another process. */
 export interface ErrorReport {
   readonly code: ErrorCode;
   readonly message: string;
@@ -92,7 +92,7 @@ export interface ErrorReport {
 
 /** The error that Fanfold throws. Branch on its `code`, never on its message. */
 export class FanfoldError extends Error {
-  /** Bundlers rename the class, and Node prints that name. */
+  /** The name is set explicitly, because bundlers rename the class and Node prints the class name. */
   static override readonly name: string = "FanfoldError";
 
   readonly code: ErrorCode;
@@ -116,7 +116,7 @@ export class FanfoldError extends Error {
     return this.#reportedStack ?? (typeof stack === "string" ? stack : undefined);
   }
 
-  /** The form that travels between processes. */
+  /** Returns the error as plain data, for sending to another process. */
   toReport(): ErrorReport {
     const { code, message, details, causeStack } = this;
     return { code, message, details, ...(causeStack === undefined ? {} : { stack: causeStack }) };

@@ -13,7 +13,10 @@ import { nearestName } from "./option-names.js";
 /** A fact that a task reports about its data. `step` is the text that names the step in a message. */
 export type Observation = { readonly step: string } & (
   | {
-      /** Keys of this type. A `long` is a bigint beyond 2^53, which JSON readers give beside numbers. */
+      /**
+       * A task has seen keys of a certain type. The type `long` is a bigint beyond 2^53, which JSON readers return
+       * among ordinary numbers.
+       */
       readonly type: "keys";
       readonly use: "join" | "sort" | "group";
       /** The position in a tuple; -1 for the key itself. */
@@ -22,9 +25,15 @@ export type Observation = { readonly step: string } & (
     }
   /** Rows of a join were paired by a key that is or contains `null`. */
   | { readonly type: "nullMatches" }
-  /** A task has seen a row with this field. A function is given as the aggregator that calls it, such as `sum()`. */
+  /**
+   * A task has seen a row with this field. If an aggregator takes a function instead of a field, `field` names the
+   * aggregator, such as `sum()`.
+   */
   | { readonly type: "has"; readonly field: string }
-  /** No row of a task had the field. `others` are the fields of its first row; absent for a function. */
+  /**
+   * No row of a task had the field. `others` lists the fields of the task's first row, and is absent if an
+   * aggregator takes a function instead of a field.
+   */
   | {
       readonly type: "lacks";
       readonly field: string;
@@ -56,7 +65,7 @@ function countedOf<T extends Observation["type"]>({ observed }: ObservedStage, t
   return all.filter((each): each is Counted<T> => each.type === type && (each.count > 0 || type === "rows"));
 }
 
-/** Returns the warnings of a finished stage. The rounds of a loop give equal texts. */
+/** Returns the warnings of a finished stage. All rounds of a loop produce the same warning texts. */
 export function warningsOfStage(
   stage: ObservedStage,
   others: () => readonly ObservedStage[],

@@ -9,7 +9,7 @@ export interface JobWarning {
   readonly text: string;
 }
 
-/** The maximum number of warnings per job. Nobody would read more. */
+/** The maximum number of warnings per job, which keeps the list readable. */
 export const warningsMax = 50;
 export const warningCharsMax = 2_000;
 

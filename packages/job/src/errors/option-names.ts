@@ -102,8 +102,8 @@ function plain(name: string): string {
 }
 
 /**
- * The fewest letters to insert, delete, replace or swap with the next one (optimal string alignment, after Damerau,
- * "A technique for computer detection and correction of spelling errors", 1964).
+ * Returns the edit distance: the fewest letters to insert, delete, replace or swap with a neighbour (optimal string
+ * alignment, after Damerau, "A technique for computer detection and correction of spelling errors", 1964).
  */
 function editDistance(a: string, b: string): number {
   let before: readonly number[] = [];

@@ -8,7 +8,7 @@ type Fields = { readonly [name: string]: unknown };
  */
 export function responseHeaderOf(thrown: unknown, name: string): string | undefined {
   const { headers, responseHeaders, response, $response } = Object(thrown) as Fields;
-  // These cover the OpenAI and Anthropic clients, the AI SDK, axios, got, ky and the AWS SDK.
+  // Look where the OpenAI and Anthropic clients, the AI SDK, axios, got, ky and the AWS SDK put response headers.
   const places = [
     headers,
     responseHeaders,

@@ -10,9 +10,9 @@ export interface ArrowSpec {
   readonly isStream?: true;
 }
 
-/** Options for writing. Reading needs none: each file says how it is written. */
+/** The options for writing Arrow files. Reading needs none, because the format and compression are detected. */
 export interface ArrowOptions {
-  /** Default `"none"`, which every program can read. */
+  /** The compression of the file. The default is `"none"`, which every program can read. */
   readonly compression?: "none" | "lz4" | "zstd";
   /** Writes the IPC stream format (`.arrows`) instead of the file format (`.arrow`, the same as Feather). Default `false`. */
   readonly stream?: boolean;

@@ -6,7 +6,7 @@ export interface CsvReaderSpec {
   readonly kind: "csv";
   readonly delimiter?: string;
   readonly header: boolean | readonly string[];
-  /** Lines before the header or, where the names are given, before the first row. */
+  /** The number of lines to skip before the header. If the job gives the column names, they are skipped before the first row. */
   readonly skip?: number;
   /** The prefix of comment lines. */
   readonly comment?: string;

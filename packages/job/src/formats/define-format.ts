@@ -3,7 +3,7 @@ import type { OptionNames } from "../errors/option-names.js";
 import { type FileBytes, formatInvalid, type Reader, type Writer } from "./format.js";
 
 export interface FormatDefinition<T> {
-  /** Letters, digits, `.`, `_` and `-`; shown by `explain`. */
+  /** The format's name, which `explain` shows. It may contain letters, digits, `.`, `_` and `-`. */
   readonly name: string;
   /** Returns the records of a file, in order. Each file is read by one task. */
   readonly read?: (file: FileBytes) => Iterable<T> | AsyncIterable<T>;

@@ -11,7 +11,7 @@ export interface SourceContext {
 }
 
 export interface SourceDefinition<T, S> {
-  /** Letters, digits, `.`, `_` and `-`; shown in errors and by `explain`. */
+  /** The source's name, which errors and `explain` show. It may contain letters, digits, `.`, `_` and `-`. */
   readonly name: string;
   /**
    * Divides the input into splits, one for each map task. Called once for each job, on a worker. A split is any small

@@ -23,7 +23,7 @@ const deltaOptions: OptionNames<DeltaOptions<ColumnDeclaration>> = {
  * adds one version: a new table by default, or as `--mode` or `--force` says.
  *
  * @throws `INPUT_UNSUPPORTED` or `OUTPUT_UNWRITABLE` for a table with a feature that Fanfold lacks; `OUTPUT_EXISTS` for one with another
- * schema; `JOB_INVALID` for options that say nothing sensible.
+ * schema; `JOB_INVALID` for invalid options.
  * @example
  * delta({ fields: { day: "date", shop: "string", revenue: "number" }, partitionBy: ["day"] })
  */

@@ -58,7 +58,7 @@ export function decimalOf(text: string, type: DecimalType, rounds = false): stri
   return sign === "-" && digits !== "" ? `-${unsigned}` : unsigned;
 }
 
-/** Returns how many of a type's units make a millisecond. */
+/** Returns the number of a type's units in one millisecond. */
 export function unitsPerMs(type: ExactTimeType): bigint {
   return type === "timestamp_us" ? 1000n : 1_000_000n;
 }

@@ -10,7 +10,7 @@ export interface FixedRecord {
 }
 
 export interface FixedRecordsOptions {
-  /** Size of a record, 1 to 1 MiB. */
+  /** The size of a record in bytes, from 1 byte to 1 MiB. */
   readonly bytes: number;
   /** The size of the key at the start of each record, in bytes. Default 0. */
   readonly keyBytes?: number;

@@ -6,13 +6,13 @@ import type { ReaderSpec, WriterSpec } from "./format.js";
 
 export interface ReaderFacts {
   /**
-   * The smallest part of a file that a task can read: a `record`, a `group` of rows that the file's index names, the `stream` of all its
-   * records, or the `file` as one record.
+   * The smallest part of a file that a task can read: one `record`, a `group` of rows that the file's index lists,
+   * the whole `stream` of records, or the whole `file` as one record.
    */
   readonly unit: "record" | "group" | "stream" | "file";
   /** Whether the format is text. If so, files that are recognized as a binary format are rejected. */
   readonly isText: boolean;
-  /** How errors name a record. For `row`, the offset of a record is the number of its row. */
+  /** How error messages locate a record. For `row`, the offset of a record is its row number. */
   readonly place: "line" | "row" | "byte";
   /** Whether records have named columns, which a partitioned table requires. */
   readonly hasColumns: boolean;

@@ -1,6 +1,6 @@
 /**
- * Readers and writers as data. This package only says *which* format is meant; `storage` knows how to read and
- * write it. A reader's type parameter is the record that `map` receives.
+ * Describes readers and writers as plain data. This package only names a format, and `storage` implements it. A
+ * reader's type parameter is the record that `map` receives.
  */
 
 import { FanfoldError } from "../errors/fanfold-error.js";
@@ -88,7 +88,7 @@ export interface OwnReaderSpec {
 export interface SourceSpec {
   readonly kind: "source";
   readonly name: string;
-  /** Its records are plain data, so a pipeline can store them and need not read them twice. */
+  /** Set if the source's records are plain data, so that a pipeline can store them and need not read them twice. */
   readonly isPlain?: true;
   /** Set in place of `splits` and `read` if the source writes all its records to one file, which is then read like any other. */
   readonly file?: {
@@ -102,7 +102,7 @@ export interface SourceSpec {
 
 /** The context of a source that writes all its records to one file. */
 export interface SourceFileContext extends SourceContext {
-  /** The limits of the worker, if it has any. */
+  /** The worker's limit on threads, if it has one. `memoryBytes` is its limit on memory. */
   readonly threads?: number | undefined;
   readonly memoryBytes?: number | undefined;
   /** Adds a line to the job's log. */
@@ -183,7 +183,7 @@ export type WriterSpec = InFolders &
 /** Set by `inFolders` for a partitioned table. */
 interface InFolders {
   readonly folders?: FolderSpec;
-  /** Set if the files belong to a table whose log says which of them count. */
+  /** Set if the files belong to a table with a transaction log, such as a Delta table. The log lists the current files. */
   readonly table?: TableKind;
 }
 

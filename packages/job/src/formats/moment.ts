@@ -9,9 +9,9 @@ export interface Moment {
   minute: number;
   second: number;
   zoneSeconds: number;
-  /** Present on a 12-hour clock. */
+  /** Set only for a time on a 12-hour clock: whether it is PM. */
   isAfternoon?: boolean;
-  /** From 0 for Sunday. */
+  /** The day of the week, where 0 is Sunday. */
   weekday?: number;
   /** The digits after the seconds. */
   fraction?: string | undefined;
@@ -38,7 +38,7 @@ function twoDigitsAt(text: string, at: number): number {
 const daysOfMonths: readonly number[] = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 /** The calendar repeats every 400 years. */
 const msPerCycle = 146_097 * 86_400_000;
-/** The range of a Date, to both sides of 1970. */
+/** The range of a Date, in milliseconds before and after 1970. */
 const timeMax = 8.64e15;
 
 /** Returns milliseconds since 1970; NaN for a day or time that does not exist, or that a Date cannot hold. */
@@ -47,7 +47,7 @@ export function timeOf(moment: Moment, onCut?: OnCut): number {
   const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   const days = month === 2 && isLeap ? 29 : (daysOfMonths[month - 1] ?? 0);
   if (day < 1 || day > days || hour > 23 || minute > 59 || second > 59) return Number.NaN;
-  // Date.UTC would take the years 0 to 99 for 1900 to 1999.
+  // Shift the years 0 to 99 by one 400-year cycle, because Date.UTC would read them as 1900 to 1999.
   const cycles = year >= 0 && year < 100 ? 1 : 0;
   const ms = fraction === undefined ? 0 : millisecondsOf(fraction);
   const local = Date.UTC(year + cycles * 400, month - 1, day, hour, minute, second, ms) - cycles * msPerCycle;

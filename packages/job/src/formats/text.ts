@@ -67,7 +67,7 @@ export interface WordsOptions extends TextOptions {
  * Reads one record per word. Equal words share one string, which makes `map(word, emit)` fast; with `countEach()`, no
  * user code runs at all. A `pattern` other than a single repeated character class allocates a string per match.
  *
- * @throws `INPUT_ENCODING`, `RECORD_TOO_LARGE`; `JOB_INVALID` for a pattern that is no regular expression.
+ * @throws `INPUT_ENCODING`, `RECORD_TOO_LARGE`; `JOB_INVALID` for a pattern that is not a regular expression.
  * @example
  * words({ pattern: /\p{L}+/u })
  */

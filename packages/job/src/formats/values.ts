@@ -57,7 +57,7 @@ export function values<T, P = PlainParams>(given: readonly T[] | ((params: P) =>
 /**
  * An input of the whole numbers from `start` (default 0) up to but not including `end`.
  *
- * @throws `JOB_INVALID` for other than whole numbers, or a step of 0.
+ * @throws `JOB_INVALID` if an argument is not a whole number, or the step is 0.
  * @example
  * export const seeds = range(1000);
  * export const decades = range(1900, 2001, 10);

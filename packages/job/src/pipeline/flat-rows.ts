@@ -46,7 +46,7 @@ export type Order<T> =
   | `-${FieldOf<T, Key>}`
   | readonly (FieldOf<T, Key> | `-${FieldOf<T, Key>}`)[];
 
-/** The fields that every row is known to have. An index signature names none. */
+/** The fields that every row is known to have. Optional fields and index signatures do not count. */
 type Named<T> = keyof {
   [N in keyof T as string extends N ? never : Record<never, never> extends Pick<T, N> ? never : N]: 1;
 } &
@@ -63,8 +63,9 @@ type SharedKeys<O> = O extends string
 type Clashing<T, U, O> = Exclude<Named<T> & Named<U>, SharedKeys<O>>;
 
 /**
- * `Given`, or an error text for the compiler to show if fields clash. `joinOn` cannot use this, because
- * released programs compile with such a field, and work if the rows do not really have it.
+ * Resolves to `Given`, or to an error text for the compiler to show if both sides have a field of the same name.
+ * `joinOn` cannot use this, because released programs compile with such a field, and work if the rows do not really
+ * have it.
  */
 export type UnlessClashing<Given, T, U, O, Prefix> = [Prefix] extends [never]
   ? [Clashing<T, U, O>] extends [never]

@@ -43,7 +43,7 @@ export interface PlanTools<P> {
 
 /** The definition of a pipeline: named inputs, and a plan that computes named outputs from them. */
 export interface PipelineDefinition<I extends Readers, O extends Outputs, P> {
-  /** Letters, digits, `.`, `_` and `-`, at most 100. */
+  /** The pipeline's name: at most 100 letters, digits, `.`, `_` and `-`. */
   readonly name: string;
   /** The reader or source of each input, by name. */
   readonly inputs: I;

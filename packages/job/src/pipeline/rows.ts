@@ -385,7 +385,7 @@ export interface Rows<T> extends Planned {
    */
   needs(resources: ResourceNeeds): Rows<T>;
   /**
-   * Names the state of the files, services and clock that the steps up to here read by themselves. An incremental run reuses
+   * Declares a version for the outside data that the steps up to here read directly, such as files, services or the clock. An incremental run reuses
    * their stages until `version` changes.
    *
    * @example
