@@ -16,9 +16,12 @@ interface Query extends Required<Pick<DuckdbOptions<never>, "query" | "extension
   readonly setup: DuckdbOptions<never>["setup"];
 }
 
-/** A task reads whole row groups, and the default of 122,880 rows would leave few tasks for a slow function. */
+/**
+ * The number of rows per Parquet row group. A task reads whole row groups, so DuckDB's default of 122,880 would
+ * give too few tasks for a slow function.
+ */
 const groupRows = 16_384;
-/** The pause between two lines of progress doubles, so that a long query does not fill the job's log. */
+/** The pause between two progress lines. It doubles each time, so that a long query does not fill the job's log. */
 const progressMs = { first: 2_000, most: 60_000 } as const;
 
 export async function copyQuery(
@@ -69,7 +72,10 @@ export async function copyQuery(
   }
 }
 
-/** A semicolon may also be in a comment or a quoted text, so DuckDB's parser says which one ends the statement. */
+/**
+ * Removes the semicolon that ends a query. A semicolon may also be in a comment or a quoted text, so DuckDB's
+ * parser decides which one it is.
+ */
 async function withoutTerminator(connection: Api.DuckDBConnection, query: string): Promise<string> {
   for (const { index } of query.matchAll(/;/g)) {
     const head = query.slice(0, index);
@@ -136,7 +142,7 @@ function parameterOf(params: unknown, name: string): unknown {
 
 interface Binding {
   readonly type: Api.DuckDBType;
-  /** Takes a value that is not null. */
+  /** Converts a JavaScript value, which must not be null, to a DuckDB value. */
   readonly convert: (value: never) => Api.DuckDBValue;
 }
 
@@ -226,7 +232,8 @@ function columnOf(field: ColumnSpec, types: ReadonlyMap<string, string>): string
     throw refusal(
       `the column ${quoted(name)} is ${type}, which cannot be read as "${columnTypeText(field)}"; declare another type, or cast it in the query`,
     );
-  // DuckDB would write these as doubles, which round. An integer sum has this type. A cast that overflows is an error.
+  // Cast these types, because DuckDB would write them as doubles and round them. The sum of integers has such a
+  // type. A cast that overflows is an error.
   const narrow =
     field.type === "int32"
       ? /\bU?HUGEINT\b|^DECIMAL\(\d+,0\)/g

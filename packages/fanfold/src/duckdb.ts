@@ -39,7 +39,7 @@ const duckdbOptions: OptionNames<DuckdbOptions<ColumnDeclaration>> = {
  * Makes the result of a DuckDB query an input. The query runs once, on one worker, and the tasks then read its result in parallel. It
  * needs the package `@duckdb/node-api`.
  *
- * @throws `JOB_INVALID` for options that say nothing sensible; `USER_CODE_FAILED` if the query fails or does not fit `fields`.
+ * @throws `JOB_INVALID` for invalid options; `USER_CODE_FAILED` if the query fails or does not fit `fields`.
  * @example
  * duckdb({ query: "SELECT shop, sum(amount) AS total FROM read_csv($file) GROUP BY shop", fields: { shop: "string", total: "number" } })
  */

@@ -52,12 +52,13 @@ export interface ClientHandlers {
 }
 
 /**
- * A request without an answer after this time was sent to a frozen or unreachable coordinator. The time starts again
- * while a large message is being transferred: it limits silence, not the length of an upload.
+ * How long a request may go unanswered before the coordinator counts as frozen or unreachable. The timer restarts
+ * while a large message is being transferred, so it limits silence, not the length of an upload.
  */
 const requestTimeoutMs = 15_000;
-/** How often links are checked, and how long a link may be silent. A frozen leader's links stay open. */
+/** The interval between pings of a link. They are needed because a frozen leader's links stay open. */
 const aliveIntervalMs = 2_000;
+/** How long a link may be silent before it counts as lost. */
 const aliveTimeoutMs = 4_000;
 
 /**
@@ -132,7 +133,10 @@ const changing: ReadonlySet<ErrorCode> = new Set(["CONNECTION_LOST", "NOT_LEADER
 
 type Waiting = { readonly resolve: (result: ClientResult) => void; readonly reject: (error: Error) => void };
 
-/** The address book in which each client records the members, which may all change while it is connected. */
+/**
+ * The address book of each client. It records the cluster's current coordinators, which may all change while the
+ * client is connected.
+ */
 const books = new WeakMap<CoordinatorClient, AddressBook>();
 
 /** How much longer than usual a link waits for answers, because its coordinator is overloaded. */
@@ -166,7 +170,7 @@ export class CoordinatorClient {
     for (let slackMs = 0; ; ) {
       const survey = await surveyCoordinators(options, handlers, book, { slackMs, awaitsLeader: true });
       if (survey.leader !== undefined) return survey.leader;
-      // The followers of an overloaded leader answer first, and say how long to wait for it.
+      // If the leader is overloaded, its followers answer first and report how much longer to wait for it.
       slackMs = Math.max(0, ...survey.views.map((view) => view.slackMs ?? 0));
       if (survey.views.length === 0) throw noCoordinator(survey.reasons);
       if (clock.elapsedMs() - beganMs > patienceMsFor(survey.views)) throw noLeader(survey.views);
@@ -324,7 +328,10 @@ interface AskOptions extends ClientOptions {
   readonly slackMs: number;
 }
 
-/** Asks the given coordinators. If none of them leads, it asks all that they name or have named before. So one address is enough. */
+/**
+ * Asks the given coordinators for the leader. If none of them leads, it also asks the other members that they
+ * report or have reported before, so one address is enough.
+ */
 async function surveyCoordinators(
   options: ClientOptions,
   handlers: Partial<ClientHandlers>,
@@ -361,7 +368,7 @@ function membersOf({ clusterId, formerClusters = [], replicas }: ClusterSummary)
   return { clusterId, formerClusters, members: replicas.map(({ id, url }) => ({ id, url })) };
 }
 
-/** The answer of one coordinator, with a link to it if it leads. */
+/** Asks one coordinator for its view of the cluster. If it is the leader, the result includes a link to it. */
 async function askCoordinator(
   url: string,
   { token, surroundings, book, slackMs }: AskOptions,

@@ -23,8 +23,9 @@ export type JobEvent =
   | { readonly type: "linkLost"; readonly reason: string };
 
 /**
- * Members that a stub may leave out, but that code reads without a check; released programs do both. A type that is inferred from a
- * mapped type keeps the `?` of its members, but not their `undefined`.
+ * Makes optional members readable without a check for `undefined`, while objects may still omit them. Released
+ * programs do both: they read such members, and omit them in test stubs. It works because a type that is inferred
+ * from a mapped type keeps the `?` of its members, but not their `undefined`.
  */
 type AlwaysPresent<S> = S extends OrUndefined<infer T> ? T : never;
 type OrUndefined<T> = { [N in keyof T]: T[N] | undefined };
@@ -133,7 +134,8 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     });
     this.#client = client;
     try {
-      // A restored cluster has another name, but may know the job.
+      // Check the cluster's id only if the job is unknown. A cluster that was restored from a backup has a new id,
+      // but may know the job.
       const result = await client.request({ type: "watchJob", jobId: this.id }).catch((error: unknown) => {
         if (error instanceof FanfoldError && error.code === "JOB_UNKNOWN")
           this.#checkCluster(client.clusterId);
@@ -258,7 +260,10 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
       for (const pair of readRecords(path)) yield name === undefined ? pair : pair[1];
   }
 
-  /** Yields a local path for each file. One that a worker holds is fetched, and removed when the next is asked for. */
+  /**
+   * Yields a local path for each file. A file that is held on a worker is downloaded first, and the copy is removed
+   * when the next path is requested.
+   */
   async *#pathsOf(files: readonly PublishedFile[]): AsyncGenerator<string> {
     if (!files.some(isHeldFile)) return yield* files.map(({ name }) => name);
     const [held, dir] = [new HeldOutput(this.#options, this.id), makeTemporaryFolder("fanfold-output-")];

@@ -32,7 +32,7 @@ export interface SurveyResult<Client> {
   /** The link to the leader, if one was found. */
   readonly leader: Client | undefined;
   readonly views: readonly ClusterSummary[];
-  /** Why each of the others did not answer. */
+  /** The reason why each of the other coordinators did not answer. */
   readonly reasons: readonly string[];
 }
 
@@ -46,8 +46,9 @@ export interface LeaderSurveyOptions<Client> {
   /** Whether there are further addresses to try, in which case silent coordinators are not waited for. */
   readonly hasFallback: boolean;
   /**
-   * Whether to wait for a leader as long as the others name it. A busy leader accepts connections slowly and in order, so a client that
-   * gave up and dialled again would only lengthen its queue.
+   * Whether to keep waiting for a leader as long as its followers still report it as the leader. A busy leader
+   * accepts connections slowly and in order, so a client that gave up and reconnected would only lengthen its
+   * queue.
    */
   readonly awaitsLeader: boolean;
   readonly slackMs: number;
@@ -122,7 +123,7 @@ class LeaderSurvey<Client extends Closable> {
     this.#continuesWithout(url);
   }
 
-  /** Notes that a coordinator is not the leader, and returns whether others have yet to answer. */
+  /** Records that a coordinator is not the leader, and returns whether others have yet to answer. */
   #continuesWithout(url: string): boolean {
     this.#pending.delete(url);
     if (this.#pending.size === 0) this.#end(undefined);

@@ -102,7 +102,7 @@ function preloadIncremental(cluster: LocalCluster, bundle: Bundle, { params = {}
   try {
     cluster.preload(bundle, "job", encodeValue(params));
   } catch {
-    // The submission reports parameters that cannot be encoded.
+    // Ignore parameters that cannot be encoded. The submission reports that error.
   }
 }
 
@@ -126,7 +126,7 @@ function clusterOptions(options: RunOptions): LocalClusterOptions {
   }
   return {
     ...(workers === undefined ? {} : { workers }),
-    // Starting a second executor would take longer than running such a job.
+    // For a small input, start only one executor. Starting a second would take longer than running the job.
     ...(isSmallInput(inputs) ? { workersAhead: 1 } : {}),
     ...(tempDir === undefined ? {} : { tempDir }),
     ...(inline === undefined ? {} : { isInline: inline }),
@@ -251,7 +251,7 @@ function submit(
       const result = await client.request({ type: "submit", spec, key });
       if (result.type !== "accepted")
         throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
-      // A repeated request may find the job that the first one started.
+      // If the request was repeated, the existing job may be the one that the first request started.
       if (!result.isNew && requests === 1)
         warnOnce(
           `Job ${result.jobId} already has the key ${JSON.stringify(key)}, so no new job was started. To run again, use another key.`,

@@ -48,7 +48,10 @@ export class SharedLink {
   readonly #client: CoordinatorClient;
   readonly #user: { readonly watch: Watch | undefined };
 
-  /** Watchers have connections of their own, so that a cancellation never waits behind an upload. @throws as `CoordinatorClient.connect` */
+  /**
+   * Opens a link to the leader. Links that watch jobs use separate connections, so that a cancellation never waits
+   * behind an upload. @throws as `CoordinatorClient.connect`
+   */
   static async open(target: ClientOptions, watch?: Watch): Promise<SharedLink> {
     const { coordinators, token, surroundings = systemSurroundings } = target;
     const open = connections.get(surroundings) ?? new Map<string, Connection>();
@@ -103,7 +106,7 @@ export class SharedLink {
     this.#client.close();
   }
 
-  /** Retires the connection after a transient error, because a former leader may keep it open. */
+  /** Stops sharing the connection after a transient error, because a former leader may keep it open. */
   #retiringIfOutdated<T>(answer: Promise<T>): Promise<T> {
     return answer.catch((error: unknown) => {
       if (isPassing(error)) this.#connection.retire();

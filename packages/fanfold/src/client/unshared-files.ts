@@ -29,7 +29,7 @@ export async function forCluster(
   target: ClientOptions,
 ): Promise<Prepared> {
   const asker = new WorkerAsker(target, SharedLink.open);
-  // Unless every worker says that it cannot see the path, the job is submitted unchanged.
+  // Submit the job unchanged, unless every worker reports that it cannot see the path.
   const isUnseen = async (path: string): Promise<boolean> => {
     const { found, refusals, silent } = await asker.ask({ type: "seesPath", path });
     return found === undefined && refusals > 0 && silent === 0;
@@ -43,7 +43,7 @@ export async function forCluster(
       const isHere = sample !== undefined && (await isUnseen(sample));
       planned.push(isHere ? await tableOf(source).splits({ splitBytes, isStable }) : null);
     }
-    // An absolute path may be meant for the cluster's machines. A relative path is meant for this one.
+    // Check only a relative output path, which must mean this machine. An absolute path may be meant for the cluster's machines.
     if (spec.out !== null && isRelativeLocation(given.out ?? "/") && (await isUnshared(spec.out, isUnseen)))
       throw mismatch(
         spec.out,
@@ -69,7 +69,7 @@ function mismatch(path: string, advice: string): FanfoldError {
   );
 }
 
-/** Returns a path that exists here, and that a worker would have if it saw the input. Listing a whole input may take minutes. */
+/** Returns one existing path of an input, to test whether workers can see that input. Listing the whole input could take minutes. */
 function sampleOf({ inputs, reader }: JobSource): string | undefined {
   const [first] = inputs;
   if (
@@ -99,7 +99,7 @@ async function isUnshared(path: string, isUnseen: (path: string) => Promise<bool
   try {
     writeFileSync(mark, "");
   } catch {
-    // Workers may have other permissions, so nothing can be concluded.
+    // If the marker cannot be written here, assume that the folder is shared. Workers may have different permissions.
     return false;
   }
   return await isUnseen(mark).finally(() => rmSync(mark, { force: true }));

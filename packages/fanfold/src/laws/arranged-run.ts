@@ -1,4 +1,7 @@
-/** Runs a job's tasks in this process with the real task code, in a given arrangement. */
+/**
+ * Runs a job's tasks in this process with the real task code. An `Arrangement` sets the splits, the order of
+ * records and the use of the combiner.
+ */
 import { mkdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import {
@@ -26,13 +29,13 @@ export interface LawInput {
   readonly job: AnyJob | AnyPipeline;
   readonly records: readonly GivenRecord[];
   readonly params: unknown;
-  /** Runs in place of the job. */
+  /** Compiled code to run instead of the job's own. */
   readonly code?: Compiled;
 }
 
 export interface GivenRecord {
   readonly record: unknown;
-  /** Which input of a pipeline it belongs to, in the order of their names; 0 for a job. */
+  /** The index of the pipeline input that the record belongs to, in the order of the inputs' names; 0 for a job. */
   readonly source: number;
 }
 
@@ -180,7 +183,7 @@ function combinerOf(job: AnyJob, { combiner }: Arrangement): AnyJob {
   const { combine, ...rest } = job;
   if (combine === undefined || combiner === "on") return job;
   if (combiner === "off") return rest;
-  // Built-in combiners are associative, so only functions are tested in halves.
+  // Only a user's `combine` function is tested on halves of the values. Built-in combiners are known to be associative.
   return typeof combine === "function" ? { ...rest, combine: inHalves(combine) } : job;
 }
 

@@ -6,7 +6,7 @@ export interface Arrangement {
   /** The number of map tasks. */
   readonly splits: number;
   readonly reducers: number;
-  /** Shuffles the records; undefined leaves them as they are. */
+  /** The seed for shuffling the records. If undefined, they keep their order. */
   readonly orderSeed: number | undefined;
   /** The attempt number. Attempt 2 runs the tasks in reverse order. */
   readonly attempt: number;
@@ -31,7 +31,7 @@ export const lawTexts: Readonly<Record<Law, string>> = {
   combiner: "the answer must be the same with and without the combiner, however often it is applied",
 };
 
-/** Pairs of arrangements that must agree. */
+/** Returns the pairs of arrangements that must give the same result, each with the law that it tests. */
 export function comparisons(hasReduce: boolean, hasCombine: boolean): readonly Comparison[] {
   const pairs: Comparison[] = [];
   // Check determinism first, because a nondeterministic job would appear to break all laws.

@@ -205,7 +205,7 @@ function optionsFor(jobFile: string, plugins: Plugin[]): JobBuildOptions {
     logLevel: "silent",
     define: placeVariables,
     banner: { js: placeImports(jobFile) },
-    // For a job that has no `fanfold` in its own `node_modules`.
+    // The bundler searches this folder if the job has no `fanfold` in its own `node_modules`.
     nodePaths: [resolvePath(jobEntry, "../fallback")],
     plugins,
   };

@@ -97,7 +97,10 @@ export async function changeOf(
   };
 }
 
-/** The splits stay as they were listed. @throws `USAGE` if the changed code needs files that they leave out */
+/**
+ * Checks that the changed code needs no files that the original filter skipped, because a resumed job keeps its
+ * splits. @throws `USAGE`
+ */
 function checkSkipped({ name, sources = [] }: JobSpec, next: JobSpec): void {
   for (const [index, { where = [] }] of sources.entries()) {
     const kept = new Set(scanOfInput(next.plan, index).where?.map(plainText));
@@ -107,7 +110,10 @@ function checkSkipped({ name, sources = [] }: JobSpec, next: JobSpec): void {
   }
 }
 
-/** Returns the stages that the results of async steps come from, as far as those steps have begun. Their calls may cost money. */
+/**
+ * Returns the stages on which the results of async steps depend, for those async steps that have begun. Repeating
+ * their calls may cost money.
+ */
 function stagesOfCalls({ spec: { plan }, summary }: FailedJob): readonly Stage[] {
   const calling = plan.stages.filter(
     ({ id, makesCalls }) => makesCalls && summary.stages[id]?.startedMs != null,
@@ -124,7 +130,7 @@ function checkNoCallsRepeat(failed: FailedJob, same: ReadonlySet<number>): void 
 }
 
 /**
- * Returns the finished stages whose code is known to have changed. It warns of those that it keeps though they have or may have.
+ * Returns the finished stages whose code is known to have changed. It warns about stages that are kept although their code has changed, or may have.
  *
  * @param anew the stages that run again anyway
  */

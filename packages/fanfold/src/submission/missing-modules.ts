@@ -1,6 +1,7 @@
 /**
- * Packages may ask for modules that are not installed, such as drivers for other databases than the job's. Node reports one
- * only when the package asks for it, so its `require` or `import()` stays in the bundle and fails there, if it is ever reached.
+ * Handles imports of modules that are not installed, such as a package's drivers for databases that the job does
+ * not use. Node reports a missing module only when it is imported. So the `require` or `import()` stays in the
+ * bundle, and fails only if it is reached.
  */
 import { resolve as resolvePath } from "node:path";
 import { pathToFileURL } from "node:url";

@@ -8,7 +8,7 @@ import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Message, Plugin } from "esbuild";
 
-/** The variable that replaces each word, unless the module has declared the word itself. */
+/** The variable that replaces each of these identifiers, unless the module declares the identifier itself. */
 export const placeVariables: Readonly<Record<string, string>> = {
   "import.meta": "fanfoldMeta",
   __filename: "fanfoldFilename",
@@ -16,7 +16,7 @@ export const placeVariables: Readonly<Record<string, string>> = {
   "require.resolve": "fanfoldRequire.resolve",
 };
 
-/** Whether bundled code has one of those variables, and so needs their declarations. */
+/** Whether bundled code uses one of the `placeVariables`, and so needs their declarations. */
 export function usesPlace(code: string): boolean {
   return Object.values(placeVariables).some((name) => code.includes(name));
 }
@@ -72,7 +72,7 @@ export const ownPlaces: Plugin = {
       const declarations = placeDeclarations(source, path);
       if (declarations === "") return undefined;
       const text = source.replace(/^\uFEFF/, "");
-      // A first line that names an interpreter must stay the first.
+      // Insert after a shebang line (`#!`), which must stay the first line.
       const start = /^#!.*\n/.exec(text)?.[0].length ?? 0;
       return { contents: text.slice(0, start) + declarations + text.slice(start), loader: "default" };
     });

@@ -1,8 +1,14 @@
-/** Finds the outputs of a job that are tables with a log, which are committed in another way than plain files. */
+/**
+ * Finds a job's outputs that are tables with a transaction log, such as Delta tables. They are committed
+ * differently from plain files.
+ */
 import type { Compiled } from "@fanfold/dataflow";
 import { FanfoldError, type OutputOptions, type WriterSpec } from "@fanfold/job";
 
-/** @throws `JOB_INVALID` if the job also writes plain files, because replacing their folder would take the tables with it */
+/**
+ * Returns the job's outputs that are such tables. @throws `JOB_INVALID` if the job also writes plain files, because
+ * replacing their folder would remove the tables
+ */
 export function outputTablesOf(
   { job, pipeline }: Compiled,
   folders: object = {},

@@ -62,7 +62,7 @@ export function isNamed(specifier: string, names: readonly string[]): boolean {
   });
 }
 
-/** Marks a path that the bundle requires when it runs. */
+/** The prefix of a path that is not bundled, but loaded with `require` at run time. */
 const atRunTime = "fanfold-outside:";
 
 export function outsidePackages(external: readonly string[]): Plugin {
@@ -88,7 +88,10 @@ export function outsidePackages(external: readonly string[]): Plugin {
   };
 }
 
-/** Whether a build in `folder` has bundled a package that `outsidePackages` leaves outside without being asked. */
+/**
+ * Whether a build in `folder` has bundled a package that does not work inside a bundle, and that `outsidePackages`
+ * would therefore exclude.
+ */
 export function hasOutsidePackage({ inputs }: Metafile, folder: string): boolean {
   const places = new Map<string, PackagePlace | undefined>();
   return Object.entries(inputs).some(([file, { imports }]) =>
@@ -165,7 +168,7 @@ async function leaveOutside(
     with: args.with,
     pluginData: { nested: true },
   });
-  // A package that is not installed may still be guarded by a `try`, or never be reached.
+  // A missing package is not an error yet, because its import may be inside a `try`, or never be reached.
   if (found.errors.length > 0 || place === undefined)
     return isAsked ? { path: specifier, external: true } : undefined;
   const path = join(place.folder, relative(realpathSync(place.folder), found.path));

@@ -29,7 +29,7 @@ interface PipelineGiven {
   readonly isIncremental: boolean;
 }
 
-/** @throws `JOB_INVALID` for a plan that makes no sense, `PLAN_DIFFERS` for one that is not deterministic, `USAGE` */
+/** @throws `JOB_INVALID` for an invalid plan, `PLAN_DIFFERS` for one that is not deterministic, `USAGE` */
 export async function pipelinePart(
   pipeline: AnyPipeline,
   code: Compiled,
@@ -49,7 +49,10 @@ export async function pipelinePart(
   return { name: pipeline.name, plan, ...sources[0]!, sources: listed };
 }
 
-/** Adds the conditions that decide which files are listed. The others concern only tasks, so a resumed job may change them. */
+/**
+ * Adds the filter conditions that decide which files are listed. Other conditions affect only tasks, so a resumed
+ * job may change them.
+ */
 function withConditions(source: JobSource, index: number, plan: Plan): JobSource {
   const { reader } = source;
   const where = scanOfInput(plan, index).where?.filter(
@@ -71,7 +74,7 @@ async function sourceBytesOf(sources: readonly JobSource[]): Promise<SourceBytes
   return sizes;
 }
 
-/** Whether a plan stores rows without a `persist()`. Such rows may turn out not to be plain data. */
+/** Whether the planner has chosen to store rows without a `persist()`. That fails at run time if the rows are not plain data. */
 function storesTentatively({ stages }: Plan, code: Compiled): boolean {
   const exchanges = stages.flatMap(({ steps }) => steps!.exchanges);
   return exchanges.some(({ of, isStored }) => isStored && code.pipeline!.steps[of]?.type !== "hint");

@@ -178,7 +178,10 @@ function cachePart(
     : {};
 }
 
-/** Prints the warnings now, because the job may wait or never be followed. The job keeps them too. */
+/**
+ * Prints the warnings, and returns them for the job's spec. They are printed now because the job may have to wait,
+ * or nobody may watch it.
+ */
 function toldPart(all: readonly string[]): Pick<JobSpec, "warnings"> {
   all.forEach(warnOnce);
   const warnings = [...new Set(all)].slice(0, warningsMax).map((text) => text.slice(0, warningCharsMax));
@@ -207,7 +210,10 @@ function jobPart(
   };
 }
 
-/** A job with `setup` or `teardown` and a `map` of its own may keep state from row to row, so by default one task reads each CSV file. */
+/**
+ * Whether one task reads each CSV file by default. That applies to a job with its own `map` and a `setup` or
+ * `teardown`, which may keep state from row to row.
+ */
 export function keepsFilesWhole({ input: { reader }, map, setup, teardown }: AnyJob): boolean {
   const hasState = (setup ?? teardown) !== undefined && mapperSpecOf(map) === undefined;
   return hasState && reader.kind === "csv" && reader.isMultiline;

@@ -30,7 +30,7 @@ export interface FormatContractOptions<T> {
 export function formatContract<T>(options: FormatContractOptions<T>): readonly ContractCase[] {
   const { format, file } = options;
   const canRun = ({ needs }: FormatCase): boolean => {
-    // Formats with row groups have their own compression.
+    // Skip the compression test for formats with row groups, which compress their data themselves.
     if (needs === "compression" && readerFacts[format.reader.kind].unit === "group") return false;
     return format.writer !== undefined || (needs !== "writer" && file !== undefined);
   };

@@ -203,7 +203,10 @@ function originOf(option: number | undefined, asked: number | undefined): JobExp
   return option !== undefined ? "option" : asked === undefined ? "workers" : "job";
 }
 
-/** Returns the splits of all inputs as a worker lists them. */
+/**
+ * Combines the splits of all inputs into one list, as a worker does. If there are several inputs, each split gets
+ * the index of its input.
+ */
 function numbered(splits: readonly (readonly Split[])[]): readonly Split[] {
   return splits.length === 1
     ? splits[0]!

@@ -85,7 +85,7 @@ function reading(
     ];
   if (stage.isStored) return [builtIn("read the stored rows")];
   const { reduce } = program.shuffle;
-  // The aggregator of `distinctOn` is not one that the user has named.
+  // Do not show the aggregator of `distinctOn`, because it is internal and the user did not write it.
   const isReduced = reduce !== undefined && !("builtIn" in reduce) && head.type !== "distinctOn";
   const called = kindOf(head).describeCall?.(head);
   return [

@@ -11,7 +11,7 @@ export function splitsOfInputs(
   given: { readonly params: unknown; readonly excludes?: readonly string[] },
 ): Promise<readonly (readonly Split[])[]> {
   const { splitBytes, keepsNumbers, incremental } = options;
-  // In a spec, a source lacks its functions.
+  // Take sources from the compiled code, because those in the spec lack their functions.
   const withCode = sources.map((source, index) =>
     source.reader.kind === "source" ? { ...source, reader: code.sources[index]!.reader } : source,
   );

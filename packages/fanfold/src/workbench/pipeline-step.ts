@@ -34,7 +34,7 @@ function stepNamed({ steps, sources, name }: PipelineSteps, wanted: string): num
       ("name" in step && step.name === wanted) ||
       (step.type === "input" && !step.withPath && sources[step.source]!.name === wanted),
   );
-  // The next step has the results of an async step in order.
+  // For an async step, return the step after it, which puts the results back in order.
   if (found >= 0) return steps[found]!.type === "mapAsync" ? found + 1 : found;
   const named = steps.flatMap((step) => ("name" in step ? [step.name] : []));
   const names = [...sources.map((source) => source.name), ...named].map((each) => `"${each}"`);
@@ -45,7 +45,7 @@ function stepNamed({ steps, sources, name }: PipelineSteps, wanted: string): num
   );
 }
 
-/** Each input as one split. The one that has no files reads `input`. */
+/** Returns each input as one split. The input that was given no files reads `input`. */
 async function splitsOf(
   { stages }: Plan,
   { sources, name }: PipelineSteps,

@@ -90,7 +90,7 @@ async function splitsOf(
     const reader = spec.plan.stages.find(
       ({ input }) => input.type === "splits" && (input.source ?? 0) === source,
     );
-    // An input that no step needs is listed all the same.
+    // An input that no step reads has splits too, so they must be counted.
     return sum + (reader === undefined ? length : (summary.stages[reader.id]?.tasks ?? 0));
   }, 0);
   const submittedMs = summary.times.plannedMs ?? summary.times.submittedMs;
