@@ -18,7 +18,7 @@ const pausePerWrite = 100;
 const checksumBytes = 4;
 
 interface Content extends StoredHistory {
-  /** The events that `fanfold events` lists; missing in files of earlier builds. */
+  /** The events that `fanfold events` lists. Files from earlier builds lack this field. */
   readonly listed?: readonly ClusterEvent[];
 }
 
@@ -76,8 +76,7 @@ export class HistoryFile {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    // Skip the write only if the file is current and no write is under way, because such a write is
-    // discarded.
+    // Skip the write only if the file is current and no background write is running. A background write is discarded at close.
     if (!this.#isWriting && this.#history.index === this.#writtenIndex) return;
     const part = `${this.#path}.last`;
     try {

@@ -3,8 +3,8 @@
  * of a job that hangs shows everything up to that point.
  *
  * Only the leader writes spans, and they cannot be handed over. When leadership changes, the open spans end
- * and are marked as left, and the new leader starts its own trace. Both traces have the job's id, so they can
- * be found together.
+ * with the state "continued by another leader", and the new leader starts its own trace. Both traces have the
+ * job's id, so they can be found together.
  *
  * Only the OpenTelemetry API is used. Unless the user installs an SDK, nothing is recorded.
  */

@@ -204,7 +204,10 @@ export class Monitor implements CoordinatorWatcher {
     }
   }
 
-  /** Completes the trace of a finished job. Only the leader does it, after the table has applied the whole end. */
+  /**
+   * Completes the trace of a finished job, if this replica is the leader. It waits one turn of the event loop, so
+   * that the job table has applied all changes of the job's end.
+   */
   #trace(jobId: string): void {
     if (!this.#isLeader()) return;
     setImmediate(() => {
@@ -250,7 +253,7 @@ export class Monitor implements CoordinatorWatcher {
     this.#file?.beat(performance.now());
   }
 
-  /** Newest first. */
+  /** Returns the jobs, newest first. */
   #jobs(): JobSummary[] {
     const ids = [...this.#inside.table().jobs()].map(({ id }) => id).reverse();
     return ids.flatMap((id) => this.#inside.describeJob(id) ?? []);

@@ -1,9 +1,9 @@
 /** Keeps the latest lines of a daemon's log, for people who cannot access its standard error. */
 import type { DaemonLogEntry, DaemonLogView } from "@fanfold/protocol";
 
-/** About as many lines as an operator reads on one page, typically 200 KB. */
+/** The number of lines that are kept. That is about as many as an operator reads at once, and typically takes 200 KB. */
 const linesMax = 500;
-/** Enough for an error with the stacks of its causes. */
+/** The maximum length of a line. It is enough for an error with the stack traces of its causes. */
 const lineCharsMax = 32_768;
 
 /** The numeric levels of pino. */

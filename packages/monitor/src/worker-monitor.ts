@@ -87,7 +87,7 @@ export class WorkerMonitor implements WorkerWatcher {
 function readiness({ isConnected, isDraining, problem }: WorkerStatus): string {
   if (isDraining) return "draining";
   if (isConnected) return "ok";
-  // The probe needs no token, so the reason is only in the log.
+  // The readiness probe needs no token, so it does not reveal the reason. That is only in the log.
   return problem === undefined ? "no leader" : "refused by the coordinators";
 }
 

@@ -14,7 +14,7 @@ interface Watched {
   load: HostLoad | null;
 }
 
-/** These match the coordinator's default of a heartbeat every half second. */
+/** The settings of the failure detector. They match the coordinator's default of a heartbeat every half second. */
 const phiOptions = { firstIntervalMs: 500, floorMs: 750, ceilingMs: 60_000 };
 
 export class WorkerWatch {
@@ -45,7 +45,7 @@ export class WorkerWatch {
     if (worker !== undefined) worker.load = load;
   }
 
-  /** Returns views of the workers that the scheduler has. Any others have moved to another leader. */
+  /** Returns views of the workers that the scheduler knows. Any other workers have moved to another leader. */
   views(summaries: readonly WorkerSummary[], nowMs: number): WorkerView[] {
     return summaries.flatMap(({ workerId, state, quarantine }) => {
       const worker = this.#workers.get(workerId);

@@ -27,7 +27,7 @@ export class AccessControl {
     this.#options = options;
   }
 
-  /** Checks Host and Origin, on every route, including open ones. */
+  /** Checks the Host and Origin headers. This applies to every route, including those that need no token. */
   refuseAddress(headers: IncomingHttpHeaders): Refusal | undefined {
     const host = headers.host ?? "";
     if (!isOwnHost(host, this.#options.hostNames))
@@ -54,7 +54,7 @@ export class AccessControl {
     return { role, name, expiresMs, mayControl: authorize("control", peer) === undefined };
   }
 
-  /** Checks whether the caller may do this. An unknown path needs the same access as reading. */
+  /** Checks whether the caller has the access that the request needs. An unknown path needs read access. */
   refusePeer(request: IncomingMessage, access: Access = "read"): Refusal | undefined {
     const status = authorize(access, this.#options.authenticator.identify(request));
     if (status === undefined) return undefined;

@@ -20,13 +20,13 @@ const beatMs = 1_000;
 const quietMsMax = 10_000;
 /** How many bytes may wait for a slow reader. */
 const unsentBytesMax: number = 4 * 1024 * 1024;
-/** How many jobs are sent at the start, besides those that have ended, which the job table limits. */
+/** The most unfinished jobs that are sent when a stream starts. Finished jobs are sent too, and the job table limits their number. */
 const firstJobsMax = 200;
 /** How many lines and events wait for the next flush. Older ones are dropped, and the page requests them. */
 const queuedMax = 2_000;
 
 export interface StreamSources {
-  /** Returns a text that changes with the leader, after which another replica must serve the stream. */
+  /** Returns a text that changes when the leader changes. The stream must then move to the new leader. */
   leadership(): string;
   hello(): object;
   cluster(): object;
@@ -38,7 +38,7 @@ export interface StreamSources {
 
 interface Stream {
   readonly response: ServerResponse;
-  /** The job whose attempts and lines the reader wants. */
+  /** The job whose attempts and log lines the reader wants. */
   readonly jobId: string | undefined;
   readonly leadership: string;
   lastMs: number;

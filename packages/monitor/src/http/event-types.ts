@@ -1,4 +1,7 @@
-/** Gives the events of `/v1/events` the names that `fanfold events` prints. Their `kind` stays, because programs read it. */
+/**
+ * Gives the events of `/v1/events` the type names that `fanfold events` prints. They keep their `kind` too, because
+ * programs read it.
+ */
 import type { HistoryEvent } from "@fanfold/history";
 import type { ClusterEventType } from "@fanfold/protocol";
 

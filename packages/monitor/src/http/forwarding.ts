@@ -8,9 +8,9 @@ import { request as httpsRequest } from "node:https";
 import { checkServerIdentity } from "node:tls";
 import type { TlsIdentity } from "@fanfold/transport";
 
-/** Names the replica that forwarded a request. Such a request is not forwarded again. */
+/** The header that names the replica which forwarded a request. Such a request is not forwarded again. */
 export const forwardedHeader = "fanfold-forwarded-by";
-/** A leader that has not started to answer by then counts as gone. */
+/** How long the leader may take to start its answer. After that, it counts as unreachable. */
 const answerTimeoutMs = 3_000;
 /** The request headers that are forwarded. No route has a body. */
 const passed = ["authorization", "last-event-id", "accept"] as const;
@@ -20,7 +20,7 @@ export interface ForwardTarget {
   readonly origin: string;
   /** The path to request, if it differs from the original one. */
   readonly path?: string;
-  /** A token to send instead of the caller's, if the target must not get that. */
+  /** A token to send instead of the caller's, if the target must not see the caller's token. */
   readonly token?: string | undefined;
   /** A certificate with this role is trusted under any name, because the addresses of workers change. */
   readonly believedRole?: string;

@@ -1,6 +1,6 @@
 /**
- * Answers HTTP requests on the port of a coordinator's links: the page, its data as JSON, and server-sent events. The
- * router checks each request; then the leader answers it, or this replica.
+ * Answers HTTP requests on a coordinator's WebSocket port: the page, its data as JSON, and server-sent events. The
+ * router checks each request, which is then answered by the leader or by this replica.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Caller, JobVerb } from "@fanfold/coordinator";
@@ -53,11 +53,11 @@ export interface HttpSideDependencies extends ViewSources, ProfileSources {
 
 /** The lifetime of a token for requests to workers. It is long enough for one request. */
 const workerTokenTtlMs = 10_000;
-/** A leader without a lease that reaches no quorum within this time cannot confirm that it leads. */
+/** How long a leader without a lease may take to reach a quorum. After that, it cannot confirm that it is still the leader. */
 const confirmTimeoutMs = 2_000;
 /**
- * `linearizable`: the answer is current. `stale`: no leader could confirm that, and the answer is the state of the
- * replica in `fanfold-replica`.
+ * The response header that says how current an answer is. `linearizable` means that it is current. `stale` means
+ * that no leader could confirm that, and the answer is the state of the replica in `fanfold-replica`.
  */
 const consistencyHeader = "fanfold-consistency";
 

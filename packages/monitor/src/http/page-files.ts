@@ -1,4 +1,7 @@
-/** The files of the page, read once. They have no secrets, so they need no token; the data that the page shows does. */
+/**
+ * Serves the static files of the web page, which are read once. They contain no secrets, so they need no token,
+ * unlike the data that the page shows.
+ */
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";

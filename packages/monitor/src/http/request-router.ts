@@ -1,6 +1,6 @@
 /**
- * Checks a process' HTTP requests: the caller's rate, the host name, the route and the access. It answers probes,
- * metrics and the log itself, which every daemon has. Other routes are answered by its owner.
+ * Checks the HTTP requests of a daemon: the caller's rate, the host name, the route and the access. It answers the
+ * routes that every daemon has: probes, metrics and the log. The daemon answers the others.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { FanfoldError } from "@fanfold/job";

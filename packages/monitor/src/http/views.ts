@@ -28,7 +28,7 @@ import type { FoundRoute } from "./routes.js";
 
 export interface ViewSources {
   readonly history: ClusterHistory;
-  /** Sorted by time. */
+  /** Returns a job's log lines, sorted by time. */
   jobLog(jobId: string): readonly JobLogEntry[];
   /**
    * Identifies this process to readers, because its row numbers for attempts are not valid in other
@@ -38,7 +38,7 @@ export interface ViewSources {
   readonly version: string;
   readonly ownId: string;
   cluster(): ClusterSummary;
-  /** Newest first. */
+  /** Returns the jobs, newest first. */
   jobs(): readonly JobSummary[];
   job(jobId: string): JobSummary | undefined;
   record(jobId: string): JobRecord | undefined;

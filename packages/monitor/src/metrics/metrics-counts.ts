@@ -22,8 +22,8 @@ export class MetricsCounts {
   }
 
   /**
-   * Counts an attempt. Those from before this process started are being replayed from the log, and were
-   * counted already.
+   * Counts an attempt, unless it ended before this process started. Such an attempt is being replayed from the log,
+   * and was already counted.
    */
   attemptEnded(end: AttemptEnd & { readonly durationMs: number }): void {
     if (end.endMs < this.#startedMs) return;

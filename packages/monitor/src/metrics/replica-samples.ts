@@ -3,7 +3,7 @@ import { quantilesOf } from "@fanfold/history";
 import type { ClusterSummary, ReplicaView } from "@fanfold/protocol";
 import type { SyncLatency } from "./sync-latency.js";
 
-/** Ten minutes, at one sample per second. */
+/** The number of samples that are kept: ten minutes, at one sample per second. */
 const samplesMax = 600;
 const ballotsMax = 200;
 
@@ -19,7 +19,7 @@ export class ReplicaSamples {
     this.#sync = sync;
   }
 
-  /** Called about once a second. */
+  /** Records a sample. Call it about once a second. */
   take(cluster: ClusterSummary, atMs: number): void {
     const members = cluster.replicas.map(({ id }) => id);
     if (members.join() !== this.#members.join()) {
