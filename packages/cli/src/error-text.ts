@@ -52,7 +52,7 @@ function withNextStep(error: FanfoldError, frames: readonly string[] = []): stri
   return `${text}\nFinished work was not kept. To be able to resume after a failure, use a persistent cluster: fanfold cluster up, then fanfold submit`;
 }
 
-/** Whether user code failed because a database or another service did: a debugger would not show why. */
+/** Whether user code failed because a database or another service failed. A debugger would not help with such an error. */
 function isOfService({ code, message }: FanfoldError): boolean {
   return code === "USER_CODE_FAILED" && (ofServices.test(message) || isTransientError(new Error(message)));
 }

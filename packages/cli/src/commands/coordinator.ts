@@ -62,7 +62,7 @@ async function optionsOfJoined(
     urls: () => [],
     onFailure: ({ message }) => process.emitWarning(message, "FanfoldWarning"),
   });
-  // After a restore, the login may name a folder that no longer exists.
+  // Log in again if there is no valid login. After a restore, the old one may name a folder that no longer exists.
   if (currentLogin() === undefined) logInOnCoordinator(folder);
   // Check for other members, because a coordinator whose log is lost must not found a second cluster.
   const hasOthers = identity.isNewcomer !== undefined || identity.coordinators.length > 1;
@@ -193,8 +193,8 @@ async function run(options: CoordinatorCommandOptions, joined: Joined | undefine
 }
 
 /**
- * Resolves `--initial-peers` into the way that this coordinator starts: as with `--peers`, as with `--join`,
- * or from its data folder alone. @throws `USAGE`
+ * Turns `--initial-peers` into one of three ways to start: as with `--peers`, as with `--join`, or from the data
+ * folder alone. @throws `USAGE`
  */
 async function initialEntry(
   options: CoordinatorCommandOptions,
@@ -220,7 +220,10 @@ async function initialEntry(
   return hasChanged ? { join: coordinators } : { peers: initialPeers };
 }
 
-/** Asks the leader, since only its list is certain to be current. @throws `NO_COORDINATOR`, `NO_LEADER`, `UNAUTHORIZED`, `USAGE` */
+/**
+ * Returns the members of the cluster to join. It asks the leader, because only its list is certain to be current.
+ * @throws `NO_COORDINATOR`, `NO_LEADER`, `UNAUTHORIZED`, `USAGE`
+ */
 async function membersToJoin(
   options: CoordinatorCommandOptions,
   token: string,
@@ -255,8 +258,8 @@ async function membersToJoin(
 }
 
 /**
- * Returns a warning if the address of this replica in the list of peers looks wrong. With translated addresses it may
- * be right.
+ * Returns a warning if this replica's address in the list of peers looks wrong. It is not an error, because the
+ * address may be right behind NAT.
  */
 function addressElsewhere(host: string, url: string): string | undefined {
   const listed = new URL(url).hostname.replace(/^\[|\]$/g, "");

@@ -37,7 +37,7 @@ export async function events(id: string | undefined, options: EventsOptions): Pr
   );
 }
 
-/** Resolves when the link is lost, with the reason. */
+/** Prints events over one connection. Resolves with the reason when that connection is lost. */
 async function followOnce(
   id: string | undefined,
   options: EventsOptions,

@@ -30,7 +30,7 @@ export async function health(
   if (!isWell) throw new FanfoldError("NO_COORDINATOR", `${url} answered HTTP ${status}.`);
 }
 
-/** Returns the authority of the user's login, if the address is this machine or one of that cluster's coordinators. */
+/** Returns the certificate authority of the user's login, if the address is this machine or one of that cluster's coordinators. */
 function loginAuthorityFor(url: string): string | undefined {
   const login = url.startsWith("https:") && URL.canParse(url) ? currentLogin() : undefined;
   if (login === undefined) return undefined;

@@ -76,7 +76,10 @@ export async function init(dir: string, options: InitOptions): Promise<void> {
   process.stdout.write(nextSteps(target, written, template));
 }
 
-/** The test command for a project that had a `package.json`, whose own test script runs other tests. */
+/**
+ * Returns the command that runs the new test. It is for a project that already had a `package.json`, whose test
+ * script runs other tests.
+ */
 function testByHand(fanfold: string, { job }: ProjectTemplate): string {
   const place = shellWord(fanfold.startsWith("^") ? `fanfold@${fanfold}` : fanfold);
   return `npm install --save-dev ${place} tsx typescript @types/node && npx tsx --test ${job}.test.ts`;

@@ -100,7 +100,7 @@ export async function revoke(
       "USAGE",
       `${what} is the name of a ${roles.join(" and a ")}. Choose one with --role.`,
     );
-  // Also revoke open invitations for that name, which would let it join again.
+  // Also revoke unused invitations for that name, because they would let the same machine or user join again.
   const open = invitations.filter(
     ({ id, name, role }) => id === what || (name === what && role === roles[0]),
   );

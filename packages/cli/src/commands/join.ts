@@ -87,7 +87,7 @@ export async function joinCluster(
     const folder = IdentityFolder.of(dataDir);
     return folder.identity !== undefined && (folder.identity.role === "coordinator" || !hasExpired(folder));
   };
-  // The file of the invitation may have been deleted since the first start.
+  // Do not read the invitation if the folder has already joined, because its file may have been deleted since.
   if (options.dataDir !== undefined && isReady(options.dataDir) && tokenFile !== "-")
     return await runDaemon(options.dataDir, options);
   if (address === undefined) return await runDaemon(options.dataDir ?? onlyJoinedFolder(), options);

@@ -73,8 +73,8 @@ export async function run(
   if (toStdout && options.json) {
     throw new FanfoldError("USAGE", "--out - and --json both write to standard output: give --out a folder.");
   }
-  // Words after `--` belong to the engine. Only `--out -` and input `-` need a scratch folder, so other jobs
-  // create none.
+  // Arguments after `--` are passed to Spark or Hadoop. A scratch folder is created only if the job has no output
+  // folder or reads standard input.
   const files =
     options.runner === undefined ? given : given.slice(0, given.length - wordsForEngine(process.argv).length);
   const named = givenInputs(files, options);
@@ -229,8 +229,9 @@ async function runToEnd(
 }
 
 /**
- * In a short job, V8 would take a core from the tasks for work in this process that never pays off. This is called late, because with a
- * changed flag, V8 refuses the compiled code of Node's own modules. Node 22 has other flags.
+ * Makes V8 optimize and collect garbage less eagerly. In a short job, that work would take a core from the tasks
+ * and never pay off. Call it late, because V8 rejects the precompiled code of Node's own modules once a flag has
+ * changed. Node 22 has different flags, and is left unchanged.
  */
 function deferEngineWork(): void {
   if (Number.parseInt(process.versions.node, 10) >= 22) return;

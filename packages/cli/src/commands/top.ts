@@ -20,7 +20,7 @@ interface Look {
   readonly jobs: readonly JobSummary[];
 }
 
-/** Rows of each table. `cluster` and `jobs` show longer lists. */
+/** The most rows in each table. `fanfold cluster` and `fanfold jobs` show longer lists. */
 const rowsMax = 15;
 
 export async function top(options: TopOptions): Promise<void> {

@@ -18,7 +18,7 @@ export async function why(id: string, options: JobCommandOptions): Promise<void>
 async function sourcesFor(id: string, options: JobCommandOptions): Promise<WhySources> {
   const view = await CoordinatorClient.describe(targetOf(options));
   const nowMs = Date.now();
-  // Without a leader, the job is unknown, but the reason can be shown at once.
+  // Without a leader, the job cannot be looked up, but the missing leader itself explains the wait.
   if (!view.isLeader) return { job: undefined, cluster: view, events: [], nowMs };
   try {
     return await ask(options, async (client) => {

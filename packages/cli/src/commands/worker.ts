@@ -93,7 +93,7 @@ async function optionsOfJoined(
 async function run(options: WorkerCommandOptions, joined: Joined | undefined): Promise<void> {
   const tls = tlsIdentityOf(options);
   const warning = checkAddress(options.listen.host, {
-    // A certificate identifies the worker as well as a token.
+    // A certificate can identify the worker in place of a token.
     hasToken: hasChosenToken(options.tokenFile) || tls?.cert !== undefined,
     hasTls: tls?.cert !== undefined,
     isInsecure: options.insecure,

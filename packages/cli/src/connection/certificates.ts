@@ -40,7 +40,10 @@ export function createKey(): string {
   return privateKey.export({ type: "pkcs8", format: "pem" }).toString();
 }
 
-/** Makes a root, or with `parent` an intermediate. `depth` is how many intermediates may be below it. */
+/**
+ * Creates a root certificate authority or, with `parent`, an intermediate one. `depth` is the number of
+ * intermediates that may be below it.
+ */
 export async function createAuthority(depth: number, parent?: Authority): Promise<Authority> {
   const x509 = await loadX509();
   const key = createKey();
@@ -74,7 +77,10 @@ export async function createCertificate(holder: Holder, authority: Authority): P
   return await sign({ subject: [{ CN: [name] }, { OU: [role] }], publicKey, ttlMs, extensions }, authority);
 }
 
-/** Returns a host as a certificate stores it: a name in ASCII (RFC 5280, 4.2.1.6), or an address in the form that the library reads right. */
+/**
+ * Returns a host as a certificate stores it: a name in ASCII (RFC 5280, 4.2.1.6), or an IP address in canonical
+ * form, which the library needs.
+ */
 function normalizedHost(host: string): string {
   const address = host.replace(/^\[(.*)\]$/, "$1").replace(/%.*/, "");
   if (isIP(address) === 6) return new URL(`http://[${address}]`).hostname.slice(1, -1);

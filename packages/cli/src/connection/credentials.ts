@@ -1,6 +1,7 @@
 /**
- * Keeps a daemon's token or secret, certificate and authority current: reads their files again when they change and on SIGHUP, and warns before
- * they expire. New connections use the new ones. Open connections end when the old ones expire, and are dialled again.
+ * Keeps a daemon's token or secret, certificate and certificate authority current. It reads their files again when
+ * they change and on SIGHUP, and warns before they expire. New connections use the new credentials. Open
+ * connections end when the old ones expire, and are then reopened.
  */
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
@@ -30,7 +31,7 @@ type CredentialOptions = TlsOptions & { readonly tokenFile?: string };
 export class Credentials {
   readonly #options: CredentialOptions;
   readonly #log: NodeLog;
-  /** The token that the daemon was started with, and still dials with. */
+  /** The token that the daemon was started with. It is still used for outgoing connections. */
   readonly #firstToken: string;
   readonly #listeners: Listener[] = [];
   /** When each warning was last logged. */
@@ -50,7 +51,7 @@ export class Credentials {
     this.#expiries = expiriesOf(token, this.#tls);
   }
 
-  /** Surroundings whose connections use the current credentials. */
+  /** The network, clock and other services of the process, set up so that connections use the current credentials. */
   get surroundings(): Surroundings {
     const { dial, listen } = systemSurroundings.network;
     const network: Surroundings["network"] = {
@@ -76,7 +77,10 @@ export class Credentials {
 
   readonly tls = (): TlsIdentity | undefined => this.#tls;
 
-  /** Calls `listener` now, for changes while the daemon was starting, and after each further one. */
+  /**
+   * Calls `listener` whenever credentials are renewed. It also calls it immediately, in case they changed while the
+   * daemon was starting.
+   */
   onRenewed(listener: () => void): void {
     this.#onRenewed = listener;
     listener();
@@ -132,7 +136,7 @@ export class Credentials {
   #reloadTls(): boolean {
     const tls = tlsIdentityOf(this.#options);
     if (tls === undefined || JSON.stringify(tls) === JSON.stringify(this.#tls)) return false;
-    // Throws while only one of certificate and key has been replaced.
+    // This throws if the certificate and the key do not match, as when only one of them has been replaced so far.
     createSecureContext(tls);
     if (tls.ca !== undefined && endOfCertificates(tls.ca, Math.max) === undefined)
       throw new Error(`${this.#options.tlsCa} has no complete certificate`);
@@ -170,7 +174,7 @@ function expiriesOf(token: string, tls: TlsIdentity | undefined): Expiry[] {
   const ends = [
     ["token", looksSigned(token) ? endOf(() => readClaims(token).expiresMs) : undefined],
     ["certificate", endOfCertificates(tls?.cert, Math.min)],
-    // A file may hold an old authority beside its successor.
+    // Use the latest expiry, because the file may hold both an old authority and its successor.
     ["authority", endOfCertificates(tls?.ca, Math.max)],
   ] as const;
   return ends.flatMap(([credential, expiresMs]) =>

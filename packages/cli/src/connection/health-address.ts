@@ -1,11 +1,14 @@
-/** A running daemon records in its data folder where `fanfold health` finds it. Its port may be random, and it may use TLS. */
+/**
+ * Records a running daemon's address in its data folder, for `fanfold health`. The address cannot be guessed,
+ * because the port may be random and the daemon may use TLS.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { TlsOptions } from "./tls-options.js";
 
 export interface HealthAddress {
   readonly url: string;
-  /** The file with the authority of the daemon's certificate. */
+  /** The file of the certificate authority that signed the daemon's certificate. */
   readonly tlsCa?: string;
 }
 

@@ -22,7 +22,7 @@ export function targetOf(options: ClusterOptions): ClientOptions {
   const coordinators = (options.coordinators ?? localCoordinators() ?? [defaultCoordinator]).map((url) =>
     schemed(webSocketUrl(url), tls !== undefined),
   );
-  // With a certificate, no token is needed, and one of another cluster must not be sent.
+  // A client with a certificate needs no token. Do not send the default token, which may belong to another cluster.
   const hasCertificate = tls?.cert !== undefined && !hasChosenToken(options.tokenFile);
   const token = hasCertificate ? "" : readToken(options.tokenFile);
   const members = memberMemoryIn(join(stateFolder(), "members"));

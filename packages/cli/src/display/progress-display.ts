@@ -84,7 +84,7 @@ interface ShownStage extends StageSummary {
   readonly loopLeftMs?: number;
 }
 
-/** Estimates the rest of a loop by the time from one round of a step to the next. */
+/** Adds an estimate of a loop's remaining time, based on how long its earlier rounds took. */
 function withLoopTime(stage: StageSummary, stages: readonly StageSummary[]): ShownStage {
   if (stage.startedMs === null || stage.finishedMs !== null) return stage;
   const rounds = groupRounds(stages).find((each) => each.includes(stage)) ?? [stage];

@@ -22,7 +22,7 @@ export function reuseOfRounds(rounds: readonly Pick<ReusedStage, "incremental">[
   return all.length === 0 ? undefined : { reused: all.reduce((sum, { reused }) => sum + reused, 0), ran };
 }
 
-/** Returns a line for each step; none for a plain run. */
+/** Returns one line for each step. There are no lines if the run was not incremental. */
 export function reuseLines(stages: readonly StageSummary[]): readonly string[] {
   const steps = groupRounds(stages).flatMap((rounds) => {
     const reuse = reuseOfRounds(rounds);

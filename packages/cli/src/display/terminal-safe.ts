@@ -8,7 +8,10 @@ export function terminalSafe(text: string): string {
   });
 }
 
-/** Keeps a text on one line and in its order: shows control characters, line separators and marks of direction as JavaScript escapes. */
+/**
+ * Escapes control characters, line separators and text direction marks as in JavaScript, so that a text stays on
+ * one line and is not reordered.
+ */
 export function visibleText(text: string): string {
   return text.replace(/[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, (character) => {
     const escaped = JSON.stringify(character).slice(1, -1);

@@ -35,7 +35,7 @@ export async function writeBackup(
       await file.appendFile(magic);
       await writePart(file, Buffer.from(JSON.stringify(header)));
       for await (const part of parts) await writePart(file, part);
-      // An empty part ends the file, so one that was cut between two parts is noticed.
+      // An empty part marks the end, so that a file that was truncated between two parts is detected.
       await writePart(file, new Uint8Array());
       await file.sync();
     } finally {

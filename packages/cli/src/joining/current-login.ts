@@ -48,7 +48,7 @@ export function loginFor(options: ClusterOptions): IdentityFolder | undefined {
   return options.coordinators.some((url) => known.includes(withoutScheme(url))) ? folder : undefined;
 }
 
-/** Returns the options that the login stands for, and keeps its certificate renewed. */
+/** Returns the connection options of the user's login, and keeps its certificate renewed. */
 export async function loginOptions(options: ClusterOptions): Promise<ClusterOptions> {
   const folder = loginFor(options);
   if (folder === undefined) return {};
@@ -57,7 +57,7 @@ export async function loginOptions(options: ClusterOptions): Promise<ClusterOpti
   return { ...folder.options, coordinators: options.coordinators ?? folder.identity?.coordinators ?? [] };
 }
 
-/** Returns the stored coordinators, and those that were learned from them. */
+/** Returns the stored coordinators, and the other members that those have reported. */
 export function knownCoordinators(
   folder: IdentityFolder,
   memoryDir: string = join(stateFolder(), "members"),

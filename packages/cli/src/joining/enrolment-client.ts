@@ -15,7 +15,8 @@ const chainMax = 8;
 /** Returns the PEM of the root with this fingerprint, from the server's chain. @throws `INVITATION_REFUSED`, `NO_COORDINATOR` */
 export async function fetchAuthority(url: string, fingerprint: string): Promise<string> {
   let shown = await new Promise<DetailedPeerCertificate | undefined>((resolve, reject) => {
-    // Nothing is sent on this connection, and the fingerprint proves the root.
+    // Skipping verification is safe here: nothing is sent on this connection, and the root certificate is checked
+    // against the fingerprint.
     const socket = connect({ host: hostOfUrl(url), port: portOf(url), rejectUnauthorized: false }, () => {
       resolve(socket.getPeerCertificate(true));
       socket.destroy();

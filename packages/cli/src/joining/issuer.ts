@@ -15,7 +15,7 @@ export function issuerIn(folder: IdentityFolder, settings: ClusterSettings): Iss
       const own = role === "coordinator" && host !== undefined ? [host] : [];
       const hosts = role === "coordinator" || role === "worker" ? [...loopbackHosts, ...own] : [];
       const holder = { name, role, publicKey, hosts, ttlMs: settings.certificateTtlMs };
-      // A newcomer finds the root in the chain, by its fingerprint.
+      // Include the root certificate, because a joining machine finds it in the chain by its fingerprint.
       return `${await createCertificate(holder, signer)}${signer.cert}${folder.read("ca.pem")}`;
     },
     keyOf: (der) => {

@@ -28,7 +28,7 @@ export function joinedIn(
   throw new FanfoldError("FOLDER_MISMATCH", message);
 }
 
-/** Returns the options that somebody has set, without those that have their default. */
+/** Returns the options that were set explicitly, and omits those that have their default value. */
 export function chosenOptions<T extends object>(options: T): Partial<T> {
   const isDefault = (value: unknown): boolean =>
     value === undefined ||

@@ -10,7 +10,7 @@ import type { IdentityFolder } from "./identity-folder.js";
 import { issuerIn } from "./issuer.js";
 
 export interface Renewer {
-  /** The coordinators as far as they are known now. */
+  /** Returns the URLs of the coordinators that are currently known. */
   urls(): readonly string[];
   onFailure(error: Error): void;
 }
@@ -26,7 +26,7 @@ export function hasExpired(folder: IdentityFolder): boolean {
   return storedLife(folder).untilMs <= Date.now();
 }
 
-/** Renews now if it is due, and again until the process ends. A failure is reported, and tried again. */
+/** Renews the certificate whenever that is due, from now until the process ends. A failed renewal is reported and retried. */
 export async function keepRenewed(folder: IdentityFolder, renewer: Renewer): Promise<void> {
   const signsItself = folder.identity?.settings !== undefined;
   const renewIfDue = async (): Promise<void> => {
@@ -38,7 +38,7 @@ export async function keepRenewed(folder: IdentityFolder, renewer: Renewer): Pro
       await renew(folder, renewer.urls()).catch((error: Error) => renewer.onFailure(error));
     const life = storedLife(folder);
     const mostMs = signsItself ? pauseMaxMs.coordinator : pauseMaxMs.others;
-    // Short pauses, not one long timer, because timers stand still while a laptop sleeps.
+    // Check at short intervals instead of setting one long timer, because timers stop while a laptop sleeps.
     setTimeout(renewIfDue, Math.min(Math.max((life.untilMs - life.fromMs) / 30, 500), mostMs)).unref();
   };
   await renewIfDue();

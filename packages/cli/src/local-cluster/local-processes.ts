@@ -52,12 +52,13 @@ export interface ClusterSize {
 
 /** The default port of a coordinator. If the cluster uses it, other commands find the cluster without options. */
 const firstPort = 7101;
-/** How long processes may take to start, and to stop by themselves. */
+/** How long processes may take to start. */
 const upTimeoutMs = 30_000;
+/** How long processes may take to stop by themselves. */
 const downTimeoutMs = 15_000;
 /**
- * Elections and joining take a second or two. After this time, missing processes are reported, and again at this
- * interval if they change.
+ * How long to wait before reporting missing processes, and between later reports if the list changes. Elections and
+ * joining take a second or two.
  */
 const quietMs = 3_000;
 /**
@@ -154,7 +155,7 @@ export class LocalProcesses {
     return join(this.dir, "logs", `${name}.log`);
   }
 
-  /** Writes the user's own token, so that every command can use a cluster on the default ports. */
+  /** Copies the user's default token into the cluster's folder, so that every command can use a cluster on the default ports. */
   #makeToken(): void {
     const path = join(this.dir, "token");
     if (!existsSync(path)) writeFileSync(path, `${readToken(undefined)}\n`, { mode: 0o600 });
@@ -223,7 +224,7 @@ export class LocalProcesses {
     return commandLine === undefined || commandLine.includes(join(this.dir, "data", name));
   }
 
-  /** Waits until all are up. Returns the names of processes that have ended instead. */
+  /** Waits until all processes are running. If some exit instead, it returns their names. */
   async #untilUp(plan: ClusterPlan, tell: (line: string) => void): Promise<readonly string[]> {
     const token = readFileSync(join(this.dir, "token"), "utf8").trim();
     const began = performance.now();
@@ -311,7 +312,7 @@ function isAlive(pid: number): boolean {
   } catch {
     return false;
   }
-  // A child that has ended remains as a zombie until its parent asks for it.
+  // A child process that has exited remains as a zombie until its parent waits for it.
   return readProc(pid, "stat")?.includes(") Z ") !== true;
 }
 
@@ -350,7 +351,8 @@ async function ask({ name, url = "" }: PlannedProcess, token: string): Promise<A
 }
 
 /**
- * Returns the default ports if they are free, else any free ones. All are open at the same time, so that they differ.
+ * Returns the default ports if they are free, and otherwise any free ones. It holds all of them open at once, so
+ * that they are distinct.
  */
 async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer());

@@ -5,8 +5,8 @@ import type { ProgressDisplay } from "../display/progress-display.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 
 /**
- * A failed task is usually tried again at once and fails again. So a failure waits this long for the job's own error,
- * which includes it.
+ * How long the message about a failed attempt is held back. The retry usually fails too, and the job's own error
+ * then includes the same message.
  */
 const queuedMsMax = 5_000;
 

@@ -1,7 +1,7 @@
 /** The projects that `fanfold init` can write. The files of each are in `templates/<name>/`. */
 
 export interface ProjectTemplate {
-  /** The job file, without `.ts`. Its test is `<job>.test.ts`. */
+  /** The name of the job file, without `.ts`. Its test is `<job>.test.ts`. */
   readonly job: string;
   /** The job's only input, or a pipeline's inputs by name. */
   readonly input: string | Readonly<Record<string, string>>;

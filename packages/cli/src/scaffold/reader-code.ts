@@ -1,4 +1,7 @@
-/** Writes the reader of a surveyed input as TypeScript. Names and values from files stay strings in it. */
+/**
+ * Generates the TypeScript code of the reader for an inspected input. Names and values from the files appear in it
+ * only as string literals.
+ */
 import { optionsOf, type Survey } from "@fanfold/storage";
 import { counted } from "../display/figures.js";
 import { visibleText } from "../display/terminal-safe.js";

@@ -142,7 +142,7 @@ export const tempDir: Option = settable(
   { isPath: true },
 );
 
-/** For commands that read or write data themselves. */
+/** The option that sets the S3 endpoint, for commands that read or write data themselves. */
 export const s3Endpoint: Option = settable(
   option("--s3-endpoint <url>", "endpoint for s3:// paths (default: AWS_ENDPOINT_URL_S3, or AWS)"),
 );

@@ -113,7 +113,7 @@ function commandOf(parent: Command, name: string): Command {
   const command = parent.createCommand(name).copyInheritedSettings(parent);
   const path = parent.parent === null ? name : `${parent.name()} ${name}`;
   const told = (text: string): string => {
-    // An extra word after a verb that has subcommands was meant as one of them.
+    // If the command has subcommands, an extra argument is probably a misspelled subcommand.
     if (command.commands.length === 0 || !text.includes("too many arguments")) return text;
     const known = command.commands.map((inner) => inner.name()).join(", ");
     return `unknown command '${path} ${command.args[0]}'. Available commands: ${known}.`;
