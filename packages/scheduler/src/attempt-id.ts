@@ -5,13 +5,13 @@
 import { FanfoldError } from "@fanfold/job";
 
 export interface AttemptId {
-  /** Letters, digits, `.`, `_` and `-`. */
+  /** The job's id, which consists of letters, digits, `.`, `_` and `-`. */
   readonly jobId: string;
   /** Index of the stage in the job's plan. */
   readonly stage: number;
   /** Index of the task in its stage. */
   readonly task: number;
-  /** Counts from 1, per task and leader. */
+  /** The attempt's number. It starts at 1 for each task, and under each leader. */
   readonly attempt: number;
   /** The epoch of the leader that assigned the attempt. */
   readonly epoch: number;

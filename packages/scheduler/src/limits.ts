@@ -11,8 +11,9 @@ export const failedAttemptsMax = 4;
 export const retryDelaysMs: readonly number[] = [500, 4_000, 8_000];
 
 /**
- * How often a task may end its executor's process. It is larger than `failedAttemptsMax`, because other causes also
- * end a process, such as neighbours that use up the memory. The job's `maxAttempts` replaces it.
+ * How often a task's executor process may die before the job fails. It is larger than `failedAttemptsMax`, because
+ * the task may not be at fault: other tasks may have used up the memory, for example. The job's `maxAttempts`
+ * replaces it.
  */
 export const executorExitsMax = 10;
 
@@ -41,10 +42,13 @@ export const copyBackoff: Backoff = { firstMs: 500, maxMs: 60_000 };
 /** How long a worker stays after a hand-over, so that running readers learn the new locations before the old ones fail. */
 export const handOverLingerMs = 1_000;
 
-/** How long a failed fetch counts against the reader and the holder. */
+/** How long a failed fetch is remembered as evidence against the fetching and the serving worker. */
 export const unreachedWindowMs = 60_000;
 
-/** How often fetch failures may reopen a finished stage. A network that fails a fifth time will not recover. */
+/**
+ * How often fetch failures may force a finished stage to run tasks again. A network that fails a fifth time is
+ * assumed not to recover.
+ */
 export const fetchRoundsMax = 4;
 
 /**
@@ -119,8 +123,9 @@ export const skippedNamedMax = 5;
 export const errorTextMax = 8_192;
 
 /**
- * How long a new leader waits at most for workers to report what they run, before it assigns tasks. It waits less if
- * all workers that the log knows are back. Waiting costs idle slots; not waiting costs running work.
+ * The longest time that a new leader waits for workers to report their attempts, before it assigns tasks. It stops
+ * waiting once all workers in the log have reconnected. Waiting leaves slots idle, but not waiting would discard
+ * running work.
  */
 export const adoptionGraceMs = 3_000;
 
@@ -139,7 +144,7 @@ export const listersMax = 3;
  */
 export const noStorageWaitMs = 30_000;
 
-/** Partitions per slot by default. Two rounds of reduce tasks even out unequal partitions. */
+/** The default number of partitions per slot. Two rounds of reduce tasks even out partitions of unequal size. */
 export const partitionsPerSlot = 2;
 
 /** The minimum size of a piece of a split partition. A task for a smaller one costs more than it gains. */
@@ -187,5 +192,5 @@ export const quarantineWindowMs = 300_000;
 /** How long a quarantined worker gets no tasks. The time doubles with each quarantine, up to the maximum. */
 export const quarantineBackoff: Backoff = { firstMs: 30_000, maxMs: 600_000 };
 
-/** When one record has failed on this many workers, more tries are pointless. */
+/** A task is not retried after the same record has failed on this many workers. */
 export const recordFailureWorkers = 3;

@@ -26,7 +26,7 @@ export class AttemptRegistry {
   readonly #epoch: number;
   readonly #clock: LeaderClock;
   readonly #runningByOwner: Map<string, number> = new Map();
-  /** Slots in use by backups. */
+  /** The number of slots that backup attempts use. */
   backupsRunning = 0;
   /** Jobs with tasks that can start now. */
   readonly runnable: Set<JobRun> = new Set();
@@ -199,7 +199,7 @@ export class AttemptRegistry {
     this.#outbox.add({ type: "stopAttempt", workerId, attempt: id, reason });
   }
 
-  /** Lets a task wait for a slot, unless it is done, has an attempt, or waits already. */
+  /** Queues a task for a slot, unless it is done, has an attempt, or is already queued. */
   requeue(run: JobRun, stage: StageRun, task: number, avoidWorkerId?: string): void {
     if (!run.job.takesResults || stage.isDone(task)) return;
     if (avoidWorkerId !== undefined) stage.pending.avoid(task, avoidWorkerId);

@@ -30,7 +30,10 @@ export interface AttemptRun {
   readonly inputsVersion: number;
   /** When this leader first knew about the attempt. */
   sinceMs: number;
-  /** The fraction that was done at `sinceMs`; for an adopted attempt, known from its first heartbeat. */
+  /**
+   * The fraction of its work that the attempt had done at `sinceMs`. For an attempt that an earlier leader started,
+   * it comes from the first heartbeat.
+   */
   fractionThen: number;
   /** The fraction that is done, 0 to 1, as reported. */
   fraction: number;
@@ -57,13 +60,13 @@ export class JobRun {
   /** The job's plan when this object was created. The job table may have switched to another plan since. */
   readonly plan: Plan;
   stages: StageRun[] = [];
-  /** Attempts that use a slot. */
+  /** The number of the job's attempts that occupy a slot. */
   running = 0;
   /**
    * Attempts whose files this leader has told workers to delete. Results of theirs that still arrive must be refused.
    */
   readonly dropped: Set<string>;
-  /** For each map output, the workers that failed to fetch it; see `PeerReach`. */
+  /** The workers that failed to fetch each map output; see `PeerReach`. */
   readonly unfetched: Map<string, Set<string>> = new Map();
   /**
    * Set for a job that was taken over from another leader. Nothing starts until its workers have had time to
@@ -75,7 +78,7 @@ export class JobRun {
    * It is used only while no worker accepts connections from other workers.
    */
   soleWorkerId: string | null | undefined = undefined;
-  /** The worker that lists the input. */
+  /** The id of the worker that lists the job's input. */
   listerId: string | undefined = undefined;
   /**
    * The number of `outputsFound` commands that are proposed but not yet decided. No task starts meanwhile.
@@ -217,25 +220,25 @@ export class JobRun {
 export class StageRun {
   readonly table: StageTable;
   readonly pending: PendingTasks;
-  /** The current attempt of each task. A task that is not done is here or pending, or its retry is delayed. */
+  /** The current attempt of each task. An unfinished task is either here, or in `pending`, or waiting for a delayed retry. */
   readonly current: Map<number, AttemptRun> = new Map();
   /** Second attempts of tasks whose first one is slow. Each of these tasks is in `current` too. */
   readonly backups: Map<number, AttemptRun> = new Map();
   /** The resources that each task of the stage needs. */
   readonly needs: readonly (readonly [name: string, amount: number])[];
-  /** How often each task has given its slot to another job, under this leader. */
+  /** How often each task has been preempted in favour of another job, under this leader. */
   readonly yields: Map<number, number> = new Map();
   sizes: TaskSizes;
   readonly pace: StagePace = new StagePace();
   /** When the stage's attempts were last checked for stragglers. */
   surveyedMs = 0;
-  /** How many times slower each slow worker is at this stage than the others, as of `judgedMs`. */
+  /** The slowdown of each slow worker at this stage, relative to the other workers, as measured at `judgedMs`. */
   slowWorkers: ReadonlyMap<string, number> = new Map();
   judgedMs = 0;
   running = 0;
   /** The highest known attempt number of each task. */
   readonly attempts: Uint32Array;
-  /** Workers with map outputs; only for a stage that feeds a shuffle. */
+  /** The workers that hold the stage's map outputs. Set only if the stage writes a shuffle. */
   readonly holders: OutputHolders | undefined;
   /** The workers that hold second copies of the stage's map outputs. */
   readonly replicas: OutputHolders | undefined;
@@ -349,8 +352,8 @@ function readsFiles({ stage: { input } }: StageTable): boolean {
 }
 
 /**
- * Returns a task's position on the hash ring. It depends on the split, so a second job on the same file finds a warm
- * cache.
+ * Returns a task's position on the hash ring. It depends on the split, so a second job on the same file goes to a
+ * worker that has the file cached.
  */
 export function taskHash(job: JobRecord, stage: StageTable, task: number): number {
   const range = splitOf(job, stage, task)?.ranges[0];

@@ -18,12 +18,12 @@ export interface HashRange {
   readonly to: number;
 }
 
-/** The worker that asks for a task. */
+/** A worker that asks for a task. */
 export interface Taker {
   readonly workerId: string;
   /** The worker's ranges of the hash ring. */
   readonly ranges: readonly HashRange[];
-  /** Whether any worker is not in `avoided`. If none is, the task may run on an avoided worker. */
+  /** Whether some worker is not in `avoided`. If all of them are, the task may run on an avoided worker. */
   hasOtherThan(avoided: ReadonlySet<string>): boolean;
 }
 
@@ -57,8 +57,8 @@ export class PendingTasks {
   readonly #tasks: Uint32Array;
   readonly #positions: Uint32Array;
   /**
-   * Union-find pointers: each is its own position, or one closer to the next waiting task. The last entry is
-   * a sentinel.
+   * Union-find pointers for skipping assigned tasks. Each entry is its own position if that task waits, or else a
+   * later position. The last entry is a sentinel.
    */
   readonly #next: Uint32Array;
   readonly #isFresh: Uint8Array;

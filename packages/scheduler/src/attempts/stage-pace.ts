@@ -117,11 +117,12 @@ export class StageSurvey {
     this.#slowWorkerRate = slowWorkerShare * medianOf(workers);
   }
 
-  /** Estimated milliseconds to the end of an attempt that deserves a backup; `undefined` for one that does not. */
+  /** Returns the estimated milliseconds until the attempt ends, if it is slow enough to deserve a backup; otherwise `undefined`. */
   lateness(attempt: PacedAttempt, nowMs: number): number | undefined {
     if (nowMs - attempt.sinceMs < backupAfterMs || this.#medianRate === 0) return undefined;
     const rate = rateOf(attempt, nowMs);
-    // An attempt exactly at the quantile counts as slow, because with few tasks that is the slowest one.
+    // An attempt whose rate is exactly the threshold counts as slow, because with few tasks the threshold is the
+    // slowest attempt's rate.
     if (rate > this.#slowRate) return undefined;
     const leftMs = Math.max(
       rate === 0 ? Number.POSITIVE_INFINITY : (1 - attempt.fraction) / rate,
@@ -133,7 +134,7 @@ export class StageSurvey {
     return leftMs > freshMs ? leftMs : undefined;
   }
 
-  /** Whether a worker is too slow to run a backup. Unknown workers are not. */
+  /** Whether a worker is too slow to run a backup. A worker without measurements does not count as slow. */
   isSlow(workerId: string): boolean {
     const known = this.#workers.get(workerId);
     return known !== undefined && meanOf(known) < this.#slowWorkerRate;

@@ -37,7 +37,7 @@ export function addProgress(sum: Progress, part: Progress, sign: 1 | -1): void {
   sum.bytesOut += sign * part.bytesOut;
 }
 
-/** Shortest time between two samples, in milliseconds: heartbeats come about twice a second. */
+/** The shortest time between two samples, in milliseconds. It matches the heartbeats, which come about twice a second. */
 const sampleMs = 500;
 /**
  * The time constant of the smoothing: after this time, an old rate has lost about two thirds of its weight.

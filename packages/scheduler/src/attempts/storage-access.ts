@@ -6,7 +6,7 @@ export class StorageAccess {
   /** `undefined` before the job is planned, and for a job whose storage is the same for every worker. */
   storage: JobStorage | undefined;
   readonly admitted: Set<string> = new Set();
-  /** Workers that see other storage, with the reason. */
+  /** The workers that see different files under the job's paths, each with the reason. They get no tasks of this job. */
   readonly refused: Map<string, string> = new Map();
   /** The id of the unanswered storage check that was sent to each worker. */
   readonly asked: Map<string, number> = new Map();
@@ -24,8 +24,8 @@ export class StorageAccess {
   }
 
   /**
-   * Wraps a worker for `PendingTasks`, so that a task that has failed on it does not wait for a worker that
-   * was refused.
+   * Wraps a worker for `PendingTasks`, so that workers without access to the job's storage do not count as
+   * alternatives. A task that has failed on this worker would otherwise wait for one of them.
    */
   takerOf(worker: Taker): Taker {
     if (this.refused.size === 0) return worker;

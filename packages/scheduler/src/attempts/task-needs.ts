@@ -5,7 +5,7 @@ import { stageLabel } from "../table/stage-table.js";
 import type { AttemptRun, JobRun, StageRun } from "./job-run.js";
 import type { Taker } from "./pending-tasks.js";
 
-/** Absorbs the rounding of fractions: ten tasks of 0.1 fit into 1. */
+/** Allows for rounding errors in fractional resources, so that ten tasks of 0.1 fit into 1. */
 const tolerance = 1 + 1e-9;
 
 /** Returns whether the worker could run a task of the stage if it ran nothing else. */
@@ -33,8 +33,8 @@ export function fits(run: JobRun, stage: StageRun, worker: PoolWorker, freed?: A
 }
 
 /**
- * Wraps a worker for `PendingTasks`, so that a task that has failed on it does not wait for a worker that
- * cannot run it.
+ * Wraps a worker for `PendingTasks`, so that workers without the needed resources do not count as alternatives. A
+ * task that has failed on this worker would otherwise wait for one of them.
  */
 export function takerOf(run: JobRun, stage: StageRun, worker: PoolWorker, pool: WorkerPool): Taker {
   if (stage.needs.length === 0 && run.soleWorkerId === undefined) return run.access.takerOf(worker);

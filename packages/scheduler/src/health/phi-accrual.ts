@@ -14,13 +14,13 @@
 export interface PhiAccrualOptions {
   /** The interval that is expected before any has been measured, in milliseconds. */
   readonly firstIntervalMs: number;
-  /** Silence up to this is never suspicious, in milliseconds; covers a garbage collection or a busy disk. */
+  /** A silence up to this many milliseconds is never suspicious. It allows for a garbage collection or a busy disk. */
   readonly floorMs: number;
-  /** Silence from this on is always suspicious, in milliseconds. */
+  /** A silence of this many milliseconds or more is always suspicious. */
   readonly ceilingMs: number;
-  /** The least standard deviation assumed, in milliseconds; default a quarter of the first interval. */
+  /** The smallest standard deviation that is assumed, in milliseconds. Default: a quarter of the first interval. */
   readonly deviationMinMs?: number;
-  /** Intervals remembered; default 100. */
+  /** The number of recent heartbeat intervals that are remembered. Default 100. */
   readonly window?: number;
 }
 
@@ -36,7 +36,7 @@ export class PhiAccrual {
     this.#intervals = intervals;
   }
 
-  /** Creates a detector when a node is first heard. */
+  /** Creates a detector when the first heartbeat of a node arrives. */
   static start(options: PhiAccrualOptions, nowMs: number): PhiAccrual {
     return new PhiAccrual(options, nowMs, [options.firstIntervalMs]);
   }
@@ -71,10 +71,10 @@ export class PhiAccrual {
   }
 }
 
-/** `-log10` of the standard normal's probability above `deviations`. */
+/** Returns `-log10` of the probability that a standard normal variable exceeds `deviations`. */
 function tailPhi(deviations: number): number {
   const exponent = deviations * (1.5976 + 0.070566 * deviations * deviations);
-  // The tail is 1 / (1 + e^exponent); written so that large exponents do not overflow.
+  // The tail probability is 1 / (1 + e^exponent). This form avoids an overflow for large exponents.
   const logOdds = exponent > 30 ? exponent : Math.log1p(Math.exp(exponent));
   return logOdds / Math.LN10;
 }

@@ -87,12 +87,12 @@ function rangesOf(ring: HashRing, workerId: string): HashRange[] {
 
 export class WorkerPool {
   readonly #workers: Map<string, PoolWorker> = new Map();
-  /** Workers with free slots, by load; each worker is in one level at most. */
+  /** The workers with free slots, grouped by load level. Each worker is in at most one level. */
   readonly #byLoad: Set<PoolWorker>[] = Array.from({ length: loadSteps }, () => new Set());
   readonly #stepOf: Map<PoolWorker, number> = new Map();
   /** The ring of the workers that take new tasks, which excludes draining and quarantined ones. */
   ring: HashRing = HashRing.of([], { pointsPerWeight: pointsPerSlot });
-  /** Increases when a worker joins or leaves. */
+  /** A counter that increases when a worker joins or leaves. */
   version = 0;
   /** Workers that were told to leave. */
   readonly draining: Set<PoolWorker> = new Set();
@@ -109,8 +109,8 @@ export class WorkerPool {
   }
 
   /**
-   * The workers that take new tasks and accept connections from others. It is a new list whenever that may
-   * have changed.
+   * The workers that take new tasks and accept connections from others. A new array is returned after any change,
+   * so callers can compare it by identity.
    */
   get reachable(): readonly PoolWorker[] {
     const { ring } = this;

@@ -19,7 +19,7 @@ export interface Quarantine {
   readonly text: string;
   /** The end of the quarantine, in milliseconds since 1970. */
   readonly untilMs: number;
-  /** Different tasks that failed there and nowhere else. */
+  /** The number of different tasks that failed on this worker and on no other. */
   readonly failedTasks: number;
   /** The number of consecutive quarantines, including this one. */
   readonly times: number;

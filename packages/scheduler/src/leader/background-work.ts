@@ -60,7 +60,7 @@ export class BackgroundWork {
     this.#publications.advance(run, nowMs);
   }
 
-  /** A worker has joined: work that waits for one can start. */
+  /** Starts the work that was waiting for a worker. Call it when a worker has joined. */
   workerJoined(nowMs: number): void {
     for (const run of this.#waiting) this.#ask(run, nowMs);
     this.#publications.resume(nowMs);
@@ -119,7 +119,10 @@ export class BackgroundWork {
     this.proposeSplits(run, 0, nowMs);
   }
 
-  /** Lets one of `others` list the input. If none is left to try, the job fails. */
+  /**
+   * Has one of `others` list the input, after the previous listing failed or was rejected. If no worker is left to
+   * try, the job fails.
+   */
   #listAgain(run: JobRun, others: readonly string[], nowMs: number): void {
     const planning = this.#plannings.get(run)!;
     planning.tried.add(run.listerId!);
@@ -149,7 +152,7 @@ export class BackgroundWork {
     this.#outbox.add({ type: "discardJob", workerIds: this.#pool.ids(), jobId, out });
   }
 
-  /** Cleans up after a job that is over; its attempts are stopped already. */
+  /** Cleans up after a job that has ended. Its attempts must already be stopped. */
   clearUp(run: JobRun, nowMs: number): void {
     const { id: jobId, spec } = run.job;
     this.forget(run);

@@ -34,14 +34,14 @@ export class Departures {
       for (const stage of run.stages) {
         if (!stage.table.feedsShuffle || !run.job.isNeeded(stage.table)) continue;
         if (this.#hasLastCopy(run, stage, workerId)) return true;
-        // Reported results that are not yet logged would be lost with the worker.
+        // The worker must stay while it has results that are not yet logged, because they would be lost with it.
         if (stage.allAttempts().some((attempt) => attempt.workerId === workerId)) return true;
       }
     }
     return false;
   }
 
-  /** Returns whether the worker holds an output that no worker that stays has. */
+  /** Returns whether the worker holds an output of which no remaining worker has a copy. */
   #hasLastCopy(run: JobRun, stage: StageRun, workerId: string): boolean {
     const isKept = (task: number): boolean =>
       holdersOf(run, stage, task, this.#leader.pool).some(({ keepsOutputs }) => keepsOutputs);

@@ -120,9 +120,9 @@ export class Dispatcher {
   }
 
   /**
-   * Avoids a deadlock: tasks of a late stage may use every slot, or all that the job may have, while they wait for lost
-   * outputs, which then cannot be made again. So if an earlier stage has no slot and can get none, the newest attempt
-   * of a later one is preempted.
+   * Preempts an attempt to avoid a deadlock. Tasks of a later stage may occupy all available slots while they wait
+   * for lost outputs, which then cannot be recomputed. So if an earlier stage has no slot and cannot get one, the
+   * newest attempt of a later stage is preempted.
    */
   #makeRoom(): boolean {
     const { isFull } = this.#pool;

@@ -19,8 +19,8 @@ const checkIntervalMs = 100;
  */
 const yieldsMax = 3;
 /**
- * With more jobs than slots, a job younger than this may take the only slot of an older job, if that attempt
- * is also this young.
+ * The age limit of a young job. If there are more jobs than slots, a young job may take the only slot of an older
+ * job, provided that the attempt in it is young too.
  */
 const youngMs = 30_000;
 /** The maximum number of waiting jobs that one check for preemption considers. */
@@ -28,7 +28,7 @@ const claimantsMax = 64;
 
 export class FairShares {
   readonly #registry: AttemptRegistry;
-  /** Since when each job has been below its share. */
+  /** The time since which each job has been below its fair share. */
   #shortSinceMs: ReadonlyMap<JobRun, number> = new Map();
   #checkedMs = Number.NEGATIVE_INFINITY;
   #waiting = 0;
@@ -119,8 +119,8 @@ export class FairShares {
 }
 
 /**
- * Whether an attempt is protected from preemption. Only the stage's oldest can be; otherwise a job with long
- * tasks would soon hold all slots.
+ * Whether an attempt is protected from preemption because its task was preempted too often. Only the stage's oldest
+ * attempt can be protected; otherwise a job with long tasks would soon hold all slots.
  */
 function keepsSlot(attempt: AttemptRun): boolean {
   const { stage, id, sinceMs } = attempt;

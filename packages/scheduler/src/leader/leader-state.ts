@@ -45,7 +45,10 @@ export class LeaderState {
   nowMs = 0;
   /** The time that overload adds to timeouts, as of the latest tick. */
   slackMs = 0;
-  /** Whether the grace period has ended, so that workers that have not connected count as lost. */
+  /**
+   * Whether a new leader has finished waiting for workers to reconnect (the grace period). Workers that are still
+   * missing then count as lost.
+   */
   isGraceOver: boolean;
 
   constructor(table: JobTable, epoch: number) {
@@ -69,7 +72,7 @@ export class LeaderState {
     this.isGraceOver = [...this.runs.values()].every((run) => !run.isRecovering);
   }
 
-  /** Tells a worker, if it is connected, that it need not repeat a report. */
+  /** Acknowledges an attempt's report, so that its worker stops repeating it. Nothing is sent if the worker is not connected. */
   settle(workerId: string, attempt: AttemptId, hasWon: boolean): void {
     if (!hasWon) this.runs.get(attempt.jobId)?.dropped.add(formatAttemptId(attempt));
     if (this.pool.get(workerId) === undefined) return;

@@ -41,8 +41,8 @@ export class LogEvents {
   }
 
   /**
-   * Stops the jobs whose plan the table has changed, until the event of that change arrives. The table may be ahead of the events, and
-   * a task of the old plan must not start with the version of the new one.
+   * Stops the jobs whose plan has changed in the job table, until the event for that change arrives. The table may
+   * be ahead of the events, and a task of the old plan must not start with the new plan's version number.
    */
   setAsideOutdated(): void {
     for (const run of this.#leader.runs.values()) {

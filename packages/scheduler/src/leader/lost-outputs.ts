@@ -1,6 +1,6 @@
 /**
- * Notices map outputs whose worker is gone, and proposes to make them again. The table decides whether they are still
- * needed and whether another worker has made them meanwhile.
+ * Detects map outputs whose worker is gone, and proposes to recompute them. The job table decides whether they are
+ * still needed, and whether another worker has recomputed them meanwhile.
  */
 import type { AttemptId } from "../attempt-id.js";
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";

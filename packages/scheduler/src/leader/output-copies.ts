@@ -46,11 +46,11 @@ export class OutputCopies {
   /** Jobs with outputs that may lack a copy. */
   readonly #wanting: Set<JobRun> = new Set();
   readonly #orders: Map<number, Order> = new Map();
-  /** Outputs whose copy is ordered, or made and not yet logged. */
+  /** The outputs for which a copy has been ordered, or has been made but not yet logged. */
   readonly #underWay: Set<string> = new Set();
   /** Failed copies, by sender and receiver. */
   readonly #failures: WeakMap<PoolWorker, Map<string, { count: number; retryMs: number }>> = new WeakMap();
-  /** Draining workers with the last copy of a failed job's output, as of the latest check. */
+  /** The draining workers that hold the only copy of a failed job's output, as of the latest check. */
   readonly #lastKeepers: Set<PoolWorker> = new Set();
   #ordered = 0;
   #checkAtMs = 0;
@@ -80,7 +80,7 @@ export class OutputCopies {
     if (this.#leader.pool.draining.size > 0) this.check(this.#leader.keptJobs.idleRuns());
   }
 
-  /** Returns whether the worker has yet to hand over outputs of a failed job. If no other worker stays, it need not. */
+  /** Returns whether the worker has yet to hand over outputs of a failed job. It need not do so if no other worker remains. */
   isHandingOverKept(worker: PoolWorker): boolean {
     return this.#lastKeepers.has(worker) && this.#leader.pool.reachable.length > 0;
   }
@@ -92,7 +92,7 @@ export class OutputCopies {
     else if (source !== undefined) this.#wanting.add(run);
   }
 
-  /** Gives up the orders from and to a worker that is gone, or whose connection may have lost them. */
+  /** Abandons the copy orders from and to a worker that is gone, or whose broken connection may have lost them. */
   linkLost(workerId: string): void {
     for (const [id, order] of this.#orders) {
       if (order.source.workerId === workerId || order.target.workerId === workerId) this.#close(id, order);

@@ -46,7 +46,7 @@ export class PeerReach {
     this.#dependencies = dependencies;
   }
 
-  /** Processes a failed fetch. Returns the outputs that count against their holders. */
+  /** Processes a failed fetch. Returns the outputs for which the failure is blamed on the worker that holds them. */
   noteUnfetched(
     reader: string,
     run: JobRun,

@@ -59,7 +59,7 @@ export class Prefetcher {
     const victim = [...this.#registry.prefetching].findLast((attempt) => {
       const worker = this.#pool.get(attempt.workerId);
       if (worker === undefined || worker.isDraining || worker.isQuarantined) return false;
-      // An attempt that knows all locations is as useful as the task that would take its slot.
+      // Do not preempt an attempt that already knows all input locations. It is as useful as the task that would take its slot.
       return !sourceOf(attempt).table.isDone && isWanted(worker);
     });
     if (victim === undefined) return false;

@@ -182,7 +182,7 @@ export class Publications {
       return;
     }
     if (step === "abort") {
-      // The abort is given up: no one waits for it, and what was prepared was never visible.
+      // Give up the abort. Nothing waits for it, and the prepared data was never visible.
       this.#done(asked, { out: null, files: [] }, nowMs);
       return;
     }

@@ -22,7 +22,7 @@ interface Asked {
   readonly jobId: string;
 }
 
-/** The first attempt number of previews, far above those of the job's own attempts. */
+/** The first attempt number of previews. It is far above those of the job's own attempts, so the two never collide. */
 const firstAttempt = 1_000_000_000;
 
 export class ShownRows {

@@ -71,8 +71,8 @@ export class SlowWorkers {
   }
 
   /**
-   * Yields slots of workers that are not slow, if they are free or run this stage or an earlier one. Attempts of
-   * later stages may wait for this stage.
+   * Yields the slots of workers that are not slow, if those slots are free or run this stage or an earlier one.
+   * Slots of later stages do not count, because those attempts may be waiting for this stage.
    */
   *#otherSlots(run: JobRun, stage: StageRun): IterableIterator<{ workerId: string; slots: number }> {
     for (const worker of this.#pool.withRoom()) {

@@ -1,6 +1,7 @@
 /**
- * Makes sure that only workers with the job's storage work on it. One worker lists the input for all, so its view is
- * compared with those of the others before the plan is logged. Later workers are checked before their first task.
+ * Ensures that a job runs only on workers that see the same files. One worker lists the input for all, so its view
+ * is compared with those of the others before the plan is logged. Workers that join later are checked before their
+ * first task.
  */
 import type { ErrorReport } from "@fanfold/job";
 import type { JobRun } from "../attempts/job-run.js";

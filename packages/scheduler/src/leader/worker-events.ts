@@ -36,7 +36,7 @@ export class WorkerEvents {
     } else
       this.#leader.lostOutputs.offered(info.workerId, heldOutputs, this.#leader.runs, this.#leader.nowMs);
     for (const attempt of running) this.#adoptRunning(worker, attempt);
-    // Outputs may have moved while the worker had no leader.
+    // Send the attempts their input locations again, because outputs may have moved while the worker had no leader.
     for (const attempt of worker.running.values()) this.#leader.registry.sendLocations(attempt, worker);
     for (const jobId of heldJobs) {
       const job = this.#leader.table.job(jobId);
@@ -84,8 +84,8 @@ export class WorkerEvents {
   }
 
   /**
-   * Tells a worker to stop an attempt that is not registered for any task. An attempt that has won is
-   * confirmed instead, since the worker has yet to hear of that.
+   * Tells a worker to stop an attempt that is not registered for any task. If the attempt has won, the worker is
+   * told that instead, because it does not know yet.
    */
   #stopStray(run: JobRun | undefined, id: AttemptId, workerId: string): void {
     const reason = run?.job.takesResults === true ? "superseded" : "jobOver";
@@ -107,8 +107,8 @@ export class WorkerEvents {
     if (stage === undefined || !run.job.takesResults || !stage.table.hasTask(id.task)) return false;
     if (stage.isDone(id.task) || run.dropped.has(formatAttemptId(id))) return false;
     if (!stage.current.has(id.task)) return true;
-    // Accept a second attempt only during recovery, when it is a backup that the previous leader started.
-    // Later, it is an attempt that was given up.
+    // Accept a second attempt only during recovery, when it is a backup that the previous leader started. After
+    // recovery, it can only be an attempt that was abandoned.
     return !this.#leader.isGraceOver && run.isRecovering && !stage.backups.has(id.task);
   }
 

@@ -17,8 +17,8 @@ export type Effect =
   | { readonly type: "propose"; readonly command: Command }
   | { readonly type: "assignTask"; readonly workerId: string; readonly assignment: TaskAssignment }
   /**
-   * End the attempt's executor and delete its files, even if it has ended by itself meanwhile. The worker answers
-   * with one report: the one that crosses this order on the way, or else `stopped`.
+   * End the attempt's executor and delete its files, even if the attempt has already ended. The worker answers with
+   * one report: the one that it had already sent, or else `stopped`.
    */
   | {
       readonly type: "stopAttempt";
@@ -56,20 +56,18 @@ export type Effect =
    * again. For display only.
    */
   | WorkerQuarantined
-  /** The quarantine is over. */
+  /** A worker's quarantine has ended. */
   | { readonly type: "quarantineEnded"; readonly workerId: string }
   /** A draining worker may leave: it runs nothing, and other workers have the outputs that are still needed. */
   | { readonly type: "releaseWorker"; readonly workerId: string }
-  /**
-   * The job is over. These workers stop what they still do for it, delete its segments and remove its staging folder.
-   */
+  /** The job has ended. These workers must stop any remaining work for it, delete its segments and remove its staging folder. */
   | {
       readonly type: "discardJob";
       readonly workerIds: readonly string[];
       readonly jobId: string;
       readonly out: string | null;
     }
-  /** These workers delete what they hold of the stage's outputs. */
+  /** These workers must delete their copies of the stage's outputs. */
   | {
       readonly type: "dropOutputs";
       readonly workerIds: readonly string[];
@@ -109,7 +107,7 @@ export type StopReason =
   | "yielded";
 
 export type RequestOutcome =
-  /** `isNew: false`: the job existed already (same key), or the request changed nothing. */
+  /** The reply to a client's request. `isNew` is false if a job with the same key already existed, or if the request changed nothing. */
   | {
       readonly ok: true;
       readonly jobId: string;
@@ -143,7 +141,7 @@ export interface MapOutputHolder {
   /** The address at which the worker serves segments; `undefined` if it is not connected now. */
   readonly shuffleUrl: string | undefined;
   readonly hostId: string | undefined;
-  /** Set if the worker's address cannot be dialled, not even by its own executors. */
+  /** Set if the worker accepts no connections, not even from its own executors. */
   readonly isEdge?: boolean;
 }
 
@@ -248,7 +246,7 @@ export interface PublishOutput extends OutputOptions {
   readonly collectRecords: boolean;
   readonly bundle: string;
   readonly params: unknown;
-  /** When the output was complete, in milliseconds since 1970. It is the same for every repetition. */
+  /** The time when the output was complete, in milliseconds since 1970. It stays the same if the step is repeated. */
   readonly createdMs: number;
   /** Set for a pipeline, whose outputs each get their own folder. */
   readonly inFolders: boolean;

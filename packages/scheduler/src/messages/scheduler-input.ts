@@ -21,9 +21,12 @@ export type SchedulerInput =
    */
   | { readonly type: "workerLost"; readonly workerId: string; readonly isDrained?: true }
   | { readonly type: "reachChanged"; readonly workerId: string; readonly reach: Reach }
-  /** The worker finishes what it runs and takes nothing new. */
+  /** The worker is draining: it finishes its running attempts, and takes no new ones. */
   | { readonly type: "workerDraining"; readonly workerId: string }
-  /** `progress` names every attempt that the worker runs; those that it should not be running are stopped. */
+  /**
+   * A worker's heartbeat. `progress` lists every attempt that the worker runs, and the scheduler stops those that
+   * should not be running.
+   */
   | {
       readonly type: "heartbeat";
       readonly workerId: string;
@@ -38,7 +41,7 @@ export type SchedulerInput =
       readonly attempt: AttemptId;
       readonly request: CallRequest;
     }
-  /** The end of an attempt. Workers repeat it to each new leader until it is settled. */
+  /** A worker reports the end of an attempt. It repeats the report to each new leader until one acknowledges it with `settleAttempt`. */
   | { readonly type: "attemptReported"; readonly workerId: string; readonly report: AttemptReport }
   /**
    * A command was decided, and applying it to the table produced these events. Sent for every command,
@@ -61,7 +64,7 @@ export type SchedulerInput =
       readonly key?: string;
       readonly spec: JobSpec;
     }
-  /** `by` is the name of the user who asks. */
+  /** A user cancels a job. `by` is that user's name. */
   | { readonly type: "cancel"; readonly requestId: string; readonly jobId: string; readonly by?: string }
   | { readonly type: "pause"; readonly requestId: string; readonly jobId: string; readonly by?: string }
   | {
@@ -127,7 +130,7 @@ export type SchedulerInput =
       readonly outcome: { readonly manifest: ManifestSummary } | { readonly error: ErrorReport };
     };
 
-/** Whether other workers can dial a worker: yes, no, or not known yet. */
+/** Whether other workers can connect to a worker: `open` if they can, `edge` if they cannot, or `unknown` until that is tested. */
 export type Reach = "open" | "edge" | "unknown";
 
 export interface WorkerInfo {
@@ -137,7 +140,7 @@ export interface WorkerInfo {
   readonly name: string;
   /** The number of attempts that the worker can run at a time. */
   readonly slots: number;
-  /** Workers of one host can read each other's segments as files. */
+  /** Identifies the worker's machine. Workers on the same machine read each other's segments directly as files. */
   readonly hostId: string;
   /** The URL from which other workers fetch this worker's segments. */
   readonly shuffleUrl: string;

@@ -11,7 +11,10 @@ export interface TaskAssignment {
   readonly jobName: string;
   readonly params: unknown;
   readonly options: SpecOptions;
-  /** The job's output folder, beside which the attempt stages its files; `null`: in the worker's own folder. */
+  /**
+   * The job's output folder, next to which the attempt stages its files. If it is `null`, they are staged in the
+   * worker's own folder.
+   */
   readonly out: string | null;
   /** The named outputs that are written to separate folders, with those folders. */
   readonly folders?: NonNullable<JobSpec["folders"]>;
@@ -23,7 +26,7 @@ export interface TaskAssignment {
   readonly firstVersion?: number;
   /** An attempt that shows no progress for this long is stopped, and counts as failed. */
   readonly stallTimeoutMs: number;
-  /** The cluster is overloaded, so the attempt waits this much longer for other workers. */
+  /** Set while the cluster is overloaded: the extra time that the attempt waits for other workers. */
   readonly slackMs?: number;
   /**
    * Set after an executor died at an unknown record. The attempt then notes each record where the daemon can

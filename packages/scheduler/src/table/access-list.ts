@@ -1,6 +1,6 @@
 /**
- * Invitations, and the machines and people that were admitted by them. The log has no secret: an invitation is known by the
- * hash of its secret, and a grant by the hash of its public key.
+ * The invitations, and the machines and users that they have admitted. The log contains no secrets: an invitation
+ * is identified by the hash of its secret, and a grant by the hash of its public key.
  */
 
 export const invitedRoles = ["coordinator", "worker", "client", "read-only"] as const;
@@ -10,7 +10,7 @@ export type InvitedRole = (typeof invitedRoles)[number];
 export interface Invitation {
   readonly id: string;
   readonly role: InvitedRole;
-  /** SHA-256, in hex. */
+  /** The SHA-256 of the invitation's secret, in hex. */
   readonly secretHash: string;
   readonly expiresMs: number;
   /** The only name that the invitation admits. That name may already be in use. */
@@ -38,7 +38,7 @@ export interface AccessList {
 export type AccessChange =
   | { readonly type: "invited"; readonly invitation: Invitation }
   | { readonly type: "admitted"; readonly grant: Grant }
-  /** Ids of invitations and grants. */
+  /** Revokes the invitations and grants with these ids. */
   | { readonly type: "revoked"; readonly ids: readonly string[] };
 
 export const noAccess: AccessList = { invitations: [], grants: [] };

@@ -82,8 +82,8 @@ export interface AttemptsFailed {
 }
 
 /**
- * The worker that had these outputs, or second copies of them, is gone. Outputs with another copy move there. Outputs
- * that were made again elsewhere stay.
+ * Logs that the worker which held these outputs, or copies of them, is gone. An output with another copy is read
+ * from that copy from now on. Outputs that were recomputed elsewhere are not affected.
  */
 export interface OutputsLost extends JobCommand {
   readonly type: "outputsLost";
@@ -111,7 +111,7 @@ export interface OutputsCopied extends JobCommand {
   readonly from: string;
   readonly to: string;
   readonly copies: readonly OutputCopy[];
-  /** Worker `from` is leaving, so readers ask `to` first. */
+  /** Set if worker `from` is leaving. Readers then ask worker `to` first. */
   readonly isHandOver: boolean;
 }
 
@@ -137,12 +137,15 @@ export interface JobCancelRequested extends JobRequest {
   readonly type: "jobCancelRequested";
 }
 
-/** All tasks are done. From here on no task runs, and the participants are asked to prepare. */
+/** Logs that all tasks are done. No more tasks run, and the output folders and sinks are asked to prepare their commits. */
 export interface JobPrepareBegan extends JobCommand {
   readonly type: "jobPrepareBegan";
 }
 
-/** A participant votes for the commit: it can commit, whatever happens to it. A vote against is `jobFailed`. */
+/**
+ * Logs an output folder's or sink's vote for the commit: it promises that it can commit, even after a crash. A vote
+ * against is logged as `jobFailed`.
+ */
 export interface ParticipantPrepared extends JobCommand {
   readonly type: "participantPrepared";
   /** The index of the output folder or sink in the result of `participantsOf`. */
@@ -151,13 +154,13 @@ export interface ParticipantPrepared extends JobCommand {
   readonly files: readonly PublishedFile[];
 }
 
-/** The participant's output is visible. */
+/** Logs that an output folder or sink has committed, so that its output is visible. */
 export interface ParticipantCommitted extends JobCommand {
   readonly type: "participantCommitted";
   readonly participant: number;
 }
 
-/** A participant has removed what it prepared for a failed job, or the removal was given up. */
+/** Logs that an output folder or sink has removed what it prepared for a failed job, or that the removal was abandoned. */
 export interface ParticipantAborted extends JobCommand {
   readonly type: "participantAborted";
   readonly participant: number;
@@ -168,7 +171,7 @@ export interface JobCommitDecided extends JobCommand {
   readonly type: "jobCommitDecided";
 }
 
-/** The whole output is published. */
+/** Logs that the job's whole output is published. */
 export interface JobPublished extends JobCommand {
   readonly type: "jobPublished";
   readonly manifest: ManifestSummary;
@@ -185,7 +188,7 @@ export interface JobFailed extends JobCommand {
   readonly isResumable?: true;
 }
 
-/** An old finished job is forgotten. */
+/** Removes an old finished job from the job table. */
 export interface JobDiscarded extends JobCommand {
   readonly type: "jobDiscarded";
 }
@@ -214,7 +217,7 @@ export interface PublishedFile {
 export interface FleetChanged {
   readonly type: "fleetChanged";
   readonly atMs: number;
-  /** Ids of workers. */
+  /** The ids of the workers that have joined. */
   readonly joined: readonly string[];
   readonly left: readonly string[];
   /** The workers in `left` that drained and announced their exit; the others were lost. For display only. */
@@ -232,7 +235,7 @@ export interface AccessChanged {
   readonly type: "accessChanged";
   readonly atMs: number;
   readonly change: AccessChange;
-  /** Who has invited or revoked. */
+  /** The user who created the invitation, or who revoked access. */
   readonly by?: string;
 }
 
@@ -244,7 +247,7 @@ export interface ReignBegan {
   readonly type: "reignBegan";
   readonly atMs: number;
   readonly leader: string;
-  /** The cluster's name, if it has none yet. The first decided command names it for good. */
+  /** The id to give the cluster, if it has none yet. The first such command that is decided sets it permanently. */
   readonly clusterId: string;
 }
 

@@ -102,7 +102,7 @@ function recordOf({ details }: ErrorReport): string | undefined {
   return key === undefined ? undefined : `key ${key}`.slice(0, historyTextMax);
 }
 
-/** Whether another try would fail as well. `error` is not yet among the failures of the task. */
+/** Whether another attempt would fail too. `error` has not been added to the task's failures yet. */
 function isFinal(stage: StageTable, task: number, error: ErrorReport, record: string | undefined): boolean {
   const retry = error.details?.["retry"];
   if (retry !== "once") return retry === "never";
@@ -119,7 +119,10 @@ function wordsOf(message: string): string {
   return message.slice(0, historyTextMax).replace(/\b(?:0x)?[\da-f]*\d[\da-f]*\b/gi, "#");
 }
 
-/** Whether the same record has failed on several workers, or as many times if there are fewer workers. */
+/**
+ * Whether retrying is pointless, because the same record has failed repeatedly. The failures must be on several
+ * workers, unless the task has also used the default number of attempts.
+ */
 function isHopeless(stage: StageTable, task: number, record: string | undefined): boolean {
   if (record === undefined) return false;
   const failures = (stage.failures.get(task) ?? []).filter(({ kind }) => kind !== "fetchFailed");

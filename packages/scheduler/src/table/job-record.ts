@@ -36,7 +36,10 @@ export class JobRecord {
   readonly workers: string[] = [];
   /** Set if the job has failed and keeps the results of its finished tasks; see `resume-rules.ts`. */
   isKept = false;
-  /** Attempts with a lower inputs version started before the job was resumed, and do not count. */
+  /**
+   * The lowest inputs version (see `inputsVersionOf`) that is still accepted. Attempts with a lower one started
+   * before the job was resumed.
+   */
   firstVersion = 0;
   /**
    * How often the job was resumed after its sinks had been aborted. Each round is a new transaction for the
@@ -81,8 +84,8 @@ export class JobRecord {
   }
 
   /**
-   * The participants of a failed or cancelled job that have yet to abort. The main folder is cleaned up with
-   * the job, and sinks have nothing to abort before they prepare. A resumable job aborts its sinks, which may
+   * The output folders and sinks of a failed or cancelled job that have yet to abort. The main folder is cleaned up
+   * with the job, and sinks have nothing to abort before they prepare. A resumable job aborts its sinks, which may
    * hold locks, but keeps its folders, which contain the tasks' files.
    */
   get owedAborts(): number[] {
@@ -110,7 +113,7 @@ export class JobRecord {
     return index;
   }
 
-  /** Id of the worker that ran a task's winner. */
+  /** Returns the id of the worker that ran the task's winning attempt. */
   workerOf(stage: StageTable, task: number): string | undefined {
     return this.workers[stage.columns.worker[task] ?? -1];
   }
@@ -136,17 +139,14 @@ export class JobRecord {
     return stage.consumers.map((id) => this.stages[id]!);
   }
 
-  /** Whether a stage that is not done may read the shuffle of this one. */
+  /** Whether an unfinished stage may still read this stage's shuffle. */
   isNeeded(stage: StageTable): boolean {
     return this.consumersOf(stage).some(
       (consumer) => !consumer.isDone && readsOf(consumer.stage).some((read) => this.#mayRead(read, stage)),
     );
   }
 
-  /**
-   * Returns whether a shuffle read may still use the output of this stage. In a loop, it does not once a
-   * later round has run.
-   */
+  /** Returns whether a shuffle read may still use the output of this stage. In a loop, that ends once a later round has run. */
   #mayRead({ from }: StageRead, { stage }: StageTable): boolean {
     const at = from.findLastIndex((place) => place.stage === stage.id);
     const later = from.slice(at + 1).map((place) => this.stages[place.stage]!);
@@ -166,7 +166,10 @@ export class JobRecord {
     return from.findLast((place) => !this.stages[place.stage]!.isSkipped) ?? from[0]!;
   }
 
-  /** Returns the version of a stage's inputs. Attempts that started with another version do not count. */
+  /**
+   * Returns the version of a stage's inputs, which increases when one of them changes. Results of attempts that
+   * started with another version are rejected.
+   */
   inputsVersionOf(stage: StageTable): number {
     return this.sourcesOf(stage).reduce((sum, { inputsVersion }) => sum + inputsVersion, this.firstVersion);
   }

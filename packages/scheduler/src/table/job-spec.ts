@@ -20,7 +20,7 @@ export type JobState =
 
 /** One input: its files and their reader. */
 export interface JobSource {
-  /** Absolute paths and globs, not yet listed. */
+  /** Absolute paths and globs, before they are expanded to files. */
   readonly inputs: readonly string[];
   readonly reader: InputSpec;
   /** Files in which no row meets these conditions are left out of the splits. */
@@ -38,7 +38,7 @@ export interface JobSpec {
   /** SHA-256 of the bundled code, in hex. */
   readonly bundle: string;
   readonly plan: Plan;
-  /** Absolute paths and globs, not yet listed. */
+  /** Absolute paths and globs, before they are expanded to files. */
   readonly inputs: readonly string[];
   readonly reader: InputSpec;
   /**
@@ -48,9 +48,9 @@ export interface JobSpec {
   readonly sources?: readonly JobSource[];
   /** Absolute path of the output folder; `null` when nothing is to be published. */
   readonly out: string | null;
-  /** Named outputs that go to folders of their own, as absolute paths; only with an `out`. */
+  /** The named outputs that are written to separate folders, with absolute paths. It requires `out`. */
   readonly folders?: readonly { readonly output: string; readonly out: string }[];
-  /** Named outputs that go to the job's own sinks of the same name; only with an `out`. */
+  /** The named outputs that are written to the job's sinks of the same name. It requires `out`. */
   readonly sinks?: readonly string[];
   /** Set if one of the job's sinks has a check to run before the first task. */
   readonly checksSinks?: true;

@@ -58,7 +58,7 @@ export class JobTable {
   #roster: Roster | undefined = undefined;
   #formerClusters: readonly string[] = [];
   #access: AccessList = noAccess;
-  /** Checksums and sizes of jobs that cannot change any more, so that a long history costs little. */
+  /** Caches the checksums and sizes of jobs that can no longer change, so that a long history costs little. */
   readonly #measures: WeakMap<JobRecord, JobMeasure> = new WeakMap();
 
   /**
@@ -194,7 +194,7 @@ export class JobTable {
     return table;
   }
 
-  /** Returns 16 hex digits over the whole table. All replicas that have applied the same commands get the same. */
+  /** Returns a checksum of the whole table, as 16 hex digits. It is equal on all replicas that have applied the same commands. */
   checksum(): string {
     const jobs = [...this.#jobs.values()].map((job) =>
       isSettled(job) ? this.#measureOf(job).checksum : checksumOf(job),

@@ -56,7 +56,7 @@ export function foldersOf(spec: JobSpec): string[] {
   );
 }
 
-/** Returns the outputs of a pipeline that are folders in its output folder. */
+/** Returns the names of the pipeline outputs that are written to subfolders of the main output folder. */
 export function outputNamesOf(spec: JobSpec): string[] {
   const others = new Set(
     participantsOf(spec)

@@ -83,13 +83,13 @@ export function createStages(job: JobRecord): StageTable[] {
   return tables;
 }
 
-/** The split that a task reads; `undefined` for a task of a shuffle. */
+/** Returns the split that a task reads; `undefined` if the task reads a shuffle. */
 export function splitOf(job: JobRecord, { stage }: StageTable, task: number): Split | undefined {
   const index = splitIndexOf(stage, task, job.planned);
   return index === undefined ? undefined : job.splits[index];
 }
 
-/** Opens every stage that has become ready; those without tasks are done at once. */
+/** Starts every stage that has become ready. A stage without tasks finishes immediately. */
 export function openStages(job: JobRecord, atMs: number, events: TableEvent[]): void {
   for (const stage of job.stages) {
     if (stage.startedMs !== null || stage.isSkipped || !job.isReady(stage)) continue;
@@ -114,7 +114,7 @@ function cutStage(job: JobRecord, stage: StageTable, events: TableEvent[]): void
   events.push({ type: "stageCut", jobId: job.id, stage: stage.stage.id });
 }
 
-/** Drops the rounds of a loop that come after the one that `last` belongs to. */
+/** Skips the remaining rounds of a loop, after the stage `last` has ended it. */
 export function skipRounds(job: JobRecord, last: StageTable, events: TableEvent[]): void {
   const ended = new Set([last.stage.id]);
   for (const stage of job.stages) {

@@ -46,7 +46,7 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
   const skips = change !== undefined && (change.options.skipBadRecords ?? 0) > 0;
   restart(job, skips ? withoutBroadcasts(job, change) : change, atMs, events);
   if (job.isFinished) return;
-  // This event comes last, because the leader takes over the job in its state at that point.
+  // Emit this event last, because the leader rebuilds its state of the job when it sees the event.
   events.push({ type: "jobStateChanged", jobId: job.id, from: "failed", state: "running" });
 }
 
@@ -88,7 +88,7 @@ export function startOver(job: JobRecord, atMs: number, events: TableEvent[]): v
 function changeRunning(job: JobRecord, change: JobChange, atMs: number, events: TableEvent[]): void {
   const restarted: TableEvent[] = [];
   restart(job, change, atMs, restarted);
-  // The leader must take over the job after the old outputs are dropped, and before the job can end.
+  // Order the events so that the leader rebuilds its state of the job after the old outputs are dropped, and before the job can end.
   const isDrop = ({ type }: TableEvent): boolean => type === "outputsDropped";
   events.push(...restarted.filter(isDrop), { type: "jobFellBack", jobId: job.id });
   events.push(...restarted.filter(({ type }) => type === "jobStateChanged"));

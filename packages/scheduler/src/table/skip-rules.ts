@@ -26,7 +26,7 @@ export function skippedCount(skips: Skips): number {
   return count;
 }
 
-/** Keeps only the total, once the job is over. */
+/** Drops the per-task counts and keeps only the total. Call it when the job has ended. */
 export function forgetSkippedTasks(skips: Skips): void {
   const count = skippedCount(skips);
   skips.clear();

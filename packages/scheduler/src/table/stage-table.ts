@@ -50,18 +50,18 @@ export class StageTable {
    * The version of the stage's outputs. It increases when a recomputed output differs from the previous one.
    */
   inputsVersion = 0;
-  /** Sample stages: keys by task, until the boundaries are computed from them. */
+  /** The keys that each task of a sample stage has reported. They are kept until the range boundaries are computed from them. */
   readonly keySamples: Map<number, Uint8Array> = new Map();
   /** The range boundaries, if the stage is preceded by a sample. */
   boundaries: readonly Uint8Array[] | undefined = undefined;
-  /** Set if the stage belongs to a round of a loop that ended earlier. The stage then counts as done. */
+  /** Set if the stage is in a round that did not run, because its loop ended earlier. The stage then counts as done. */
   isSkipped = false;
   /**
    * Set if the stage's outputs were deleted because nothing reads them any more. They are recomputed if a
    * reader's outputs are lost.
    */
   isDropped = false;
-  /** The ids of the stages that it reads, and of those that read it. Both are computed on first use. */
+  /** The ids of the stages that this stage reads. `consumers` has those that read it. Both are computed on first use. */
   sources: readonly number[] | undefined = undefined;
   consumers: readonly number[] | undefined = undefined;
   readonly metrics: Totals = new Map();
@@ -102,7 +102,7 @@ export class StageTable {
     return Number.isInteger(task) && task >= 0 && task < this.columns.length;
   }
 
-  /** Forgets the tasks, when the job is over; counts stay. */
+  /** Drops the per-task data when the job has ended. The counts are kept. */
   compact(): void {
     this.columns = new TaskColumns(0);
     this.failures.clear();

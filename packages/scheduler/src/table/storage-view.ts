@@ -1,4 +1,7 @@
-/** How a worker sees the files of a job. Workers with the same path on different storage would give a wrong result. */
+/**
+ * Describes how a worker sees a job's files. Views are compared, because workers that see different files under the
+ * same path would give a wrong result.
+ */
 
 export interface StorageView {
   /**

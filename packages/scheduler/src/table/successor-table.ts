@@ -1,5 +1,5 @@
 /**
- * Makes the table of a cluster that continues another one, from a backup or from a surviving replica.
+ * Builds the job table of a cluster that replaces another one, from a backup or from a surviving replica.
  *
  * The old cluster may have kept running for a while, so the files of unfinished jobs are in an unknown state.
  * Those jobs start over, unless their commit is decided, which is idempotent. A job that replaces an output

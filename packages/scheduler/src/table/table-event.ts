@@ -21,11 +21,11 @@ export type TableEvent =
       readonly from: JobState;
       readonly state: JobState;
     }
-  /** The loop that the stage belongs to has ended before its round. */
+  /** The stage is skipped, because its loop ended in an earlier round. */
   | { readonly type: "stageSkipped"; readonly jobId: string; readonly stage: number }
   /** Some partitions of the stage were split, so it has more tasks than planned. None of them has started. */
   | { readonly type: "stageCut"; readonly jobId: string; readonly stage: number }
-  /** A failed job has given up the results that it had kept. */
+  /** A failed job has released the results that it kept, and can no longer be resumed. */
   | { readonly type: "jobReleased"; readonly jobId: string; readonly out: string | null }
   /**
    * The job has switched to its fallback plan (`Plan.fallback`), or starts over. Attempts that began earlier
@@ -72,7 +72,7 @@ export type TableEvent =
       readonly avoidWorkerId: string | undefined;
       readonly isTransient?: true;
     }
-  /** The holders of the output have changed. Readers ask this worker first. */
+  /** The workers that hold a map output have changed. Readers now ask this worker first. */
   | {
       readonly type: "outputMoved";
       readonly jobId: string;
@@ -82,7 +82,7 @@ export type TableEvent =
     }
   /** The task's lost output is there again, or no longer needed. The task need not run again. */
   | { readonly type: "outputFound"; readonly jobId: string; readonly stage: number; readonly task: number }
-  /** All tasks of the stage have winners whose outputs are there. */
+  /** All tasks of the stage have a winning attempt, and their outputs are available. */
   | { readonly type: "stageDone"; readonly jobId: string; readonly stage: number }
   /** Nothing reads the stage's outputs any more, so they can be deleted. */
   | { readonly type: "outputsDropped"; readonly jobId: string; readonly stage: number }

@@ -16,8 +16,9 @@ import { type Contribution, TaskColumns } from "./task-columns.js";
 import type { OutputFile, SkippedRecords } from "./task-result.js";
 
 /**
- * The format of the table and its commands, stored and sent. Raise it when a command or a snapshot gets another
- * shape, or a command another effect: replicas with different formats would build different tables from one log.
+ * The format version of the table and its commands, as they are stored and sent. Raise it when the shape of a
+ * command or snapshot changes, or the effect of a command. Otherwise, replicas with different builds would derive
+ * different tables from the same log.
  */
 export const tableFormat = 6;
 /**
@@ -28,7 +29,7 @@ export const tableFormat = 6;
 export const tableFormatsRead: readonly number[] = [3, 4, 5, tableFormat];
 
 export interface TableSnapshot {
-  /** One of `tableFormatsRead`. */
+  /** The format version of this snapshot, one of `tableFormatsRead`. */
   readonly version: number;
   /** The cluster's id; `null` until the first leader has been elected. */
   readonly clusterId: string | null;

@@ -12,7 +12,7 @@ export const taskDone = 1;
 /** The task has finished, but its output is lost, so it must run again. */
 export const taskOutputLost = 2;
 
-/** A winner's contribution to the job's totals. It is kept if it may have to be subtracted again. */
+/** A winning attempt's contribution to the job's totals. It is kept if it may have to be subtracted later. */
 export interface Contribution {
   readonly counters: Readonly<Record<string, number>>;
   readonly metrics: Readonly<Record<string, number>>;
@@ -27,8 +27,8 @@ export class TaskColumns {
   /** `taskPending`, `taskDone` or `taskOutputLost`. */
   readonly state: Uint8Array;
   /**
-   * The winner's attempt number, or 0. It stays when the output is lost, because the named outputs still
-   * count.
+   * The number of each task's winning attempt, or 0 if it has none. It is kept when the map output is lost, because
+   * the attempt's named outputs are still published.
    */
   readonly attempt: Uint32Array;
   readonly epoch: Float64Array;

@@ -57,7 +57,7 @@ export interface TaskResult {
   readonly outputs: readonly OutputFile[];
   /** The user's counters. */
   readonly counters: Readonly<Record<string, number>>;
-  /** Bad records that the attempt has skipped; unset where there are none. */
+  /** The bad records that the attempt has skipped; absent if there are none. */
   readonly skipped?: SkippedRecords;
   /** `recordsIn`, `bytesIn`, `recordsOut`, `bytesOut` and whatever else the executor measures; added up by name. */
   readonly metrics: Readonly<Record<string, number>>;
@@ -73,7 +73,7 @@ export interface TaskResult {
 export interface FinishedAttempt {
   readonly attempt: AttemptId;
   readonly workerId: string;
-  /** `inputsVersion` of the attempt's assignment. */
+  /** The `inputsVersion` that the attempt was assigned with. */
   readonly inputsVersion: number;
   /** Set if the attempt was a backup, and the original was still running. */
   readonly isBackup?: true;
@@ -87,7 +87,7 @@ export interface FinishedAttempt {
  */
 export type FailureKind = "failed" | "exited" | "lost" | "fetchFailed";
 
-/** A map output as a reduce attempt knew it, echoed from `MapOutputEntry`. */
+/** Identifies a map output as a reduce attempt knew it. The fields are copied from its `MapOutputEntry`. */
 export interface MapOutputRef {
   readonly stage: number;
   readonly task: number;

@@ -50,10 +50,7 @@ function notBefore(atMs: number | null, earliestMs: number | null): number | nul
   return atMs === null ? null : Math.max(atMs, earliestMs ?? atMs);
 }
 
-/**
- * Adds the stage's estimated output size to the error of a full disk. It is derived, so it is not stored in
- * the table.
- */
+/** Adds the stage's estimated output size to a `DISK_FULL` error. The estimate is computed on demand, and is not stored in the table. */
 function withNeed(error: ErrorReport, stages: readonly StageTable[]): ErrorReport {
   const { use, stageId } = (error.details ?? {}) as { readonly [name: string]: unknown };
   const stage = stages[Number(stageId)];
@@ -75,8 +72,8 @@ function commitStep(state: JobState): CommitStep | null {
 }
 
 function describeStage(job: JobRecord, table: StageTable, run: StageRun | undefined): StageSummary {
-  // Once all tasks are over, count every task that has ever finished: an output that was lost after its last
-  // reader had fetched it is not recomputed.
+  // Once the job needs no more tasks, count every task that has ever finished. An output that was lost after its
+  // last reader fetched it is not recomputed, but its task is still done.
   const isOver = job.state === "succeeded" || commitStep(job.state) !== null;
   const done = isOver && !table.isSkipped ? table.won : table.done;
   const outputsLost = table.remade + table.won - table.done;
