@@ -36,7 +36,7 @@ export interface AttemptSettings {
   readonly maxAttempts?: number | undefined;
   readonly log: JobLog;
   readonly signal: AbortSignal;
-  /** Called at most every 100 ms or so. */
+  /** Receives progress reports, at most about every 100 ms. */
   readonly onProgress: (progress: AttemptProgress) => void;
   readonly limits?: AttemptLimits | undefined;
   /** Called when user code reads a field of its context that differs between runs of the same task. */
@@ -78,7 +78,7 @@ export interface MapAttemptOptions extends AttemptOptions<MapProgram>, Partition
 }
 
 export interface SampleAttemptOptions extends MapAttemptOptions {
-  /** About how many records to sample from this split. */
+  /** The approximate number of records to sample from this split. */
   readonly sampleRecordsMax: number;
 }
 
@@ -113,19 +113,19 @@ export interface AttemptProgress {
 }
 
 export interface AttemptMetrics {
-  /** Input records of a map; shuffled records of a reduce. */
+  /** The number of records read: from the input for a map task, and from the shuffle for a reduce task. */
   readonly recordsIn: number;
   /** Bytes read from the input or from segments, as stored. */
   readonly bytesIn: number;
-  /** Pairs emitted. */
+  /** The number of pairs that were emitted. */
   readonly pairsEmitted: number;
   /** Records in the segment (after combining), or pairs and values in output files. */
   readonly recordsOut: number;
   /** Bytes of the segment and output files. */
   readonly bytesOut: number;
-  /** Keys (groups) that a reduce saw. */
+  /** The number of keys (groups) that a reduce task has processed. */
   readonly groups: number;
-  /** Runs written because a buffer was full or a merge too wide. */
+  /** The number of sorted runs that were written to disk, because a buffer was full or a merge had too many sources. */
   readonly spills: number;
   readonly spilledBytes: number;
 }
@@ -167,6 +167,9 @@ export interface ReduceAttemptResult extends AttemptResult {
 }
 
 export interface SampleAttemptResult {
-  /** Encoded keys (group keys with `groupBy`), ascending, with repetitions, packed for `boundariesOf`. */
+  /**
+   * The sampled keys (group keys with `groupBy`), encoded and in ascending order, including duplicates. They are
+   * packed for `boundariesOf`.
+   */
   readonly keySample: Uint8Array;
 }

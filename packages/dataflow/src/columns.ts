@@ -5,7 +5,7 @@ import { AsciiTexts } from "./codec/ascii-texts.js";
 export interface Column {
   readonly name: string;
   readonly values: ArrayLike<unknown> | AsciiTexts;
-  /** For each row: the index of its value, or one beyond the end for a missing value. Absent: row `i` has value `i`. */
+  /** The index in `values` of each row's value. An index just past the end means a missing value. If absent, row `i` has value `i`. */
   readonly indices?: Int32Array | undefined;
   /**
    * The type of the values. `scalars`: primitives. `times`: milliseconds, from which each row gets its own

@@ -1,4 +1,4 @@
-/** Every bound of the record path, with its reason. Sizes are in bytes. */
+/** The limits on reading, shuffling and writing records, each with its reason. Sizes are in bytes. */
 
 /**
  * The maximum size of a key, which is compared, copied and sent whole. A larger one is probably a value, used
@@ -51,9 +51,9 @@ export const mergeWindowBytesMax: number = 1024 * 1024;
  * limit, they read block by block.
  */
 export const mergeWindowsBytesMax: number = 16 * 1024 * 1024;
-/** Compression must save at least this much, or blocks are stored as they are. */
+/** The lowest compression ratio that is worth the work. Blocks that compress less are stored uncompressed. */
 export const compressionRatioMin: number = 1.25;
-/** After a block was found not worth compressing, this many are stored before another one is tried. */
+/** After a block has compressed poorly, this many blocks are stored uncompressed before compression is tried again. */
 export const compressionRetryBlocks: number = 32;
 
 /** The maximum number of named outputs that one attempt has open. Each takes a file and a buffer. */
@@ -69,7 +69,7 @@ export const counterNameMax: number = 200;
 export const trialBytesMax: number = 16 * 1024 * 1024;
 /** The number of bad records that a task's result describes. The file of skipped records has all of them. */
 export const skipsNamedMax: number = 3;
-/** Characters of an error's message that are saved with a skipped record. */
+/** The most characters of an error's message that are saved with a skipped record. */
 export const skipMessageMax: number = 1000;
 
 /** How long user code may block the event loop before heartbeats and aborts are handled. */
@@ -77,7 +77,7 @@ export const yieldIntervalMs: number = 50;
 /** The minimum time between two progress reports. */
 export const progressIntervalMs: number = 100;
 
-/** Keys kept in a sample per requested record, because a map may emit many keys for one record. */
+/** The most keys that a sample keeps per requested record. A limit is needed because `map` may emit many keys for one record. */
 export const sampleKeysPerRecord: number = 4;
 
 /**

@@ -14,17 +14,17 @@
 import { type Backoff, backoffMs } from "@fanfold/job";
 
 /**
- * The longest wait for unawaited work of user code. Few services take longer, and a process waits in vain at
- * most once.
+ * The longest wait for work that user code has not awaited. Few services take longer, and a process stops waiting
+ * for good after its first timeout.
  */
 const waitMsMax = 10_000;
 const polling: Backoff = { firstMs: 5, maxMs: 250 };
 /**
- * The share of time that collections may take if only harmless connections are open. Otherwise a program with
- * a large heap and short tasks would do little else.
+ * The largest fraction of time that garbage collections may take while only harmless connections are open.
+ * Otherwise a program with a large heap and short tasks would do little else.
  */
 const timeShareMost = 0.05;
-/** Kinds of resources that stay open while idle. */
+/** Matches the kinds of Node resources that stay open while idle, such as sockets. */
 const lasting = /^(?:(?:TCPSocket|TCPServer|TLS|Pipe|PipeServer|Process|UDP|TTY)Wrap|MessagePort)$/i;
 
 export interface PendingWorkParts {

@@ -25,7 +25,7 @@ export interface RecordBatch {
   readonly malformed?: readonly FanfoldError[];
   /** Bytes read from the disk for this batch, for progress. */
   readonly inputBytes: number;
-  /** Set by readers that give equal records the same string: the number of each record's text. */
+  /** Set by readers that intern strings, so that equal records share one string. It holds the id of each record's string. */
   readonly numbered?: Numbers | undefined;
   /**
    * The records as columns. Set by readers that decode columns, and build `records` from them on demand. Both
@@ -34,7 +34,7 @@ export interface RecordBatch {
   readonly columns?: ColumnBatch | undefined;
   /** Yields the same records in batches that have `columns` where possible. Each is valid until the next one is asked for. */
   readonly inColumns?: (() => Iterable<RecordBatch>) | undefined;
-  /** Set by readers that create records on demand: their raw lines. */
+  /** The raw lines of the records. Set by readers that create records on demand. */
   readonly block?: RecordBlock;
   /** Like `block`, for contiguous records of a fixed size. */
   readonly fixed?: FixedBlock;
@@ -60,20 +60,20 @@ export interface WordsLayout {
 /** Whole lines of valid UTF-8, and how they are to be read. */
 export interface RecordBlock {
   readonly layout: BlockLayout;
-  /** `bytes[start, end)`; valid until the next batch is asked for. */
+  /** The buffer that holds the lines, in `[start, end)`. It is valid until the next batch is requested. */
   readonly bytes: Buffer;
   readonly start: number;
   readonly end: number;
   /** The position of `bytes[0]` in the uncompressed file. */
   readonly offset: number;
   /**
-   * Parses about `count` lines with the fallback, from the record that begins at `start`. `end` is where the
-   * next record begins.
+   * Parses about `count` lines with the JavaScript parser, from the record that begins at `start`. The result's
+   * `end` is where the next record begins.
    */
   linesAt(start: number, count: number): { readonly batch: RecordBatch; readonly end: number };
 }
 
-/** A split being read. Errors are `FanfoldError` with the file and offset in `details`. */
+/** Reads the records of splits. Errors are `FanfoldError`s with the file and offset in `details`. */
 export interface RecordSource {
   /**
    * Yields batches of some tens of kilobytes, because more live records make garbage collection costlier.

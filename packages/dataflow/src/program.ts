@@ -1,7 +1,8 @@
 /**
  * The program of one task: the source of its records, the code that processes them, and its outputs.
  *
- * Jobs and pipelines both compile to programs, so the attempt knows neither. A program has functions: it is made where the task runs,
+ * Jobs and pipelines both compile to programs, so the code that runs an attempt need not tell them apart. A program
+ * contains functions, so it is built where the task runs,
  * and is never stored or sent.
  */
 import {
@@ -140,7 +141,7 @@ export interface Selection {
   select(batch: ColumnBatch): { readonly rows: Int32Array; readonly end: number };
 }
 
-/** Takes the records of a split. */
+/** The chain of operators that receives the records of a split. */
 export interface MapChain extends ChainParts {
   readonly map: AnyJob["map"];
   /**
@@ -198,7 +199,7 @@ export interface PendingJoined extends PendingRows {
   add(groups: GroupStream, left: unknown, right: unknown): readonly [unknown, unknown] | undefined;
 }
 
-/** Takes what is read from a shuffle. */
+/** The chain of operators that receives the records of a shuffle. */
 export interface ReduceChain extends ChainParts {
   /** Takes each key with its aggregate or joined pair, or each pair that `reduce` emits. */
   readonly take?: EmitFunction;
@@ -226,7 +227,7 @@ export interface ReduceChain extends ChainParts {
   readonly calls?: CallChain;
 }
 
-/** Takes the results of an async step. */
+/** The chain of operators that receives the results of an async step. */
 export interface CallChain {
   readonly step: StepOf<"mapAsync">;
   /** The range of the row hashes that belong to this task. */
@@ -275,7 +276,7 @@ export interface ReduceProgram extends ProgramParts<ReduceChain> {
 
 export type Program = MapProgram | ReduceProgram;
 
-/** Makes one value of all values of a key, on one side of a join. */
+/** Aggregates all values of a key to one value, on one side of a join. */
 export interface JoinFold {
   readonly fold: GroupFold;
   /** Transforms the aggregate before it is joined. */

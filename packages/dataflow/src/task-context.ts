@@ -116,7 +116,7 @@ export class Counters {
   }
 }
 
-/** Which record is being mapped. */
+/** The position of the record that is being mapped. */
 export interface RecordPosition {
   batch: RecordBatch | undefined;
   index: number;
@@ -155,7 +155,7 @@ export function createTaskContext(options: AttemptOptions, parts: ContextParts):
   };
 }
 
-/** Makes the reads of some fields call `onContextRead`. */
+/** Wraps an object so that reading one of the given fields calls `onContextRead`. */
 function watched<const T extends object>(
   object: T,
   fields: { readonly [N in keyof T]?: ContextField },

@@ -1,4 +1,4 @@
-/** Errors of user code, as one sentence that names the function, what it threw, and the record or key it was given. */
+/** Formats errors of user code as one sentence that names the function, what it threw, and the record or key that it was given. */
 import { inspect } from "node:util";
 import {
   describeThrown,

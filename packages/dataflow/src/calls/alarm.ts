@@ -15,7 +15,7 @@ export class Alarm {
   };
 
   /**
-   * Sleeps, and may wake early. Does not wait if the alarm was rung since the last sleep.
+   * Sleeps until the deadline, or until it is woken. It returns immediately if it was woken since the last sleep.
    * @param untilMs the deadline, on the clock of `performance.now()`
    */
   sleep(untilMs: number): Promise<void> | undefined {

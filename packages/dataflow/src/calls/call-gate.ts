@@ -1,6 +1,7 @@
 /**
- * Holds an attempt's calls back until its lease allows them. A call first needs a part of the attempt's share of `concurrency`, and then
- * a start time if there is a rate limit. Each method takes the time, so the gate has no timers.
+ * Delays an attempt's calls until its lease, the leader's permission to make calls, allows them. A call first needs
+ * room in the attempt's share of `concurrency`, and then a start time if there is a rate limit. Each method is
+ * given the current time, so the gate has no timers.
  */
 import {
   type CallLease,
@@ -82,7 +83,7 @@ export class CallGate<Call extends { readonly cost: number }> {
     this.running -= 1;
   }
 
-  /** Stops new calls here at once, and in other attempts when they renew their leases. */
+  /** Pauses new calls until `untilMs`. This attempt pauses immediately, and other attempts when they renew their leases. */
   pause(untilMs: number): void {
     this.#hasNewPause ||= untilMs > this.#pausedUntilMs;
     this.#pausedUntilMs = Math.max(this.#pausedUntilMs, untilMs);

@@ -1,4 +1,7 @@
-/** The hashes that identify rows, steps and their results. They are stored in caches, so a change makes users pay for every row again. */
+/**
+ * The hashes that identify rows, steps and their results. They are stored in caches, so changing them would make
+ * users repeat every cached call.
+ */
 import { createHash } from "node:crypto";
 import { inspect } from "node:util";
 import { FanfoldError } from "@fanfold/job";

@@ -1,6 +1,6 @@
 /**
- * The ports of a task that calls the function of an async step. Without them, it enforces the limits locally
- * and stores nothing.
+ * The services that a task needs to call the function of an async step. Without them, the task enforces the limits
+ * locally and stores no results.
  */
 import type { CallLease, CallRequest } from "@fanfold/job";
 import type { Resources } from "./resources.js";

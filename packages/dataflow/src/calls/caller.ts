@@ -29,7 +29,8 @@ interface Call<Row> {
   tries: number;
   retriesLeft: number;
   /**
-   * Set for half of a failed batch that has used all its retries. Only transient errors are retried further.
+   * Set if these rows are one half of a batch that was split after it had used all its retries. Only transient
+   * errors are retried further.
    */
   readonly isHalf: boolean;
   counters: Record<string, number> | undefined;
@@ -43,8 +44,8 @@ interface CallerParts {
 }
 
 /**
- * The rows of this many batches are sorted by size before they are cut into batches. A model pads each row to the longest one in its batch,
- * and in the order of their hashes nearly every batch has a long row.
+ * Rows are sorted by size in groups of this many batches, and then divided into batches. A model pads each row to
+ * the longest one in its batch, and without sorting nearly every batch would have a long row.
  */
 export const sortedBatches = 16;
 const rowCharsMax = 200;
@@ -109,7 +110,7 @@ export class Caller<Row extends CallRow> {
     this.gate.clear();
   }
 
-  /** Aborts the calls in progress, and returns the lease. */
+  /** Aborts the calls in progress, and releases the lease. */
   close(reason: unknown): void {
     this.stop();
     for (const timer of this.#timers) clearTimeout(timer);

@@ -1,5 +1,5 @@
 /**
- * The names and bytes of journals, version 1.
+ * The file names and the binary format of journals, version 1.
  *
  * A journal is a sequence of frames: the length and the CRC-32 of the body, then the body. A body is a row's key, the length of a note, the
  * note as JSON, and the result in the value codec. Numbers are 32 bits, little-endian. Reading ends at the first frame that is incomplete
@@ -81,10 +81,10 @@ export async function* entriesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenera
   }
 }
 
-/** The facts in a journal's name. Names sort by age. */
+/** The fields that are encoded in a journal's file name. File names sort by age. */
 export interface JournalName extends KeyRange {
   readonly createdMs: number;
-  /** Digests of the side values, the function, the job's id and the attempt's name. */
+  /** The digest of the side values. The next three fields are digests of the function, the job's id and the attempt's name. */
   readonly sides: string;
   readonly code: string;
   readonly job: string;

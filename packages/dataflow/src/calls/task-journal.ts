@@ -33,10 +33,7 @@ export interface Origin {
 }
 
 interface UsedJournal extends StoredJournal {
-  /**
-   * Set if the journal belongs to the attempt whose result was accepted, so that the rows it skipped stay
-   * skipped.
-   */
+  /** Set if the journal belongs to the attempt whose result was accepted. The rows that it skipped then stay skipped. */
   readonly hasWon?: true;
 }
 

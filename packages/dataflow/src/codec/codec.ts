@@ -42,7 +42,10 @@ export function encodeValue(value: unknown): Uint8Array {
   return values.copy();
 }
 
-/** Returns the bytes that stored hashes are made of, in which a `Buffer` is a `Uint8Array`. They are valid until the next call. */
+/**
+ * Encodes a value for hashing, with a `Buffer` treated as a plain `Uint8Array`. Stored hashes depend on these
+ * bytes. They are valid until the next call.
+ */
 export function encodeForHash(value: unknown): Uint8Array {
   const length = hashed.encode(value);
   return hashed.bytes.subarray(0, length);

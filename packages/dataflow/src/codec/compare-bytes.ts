@@ -1,11 +1,11 @@
-/** Byte strings: comparison, equality and copying, tuned for the short ones that keys are. */
+/** Compares and copies byte strings. The functions are tuned for short strings, such as keys. */
 
 /** From this length on, Node's native comparison is faster than a loop. */
 const nativeFrom = 64;
 const loopedCopyMax = 24;
 const wordCopyMax = 256;
 
-/** Negative, zero or positive as `a[aStart, aEnd)` sorts before, equal to or after `b[bStart, bEnd)`. */
+/** Returns a negative number, zero or a positive number if `a[aStart, aEnd)` sorts before, equal to or after `b[bStart, bEnd)`. */
 export function compareBytes(
   a: Buffer,
   aStart: number,
@@ -86,7 +86,7 @@ function copyWords(target: Buffer, at: number, source: Buffer, start: number, en
   for (; i < end; i++, j++) target[j] = source[i]!;
 }
 
-/** A view of the same memory as a `Buffer`, which every routine here takes so that they stay monomorphic. */
+/** Returns a `Buffer` over the same memory. The functions here take only `Buffer`s, so that V8 optimizes them for one type. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -1,6 +1,7 @@
 /**
- * One field of the rows that a task decodes from a shuffle. It keeps numbers and dates in typed arrays and text as bytes, as long as all
- * values have one type. Its form only ever becomes more general, so few loops are compiled for it.
+ * Holds one field of the rows that a task decodes from a shuffle. It keeps numbers and dates in typed arrays and
+ * text as bytes, as long as all values have one type. It only ever changes to a more general representation, so few
+ * loops are compiled for it.
  */
 import type { Column } from "../columns.js";
 import { AsciiTexts, copyWords, isAsciiText, textSlackBytes } from "./ascii-texts.js";
@@ -32,7 +33,7 @@ export class DecodedColumn {
     this.#capacity = capacity;
   }
 
-  /** Reads the encoded value at `at`, and returns its end; -1 if `set` refuses it. */
+  /** Reads the encoded value at `at` into a row, and returns its end; -1 if the value is an object that the column cannot hold. */
   read(row: number, bytes: Buffer, view: DataView, at: number): number {
     const end = this.#readUsual(row, bytes, view, at);
     if (end >= 0) return end;
@@ -97,8 +98,8 @@ export class DecodedColumn {
   }
 
   /**
-   * Stores a value. Returns false for an object, except for a `Date` in a column of dates, where each reader
-   * gets a new one.
+   * Stores a value, and returns whether it could. Objects are refused, except for a `Date` in a column of dates,
+   * from which each reader gets a new `Date`.
    */
   set(row: number, value: unknown): boolean {
     if (typeof value === "number") {

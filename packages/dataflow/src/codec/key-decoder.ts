@@ -125,7 +125,7 @@ function readBigint(bytes: Buffer, end: number): bigint {
   return flip === 0 ? magnitude : -magnitude;
 }
 
-/** The bytes of a string or byte string within a tuple, its zeros restored. */
+/** Reads a string or byte string within a tuple, and unescapes its zero bytes. */
 function readEscaped(bytes: Buffer, end: number): Buffer {
   const start = position;
   let zeros = 0;

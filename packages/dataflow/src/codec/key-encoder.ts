@@ -28,7 +28,7 @@ import {
 import { utf8Write } from "./native-text.js";
 
 const doubleView = new Float64Array(1);
-/** The same eight bytes as words: low first, as on every platform that Node runs on today. */
+/** A view of the same eight bytes as two 32-bit words. The low word is first on every platform that Node runs on today. */
 const wordView = new Uint32Array(doubleView.buffer);
 
 const scratchBytes = 4096;
@@ -41,7 +41,7 @@ const fastStringLengthMax = 1000;
 
 /** Encodes one key at a time into `bytes`, which it reuses. Not re-entrant. */
 export class KeyEncoder {
-  /** The last key, in `[0, length)`. Replaced when a key outgrows it. */
+  /** The last encoded key, in `[0, length)`. The buffer is replaced when a key does not fit. */
   bytes: Buffer = Buffer.from(new ArrayBuffer(scratchBytes));
   length = 0;
   /** A 32-bit view of `bytes`. Its first four words are zero-padded after a shorter key. */
@@ -239,7 +239,7 @@ export class KeyEncoder {
     this.length = this.bytes.writeUInt32BE(word >>> 0, this.length);
   }
 
-  /** Makes room for `count` more bytes. The buffer may pass the limit by its spare room, so `length` is what counts. */
+  /** Makes room for `count` more bytes after `length`. @throws `KEY_UNSUPPORTED` if the key would exceed its size limit */
   #reserve(count: number): void {
     const needed = this.length + count;
     if (needed > keyBytesMax) {
@@ -256,8 +256,8 @@ export class KeyEncoder {
 }
 
 /**
- * Writes the usual tuple, of short ASCII strings, numbers, dates, booleans and nulls, to `bytes[start, limit)`, and returns its end. Returns 0 for any other
- * tuple, and for one that does not fit.
+ * Writes a common kind of tuple to `bytes[start, limit)`, and returns its end. Its elements may be short ASCII
+ * strings, numbers, dates, booleans and nulls. Returns 0 for any other tuple, and for one that does not fit.
  */
 export function writeFlatTuple(
   bytes: Buffer,

@@ -3,7 +3,7 @@
  * by them, and partitions are hashes of them.
  */
 
-/** Ends a tuple, or a string or byte string within one. Less than every tag, so that prefixes sort first. */
+/** The byte that ends a tuple, or a string or byte string within one. It is less than every tag, so that prefixes sort first. */
 export const tagEnd = 0x00;
 export const tagNull = 0x02;
 export const tagFalse = 0x03;
@@ -16,8 +16,8 @@ export const tagBytes = 0x09;
 export const tagTuple = 0x0a;
 
 /**
- * The byte that follows a zero byte which is data within a tuple. It is greater than every tag, so that the
- * order is kept.
+ * The byte that is written after a zero byte of data within a tuple, to tell it from a terminator. It is greater
+ * than every tag, so that the order is kept.
  */
 export const escapedZero = 0xff;
 
@@ -26,5 +26,5 @@ export const escapedZero = 0xff;
  * ones, and negative bigints smaller ones.
  */
 export const bigintZero = 0x80;
-/** Byte counts above this are written as 32 bits after the head. */
+/** The largest byte count of a bigint that fits in its head byte. Larger counts are written as 32 bits after the head. */
 export const bigintShortMax = 0x7e;

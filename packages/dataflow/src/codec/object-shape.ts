@@ -1,4 +1,4 @@
-/** The sequences of field names that decoded objects have had, as a tree. */
+/** A tree of the shapes that decoded objects have had. A shape is a sequence of field names. */
 import { generated, literalCode } from "@fanfold/job";
 
 /**
@@ -8,7 +8,7 @@ import { generated, literalCode } from "@fanfold/job";
 const branchesMax = 8;
 const shapesMax = 10_000;
 const nameBytesMax = 200;
-/** A shape is compiled once this many objects have had it. */
+/** Code that builds objects of a shape is generated once this many objects have had that shape. */
 const objectsToCompile = 64;
 
 let shapes = 0;

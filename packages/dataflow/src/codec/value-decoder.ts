@@ -8,7 +8,10 @@ import * as tag from "./value-tags.js";
 const doubleView = new Float64Array(1);
 const doubleWords = new Int32Array(doubleView.buffer);
 
-/** Where the next part starts and where the value must end; module state, so that decoding allocates only values. */
+/**
+ * The position of the next part to read, and the position where the value must end. They are module state, so that
+ * decoding allocates only values.
+ */
 let position = 0;
 let limit = 0;
 
@@ -33,7 +36,10 @@ export function decodeValueAt(bytes: Buffer, start: number, end: number): unknow
   return value;
 }
 
-/** Starts to read `[start, end)` in parts, with `nextValue` and `nextArrayLength`. Decoding anything else in between loses the place. */
+/**
+ * Starts reading `[start, end)` in parts, with `nextValue` and `nextArrayLength`. Nothing else may be decoded in
+ * between, because that would overwrite the position.
+ */
 export function seekValue(start: number, end: number): void {
   position = start;
   limit = end;
@@ -75,7 +81,7 @@ export function isNumberHead(head: number): boolean {
   return head >= tag.valueSmallInt || (head >= tag.valueInt && head <= tag.valueDouble);
 }
 
-/** The number encoded at `start`; the head byte must have passed `isNumberHead`. Makes no object. */
+/** Decodes the number at `start` without allocating. Its first byte must have passed `isNumberHead`. */
 export function decodeNumberAt(bytes: Buffer, start: number): number {
   const head = bytes[start]!;
   if (head >= tag.valueSmallInt) return head & 0x7f;

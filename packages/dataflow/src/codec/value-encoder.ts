@@ -26,10 +26,13 @@ const numberBytesMax = 9;
 
 /** Encodes one value at a time into `bytes`, which it reuses. Not re-entrant. */
 export class ValueEncoder {
-  /** The last value, in `[0, length)`. Replaced when a value outgrows it. */
+  /** The last encoded value, in `[0, length)`. The buffer is replaced when a value does not fit. */
   bytes: Buffer = Buffer.allocUnsafeSlow(4096);
   length = 0;
-  /** Key or index at each depth on the way to the part being written; only read when that part is refused. */
+  /**
+   * The key or index at each depth of the path to the part that is being written. It is read only for the error if
+   * that part cannot be encoded.
+   */
   readonly #path: (string | number)[] = [];
   readonly #bufferClass: number;
 
@@ -71,8 +74,8 @@ export class ValueEncoder {
   }
 
   /**
-   * Encodes a value straight into `target` at `at` and returns its length, or -1 when it is not a string that
-   * certainly fits, and `encode` must be used. Spares the largest values a copy.
+   * Encodes a string directly into `target` at `at`, which saves a copy of large values, and returns its length.
+   * Returns -1 if the value is not a string that certainly fits; use `encode` then.
    */
   encodeInto(value: unknown, target: Buffer, at: number): number {
     if (typeof value !== "string" || value.length <= loopedStringMax) return -1;

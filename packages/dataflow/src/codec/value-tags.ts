@@ -1,4 +1,4 @@
-/** First byte of an encoded value. Bytes from 0x80 on are the whole numbers 0 to 127 themselves. */
+/** The tags that begin encoded values. A first byte of 0x80 or more is not a tag, but encodes one of the integers 0 to 127. */
 
 export const valueUndefined = 0x00;
 export const valueNull = 0x01;
@@ -12,19 +12,19 @@ export const valueNegativeInt = 0x05;
 export const valueDouble = 0x06;
 export const valueBigint = 0x07;
 export const valueNegativeBigint = 0x08;
-/** A long string of ASCII characters, its length in 32 bits. */
+/** The tag of a long ASCII string. Its length follows in 32 bits. */
 export const valueAscii = 0x09;
-/** A long well-formed string as UTF-8, its byte count in 32 bits. */
+/** The tag of a long well-formed string in UTF-8. Its byte count follows in 32 bits. */
 export const valueUtf8 = 0x0a;
-/** Any other string as UTF-16, little-endian. */
+/** The tag of any other string, which is stored as little-endian UTF-16. */
 export const valueUtf16 = 0x0b;
 export const valueDate = 0x0c;
 export const valueArrayBuffer = 0x0d;
-/** A view: the index of its class in `viewClasses`, byte count, bytes. */
+/** The tag of a typed array or `DataView`. It is followed by the index of its class in `viewClasses`, the byte count and the bytes. */
 export const valueView = 0x0e;
 export const valueArray = 0x0f;
 export const valueObject = 0x10;
-/** An object without prototype. */
+/** The tag of an object without a prototype. */
 export const valueBareObject = 0x11;
 export const valueMap = 0x12;
 export const valueSet = 0x13;
@@ -33,7 +33,7 @@ export const valueError = 0x15;
 export const valueKeyMap = 0x16;
 /** The first byte of a group's encoded aggregator states. No encoded value begins with it. */
 export const statesMark = 0x1f;
-/** Latin-1 strings of up to 31 characters: `0x20 + length`. */
+/** The base tag of Latin-1 strings of up to 31 characters. The string's length is added to it. */
 export const valueShortString = 0x20;
 export const shortStringMax = 0x1f;
 export const valueSmallInt = 0x80;
@@ -54,7 +54,7 @@ export const viewClasses: readonly ViewClass[] = [
   BigUint64Array,
   DataView,
 ];
-/** Stands for `Buffer` in place of an index in `viewClasses`. */
+/** The value that marks a `Buffer`, in place of an index in `viewClasses`. */
 export const bufferClass = 0x80;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * The states of an aggregator for many groups, by group number. It has an accumulator for each part of the
- * aggregator, and encodes a group for the shuffle as the states of its parts in turn.
+ * Holds the states of an aggregator for many groups, by group number. It has one accumulator for each part of a
+ * composite aggregator, and encodes a group for the shuffle as the states of its parts in order.
  */
 import {
   type Aggregator,
@@ -20,7 +20,7 @@ import { ValueLists } from "./value-lists.js";
 const prefetchedCellsMin = 2 ** 16;
 
 export class Accumulators {
-  /** One for each part of the aggregator. */
+  /** One accumulator for each part of the aggregator. */
   readonly parts: readonly Accumulator[];
   /** The number of groups. */
   size = 0;
@@ -62,7 +62,7 @@ export class Accumulators {
     this.size = size;
   }
 
-  /** Loads some groups into the cache. This loop has no branch that waits for memory, so its cache misses overlap. */
+  /** Loads some groups into the CPU cache. This loop has no branch that waits for memory, so its cache misses overlap. */
   prefetch(groups: Int32Array, from: number, to: number): void {
     const { numbers, initial } = this.#cells;
     const width = initial.length;

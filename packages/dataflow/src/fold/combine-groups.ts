@@ -76,7 +76,7 @@ export interface StreamWriterOptions {
   readonly combine: Combine | undefined;
 }
 
-/** Does the work of `writeStream` in steps, for streams that are too long for one turn. */
+/** Does the work of `writeStream` in steps, for streams that are too long for one turn of the event loop. */
 export class StreamWriter {
   readonly #options: StreamWriterOptions;
   readonly #groups: GroupStream | undefined;

@@ -42,7 +42,7 @@ export class ExactSums {
   readonly #options: ExactSumsOptions;
   readonly #restsMax: number;
   readonly #isCounted: boolean;
-  /** The entries; the sum is at `4 * entry + 3`. */
+  /** The table's entries, viewed as doubles. An entry's sum is at index `4 * entry + 3`. */
   #sums!: Float64Array;
   #head!: Uint32Array;
   #rests!: Float64Array;
@@ -64,7 +64,7 @@ export class ExactSums {
     return (this.#restsMax + restsBeyond) * restBytes;
   }
 
-  /** Creates new views after the memory has moved. */
+  /** Recreates the typed array views. Call it after the memory has grown or moved. */
   look(): void {
     const { memory, entriesAt, entriesMax } = this.#options;
     const { buffer, byteOffset } = memory.bytes;

@@ -1,6 +1,6 @@
 /**
- * Reduces a partition by a built-in aggregator in a kernel: it adds the blocks of one segment after the other to a
- * hash table, then sorts the table. So nothing is merged, and no JavaScript runs per record.
+ * Reduces a partition with a built-in aggregator in a WebAssembly kernel. The kernel adds the blocks of each segment to
+ * a hash table, and then sorts the table. So nothing is merged, and no JavaScript runs per record.
  *
  * The table has room for a limited number of keys, and only for numbers. If that is not enough, only time is lost:
  * the segments are then merged as for any other reducer.

@@ -4,7 +4,7 @@
  */
 import type { AggregatorRoom } from "@fanfold/job";
 
-/** The heap that an entry of a set takes besides its text. */
+/** The heap memory that an entry of a set takes, in addition to its text. */
 const entryBytes = 64;
 /** The memory that a double takes in an array, which may have grown to twice its length. */
 const numberBytes = 16;
@@ -26,7 +26,10 @@ export class HeldValues implements AggregatorRoom {
     };
   }
 
-  /** Two heaps meet at the rank that was asked for last, so a median that moves by one place takes logarithmic time. */
+  /**
+   * Returns a list of numbers that is kept as two heaps, which meet at the rank that was last requested. A median
+   * that moves by one place then takes logarithmic time.
+   */
   numbers(): ReturnType<AggregatorRoom["numbers"]> {
     // The lower numbers are negated, so that the largest is on top.
     const [lower, upper]: [number[], number[]] = [[], []];

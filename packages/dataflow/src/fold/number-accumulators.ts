@@ -22,7 +22,10 @@ export interface Cells {
  * do not fill it.
  */
 export const rankedMax = 16;
-/** Numbers are passed in an array, because V8 puts a double on the heap for a call that it does not inline. */
+/**
+ * A scratch array for passing numbers between methods. V8 would allocate a double on the heap to pass it to a call
+ * that it does not inline.
+ */
 const scratch = new Float64Array(rankedMax);
 const oneGroup = new Int32Array(rankedMax);
 

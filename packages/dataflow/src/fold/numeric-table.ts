@@ -52,17 +52,17 @@ const slotsAtFirst = 1 << 13;
 const slotsLeast = 1 << 8;
 /** The memory per slot: its share of the index, of entries, of exact sums, and of sorting. */
 const slotBytes = 64;
-/** In a slot, the upper bits belong to the hash, the lower ones to the number of the entry. */
+/** The position of the hash bits in a slot of the index. The bits below them hold the number of the entry. */
 const tagShift = 24;
 const numberMask = (1 << tagShift) - 1;
 /**
- * How many entries a kernel may add when it has started a batch of keys with room for one; the same as in
- * `assembly/table.ts`.
+ * The most entries that a kernel adds in one batch of keys. It may start a batch when there is room for only one.
+ * `assembly/table.ts` has the same constant.
  */
 const batchMax = 64;
 /** Space after the last key, for kernels that read eight bytes at a time. */
 const slackBytes = 64;
-/** The largest load at which linear probing is fast. */
+/** The highest load factor of the hash table at which linear probing is still fast. */
 const loadMax = 0.6;
 
 /**
@@ -137,7 +137,7 @@ export class NumericTable {
     this.#memory.onMoved(() => this.#look());
   }
 
-  /** Creates new views after the memory has moved. */
+  /** Recreates the typed array views. Call it after the memory has grown or moved. */
   #look(): void {
     this.#index = this.#indexOf();
     this.#words = this.#wordsOf();

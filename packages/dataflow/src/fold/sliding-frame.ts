@@ -20,7 +20,7 @@ type AnyAggregator = Aggregator<unknown, unknown>;
 type Entry = readonly [position: unknown, value: unknown];
 
 export interface SlidingFrame {
-  /** The memory of the rows that cannot spill. */
+  /** The memory that the frame's rows take, counting only those that cannot spill to disk. */
   readonly heldBytes: number;
   add(position: unknown, row: unknown): void;
   /** Removes rows from the start of the frame for as long as their position passes the test. */
@@ -29,7 +29,7 @@ export interface SlidingFrame {
   clear(): void;
 }
 
-/** The heap that a held row takes besides its values. */
+/** The heap memory that a buffered row takes, in addition to its values. */
 const rowBytes = 128;
 const encoder = new ValueEncoder();
 

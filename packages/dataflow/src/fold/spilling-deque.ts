@@ -32,7 +32,7 @@ export class SpillingDeque<T> {
     else if (this.#tail.push(value) === 2 * chunkValues) this.#spill(this.#tail.splice(0, chunkValues));
   }
 
-  /** Returns the first value. The queue must not be empty; the same holds for `last`, `shift` and `pop`. */
+  /** Returns the first value. This and `last`, `shift` and `pop` require a queue that is not empty. */
   get first(): T {
     if (this.#headAt === this.#head.length) {
       this.#head = this.#chunks.length > 0 ? this.#read(this.#chunks.shift()!) : this.#tail;

@@ -68,7 +68,7 @@ export class SpillingNumbers {
     for (let place = digitsPerNumber - 1; place >= 0; place--) {
       const counts = this.#countDigits(path, found, place);
       for (let nth = 0; ; nth++) {
-        // Negative numbers come first, and the larger their digits, the earlier.
+        // Negative numbers sort first, and among them larger digits mean a smaller number.
         const isNegative = place === digitsPerNumber - 1 ? nth < signBit : found.at(-1)! >= signBit;
         const digit = isNegative
           ? digitValues - 1 - nth

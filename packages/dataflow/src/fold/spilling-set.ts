@@ -10,7 +10,7 @@ import { ValueEncoder } from "../codec/value-encoder.js";
 import { writeError } from "../segment/disk-error.js";
 
 const files = 16;
-/** The heap that an entry takes besides its text. */
+/** The heap memory that an entry takes, in addition to its text. */
 const entryBytes = 64;
 const lengthBytes = 4;
 const encoder = new ValueEncoder();

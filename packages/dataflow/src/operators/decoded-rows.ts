@@ -1,5 +1,5 @@
 /**
- * The rows that a task reads from a shuffle, gathered as columns for a generated loop. No row is made, and text stays bytes.
+ * The rows that a task reads from a shuffle, gathered as columns for a generated loop. No row objects are created, and text is not decoded.
  *
  * Columns cannot hold objects. At the first row that contains one, the task goes back to passing single rows.
  */

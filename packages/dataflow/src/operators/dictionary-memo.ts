@@ -1,4 +1,7 @@
-/** Remembers a number for each combination of dictionary entries, so that generated code looks up a key once per entry, and not per row. */
+/**
+ * Caches a number, such as a group's, for each combination of dictionary entries. Generated code then looks up a
+ * key once per combination instead of once per row.
+ */
 import type { Cell, Code } from "./row-code.js";
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Writes the code that encodes keys and values from the cells of a row, without making a tuple, an array or a string. Numbers are encoded in
- * line, because V8 puts a double on the heap for a call.
+ * Generates the code that encodes keys and values from the fields of a row, without creating a tuple, an array or a
+ * string. Numbers are encoded inline, because V8 would allocate a double on the heap to pass it to a call.
  */
 import { encodeValue } from "../codec/codec.js";
 import { tagEnd, tagNumber, tagTuple } from "../codec/key-tags.js";

@@ -1,4 +1,4 @@
-/** `select` and `withFields`. */
+/** The operators of `select` and `withFields`. */
 import type { StepOf } from "@fanfold/planner";
 import { settled } from "./map.js";
 import { checkOfFields } from "./named-fields.js";

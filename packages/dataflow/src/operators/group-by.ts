@@ -158,7 +158,7 @@ interface Aggregation {
   readonly merges?: boolean;
   /** The field that `project` returns, if it returns one. */
   readonly field?: string | undefined;
-  /** Returns the part of a row that `by` takes, if that is not the row. */
+  /** Returns the part of a row that the aggregator `by` takes. It is absent if the aggregator takes the whole row. */
   readonly project?: (row: unknown) => unknown;
 }
 

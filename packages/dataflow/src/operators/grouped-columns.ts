@@ -1,4 +1,4 @@
-/** The rows of `groupBy` as columns: the parts of each key, and then the results. */
+/** Buffers the result rows of `groupBy` as columns: first the parts of each key, and then the results. */
 import type { KeyCheck } from "../checks/key-check.js";
 import { DecodedColumn } from "../codec/decoded-column.js";
 import type { Column } from "../columns.js";

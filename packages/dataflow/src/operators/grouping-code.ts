@@ -1,4 +1,4 @@
-/** Writes the code that adds a row to its group, without making the row or its key. */
+/** Generates the code that adds a row to its group, without creating an object for the row or its key. */
 import type { AggregatorPart } from "@fanfold/job";
 import { type PartialGroups, takenCode } from "../collect/partial-groups.js";
 import { memoCode } from "./dictionary-memo.js";

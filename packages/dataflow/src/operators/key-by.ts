@@ -45,8 +45,8 @@ export const keyBy: OperatorKind<StepOf<"keyBy">> = {
 };
 
 /**
- * Whether the value's field must be checked. A misspelled key is refused as `undefined`, but a misspelled
- * value would pass.
+ * Whether the field that is used as the value must be checked. A misspelled key field fails anyway, because
+ * `undefined` is not a valid key, but a misspelled value field would go unnoticed.
  */
 function needsCheck({ value }: StepOf<"keyBy">, schema: Schema | undefined): boolean {
   return typeof value === "string" && schema?.has(value) !== true;

@@ -1,4 +1,4 @@
-/** The rows of a sort as columns, as long as they are objects with the fields of the first one. */
+/** Buffers the rows of a sort as columns, as long as they are objects with the same fields as the first row. */
 import { encodeValue } from "../codec/codec.js";
 import { DecodedColumn } from "../codec/decoded-column.js";
 import { decodeValueAt } from "../codec/value-decoder.js";

@@ -1,7 +1,7 @@
 /** Reads the contents of an object without calling its getters, and builds a new object from such contents. */
 import { KeyMap } from "@fanfold/job";
 
-/** The elements of a container, the bytes of a typed array, or the names and values of an object in turn. */
+/** The contents of an object: the elements of a container, the bytes of a typed array, or alternating property names and values. */
 export type Parts = ArrayLike<unknown>;
 
 const { __lookupGetter__: getterOf } = Object.prototype as unknown as {

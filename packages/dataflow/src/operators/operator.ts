@@ -6,7 +6,7 @@ import type { SegmentSlice } from "../segment/block-reader.js";
 import type { EmitFunction } from "../task/emitter.js";
 import type { Code, RowCode } from "./row-code.js";
 
-/** Takes the rows of a step. Its functions do not use `this`. */
+/** Receives the rows of a step. Its functions do not use `this`. */
 export interface Operator {
   readonly push: (row: unknown) => void;
   /** Takes a row that is a key-value pair as two arguments, which saves creating an array. */
@@ -93,7 +93,7 @@ export function ofPairs(pushPair: EmitFunction): Operator {
   };
 }
 
-/** Sends rows without a key. */
+/** Returns an operator that emits rows without a key. */
 export function withoutKey(emit: EmitFunction): Operator {
   return { push: (row) => emit(null, row) };
 }

@@ -11,7 +11,7 @@ export interface RowOrder {
   readonly descending: readonly boolean[];
 }
 
-/** Returns a function that appends the parts for a row to a key. @param step its name in messages */
+/** Returns a function that appends a row's sort fields to a key. @param step the step's name in messages */
 export function orderAppender(
   { fields, descending }: RowOrder,
   step: string,

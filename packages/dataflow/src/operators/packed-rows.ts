@@ -1,4 +1,7 @@
-/** Rows whose fields are all known travel through the shuffle of `joinAsOf` as lists of values, without their names. */
+/**
+ * Packs rows for the shuffle of `joinAsOf`. If all their fields are known, they are sent as lists of values,
+ * without the field names.
+ */
 import { fieldCode, generated } from "@fanfold/job";
 import type { Step } from "@fanfold/planner";
 import { type FieldValues, getterOf, rowMaker } from "./row-literal.js";

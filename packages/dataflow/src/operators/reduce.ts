@@ -16,7 +16,7 @@ export function shuffleOfAggregator(
   return { reduce: by, checks, merges: at.stage.merges?.includes(at.id) === true };
 }
 
-/** Returns `take` with a check of the types of the keys. */
+/** Wraps `take` so that it checks the types of the keys. */
 function checkingKeys(name: string, at: RunningPlace, take: EmitFunction): EmitFunction {
   const keys = new KeyCheck(at.task.observer, `"${name}"`, "group");
   return (key, value) => {
@@ -36,7 +36,7 @@ export const total: OperatorKind<StepOf<"total">> = {
   read: ({ by }, { push }) => onlyResult(by, push),
 };
 
-/** Takes the aggregate of all rows. An empty input has one too, such as a count of 0. */
+/** Returns the handlers that pass on the aggregate of all rows. They also give a result for an empty input, such as a count of 0. */
 export function onlyResult(
   by: Aggregator<unknown, unknown>,
   push: (result: unknown) => void,

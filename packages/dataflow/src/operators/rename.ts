@@ -1,4 +1,4 @@
-/** `rename` and `drop`. */
+/** The operators of `rename` and `drop`. */
 import { FanfoldError } from "@fanfold/job";
 import { renamedFields, type StepOf } from "@fanfold/planner";
 import { checkOfFields } from "./named-fields.js";

@@ -1,6 +1,7 @@
 /**
- * Writes one function for a run of operators. Fields are expressions in it, so a row is made only for a step that needs all of it, and a
- * user's function gets a literal of the fields that it reads. V8 then inlines the function and allocates nothing.
+ * Generates one function for a sequence of operators. Each field is an expression in that function, so a row object
+ * is created only for a step that needs the whole row. A user's function gets an object literal with just the
+ * fields that it reads, which lets V8 inline it and allocate nothing.
  */
 
 import { fieldCode, generated, literalCode } from "@fanfold/job";
@@ -26,7 +27,7 @@ export interface Cell {
    * as long as the batch.
    */
   readonly source?: {
-    /** The code of the array and of the index. */
+    /** The code that evaluates to the array. `index` is the code of the position in it. */
     readonly values: string;
     readonly index: string;
     readonly kind: Pick<Column, "holds" | "hasNulls" | "isDictionary">;
@@ -74,7 +75,7 @@ export class RowCode {
     return this.cells !== undefined && [...this.cells.values()].every(({ isScalar }) => isScalar);
   }
 
-  /** The code of the row. It may make a new object each time. */
+  /** The code of an expression for the whole row. Each evaluation may create a new object. */
   get code(): string {
     if (this.cells !== undefined) return literalCode([...this.cells].map(([name, { code }]) => [name, code]));
     return this.pair === undefined ? this.variable! : `[${this.pair[0]}, ${this.pair[1].code}]`;
@@ -102,7 +103,7 @@ export class Code {
     return name;
   }
 
-  /** Computes an expression here, and returns its variable. */
+  /** Emits code that evaluates an expression at this point, and returns the name of the variable that holds the result. */
   compute(expression: string): string {
     const name = `value${this.#names++}`;
     this.line(`let ${name} = ${expression};`);
@@ -130,7 +131,10 @@ export class Code {
     this.line(`} ${tail}`);
   }
 
-  /** Returns the variable of the whole row. Its fields are read from there from now on, because it may be modified. */
+  /**
+   * Returns the name of a variable that holds the whole row. Later code reads the fields from that object, because
+   * it may be modified.
+   */
   whole(row: RowCode): string {
     row.variable ??= this.compute(row.code);
     row.cells = undefined;

@@ -1,4 +1,7 @@
-/** Makes rows with given fields. A literal is ten times as fast as a spread or a loop over names, and all rows get one shape. */
+/**
+ * Creates rows with given fields, from generated object literals. A literal is ten times as fast as a spread or a
+ * loop over names, and all rows get one shape.
+ */
 import { FanfoldError, fieldCode, fieldOf, generated, literalCode } from "@fanfold/job";
 
 /** A field of the new row: a field of the first or second argument or, without `field`, that argument itself. */

@@ -3,8 +3,9 @@ import { type PipelineSteps, type StepOf, usedBy } from "@fanfold/planner";
 import type { OperatorKind } from "./operator.js";
 
 /**
- * A row is drawn by its hash, so the sample does not depend on the order of the rows or on how they are split. Equal rows are numbered
- * within a task, so that they are not all kept or all dropped.
+ * The operator of `sample`. A row's hash decides whether it is kept, so the sample does not depend on the order of
+ * the rows or on how they are split. Equal rows are numbered within a task, so that they are not all kept or all
+ * dropped.
  */
 export const sample: OperatorKind<StepOf<"sample">> = {
   run({ share, seed }, { push }, { id, pipeline, taskIndex }) {
@@ -16,7 +17,7 @@ export const sample: OperatorKind<StepOf<"sample">> = {
       push(row) {
         const hash = hashOf(row, start);
         const repeat = repeats.of(hash, hashOf(row, ~start));
-        // Tasks must not all make the same draws for the repeats of a row.
+        // Mix in the task's index for a repeated row, so that tasks do not all make the same choices for its repeats.
         const drawn = repeat === 0 ? hash : mixBits(hash, taskIndex);
         if (mixBits(drawn, repeat) >>> 0 < share * 2 ** 32) push(row);
       },
@@ -37,7 +38,7 @@ function samplesUpTo({ steps }: PipelineSteps, id: number): number {
 const rememberedMax = 2 ** 20;
 const recentSlots = 2 ** 16;
 
-/** Gives each repeat of a row a number that the task has not given before. */
+/** Numbers the repeats of each row, so that no two equal rows in a task get the same number. */
 class Repeats {
   /**
    * A hash set of the rows seen, with open addressing. A row's first hash chooses the slot, which stores its
@@ -50,8 +51,8 @@ class Repeats {
 
   of(hash: number, second: number): number {
     const slot = hash & (recentSlots - 1);
-    // Two different rows with the same hash get different draws. This affects which rows a seed selects, so
-    // it must not change.
+    // If two different rows have the same hash, they are sampled independently. This affects which rows a seed
+    // selects, so it must not change.
     const collides = this.#recent[slot] === hash;
     this.#recent[slot] = hash;
     return this.#add(hash, second || 1) ? Number(collides) : 1 + ++this.#repeats;

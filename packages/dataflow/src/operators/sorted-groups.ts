@@ -76,7 +76,10 @@ export function namingRow<T>(push: (row: T) => void): (row: T) => void {
   };
 }
 
-/** Returns a function that hands on a row as a record of its own: an error names it, and only it is skipped. */
+/**
+ * Returns a function that passes on a row as a separate record. An error then names that row, and only that row is
+ * skipped as a bad record.
+ */
 export function eachAsRecord({ push }: Operator, { task }: RunningPlace): (row: unknown) => void {
   const give = namingRow(push);
   return (row) => (task.tried === undefined ? give(row) : task.tried.row(() => give(row)));

@@ -39,8 +39,8 @@ interface Consumer {
 }
 
 /**
- * A digest of a step's rows covers this many first rows of a task, and then every `hashedInterval`-th, which
- * must be a power of two.
+ * The number of leading rows of a task that are all hashed for a step's digest. After them, only every
+ * `hashedInterval`-th row is hashed. That interval must be a power of two.
  */
 const hashedFirst = 1024;
 const hashedInterval = 64;
@@ -154,7 +154,7 @@ export class StageChain {
     return this.#consumers.get(id)?.some(({ mayModify }) => mayModify) ?? false;
   }
 
-  /** Returns the operator that hands the rows of a step to all that follows from it. */
+  /** Returns the operator that passes the rows of a step to all of its consumers. */
   #nextOf(id: number): Operator {
     const next = toAll(this.#consumers.get(id)!, this.#place.pipeline.steps[id]!);
     return compiled(this.#place.stage.compares?.includes(id) === true ? this.#digesting(id, next) : next);
@@ -208,7 +208,7 @@ export class StageChain {
     };
   }
 
-  /** Names a step for a message. One without a name is named by the step that its rows come from. */
+  /** Returns a step's name for a message. An unnamed step is described by the step that its rows come from. */
   #labelOf(id: number): string {
     const { pipeline, stage } = this.#place;
     const [step, head] = [pipeline.steps[id]!, pipeline.steps[stage.head]!];
