@@ -69,7 +69,10 @@ export function collectFiles(
   return { ...before, [name]: [...(before[name] ?? []), files] };
 }
 
-/** Collects resources such as `gpu=1,ssd`. `perLabel` is the amount that a label stands for. */
+/**
+ * Parses resources such as `gpu=1,ssd`, and adds them to those of earlier uses of the option. A label without an
+ * amount, such as `ssd`, gets the amount `perLabel`.
+ */
 export function collectResources(text: string, before: Resources | undefined, perLabel: number): Resources {
   const entries = text.split(",").map((word) => {
     const [name = "", ...values] = word.trim().split("=");

@@ -259,8 +259,8 @@ export interface MapProgram extends ProgramParts<MapChain> {
   readonly reader: InputSpec;
   readonly scan?: ScanRequest;
   /**
-   * Set if one mapper does all the work, apart from a `selection`. Kernels can take the place of a built-in
-   * one.
+   * Set if a single `map` function does all of the task's work, apart from the filters in `selection`. If it is a
+   * built-in mapper, a WebAssembly kernel can run in its place.
    */
   readonly map: AnyJob["map"] | undefined;
 }

@@ -151,8 +151,8 @@ function converted(value: unknown, convert: Binding["convert"]): Api.DuckDBValue
 }
 
 /**
- * Chooses a type that holds all the values. The package would type a list by its first element, and turn all
- * of `[null, "a"]` into nulls.
+ * Chooses a DuckDB type that can hold all the values. DuckDB's Node package would take a list's type from its first
+ * element, and so turn all of `[null, "a"]` into nulls.
  */
 function bindingOf(api: typeof Api, name: string, values: readonly unknown[]): Binding {
   const present = values.filter((value) => value !== null && value !== undefined);

@@ -142,8 +142,8 @@ export interface Stage {
   /** The name of the pipeline step, for display. */
   readonly name?: string;
   /**
-   * The other named steps that run in this stage: broadcast joins, steps that need no shuffle, and a sort that is
-   * merged into the stage's first step, a limit.
+   * The named steps that run in this stage besides its first one. They are broadcast joins, steps that need no
+   * shuffle, and a sort that runs together with the `limit` that begins the stage.
    */
   readonly within?: readonly { readonly name: string; readonly step: number }[];
   readonly steps?: StageSteps;

@@ -188,7 +188,7 @@ export class NumericTable {
     this.#arenaNext = calls.tableArena() >>> 0;
   }
 
-  /** Makes room for another entry, and for `keyBytes` more of long keys. Returns false if the table is full. */
+  /** Makes room for another entry, and for `keyBytes` more bytes of keys too long to be inline. Returns false if the table is full. */
   makeRoom(keyBytes: number): boolean {
     if (!this.#hasArena(keyBytes) || !this.#sums.makeRoom(this.count)) return false;
     if (this.count < Math.floor(this.#slots * loadMax)) return true;

@@ -196,7 +196,7 @@ function lazily(
   return (a, b) => run(a, b);
 }
 
-/** Returns the operator with generated code in place of its `push`. */
+/** Returns the operator with its `push` function replaced by generated code. */
 export function compiled(operator: Operator): Operator {
   if (operator.generate === undefined) return operator;
   const push = lazily((code) => code.pass(operator, new RowCode({ variable: "a" })), operator.push);

@@ -25,7 +25,7 @@ export async function differingStep(
         return `the difference begins in step "${name}", or in a function just before it`;
       line = `the rows of step "${name}" are still identical`;
     } catch {
-      // A step that no output needs may throw. That must not hide the broken law.
+      // Ignore the error. A step that no output needs may throw, and that must not hide the violation that is being reported.
     }
   }
   return line;

@@ -41,7 +41,7 @@ import { type ExplainedStep, stepsOf } from "./explain-steps.js";
 import { splitsOfInputs } from "./input-splits.js";
 
 export interface ExplainOptions extends Omit<SubmitOptions, "force" | "mode"> {
-  /** For an incremental run: whether it would keep typed records; default true, as in `runJob`. */
+  /** For an incremental run: whether the run would keep its output for `run.output()`. The default is true, as in `runJob`. */
   readonly collectRecords?: boolean;
   /** Executor processes that it would run on; default one per core that this process may use. */
   readonly workers?: number;

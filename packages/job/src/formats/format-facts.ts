@@ -37,7 +37,7 @@ export const readerFacts: Readonly<Record<ReaderSpec["kind"], ReaderFacts>> = {
 export interface WriterFacts {
   /** Whether concatenating files gives a valid file with all their records. */
   readonly isJoinable: boolean;
-  /** Whether a pipeline's rows of two elements are written as pairs, like those of a job. */
+  /** Whether the format writes a pipeline's row that is an array of two elements as a key and a value, like a job's pair. */
   readonly isTable: boolean;
   /** Set for binary formats that cannot be concatenated on standard output. */
   readonly standalone?: { readonly name: string; readonly extensions: readonly string[] };

@@ -120,7 +120,7 @@ export type IfFieldsDiffer<T, U> = unknown extends U
 
 type IsUnion<T, All = T> = T extends unknown ? ([All] extends [T] ? false : true) : never;
 
-/** The key that a field gives. `reduce` and `groups` get a missing value as `null`. */
+/** The type of the key that `keyBy` makes from field `F`. `reduce` and `groups` get a missing value as `null`. */
 export type KeyIn<T, F extends keyof T> =
   | (T[F] & Key)
   | (unknown extends F ? never : undefined extends T[F] ? null : never);

@@ -25,7 +25,7 @@ type OutputPublished = Extract<SchedulerInput, { type: "outputPublished" }>;
 /** A publication step that is assigned to a worker, or waits to be. */
 interface Asked {
   readonly job: JobRecord;
-  /** The leader's state of the job; `undefined` for an abort step. */
+  /** The leader's in-memory state of the job. It is `undefined` for an abort step, because the job has then ended. */
   readonly run: JobRun | undefined;
   readonly step: PublicationStep;
   readonly participant: number;

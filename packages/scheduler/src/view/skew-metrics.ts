@@ -11,7 +11,8 @@ export function heavyKeyMetric(partition: number, key: string): string {
 }
 
 /**
- * Returns the name of the metric that counts a partition's records, in the segments where it had a heavy key.
+ * Returns the name of the metric that counts a partition's records. It covers only the map outputs in which that
+ * partition had a heavy (very frequent) key.
  */
 export function heavyPartitionMetric(partition: number): string {
   return `heavyPartition ${partition}`;

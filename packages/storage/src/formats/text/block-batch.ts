@@ -107,8 +107,8 @@ function canBeRead(block: LineBlock, context: BlockContext): boolean {
 }
 
 /**
- * Blocks that are mapped in WebAssembly create no garbage, so they can be larger, which saves calls. This
- * factor times the usual size is the most that the kernels accept.
+ * The size of a block that is processed entirely in WebAssembly, as a multiple of the usual size. Such blocks
+ * create no garbage, so they can be larger, which saves calls. This is the most that the kernels accept.
  */
 const mappedBlocksFactor = 4;
 
