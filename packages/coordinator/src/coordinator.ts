@@ -419,6 +419,7 @@ export class Coordinator implements CommandLogEvents {
       surroundings: this.#surroundings,
       handle: (input) => this.#handle(input),
       describeJob: (jobId) => this.#engine?.describeJob(jobId),
+      isUnfinished: (jobId) => this.#log.table.job(jobId)?.finishedMs === null,
       describeJobs: () => this.#engine?.describeJobs() ?? [],
       describeCluster: () => this.#view(),
       clusterId: () => this.#log.clusterId,

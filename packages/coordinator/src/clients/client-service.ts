@@ -51,6 +51,8 @@ export interface ClientServiceDependencies {
   readonly owners: "none" | "recorded" | "protected";
   handle(input: SchedulerInput): void;
   describeJob(jobId: string): JobSummary | undefined;
+  /** Much cheaper than `describeJob`, which sums up all tasks. */
+  isUnfinished(jobId: string): boolean;
   describeJobs(): readonly JobSummary[];
   describeCluster(): ClusterSummary;
   clusterId(): string | null;
@@ -203,8 +205,7 @@ export class ClientService {
   jobChanged(jobId: string): void {
     if (!this.#watchers.has(jobId)) return;
     this.#dirty.add(jobId);
-    const job = this.#dependencies.describeJob(jobId);
-    if (job === undefined || job.times.finishedMs !== null) this.#flush();
+    if (!this.#dependencies.isUnfinished(jobId)) this.#flush();
     else
       this.#stopTimer ??= this.#dependencies.surroundings.clock.after(watchIntervalMs, () => this.#flush());
   }
