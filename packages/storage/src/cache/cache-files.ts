@@ -35,14 +35,19 @@ export function cacheFilesAt(location: string): CacheFiles {
   return isInStore(location) ? filesInStore(location) : filesOnDisk(location);
 }
 
+/** The buffer of the last read that has ended. Filling new memory takes longer than the read itself. */
+let spareChunk: Buffer | undefined;
+
 /** Yields the bytes of a local file. A chunk is valid until the next one is requested. */
 export async function* chunksOfFile(path: string): AsyncGenerator<Uint8Array> {
   const file = fs.openSync(path, "r");
+  const chunk = spareChunk ?? Buffer.allocUnsafeSlow(mebibyte);
+  spareChunk = undefined;
   try {
-    const chunk = Buffer.allocUnsafe(Math.min(mebibyte, fs.fstatSync(file).size + 1));
     for (let read = fs.readSync(file, chunk); read > 0; read = fs.readSync(file, chunk))
       yield chunk.subarray(0, read);
   } finally {
+    spareChunk = chunk;
     fs.closeSync(file);
   }
 }
