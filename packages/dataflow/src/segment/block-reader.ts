@@ -186,7 +186,8 @@ export class BlockReader {
   /** Loads the file bytes `[from, from + length)` and returns their position in the window's memory. */
   #fill(from: number, length: number): number {
     const at = from - this.#windowAt;
-    if (at >= 0 && at + length <= this.#windowUsed) return this.#window.at + at;
+    // File positions are doubles. Without the shift, V8 would store every record's position as a double too.
+    if (at >= 0 && at + length <= this.#windowUsed) return (this.#window.at + at) >>> 0;
     const rest = this.#slice.end - from;
     const wanted = Math.min(rest, Math.max(length, this.#options.windowBytes));
     // The previous block may be overwritten, because the caller has requested the next one.
