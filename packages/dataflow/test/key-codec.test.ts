@@ -1,6 +1,7 @@
 import { FanfoldError, type Key } from "@fanfold/job";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { descendingKey } from "../src/codec/descending-key.js";
 import { decodeKey, encodeKey } from "../src/index.js";
 import { keyBytesMax, keyDepthMax } from "../src/limits.js";
 import { anyKey, compareKeys, nastyStrings } from "./key-oracle.js";
@@ -32,6 +33,19 @@ describe("keys as bytes", () => {
         expect(bytesOrder(a, b)).toBe(compareKeys(a, b));
       }),
       { numRuns: 5000 },
+    );
+  });
+
+  test("are the same in a flat tuple, in a nested one and, complemented, in descending order", () => {
+    const zeros = [0, 1, 2_045, 2_046, 2_047].map((length): Key => [new Uint8Array(length)]);
+    const tuples = fc.oneof(fc.constantFrom(...zeros), fc.array(fc.oneof(anyKey, fc.uint8Array())));
+    fc.assert(
+      fc.property(tuples, (tuple) => {
+        const nested = Buffer.from(encodeKey([tuple]));
+        expect(nested.subarray(1, -1).equals(encodeKey(tuple))).toBe(true);
+        expect(nested.equals(descendingKey(tuple).map((byte) => ~byte))).toBe(true);
+      }),
+      { numRuns: 500 },
     );
   });
 

@@ -1,9 +1,12 @@
 /** The encoder for keys that sort in descending order. */
 import type { Key } from "@fanfold/job";
 import { decodeKey } from "./codec.js";
-import { KeyEncoder } from "./key-encoder.js";
+import { KeyEncoder, writeFlatTuple } from "./key-encoder.js";
+import { tagEnd, tagTuple } from "./key-tags.js";
 
 const encoder: KeyEncoder = new KeyEncoder();
+/** Leaves room for the end of the outer tuple. */
+const flatBytesMax: number = encoder.bytes.length - 1;
 
 /**
  * Encodes a key as bytes that sort in reverse key order. Tuple elements are terminated, so no encoded key is
@@ -12,11 +15,22 @@ const encoder: KeyEncoder = new KeyEncoder();
  * @throws `KEY_UNSUPPORTED`
  */
 export function descendingKey(key: Key): Uint8Array {
-  encoder.encode([key]);
+  if (!tryFlat(key)) encoder.encode([key]);
   // Allocate from Node's buffer pool, because a separate allocation would cost more than the encoding.
   const [source, bytes] = [encoder.bytes, Buffer.allocUnsafe(encoder.length)];
   for (let i = 0; i < bytes.length; i++) bytes[i] = ~source[i]!;
   return bytes;
+}
+
+/** Encodes `[key]` if `key` is a flat tuple, as those of `orderBy` are. The encoder is slow for nested tuples. */
+function tryFlat(key: Key): boolean {
+  const { bytes } = encoder;
+  const end = Array.isArray(key) ? writeFlatTuple(bytes, 1, key, flatBytesMax) : 0;
+  if (end === 0) return false;
+  bytes[0] = tagTuple;
+  bytes[end] = tagEnd;
+  encoder.length = end + 1;
+  return true;
 }
 
 /** For messages: returns the key from which `descendingKey` makes these bytes, or `undefined` if there is none. */

@@ -257,7 +257,8 @@ export class KeyEncoder {
 
 /**
  * Writes a common kind of tuple to `bytes[start, limit)`, and returns its end. Its elements may be short ASCII
- * strings, numbers, dates, booleans and nulls. Returns 0 for any other tuple, and for one that does not fit.
+ * strings, bytes, numbers, dates, booleans and nulls. Returns 0 for any other tuple, and for one that does not
+ * fit.
  */
 export function writeFlatTuple(
   bytes: Buffer,
@@ -275,7 +276,8 @@ export function writeFlatTuple(
       continue;
     }
     if (typeof element !== "string") {
-      at = at + numberBytes < limit ? writeOther(bytes, at, element) : 0;
+      if (element instanceof Uint8Array) at = writeEscaped(bytes, at, element, limit);
+      else at = at + numberBytes < limit ? writeOther(bytes, at, element) : 0;
       if (at === 0) return 0;
       continue;
     }
@@ -292,6 +294,21 @@ export function writeFlatTuple(
     if (units >>> 7 !== 0) return 0;
     at += length;
     bytes[at++] = tagEnd;
+  }
+  bytes[at] = tagEnd;
+  return at + 1;
+}
+
+/** Writes bytes as an element of a tuple, and returns the position after them; 0 if they might reach `limit`. */
+function writeEscaped(bytes: Buffer, start: number, data: Uint8Array, limit: number): number {
+  const { length } = data;
+  if (start + 2 * length + 2 >= limit) return 0;
+  let at = start;
+  bytes[at++] = tagBytes;
+  for (let i = 0; i < length; i++) {
+    const byte = data[i]!;
+    bytes[at++] = byte;
+    if (byte === 0) bytes[at++] = escapedZero;
   }
   bytes[at] = tagEnd;
   return at + 1;
