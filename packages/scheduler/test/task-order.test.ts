@@ -24,6 +24,16 @@ describe("the order of tasks", () => {
     expect(order).toEqual([3, 1, 4, 2, 0]);
   });
 
+  it("starts an incremental run with the newest file, also if it is the smallest", () => {
+    const files = splits(5).map(({ ranges }, task) => ({
+      ranges: ranges.map((range) => (task === 3 ? { ...range, end: range.start + 1, modifiedMs: 2 } : range)),
+    }));
+    const driver = new Driver({ list: () => ({ splits: files }) });
+    driver.join("w1", 1);
+    driver.submit(spec(files.length, 1, { options: { incremental: true } }));
+    expect(driver.running().map(({ attempt }) => attempt.task)).toEqual([3]);
+  });
+
   it("starts map tasks with the largest split", () => {
     const bytes = [5, 80, 10, 40, 20];
     const driver = new Driver({

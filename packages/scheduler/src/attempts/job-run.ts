@@ -276,7 +276,8 @@ export class StageRun {
     this.doneHeard = table.done;
     this.needs = Object.entries(mergedResources([job.spec.options.needs, table.stage.needs]) ?? {});
     this.sizes = new TaskSizes(splitSizes(job, table));
-    this.pending = new PendingTasks(taskHashes(job, table), { sizes: this.sizes.bytes, isPlaceless });
+    const sizes = withNewestFirst(job, table, this.sizes.bytes);
+    this.pending = new PendingTasks(taskHashes(job, table), { sizes, isPlaceless });
     this.attempts = table.columns.attempt.slice();
     for (const [task, records] of table.failures) {
       for (const { attempt } of records) this.noteAttempt(task, attempt);
@@ -373,4 +374,21 @@ function splitSizes(job: JobRecord, stage: StageTable): Float64Array | undefined
     const split = splitOf(job, stage, task);
     return split === undefined ? 0 : inputBytesOf(split);
   });
+}
+
+/**
+ * Returns the sizes by which a stage's tasks are ordered. In an incremental run, the task with the newest file counts as
+ * the largest: it is the least likely to be cached, and the other slots can take the cached tasks while it runs.
+ */
+function withNewestFirst(
+  job: JobRecord,
+  stage: StageTable,
+  sizes: ArrayLike<number> | undefined,
+): ArrayLike<number> | undefined {
+  if (!sizes?.length || !job.spec.options.incremental) return sizes;
+  const ordered = Float64Array.from(sizes);
+  const times = ordered.map((_, task) => splitOf(job, stage, task)?.ranges[0]?.modifiedMs ?? 0);
+  const greatest = (numbers: Float64Array): number => numbers.reduce((a, b) => Math.max(a, b), 0);
+  ordered[times.indexOf(greatest(times))] = 2 * greatest(ordered);
+  return ordered;
 }
