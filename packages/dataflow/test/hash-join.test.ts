@@ -1,5 +1,5 @@
 /** Joins whose rows are only aggregated, compared with nested loops. `FANFOLD_SEEDS=0-2000` runs other seeds. */
-import { collect, count, first, type Input, max, sum } from "@fanfold/job";
+import { collect, count, first, type Input, type Key, max, sum } from "@fanfold/job";
 import { planOf } from "@fanfold/planner";
 import { afterEach, expect, it, vi } from "vitest";
 import { sweep } from "../../../test/sweeps.js";
@@ -40,10 +40,14 @@ function tableOf(random: Random, smaller: number): Row[] {
   }));
 }
 
-const sideOf = (rows: Input<Row>, side: number) =>
-  side === 0
-    ? rows.filter((row) => row["side"] === 0).map(({ k, t, v }) => ({ k, t, a: v }))
-    : rows.filter((row) => row["side"] === 1).map(({ k, t, v }) => ({ k, other: t, b: v }));
+const leftOf = (rows: Input<Row>) =>
+  rows
+    .filter((row) => row["side"] === 0)
+    .map(({ k, t, v }) => ({ k: k as Key, t: t as number, a: v as string }));
+const rightOf = (rows: Input<Row>) =>
+  rows
+    .filter((row) => row["side"] === 1)
+    .map(({ k, t, v }) => ({ k: k as Key, other: t as number, b: v as string }));
 
 function expected(table: readonly Row[], kind: Kind, hasTwoKeys: boolean): string[] {
   const keyed = table.map((row) => ({ row, key: textOf([row["k"], hasTwoKeys && row["t"]]) }));
@@ -71,9 +75,9 @@ it.each(range(to - from).map((n) => from + n))(
     const table = tableOf(random, (seed >> 2) % 2);
     const hasTwoKeys = random(2) === 0;
     const plan: Plan<Row> = (rows) => ({
-      counts: sideOf(rows, 0)
-        .joinOn(sideOf(rows, 1) as never, (hasTwoKeys ? { k: "k", t: "other" } : "k") as never, kind as never)
-        .map((row: Row) => ({ k: row["k"], values: `${row["a"]} ${row["b"]}` }))
+      counts: leftOf(rows)
+        .joinOn(rightOf(rows) as never, (hasTwoKeys ? { k: "k", t: "other" } : "k") as never, kind as never)
+        .map((row: Row) => ({ k: row["k"] as Key, values: `${row["a"]} ${row["b"]}` }))
         .groupBy(["k", "values"], { n: count() }),
     });
     expect(hashedJoinsOf(plan)).toBe(1);
@@ -97,9 +101,9 @@ it.each([0, 1])(
   async (smaller) => {
     const table = tableOf(randomOf(7), smaller);
     const plan: Plan<Row> = (rows) => ({
-      counts: sideOf(rows, 0)
-        .joinOn(sideOf(rows, 1), "k", "left")
-        .joinOn(sideOf(rows, 1).select("k"), "k", "semi")
+      counts: leftOf(rows)
+        .joinOn(rightOf(rows), "k", "left")
+        .joinOn(rightOf(rows).select("k"), "k", "semi")
         .groupBy("t", { n: count((row) => row.a !== row.b) }),
     });
     expect(hashedJoinsOf(plan)).toBe(2);
@@ -120,9 +124,9 @@ it.each([0, 1])(
 it("an error after a hash join names the key, and a skipped row leaves the others", async () => {
   const table = range(400).map((n) => ({ side: n % 2, k: n >> 1, t: 0, v: n === 154 ? null : "abc" }));
   const plan: Plan<Row> = (rows) => ({
-    total: sideOf(rows, 0)
-      .joinOn(sideOf(rows, 1), "k")
-      .groupBy([], { chars: sum(({ a }) => (a as string).length) }),
+    total: leftOf(rows)
+      .joinOn(rightOf(rows), "k")
+      .groupBy([], { chars: sum(({ a }) => a.length) }),
   });
   expect(hashedJoinsOf(plan)).toBe(1);
   await expect(run(table, plan)).rejects.toThrow(/key 77\b/);
@@ -132,7 +136,7 @@ it("an error after a hash join names the key, and a skipped row leaves the other
 
 it("a join sorts if a result may depend on the order of its rows", () => {
   const joined = (rows: Input<Row>, kind: "inner" | "full" = "inner") =>
-    sideOf(rows, 0).joinOn(sideOf(rows, 1), "k", kind);
+    leftOf(rows).joinOn(rightOf(rows), "k", kind);
   let calls = 0;
   const plans: Plan<Row>[] = [
     (rows) => ({ rows: joined(rows) }),
