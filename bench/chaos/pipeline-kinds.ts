@@ -25,14 +25,20 @@ export function pipelineKinds(
   };
   const rows = (count: number, row: (n: number) => string): readonly string[] =>
     Array.from({ length: count }, (_, n) => row(n));
+  const orders = write(
+    "orders.jsonl",
+    rows(orderLines, (order) =>
+      JSON.stringify({ order, customer: random.between(0, customers), amount: random.between(1, 99) }),
+    ),
+  );
   return [
+    {
+      name: "hash-joins",
+      module: join(root, "bench/chaos/jobs/hash-joins.ts"),
+      options: { ...options, inputs: orders },
+    },
     kind("pipelines/orders-with-customers", {
-      orders: write(
-        "orders.jsonl",
-        rows(orderLines, (order) =>
-          JSON.stringify({ order, customer: random.between(0, customers), amount: random.between(1, 99) }),
-        ),
-      ),
+      orders,
       customers: write("customers.csv", [
         "id,name,country",
         ...rows(customers, (n) => `${n},name${n},land${n % 9}`),
