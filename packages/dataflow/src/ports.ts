@@ -125,7 +125,8 @@ export interface RecordSink {
    */
   writeColumns?(batch: ColumnBatch): boolean;
   /**
-   * Finishes the sink's pending work. Await it before `close`. A slow sink awaits `rest` periodically.
+   * Finishes the sink's pending work. Await it before `close`. A slow sink periodically awaits the `rest`
+   * callback, which lets the caller pause the work.
    *
    * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
    */

@@ -31,7 +31,7 @@ export const attemptStates: readonly AttemptState[] = [
   "stopped",
 ];
 
-/** The metrics that each row has, as absolute values. */
+/** The metrics that are stored for each attempt, as absolute values. */
 export const metricColumns: readonly MetricColumn[] = [
   "recordsIn",
   "bytesIn",

@@ -5,8 +5,9 @@ export type EventLevel = "info" | "warn" | "error";
 
 export interface HistoryEvent {
   /**
-   * `index.n`: the log index of the command that caused or preceded it, and a counter. Events from the log
-   * have the same id on every replica, so a reader can switch replicas.
+   * The id has the form `index.n`. `index` is the log index of the command that caused or preceded the event,
+   * and `n` is a counter. Events from the log have the same id on every replica, so a reader can switch
+   * replicas.
    */
   readonly id: string;
   readonly atMs: number;

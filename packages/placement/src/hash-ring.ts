@@ -33,7 +33,7 @@ export interface RingOptions {
 }
 
 export interface AssignOptions {
-  /** Items that members have already, by id; default none. */
+  /** The number of items that each member already has, by member id. Default: none. */
   readonly loads?: ReadonlyMap<string, number>;
   /** The maximum load of a member, relative to its fair share. At least 1, default 1.25. */
   readonly capacityFactor?: number;
@@ -62,7 +62,7 @@ export class HashRing {
   }
 
   /**
-   * Builds a ring. Of members with the same id the last counts.
+   * Builds a ring. If several members have the same id, the last one is used.
    *
    * @throws `RangeError` for a weight that is not a positive number or more than 2,097,152 members.
    */
@@ -85,7 +85,10 @@ export class HashRing {
     return this.members[this.#rankOf(id)]?.id === id;
   }
 
-  /** The ring with this member, in place of one of the same id. Linear in the number of points. */
+  /**
+   * Returns a ring with this member, which replaces any member with the same id. It takes time linear in the
+   * number of points.
+   */
   withMember(id: string, weight = 1): HashRing {
     const member = checkMember({ id, weight });
     if (this.has(id)) return this.withoutMember(id).withMember(id, weight);
@@ -95,7 +98,7 @@ export class HashRing {
     return new HashRing(members, this.#pointsPerWeight, insertPoints(this.#table, rank, added));
   }
 
-  /** The ring without this member; itself if there is none. */
+  /** Returns a ring without this member, or the same ring if the id is unknown. */
   withoutMember(id: string): HashRing {
     if (!this.has(id)) return this;
     const rank = this.#rankOf(id);
@@ -151,7 +154,8 @@ export class HashRing {
     if (this.members.length === 0) throw new RangeError("cannot assign items to an empty ring");
     const room = this.#rooms(hashes.length, options);
     const { positions, ranks } = this.#table;
-    // A point whose member is full is never looked at twice: it is linked to the next that may have room.
+    // `skip` links each point of a full member to the next point that may have room, so that later searches
+    // can jump over full members.
     const skip = Int32Array.from(positions, (_, point) => this.#nextPoint(point));
     const owners: string[] = new Array(hashes.length);
     for (let i = 0; i < hashes.length; i++) {

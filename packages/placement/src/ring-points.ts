@@ -8,12 +8,13 @@ import { textHash } from "./text-hash.js";
 const rankBits = 21;
 const rankLimit = 2 ** rankBits;
 
-/** Members that one ring can hold. */
+/** The maximum number of members in a ring. */
 export const ringMembersMax: number = rankLimit;
 
 /**
- * Positions of a member's `count` points, unsorted and all different. Double hashing: a start and an odd step, both
- * from the id, and a mix on top; two members share a run of points only if both hashes collide.
+ * Returns the positions of a member's `count` points, unsorted and all different. It uses double hashing: the
+ * id gives a start and an odd step, and each result is then mixed. Two members share a run of points only if
+ * both hashes collide.
  */
 export function pointsOfMember(id: string, count: number): Uint32Array {
   const start = textHash(id);
@@ -23,7 +24,9 @@ export function pointsOfMember(id: string, count: number): Uint32Array {
   return points;
 }
 
-/** MurmurHash3's finalizer: a permutation of the 32-bit numbers that spreads every bit over all. */
+/**
+ * MurmurHash3's finalizer: a permutation of 32-bit numbers in which each input bit affects all output bits.
+ */
 function mix(value: number): number {
   let hash = value;
   hash ^= hash >>> 16;
@@ -36,7 +39,10 @@ function mix(value: number): number {
 
 /** A sorted set of points, each with the rank of its member. Never changed once made. */
 export interface PointTable {
-  /** Ascending; where two members share a position, the lower rank comes first and is the one that counts. */
+  /**
+   * The positions in ascending order. If two members share a position, the one with the lower rank comes
+   * first and owns it.
+   */
   readonly positions: Uint32Array;
   readonly ranks: Int32Array;
 }
@@ -65,7 +71,10 @@ function unpack(packed: Float64Array): PointTable {
   return { positions, ranks };
 }
 
-/** The table with one more member, who takes `rank`; those from `rank` on move up by one. Linear, no sorting. */
+/**
+ * Returns the table with a new member at `rank`. Existing ranks from `rank` on increase by one. It takes
+ * linear time, because the existing points are not sorted again.
+ */
 export function insertPoints(table: PointTable, rank: number, added: Uint32Array): PointTable {
   const sorted = added.slice().sort();
   const total = table.positions.length + sorted.length;
@@ -104,7 +113,7 @@ function takesOld(
   return difference === 0 ? oldRank < rank : difference < 0;
 }
 
-/** The table without the member of `rank`; those behind it move down by one. */
+/** Returns the table without the member at `rank`. Higher ranks decrease by one. */
 export function removePoints(table: PointTable, rank: number): PointTable {
   const keep = table.ranks.reduce((count, other) => (other === rank ? count : count + 1), 0);
   const positions = new Uint32Array(keep);

@@ -1,4 +1,4 @@
-/** Refuses a plan that uses a step of a loop's round where that round may not have run. */
+/** Rejects a plan that uses a step from a loop round that may be skipped because the loop ends early. */
 import { FanfoldError } from "@fanfold/job";
 import { nameOf, type PipelineSteps, type Step } from "./pipeline-steps.js";
 import { StepGraph } from "./step-graph.js";
@@ -8,8 +8,8 @@ import { usedBy } from "./steps/known-steps.js";
 export function checkRounds(pipeline: PipelineSteps): void {
   const { steps } = pipeline;
   /**
-   * For each step, the step that can end its loop early and so cause it to be skipped (a step of type
-   * `kept`). A value that each task computes itself is skipped only if its inputs are.
+   * For each step, the `kept` step that can end the loop early, in which case the step is skipped. A value
+   * that each task computes itself is skipped only if its inputs are skipped.
    */
   const guards: (number | undefined)[] = [];
   const check = (used: number, unless: number | undefined, user: string): void => {

@@ -12,7 +12,7 @@ export interface FilterConditions {
   readonly isInert: boolean;
 }
 
-/** By operator: its meaning with the field on the left, and on the right. */
+/** For each operator: its meaning if the field is the left operand, and if it is the right operand. */
 const meanings: Readonly<Record<string, readonly [Comparison, Comparison]>> = {
   "===": ["===", "==="],
   "==": ["===", "==="],
@@ -118,7 +118,8 @@ class Terms {
 function typeOf({ type }: ColumnSpec, value: unknown): FieldCondition["type"] | undefined {
   if (isDateType(type)) return value instanceof Date || typeof value === "number" ? "time" : undefined;
   if (type === "boolean") return typeof value === "boolean" ? type : undefined;
-  // Files order texts by UTF-8 and JavaScript by UTF-16. The two agree on every comparison with a text that stays below the surrogates.
+  // Files order strings by UTF-8, and JavaScript by UTF-16. The two orders agree on every comparison with a
+  // string whose characters are all below the surrogate range.
   if (type === "string")
     return typeof value === "string" && !/[\ud800-\uffff]/.test(value) ? type : undefined;
   if (!["number", "int32", "float32", "bigint"].includes(type) && !isExactTime(type)) return undefined;

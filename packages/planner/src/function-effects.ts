@@ -46,7 +46,10 @@ export function isSelfContained(f: UserFunction): boolean {
 }
 
 interface Effects {
-  /** The function has unlisted syntax, calls an unlisted function, or assigns to an outer variable. */
+  /**
+   * Whether the effects are unknown: the function uses syntax or calls a function that is not on this file's
+   * allowlists, or it assigns to an outer variable.
+   */
   isUnknown: boolean;
   /** Whether the function may modify an object. */
   modifies: boolean;

@@ -37,8 +37,9 @@ export class HelperLookups {
   }
 
   /**
-   * Whether `f` may look up its row by identity. A helper whose source is unknown is assumed to do so. The
-   * exception is a branch in which a function keeps the row, because that branch certainly needs a copy.
+   * Whether `f` may look up its row by object identity. A helper whose source is unknown is assumed to do so,
+   * unless `f` or an earlier function in its branch keeps the row. Such a branch certainly needs a copy of
+   * the row.
    * @param earlier the functions that get the row before `f` in its branch
    */
   mayLookUp(f: UserFunction, earlier: readonly UserFunction[] = []): boolean {

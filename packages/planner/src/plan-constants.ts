@@ -1,6 +1,7 @@
 /**
- * Finds the value of an expression in a function that is written inside `plan`, without calling anything. A closure cannot be looked into,
- * but the source of `plan` shows which of its variables are parameters of the run, or constants made of them.
+ * Finds the value of an expression in a function that is written inside `plan`, without calling anything. A
+ * closure's variables cannot be inspected, but the source of `plan` shows which of its variables are
+ * parameters of the run, or constants made of them.
  */
 import type { BundledFunctions } from "./function-fields.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
@@ -105,7 +106,10 @@ class Constants {
     }
   }
 
-  /** Only the parameters themselves are known to be unchanged by `plan`, and not what is nested in them. */
+  /**
+   * Only the top-level parameters are known to be unchanged by `plan`. Values nested in them may have
+   * changed.
+   */
   #member(holder: unknown, name: string | undefined): unknown {
     if (holder === undefined || name === undefined) return undefined;
     if (holder !== this.#tools && holder !== (this.#tools as { params?: unknown })?.params) return undefined;
@@ -142,7 +146,10 @@ class Constants {
     return this.#member(this.#bound(this.#parents.get(parent)!, depth), nameOf(parent.key, parent.computed));
   }
 
-  /** Whether an expression with this value is neither assigned nor, if it is a Date or holds one, given a chance to change. */
+  /**
+   * Whether this use only reads the value: it does not assign to it, and cannot modify it if it is or
+   * contains a Date.
+   */
   #isOnlyRead(use: AnyNode, value: unknown): boolean {
     const parent = this.#parents.get(use)!;
     if (parent.type === "MemberExpression" && parent.object === use) {

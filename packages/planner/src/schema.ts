@@ -1,7 +1,7 @@
 /** The fields of flat rows, where the plan knows them. A misspelled field is then refused before any task runs. */
 import { noSuchField } from "@fanfold/job";
 
-/** By field name: whether the value may be missing. */
+/** Maps each field name to whether its value may be missing. */
 export type Schema = ReadonlyMap<string, { readonly isOptional: boolean }>;
 
 /** A mistake in the arguments of a step. The builder adds the names of the pipeline and the method. */
@@ -25,7 +25,7 @@ export function fieldList(given: unknown, least = 1): readonly string[] {
   return fields as readonly string[];
 }
 
-/** Returns a schema of these fields. Those that `from` does not know may be missing. */
+/** Returns a schema with these fields, described as in `from`. Fields not in `from` are marked optional. */
 export function schemaOf(fields: readonly string[], from?: Schema): Schema {
   return new Map(fields.map((field) => [field, from?.get(field) ?? { isOptional: true }]));
 }

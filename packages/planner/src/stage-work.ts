@@ -7,7 +7,7 @@ import { kindOf } from "./steps/known-steps.js";
 export interface StageWork {
   /** The steps that get the rows first: the head, or the steps of an input with and without `withPath()`. */
   readonly heads: readonly number[];
-  /** The steps that the head runs itself while it reads its shuffle. */
+  /** The steps that the stage's first step runs itself, while it reads its shuffle. */
   readonly absorbed: readonly number[];
   /** For each later step, in ascending order: the step that hands it its rows. */
   readonly parents: ReadonlyMap<number, number>;

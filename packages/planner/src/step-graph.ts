@@ -33,7 +33,7 @@ export class StepGraph {
   readonly helpers: Pick<HelperLookups, "mayLookUp">;
   /** The steps that the outputs depend on, in ascending order. */
   readonly needed: readonly number[];
-  /** By step: its only reader, or `null` if it has several or is an output. */
+  /** Maps each step to its only reader, or to `null` if it has several readers or is an output. */
   readonly #readers = new Map<number, number | null>();
 
   constructor(

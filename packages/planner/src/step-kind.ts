@@ -58,7 +58,7 @@ export type Needs =
   | {
       readonly type: "sameTask";
       readonly of: number;
-      /** Rows that each of these tasks reads whole. */
+      /** An additional input that every task of the step reads in full. */
       readonly table?: Wanted;
       /**
        * Set if the step's result depends on which rows are in one task, so that partitions must not be split.
@@ -111,7 +111,10 @@ export function inOneTask(of: number, by: number): readonly Wanted[] {
   return [{ of, by, partitions: "one" }];
 }
 
-/** Returns the sides of a join and, if a rule filters one side, the keys of the other. */
+/**
+ * Returns the shuffle inputs of a join. If a rule filters one side by the keys of the other, the result also
+ * requests those keys.
+ */
 export function joinedSides(
   inputs: readonly number[],
   { id, decided }: StepPlace,

@@ -37,7 +37,10 @@ export interface Distance {
   /** The name of the option. */
   readonly option: string;
   readonly amount: number;
-  /** The values must be dates, and `amount` is in milliseconds. Otherwise they must be numbers or bigints. */
+  /**
+   * If true, the values must be dates, and `amount` is in milliseconds. Otherwise they must be numbers or
+   * bigints.
+   */
   readonly isTime: boolean;
 }
 

@@ -182,7 +182,7 @@ export class TopFunctions {
 
   #found(source: string): ReadonlyMap<string, AnyNode> {
     const functions = new Map<string, AnyNode>();
-    /** By name: how often it may be declared or assigned. */
+    /** For each name, the number of places that may declare it or assign to it. */
     const bindings = new Map<string, number>();
     const visit = (node: AnyNode, isLiteral = false): void =>
       forEachChild(node, (child, place) => {

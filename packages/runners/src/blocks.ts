@@ -34,8 +34,8 @@ export interface Address {
 
 const keyBytes = 24;
 /**
- * The sizes of an address's parts: the read's index, and the salt from which the partitioner computes the
- * task.
+ * The sizes in bytes of the two parts of a block's address: the index of the stage input that the block is
+ * for, and the salt from which the partitioner computes the target task.
  */
 const readBytes = 1;
 const saltBytes = 4;

@@ -27,7 +27,10 @@ export interface EngineRead extends EngineRoutes {
    * the last of these rounds that was not skipped.
    */
   readonly earlier: readonly EngineRoutes[];
-  /** Whether every task gets all of these blocks. Otherwise task n gets those with the route `first + n`. */
+  /**
+   * Whether every task receives all of these blocks. Otherwise task n receives the blocks whose route
+   * (partition number) is `first + n`.
+   */
   readonly isForAll: boolean;
 }
 

@@ -246,8 +246,8 @@ export class SnapshotNode<State, Message> {
     const { snapshot } = marker;
     const known = this.#channels.get(channel);
     if (known === undefined) return;
-    // A marker does not count as traffic on the channel, so `isSilent` stays set. A dialler's first markers
-    // belong to snapshots that it recorded before it opened the channel.
+    // A marker does not count as traffic on the channel, so `isSilent` stays set. The node that opened the
+    // channel first sends markers for snapshots that it recorded before the channel existed.
     known.peer = marker.from;
     this.#hear(marker);
     const recording = this.#active.get(snapshot);

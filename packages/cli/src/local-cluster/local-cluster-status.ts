@@ -52,7 +52,7 @@ export function noLeaderText(answers: readonly Answer[]): string {
   return `no leader yet: ${each.join("; ")}`;
 }
 
-/** Removes the full stop of a text within a longer sentence. */
+/** Removes a trailing full stop, so that the text can be used inside a longer sentence. */
 function withoutStop(text: string): string {
   return text.replace(/\.$/, "");
 }

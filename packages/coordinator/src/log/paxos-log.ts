@@ -30,8 +30,8 @@ const tickMs = 20;
  */
 const splitsPerTick = 5_000;
 /**
- * The maximum allowance for a busy leader, two seconds. A dead leader must still be replaced before clients
- * give up.
+ * The maximum extra time, in ticks (two seconds), that a leader gets for being busy with large jobs. It is
+ * limited because a dead leader must still be replaced before clients give up.
  */
 const busyTicksMax = 100;
 /**

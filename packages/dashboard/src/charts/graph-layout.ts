@@ -177,7 +177,7 @@ function ranksAround(cell: Cell, side: "before" | "after"): number[] {
   return cell[side].map(({ y, height, entries }) => y + (entries.get(cell) ?? 0) / (height + 1));
 }
 
-/** Returns the heights at which each of a cell's edges would be level. */
+/** Returns, for each edge of a cell, the cell's `y` position that would make that edge horizontal. */
 function levelsOf(cell: Cell): number[] {
   return [
     ...cell.before.map((source) => source.y - (cell.entries.get(source) ?? 0)),

@@ -199,7 +199,10 @@ export class NumberPairs implements Strategy {
     this.#table.clear();
   }
 
-  /** Returns the sums of texts in the order of a segment, if there are no other pairs. Otherwise it adds them to the table. */
+  /**
+   * Returns the sums per string key, sorted by partition and key, if no other pairs were collected. Otherwise
+   * it adds the sums to the table and returns `undefined`.
+   */
   #sortedSums(): SortedEntries | undefined {
     const { partitions, chooser } = this.#single.options;
     const isAll = this.#table.count === 0 && this.#single.isEmpty && chooser.isByHash;

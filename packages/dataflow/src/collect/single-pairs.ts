@@ -62,7 +62,8 @@ export class SinglePairs {
     this.hasRepeats = true;
     if (value === undefined) this.undefinedValues += 1;
     const { chooser } = this.options;
-    // If only bytes decide the partition, the buffer chooses the partitions of all its records at once.
+    // If the partition depends only on the key's bytes, 0 is a placeholder: the buffer later computes the
+    // partitions of all its records at once.
     const partition = chooser.looksAtBytes ? 0 : chooser.choose(key, keys.bytes, keyLength);
     if (this.buffer.appendString(partition, keys, value, values)) return;
     values.encode(value);

@@ -31,7 +31,7 @@ export class HeldValues implements AggregatorRoom {
    * that moves by one place then takes logarithmic time.
    */
   numbers(): ReturnType<AggregatorRoom["numbers"]> {
-    // The lower numbers are negated, so that the largest is on top.
+    // Two min-heaps. The numbers in `lower` are negated, so that the largest of them is on top.
     const [lower, upper]: [number[], number[]] = [[], []];
     const atRank = (rank: number): number => {
       if (rank === lower.length - 1) return -lower[0]!;

@@ -215,9 +215,9 @@ function addExactly(numbers: Float64Array, at: number, values: Float64Array, ind
 }
 
 /**
- * `min`, `max` and `topK`: the best numbers in order, and `NaN` where there is none yet. Of equal values the
- * first wins, so these numbers must always come later in the input than the values in the group's fallback
- * state.
+ * `min`, `max` and `topK`: the best numbers in order, and `NaN` where there is none yet. If values are equal,
+ * the first one wins. So these numbers must always come later in the input than the values in the group's
+ * fallback state.
  */
 export class Extremes extends NumberStates {
   readonly #sign: number;

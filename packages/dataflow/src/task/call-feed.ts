@@ -27,7 +27,10 @@ import { StoredResults } from "./stored-results.js";
 
 /** One distinct input row. Equal rows share it, and so share one call. */
 interface Row extends CallRow {
-  /** The input positions of the equal rows that wait for the result, two numbers each. */
+  /**
+   * The input positions of this row's occurrences that still wait for the call's result. Each position takes
+   * two array elements.
+   */
   readonly positions: number[];
   outcome: Entry | undefined;
   /**

@@ -179,7 +179,8 @@ export class CoordinatorClient {
   }
 
   /**
-   * Returns the cluster as its leader sees it; without a leader, as the first coordinator that answers does.
+   * Returns the leader's view of the cluster. If no leader answers, it returns the view of another
+   * coordinator, preferably one that knows a leader.
    *
    * @throws `NO_COORDINATOR`, `UNAUTHORIZED`
    */

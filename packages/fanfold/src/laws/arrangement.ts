@@ -31,7 +31,10 @@ export const lawTexts: Readonly<Record<Law, string>> = {
   combiner: "the answer must be the same with and without the combiner, however often it is applied",
 };
 
-/** Returns the pairs of arrangements that must give the same result, each with the law that it tests. */
+/**
+ * Returns pairs of run configurations (such as different numbers of splits) that must give the same result.
+ * Each pair names the law that it tests.
+ */
 export function comparisons(hasReduce: boolean, hasCombine: boolean): readonly Comparison[] {
   const pairs: Comparison[] = [];
   // Check determinism first, because a nondeterministic job would appear to break all laws.

@@ -38,7 +38,10 @@ export class RoundLength {
     this.#at = now;
   }
 
-  /** Returns the current length of a round: between one and two usual lengths. */
+  /**
+   * Returns the current length of an election round in ticks. Slow heartbeats extend it to at most twice the
+   * usual length.
+   */
   ticks(now: number): number {
     const needed = this.#heartbeatTicks + Math.ceil(allowance * this.#remembered(now));
     return Math.min(Math.max(needed, this.#usualTicks), this.#mostTicks);

@@ -16,7 +16,7 @@ export type DurableRecord =
   | { readonly type: "incarnation"; readonly incarnation: number; readonly voting: boolean }
   /** A peer has announced itself as this incarnation. */
   | { readonly type: "remembered"; readonly replica: ReplicaId; readonly incarnation: number }
-  /** Nothing before this ballot is promised or accepted any more. */
+  /** The replica has promised this ballot, so it no longer promises or accepts a lower one. */
   | { readonly type: "promised"; readonly ballot: Ballot }
   /** A vote. Replaces an earlier one of the same index. */
   | { readonly type: "accepted"; readonly index: number; readonly slot: Slot }

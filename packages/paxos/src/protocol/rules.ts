@@ -36,7 +36,7 @@ export interface Rules {
   countsPromise(ballot: Ballot, own: Ballot): boolean;
   /** A vote counts only for the ballot that it names. */
   countsVote(ballot: Ballot, own: Ballot): boolean;
-  /** A promise is void once its sender has come back without its memory. */
+  /** A promise is void if its sender has since lost its stored state and rejoined as a later incarnation. */
   isPromiseVoid(incarnation: number, remembered: number): boolean;
   /**
    * An acceptor acknowledges only up to the end of its gapless run of votes, not the last slot that it has.

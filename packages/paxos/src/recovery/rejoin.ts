@@ -115,7 +115,10 @@ export class Rejoin {
     this.#askedAt = Number.NEGATIVE_INFINITY;
   }
 
-  /** Returns whether learning the first entry of `term`, and all before it, completes this replica's state. */
+  /**
+   * Returns whether this replica's recovery is complete once it has learned the log up to and including the
+   * first entry of `term`.
+   */
   isEndedBy(term: Ballot): boolean {
     return this.#stage.type === "waiting" && compareBallots(term, this.#stage.above) > 0;
   }

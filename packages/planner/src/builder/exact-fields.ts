@@ -20,7 +20,7 @@ import type { UserFunction } from "../step-kind.js";
 import type { Distance } from "../step-options.js";
 import type { StepList } from "./step-list.js";
 
-/** A field of the rows of a step, by its name or by a function that only returns it. */
+/** A reference to a field of a step's rows: either its name, or a function that only returns that field. */
 type Use = readonly [of: number, field: string | UserFunction | undefined];
 type TypeOf = (of: number, field: string) => string;
 

@@ -54,7 +54,10 @@ export function rightSideOf(
   return { other: list.add({ type: "rename", of: other, ...renaming, isPrefix: true }), right: keys };
 }
 
-/** Returns the fields of a step's rows, if they are declared or a `map` lists them. With `areSure`, no function may have changed them. */
+/**
+ * Returns the fields of a step's rows, if they are declared or a `map` lists them. If `areSure` is set, it
+ * returns them only if no function can have changed them.
+ */
 function fieldsAt(list: StepList, id: number, areSure: boolean): readonly string[] | undefined {
   const step = list.steps[id]!;
   if (step.type === "map") return fieldsWrittenIn(step.run);

@@ -42,7 +42,7 @@ const commutative: readonly string[] = [
 export const hashJoin: Rule = {
   name: "hash-join",
   apply({ steps, needed, pipeline }, { broadcasts }) {
-    // The steps whose order of rows may show in a result.
+    // The steps whose row order may affect a result.
     const ordered = new Set(pipeline.outputs.map(({ of }) => of));
     const hashed = new Set<number>();
     for (const id of needed.toReversed()) {
@@ -51,7 +51,7 @@ export const hashJoin: Rule = {
       if (step.type === "joinOn" && isFree && !broadcasts.has(id) && !keepsUnmatched(step.kind, 1))
         hashed.add(id);
       const ignoresOrder = passesOrder.includes(step.type) ? isFree : isCommutative(step);
-      // A function with state could tell the order of its calls.
+      // A stateful function could observe the order of its calls.
       if (!ignoresOrder || !step.isPure) for (const used of usedBy(step)) ordered.add(used);
     }
     return { hashed };

@@ -100,7 +100,7 @@ function shapesOf({ steps, needed, pipeline, top }: StepGraph): readonly Shape[]
   return shapes;
 }
 
-/** Returns the fields of each side that the rows of a join need; `undefined` if whole rows must travel. */
+/** Returns the fields of each side that the rows of a join need; `undefined` if whole rows are needed. */
 function carriedBy(
   step: JoinOnStep & Pick<Step, "schema">,
   wanted: Fields,

@@ -8,7 +8,7 @@ import { kindOf } from "../steps/known-steps.js";
 export interface Size {
   /** The size if no row were dropped. */
   readonly most: number;
-  /** The share that is probably left. */
+  /** The estimated fraction of that size that remains after rows are dropped. */
   readonly share: number;
 }
 

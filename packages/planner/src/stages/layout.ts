@@ -38,7 +38,7 @@ export class Layout {
   readonly drafts: readonly Draft[];
   readonly #graph: StepGraph;
   readonly #decided: Decisions;
-  /** By step: the level of the stage that computes its rows or value, and the origin of that stage. */
+  /** For each step: the level of the stage that computes its rows or value, and the origin of that stage. */
   readonly #levels: number[] = [];
   readonly #origins: Origin[] = [];
   readonly #stages = new Map<number, Draft[]>();
@@ -70,7 +70,7 @@ export class Layout {
     return needs.type === "sameTask" && !this.#decided.stored.has(needs.of) ? needs.of : undefined;
   }
 
-  /** Returns the step that alone gets the rows of this one, in all stages that compute them. */
+  /** Returns the only step that receives this step's rows, across all stages that compute them. */
   onlyFollowerOf(id: number): number | undefined {
     const next = this.#graph.onlyReaderOf(id);
     return next !== undefined && this.parentOf(next) === id ? next : undefined;

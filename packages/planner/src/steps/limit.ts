@@ -1,7 +1,9 @@
 import { inOneTask, type StepKind } from "../step-kind.js";
 import type { OrderByStep } from "./order-by.js";
 
-/** Keeps the first rows. Each task sends at most that many to one task, which takes the first of all. */
+/**
+ * Keeps the first n rows. Each task sends at most n rows to a single task, which keeps the first n overall.
+ */
 export interface LimitStep {
   readonly type: "limit";
   readonly name: string;

@@ -42,7 +42,8 @@ export const rename: StepKind<RenameStep> = {
   args: ({ fields, names }) => [fields, names],
   uses({ of, fields, names }, wanted, { pipeline }) {
     const { type, schema, mayHaveMoreFields } = pipeline.steps[of]!;
-    // Without a list of all fields, tasks must see those that the step names, to check them.
+    // If the complete list of fields is unknown, tasks must receive the fields that the step names, so that
+    // they can check them.
     if (schema === undefined || mayHaveMoreFields === true)
       return wanted && new Set([...wanted, ...fields, ...names]);
     // Only an input is guaranteed to give the same rows when it is asked for an explicit list of fields.
@@ -52,7 +53,8 @@ export const rename: StepKind<RenameStep> = {
   },
   schema(step, [schema]) {
     if (schema === undefined) return undefined;
-    // The builder has refused a clash among declared fields. One among the fields of a `map` is left to the tasks.
+    // The plan builder has already rejected name clashes among declared fields. Clashes among the fields that
+    // a `map` returns are left for the tasks to detect.
     const nameOf = (field: string): string | undefined =>
       step.fields.includes(field) ? step.names[step.fields.indexOf(field)] : field;
     return new Map(

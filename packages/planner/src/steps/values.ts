@@ -1,4 +1,4 @@
-/** Values without a stage of their own. */
+/** Steps that produce a single value and need no stage of their own. */
 import { identityOf } from "@fanfold/job";
 import { inOneTask, type StepKind } from "../step-kind.js";
 import type { FunctionStep } from "./map.js";

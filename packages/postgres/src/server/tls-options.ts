@@ -35,7 +35,8 @@ function verification(settings: Keywords, mode: Mode, host: string): ConnectionO
   const name = isIP(host) === 0 ? { servername: host } : {};
   if (ca === undefined && !isSystem && !mode.startsWith("verify-"))
     return { ...name, rejectUnauthorized: false };
-  // Anybody can get a certificate from a public authority, so with those the name always has to match.
+  // Without a configured CA, always check the host name, because anybody can get a certificate from a public
+  // authority.
   const checksName = mode === "verify-full" || ca === undefined;
   return {
     ...name,

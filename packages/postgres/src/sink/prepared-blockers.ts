@@ -45,7 +45,8 @@ export async function watchingBlockers(
   const { rows } = await client.query<{ pid: number }>("SELECT pg_backend_pid() AS pid");
   const ended = new AbortController();
   let output: string | undefined;
-  // Not awaited: behind a full pool, the watcher gets no connection until this one ends.
+  // Do not await the watcher. If the connection pool is full, the watcher gets no connection until this one
+  // is released.
   void watch(server, entry, { pid: rows[0]!.pid, signal: ended.signal, onOwn: (own) => (output = own) });
   try {
     await work();

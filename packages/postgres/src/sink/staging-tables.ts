@@ -1,6 +1,7 @@
 /**
- * Tables in which rows wait for the commit, where a prepared transaction cannot keep them. A staging table exists if and only if its output
- * is prepared. Its comment has the statements that publish it, so that a later job can finish what a killed one left.
+ * Staging tables hold rows until the commit, when a prepared transaction cannot be used. A staging table
+ * exists if and only if its output is prepared. The table's comment contains the statements that publish it,
+ * so that a later job can complete the commit of a job that was killed.
  */
 import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";

@@ -11,8 +11,8 @@ export interface Table {
   /** The columns that can be written. */
   readonly columns: readonly TableColumn[];
   /**
-   * If set, only columns that the rows have may be written, and this is the reason, as in "is kept by an
-   * upsert". Otherwise that applies only to columns with a default.
+   * If set, columns that the rows lack must not be written. The text gives the reason in error messages, such
+   * as "is kept by an upsert". If unset, this restriction applies only to columns with a default.
    */
   readonly whyOnlyGiven?: string | undefined;
 }

@@ -191,7 +191,10 @@ export type CoordinatorToWorker =
       readonly epoch: number;
       readonly heartbeatIntervalMs: number;
       readonly leaseMs: number;
-      /** Snapshots in progress. This link opens after their cut. */
+      /**
+       * The cluster snapshots in progress. The coordinator recorded its state for them before this link
+       * opened.
+       */
       readonly snapshots: readonly SnapshotName[];
       /** The worker has followed a later term, but a quorum follows this one: the log was put back to an earlier state. */
       readonly isRolledBack?: boolean;

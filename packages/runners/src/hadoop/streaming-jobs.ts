@@ -7,7 +7,7 @@ import type { EngineStage } from "../engine-plan.js";
 export interface StreamingJob {
   /** The stages that run as the map tasks. */
   readonly maps: readonly EngineStage[];
-  /** The stages whose stored blocks the map tasks pass on, if they do not run stages themselves. */
+  /** The stages whose stored blocks the map tasks forward. Used if the map tasks run no stage themselves. */
   readonly passes: readonly EngineStage[];
   /** The stage that runs as the reduce tasks. */
   readonly reduces?: EngineStage;

@@ -24,7 +24,10 @@ export class RetryBackoff {
     this.#registry = registry;
   }
 
-  /** Stops a task from waiting for a slot until its delay is over. Does nothing while an attempt of it runs. */
+  /**
+   * Removes a task from the queue for slots until its retry delay is over. Does nothing while an attempt of
+   * the task runs.
+   */
   delay(run: JobRun, stage: StageRun, task: number, nowMs: number): void {
     if (!stage.pending.has(task)) return;
     const tries = stage.table.failuresOf(task, "failed");

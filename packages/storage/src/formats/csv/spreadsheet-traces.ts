@@ -41,7 +41,10 @@ export class ShortenedIds {
     return text.includes("+") && /e\+[12]\d/i.test(text) ? this.#search([this.#head]) : undefined;
   }
 
-  /** Returns a warning about a block. The beginning of the file helps to tell measurements from ids. */
+  /**
+   * Returns a warning if the block seems to contain ids that a spreadsheet has shortened to scientific
+   * notation. The start of the file is also examined, to help distinguish ids from measurements.
+   */
   inBlock({ bytes, length, isLast }: LineBlock): string | undefined {
     if (this.#blocksLeft <= 0 || !hasExponent(bytes.subarray(0, length))) return undefined;
     return this.#search([this.#head, { text: bytes.toString("utf8", 0, length), isWhole: isLast }]);

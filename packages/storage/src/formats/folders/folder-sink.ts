@@ -44,8 +44,8 @@ type OpenSink = (writer: WriterSpec, fileStem: string) => RecordSink;
 
 function typedColumnsOf(writer: WriterSpec): readonly ColumnSpec[] {
   if ("fields" in writer) return writer.fields ?? [];
-  // Of the types that the pipeline's plan knows, only exact times and decimals affect folder names. For the
-  // others, the value alone gives the same name.
+  // Among the types in the pipeline's plan, only exact times and decimals affect folder names. For other
+  // types, the name can be derived from the value alone.
   if ("planned" in writer) return (writer as TableSpec).planned!.filter(({ type }) => isExactType(type));
   const dates = "dates" in writer ? (writer.dates?.columns ?? []) : [];
   return dates.flatMap(({ name, type }) => (type === undefined ? [] : { name, type, isOptional: true }));

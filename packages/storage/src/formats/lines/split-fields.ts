@@ -79,7 +79,10 @@ function lookForQuotes(
   );
 }
 
-/** Warns of totals, and of the empty rows that spreadsheets write below a title and below a table. */
+/**
+ * Warns about rows that are not data: a row of totals, and the empty rows that spreadsheets write below a
+ * title or a table.
+ */
 function lookForOtherRows(
   { delimiter }: SplitFieldsSpec,
   block: LineBlock,

@@ -64,7 +64,7 @@ const julianMarch = -719_470;
 /** Returns the day that has the same year, month and day in the Gregorian calendar as `day` has in Spark's legacy calendar. */
 export function gregorianDay(day: number): number {
   if (day >= firstGregorianDay) return day;
-  // Years that begin in March end with their leap day.
+  // Count years from March, so that the leap day is the last day of its year.
   const year = Math.floor((4 * (day - julianMarch) + 3) / 1461);
   return day + 2 - Math.floor(year / 100) + Math.floor(year / 400);
 }

@@ -105,7 +105,8 @@ export interface UploadTarget extends Pick<FinishedAttempt, "out" | "jobId" | "o
   /** The key of `out`. */
   readonly key: string;
   /**
-   * Returns the key to which a file is uploaded. An upload into the job's staging is completed immediately.
+   * Returns the object key to which a file is uploaded. If the key is in the job's staging area, the upload
+   * is completed immediately.
    */
   keyOf(file: WinningFile): string;
 }
