@@ -48,8 +48,8 @@ function typesOfAll(pipeline: PipelineSteps): readonly Types[] {
 }
 
 /**
- * Returns the types that the step's functions cannot have changed. A function may assign to a field, and one
- * that only reads a `Date` or an array may still modify it.
+ * Returns the field types that the step's functions cannot have changed. A function may assign to a field. It
+ * may also modify a `Date` or an array in place, without assigning to its field.
  */
 function unchangedBy(step: Step, types: Types): Types {
   const functions = types.size === 0 ? [] : functionsOf(step);

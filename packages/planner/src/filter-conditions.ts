@@ -112,8 +112,8 @@ class Terms {
 }
 
 /**
- * Returns the type in which a field and a constant are compared; undefined if JavaScript would convert one of
- * them other than to its number.
+ * Returns the type in which a field and a constant are compared. Returns undefined if JavaScript would coerce
+ * either of them, except from a Date to its timestamp.
  */
 function typeOf({ type }: ColumnSpec, value: unknown): FieldCondition["type"] | undefined {
   if (isDateType(type)) return value instanceof Date || typeof value === "number" ? "time" : undefined;

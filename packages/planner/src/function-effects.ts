@@ -110,7 +110,7 @@ function effectsOf(f: UserFunction): Effects {
 class EffectFinder {
   readonly effects: Effects = { ...noEffects };
   readonly #declarations: ReadonlyMap<AnyNode, AnyNode>;
-  /** The parameters between these positions hold side values and the context, which all rows share. */
+  /** The source range of the parameters that hold side values and the context, which all rows share. */
   readonly #sides: readonly [start: number, end: number];
 
   constructor(tree: FunctionNode) {

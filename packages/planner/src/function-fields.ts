@@ -204,7 +204,7 @@ function isReadAt(parent: AnyNode, place: string, isParentRead: boolean): boolea
   return parent.type !== "ObjectPattern" && !notReads.has(`${parent.type}.${place}`);
 }
 
-/** Returns the fields that a pattern takes; `undefined` for each that is not known. */
+/** Returns the fields that a destructuring pattern reads, with `undefined` for each unknown one. */
 function namesIn(pattern: AnyNode): (string | undefined)[] {
   if (pattern.type !== "ObjectPattern") return [undefined];
   return pattern.properties.map((each) =>

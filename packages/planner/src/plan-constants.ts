@@ -136,7 +136,7 @@ class Constants {
     return uses.every((use) => this.#isOnlyRead(use, value)) ? value : undefined;
   }
 
-  /** Returns the value that a pattern, or a part of one, gets. */
+  /** Returns the value that is bound to a destructuring pattern, or to a part of one. */
   #bound(pattern: AnyNode, depth: number): unknown {
     if (pattern === this.#tree.params[1]) return this.#tools;
     const parent = this.#parents.get(pattern);

@@ -22,9 +22,9 @@ export function sameStages(before: PlannedSteps, after: PlannedSteps): ReadonlyS
 }
 
 /**
- * Returns the stages that now shuffle their rows for a join in another form, because a changed function uses
- * other fields or may depend on the order. Their steps are the same, but their stored results no longer fit
- * the later stages.
+ * Returns the stages whose shuffle for a join differs between the plans, in its fields or in whether it is
+ * sorted. This happens when a changed function uses other fields, or may depend on the row order. These
+ * stages have the same steps as before, but later stages cannot use their stored results.
  */
 export function stagesWithOtherShuffles(before: Plan, after: Plan): readonly number[] {
   const textOf = ({ steps }: Stage): string =>

@@ -89,7 +89,10 @@ export function nodesOf(root: AnyNode): readonly AnyNode[] {
   return nodes;
 }
 
-/** Maps each name in a function to the name that declares it there. A `var` counts only within its block, and is unknown outside. */
+/**
+ * Maps each identifier in a function to the identifier of its declaration. A `var` is resolved only within
+ * its block, and is unknown outside.
+ */
 export function declarationsOf(tree: FunctionNode): ReadonlyMap<AnyNode, AnyNode> {
   const declarations = new Map<AnyNode, AnyNode>();
   const visit = (node: AnyNode, outer: ReadonlyMap<string, AnyNode>): void => {
@@ -155,7 +158,7 @@ export class TopFunctions {
     return this.#source.includes(text);
   }
 
-  /** Returns the function that a name means everywhere in the bundle, at all times. */
+  /** Returns the function with this name, if the name refers to it everywhere and is never reassigned. */
   named(name: string): FunctionNode | undefined {
     const value = this.valueNamed(name);
     return value !== undefined && "params" in value ? value : undefined;

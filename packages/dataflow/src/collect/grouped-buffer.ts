@@ -325,7 +325,9 @@ export class GroupedBuffer {
     this.clear();
   }
 
-  /** Puts the values in the order of their groups, which `words` gives, and returns the end of each group. */
+  /**
+   * Orders the values by group, and returns the end of each group. `words` lists the groups in sorted order.
+   */
   #dealValues(words: Uint32Array): Uint32Array {
     const records = this.count;
     const groups = this.#groups;

@@ -18,7 +18,9 @@ import type { RecordBatch } from "../ports.js";
 import type { RecordPosition } from "../task-context.js";
 import { type Numbers, sumsAtOnce, type TextNumberer } from "./text-numberer.js";
 
-/** Sums stay exact up to this value times the largest number of additions in an attempt. */
+/**
+ * The largest value that is summed here. Sums stay exact even if every addition of an attempt has this size.
+ */
 const valueMax = 2 ** 20;
 /** The number for a record that has no numbered text. */
 const none = -1;

@@ -114,13 +114,13 @@ export class PartialGroups {
     return this.#staged++;
   }
 
-  /** Finds the groups of all rows so far. */
+  /** Looks up the group number of each staged row, and creates states for new groups. */
   findGroups(): void {
     this.keys.intern(this.groups);
     if (this.#states.size < this.keys.size) this.#states.growTo(this.keys.size);
   }
 
-  /** Gives a part of the aggregator its value of the current row. */
+  /** Adds the current row's value to one part of the aggregator. `place` is the row's index in the batch. */
   put(part: number, place: number, value: unknown): void {
     const [column, states] = [this.#columns[part], this.#states.parts[part]!];
     if (column !== undefined) {

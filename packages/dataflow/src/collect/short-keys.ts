@@ -16,7 +16,7 @@ const keysMax = 512;
  * a few of them.
  */
 export const shortKeyBytesMax = 64;
-/** The longest string that is encoded here. */
+/** The maximum length of a string that this class encodes itself. */
 const loopedStringMax = 24;
 /** Space before the first key and after the last, for kernels that read sixteen bytes at a time. */
 const paddingBytes = 64;

@@ -153,7 +153,7 @@ export class TextNumberer {
     this.#table.withKernel(kernel, () => kernel.calls.addNumbered(this.#logAt, valuesAt, count));
   }
 
-  /** Subtracts one from the sum of each word that was numbered last, starting with the `from`-th. */
+  /** Subtracts 1 from the sums of the words that the last call of `words` numbered, from index `from` on. */
   uncount(from: number): void {
     const { kernel } = this;
     const at = this.#numbersAt + 4 * from;
@@ -170,7 +170,10 @@ export class TextNumberer {
     return this.#texts;
   }
 
-  /** Copies the entries of the texts `[from, to)` with their sums to `at`. Only inline keys are valid there. */
+  /**
+   * Copies the table entries of the texts `[from, to)`, with their sums, to `target` at `at`. In the copy, a
+   * key is valid only if it is short enough to be stored in the entry itself.
+   */
   copyEntries(from: number, to: number, target: Buffer, at: number): void {
     this.#table.copyEntries(from, to, target, at);
   }
@@ -180,7 +183,7 @@ export class TextNumberer {
     return this.#table.valueAt(number);
   }
 
-  /** Returns a reader for lines with this field layout, which works in the numberer's kernel memory. */
+  /** Returns a cached reader for lines with this field layout. It shares this object's kernel and memory. */
   readerOf(layout: FieldLayout): ColumnReader {
     const name = JSON.stringify(layout);
     const known = this.#readers.get(name);

@@ -241,8 +241,8 @@ export class ExactSums {
   }
 
   /**
-   * Returns a function that encodes an entry's settled sum into `values`, and returns its length in bytes. If
-   * `extremes` is not empty, the entry's minimum and maximum follow its count.
+   * Returns a function that encodes the sum of a table entry into `values`, and returns its length in bytes.
+   * Call `settle` first. If `extremes` is not empty, the entry's minimum and maximum follow its count.
    */
   encoder(values: ValueEncoder, extremes: Float64Array): (entry: number) => number {
     const rests = this.#restsByEntry();

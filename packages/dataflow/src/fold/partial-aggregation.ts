@@ -106,7 +106,10 @@ export function aggregatePartially(
   return kind === "mean" ? [sum.count, ...sum.total.parts()] : sum.total.parts();
 }
 
-/** Returns the least or greatest of the numbers before the first other value; `undefined` if there are none. */
+/**
+ * Consumes the group's values up to the first one that is not a number, and returns their minimum or maximum;
+ * `undefined` if there are none.
+ */
 export function extremeOfNumbers(groups: GroupStream, isMax: boolean): number | undefined {
   const view = groups.view;
   let best: number | undefined;

@@ -204,7 +204,10 @@ export class KeyTable {
     }
   }
 
-  /** Loads the slots and entries of the staged keys. These loops have no branch that waits for memory. */
+  /**
+   * Loads the slots and entries of the staged keys into the CPU cache. No branch depends on the loaded
+   * values, so the cache misses overlap.
+   */
   #prefetch(): void {
     const [staged, words, end] = [this.#staged, this.#words, 4 * this.#stagedCount];
     const { pairs, shift } = this.#hashes;

@@ -257,7 +257,7 @@ export class Kernel implements GrowingMemory {
   }
 }
 
-/** How much more memory is reserved when it grows, at most. Unused memory costs nothing, but copying does. */
+/** The maximum spare room that is added when the memory grows. Unused memory is free, but copying is not. */
 const roomBytesMax = 256 * 1024 * 1024;
 
 /** Plain memory, used without kernels. */

@@ -1,8 +1,9 @@
 /**
- * Opens sorted slices as one merged stream, in as many passes as memory demands.
+ * Opens sorted slices as one merged stream, in several passes if memory is short.
  *
- * Each source of a merge needs a window of its own. When there are more sources than fit the budget, neighbours are
- * merged into one spilled run first; merging *neighbours* keeps equal keys in the order of their sources.
+ * Each source of a merge needs its own read buffer (*window*). If the buffers exceed the budget, adjacent
+ * sources are first merged into a spilled run. They must be adjacent, so that equal keys stay in the order of
+ * their sources.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -199,8 +200,8 @@ function isTiny({ start, end }: SegmentSlice): boolean {
 }
 
 /**
- * Returns the memory that one source needs: its window, and for compressed data the raw block; or a block of large
- * values.
+ * Returns the memory that one source needs: a read buffer and a decompressed block. If large values make a
+ * block larger than that, returns the size of the block.
  */
 function costOf({ slice: { start, end }, rawBytes }: ProbedSlice): number {
   return Math.max(2 * Math.min(blockBytes, end - start), rawBytes > 2 * blockBytes ? rawBytes : 0);

@@ -24,8 +24,8 @@ export interface PieceOptions {
 }
 
 /**
- * Blocks per piece whose first key is sampled. Pieces are then equal in size within a sixteenth, if blocks
- * are small enough.
+ * The number of blocks per piece whose first key is sampled. The sizes of the pieces then differ by at most a
+ * sixteenth, if blocks are small enough.
  */
 const samplesPerPiece = 16;
 

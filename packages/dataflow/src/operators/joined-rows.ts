@@ -39,7 +39,7 @@ export function joinedRows(step: Step, next: Operator, at: Place): (left: unknow
     left === undefined ? withoutLeft!(absent, right) : withLeft!(left, right ?? absent);
 }
 
-/** Returns a function that makes one row of two whole rows. */
+/** Returns a function that merges a left and a right row, with all their fields, into one joined row. */
 export function merger(step: Omit<Step, "type">, { pipeline }: Place): RowMaker {
   if (isFilter(step.kind)) return (left) => left as Record<string, unknown>;
   const label = `"${step.name}"`;

@@ -42,7 +42,7 @@ export interface Place {
   readonly valueBytesMax: number;
 }
 
-/** The position of a step, with access to the running task. */
+/** Extends `Place` with the running task and its side values. */
 export interface RunningPlace extends Place {
   readonly task: RunningTask;
   /** The context that is passed to the step's functions. */

@@ -186,7 +186,8 @@ export class BlockReader {
   /** Loads the file bytes `[from, from + length)` and returns their position in the window's memory. */
   #fill(from: number, length: number): number {
     const at = from - this.#windowAt;
-    // File positions are doubles. Without the shift, V8 would store every record's position as a double too.
+    // `>>> 0` converts the file position from a double to an integer. Otherwise V8 would store every record's
+    // position as a double too.
     if (at >= 0 && at + length <= this.#windowUsed) return (this.#window.at + at) >>> 0;
     const rest = this.#slice.end - from;
     const wanted = Math.min(rest, Math.max(length, this.#options.windowBytes));
@@ -268,8 +269,8 @@ export class Room {
   }
 
   /**
-   * Allocates a little more than needed, because block sizes differ by a record, and twice as much each time the
-   * buffer grows again: a given memory cannot take space back.
+   * Returns the size to allocate. It is slightly more than needed, because block sizes differ by a record. It
+   * also at least doubles the buffer, because a `GrowingMemory` cannot free the old one.
    */
   #lengthFor(length: number): number {
     return Math.max(length + (length >>> roomToSpareShift), 2 * this.#length);

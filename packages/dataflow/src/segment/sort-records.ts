@@ -124,7 +124,7 @@ class RunSorter {
     this.#words = words;
   }
 
-  /** Sorts positions `[start, end)`, packed from `depth` on. */
+  /** Sorts the positions `[start, end)`, whose numbers hold the key bytes from `depth` on. */
   sort(start: number, end: number, depth: number): void {
     this.#sortPacked(start, end, depth);
     while (this.#pending.length > 0) {
@@ -148,7 +148,10 @@ class RunSorter {
     }
   }
 
-  /** Sorts a run of records, in emission order, whose keys agree before `depth`, counting ended keys as zeros. */
+  /**
+   * Sorts a run of records that are in emission order, and whose keys are equal in the first `depth` bytes.
+   * Shorter keys count as padded with zeros.
+   */
   #refine(start: number, end: number, depth: number): void {
     if (end - start <= insertionMax) {
       this.#insertionSort(start, end, depth - prefixBytes);

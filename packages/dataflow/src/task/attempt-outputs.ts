@@ -43,7 +43,10 @@ export function twinOf({ name, path }: { readonly name: string; readonly path: s
 
 const placeholderPrefix = "_empty.";
 
-/** Returns the output that a file without rows stands in for. It is published only if that output has no other file. */
+/**
+ * If the file is an empty placeholder, returns the name of its output. A placeholder is published only if
+ * that output has no other file.
+ */
 export function placeholderOf({ name }: { readonly name: string }): string | undefined {
   return name.startsWith(placeholderPrefix) ? name.slice(placeholderPrefix.length) : undefined;
 }
@@ -80,8 +83,8 @@ export class AttemptOutputs {
   }
 
   /**
-   * Opens the outputs that every task has a file of, even an empty one: the main output, or those of a
-   * pipeline's stage.
+   * Opens the main output, or the outputs of a pipeline's stage. Every task writes a file for each of them,
+   * even if it has no rows.
    */
   openAll(collectRecords: boolean, hasPairs: boolean): void {
     const { main, rows, sinks } = this.#outputs;

@@ -211,8 +211,8 @@ export class BlockMapper {
   }
 
   /**
-   * Takes the scanned records and returns how many it has done. It stops at a record whose key is too long, or
-   * that lacks a field, which the JavaScript path refuses.
+   * Aggregates or buffers the scanned records, and returns how many it processed. It stops at a record whose
+   * key is too long. It also stops at a record that lacks a field, which the JavaScript path then rejects.
    */
   #fold(count: number): number {
     const { kernel, table } = this.#borrowed;

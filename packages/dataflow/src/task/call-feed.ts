@@ -213,7 +213,7 @@ export class CallFeed extends PartitionFeed {
         waiting.bytes += positionBytes;
       }
     }
-    // A batch that cannot fill for lack of memory runs as it is.
+    // Run an incomplete batch if there is no memory for more rows.
     if (waiting.bytes > bytesMax && this.#caller?.batched === waiting.rows) this.#caller.endBatch();
     return count > 0;
   }

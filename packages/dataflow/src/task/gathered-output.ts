@@ -1,6 +1,6 @@
 /**
- * Passes merged records to a writer that takes them as they are, without a call per record: a kernel composes them in
- * large pieces. Records that it cannot write from their bytes take the JavaScript path.
+ * Writes merged records without decoding them, and without a call per record. A kernel copies them into large
+ * chunks for the writer. Records that it cannot write from their bytes take the JavaScript path.
  */
 
 import type { GatheredLayout } from "../ports.js";
@@ -9,7 +9,10 @@ import type { PlacesStream } from "../segment/places-stream.js";
 import { placeWords } from "../segment/places-stream.js";
 import type { AttemptOutputs } from "./attempt-outputs.js";
 
-/** The size of a piece: few calls, and small enough to stay in the cache until it is hashed and written. */
+/**
+ * The size of a chunk. It is large enough to need few calls, and small enough to stay in the CPU cache until
+ * it is hashed and written.
+ */
 const outputBytes = 256 * 1024;
 
 export class GatheredOutput {

@@ -55,7 +55,7 @@ export type Obstacle =
   | "bigint"
   /** Kernels cannot check dates, so they would miss a bad record even if the job does not use the field. */
   | "dates"
-  /** Cells of CSV are written in a way that kernels do not read. */
+  /** The CSV options, such as the quote or escape character, are not supported by kernels. */
   | "cells"
   /** Bad records are skipped, so each one is tried by itself. */
   | "skipping";
@@ -169,7 +169,7 @@ function declaredFields(reader: InputSpec): readonly FieldSpec[] | Obstacle | un
   return reader.fields ?? "undeclaredFields";
 }
 
-/** Returns whether kernels can read the cells, as far as the job says how they are written. */
+/** Returns whether kernels support the reader's quote, escape, delimiter and null options. */
 function isUsualCsv(spec: CsvReaderSpec): boolean {
   const { quote = '"', delimiter = ",", nulls = [] } = spec;
   const mayBeValues = nulls.some((text) => /\d|^(?:true|false)$/i.test(text));

@@ -131,7 +131,7 @@ export class Mapper {
     }
   }
 
-  /** Checks the return value of `map` for the current record, which may have been meant to be emitted. */
+  /** Checks whether `map` has returned a value for the current record that it should have emitted. */
   #look(returned: unknown, wasPromised: boolean): void {
     const { returned: values, position } = this.#parts;
     if (returned !== undefined) values.look(returned, this.#recordsDone + position.index, wasPromised);

@@ -92,8 +92,8 @@ export class ReturnedValues {
   #mayBeAnswer(returned: unknown, wasPromised: boolean): boolean {
     if (this.#feedsReduce) return false;
     if (wasPromised) return true;
-    // People return a number or a text from `reduce` as its result. From `map`, it may be the number of bytes
-    // written.
+    // A number or a string from `reduce` is probably meant as its result. From `map`, it may just be the
+    // number of bytes that some call has written.
     if (this.#parts.name === "reduce") return typeof returned === "object" && !isIterable(returned);
     return !isPair(returned) && !(returned instanceof Map);
   }

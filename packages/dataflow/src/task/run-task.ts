@@ -66,7 +66,10 @@ export async function runSampleAttempt(
   return { keySample: keySample! };
 }
 
-/** Reads a partition, or the piece of it that is this task's. @throws as `runAttempt`; `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
+/**
+ * Reads a partition, or this task's piece of it.
+ * @throws as `runAttempt`; `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`
+ */
 export async function runReduceAttempt(
   options: ReduceAttemptOptions,
   ports: AttemptPorts,

@@ -6,8 +6,8 @@ import type { SampleAttemptOptions } from "../attempt-options.js";
 import type { RecordBatch } from "../ports.js";
 
 /**
- * Returns small parts spread evenly over a split. Reading all of it would cost as much as mapping it. Only a file
- * that was cut into ranges may be cut further.
+ * Returns small byte ranges, spread evenly over a split, because reading the whole split would cost as much
+ * as mapping it. A file is sampled this way only if it was already split into ranges.
  */
 export function glimpsesOf({ split, program, sampleRecordsMax }: SampleAttemptOptions): Split {
   const { reader } = program;

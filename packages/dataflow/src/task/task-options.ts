@@ -1,4 +1,4 @@
-/** Gives the program of one task its input. */
+/** Builds the options of one task from its program and its inputs. */
 import { memoryBytesMin, type PartitionPiece, type Split } from "@fanfold/job";
 import type { AttemptSettings, Partitioning } from "../attempt-options.js";
 import type { Compiled, StageOfTask } from "../compile.js";
@@ -10,7 +10,10 @@ export interface TaskInputs extends Partitioning {
   readonly stage: StageOfTask;
   /** How many tasks the stage has. */
   readonly tasks?: number | undefined;
-  /** The segments of each side value of its stage, then of each shuffle that it reads: two for a join. */
+  /**
+   * One list of segments per side value of the stage, followed by one per shuffle that the task reads. A join
+   * reads two shuffles.
+   */
   readonly segments: readonly (readonly SegmentSlice[])[];
   readonly split?: Split | undefined;
   readonly partition?: number | undefined;

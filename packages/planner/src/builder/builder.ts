@@ -41,7 +41,7 @@ export function stepsOfPipeline(pipeline: AnyPipeline, params: unknown): Pipelin
   return withExactFields({ name: pipeline.name, sources, steps, outputs, rounds, warnings, origin }, list);
 }
 
-/** Returns the values of the parameters, with the time of each Date. */
+/** Returns the values of the parameters, with each Date replaced by its timestamp. */
 function scalarsIn(params: unknown): readonly unknown[] {
   return Object.values(params ?? {}).map((value) => (value instanceof Date ? value.getTime() : value));
 }
@@ -51,7 +51,7 @@ function plannedBy(pipeline: AnyPipeline, inputs: object, tools: object): unknow
     return pipeline.plan(inputs as never, tools as never) as unknown;
   } catch (thrown) {
     if (thrown instanceof FanfoldError) throw thrown;
-    // The stack is read now, while the caller has source maps on.
+    // Read the stack now, so that it is formatted while the caller has source maps enabled.
     if (thrown instanceof Error) void thrown.stack;
     const message = `Pipeline ${pipeline.name}: plan threw ${describeThrown(thrown)}`;
     throw new FanfoldError("JOB_INVALID", message, { cause: thrown });

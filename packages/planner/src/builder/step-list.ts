@@ -87,7 +87,9 @@ export class StepList {
     };
   }
 
-  /** Returns the whole name of a step, which must be unique in its pipeline. */
+  /**
+   * Registers a step's name and returns it, qualified by its loop round. It must be unique in the pipeline.
+   */
   name(name: unknown): string {
     if (typeof name !== "string" || name.trim() === "" || name.length > nameCharsMax)
       throw this.invalid(

@@ -9,8 +9,8 @@ import { bytesOf, type Size, sizesOf } from "./sizes.js";
  */
 const filteredBytesMin = 2 ** 20;
 /**
- * A side without filters probably has all keys of the other side, so its keys are worth collecting only if
- * its relative size is below this.
+ * A side without filters probably has all keys of the other side. Its keys are collected only if its size is
+ * below this fraction of the other side's size.
  */
 const smallerShare = 1 / 64;
 

@@ -11,9 +11,10 @@ export const keepPartitions: Rule = {
 };
 
 function canRunInPlace(steps: readonly Step[], step: Step): boolean {
-  // A `groupBy` without fields gives a row even if it gets none.
+  // A `groupBy` without fields returns one row even if its input is empty.
   if (step.type === "groupBy" && (step.fields.length === 0 || !step.isHarmless)) return false;
   const path = pathToSameGroups(steps, step);
-  // A function that modifies a row could move it to another group, and a shuffle would turn other values into plain data.
+  // The steps in between must not modify rows, because that could move a row to another group. Their rows
+  // must also be plain data already, because the omitted shuffle would have converted them.
   return path?.every(({ isHarmless, isPlain }) => isHarmless && isPlain) === true;
 }

@@ -12,8 +12,8 @@ const fieldsMax = 200;
 const nameCharsMax = 200;
 
 /**
- * Inputs are asked for the fields that later steps use, and joins carry only those, as arrays without names. No function is left out, so
- * errors and counters stay the same.
+ * Reads only the fields that later steps use. Joins shuffle only those fields too, as arrays without names.
+ * Every function still runs, so errors and counters stay the same.
  */
 export const pruneFields: Rule = {
   name: "prune-fields",

@@ -19,7 +19,7 @@ export type JoinFields = readonly [left: readonly string[], right: readonly stri
 
 /** The combined decisions of the rules. All numbers are step numbers, except in `split`. */
 export interface Decisions {
-  /** Aggregations whose map tasks send states in place of rows. */
+  /** Aggregations whose map tasks shuffle partial aggregates instead of rows. */
   readonly merges: ReadonlySet<number>;
   /** Steps that need no shuffle, because their rows are already in their groups. */
   readonly inPlace: ReadonlySet<number>;

@@ -20,7 +20,10 @@ export function bytesOf({ most, share }: Size): number {
   return most * share;
 }
 
-/** Returns the sizes by step; none for a step in or after a loop, or one that may give any number of rows. */
+/**
+ * Returns the estimated size of each step's rows. It is undefined for a step in or after a loop, and for a
+ * step that may produce any number of rows.
+ */
 export function sizesOf({ steps, needed, sourceBytes }: StepGraph): readonly (Size | undefined)[] {
   const sizes: (Size | undefined)[] = [];
   for (const id of needed) {

@@ -51,8 +51,9 @@ function longChains({ needed }: StepGraph, layout: Layout): readonly number[] {
 const growing: readonly AggregatorKind[] = ["collect", "distinct", "pivot", "own"];
 
 /**
- * Returns the aggregations that an incremental run sorts. Merging the partial groups is most of its work. With the groups stored, the
- * sample of the sort does not merge them a second time, and an edit of the sort does not merge them at all.
+ * Returns the aggregations whose results are sorted in an incremental run. Such a run spends most of its time
+ * merging partial groups. If the merged groups are stored, sampling for the sort does not repeat the merge,
+ * and neither does a later run in which only the sort has changed.
  */
 function sortedGroups({ steps, isIncremental, recomputesAll }: StepGraph, layout: Layout): readonly number[] {
   if (!isIncremental || recomputesAll) return [];

@@ -59,7 +59,10 @@ export class Layout {
     for (const draft of this.drafts) this.#fill(draft);
   }
 
-  /** Returns the origin of the stage in which later steps get the rows of this one. */
+  /**
+   * Returns where later steps get this step's rows: from storage if they are stored, or else from the stage
+   * that computes them.
+   */
   originAfter(id: number): Origin {
     return this.#decided.stored.has(id) ? { head: id, isStored: true } : this.#origins[id]!;
   }
@@ -96,7 +99,10 @@ export class Layout {
     return ids.map((each) => this.#graph.steps[each]!);
   }
 
-  /** Returns the values that these steps read from exchanges, also through computed values. It skips those in `seen`, and adds to it. */
+  /**
+   * Returns the values that these steps read from exchanges, directly or through computed values. It skips
+   * the values in `seen`, and adds those that it visits.
+   */
   valuesOf(ids: readonly number[], seen: Set<number> = new Set()): readonly number[] {
     const found: number[] = [];
     const pending = ids.flatMap((id) => this.#givenTo(id)).reverse();

@@ -1,4 +1,4 @@
-/** Turns a layout into the stages that the log stores. */
+/** Converts a `Layout`, which says which steps run together, into the stages that the log stores. */
 import {
   type ExchangePlace,
   mergedResources,
@@ -23,8 +23,9 @@ const sampleRecordsMax = 20_000;
  */
 const samplePartitionsMax = 2;
 /**
- * The maximum number of steps that a stage compares. A loop that only maps rows branches in every round, and
- * a difference in an early round also shows in the last ones.
+ * The maximum number of steps per stage whose rows are checked by a digest (see `compareRecomputed`). A loop
+ * that only maps rows would need a check in every round. Checking the last rounds is enough, because a
+ * difference in an early round shows there too.
  */
 const comparesMax = 8;
 
@@ -126,8 +127,8 @@ class StageList {
   }
 
   /**
-   * Whether another stage is responsible for this step's counters: the first one that runs whenever the step
-   * does.
+   * Whether another stage reports this step's counters. If several stages compute a step, the counters come
+   * from the first stage that is skipped only when the step is.
    */
   #isRepeated(id: number, draft: Draft): boolean {
     const stages = this.#layout.stagesOf(id);

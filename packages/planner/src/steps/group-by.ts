@@ -4,7 +4,10 @@ import { fieldsOfAggregators, unionOf } from "../function-fields.js";
 import { schemaOf } from "../schema.js";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
 
-/** One flat row for each distinct combination of some fields. Without fields, it is one row for all rows, even for none. */
+/**
+ * Produces one flat row for each distinct combination of some fields. Without fields, it produces exactly one
+ * row, even if the input is empty.
+ */
 export interface GroupByStep {
   readonly type: "groupBy";
   readonly name: string;

@@ -6,7 +6,7 @@ export interface HintStep {
   readonly type: "hint";
   readonly of: number;
   readonly hint: "broadcast" | "persist" | "needs";
-  /** Set for `needs`. */
+  /** Set only if `hint` is `needs`. */
   readonly resources?: Resources;
 }
 

@@ -22,7 +22,10 @@ export interface LastRowsStep {
   readonly type: "lastRows";
   readonly name: string;
   readonly rounds: readonly number[];
-  /** The `unless` of each round. It can differ from that of its rows, because a round may return rows that were made before it. */
+  /**
+   * For each round, the step that decides whether the round is skipped (see `Step.unless`). It cannot be
+   * taken from the round's result, because a round may return rows that were made before it.
+   */
   readonly guards: readonly (number | undefined)[];
   readonly side: SideSteps;
 }

@@ -46,8 +46,8 @@ function queryKeywords(query: string): Keywords {
   const pairs = query.split("&").flatMap((parameter) => {
     const [, name, value = ""] = /^([^=]+)=(.*)$/s.exec(parameter) ?? [];
     if (name === undefined) return [];
-    // libpq does not read "+" as a space. It is one here only in "-c+name=value", which `URLSearchParams`
-    // writes.
+    // Like libpq, do not decode "+" as a space. The exception is a value such as "-c+name=value", which
+    // `URLSearchParams` writes.
     return [[decoded(name), decoded(value.startsWith("-c+") ? value.replaceAll("+", " ") : value)]];
   });
   return Object.fromEntries(pairs);

@@ -1,4 +1,7 @@
-/** Opens a connection as libpq would: tries each server, with and without TLS, until one is of the kind that was asked for. */
+/**
+ * Opens a connection as libpq does. It tries each server, with and without TLS, until it finds one of the
+ * requested kind, such as a primary.
+ */
 import type { ConnectionOptions } from "node:tls";
 import { isTransientError } from "@fanfold/job";
 import type { Client, ClientConfig } from "pg";

@@ -20,8 +20,8 @@ export interface ForeignTable {
   readonly name: string;
   readonly wrapper: string;
   /**
-   * Whether a rollback undoes writes to the table. That is known only for `postgres_fdw`; `mysql_fdw` and
-   * `mongo_fdw` keep them.
+   * Whether a rollback is known to undo writes to the table. This is true only for `postgres_fdw`. With
+   * `mysql_fdw` and `mongo_fdw`, for example, the writes remain.
    */
   readonly rollsBack: boolean;
 }

@@ -167,7 +167,10 @@ export async function isPrepared(client: Client, { transaction }: Entry): Promis
   return rows.length > 0;
 }
 
-/** Begins a transaction that later runs of the step find by its name, and whose commit survives a crash of the server. */
+/**
+ * Begins a transaction whose commit survives a server crash. It sets `application_name`, so that a retry of
+ * the step can find the session.
+ */
 export async function beginWriting(
   client: Client,
   { session }: Entry,

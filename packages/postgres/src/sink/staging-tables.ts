@@ -76,7 +76,8 @@ export class StagingTables {
       ],
       stagedMs: Date.now(),
     };
-    // Row-level security without a policy hides the rows from roles that get rights on every new table, as those of a REST layer do.
+    // Enable row-level security without a policy, to hide the staged rows from other roles. Some roles, such
+    // as those of a REST API, are granted access to every new table.
     await this.#client.query(
       `CREATE TABLE ${name} (${columns.join(", ")}); ALTER TABLE ${name} ENABLE ROW LEVEL SECURITY`,
     );
@@ -134,7 +135,10 @@ export class StagingTables {
     }
   }
 
-  /** Returns the job's other outputs for the same table. @throws `PostgresError` unless all only append */
+  /**
+   * Returns the job's other outputs for the same table.
+   * @throws `PostgresError` if there are others, and any of the outputs replaces or upserts rows
+   */
   async #othersOf(own: StagedOutput): Promise<readonly StagedOutput[]> {
     const { job, output, target } = own;
     await this.#client.query("SELECT pg_advisory_xact_lock(hashtext('fanfold staging'), hashtext($1))", [

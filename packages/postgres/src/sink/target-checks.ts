@@ -69,8 +69,8 @@ async function checkPolicy(client: Client, { name, sqlName }: TargetTable, comma
 }
 
 /**
- * Checks the foreign keys that refer to a table that is replaced. Replacing deletes all rows, also those that
- * come back with the same key, and a foreign key can cascade that.
+ * Checks the foreign keys that refer to a table that is replaced. Replacing deletes all rows, even those that
+ * are then inserted again with the same key. A foreign key can cascade these deletes to other tables.
  */
 async function checkReferences(client: Client, table: TargetTable): Promise<void> {
   // A view's rows are deleted in the tables that its rule depends on.
@@ -120,8 +120,9 @@ interface ServerFacts {
 }
 
 /**
- * Whether the rows go through a staging table in `schema`. A prepared transaction is preferred: it writes each row once, and its commit
- * cannot fail. @throws `PostgresError` if neither way is open
+ * Whether the rows go through a staging table in `schema`. A prepared transaction is preferred, because it
+ * writes each row once and its commit cannot fail.
+ * @throws `PostgresError` if neither can be used
  */
 export async function usesStaging(
   client: Client,

@@ -88,7 +88,9 @@ export function emptying({ sqlName, isReplaced }: TargetTable): readonly string[
   return [lock, `DELETE FROM ${sqlName}`];
 }
 
-/** Returns the statement that adds or upserts the rows of another table, which has just these columns. */
+/**
+ * Returns the statement that inserts or upserts the rows of `from`, a table with only the `given` columns.
+ */
 export function insertion(table: TargetTable, given: readonly string[], from: string): string {
   const names = given.map(quotedIdentifier).join(", ");
   const insert = `INSERT INTO ${table.sqlName} (${names}) OVERRIDING SYSTEM VALUE SELECT ${names} FROM ${from}`;

@@ -6,8 +6,8 @@ import { type Relation, relationText } from "./splits.js";
 const insufficientPrivilege = "42501";
 
 /**
- * Returns a warning if row-level security may hide rows. With `row_security` off, the server names a table
- * whose policies would apply, also within a view or a query.
+ * Returns a warning if row-level security may hide rows. It runs a query with `row_security` off, which fails
+ * if a policy would apply. The error names the table, even if it is read through a view or a query.
  */
 export async function hiddenRowsWarning(client: Client, relation: Relation): Promise<string | undefined> {
   await client.query("SAVEPOINT hidden; SET LOCAL row_security = off");

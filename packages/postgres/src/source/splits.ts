@@ -67,7 +67,7 @@ export function conditionOf({ by, from, to }: PostgresSplit): string {
   return `(${conditions.join(" AND ")}${empty})`;
 }
 
-/** @param splitBytes how many bytes a split should have, where the caller says so */
+/** @param splitBytes the target size of a split; undefined to derive it from the size of the input */
 export async function planPostgresSplits(
   client: Client,
   relation: Relation,
@@ -135,7 +135,8 @@ async function splitColumns(
   if (!hasPlaces) return [];
   const key = await primaryKeyOf(client, table);
   if (key.length > 0) return key;
-  // TimescaleDB may keep the rows of a table's children compressed, and so not in their pages.
+  // Do not split by pages if TimescaleDB may have compressed the child tables, because their rows are then
+  // stored elsewhere.
   const paged = await client.query(
     `SELECT WHERE current_setting('server_version_num')::int >= ${placeVersion}
        AND NOT EXISTS (SELECT FROM pg_inherits, pg_extension WHERE inhparent = $1::regclass AND extname = 'timescaledb')`,
@@ -157,7 +158,7 @@ interface BoundaryRequest {
   readonly count: number;
   /** The fraction of the rows to sample, from 0 to 1. */
   readonly share: number;
-  /** Whether a sample can be taken of pages, which is quick. Otherwise all rows are read for it. */
+  /** Whether the table can be sampled by pages, which is fast. Otherwise sampling reads all rows. */
   readonly hasPages: boolean;
 }
 

@@ -157,7 +157,7 @@ function checkDayOrder(value: Scalar, text: string, { type, warn }: LimitedColum
     );
 }
 
-/** Warns if the server will cut off trailing spaces. It refuses other text that is too long by itself. */
+/** Warns if the server will drop trailing spaces. The server itself rejects other text that is too long. */
 function checkLength(_value: Scalar, text: string, { modifier = -1, warn }: LimitedColumn): void {
   const length = modifier - headerBytes;
   if (modifier >= 0 && text.length > length && text.endsWith(" ") && [...text].length > length)

@@ -217,7 +217,7 @@ export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn:
   return (text) => parseArray(text).map(parseElement);
 }
 
-/** @param undeclared parses the value as it is read without a declaration */
+/** Returns the parser for a declared type. `undeclared` is the column's parser when no type is declared. */
 function valueParser({ name, type }: ColumnSpec, undeclared: ColumnParser): ColumnParser {
   if (isExactTime(type)) return exactTimeParser(name, type);
   if (isDecimalType(type)) return decimalParser(name, type);

@@ -1,6 +1,9 @@
 import { warnJob } from "@fanfold/job";
 
-/** Reports a value that changes on its way to or from a column. `kind` names the change, and `what` follows "the column NAME". */
+/**
+ * Warns that a value changes when it is read or written. `kind` identifies the change, and `what` completes a
+ * message that starts with "the column NAME".
+ */
 export type Warn = (kind: string, what: string) => void;
 
 /** Returns a function that gives one warning for each kind of change. */

@@ -29,8 +29,8 @@ export function columnOf({ name, columns }: Table, column: string): TableColumn 
 
 export class CopiedRows {
   /**
-   * The columns to write: the named ones or, by default, those of the first row plus those without a default,
-   * which are null if a row lacks them.
+   * The columns to write. If the caller names none, they are the fields of the first row, plus the columns
+   * that have no default. A column without a default is written as null if a row lacks it.
    */
   readonly columns: readonly TableColumn[];
   readonly #table: Table;

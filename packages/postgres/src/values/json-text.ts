@@ -44,7 +44,10 @@ const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
  */
 const marked = `${randomUUID()}:`;
 
-/** Gives long whole numbers as bigints, by the rule of `jsonLines()`. Calls `onRounded` with other numbers that lose digits. */
+/**
+ * Parses JSON. Large integers become bigints, as in `jsonLines()`. Calls `onRounded` with any other number
+ * that loses digits.
+ */
 export function jsonValue(text: string, onRounded: (number: string) => void): unknown {
   if (!hasLongNumber.test(text)) return JSON.parse(text);
   const quoted = text.replaceAll(stringOrNumber, (found) => {
@@ -66,7 +69,8 @@ function digitsOf(number: string): string {
 function wholeNumber(text: string): number | bigint {
   const value = Number(text);
   const whole = BigInt(text);
-  // From 1e21 on, numbers are written with an exponent. In JSON they have any length.
+  // Skip the comparison of texts from 1e21 on: JavaScript prints such numbers with an exponent, while JSON
+  // may spell out all digits.
   const keepsDigits = Math.abs(value) >= 1e21 || String(value) === text;
   return keepsDigits && Number.isFinite(value) && BigInt(value) === whole ? value : whole;
 }

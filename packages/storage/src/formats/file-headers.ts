@@ -35,7 +35,10 @@ export class FileHeaders {
     this.#warn(`${this.#reader.kind}: ${reason}`);
   }
 
-  /** Whether the first row is known not to be misread: the job's options say what it is, or it contains a declared field's name. */
+  /**
+   * Whether the header can be trusted: the job's options give the names or the lines to skip, or the header
+   * contains the name of a declared field.
+   */
   #isTold(columns: ColumnNames): boolean {
     const reader = this.#reader;
     if (reader.kind !== "csv" || Array.isArray(reader.header) || reader.skip !== undefined) return true;

@@ -15,11 +15,11 @@ import { checkFileCount, type ListOptions, type PlannedFile } from "./file-finde
 import { mixedOutputWarning } from "./mixed-outputs.js";
 
 /**
- * Lists the files that `inputs` mean; a path that exists literally wins over its reading as a glob.
+ * Lists the files of `inputs`. A path that exists is taken literally, even if it looks like a glob.
  *
  * @throws `INPUT_NOT_FOUND` naming the input that matches nothing, `INPUT_UNREADABLE`, `INPUT_UNSUPPORTED`,
- * `INPUT_CORRUPT`, `LIMIT_EXCEEDED`; `USAGE` for an input at or below one of `excludes`: it would be read, and then
- * replaced by the job's output.
+ * `INPUT_CORRUPT`, `LIMIT_EXCEEDED`; `USAGE` for an input at or below one of `excludes`, because the job's
+ * output would replace it.
  */
 export async function listInputFiles(
   inputs: readonly string[],

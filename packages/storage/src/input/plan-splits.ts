@@ -70,7 +70,7 @@ const numbersSplitBytesMost = 84 * mebibyte;
  * machine busy.
  */
 const numbersSplitsAimedAt = 64;
-/** Small files are combined only as far as this many splits remain. */
+/** Small files are combined, but not into fewer than this many splits. */
 const splitsBeforeGrouping = 256;
 /**
  * The number of files that are checked against the reader's options, so that a mismatch gives one error

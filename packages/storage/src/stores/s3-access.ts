@@ -46,8 +46,8 @@ export async function lentS3Access(): Promise<string> {
 }
 
 /**
- * Uses the access that a worker has sent to this executor. An executor inside the worker's process keeps
- * using the worker's own.
+ * Uses the S3 settings and credentials that a worker has sent to this executor. An executor that runs inside
+ * the worker's process keeps the worker's own.
  */
 export function acceptS3Access(text: string): void {
   if (!isLender) given = JSON.parse(text) as S3Access;

@@ -11,7 +11,10 @@ import { type Findings, type ReaderCall, readerOf, sampleOf, valuesByName } from
 type Options = ReaderCall["options"];
 type Texts = readonly (string | undefined)[];
 
-/** @param start the first lines of the first file @param text the options that decode it */
+/**
+ * @param start the first lines of the first file
+ * @param text the options for decoding the files
+ */
 export async function surveyCsv(
   files: readonly InputRange[],
   start: string,

@@ -126,8 +126,8 @@ export class BinaryEntries {
 interface KnownEntries {
   readonly values: Column["values"];
   /**
-   * For each index of the batch's dictionary: the entry plus `base`. A number below `base` is left over from
-   * an earlier row group.
+   * Maps each index of the batch's dictionary to this buffer's entry number plus `base`. A value below `base`
+   * is stale, from an earlier row group.
    */
   readonly ids: Int32Array;
   base: number;

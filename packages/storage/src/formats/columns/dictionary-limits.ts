@@ -7,8 +7,8 @@
 export const entriesMax = 16_384;
 
 /**
- * An early check for columns that rarely repeat. Random draws from `entriesMax` values repeat about 140 times
- * before this many are distinct.
+ * The dictionary size at which a column is checked early for too few repeats. For comparison, a column with
+ * `entriesMax` equally likely values has about 140 repeats at this size.
  */
 const probeEntries = 2_048;
 const probeRepeatsMin = 96;

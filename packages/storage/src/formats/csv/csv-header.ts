@@ -58,8 +58,8 @@ function isLikeTitle(row: readonly string[], width: number): boolean {
 }
 
 /**
- * Whether the first row names its columns by years, months or days, with other kinds of values below and only
- * a title above.
+ * Whether the first row is a header with years, months or days as column names. This requires that the cells
+ * below those names are not dates or years, and that the row `top` looks like a title.
  */
 function isOfPeriods(
   [names = [], ...rows]: readonly (readonly string[])[],

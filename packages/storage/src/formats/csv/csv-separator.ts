@@ -112,8 +112,8 @@ export function findSeparator(sample: CsvSample, style: CsvStyle): FoundSeparato
   const share = Math.max(...fitting.map((found) => found.share));
   const [first, ...others] = fitting.filter((found) => found.share === share);
   if (first?.separator !== ",") return first;
-  // Two separators may both split all rows evenly, such as semicolons between cells with one decimal comma
-  // per row, or with a comma in one name and in each text.
+  // Two separators may both split all rows evenly. For example, a file with semicolons may also have exactly
+  // one comma per row, as a decimal comma or inside a text.
   const isLikelier = ({ separator, width }: FoundSeparator): boolean =>
     width > first.width || header.includes(separator) || hasOnlyDecimalCommas(text);
   const other = others.find(isLikelier);

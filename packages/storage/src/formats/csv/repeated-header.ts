@@ -33,7 +33,7 @@ export class RepeatedHeader {
     for (const name of this.names) this.#signatures[signatureOf(name)] = 1;
   }
 
-  /** Returns whether a row has the header's names, in any case, with or without quotes, and in which order. */
+  /** Returns whether a row repeats the header, in the same or another order. Case and quotes are ignored. */
   match(row: readonly string[]): "same" | "reordered" | undefined {
     const { names } = this;
     if (row.length !== names.length) return undefined;

@@ -104,7 +104,7 @@ function numberedWords(
   const wordsFrom = (start: number): NumberedWords =>
     numberer.words(block.bytes, start, block.end, characters);
   const first = wordsFrom(block.start);
-  // After a byte order mark, the positions of words are relative to a different start.
+  // Use the kernel's positions directly only if the block has no byte order mark, which would shift them.
   if (first.end >= block.end && block.start === 0) return { starts: first.starts, numbered: first };
   return joined(block, first, wordsFrom);
 }

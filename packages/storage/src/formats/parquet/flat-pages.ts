@@ -139,8 +139,8 @@ export class FlatPages implements PageDecoder<FlatPage> {
 }
 
 /**
- * Returns a page that creates strings one batch at a time. Those of a whole page would survive into the old
- * generation, which doubles their cost.
+ * Returns a page that creates strings one batch at a time. If a whole page's strings were created at once,
+ * they would survive into V8's old generation, which doubles their cost.
  */
 function textPage(
   texts: PlainTexts,

@@ -50,8 +50,8 @@ function adviceFor(near: string, line: Buffer, column: number, rules: TextRules)
 }
 
 /**
- * Encodings of other scripts than Latin, each with the letters of its script. Those that fit the fewest texts come first. It is a function
- * because these patterns would add 2 ms to the start of every process.
+ * Encodings of non-Latin scripts, each with a pattern for its letters. The most selective come first. This is
+ * a function because compiling the patterns would add 2 ms to the start of every process.
  */
 const scripts = (): readonly (readonly [encoding: string, words: RegExp])[] => [
   ["euc-kr", /^[\p{sc=Hangul}\P{L}]+$/u],

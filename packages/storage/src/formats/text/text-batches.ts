@@ -48,7 +48,7 @@ export interface TextParsing<Spec> {
   records(spec: Spec, session: ReadSession): BlockRecords;
   /** Opens the input as text. Default: with the file's own lines. */
   open?(input: OpenInput, spec: Spec): Promise<TextInput>;
-  /** Returns how many bytes of these whole lines are whole records. Default: all. */
+  /** Returns the length in bytes of the complete records at the start of `lines`. Default: all of `lines`. */
   wholeRecordsIn?(lines: Buffer, spec: Spec): number;
 }
 

@@ -33,7 +33,7 @@ export interface TextInput {
 }
 
 /**
- * Opens a file as text with its own lines.
+ * Opens a file as plain text, without the conversion that a JSON document needs.
  * @throws `INPUT_ENCODING` for text that cannot be read without an option
  */
 export async function plainInputOf(

@@ -114,7 +114,7 @@ function* namesIfAny(manifest: string): Generator<string, undefined> {
     for (const part of manifestParts(manifest)) yield* [...namesOf([part]), ...(part.replaces ?? [])];
     yield* [manifestName, pendingName];
   } catch {
-    // Skip a missing or damaged manifest. It is then not counted as a file of Fanfold's either.
+    // Skip a missing or damaged manifest. A damaged one then counts as a file that Fanfold did not write.
   }
 }
 

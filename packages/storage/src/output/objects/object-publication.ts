@@ -122,7 +122,8 @@ export class ObjectPublication {
   async #commit(plan: PublicationPlan | undefined): Promise<ShortManifest> {
     const { out, jobId, main, others = [] } = this.#request;
     const lock = new OutputLock(storeSite(out, this.#store, this.#key), jobId, this.#request.warn);
-    // If the plan is gone, there is nothing left to publish, because it is removed only after all files are.
+    // If the plan is gone, nothing is left to publish, because it is removed only after all files are
+    // published.
     if (plan !== undefined && !(await this.#isOwn(manifestName))) await lock.during(() => this.#fill(plan));
     let published = await this.#ownManifest(manifestName);
     if (main !== undefined) published ??= await this.#ownManifest(pendingName);
