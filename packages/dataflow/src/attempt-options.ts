@@ -28,11 +28,13 @@ export interface AttemptSettings {
   readonly workDir: string;
   /** An existing folder for this attempt's output files. */
   readonly outputDir: string;
-  /** Whether the main pairs are also written as typed records (file stem `records`). */
+  /**
+   * Whether the pairs of the main output are also written to a `records` file, which preserves their types.
+   */
   readonly collectRecords: boolean;
   /** The number of bad records that the job may skip. Default 0. */
   readonly skipBadRecords?: number | undefined;
-  /** Set if the job has its own limit for the attempts of a task. */
+  /** The job's limit on the number of attempts per task, if it sets one. */
   readonly maxAttempts?: number | undefined;
   readonly log: JobLog;
   readonly signal: AbortSignal;
@@ -67,7 +69,10 @@ export function budgetOf({ memoryBytes, limits }: AttemptOptions): number {
 export interface Partitioning {
   /** The number of partitions; 0 for a map-only job, whose pairs go to the main output. */
   readonly partitions: number;
-  /** Range partitioning: encoded keys, ascending, at most `partitions - 1`. */
+  /**
+   * The encoded keys that separate the partitions, in ascending order; at most `partitions - 1`. Set only for
+   * range partitioning.
+   */
   readonly boundaries: readonly Uint8Array[] | undefined;
   /** The compression of the segment. Default `auto`; `none` when segments never leave this host. */
   readonly compression?: Compression | undefined;
@@ -107,7 +112,7 @@ export interface AttemptPorts {
 export interface AttemptProgress {
   readonly recordsIn: number;
   readonly bytesIn: number;
-  /** The final value of `bytesIn`. */
+  /** The value that `bytesIn` will have when the attempt has read all of its input. */
   readonly bytesTotal: number;
   readonly recordsOut: number;
 }
@@ -119,7 +124,10 @@ export interface AttemptMetrics {
   readonly bytesIn: number;
   /** The number of pairs that were emitted. */
   readonly pairsEmitted: number;
-  /** Records in the segment (after combining), or pairs and values in output files. */
+  /**
+   * The number of records written: those in the segment after combining, or the pairs and values in output
+   * files.
+   */
   readonly recordsOut: number;
   /** Bytes of the segment and output files. */
   readonly bytesOut: number;

@@ -1,4 +1,7 @@
-/** Compiles a job or a pipeline to one form. This is the only place in the engine that tells them apart. */
+/**
+ * Compiles a job or a pipeline to a common interface, `Compiled`. This is the only place in the engine that
+ * tells them apart.
+ */
 import { createHash } from "node:crypto";
 import {
   type AnyJob,
@@ -48,7 +51,10 @@ export interface Compiled {
   check(digest: string | undefined): void;
   /** Returns a pipeline with the rows of one step as its only output, even if that step is in a round of a loop. */
   upTo?(step: number, output: string): Compiled;
-  /** Returns the program of a stage. `given` is needed only to run it. */
+  /**
+   * Returns the program of a stage. `given` holds the task's inputs, such as side values, and may be omitted
+   * if the program will not be run.
+   */
   programOf(stage: StageOfTask, given?: TaskGiven): Program;
 }
 
@@ -69,7 +75,10 @@ export function compile(definition: AnyJob | AnyPipeline, params: unknown): Comp
   };
 }
 
-/** Compiles the steps that `stepsOf` makes. It is called again after a task whose functions may have changed their closures. */
+/**
+ * Compiles the steps that `stepsOf` returns. After a task whose functions may have changed variables in their
+ * closures, `stepsOf` is called again, so that the next task gets fresh functions.
+ */
 function compileSteps(stepsOf: () => PipelineSteps, allowsRounds = false): Compiled {
   const pipeline = stepsOf();
   const digest = digestOf(pipeline);

@@ -87,16 +87,18 @@ export class LateCalls {
   }
 
   /**
-   * Call it when the last user function has returned. Everything that user code can call holds a reference to
-   * `guard`.
+   * Starts watching for late calls. Call it when the last user function has returned. `emit` and the context
+   * hold a reference to `guard`, so no call is possible once it has been garbage collected.
    */
   begin(guard: object): void {
     this.#reach = new WeakRef(guard);
   }
 
   /**
-   * Fails the attempt. `call` names `emit` or a function of the context.
-   * @throws {LateCall} if the attempt is no longer awaited
+   * Fails the attempt because of a late call.
+   *
+   * @param call the name of the called function: `emit` or a function of the context
+   * @throws {LateCall} if nothing waits for the attempt's result any more
    */
   refuse(call: string): void {
     const error = lateCall(call, this.#options);

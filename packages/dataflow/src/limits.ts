@@ -36,7 +36,10 @@ export const numericTableEntriesMax: number = 2 ** 24;
  * bounded.
  */
 export const mergeSourcesMax: number = 512;
-/** A source up to this size is read at once. A kernel needs so little memory for it that eight count as one source. */
+/**
+ * A merge source up to this size is read in a single read. A kernel needs so little memory for it that eight
+ * such sources count as one toward `mergeSourcesMax`.
+ */
 export const tinySourceBytesMax: number = 4096;
 export const tinySourceWeight: number = 1 / 8;
 /**
@@ -82,6 +85,6 @@ export const sampleKeysPerRecord: number = 4;
 
 /**
  * A hash join whose smaller side is larger than this divides its partition into parts of about this size. It
- * leaves room for uneven parts in a quarter of the default memory.
+ * is somewhat below a quarter of the default memory, to allow for uneven parts.
  */
 export const joinPartBytes: number = 48 * 2 ** 20;

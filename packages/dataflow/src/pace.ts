@@ -31,14 +31,17 @@ export class Pace {
     return performance.now() - this.#restedAt >= yieldIntervalMs;
   }
 
-  /** Whether the check came far too late. The caller should then check after fewer records. */
+  /**
+   * Whether the clock was checked much later than intended. The caller should then process fewer records
+   * between checks.
+   */
   isOverdue(): boolean {
     return performance.now() - this.#restedAt >= overdueFactor * yieldIntervalMs;
   }
 
   /**
-   * Returns how many rows to run before the next check of the clock, given the size of the last run. It
-   * starts small, in case rows are slow.
+   * Returns how many rows to process before the clock is checked again, given the number processed since the
+   * last check. The number starts small, in case rows are slow.
    */
   rowsAfter(rows: number): number {
     return this.isOverdue() ? 1 : Math.min(2 * rows, rowsAtOnceMax);

@@ -14,8 +14,8 @@
 import { type Backoff, backoffMs } from "@fanfold/job";
 
 /**
- * The longest wait for work that user code has not awaited. Few services take longer, and a process stops waiting
- * for good after its first timeout.
+ * The longest wait for work that user code has not awaited. Few services take longer to answer. After the
+ * first timeout, the process no longer waits in later tasks.
  */
 const waitMsMax = 10_000;
 const polling: Backoff = { firstMs: 5, maxMs: 250 };
@@ -109,7 +109,10 @@ export class PendingWork {
     this.#harmless = countsOf(this.#parts.resources().filter((kind) => lasting.test(kind)));
   }
 
-  /** Whether more resources of some kind are open than both the process's own and `known`. */
+  /**
+   * Whether some kind of resource has more open instances than the process itself owns, and more than `known`
+   * lists.
+   */
   #isBusy(known: Counts = new Map()): boolean {
     for (const [kind, count] of countsOf(this.#parts.resources()))
       if (count > Math.max(this.#own?.get(kind) ?? 0, known.get(kind) ?? 0)) return true;

@@ -48,7 +48,10 @@ export interface FixedBlock {
   readonly keyBytes: number;
 }
 
-/** The structure of lines, for mappers that need no record objects. */
+/**
+ * Describes how lines divide into words or fields, for mappers that work on bytes without creating record
+ * objects.
+ */
 export type BlockLayout = WordsLayout | FieldLayout;
 
 export interface WordsLayout {
@@ -57,7 +60,7 @@ export interface WordsLayout {
   readonly characters?: WordClass | undefined;
 }
 
-/** Whole lines of valid UTF-8, and how they are to be read. */
+/** A block of complete lines of valid UTF-8, with a description of their format. */
 export interface RecordBlock {
   readonly layout: BlockLayout;
   /** The buffer that holds the lines, in `[start, end)`. It is valid until the next batch is requested. */
@@ -105,7 +108,7 @@ export interface RecordSink {
    * bytes are not enough to format the pair. Sinks that always need decoded values omit it.
    */
   writeRaw?(pair: RawPair): boolean;
-  /** The layout that `writeGathered` expects. */
+  /** The byte layout of the records that `writeGathered` expects. */
   readonly gathers?: GatheredLayout;
   /**
    * Appends `bytes[start, end)`, which hold `records` pairs in this sink's format, as `writeRaw` would have
@@ -131,7 +134,7 @@ export interface RecordSink {
    * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
    */
   settled?(rest?: () => Promise<void> | undefined): Promise<void>;
-  /** Whether there is nothing to write, not even columns. The sink is then aborted instead of closed. */
+  /** Whether the sink has no rows and no column names to write. It is then aborted instead of closed. */
   readonly hasNothing?: boolean;
   /** Flushes, fsyncs and closes the file. */
   close(): SinkSummary;
@@ -176,7 +179,9 @@ export interface SinkSummary {
 /** The format of an output: the user's writer, or typed pairs in this package's encoding (`records`). */
 export type InternalWriterSpec = WriterSpec | { readonly kind: "records" };
 
-/** Opens the sink of one attempt's output; `fileStem` is the path without the writer's extension. */
+/**
+ * Opens the sinks for an attempt's output files. `fileStem` is a file's path without the writer's extension.
+ */
 export interface SinkFactory {
   /** Loads the libraries that these formats need. Await it before `open`. */
   load?(writers: readonly InternalWriterSpec[]): Promise<void> | undefined;

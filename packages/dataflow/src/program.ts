@@ -31,7 +31,10 @@ import type { MatchTaker } from "./merge/table-probe.js";
 import type { RecordView } from "./segment/record-view.js";
 import type { EmitFunction } from "./task/emitter.js";
 
-/** How the pairs of one shuffle are combined, partitioned, grouped and reduced. Its writers and its readers get the same. */
+/**
+ * How the pairs of one shuffle are combined, partitioned, grouped and reduced. The tasks that write the
+ * shuffle and those that read it use the same description.
+ */
 export type Shuffle = {
   readonly [Name in "combine" | "partitioner" | "groupBy" | "reduce"]?: AnyJob[Name] | undefined;
 } & {
@@ -104,8 +107,8 @@ export interface RunningTask {
   readonly workDir: string;
   readonly skipsBadRecords: boolean;
   /**
-   * Set while a shuffle is read and bad records are skipped. `row` processes one row, and undoes its effects
-   * if it fails.
+   * Set if the task reads a shuffle and may skip bad records. `row` calls `take` to process one row, and
+   * undoes its effects if it fails.
    */
   readonly tried?: { row(take: () => void): void } | undefined;
   /** Calls `release` when the attempt has ended in any way. */
@@ -130,7 +133,10 @@ interface ChainParts {
 /** Does the work of `map` for the rows `[from, to)` of some columns, and keeps `position` at the current row. */
 export type ColumnLoop = (batch: ColumnBatch, from: number, to: number, position: { index: number }) => void;
 
-/** The filters before a built-in mapper. All batches must have the same layout. */
+/**
+ * Runs the filters that precede a built-in mapper on batches of columns. All batches must have the same
+ * column layout.
+ */
 export interface Selection {
   /** The fields that the filters read. */
   readonly fields: ReadonlySet<string>;
@@ -149,7 +155,10 @@ export interface MapChain extends ChainParts {
    * rely on it.
    */
   readonly receiver?: unknown;
-  /** The filters to apply first, if the program's `map` is only for the rows that pass them. */
+  /**
+   * The filters that must run before the program's `map`, if there are any. Only the rows that pass them are
+   * mapped.
+   */
   readonly selection?: Selection;
   /**
    * Returns a generated loop over the batch's columns; `undefined` if the batch must be converted to row
@@ -164,7 +173,7 @@ export interface MapChain extends ChainParts {
  */
 export interface PendingRows {
   readonly isFull: boolean;
-  /** The key or row at which user code failed, if it has. */
+  /** The key or row for which user code has thrown an error; `undefined` if there was no error. */
   readonly failed: { readonly key: unknown } | { readonly row: unknown } | undefined;
   /** Passes on at most `rows` buffered rows. Returns true if none is left; until then, none may be added. */
   deliver(rows: number): boolean;
@@ -203,7 +212,10 @@ export interface PendingJoined extends PendingRows {
 export interface ReduceChain extends ChainParts {
   /** Takes each key with its aggregate or joined pair, or each pair that `reduce` emits. */
   readonly take?: EmitFunction;
-  /** Takes the joined pairs that share a value with other pairs. Default: `take`. */
+  /**
+   * Like `take`, for joined pairs whose left or right value also occurs in other pairs, because a key has
+   * several matches. Default: `take`.
+   */
   readonly takeShared?: EmitFunction | undefined;
   /** Column buffers that the task may use as faster alternatives to `take` and `push`. */
   readonly pendingObjects?: PendingObjects | undefined;

@@ -19,13 +19,19 @@ import type { Compiled, StageOfTask } from "./compile.js";
 import { withComputed } from "./operators/stage-values.js";
 
 export interface StageCode {
-  /** The user's functions and values that the stage's tasks use, with the data of their steps. */
+  /**
+   * Everything in the definition that can affect the stage's result: the user's functions and values, and the
+   * arguments of its steps.
+   */
   readonly parts: unknown;
   /** The user's functions that the engine calls itself. */
   readonly functions: readonly unknown[];
   /** The arguments of `versioned()` on the stage's rows, or on rows that are derived from them. */
   readonly versions: readonly string[];
-  /** Returns the part of a task's position that the stage's steps depend on, for its cache key. */
+  /**
+   * Returns the data about a task's position in its stage that can affect its result, such as the task index
+   * that `sample` uses. It becomes a part of the task's cache key.
+   */
   position(task: number, tasks: number, partitions: number): unknown;
 }
 
@@ -37,7 +43,10 @@ export class StageCodes {
     this.#compiled = compiled;
   }
 
-  /** The values that `of` may return in `parts`, earlier steps first. Later rounds of loops are left out, because few of them may run. */
+  /**
+   * All values that can occur in the `parts` of any stage, earlier steps first. Only the first round of each
+   * loop is included, because few of the later rounds may run.
+   */
   get all(): readonly unknown[] {
     const { job, pipeline } = this.#compiled;
     if (job !== undefined) return (["map", "reduce"] as const).map((kind) => codeOfJob(job, kind).parts);
@@ -83,18 +92,18 @@ function withoutQuery(input: { readonly reader: InputSpec }): object {
 }
 
 /**
- * Returns the part of `reduce` that can affect map tasks. They begin the work of an aggregator, but never
- * call a `reduce` function.
+ * Returns `reduce` if it is an aggregator, because map tasks may start its work. A `reduce` function cannot
+ * affect map tasks, which never call it.
  */
 function aggregatorOf(reduce: AnyJob["reduce"]): unknown {
   return typeof reduce === "function" ? "function" : reduce;
 }
 
-/** Facts about the steps. Each list is indexed by step. */
+/** Properties of the steps that go into the hashes of stages. Each list is indexed by step number. */
 interface StepFacts {
   /**
-   * A hash of the plain fields of the step and all its ancestors. Operators consult those fields, for example
-   * to learn the order of rows.
+   * A hash of the data properties of the step and of all steps that it depends on. They can affect a stage
+   * because operators inspect earlier steps, for example to learn the order of rows.
    */
   readonly shapes: readonly string[];
   readonly versions: readonly ReadonlySet<string>[];

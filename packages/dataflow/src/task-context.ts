@@ -20,7 +20,9 @@ export class Guard {
     this.#late = late;
   }
 
-  /** Runs `action` for the user's call named `call`. An error fails the attempt. */
+  /**
+   * Runs `action` for a call that user code makes to the function named `call`. An error fails the attempt.
+   */
   perform(call: string, action: (given: unknown) => void, given?: unknown): void {
     if (this.#end !== "none") {
       this.refuseLate(call);

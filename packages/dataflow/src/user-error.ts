@@ -11,7 +11,7 @@ import {
 /** Where user code was when it failed. */
 export type UserPlace = {
   readonly function: string;
-  /** Names the function in the message, in place of `function`. */
+  /** The name of the function in the error message. Default: the value of `function`. */
   readonly subject?: string | undefined;
 } & (
   | { readonly path: string; readonly offset: number }

@@ -8,8 +8,8 @@ import { usedBy } from "./steps/known-steps.js";
 export function checkRounds(pipeline: PipelineSteps): void {
   const { steps } = pipeline;
   /**
-   * For each step, the `kept` step that can end the loop early, in which case the step is skipped. A value
-   * that each task computes itself is skipped only if its inputs are skipped.
+   * For each step, the number of the step that decides whether it is skipped because its loop ended early. A
+   * value that each task computes itself is skipped only if its inputs are skipped.
    */
   const guards: (number | undefined)[] = [];
   const check = (used: number, unless: number | undefined, user: string): void => {

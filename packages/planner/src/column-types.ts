@@ -90,8 +90,8 @@ function entriesOf(
       return step.fields.map(kept);
     case "rename":
     case "drop": {
-      // Leave out a field that a renamed field overwrites. That matters even if the renamed field's own type
-      // is unknown.
+      // Leave out a field if another field is renamed to its name. Its type no longer applies, even if the
+      // type of the renamed field is unknown.
       const known = [...types.keys()].filter(
         (name) => step.fields.includes(name) || !step.names.includes(name),
       );
@@ -132,8 +132,8 @@ function joined([left, right]: readonly Types[], keys: readonly string[]): Itera
 }
 
 /**
- * Returns the type of each field on which the sides agree. Sides that are known to lack the field are
- * ignored.
+ * Returns the fields that have a common type on the sides of a union or an outer join, with that type. Sides
+ * that are known to lack a field are ignored for that field.
  */
 function commonTo(inputs: readonly Types[], sides: readonly Step[]): Iterable<Entry> {
   const lacks = ({ schema, mayHaveMoreFields }: Step, name: string): boolean =>
@@ -148,8 +148,8 @@ function commonTo(inputs: readonly Types[], sides: readonly Step[]): Iterable<En
 }
 
 /**
- * Returns a type that holds the values of both. For decimals of the same scale, that is the one with more
- * digits.
+ * Returns a type that can hold the values of both types. For decimals of the same scale, that is the one with
+ * more digits.
  */
 function holdingBoth(a: FieldType | undefined, b: FieldType | undefined): FieldType | undefined {
   if (a === undefined || b === undefined || a.elements?.areOptional !== b.elements?.areOptional)

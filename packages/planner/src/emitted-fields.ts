@@ -4,8 +4,9 @@ import type { UserFunction } from "./step-kind.js";
 import { type AnyNode, type FunctionNode, perFunction } from "./syntax-tree.js";
 
 /**
- * Returns the built-in mapper that equals `map`. The whole body must be one call of `emit`, whose key is a field or an array of fields, and
- * whose value is a field or 1. Such a body uses nothing but its parameters, so its text alone determines what it does.
+ * Returns the built-in mapper that is equivalent to `map`, if there is one. The whole body must be one call
+ * of `emit`, whose key is a field or an array of fields, and whose value is a field or 1. Such a body uses
+ * nothing but its parameters, so its text alone determines what it does.
  */
 export function builtInEqualTo(map: UserFunction): MapperSpec | undefined {
   return isSwitchedOff("FANFOLD_ANALYSIS") ? undefined : specOf(map);

@@ -1,4 +1,7 @@
-/** Finds the comparisons of fields with constants that every row which passes a filter must meet. */
+/**
+ * Extracts conditions such as `row.price > 10` from a filter function. Each compares a field with a constant,
+ * and holds for every row that passes the filter.
+ */
 import { type ColumnSpec, type Comparison, type FieldCondition, isDateType, isExactTime } from "@fanfold/job";
 import { type ResolvedFunction, timeReceiver } from "./plan-constants.js";
 import { type AnyNode, type FunctionNode, sourceOf } from "./syntax-tree.js";
@@ -6,8 +9,8 @@ import { type AnyNode, type FunctionNode, sourceOf } from "./syntax-tree.js";
 export interface FilterConditions {
   readonly where: readonly FieldCondition[];
   /**
-   * Whether the whole filter can neither throw nor have an effect. If so, it need not see the rows that a
-   * later filter drops.
+   * Whether the filter is known to neither throw nor have side effects. If so, rows that a later filter would
+   * drop can be skipped before they reach this one.
    */
   readonly isInert: boolean;
 }
@@ -26,8 +29,9 @@ const meanings: Readonly<Record<string, readonly [Comparison, Comparison]>> = {
 const valueCharsMax = 200;
 
 /**
- * Returns the conditions of a filter. `a && b && c` does not run `c` for a row that fails `b`. So `b` is a
- * condition if `a` and `b` can neither throw nor have an effect, whatever `c` does.
+ * Returns the conditions by which rows can be skipped without running the filter. In `a && b && c`, a row
+ * that fails `b` never reaches `c`. So `b` is such a condition if `a` and `b` can neither throw nor have side
+ * effects, whatever `c` does.
  *
  * @param fields the input's fields that have a known type
  */

@@ -1,8 +1,9 @@
 /**
- * Finds out from its syntax tree what a user's function may do besides returning a result.
+ * Analyzes the syntax tree of a user's function to find its possible side effects.
  *
- * Only the syntax and the built-in functions that are listed here are known to be harmless. A function that has anything else is assumed to
- * modify its arguments, to keep them, and to have state. The name of a method counts only if its receiver is known to be plain data.
+ * Only the syntax and the built-in functions on this file's allowlists count as harmless. A function that
+ * uses anything else is assumed to modify its arguments, to keep references to them, and to have state. A
+ * listed method counts as built-in only if it is called on plain data.
  */
 import { type Aggregator, isSwitchedOff, partsWithin } from "@fanfold/job";
 import type { UserFunction } from "./step-kind.js";
@@ -18,14 +19,21 @@ export function functionsOfAggregator(by: Aggregator<never, unknown>): readonly 
   );
 }
 
-/** Whether a function is known to neither modify nor keep anything. `isPlain`: its first argument is known to be plain data. */
+/**
+ * Whether a function is known to neither modify an object nor keep a reference to one.
+ *
+ * @param isPlain whether its first argument is known to be plain data
+ */
 export function isHarmless(f: UserFunction, isPlain: boolean): boolean {
   const { isUnknown, modifies, callsMethods, takesOutside } = effectsOf(f);
   const knowsMethods = !callsMethods || (isPlain && !takesOutside);
   return !isUnknown && !modifies && knowsMethods && !isSwitchedOff("FANFOLD_ANALYSIS");
 }
 
-/** Whether a function may modify a built-in object that it gets, such as a `Date`. The answer is the same if the analysis is switched off. */
+/**
+ * Whether a function may modify a built-in object that it receives, such as a `Date`. This check runs even if
+ * the analysis of functions is switched off.
+ */
 export function mayModifyObjects(f: UserFunction): boolean {
   const { isUnknown, modifies } = effectsOf(f);
   return isUnknown || modifies;
@@ -137,7 +145,7 @@ class EffectFinder {
     forEachChild(node, (child, place) => {
       const isDeleted = node.type === "UnaryExpression" && node.operator === "delete";
       if (isDeleted || targets.has(`${node.type}.${place}`)) this.#visitTarget(child);
-      // Names that are being declared are not uses.
+      // Skip a name at the place where it is declared, because that is not a use of the variable.
       if (this.#declarations.get(child) === child || (place === "id" && "params" in node)) return;
       const isTested = consuming.has(node.type) || consuming.has(place);
       this.#visit(child, isTested || (isConsumed && passing.has(node.type)));
@@ -198,7 +206,10 @@ class EffectFinder {
     return this.#isFree(node) || (start >= this.#sides[0] && start < this.#sides[1]);
   }
 
-  /** Returns a name such as `Number` or `Math.max`, if the function does not declare it. */
+  /**
+   * Returns the global name that an expression refers to, such as `Number` or `Math.max`. Returns an empty
+   * string for any other expression, and for a name that the function declares itself.
+   */
   #globalName(node: AnyNode): string {
     if (node.type === "Identifier") return this.#isFree(node) ? node.name : "";
     if (node.type !== "MemberExpression" || node.computed || !this.#isFree(node.object)) return "";

@@ -32,8 +32,9 @@ export function unionOf(...all: readonly Fields[]): Fields {
 }
 
 /**
- * Returns the fields that a function reads of its first argument, if it neither modifies it nor passes it on. With `top`, it may pass it to
- * a function of the bundle that does neither.
+ * Returns the fields that a function reads from its row, which is its first argument. Returns `undefined` if
+ * it may modify the row or pass it on. If `top` is given, the analysis follows the row into helper functions
+ * of the bundle, so passing it to them is allowed.
  */
 export function fieldsReadBy(f: UserFunction, top?: BundledFunctions): Fields {
   const { tree, reads } = factsOf(f);
@@ -42,8 +43,8 @@ export function fieldsReadBy(f: UserFunction, top?: BundledFunctions): Fields {
 }
 
 /**
- * Whether a function may add fields to its row. Errors depend on the answer, so it is the same if the
- * analysis is switched off.
+ * Whether a function may add fields to its row. This check runs even if the analysis of functions is switched
+ * off, because it decides which errors are reported.
  */
 export function mayAddFields(f: UserFunction): boolean {
   return fieldsNamedIn(f) === undefined;
@@ -54,7 +55,10 @@ export function fieldsNamedIn(f: UserFunction): Fields {
   return factsOfSource(f).reads;
 }
 
-/** Returns the fields of `(row) => ({ … })` that are plain copies, each with the field of the row that it copies. */
+/**
+ * Maps each field that a function copies unchanged from its row to the source field. For example,
+ * `(row) => ({ a: row.b, c: 1 })` maps `a` to `b`.
+ */
 export function copiesIn(f: UserFunction): ReadonlyMap<string, string> {
   const { tree } = factsOfSource(f);
   const copies = new Map<string, string>();
@@ -132,7 +136,10 @@ function factsOf(f: UserFunction): Partial<ReturnType<typeof factsOfSource>> {
   return isSwitchedOff("FANFOLD_ANALYSIS") ? {} : factsOfSource(f);
 }
 
-/** Places where `row.field` is written, or is called with the row as `this`. */
+/**
+ * The positions in a syntax tree where `row.field` is not just read: it is assigned, or called with the row
+ * as `this`.
+ */
 const notReads: ReadonlySet<string> = new Set([
   "AssignmentExpression.left",
   "AssignmentPattern.left",
@@ -145,7 +152,10 @@ const notReads: ReadonlySet<string> = new Set([
   "TaggedTemplateExpression.tag",
 ]);
 
-/** Calls of helpers are followed this deep, which also ends a recursion. */
+/**
+ * The maximum depth to which calls of helper functions are followed. It also stops the analysis of recursive
+ * helpers.
+ */
 const depthMax = 4;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Checks of a function's source that determine warnings, errors and how rows are copied. Unlike the analysis,
- * they cannot be switched off.
+ * Checks on a function's source code that determine warnings, errors and how rows are copied. Unlike the
+ * analysis that is used for optimizations, they cannot be switched off.
  */
 import type { UserFunction } from "./step-kind.js";
 import {
@@ -24,12 +24,12 @@ const callsRandom = perFunction((tree) =>
   ),
 );
 
-/** Whether a function visibly uses random numbers or the clock. */
+/** Whether a function's own source code uses random numbers or the clock. */
 export function isRandom(f: UserFunction): boolean {
   return (f as unknown) === Math["random"] || callsRandom(f);
 }
 
-/** Whether a function may use any of its parameters from this position on. */
+/** Whether a function may use the parameter at index `from`, or any later one. */
 export function usesParameter(f: UserFunction, from: number): boolean {
   const tree = treeOf(f);
   if (tree === undefined || tree.params.some(({ type }) => type === "RestElement")) return true;
@@ -67,16 +67,17 @@ const identityUses = perFunction((tree) => {
 });
 
 /**
- * Whether a function visibly depends on the identity of a parameter, as in `names.get(row)`, so that a copy
- * would change its result. With `inFields`, a field such as `row.tier` counts too.
+ * Whether a function's own source code depends on the object identity of a parameter, as in `names.get(row)`,
+ * so that passing a copy would change its result. With `inFields`, the identity of a field such as `row.tier`
+ * counts too.
  */
 export function usesIdentity(f: UserFunction, inFields = false): boolean {
   return identityUses(f).some((type) => type === "Identifier" || (inFields && type === "MemberExpression"));
 }
 
 /**
- * Whether a function's first use of its first argument is to sort it in place, so that it cannot know the
- * original order.
+ * Whether a function calls `sort` on its first argument before it uses it in any other way. Such a function
+ * cannot know the original order.
  */
 export function sortsFirst(f: UserFunction): boolean {
   const tree = treeOf(f);

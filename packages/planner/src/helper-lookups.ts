@@ -1,6 +1,7 @@
 /**
- * Finds functions that may look up their row by identity in a helper, as `(row) => noteOf(row)` may. They
- * must not get a copy of the row.
+ * Finds functions that pass their row to a helper which may depend on its object identity. For example, in
+ * `(row) => noteOf(row)`, the helper may use the row as the key of a `Map`. Such functions must get the
+ * original row, not a copy.
  */
 import { parse } from "acorn";
 import type { UserFunction } from "./step-kind.js";
@@ -21,7 +22,7 @@ const blindPattern =
   /^(String|Number|Boolean|structuredClone|(JSON|Math|Array|Reflect|console)\.\w+|Object\.(?!is$)\w+|.*\.(push|unshift|concat|hasOwnProperty))$/;
 
 interface Search {
-  /** The parameters that were followed, so that recursion ends. */
+  /** The helper parameters that the search has already visited, so that it ends for recursive helpers. */
   readonly seen: Set<AnyNode>;
   /** The result to assume for a helper whose source is not known. */
   readonly ifUnknown: boolean;
@@ -37,10 +38,11 @@ export class HelperLookups {
   }
 
   /**
-   * Whether `f` may look up its row by object identity. A helper whose source is unknown is assumed to do so,
-   * unless `f` or an earlier function in its branch keeps the row. Such a branch certainly needs a copy of
-   * the row.
-   * @param earlier the functions that get the row before `f` in its branch
+   * Whether `f` may look up its row by object identity. A helper whose source is unknown is assumed to do so.
+   * The exception is when `f` or an earlier function stores a reference to the row, because those functions
+   * certainly need their own copy of it.
+   *
+   * @param earlier the functions that get the row before `f` in the same branch of the pipeline
    */
   mayLookUp(f: UserFunction, earlier: readonly UserFunction[] = []): boolean {
     const [tree, ifUnknown] = [treeOf(f), ![f, ...earlier].some(keepsRow)];
@@ -83,7 +85,10 @@ function parameterAt(tree: FunctionNode, position: number): AnyNode | undefined 
   return name?.type === "Identifier" ? name : undefined;
 }
 
-/** Whether a function assigns its row, or appends it to a list, alone or inside a literal. */
+/**
+ * Whether a function stores a reference to its row, by an assignment or by appending it to an array. A row
+ * inside a literal counts too, as in `list.push({ row })`.
+ */
 const keepsRow = perFunction((tree) => {
   if (tree === undefined) return false;
   const [row, declarations] = [parameterAt(tree, 0), declarationsOf(tree)];

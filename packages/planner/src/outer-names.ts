@@ -1,4 +1,7 @@
-/** Finds the variables that a function or a class takes from the scopes around it. It may name too many, but never too few. */
+/**
+ * Finds the variables that a function or a class captures from enclosing scopes. The result may include extra
+ * names, but never misses one.
+ */
 import { parseExpressionAt } from "acorn";
 import { type AnyNode, declarationsOf, type FunctionNode, forEachChild, nodesOf } from "./syntax-tree.js";
 
@@ -52,7 +55,7 @@ function parsed(text: string): AnyNode | undefined {
   return undefined;
 }
 
-/** Whether an arrow function uses the `this` or `arguments` of the function that made it. */
+/** Whether an arrow function uses the `this` or `arguments` of its enclosing function. */
 function usesOuterReceiver(node: AnyNode): boolean {
   if (node.type === "ThisExpression" || node.type === "MetaProperty") return true;
   if (node.type === "Identifier") return node.name === "arguments";

@@ -17,18 +17,18 @@ export interface Round {
 export type Step = KindOfStep & {
   readonly round?: Round | undefined;
   /**
-   * The number of a step of type `kept`. This step is skipped if that step has ended its loop, or was skipped
-   * itself.
+   * The number of the `kept` step that decides whether the loop ends early. The step that has this field is
+   * skipped if the `kept` step has ended the loop, or was skipped itself.
    */
   readonly unless?: number | undefined;
   readonly schema?: Schema | undefined;
   /**
-   * Whether the step's rows come from an outer join, so that it is not an error if all of them lack a field.
+   * Whether the step's rows come from an outer join. If so, it is not an error if all of them lack a field.
    */
   readonly isSparse?: boolean;
   /**
-   * Whether the step's rows come from an outer join of unknown fields, where a row without a match has fewer
-   * fields.
+   * Whether the step's rows come from an outer join whose sides have unknown fields. A row without a match
+   * then has fewer fields than the others.
    */
   readonly hasVaryingFields?: boolean;
   /** Whether a function may have added fields to the step's rows that `schema` does not list. */

@@ -1,7 +1,7 @@
 /**
- * Finds the value of an expression in a function that is written inside `plan`, without calling anything. A
- * closure's variables cannot be inspected, but the source of `plan` shows which of its variables are
- * parameters of the run, or constants made of them.
+ * Evaluates constant expressions in a function that is defined inside `plan`, without calling any user code.
+ * A closure's variables cannot be inspected, but the source of `plan` shows which of them are job parameters,
+ * or constants derived from those.
  */
 import type { BundledFunctions } from "./function-fields.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
@@ -16,10 +16,10 @@ import {
   treeOf,
 } from "./syntax-tree.js";
 
-/** Returns undefined if the value is not known. */
+/** Returns the constant value of an expression; `undefined` if it is not known. */
 export type Evaluate = (node: AnyNode) => unknown;
 
-/** A function's tree, and the values of the expressions in it. */
+/** A function's syntax tree, with an evaluator for the constant expressions in it. */
 export interface ResolvedFunction {
   readonly tree: FunctionNode;
   readonly evaluate: Evaluate;
@@ -68,7 +68,9 @@ class Constants {
   readonly #declarations: ReadonlyMap<AnyNode, AnyNode>;
   readonly #parents = new Map<AnyNode, AnyNode>();
 
-  /** `tools` is the second argument, if `tree` is that of `plan`. */
+  /**
+   * @param tools the object that `plan` gets as its second argument; given only if `tree` is that of `plan`
+   */
   constructor(tree: FunctionNode, top: BundledFunctions | undefined, tools?: object) {
     this.#tree = tree;
     this.#top = top;
@@ -130,7 +132,8 @@ class Constants {
     const uses = [...this.#declarations].flatMap(([use, own]) =>
       own === declared && use !== declared ? use : [],
     );
-    // `var` may declare a name again, outside of the block in which its uses are known.
+    // Give up if the function uses `var`. It can redeclare a name in another block, so some uses of the
+    // variable might be missed.
     const isVar = (each: AnyNode): boolean => each.type === "VariableDeclaration" && each.kind === "var";
     if (nodesOf(this.#tree.body).some(isVar)) return undefined;
     return uses.every((use) => this.#isOnlyRead(use, value)) ? value : undefined;

@@ -1,4 +1,7 @@
-/** Finds the stages that do the same in two versions of a pipeline, so that a resume can keep their results. */
+/**
+ * Finds the stages that are unchanged between two versions of a pipeline, so that a resumed job can keep
+ * their results.
+ */
 import type { Plan, Stage } from "@fanfold/job";
 import { fingerprintsOf, plainText } from "./fingerprint.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
@@ -41,9 +44,10 @@ export function stagesWithOtherShuffles(before: Plan, after: Plan): readonly num
 }
 
 /**
- * Returns a text by which two versions of a stage are compared. It omits `round`, `within`, `reads`, `where`,
- * `compares`, `lends` and `repeats`, which do not change what a stage writes and which plans of 0.2.0 lack.
- * The form of a join's shuffles is left to `stagesWithOtherShuffles`.
+ * Returns a text that is equal for two versions of a stage if they write the same data. It omits `round`,
+ * `within`, `reads`, `where`, `compares`, `lends` and `repeats`, which do not affect that data and which
+ * plans from release 0.2.0 lack. It also omits the format of a join's shuffles, which
+ * `stagesWithOtherShuffles` compares.
  */
 function stageText(
   { steps, round: _round, within: _within, ...rest }: Stage,

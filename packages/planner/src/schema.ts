@@ -1,4 +1,7 @@
-/** The fields of flat rows, where the plan knows them. A misspelled field is then refused before any task runs. */
+/**
+ * Schemas list the fields of a step's rows, where the plan knows them. With a schema, a misspelled field name
+ * is rejected before any task runs.
+ */
 import { noSuchField } from "@fanfold/job";
 
 /** Maps each field name to whether its value may be missing. */

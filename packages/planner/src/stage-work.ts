@@ -1,4 +1,7 @@
-/** Reads a stored stage: which steps its tasks run, and how rows pass between them. It applies no rule. */
+/**
+ * Derives from a stage of a stored plan which steps its tasks run, and how rows pass between them. No planner
+ * rules are applied here.
+ */
 import { jsonLines, type StageSteps } from "@fanfold/job";
 import type { PipelineSteps, StepOutput } from "./pipeline-steps.js";
 import { type Decisions, noDecisions } from "./rules/rule.js";
@@ -9,7 +12,10 @@ export interface StageWork {
   readonly heads: readonly number[];
   /** The steps that the stage's first step runs itself, while it reads its shuffle. */
   readonly absorbed: readonly number[];
-  /** For each later step, in ascending order: the step that hands it its rows. */
+  /**
+   * Maps each step after the heads to the step that it receives its rows from. The keys are in ascending
+   * order.
+   */
   readonly parents: ReadonlyMap<number, number>;
   readonly outputs: readonly StepOutput[];
 }

@@ -6,7 +6,9 @@ import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import { usedBy } from "./steps/known-steps.js";
 import { TopFunctions } from "./syntax-tree.js";
 
-/** Facts that the client has besides the steps. Rules use them to save time. */
+/**
+ * Information besides the steps that the client gives the planner, so that rules can choose a faster plan.
+ */
 export interface PlanHints {
   readonly sourceBytes?: SourceBytes | undefined;
   /** The source code of the bundle that contains the steps' functions. */

@@ -14,8 +14,8 @@ export type UserFunction = (...given: never) => unknown;
 export interface StepKind<S> {
   readonly gives: "rows" | "value";
   /**
-   * The names of the step's fields that go into the plan's digest, in order. Stored plans are checked by that
-   * digest, so a released list must never change.
+   * The names of the step's properties that are hashed into the plan's digest, in order. Stored plans are
+   * checked against that digest, so the list must never change once it has been released.
    */
   readonly hashed: readonly (keyof S & string)[];
   /** Returns the earlier steps whose rows or value the step takes, without its side values. */
@@ -26,8 +26,8 @@ export interface StepKind<S> {
   /** Returns the user's functions that the step calls. */
   functions?(step: S): readonly UserFunction[];
   /**
-   * Returns the input fields that the step needs, if later steps use the fields `wanted` of its rows. For
-   * pairs, these are fields of the values. Default: whole rows.
+   * Returns the input fields that the step needs, given that later steps use the fields `wanted` of its
+   * output. For key-value pairs, both refer to fields of the value. Default: whole rows.
    */
   uses?(step: S, wanted: Fields, place: StepPlace & { readonly top: BundledFunctions }): Fields;
   /** Returns the fields of the step's rows, if they are known. */
@@ -38,7 +38,7 @@ export interface StepKind<S> {
   ): Schema | undefined;
   /** Describes what the step does in a task, for `explain` and errors. */
   describe(step: S, place: { readonly isHead: boolean; readonly isHashed?: boolean | undefined }): string;
-  /** Names the user's function that the step calls with the data that it has read. */
+  /** Describes what the step computes from the data that it has read, such as `compute the value`. */
   describeCall?(step: S): string;
   /** Describes how a task writes its rows for this step. Undefined if it simply sorts them by key. */
   describeWrite?(step: S, exchange: StepExchange): string | undefined;
@@ -66,8 +66,8 @@ export type Needs =
       readonly keepsTasks?: true;
     }
   /**
-   * The step begins a stage that reads shuffles. Each side lists one or more exchanges, and the last one that
-   * was not skipped is read.
+   * The step begins a stage that reads shuffles. Each side lists one or more exchanges. If a loop ended early
+   * and some of them were skipped, the last one that was written is read.
    */
   | {
       readonly type: "shuffle";
@@ -76,8 +76,8 @@ export type Needs =
       /** How a large partition may be split among tasks. */
       readonly cut?: PartitionPiece["by"] | undefined;
       /**
-       * The keys of one side of a join. The tasks that write the other side, which has `awaits` set, read all
-       * these keys to filter their rows.
+       * The exchange with the keys of one side of a join. The tasks that write the other side read all these
+       * keys, to drop rows that cannot match (see `Wanted.awaits`).
        */
       readonly table?: Wanted;
       /** Other steps that this step runs while it reads the shuffle. */
@@ -93,15 +93,27 @@ export type Needs =
 /** An exchange that a step needs. */
 export interface Wanted extends StepExchange {
   readonly partitions: Exchange["partitions"];
-  /** `ranges`: by sampled ranges of keys. `tasks`: by the task or position of a row. Default: by the hash of the key. */
+  /**
+   * How rows are assigned to partitions. `ranges`: by sampled ranges of keys. `tasks`: by the task or
+   * position of a row. Default: by the hash of the key.
+   */
   readonly spread?: "ranges" | "tasks";
-  /** The exchange is skipped if this step has ended its loop. Default: the same condition as for `of`. */
+  /**
+   * The number of a step that can end a loop. If it does, the exchange is skipped. Default: the `unless` of
+   * the step `of`.
+   */
   readonly unless?: number | undefined;
-  /** The exchange is written only after the `table` of this step is available. */
+  /**
+   * The number of a join that filters this exchange's rows. The exchange is written only after the keys in
+   * that join's `table` are available.
+   */
   readonly awaits?: number;
 }
 
-/** Returns a shuffle input that is partitioned by key. With `by`, no other step shares its exchange. */
+/**
+ * Returns a shuffle of the rows of step `of`, partitioned by key. If `by` is given, the exchange belongs to
+ * that step alone; otherwise several steps may share it.
+ */
 export function byKey(of: number, by?: number): readonly Wanted[] {
   return [{ of, ...(by === undefined ? {} : { by }), partitions: "all" }];
 }

@@ -1,4 +1,7 @@
-/** Checks the options of steps. An option that was ignored could change the answer, so unknown ones are refused. */
+/**
+ * Checks the options of steps. Unknown options are rejected, because silently ignoring a misspelled one could
+ * change the result.
+ */
 import { nearestName, type OptionNames } from "@fanfold/job";
 import { StepMistake, shown } from "./schema.js";
 
@@ -32,7 +35,7 @@ export function msOfDuration(value: unknown): number {
   return Number(amount) * Number(unitsMs[unit]);
 }
 
-/** A distance between two values of a field. */
+/** A maximum difference between two values of a field, such as the range of a window frame. */
 export interface Distance {
   /** The name of the option. */
   readonly option: string;

@@ -47,7 +47,10 @@ function isFunction(node: AnyNode | null | undefined): node is AnyNode & Functio
   return node?.type === "ArrowFunctionExpression" || node?.type === "FunctionExpression";
 }
 
-/** Calls `visit` with each child and its place. It leaves out names that are not variables, as `b` in `a.b` and `{ b: 1 }`. */
+/**
+ * Calls `visit` with each child of a node, and the name of the property that holds it, such as `left`. It
+ * skips names that are not variables, such as `b` in `a.b` and `{ b: 1 }`.
+ */
 export function forEachChild(node: AnyNode, visit: (child: AnyNode, place: string) => void): void {
   const hasName = "computed" in node && !node.computed;
   for (const place in node) {
@@ -105,7 +108,10 @@ export function declarationsOf(tree: FunctionNode): ReadonlyMap<AnyNode, AnyNode
   return declarations;
 }
 
-/** Returns the patterns whose names are visible in all of a node. */
+/**
+ * Returns the declarations whose scope is this node: its parameters, or the variables and functions that are
+ * declared directly in it.
+ */
 function declaredIn(node: AnyNode): readonly AnyNode[] {
   if ("params" in node) return node.params;
   if (node.type === "CatchClause") return node.param ? [node.param] : [];
@@ -128,7 +134,7 @@ function namesIn(pattern: AnyNode): Extract<AnyNode, { type: "Identifier" }>[] {
 
 /** The maximum length of a source that is parsed. Parsing more would delay the start of a job. */
 export const sourceCharsMax = 1_000_000;
-/** Places where a name is certainly neither declared nor assigned. */
+/** The positions in a syntax tree where a name is only read, and never declared or assigned. */
 const plainUses: ReadonlySet<string> = new Set([
   "CallExpression.callee",
   "CallExpression.arguments",
@@ -220,7 +226,7 @@ export function sourceOf(value: AnyNode, row: AnyNode | undefined): string | und
   return undefined;
 }
 
-/** Returns the name that a property key spells; undefined if it is only known at run time. */
+/** Returns the name of a property key, as in `a.b` or `a["b"]`; undefined if it is only known at run time. */
 export function nameOf(key: AnyNode, isComputed: boolean): string | undefined {
   if (key.type === "Literal") return typeof key.value === "string" ? key.value : undefined;
   return key.type === "Identifier" && !isComputed ? key.name : undefined;

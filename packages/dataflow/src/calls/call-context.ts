@@ -1,6 +1,6 @@
 /**
- * The context of one try of a call. It has no reference to the task, so a call that outlives its timeout
- * cannot change the output.
+ * Creates the context that an async step's function gets for one try of a call. It has no reference to the
+ * task, so a call that outlives its timeout cannot change the output.
  */
 import type { CallContext, JobLog } from "@fanfold/job";
 import type { SideValues } from "@fanfold/planner";

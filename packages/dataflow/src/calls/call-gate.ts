@@ -16,8 +16,8 @@ import type { CallLink } from "./call-ports.js";
 /** Calls that become ready within this time share one lease request. */
 const requestGapMs = 4;
 /**
- * A call that has missed its scheduled start by more than this, and by more than its interval, must be
- * scheduled again. Starting it late would cause a burst.
+ * A call is rescheduled if it has missed its start time by more than this, and by more than the rate limit's
+ * interval between calls. Starting it late would cause a burst.
  */
 const lateMsMax = 100;
 
@@ -49,8 +49,8 @@ export class CallGate<Call extends { readonly cost: number }> {
   #last = { sequence: 0, sentMs: Number.NEGATIVE_INFINITY, held: 0, wanted: 0, isAnswered: true };
   #renewMs: number = callRenewalMs.least;
   /**
-   * Set if the last lease granted fewer start times than were requested, so that an early request would get
-   * none.
+   * Set if the last lease granted fewer start times than were requested. Asking again early would then be
+   * useless.
    */
   #isThrottled = false;
   #hasNewPause = false;
@@ -187,8 +187,8 @@ export class CallGate<Call extends { readonly cost: number }> {
 }
 
 /**
- * Returns a link to a limiter in this process, for one of `tasks` tasks that cannot share a limiter. Each
- * gets an equal part of the limits.
+ * Returns a link to a rate and concurrency limiter in this process. It is for tasks that cannot share a
+ * limiter: each of the `tasks` tasks gets an equal part of the limits.
  */
 export function ownLedger(tasks = 1): CallLink {
   const ledger = new CallLedger<0>(() => true);

@@ -20,7 +20,11 @@ export function digestOf(data: Uint8Array | string): string {
     .slice(0, 2 * keyBytes);
 }
 
-/** Returns the digest of a value of `cache.key`. It differs from that of an equal row. @throws `USER_CODE_FAILED`, `VALUE_UNSUPPORTED` */
+/**
+ * Returns the digest of a value that the user's `cache.key` function has returned. It differs from the digest
+ * of a row with the same content, so the two cannot be confused.
+ * @throws `USER_CODE_FAILED`, `VALUE_UNSUPPORTED`
+ */
 export function digestOfKey(key: unknown, step: string): string {
   if (key === undefined || key === null || key instanceof Promise) {
     const given = key instanceof Promise ? "a promise" : key;

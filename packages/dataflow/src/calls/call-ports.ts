@@ -28,7 +28,7 @@ export type CallLink = (request: CallRequest, onLease: (lease: CallLease) => voi
 
 export interface Journals {
   readonly jobId: string;
-  /** Names this attempt among those of its job. */
+  /** The name of this attempt, unique within its job. */
   readonly attempt: string;
   /**
    * Set if the task runs again because its output was lost: the name of the attempt that made that output.
@@ -46,11 +46,14 @@ export interface StoredJournal {
   readonly bytes: number;
 }
 
-/** Append-only files, each with one writer. Failures are `FanfoldError`. */
+/**
+ * A folder of journals, which are append-only files with one writer each. Its methods fail with a
+ * `FanfoldError`.
+ */
 export interface JournalFolder {
   /** Lists the journals in the folder; empty if the folder does not exist. */
   list(): Promise<readonly StoredJournal[]>;
-  /** Yields the first `bytes` of a file; fewer if it is shorter or gone. */
+  /** Yields the first `journal.bytes` bytes of the file; fewer if it is now shorter or was deleted. */
   read(journal: StoredJournal): AsyncIterable<Uint8Array>;
   /**
    * Opens a new journal, and creates the folder if needed. The file appears when its first bytes are written.

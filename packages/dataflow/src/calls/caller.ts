@@ -25,7 +25,10 @@ export interface Settled<Row> {
 interface Call<Row> {
   readonly rows: readonly Row[];
   readonly cost: number;
-  /** Failed tries of these rows, including those of the batch that they were part of. */
+  /**
+   * The number of failed tries for these rows, including the tries of a larger batch that they were split
+   * from.
+   */
   tries: number;
   retriesLeft: number;
   /**

@@ -112,5 +112,5 @@ export function parseJournalName(name: string): JournalName | undefined {
   return { createdMs: Number(created), sides, ...range, code, job, attempt };
 }
 
-/** The file that names the step and version of a folder in the cache. */
+/** The name of the file in each cache folder that records which step and version the folder belongs to. */
 export const labelName = "step.json";

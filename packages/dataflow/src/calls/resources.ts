@@ -1,4 +1,7 @@
-/** The results of the `open` functions of one job in one process. */
+/**
+ * Holds the resources, such as models or connections, that the `open` functions of one job have created in
+ * this process.
+ */
 import { describeThrown, type JobLog } from "@fanfold/job";
 import type { Step, StepOf } from "@fanfold/planner";
 

@@ -37,7 +37,10 @@ interface UsedJournal extends StoredJournal {
   readonly hasWon?: true;
 }
 
-/** Results are collected for this long, so that fast functions do not pay a system call per row. */
+/**
+ * Results are buffered for this long before they are written, so that fast functions do not cause a system
+ * call per row.
+ */
 const flushMs = 20;
 const bufferBytesMax: number = 1024 * 1024;
 
@@ -61,8 +64,8 @@ export class TaskJournal {
     const cached = version === undefined ? undefined : journals.cached(cacheFolderOf(name, version));
     this.#options = options;
     this.#journals = journals;
-    // If the step has no version, name the folder by the function's digest. Only that reveals that a resumed
-    // job has changed the function.
+    // If the step has no version, name the folder by the function's digest. Otherwise a resumed job with a
+    // changed function would reuse the old results.
     this.#temporary = journals.temporary(cacheFolderOf(name, version ?? options.code.released));
     this.#folder = cached ?? this.#temporary;
     this.#job = digestOf(journals.jobId).slice(0, 16);
@@ -122,7 +125,7 @@ export class TaskJournal {
     return this.#own.writer.backlog();
   }
 
-  /** Makes the results durable. May be repeated. */
+  /** Makes the results durable. It is safe to call more than once. */
   async close(): Promise<void> {
     try {
       await this.flush(0);
@@ -131,7 +134,10 @@ export class TaskJournal {
     }
   }
 
-  /** Saves the list of the journals that the attempt's output is made of. */
+  /**
+   * Saves the list of the journals whose results this attempt has used, so that a rerun can reproduce its
+   * output.
+   */
   async seal(): Promise<void> {
     await this.close();
     const own = this.#own && { name: this.#own.name, bytes: this.#own.bytes, hasWon: true };

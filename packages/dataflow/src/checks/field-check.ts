@@ -15,7 +15,10 @@ import {
 import type { Shuffle } from "../program.js";
 import type { Observer } from "./observer.js";
 
-/** A field, or a function whose results should not all be `undefined`. */
+/**
+ * A field that some row should have. If `of` is set, that function is checked instead: it should return
+ * something other than `undefined` for some row.
+ */
 export interface Probe {
   readonly field: string;
   readonly of?: (row: unknown) => unknown;
@@ -99,7 +102,7 @@ const keepsMissing: readonly AggregatorKind[] = [
 /** Aggregators for which a field that no row has is only a warning, because earlier releases accepted it. */
 const lenient: readonly AggregatorKind[] = ["min", "max", "first", "collect", "distinct"];
 
-/** Returns the check of the values that the aggregator of a shuffle takes. */
+/** Returns a check that the fields which a shuffle's aggregator reads occur in the emitted values. */
 export function checkOfShuffle(observer: Observer, { reduce, checks }: Shuffle): FieldCheck {
   if (checks === undefined || typeof reduce !== "object") return new FieldCheck(observer, "", []);
   const probes = partsWithin(reduce as Aggregator<unknown, unknown>).flatMap((part, index): Probe[] => {

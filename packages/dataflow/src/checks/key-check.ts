@@ -1,4 +1,7 @@
-/** Observes the types of a step's keys: `1`, `1n` and `"1"` neither match nor sort together. */
+/**
+ * Records the types of a step's keys, so that a mix of types can be reported. For example, `1`, `1n` and
+ * `"1"` neither match nor sort together.
+ */
 import { type KeyType, keyTypeOf, type Observation } from "@fanfold/job";
 import { decodeKeyAt } from "../codec/key-decoder.js";
 import { tagBigint, tagTuple } from "../codec/key-tags.js";
@@ -6,7 +9,10 @@ import type { Observer } from "./observer.js";
 
 type Use = Extract<Observation, { type: "keys" }>["use"];
 
-/** The types seen at each tuple position, indexed by position + 1. */
+/**
+ * The key types that were seen. Index 0 is for the whole key, and index `i + 1` for element `i` of a tuple.
+ * `long` means a bigint that is too large for a number.
+ */
 type KeyTypes = readonly ReadonlySet<KeyType | "long">[];
 
 /** The number of leading tuple elements whose types are checked. */
@@ -19,7 +25,10 @@ const decodedFirst = 256;
 const decodedInterval = 16;
 
 export class KeyCheck {
-  /** The types seen at each tuple position, and the last of them, indexed by position + 1. */
+  /**
+   * The key types that were seen, indexed as in `KeyTypes`. `#last` caches the most recent type at each
+   * index.
+   */
   readonly #types: Set<KeyType | "long">[] = [];
   readonly #last: string[] = [];
   /** The type tag of the last key on each side of a join. */
@@ -80,7 +89,7 @@ export class KeyCheck {
     this.see(decodeKeyAt(bytes, start, end));
   }
 
-  /** Records whether a key that both sides of a join have contains `null`. */
+  /** Records whether a join key that has found a match is `null` or contains `null`. */
   seeMatch(key: unknown): void {
     if (key === null || (Array.isArray(key) && key.includes(null))) this.#hasNullMatches = true;
   }

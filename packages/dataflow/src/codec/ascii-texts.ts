@@ -1,6 +1,6 @@
 /**
- * Strings that stay bytes until a function needs them. Most strings of a table only pass through a job, and making a JavaScript string of each
- * costs more than all else that happens to it.
+ * Keeps strings as bytes until a function needs them. Most strings of a table only pass through a job, and
+ * creating a JavaScript string for each would cost more than all the rest of their processing.
  *
  * Such strings are ASCII without zero bytes, so keys, values and files all store them as they are. Readers
  * deliver other text as JavaScript strings.

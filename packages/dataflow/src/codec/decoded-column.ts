@@ -1,7 +1,7 @@
 /**
- * Holds one field of the rows that a task decodes from a shuffle. It keeps numbers and dates in typed arrays and
- * text as bytes, as long as all values have one type. It only ever changes to a more general representation, so few
- * loops are compiled for it.
+ * Holds one field of the rows that a task decodes from a shuffle. It keeps numbers and dates in typed arrays
+ * and text as bytes, as long as all values have one type. It only ever changes to a more general
+ * representation, which limits how often the generated loop must be recompiled.
  */
 import type { Column } from "../columns.js";
 import { AsciiTexts, copyWords, isAsciiText, textSlackBytes } from "./ascii-texts.js";
@@ -18,7 +18,7 @@ export class DecodedColumn {
   /** The maximum number of rows. An index equal to it marks a missing value. */
   readonly #capacity: number;
   #form: number = none;
-  /** The integers, or the bounds of the texts. */
+  /** The values of a column of integers. For a column of texts, it holds the start and end offset of each. */
   #integers = new Int32Array(0);
   #numbers = new Float64Array(0);
   #scalars: unknown[] = [];

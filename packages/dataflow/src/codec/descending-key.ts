@@ -5,7 +5,10 @@ import { KeyEncoder, writeFlatTuple } from "./key-encoder.js";
 import { tagEnd, tagTuple } from "./key-tags.js";
 
 const encoder: KeyEncoder = new KeyEncoder();
-/** Leaves room for the end of the outer tuple. */
+/**
+ * The space for a tuple's elements in the encoder's buffer. One byte is reserved for the terminator of the
+ * outer tuple.
+ */
 const flatBytesMax: number = encoder.bytes.length - 1;
 
 /**

@@ -44,7 +44,9 @@ export class KeyEncoder {
   /** The last encoded key, in `[0, length)`. The buffer is replaced when a key does not fit. */
   bytes: Buffer = Buffer.from(new ArrayBuffer(scratchBytes));
   length = 0;
-  /** A 32-bit view of `bytes`. Its first four words are zero-padded after a shorter key. */
+  /**
+   * A 32-bit view of `bytes`. A key shorter than 16 bytes is padded with zeros to fill the first four words.
+   */
   words: Int32Array<ArrayBufferLike> = new Int32Array(this.bytes.buffer);
 
   /**

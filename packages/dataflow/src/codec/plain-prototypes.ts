@@ -1,6 +1,6 @@
 /**
- * The prototypes whose objects count as plain data. Rows of a table have their own prototype, which matches
- * similar column names; only their fields are encoded.
+ * The prototypes whose objects count as plain data. Readers register the prototype of their rows here, which
+ * handles reads of columns that do not exist. Only the rows' own fields are encoded.
  */
 const prototypes: WeakSet<object> = new WeakSet();
 

@@ -23,7 +23,7 @@ let limit = 0;
 export function decodeValueAt(bytes: Buffer, start: number, end: number): unknown {
   const head = bytes[start]!;
   if (head >= tag.valueSmallInt && end === start + 1) return head & 0x7f;
-  // The next most frequent case is an integer below 16384.
+  // Fast path for the second most frequent case: an integer below 16384, which takes two bytes after its tag.
   if (head === tag.valueInt && end === start + 3) {
     const low = bytes[start + 1]!;
     const high = bytes[start + 2]!;
@@ -37,8 +37,8 @@ export function decodeValueAt(bytes: Buffer, start: number, end: number): unknow
 }
 
 /**
- * Starts reading `[start, end)` in parts, with `nextValue` and `nextArrayLength`. Nothing else may be decoded in
- * between, because that would overwrite the position.
+ * Starts reading the value in `[start, end)` piece by piece, with `nextValue` and `nextArrayLength`. Nothing
+ * else may be decoded in between, because that would overwrite the position.
  */
 export function seekValue(start: number, end: number): void {
   position = start;

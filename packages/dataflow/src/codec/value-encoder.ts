@@ -64,8 +64,8 @@ export class ValueEncoder {
   }
 
   /**
-   * Encodes several numbers in a row, and returns their length in bytes. This is the form of a partial sum in
-   * a shuffle, and only its readers can decode it.
+   * Encodes several numbers one after another, and returns their length in bytes. Partial sums are shuffled
+   * in this form. It is not an ordinary encoded value, so only the readers of partial sums can decode it.
    */
   encodeNumbers(numbers: readonly number[]): number {
     this.length = 0;
@@ -259,7 +259,10 @@ export class ValueEncoder {
     }
   }
 
-  /** Writes the leading numbers and short Latin-1 strings of an array, which is all of most rows, in one loop. Returns their count. */
+  /**
+   * Writes the leading numbers and short Latin-1 strings of an array in one fast loop, and returns their
+   * count. Most rows contain nothing else.
+   */
   #writeShortItems(array: readonly unknown[]): number {
     const { bytes } = this;
     let at = this.length;

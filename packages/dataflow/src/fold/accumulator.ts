@@ -1,6 +1,6 @@
 /**
- * An accumulator holds the states of one plain aggregator for many groups. This file has the interface, and
- * the general implementation.
+ * An accumulator holds the states of one non-composite aggregator for many groups. This file has the
+ * interface, and the implementation that works for any aggregator.
  */
 import {
   type Aggregator,
@@ -32,7 +32,7 @@ export interface Accumulator {
    * Merges into a group a state that `write` has encoded. It is read at the value decoder's current position.
    */
   merge(group: number, bytes: Buffer): void;
-  /** Adds a result of the aggregator's own `save`. */
+  /** Merges into a group a state that the aggregator's `save` function has returned. */
   mergeSaved(group: number, saved: unknown): void;
   finish(group: number): unknown;
 }

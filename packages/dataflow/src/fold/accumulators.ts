@@ -95,8 +95,9 @@ export class Accumulators {
   }
 
   /**
-   * Merges a value in the format of release 0.3.0, whose segments an unfinished job may still have. They hold
-   * saved states, or the parts' inputs from one row.
+   * Merges a value in the shuffle format of release 0.3.0, because a job that was started with that release
+   * may still have such segments. For each part of the aggregator, the value holds either a saved state or
+   * the input from one row.
    */
   #mergeReleased(group: number, value: unknown): void {
     const values = this.#resultOf === undefined ? [value] : (value as readonly unknown[]);

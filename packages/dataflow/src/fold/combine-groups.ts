@@ -32,7 +32,10 @@ export function combineOf(shuffle: Shuffle): Combine | undefined {
   return (shuffle.combine as Combine | undefined) ?? partialAggregatorOf(shuffle);
 }
 
-/** Returns the aggregation that a table can do while pairs are emitted. */
+/**
+ * Returns the numeric operation with which a `NumericTable` can combine pairs as they are emitted;
+ * `undefined` if the combiner has none.
+ */
 export function numericFoldOf(combine: Combine | undefined): NumericFold | undefined {
   if (typeof combine !== "object") return undefined;
   // A count becomes a sum, because each emitted value was replaced by 1.
@@ -45,8 +48,9 @@ export function numericFoldOf(combine: Combine | undefined): NumericFold | undef
 }
 
 /**
- * Returns whether the maps of a job keep only a number or two per key, so that their memory depends on the number of
- * keys alone. It is false for `min` and `max`, whose values may be texts, all of which may be kept.
+ * Whether a job's map tasks keep only one or two numbers per key, so that their memory depends on the number
+ * of keys alone. It is false for `min` and `max`, because their values may be strings, and a task may have to
+ * keep all of those.
  */
 export function keepsNumbers(shuffle: Shuffle): boolean {
   const fold = numericFoldOf(combineOf(shuffle));
@@ -151,7 +155,10 @@ export class StreamWriter {
     return false;
   }
 
-  /** Encodes the exact sum of the group's numbers. The sum of its bigints is written before, as a record of its own. */
+  /**
+   * Encodes the exact sum of the group's numbers into `encoder`. If the group also has bigints, their sum is
+   * first written as a separate record.
+   */
   #encodeSum(groups: GroupStream, encoder: ValueEncoder, combine: Aggregator<unknown, unknown>): void {
     const { partition, writer } = this.#options;
     const sum = new CountedSum();

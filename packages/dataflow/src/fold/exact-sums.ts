@@ -1,15 +1,18 @@
 /**
- * The exact sums of a table. It is the form of `ExactSum` (package `job`) for millions of sums, to which kernels can
- * add too (`assembly/sums.ts`).
+ * Keeps the sums of a `NumericTable` free of rounding errors. It does the work of `ExactSum` (package `job`)
+ * for millions of sums, in memory that kernels can add to as well (`assembly/sums.ts`).
  *
- * Intuition: sums of whole numbers are exact in a double. For fractions, a second double with the rounding
- * error, the *low*, is nearly always enough. Lows are stored apart from the table's entries, and use no
- * memory as long as nothing is lost. What does not fit into a low goes to an overflow list, the *rests*. When
- * that list is full, it is reduced to as few doubles as possible.
+ * Sums of whole numbers are exact in a double. For fractions, a second double that holds the rounding error,
+ * the *low*, is nearly always enough. Lows are stored apart from the table's entries, and use no memory until
+ * the first rounding error occurs. An error that does not fit into a low goes to an overflow list, the
+ * *rests*. When that list is full, it is reduced to as few doubles as possible.
  *
- * The memory starts with four 32-bit words: whether there are lows, the number of rests, their maximum, and the
- * address of the lows. Then come the rests, two doubles each: the number of the entry, and the value. Then come the
- * lows, by entry. For means, the number of values of each entry follows.
+ * Memory layout, in order:
+ * - Four 32-bit words: whether there are lows, the number of rests, their maximum, and the address of the
+ *   lows.
+ * - The rests, two doubles each: the number of the entry, and the value.
+ * - The lows, by entry.
+ * - For means, the number of values of each entry.
  */
 import { ExactSum } from "@fanfold/job";
 import type { ValueEncoder } from "../codec/value-encoder.js";
@@ -28,10 +31,13 @@ const restsBeyond = 256;
 
 export interface ExactSumsOptions {
   readonly memory: GrowingMemory;
-  /** The address of the table's entries. The first entry is unused. The last eight bytes of each have the sum. */
+  /**
+   * The address of the table's entries. The first entry is unused. The last eight bytes of each entry hold
+   * its sum.
+   */
   readonly entriesAt: number;
   readonly entriesMax: number;
-  /** Whether the values of each sum are counted. */
+  /** Whether the number of values is stored with each sum, as a mean requires. */
   readonly isCounted: boolean;
 }
 
@@ -161,9 +167,9 @@ export class ExactSums {
   }
 
   /**
-   * Stores each sum as the fewest doubles, which depend only on its value: the first in the table's entry,
-   * the second as its rounding error, and further ones in the overflow list. Returns false if that list is
-   * not empty.
+   * Normalizes each sum to the fewest doubles that represent it, so that equal sums are stored identically.
+   * The first double goes into the table's entry, the second is its rounding error, and further ones go to
+   * the overflow list. Returns false if that list is not empty afterwards.
    */
   settle(count: number): boolean {
     if (this.#areExact) return true;

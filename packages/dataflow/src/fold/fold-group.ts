@@ -58,7 +58,10 @@ function foldValues(groups: GroupStream, aggregator: AnyAggregator): unknown {
   return aggregator.finish(foldRest(groups, aggregator, aggregator.initial()) as never);
 }
 
-/** Folds a group in which summaries, single numbers and other values may come in any order. */
+/**
+ * Aggregates a group that mixes partial results (count, minimum, maximum and sum), single numbers and other
+ * values, in any order.
+ */
 function foldSummaries(groups: GroupStream, aggregator: PartialAggregator): unknown {
   const { view } = groups;
   let state = aggregator.initial();

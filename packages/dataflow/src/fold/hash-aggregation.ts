@@ -1,9 +1,9 @@
 /**
- * Reduces a partition with a built-in aggregator in a WebAssembly kernel. The kernel adds the blocks of each segment to
- * a hash table, and then sorts the table. So nothing is merged, and no JavaScript runs per record.
+ * Reduces a partition with a built-in aggregator in a WebAssembly kernel. The kernel adds the blocks of each
+ * segment to a hash table, and then sorts the table. So nothing is merged, and no JavaScript runs per record.
  *
- * The table has room for a limited number of keys, and only for numbers. If that is not enough, only time is lost:
- * the segments are then merged as for any other reducer.
+ * The table holds a limited number of keys, and only numeric values. If the data exceeds that, the task falls
+ * back to merging the segments as for any other reducer, which is slower but gives the same result.
  */
 import type { Aggregator } from "@fanfold/job";
 import { decodeKeyAt } from "../codec/key-decoder.js";
@@ -25,7 +25,7 @@ const paddingBytes = 64;
 export interface HashAggregationOptions {
   readonly partition: number;
   readonly aggregator: Aggregator<unknown, unknown>;
-  /** The limit for the table and its sorting. */
+  /** The memory limit for the table, including the space to sort it. */
   readonly memoryBytes: number;
   readonly pace: Pick<Pace, "restWhenDue">;
 }
@@ -64,7 +64,8 @@ export class HashAggregation {
   }
 
   /**
-   * Reads all slices and sorts the result. Returns false if the data does not allow it.
+   * Reads all slices into the table, and sorts it. Returns false if the table cannot hold the data, for
+   * example because there are too many keys or a value is not a number.
    *
    * @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`
    */
@@ -105,7 +106,7 @@ export class HashAggregation {
     return { key: decodeKeyAt(this.#kernel.bytes, start, end), value: this.#table.valueAt(number) };
   }
 
-  /** Returns lines of the entries from `from` on, like `SortedEntries.linesFrom`. */
+  /** Formats entries as lines of text, starting at index `from`. See `SortedEntries.linesFrom`. */
   linesFrom(from: number, format: KernelLines): ReturnType<SortedEntries["linesFrom"]> {
     return this.#sorted!.linesFrom(from, format);
   }
@@ -138,7 +139,7 @@ export class HashAggregation {
   }
 }
 
-/** Returns the kernel's operation for the values; `undefined` if there is none. */
+/** Returns the kernel operation that computes this aggregator; `undefined` if there is none. */
 export function foldOf(aggregator: Aggregator<unknown, unknown>): (typeof numericFolds)[number] | undefined {
   const { kind } = aggregator;
   if (kind === "all") return undefined;

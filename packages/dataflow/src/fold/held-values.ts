@@ -1,6 +1,7 @@
 /**
- * The in-memory storage of an aggregator that gives a result after every row, and so cannot spill. It counts
- * its memory, so that the caller can end the task with an explanation before the heap is full.
+ * In-memory storage for the state of a running aggregate, which gives a result after every row and so cannot
+ * spill. It tracks its size, so that the caller can fail the task with a clear message before the heap is
+ * full.
  */
 import type { AggregatorRoom } from "@fanfold/job";
 

@@ -13,7 +13,7 @@ import type { Accumulator } from "./accumulator.js";
 
 export interface Cells {
   numbers: Float64Array;
-  /** The numbers of an empty group. */
+  /** The initial values of a group's numbers, before any row is added. */
   readonly initial: number[];
 }
 
@@ -107,7 +107,7 @@ abstract class NumberStates implements Accumulator {
   }
 }
 
-/** Counts the values that are true. For `count()`, the caller passes 1. */
+/** Counts the truthy values. For `count()`, the caller passes 1 for every row. */
 export class Counts extends NumberStates {
   constructor(part: AggregatorPart, cells: Cells) {
     super(part, cells, [0]);
@@ -139,7 +139,10 @@ export class Counts extends NumberStates {
   }
 }
 
-/** Sums and means: the sum as two doubles, which is exact for nearly all data (see `ExactSum`), and for a mean the count. */
+/**
+ * The accumulator for sums and means. It keeps the sum as two doubles, which is exact for nearly all data
+ * (see `ExactSum`). For a mean, it also keeps the count.
+ */
 export class Totals extends NumberStates {
   readonly #isMean: boolean;
 
@@ -215,9 +218,9 @@ function addExactly(numbers: Float64Array, at: number, values: Float64Array, ind
 }
 
 /**
- * `min`, `max` and `topK`: the best numbers in order, and `NaN` where there is none yet. If values are equal,
- * the first one wins. So these numbers must always come later in the input than the values in the group's
- * fallback state.
+ * The accumulator for `min`, `max` and `topK`. It keeps the best numbers so far in order, with `NaN` in
+ * unused positions. If values are equal, the first one wins. So these numbers must always come later in the
+ * input than the values in the group's fallback state.
  */
 export class Extremes extends NumberStates {
   readonly #sign: number;
@@ -285,8 +288,8 @@ export class Extremes extends NumberStates {
 const distinctNumbersMax = 7;
 
 /**
- * `countDistinct`: the count and the distinct numbers so far. A group with more numbers, or with other
- * values, uses only its fallback state.
+ * The accumulator for `countDistinct`. It keeps the distinct numbers so far, and their count. A group with
+ * more than `distinctNumbersMax` numbers, or with other values, uses only its fallback state.
  */
 export class DistinctNumbers extends NumberStates {
   readonly #room: AggregatorRoom | undefined;
@@ -351,8 +354,8 @@ export class DistinctNumbers extends NumberStates {
   }
 
   /**
-   * Returns the group's fallback state, and creates it from the numbers if needed. The numbers stay in the
-   * typed array, as values that the state is known to have.
+   * Returns the group's fallback state, and creates it from the numbers if needed. The numbers also stay in
+   * the typed array, as a cache of values that the state already contains.
    */
   protected settled(group: number): unknown {
     if (this.hasOther(group)) return this.others[group];

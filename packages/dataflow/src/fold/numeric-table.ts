@@ -33,8 +33,8 @@ import { keyBytesMax, numericTableEntriesMax } from "../limits.js";
 import { ExactSums } from "./exact-sums.js";
 
 /**
- * The aggregations, in the order of their numbers in kernels. `count` applies to records that are already
- * aggregated. `mean` is a sum with a count, and `all` adds the minimum and maximum.
+ * The numeric aggregations. Kernels identify each by its index in this list. `count` applies to records that
+ * are already aggregated. `mean` keeps a sum and a count, and `all` also keeps the minimum and maximum.
  */
 export const numericFolds = ["sum", "min", "max", "count", "mean", "all"] as const;
 export type NumericFold = "sum" | "min" | "max" | "mean" | "all";
@@ -50,7 +50,7 @@ const slotsAtFirst = 1 << 13;
  * has added a whole batch of entries.
  */
 const slotsLeast = 1 << 8;
-/** The memory per slot: its share of the index, of entries, of exact sums, and of sorting. */
+/** The bytes needed per slot, for the index, the entries, the exact sums and the space for sorting. */
 const slotBytes = 64;
 /** The position of the hash bits in a slot of the index. The bits below them hold the number of the entry. */
 const tagShift = 24;
@@ -66,8 +66,8 @@ const slackBytes = 64;
 const loadMax = 0.6;
 
 /**
- * The initial size of the next table in this process: the size that the last one needed. Tasks of a job are alike,
- * and growing five times in each of them took a fifth of the time of a word count.
+ * The initial size of the next table in this process, which is the size that the last one needed. Tasks of a
+ * job need similar sizes, and growing the table in every task took a fifth of the time of a word count.
  */
 let slotsExpected = slotsAtFirst;
 
@@ -167,7 +167,7 @@ export class NumericTable {
     return this.#extremesAt === 0;
   }
 
-  /** Lets a kernel work on the table. The kernel stops at an entry without room; then call `makeRoom`. */
+  /** Runs `work`, in which a kernel adds entries. If the kernel stops for lack of room, call `makeRoom`. */
   withKernel(kernel: Kernel, work: () => void): void {
     const { calls } = kernel;
     const most = this.#sums.isFull ? 0 : Math.floor(this.#slots * loadMax);
@@ -197,7 +197,7 @@ export class NumericTable {
     return true;
   }
 
-  /** Grows until this many more entries fit, or to the largest size. */
+  /** Grows the table until this many more entries fit, or until it reaches its maximum size. */
   expect(entries: number): void {
     this.#sums.makeRoom(this.count);
     while (this.count + entries > Math.floor(this.#slots * loadMax) && this.#slots < this.#slotsMax)
@@ -221,9 +221,8 @@ export class NumericTable {
   }
 
   /**
-   * Adds `value` to the entry of a short ASCII string, if there is one. This is the usual case, and it uses only
-   * registers between the characters and the entry. Returns false, and does nothing, for any other key; then call
-   * `add`.
+   * A fast path of `add` for the usual case: the key is a short ASCII string that is already in the table. It
+   * needs no key buffer. For any other key, it returns false and does nothing; then call `add`.
    */
   addKnown(key: string, value: number): boolean {
     const length = key.length;
@@ -260,8 +259,8 @@ export class NumericTable {
   }
 
   /**
-   * Passes every entry to `take`, in the order of their creation: the key in `bytes[start, end)`, and the value in
-   * `values` with its length in bytes.
+   * Calls `take` for every entry, in insertion order. The key is in `bytes[start, end)`. The value is encoded
+   * into `values`, and is `valueLength` bytes long.
    */
   forEach(
     values: ValueEncoder,
@@ -288,8 +287,8 @@ export class NumericTable {
   }
 
   /**
-   * Stores each sum as the fewest doubles, which depend only on its value. Returns false if only `forEach` can return
-   * all of them.
+   * Normalizes each sum to the fewest doubles that represent it. Returns false if some sum needs more than
+   * two, in which case the entries can be read only with `forEach`.
    */
   settle(): boolean {
     return this.#sums.settle(this.count);
@@ -327,7 +326,7 @@ export class NumericTable {
     return { start, end: start + (isLong ? words[base + 3]! : length) };
   }
 
-  /** Copies the entries `[from, to)`, counted from 0, to `at`. Only inline keys are valid there. */
+  /** Copies the entries `[from, to)`, counted from 0, into `target` at `at`. Only inline keys are copied. */
   copyEntries(from: number, to: number, target: Buffer, at: number): void {
     const start = this.#entriesAt + entryBytes;
     this.#memory.bytes.copy(target, at, start + from * entryBytes, start + to * entryBytes);

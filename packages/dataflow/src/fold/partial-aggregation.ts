@@ -1,11 +1,17 @@
 /**
- * Aggregates values before the shuffle although the job has no combiner. Reducers by `sum()`, `count()`, `mean()`,
- * `min()` and `max()` are exact, so they can start in the map tasks without changing the result.
+ * Aggregates values before the shuffle although the job has no combiner. The reducers `sum()`, `count()`,
+ * `mean()`, `min()` and `max()` are exact, so map tasks can start them without changing the result.
  *
- * The partial result of a key is a value of several numbers in sequence: the parts of a sum; a count; for a mean, the
- * count and then the parts of the sum; or the least or greatest number; for several aggregators of the same number, the count, the
- * least, the greatest and the parts of the sum. Values that are not numbers stay as they are.
- * The reducer refuses or compares them, as it would without partial aggregation.
+ * The partial result of a key is a sequence of numbers. An exact sum is stored as several doubles, its
+ * *parts*.
+ * - `sum`: the parts of the sum.
+ * - `count`: the count.
+ * - `mean`: the count, then the parts of the sum.
+ * - `min`, `max`: the least or greatest number.
+ * - Several aggregators of the same number: the count, the least, the greatest, then the parts of the sum.
+ *
+ * Values that are not numbers stay as they are. The reducer rejects or compares them, as it would without
+ * partial aggregation.
  */
 import { type Aggregator, ExactSum, type NumberSummary, partsOf, summaryOf } from "@fanfold/job";
 import { decodeNumberAt, isNumberHead, numberEndAt } from "../codec/value-decoder.js";
@@ -25,9 +31,9 @@ export interface PartialAggregator extends Aggregator<unknown, unknown> {
 const kinds: readonly Aggregator<unknown, unknown>["kind"][] = ["sum", "count", "mean", "min", "max"];
 
 /**
- * Returns the job's reducer if map tasks start its aggregation. All attempts of a job must agree about that, or
- * partial results would be taken for values. So it must not depend on `map`, which is another function in an attempt
- * that is traced after a crash.
+ * Returns the job's reducer if map tasks can aggregate for it partially; otherwise `undefined`. All attempts
+ * of a job must get the same answer, or partial results would be mistaken for input values. So the answer
+ * must not depend on `map`, because an attempt that is traced after a crash runs a different `map` function.
  */
 export function partialAggregatorOf(shuffle: Shuffle): PartialAggregator | undefined {
   const { combine, groupBy } = shuffle;
@@ -76,9 +82,10 @@ export class CountedSum {
 }
 
 /**
- * Aggregates the current group to the numbers of its partial result; none if no value is a number. Other values go to
- * `passOn`. For `min`, `max` and several aggregators, the first of them and all later values stay in the group, because their order
- * matters.
+ * Aggregates the numbers of the current group, and returns the partial result; empty if no value is a number.
+ * For sums, counts and means, `passOn` is called for each value that is not a number. For `min`, `max` and
+ * combined aggregators, order matters, so it stops at the first such value and leaves the rest of the group
+ * unread.
  */
 export function aggregatePartially(
   groups: GroupStream,
@@ -123,8 +130,9 @@ export function extremeOfNumbers(groups: GroupStream, isMax: boolean): number | 
 }
 
 /**
- * Summarizes the numbers before the first other value; `undefined` if there are none. Some may be summaries already, which are several
- * numbers in sequence.
+ * Consumes the group's values up to the first one that is not a number, and returns their count, minimum,
+ * maximum and sum; `undefined` if there are none. A value may itself be such a summary, encoded as several
+ * numbers.
  */
 export function summaryOfNumbers(groups: GroupStream): NumberSummary | undefined {
   const { view } = groups;

@@ -1,9 +1,11 @@
 /**
  * Aggregates a sliding window frame, whose rows enter at one end and leave at the other.
  *
- * Most aggregators cannot take a value back. So the frame is two stacks: the newer rows with their total, and for each older row the total
- * from it to the last older one. When the older rows have all left, the newer ones take their place. Each row is added twice, whatever the
- * size of the frame (Tangwongsan, Hirzel and Schneider, "Low-Latency Sliding-Window Aggregation in Worst-Case Constant Time", 2017).
+ * Most aggregators cannot remove a value from their state. So the frame is kept as two stacks. One holds the
+ * newer rows and their total. The other holds, for each older row, the total of that row and all later rows
+ * in that stack. When the older rows have all left, the newer ones take their place. Each row is added twice,
+ * whatever the size of the frame (Tangwongsan, Hirzel and Schneider, "Low-Latency Sliding-Window Aggregation
+ * in Worst-Case Constant Time", 2017).
  */
 import {
   type Aggregator,
@@ -149,7 +151,10 @@ class HeldRows implements SlidingFrame {
   }
 }
 
-/** Returns a function that gives the result of a state, which may get more values afterwards. */
+/**
+ * Returns a function that computes the aggregator's current result from a state. The state stays usable, and
+ * adding more values to it does not change earlier results.
+ */
 export function resultSoFar(by: AnyAggregator): (state: unknown) => unknown {
   if (by.kind === "own") return (state) => by.finish(copyOf(state) as never);
   if (by.kind === "pivot") return resultSoFar(partsWithin(by)[0]!.by.inner!);

@@ -1,6 +1,6 @@
 /**
- * The entries of a combiner's table in the order of a segment. A kernel sorts and writes them, so no JavaScript runs
- * per record.
+ * Sorts the entries of a combiner's table by partition and key, and writes them. A kernel does both, so no
+ * JavaScript runs per record.
  */
 
 import { latin1Write } from "../codec/native-text.js";
@@ -12,7 +12,10 @@ import type { SegmentWriter } from "../segment/segment-writer.js";
 import type { NumericTable } from "./numeric-table.js";
 
 const itemBytes = 16;
-/** The offset of the entry's number within an item. */
+/**
+ * The kernel sorts one fixed-size item per table entry. This is the byte offset of the entry's number within
+ * an item.
+ */
 const numberOffset = 8;
 /** The number of counters for the kernel's radix sort, which uses six digits of eleven bits. */
 const digitCounters = 6 * 2048;
@@ -26,13 +29,16 @@ const headBytes = 16;
 
 /** The size of the buffer for lines. */
 const linesBytes = 256 * 1024;
-/** How many values are printed at a time, and the longest text of one, with its line feed. */
+/**
+ * The number of values that are formatted as text in one batch. `textBytesMax` is the maximum length of one
+ * such text, including its line feed.
+ */
 const textsAtOnce = 1024;
 const textBytesMax = 32;
 const lineFormats: readonly KernelLines[] = ["tsv", "jsonLines"];
 
 export interface Lines {
-  /** `bytes[start, end)`; valid until the next lines are made. */
+  /** The buffer that holds the lines, in `[start, end)`. It is valid until the next call of `linesFrom`. */
   readonly bytes: Buffer;
   readonly start: number;
   readonly end: number;
@@ -60,7 +66,8 @@ export class SortedEntries {
   #hasFractions = false;
 
   /**
-   * Sorts the entries of `table`. It must lie in the memory of `kernel`, have settled sums, and not change any more.
+   * Sorts the entries of `table`. The table must be in the memory of `kernel`, its `settle` method must have
+   * been called, and it must not change afterwards.
    */
   constructor(kernel: Kernel, table: NumericTable, { partitions, chooser, leavesOut = false }: SortOptions) {
     const { count } = table;
@@ -78,12 +85,12 @@ export class SortedEntries {
     this.#items = sorted;
   }
 
-  /** Returns the number, in the table, of the `index`-th entry. */
+  /** Returns the table's entry number for the entry at position `index` in sorted order. */
   numberAt(index: number): number {
     return this.#kernel.bytes.readUInt32LE(this.#items + index * itemBytes + numberOffset);
   }
 
-  /** Returns entries from `from` on as lines of text, as many as fit the buffer. */
+  /** Formats entries as lines of text, starting at index `from`, until the buffer is full. */
   linesFrom(from: number, format: KernelLines): Lines {
     const { calls } = this.#kernel;
     if (this.#linesAt === 0) this.#linesAt = this.#kernel.allocate(linesBytes);
@@ -97,8 +104,8 @@ export class SortedEntries {
     let needsFallback = calls.linesNeedFallback() !== 0;
     if (needsFallback && texts === 0) {
       this.#textsOf(next, next + 1);
-      // If the value is a fraction, the next call passes its text to the kernel, so JavaScript need not write
-      // the entry.
+      // The kernel cannot format a fraction. But if there are fractions, the next call gives it their texts,
+      // so the entry needs no fallback to JavaScript.
       needsFallback = !this.#hasFractions;
     }
     return { bytes: this.#kernel.bytes, start, end, next, needsFallback };
@@ -113,7 +120,8 @@ export class SortedEntries {
     const { buffer, byteOffset } = kernel.bytes;
     let texts = "";
     for (const value of new Float64Array(buffer, byteOffset + valuesAt, to - from)) {
-      // The kernel leaves integers from 2^53 on to the sink, because their text depends on the format.
+      // Leave the text empty for integers and non-finite values. The kernel formats small integers itself,
+      // and the sink formats those from 2^53 on, because their text depends on the format.
       texts += Number.isInteger(value) || !Number.isFinite(value) ? "\n" : `${value}\n`;
     }
     this.#hasFractions = texts.length > to - from;
@@ -122,7 +130,10 @@ export class SortedEntries {
     return textsAt;
   }
 
-  /** Writes all entries as blocks, equal to those that `SegmentWriter` makes of single records. */
+  /**
+   * Writes all entries as segment blocks. The blocks are the same as if each record had been appended to
+   * `writer` separately.
+   */
   writeTo(writer: SegmentWriter): void {
     const kernel = this.#kernel;
     const { calls } = kernel;

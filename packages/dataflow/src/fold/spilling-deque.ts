@@ -26,7 +26,7 @@ export class SpillingDeque<T> {
   /** @throws `VALUE_UNSUPPORTED`, `DISK_FULL`, `OUTPUT_UNWRITABLE` */
   push(value: T): void {
     this.length += 1;
-    // A short queue stays in one array for many values.
+    // While the queue is short, append to `head`, so that only one array is used.
     if (this.#head.length < chunkValues && this.#tail.length === 0 && this.#chunks.length === 0)
       this.#head.push(value);
     else if (this.#tail.push(value) === 2 * chunkValues) this.#spill(this.#tail.splice(0, chunkValues));

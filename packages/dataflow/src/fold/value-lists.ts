@@ -48,7 +48,7 @@ export class ValueLists implements Accumulator {
     this.#ends[this.#count++] = this.#log.length;
   }
 
-  /** Assigns group numbers to the values that were appended since the last call. */
+  /** Sets the group of each value that was appended since the last call. */
   place(groups: Int32Array): void {
     this.#groups.set(groups.subarray(0, this.#count - this.#placed), this.#placed);
     this.#placed = this.#count;

@@ -24,8 +24,8 @@ export function broadcastTableAt(at: RunningPlace, step: string, keys: KeyCheck)
     table.flush();
     return true;
   };
-  // Keep the key types with the shared table. They are checked across the stage, and every attempt must
-  // report them, since the attempt that built the table may not be accepted.
+  // Store the key types with the shared table, so that every attempt can report them for the stage's type
+  // check. The attempt that built the table is not enough, because its result may be discarded.
   const held = sharedTable(at.table()!, () => {
     const table = new MemoryTable(bytesMax);
     return fill(table) ? Object.assign(table, { keyTypes: keys.types() }) : undefined;

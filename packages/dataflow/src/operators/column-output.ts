@@ -1,6 +1,7 @@
 /**
- * Hands the rows of a generated loop to a writer as columns. A field that comes unchanged from a reader's column or from a broadcast table
- * is passed as its index there, so the writer sees each dictionary entry once, and no row is made.
+ * Passes the rows of a generated loop to a writer as columns, without creating row objects. A field that
+ * comes unchanged from a reader's column or a broadcast table is passed as an index into that column, so the
+ * writer processes each dictionary entry only once.
  */
 import { type Column, type ColumnBatch, rowsOf } from "../columns.js";
 import type { RowOutput } from "../program.js";

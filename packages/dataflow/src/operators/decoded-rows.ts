@@ -1,5 +1,6 @@
 /**
- * The rows that a task reads from a shuffle, gathered as columns for a generated loop. No row objects are created, and text is not decoded.
+ * Buffers the rows that a task reads from a shuffle as columns, for a generated loop. No row objects are
+ * created, and text is not decoded.
  *
  * Columns cannot hold objects. At the first row that contains one, the task goes back to passing single rows.
  */
@@ -61,8 +62,8 @@ export abstract class DecodedRows implements PendingRows {
   }
 
   /**
-   * Adds to the batch a row whose fields were written to the columns. If the row fails later, the error names
-   * the current key of `groups`, or the row itself without `groups`.
+   * Completes a row whose fields have been written to the columns. If the row fails later, the error names
+   * the current key of `groups`; if `groups` is undefined, it names the row.
    */
   protected endRow(groups: GroupStream | undefined): void {
     if (groups !== undefined) this.keepKey(groups.keyBytes, 0, groups.keyLength);

@@ -1,6 +1,7 @@
 /**
- * Caches a number, such as a group's, for each combination of dictionary entries. Generated code then looks up a
- * key once per combination instead of once per row.
+ * Speeds up lookups of keys whose fields come from dictionary-encoded columns. The result of a lookup, such
+ * as a group number, is cached for each combination of dictionary entries. Generated code then looks up a key
+ * once per combination instead of once per row.
  */
 import type { Cell, Code } from "./row-code.js";
 
@@ -14,7 +15,10 @@ export class DictionaryMemo {
   #dictionaries: readonly ArrayLike<unknown>[] = [];
   #slots: Int32Array | undefined;
 
-  /** Returns a slot for each combination, which is 0 at first; `undefined` if there are too many. */
+  /**
+   * Returns the cache for these dictionaries: one slot per combination of entries, initially 0. Returns
+   * `undefined` if there are too many combinations.
+   */
   slotsFor(dictionaries: readonly ArrayLike<unknown>[]): Int32Array | undefined {
     if (dictionaries.every((values, index) => values === this.#dictionaries[index])) return this.#slots;
     const count = dictionaries.reduce((product, { length }) => product * (length + 1), 1);
@@ -29,7 +33,8 @@ export class DictionaryMemo {
 }
 
 /**
- * The variables with which generated code uses a `DictionaryMemo`. The slot is -1 for a row that has none.
+ * The names of the variables through which generated code uses a `DictionaryMemo`. The value of `slot` is -1
+ * for a row that cannot use the cache.
  */
 export interface MemoCode {
   readonly memo: DictionaryMemo;
@@ -37,7 +42,10 @@ export interface MemoCode {
   readonly slot: string;
 }
 
-/** Writes the code that finds the slot of the current row; `undefined` unless all cells are entries of dictionaries. */
+/**
+ * Generates the code that finds the cache slot of the current row. Returns `undefined` unless all the fields
+ * in `cells` come from dictionary-encoded columns.
+ */
 export function memoCode(cells: readonly Cell[], code: Code): MemoCode | undefined {
   const sources = cells.flatMap(({ source }) => (source?.kind.isDictionary === true ? [source] : []));
   if (sources.length === 0 || sources.length < cells.length) return undefined;

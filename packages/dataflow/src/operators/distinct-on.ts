@@ -35,7 +35,10 @@ export const distinctOn: OperatorKind<StepOf<"distinctOn">> = {
   },
 };
 
-/** Returns an aggregator whose state is the first rows so far, in order. */
+/**
+ * Returns the aggregator of `distinctOn`. Its state is a sorted list of the group's first `rows` rows in the
+ * step's order.
+ */
 function firstRows(
   { of, order, descending, rows }: StepOf<"distinctOn">,
   { pipeline }: Place,

@@ -5,8 +5,8 @@ import { thrownByUser } from "../user-error.js";
 import type { OperatorKind } from "./operator.js";
 
 /**
- * The length of the longest row that is its own key. Longer rows are compared by their SHA-256, because keys
- * have a size limit and would double the data.
+ * Rows up to this length are used directly as shuffle keys. Longer rows use their SHA-256 instead, because
+ * keys have a size limit and would double the shuffled data.
  */
 const keyCharsMax = 200;
 

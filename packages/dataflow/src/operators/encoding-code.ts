@@ -36,8 +36,8 @@ export class EncodingCode {
   readonly #giveUp: string;
 
   /**
-   * Generates code that encodes `cells` values into `target`, using `encode` for its body. `fallback` is the
-   * code for a row that it cannot encode.
+   * Generates code that encodes a row into `target`. `encode` generates the main path, which writes `cells`
+   * values. `fallback` is the code to run for a row that the main path cannot encode.
    */
   static write(
     code: Code,
@@ -79,7 +79,7 @@ export class EncodingCode {
         continue;
       }
       const [value, words] = [code.compute(part.code), code.bind(halves)];
-      // Adding 0 turns -0 into 0. `NaN` has many forms, so it takes the fallback.
+      // Adding 0 turns -0 into 0. `NaN` has many bit patterns, so it is left to the fallback code.
       code.line(`if (typeof ${value} === "number" && ${value} === ${value}) {
         ${code.bind(double)}[0] = ${value} + 0;
         const sign = ${words}[1] >> 31;
@@ -92,14 +92,17 @@ export class EncodingCode {
     if (isTuple) this.#put(tagEnd);
   }
 
-  /** Encodes the cells as an array or, if there are none, `null`. */
+  /** Generates code that encodes the values of `cells` as an array or, if there are none, `null`. */
   values(cells: readonly Cell[]): void {
     if (cells.length === 0) this.#put(valueNull);
     else this.#put(valueArray, cells.length);
     for (const cell of cells) this.#value(cell);
   }
 
-  /** Encodes the object that has these fields. Each name counts as a cell, and must have at most `nameCharsMax` characters. */
+  /**
+   * Generates code that encodes an object with these fields. Each field name must have at most `nameCharsMax`
+   * characters, and counts as one more value in the `cells` that is passed to `write`.
+   */
   fields(cells: ReadonlyMap<string, Cell>): void {
     this.#put(valueObject, cells.size);
     // Go through an object, so that fields with numeric names come first, as they do in any JavaScript
@@ -113,7 +116,10 @@ export class EncodingCode {
     }
   }
 
-  /** Runs code that returns the position after what it has written, or -1. */
+  /**
+   * Generates code that sets the write position to the result of `expression`. If that is -1, the code jumps
+   * to the fallback.
+   */
   advance(expression: string): void {
     this.#code.line(`if ((${this.at} = ${expression}) < 0) ${this.#giveUp}`);
   }

@@ -145,18 +145,22 @@ export const groupBy: OperatorKind<Step> = {
 };
 
 interface Aggregation {
-  /** The aggregator that computes a list of all results, or the step's only aggregator. */
+  /**
+   * The aggregator to run. It is either the step's only aggregator, or a combination of all of them that
+   * returns a list of their results.
+   */
   readonly by: AnyAggregator;
   /**
-   * If set, the results end with one count per key field: the rows of the group in which it is `null` rather
-   * than `undefined`.
+   * Whether a key field may be missing. `null` and `undefined` then fall into the same group, so the results
+   * end with one extra count per key field: the number of the group's rows in which it is `null`.
    */
   readonly hasMissingKeys: boolean;
   /**
-   * Whether map tasks send the states of `by` or, for its parts that have no `merge`, the lists of values.
+   * Whether map tasks shuffle partial aggregates. These are the states of `by`, except that a part without a
+   * `merge` function sends the list of its input values.
    */
   readonly merges?: boolean;
-  /** The field that `project` returns, if it returns one. */
+  /** The name of the field that `project` returns, if it simply reads one field. */
   readonly field?: string | undefined;
   /** Returns the part of a row that the aggregator `by` takes. It is absent if the aggregator takes the whole row. */
   readonly project?: (row: unknown) => unknown;
@@ -170,8 +174,8 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
   const { schema } = pipeline.steps[of]!;
   const hasMissingKeys = fields.some((field) => schema?.get(field)?.isOptional !== false);
   const canMerge = stage.merges?.includes(id) === true;
-  // Prefer the shuffle format for plain numeric sums only if a kernel reads the input, or if states cannot be
-  // merged.
+  // Shuffle a single count or sum as bare numbers only if a kernel reads the input, or if the aggregator's
+  // states cannot be merged.
   const prefersNumbers = !hasMissingKeys && (!canMerge || isReadByKernel(pipeline, of));
   if (prefersNumbers && aggregators.every(({ kind }) => kind === "count") && aggregators.length <= 1)
     return { by: count(), hasMissingKeys, project: () => 1 };

@@ -7,7 +7,7 @@ import { type Cell, type Code, isNullCode, type RowCode, textsOf } from "./row-c
 
 export interface GroupedRow {
   readonly row: RowCode;
-  /** The parts of the key, and the code of the whole key. */
+  /** The expressions of the key's fields. `key` is the expression of the whole key. */
   readonly cells: readonly Cell[];
   readonly key: string;
   readonly parts: readonly AggregatorPart[];

@@ -21,7 +21,8 @@ export const groups: OperatorKind<StepOf<"groups">> = {
     return {
       reduce(key, values) {
         keys.see(key);
-        // Compute the side values at the first group, because their functions may fail for an empty input.
+        // Compute the side values only when the first group arrives, because their functions may fail for an
+        // empty input.
         sides ??= at.sides(side);
         pushAll(run(key, values, sides, at.context));
       },

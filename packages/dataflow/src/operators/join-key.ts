@@ -36,8 +36,12 @@ export class JoinKey {
   }
 
   /**
-   * Generates code that computes `numberOf` for the row's key, such as its entry in a table, and returns the
-   * variable with the result. The number must be at least -1 and depend only on the key.
+   * Generates code that looks up the row's key, for example to find its entry in a table. Returns the name of
+   * the variable that holds the result.
+   *
+   * @param numberOf generates the lookup, whose result must be an integer of at least -1 that depends only on
+   *   the key
+   * @param canRemember whether the result may be cached for rows with the same key
    */
   lookUp(row: RowCode, code: Code, numberOf: (key: string) => string, canRemember: boolean): string {
     code.flat(row, this.#label, this.#check);
@@ -74,7 +78,10 @@ export class JoinKey {
   }
 }
 
-/** A join key in generated code: its parts, the condition that none is missing, and the key if that holds. */
+/**
+ * The generated expressions for a join key: its fields, the test that none of them is missing, and the whole
+ * key, which is valid only if that test passes.
+ */
 export interface KeyCode {
   readonly parts: readonly Cell[];
   readonly isPresent: string;
@@ -101,7 +108,10 @@ function narrowed(value: bigint): unknown {
 /** A random prefix for keys that must match nothing. No real key has these bytes. */
 const unmatched = Buffer.from("9f3c5ae1740b48d2a6e8c01d57b2f964", "hex");
 
-/** Returns a key that only one side has. There are many of them, so that rows without a key do not all go to one partition. */
+/**
+ * Returns a placeholder key that matches nothing on the other side, for a row whose key is missing. It varies
+ * with the row's number, so that such rows do not all go to one partition.
+ */
 export function unmatchedKey(side: number, row: number): Uint8Array {
   return Uint8Array.of(...unmatched, side, row & 0xff);
 }

@@ -145,7 +145,10 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
 
 type Pair = readonly unknown[];
 
-/** Returns the fields of the table's row at `entry`. They are missing if that is negative. */
+/**
+ * Returns the expressions for the fields of the table's row at `entry`. If `entry` is negative, there is no
+ * match, and they evaluate to missing values.
+ */
 function matchedCells(table: JoinTable, width: number, entry: string, code: Code): readonly Cell[] {
   const columns = table.columns?.(width);
   if (columns === undefined) {

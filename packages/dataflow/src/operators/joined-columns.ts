@@ -1,4 +1,7 @@
-/** The rows of `joinOn` as columns. Each record of a side is decoded once, and a joined row is a pair of their numbers. */
+/**
+ * Buffers the rows of `joinOn` as columns. Each record is decoded once, and a joined row is stored as the
+ * indexes of its left and right record.
+ */
 import { DecodedColumn, readRow } from "../codec/decoded-column.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
 import type { Column } from "../columns.js";
@@ -72,8 +75,8 @@ export class JoinedColumns extends DecodedRows implements PendingJoined {
   }
 
   /**
-   * Adds a left record for a right one without a match. The added record has only the key fields whose names
-   * both sides share.
+   * Adds a placeholder left record for a right record that has no match. It holds only the key fields that
+   * have the same name on both sides, copied from the right record.
    */
   #fillLeft(right: unknown): boolean {
     if (right !== held) return false;

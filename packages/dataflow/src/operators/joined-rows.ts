@@ -1,4 +1,7 @@
-/** Makes the rows of `joinOn` from its two sides, which are objects, or arrays of the fields that the plan lists. */
+/**
+ * Builds the output rows of `joinOn` from a left and a right row. Those are either objects, or arrays with
+ * the values of the fields that the plan lists.
+ */
 import { FanfoldError } from "@fanfold/job";
 import { clashOf, isFilter, type StepOf } from "@fanfold/planner";
 import type { Operator, Place } from "./operator.js";

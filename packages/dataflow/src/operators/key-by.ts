@@ -53,9 +53,10 @@ function needsCheck({ value }: StepOf<"keyBy">, schema: Schema | undefined): boo
 }
 
 /**
- * Returns whether the key has a field that is declared as optional, and the pairs are only grouped. A missing
- * value may then become `null`, because such jobs failed on it in earlier releases. Other jobs can see the
- * `undefined`, or skip its row as a bad record, and that must not change.
+ * Whether a missing key field should become `null`. That is the case if a key field is declared as optional,
+ * and the pairs go only to grouping steps. Earlier releases failed on such a key, so no working job changes.
+ * In other jobs, user code can see the `undefined`, or the row is skipped as a bad record, and that behavior
+ * must be kept.
  */
 function groupsByOptional({ of, key }: StepOf<"keyBy">, { id, pipeline }: Place): boolean {
   if (typeof key === "function") return false;

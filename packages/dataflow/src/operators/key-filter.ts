@@ -17,8 +17,8 @@ const hashesMax = 2 ** 22;
  */
 const bitsPerKey = 16;
 /**
- * The filter is evaluated after this many rows. If it has passed nearly all of them, it is bypassed for the
- * next `rowsPerPause` rows.
+ * The number of rows after which the filter's usefulness is checked. If it has passed nearly all of them, it
+ * is bypassed for the next `rowsPerPause` rows.
  */
 const rowsPerTrial = 2 ** 14;
 const rowsPerPause = 2 ** 18;

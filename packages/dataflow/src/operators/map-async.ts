@@ -5,7 +5,10 @@ import { decodeValue, encodeForHash, encodeValue } from "../codec/codec.js";
 import { bufferClass } from "../codec/value-tags.js";
 import type { OperatorKind } from "./operator.js";
 
-/** A small offset that keeps a task's position from being rounded down into the previous partition. */
+/**
+ * A small offset to a task's index. Without it, a floating-point error in `index / tasks` could send the
+ * task's rows to the previous partition.
+ */
 const nudge = 1 / 1024;
 
 /**

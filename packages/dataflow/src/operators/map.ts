@@ -68,13 +68,19 @@ export const flatMap: OperatorKind<StepOf<"flatMap">> = {
   },
 };
 
-/** Returns the result of a user's function. @throws `USER_CODE_FAILED` for a promise */
+/**
+ * Returns the result of a user's function, after checking that it is not a promise.
+ * @throws `USER_CODE_FAILED` for a promise
+ */
 export function settled(result: unknown, step: string): unknown {
   if (result instanceof Promise) throw promiseRefused(step);
   return result;
 }
 
-/** Returns the function that passes on the rows that one call of a step's function has returned. */
+/**
+ * Returns a function that takes the iterable result of one call of a step's function, as in `flatMap`, and
+ * passes each row to the next operator.
+ */
 export function returnedRows(step: string, { push }: Operator, at: RunningPlace): (rows: unknown) => void {
   const { isPlain } = at.pipeline.steps[at.id]!;
   const shared = sharedInCall(step, isPlain);

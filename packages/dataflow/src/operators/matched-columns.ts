@@ -1,6 +1,6 @@
 /**
- * The rows of a hash join as columns. The fields of the side that probes the table are decoded for each
- * joined row. Those of the table's side are its columns, indexed by the matching entries.
+ * Buffers the rows of a hash join as columns. The fields of the probe side are decoded for each joined row.
+ * The fields of the build side are not copied: the batch refers to the hash table's columns by index.
  */
 import { DecodedColumn, readRow } from "../codec/decoded-column.js";
 import type { Column } from "../columns.js";

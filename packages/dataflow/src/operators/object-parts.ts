@@ -13,8 +13,8 @@ export function isObject(value: unknown): value is object {
 }
 
 /**
- * Returns the first `most` parts of an object. A getter is returned as a function, and is not called.
- * `isPlain` promises that there are no getters, which saves looking for them.
+ * Returns the first `most` items of an object's contents (see `Parts`). A getter is returned as a function,
+ * and is not called. If `isPlain` is set, the object is assumed to have no getters, which is faster.
  */
 export function partsOf(target: object, isPlain: boolean, most: number = Number.POSITIVE_INFINITY): Parts {
   if (isPlain && isLiteral(target)) {
@@ -40,7 +40,7 @@ export function isLiteral(target: object): target is Record<string, unknown> {
   return Object.getPrototypeOf(target) === Object.prototype;
 }
 
-/** Whether an object still has these parts. For plain records and arrays, it allocates nothing. */
+/** Whether an object's contents still equal `parts`. For plain records and arrays, it allocates nothing. */
 export function hasParts(target: object, isPlain: boolean, parts: Parts): boolean {
   if (Array.isArray(target)) return areEqual(target, parts);
   if (!isPlain || !isLiteral(target)) return areEqual(partsOf(target, isPlain), parts);
@@ -51,7 +51,10 @@ export function hasParts(target: object, isPlain: boolean, parts: Parts): boolea
 
 /** Up to this many objects, searching a list is faster than a map. */
 export const listedMax = 16;
-/** An object counts as large if it has this many parts, or comes after this many other objects in its row. */
+/**
+ * An object counts as large if it has this many properties or elements, or if this many other objects precede
+ * it in its row.
+ */
 export const largeParts = 128;
 
 /** Copies a small tree of plain records, arrays and dates quickly. Returns `undefined` for anything else. */
@@ -87,7 +90,10 @@ export function areEqual(a: Parts, b: Parts): boolean {
   return true;
 }
 
-/** Says whether a copy would behave like the original. An `opaque` object may have private state, or functions that refer to it. */
+/**
+ * Classifies an object by how it can be copied. A copy of an `opaque` object might behave differently,
+ * because the object may have private state, or functions that refer to it.
+ */
 export function natureOf(target: object, parts: Parts): "record" | "container" | "opaque" {
   const prototype = (Object.getPrototypeOf(target) ?? Object.prototype) as object;
   // Use only the prototype's own constructor, because an iterator inherits `Object` as its constructor.
@@ -124,7 +130,10 @@ export function emptyLike(target: object): object {
   return Object.setPrototypeOf(new (Base as new () => object)(), prototype) as object;
 }
 
-/** Gives `copy` these parts, and the other properties of `target`, such as the `groups` of a match. */
+/**
+ * Fills `copy` with the contents in `parts`, and with any extra properties of `target`, such as the `groups`
+ * of a regular expression match.
+ */
 export function fill(copy: object, parts: Parts, target: object): void {
   if (ArrayBuffer.isView(copy)) bytesOf(copy).set(parts as Uint8Array);
   else if (copy instanceof URL) copy.href = parts[0] as string;

@@ -1,4 +1,7 @@
-/** The interface that runs each kind of step. A row passes through a chain of plain calls to wherever it leaves the stage. */
+/**
+ * The interface that the operator of each kind of step implements. Within a stage, each operator passes a row
+ * on by calling the next operator directly.
+ */
 import type { AnyJob, StageSteps, StepExchange } from "@fanfold/job";
 import type { PipelineSteps, SideSteps, SideValues } from "@fanfold/planner";
 import type { JoinSpec, ReduceChain, RunningTask, Shuffle } from "../program.js";
@@ -20,8 +23,8 @@ export interface Operator {
 export type Pairs = readonly (readonly [key: unknown, value: unknown])[];
 
 /**
- * The segments of an earlier stage's result that each task reads whole, and the memory that this result may
- * take.
+ * A broadcast input, such as a side value: the segments from an earlier stage that each task reads in full,
+ * and the memory limit for their data.
  */
 export interface Given {
   readonly slices: readonly SegmentSlice[];
@@ -65,8 +68,8 @@ export interface RunningPlace extends Place {
 export interface OperatorKind<S> {
   run?(step: S, next: Operator, at: RunningPlace): Operator;
   /**
-   * Returns a built-in mapper or function that is equivalent to `run`, or to `write` for a step without
-   * `run`.
+   * Returns a built-in mapper or a `map` function that is equivalent to `run`, or to `write` for a step
+   * without `run`.
    */
   mapper?(step: S, at: Place): AnyJob["map"] | undefined;
   /** Describes the shuffle that delivers this step's input. Default: plain pairs. */
@@ -80,7 +83,7 @@ export interface OperatorKind<S> {
   compute?(step: S, at: RunningPlace): unknown;
 }
 
-/** Returns the function that gives pairs to an operator. */
+/** Returns an `emit` function that passes each key and value to an operator as a pair. */
 export function pairsTo({ push, pushPair }: Operator): EmitFunction {
   return pushPair ?? ((key, value) => push([key, value]));
 }
@@ -93,7 +96,7 @@ export function ofPairs(pushPair: EmitFunction): Operator {
   };
 }
 
-/** Returns an operator that emits rows without a key. */
+/** Returns an operator that emits each row as a value with the key `null`. */
 export function withoutKey(emit: EmitFunction): Operator {
   return { push: (row) => emit(null, row) };
 }

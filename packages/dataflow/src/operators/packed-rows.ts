@@ -12,8 +12,8 @@ export function allFieldsOf({ schema, mayHaveMoreFields }: Step): readonly strin
 }
 
 /**
- * A row as a list. `form` is twice the side of the join, plus one if the only other element is the whole row
- * instead of its field values.
+ * A row packed as an array. `form` is `2 * side` if the field values follow, and `2 * side + 1` if the whole
+ * row follows as one object. `side` is the side of the join, 0 or 1.
  */
 export type PackedRow = readonly [form: number, ...values: unknown[]];
 

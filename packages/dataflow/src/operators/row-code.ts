@@ -23,22 +23,25 @@ export interface Cell {
   /** Set if the value is known not to be an object, so that no function can modify it. */
   readonly isScalar?: boolean;
   /**
-   * Where the value is stored. Set in a loop over columns, if the value is an element of an array that lasts
-   * as long as the batch.
+   * Where the value is stored. It is set only in a loop over columns, if the value is an element of an array
+   * that stays valid for the whole batch.
    */
   readonly source?: {
-    /** The code that evaluates to the array. `index` is the code of the position in it. */
+    /** The expression for the array. `index` is the expression for the value's position in it. */
     readonly values: string;
     readonly index: string;
     readonly kind: Pick<Column, "holds" | "hasNulls" | "isDictionary">;
-    /** The code of a condition under which the value may have been modified since. */
+    /**
+     * An expression that is true if user code may have modified the value, so that the array's element must
+     * not be used in its place.
+     */
     readonly unless?: string;
   };
 }
 
 /**
- * Returns where a field's value is stored, if it is a text that is still kept as bytes; otherwise
- * `undefined`.
+ * Returns where a field's value is stored, if it is a string that has not been decoded from bytes yet;
+ * otherwise `undefined`.
  */
 export function textsOf({ source }: Cell): Cell["source"] {
   return source?.kind.holds === "texts" ? source : undefined;
@@ -142,7 +145,7 @@ export class Code {
     return row.variable;
   }
 
-  /** Returns the code of an object with at least these fields of the row. */
+  /** Returns an expression for an object that has at least these fields of the row. */
   part(row: RowCode, fields: Fields): string {
     const { cells } = row;
     if (fields === undefined || cells === undefined) return this.whole(row);
@@ -155,7 +158,10 @@ export class Code {
     return `${this.bind(f)}(${given.join(", ")})`;
   }
 
-  /** Generates code that refuses a row which is not an object, and passes the row to a field check. */
+  /**
+   * Generates code that throws if the row is not an object, and then passes it to `check`, which looks for
+   * misspelled field names.
+   */
   flat(row: RowCode, step: string, check: { readonly isOpen: boolean }): void {
     if (row.cells === undefined) this.line(`${this.bind(flatRow)}(${this.whole(row)}, ${this.bind(step)});`);
     this.check(row, check);
@@ -203,7 +209,10 @@ export function compiled(operator: Operator): Operator {
   return { ...operator, push };
 }
 
-/** Returns a function that makes a row of its two arguments, and hands it to `next`. */
+/**
+ * Returns a function that builds a row from its two arguments, as `sources` describes, and passes it to
+ * `next`.
+ */
 export function rowPusher(sources: readonly FieldSource[], next: Operator): (a: unknown, b: unknown) => void {
   const make = rowMaker(sources);
   const cells = new Map(sources.map((source) => [source.name, { code: sourceCode(source) }]));
@@ -213,7 +222,10 @@ export function rowPusher(sources: readonly FieldSource[], next: Operator): (a: 
   );
 }
 
-/** Returns the expression of a column's value, given the code of its `values` and of the index. */
+/**
+ * Returns the expression for one value of a column. `place` has the expressions for the column's array and
+ * for the index in it.
+ */
 export function cellOf(
   { holds, hasNulls = false, isDictionary = false }: Omit<Column, "name">,
   place: { readonly values: string; readonly index: string },

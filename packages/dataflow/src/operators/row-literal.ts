@@ -4,7 +4,10 @@
  */
 import { FanfoldError, fieldCode, fieldOf, generated, literalCode } from "@fanfold/job";
 
-/** A field of the new row: a field of the first or second argument or, without `field`, that argument itself. */
+/**
+ * Where a field of a new row comes from. A row is built from two arguments, and `from` selects one of them.
+ * The value is that argument's property `field` or, without `field`, the argument itself.
+ */
 export interface FieldSource {
   readonly name: string;
   readonly from: 0 | 1;
@@ -37,12 +40,15 @@ export function sourceCode({ from, field }: FieldSource): string {
   return field === undefined ? argument : fieldCode(argument, field);
 }
 
-/** Returns the sources that copy these fields of an argument. */
+/** Returns a `FieldSource` for each name, which copies the field of that name from the argument `from`. */
 export function copied(names: readonly string[], from: 0 | 1): readonly FieldSource[] {
   return names.map((name) => ({ name, from, field: name }));
 }
 
-/** Remembers a result for the field names of the last row, because most rows have the same. */
+/**
+ * Caches a value, such as a row constructor, for each list of field names. It tries the previous row's list
+ * first, because most rows have the same fields.
+ */
 export class ByFields<T> {
   readonly #resultOf: (names: readonly string[]) => T;
   readonly #step: string;

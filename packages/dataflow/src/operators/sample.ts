@@ -25,7 +25,7 @@ export const sample: OperatorKind<StepOf<"sample">> = {
   },
 };
 
-/** Counts the samples among a step and all its ancestors. */
+/** Counts the `sample` steps among this step and all steps that it depends on. */
 function samplesUpTo({ steps }: PipelineSteps, id: number): number {
   const ancestors = new Set([id]);
   for (const each of ancestors) for (const used of usedBy(steps[each]!)) ancestors.add(used);
@@ -51,8 +51,8 @@ class Repeats {
 
   of(hash: number, second: number): number {
     const slot = hash & (recentSlots - 1);
-    // If two different rows have the same hash, they are sampled independently. This affects which rows a seed
-    // selects, so it must not change.
+    // Detect different rows with the same hash, so that they are sampled independently. This affects which
+    // rows a seed selects, so it must not change.
     const collides = this.#recent[slot] === hash;
     this.#recent[slot] = hash;
     return this.#add(hash, second || 1) ? Number(collides) : 1 + ++this.#repeats;

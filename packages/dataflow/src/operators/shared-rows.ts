@@ -1,12 +1,13 @@
 /**
- * Isolates the consumers of one row from each other: branches, the matches of a join, and rows from one call
- * that share an object. Changes are not undone, so a function may keep the rows that it gets.
+ * Keeps a consumer that modifies a row from affecting other consumers of the same data. That can happen
+ * between branches of a pipeline, between the matches of a join, and between rows from one call that share an
+ * object. Changes are not undone, so a function may keep the rows that it gets.
  *
  * A consumer that may modify the row gets a copy. But some objects cannot be copied in advance: an instance
  * may have private state, and a constant may be compared by identity, as in `row.tier === tiers.gold`. Those
  * objects are *lent*: their properties (*parts*) are saved, and the consumer gets the original. If it
- * modifies the object, it keeps it, and later consumers get a copy of the saved parts. The rows of an array
- * that a function returns are lent too.
+ * modifies the object, it keeps it, and later consumers get a copy built from the saved parts. The rows of an
+ * array that a function returns are lent too.
  */
 import { warnJob } from "@fanfold/job";
 import {
@@ -39,7 +40,7 @@ const wideParts = 1024;
 
 /**
  * Which objects of a row are copied before a consumer gets it. `outer` leaves out plain objects that are
- * nested in another, since they may be constants.
+ * nested in another, since they may be constants. `containers` copies only containers such as arrays.
  */
 type Copied = "all" | "outer" | "containers" | "none";
 
@@ -57,7 +58,7 @@ interface Saved {
   readonly copies: Copied | undefined;
   /** Set if a consumer has modified the object, or an object nested in it. */
   isModified: boolean;
-  /** Set if the object occurs more than once. */
+  /** Set if the object is referenced more than once. */
   isRepeated: boolean;
   /** Set if the object was passed to a consumer that may keep it. */
   isHeld: boolean;
@@ -148,7 +149,10 @@ export class SharedRows {
     else consumer.push(row);
   }
 
-  /** Passes on the rows of an array. Until one is modified, only the objects that occur twice in it need to be watched. */
+  /**
+   * Passes on the rows of an array, one by one. As long as the consumer has modified nothing, only the
+   * objects that occur more than once in the array are checked for changes.
+   */
   passEach(rows: readonly unknown[], push: (row: unknown) => void): void {
     // Forget the changes from earlier calls. As with `map`, objects that are shared only between different
     // calls are not protected.
@@ -250,8 +254,9 @@ export class SharedRows {
   }
 
   /**
-   * Returns the row to pass to a consumer. @param kept an object that is reset in place instead of being
-   * copied
+   * Returns the row to pass to a consumer.
+   *
+   * @param kept an object whose saved properties are restored in place, instead of in a copy
    */
   #rowFor(isCopy: boolean, kept?: object): unknown {
     const root = this.#saved[0]!;
@@ -345,7 +350,10 @@ function copiesIn(nature: ReturnType<typeof natureOf>, copied: Copied): Saved["c
   return nature === "record" && copied === "outer" ? "containers" : copied;
 }
 
-/** Returns the first parts of a large object. They include its size, so that an added element is detected. */
+/**
+ * Returns the first properties or elements of a large object. Its size is included, so that an added element
+ * is detected.
+ */
 function firstPartsOf(target: object): Parts {
   const { length, size } = target as { readonly length?: unknown; readonly size?: unknown };
   const isCounted = Array.isArray(target) || target instanceof Map || target instanceof Set;
@@ -355,7 +363,9 @@ function firstPartsOf(target: object): Parts {
 }
 
 /**
- * Returns the `SharedRows` for branches, or for the matches of a join. `isPlain`: the rows are plain data.
+ * Returns a `SharedRows` that isolates the branches of a pipeline, or the matches of a join, from each other.
+ *
+ * @param isPlain whether the rows are known to be plain data
  */
 export function sharedAmong(consumers: "branches" | "matches", isPlain: boolean | undefined): SharedRows {
   return new SharedRows(

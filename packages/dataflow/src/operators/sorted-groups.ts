@@ -43,7 +43,10 @@ export function groupKeyOf(
   };
 }
 
-/** Returns the checks of the types in a step's groups, and in its order. */
+/**
+ * Returns two checks for mixed key types: one for the fields that a step groups by, and one for the fields
+ * that it sorts by.
+ */
 export function checksOfGroups({ task }: RunningPlace, step: string): readonly [KeyCheck, KeyCheck] {
   return [
     new KeyCheck(task.observer, step, "group"),
@@ -85,7 +88,10 @@ export function eachAsRecord({ push }: Operator, { task }: RunningPlace): (row: 
   return (row) => (task.tried === undefined ? give(row) : task.tried.row(() => give(row)));
 }
 
-/** Returns how far apart two values are. Bigints are subtracted before they are rounded. */
+/**
+ * Returns the absolute difference of two values. Bigints are subtracted before they are converted to a
+ * number, so that large ones do not lose precision.
+ */
 export function gapBetween(a: unknown, b: unknown): number {
   if (a === b) return 0;
   return Math.abs(typeof a === "bigint" && typeof b === "bigint" ? Number(a - b) : Number(a) - Number(b));

@@ -27,7 +27,10 @@ import { StageValues } from "./stage-values.js";
 export interface GivenValues {
   readonly pairs: ReadonlyMap<number, Pairs>;
   readonly tables: ReadonlyMap<number, Given>;
-  /** Whether the job can change to a plan that stores rows only where the user has asked for it. */
+  /**
+   * Whether the job can switch to a fallback plan, which recomputes rows instead of storing them unless the
+   * user has called `persist()`.
+   */
   readonly canFallBack?: boolean | undefined;
 }
 
@@ -39,8 +42,8 @@ interface Consumer {
 }
 
 /**
- * The number of leading rows of a task that are all hashed for a step's digest. After them, only every
- * `hashedInterval`-th row is hashed. That interval must be a power of two.
+ * A step's digest covers this many rows at the start of each task, and after them only one in every
+ * `hashedInterval` rows. That interval must be a power of two.
  */
 const hashedFirst = 1024;
 const hashedInterval = 64;

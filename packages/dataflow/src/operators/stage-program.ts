@@ -91,8 +91,8 @@ export function programOfStage(
 /** Whether no function of the stage can change a variable of its closure. */
 export function isStateless(pipeline: PipelineSteps, stage: StageSteps): boolean {
   const { heads, absorbed, parents } = workOf(pipeline, stage);
-  // Include the steps after the stage's shuffles and their inputs, because this stage may run a part of them,
-  // such as the key function of a sort.
+  // Include the steps that read this stage's shuffles, and the steps that those use. This stage may run a
+  // part of them, such as the key function of a sort.
   const served = stage.exchanges.flatMap(({ by }) =>
     by === undefined ? [] : [by, ...usedBy(pipeline.steps[by]!)],
   );
@@ -140,7 +140,10 @@ function valuesOf(
 /** The maximum number of filters, because generated code does not nest deeper. */
 const filtersMax = 16;
 
-/** Returns the filters that a stage begins with, if they can run on the fields that a kernel finds. */
+/**
+ * Returns the filter steps at the start of a stage that can run on columns. That requires a CSV or JSON Lines
+ * input with declared fields, which a kernel can extract.
+ */
 function filtersOf({ parents }: StageWork, { pipeline, stage }: Place): readonly number[] {
   const { reader } = pipeline.sources[stage.head]!;
   if ((reader.kind !== "csv" && reader.kind !== "jsonLines") || reader.fields === undefined) return [];

@@ -4,7 +4,10 @@ import { type PipelineSteps, usedBy } from "@fanfold/planner";
 import { operatorOf } from "./known-operators.js";
 import type { Pairs, RunningPlace } from "./operator.js";
 
-/** Returns these steps with the computed values that they use, directly or not, in ascending order. */
+/**
+ * Returns these steps and all computed values that they depend on, directly or indirectly, in ascending
+ * order.
+ */
 export function withComputed({ steps }: PipelineSteps, ids: readonly number[]): readonly number[] {
   const all = new Set(ids);
   for (const id of all)
@@ -34,7 +37,10 @@ export class StageValues {
       for (const used of usedBy(pipeline.steps[id]!)) this.#uses.set(used, (this.#uses.get(used) ?? 0) + 1);
   }
 
-  /** Returns a value for a step. A step that may modify it, such as by `sort()`, gets a copy if others use it too. */
+  /**
+   * Returns the side value `id` for the step `user`. If that step may modify the value, for example with
+   * `sort()`, and other steps use it too, it gets a copy.
+   */
   valueFor(user: number, id: number): unknown {
     // Values are computed in ascending order, so a long chain of them needs no recursion.
     if (!this.#values.has(id)) {

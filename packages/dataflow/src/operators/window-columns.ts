@@ -1,4 +1,7 @@
-/** Computes one field of `window()` for the rows of a group, which it gets in order. */
+/**
+ * Implements the window functions. Each computes one field of `window()` from the rows of a group, which it
+ * receives in sorted order.
+ */
 import { isMissing } from "@fanfold/job";
 import type { StepOf, WindowField } from "@fanfold/planner";
 import { HeldValues } from "../fold/held-values.js";
@@ -12,9 +15,12 @@ export interface WindowColumn {
   start(): void;
   /** Returns the value for the next row. */
   next(row: FieldValues): unknown;
-  /** Returns the memory of the values that the column cannot spill to disk. */
+  /** Returns the size in bytes of the values that the column holds in memory and cannot spill to disk. */
   heldBytes?(): number;
-  /** Set if the value depends on later rows. Its `see` is called with each row before `next` is. */
+  /**
+   * Set if a row's value depends on later rows. Each row is then passed to `ahead.see` before it is passed to
+   * `next`.
+   */
   readonly ahead?: {
     see(row: FieldValues): void;
     /**
@@ -125,9 +131,9 @@ function lastRows({ by, rows }: Of<"lastRows">, deque: NewDeque): WindowColumn {
 }
 
 /**
- * Computes an aggregate over the rows within a distance before the current one. Rows that tie share one
- * frame, so their result is known only after the last of them. A missing value is within no distance of
- * another value.
+ * Computes an aggregate over the rows whose sort value is at most `range` before that of the current row.
+ * Rows with equal sort values share one frame, so their result is known only after the last of them. A
+ * missing sort value is never in range of a value that is present.
  */
 function lastRange({ by, range }: Of<"lastRange">, field: string, deque: NewDeque): WindowColumn {
   const frame = slidingFrame(by, deque);

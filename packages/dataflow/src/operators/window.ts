@@ -18,7 +18,10 @@ import {
 } from "./sorted-groups.js";
 import { type WindowColumn, windowColumn } from "./window-columns.js";
 
-/** The values that cannot spill may take as much memory as this many side values, which is half of `--memory`. */
+/**
+ * The memory limit for window values that cannot spill, as a multiple of the limit for one side value. It
+ * comes to half of `--memory`.
+ */
 const heldShare = 4;
 
 export const window: OperatorKind<StepOf<"window">> = {
@@ -103,8 +106,8 @@ export const window: OperatorKind<StepOf<"window">> = {
 };
 
 /**
- * Returns the step with its aggregators compiled. One that may modify a row gets a copy each time, because
- * groups, ties and frames are computed from the same rows.
+ * Returns the step with its aggregators compiled. An aggregator that may modify a row gets a copy of each
+ * row, because the same rows also determine groups, ties and frames.
  */
 function withCompiledAggregators(step: StepOf<"window">, isHarmless: boolean): StepOf<"window"> {
   const computed = step.computed.map((field) => {
@@ -138,8 +141,8 @@ function memoryCheckOf(
 }
 
 /**
- * Returns a function that refuses a bad row before any window column has seen it. It also tries the row on
- * the aggregators, but only if bad rows can be skipped.
+ * Returns a function that validates a row before any window column sees it. If bad rows can be skipped, it
+ * also adds the row to an empty state of each aggregator, so that a failure leaves the real states unchanged.
  */
 function checkerOf({
   name,

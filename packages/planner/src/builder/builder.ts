@@ -76,8 +76,8 @@ function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
 }
 
 /**
- * Returns the step whose result an output writes. For a value without a stage of its own, it adds a step that
- * computes the value in one task.
+ * Returns the number of the step whose result an output writes. If the output is a value that has no stage of
+ * its own, a step is added that computes the value in one task.
  */
 function stepOfOutput(list: StepList, name: string, given: Planned): number {
   const { type } = list.steps[given.step]!;

@@ -1,4 +1,7 @@
-/** Checks the options of `mapAsync` and `mapBatches`. A limit that was ignored could cost money, so unknown options are refused. */
+/**
+ * Checks the options of `mapAsync` and `mapBatches`. Unknown options are rejected, because silently ignoring
+ * a misspelled limit on calls to a paid service could cost money.
+ */
 import type { BatchOptions, OptionNames } from "@fanfold/job";
 import { StepMistake, shown } from "../schema.js";
 import { dayMs, fieldsOf, msOfDuration, whole } from "../step-options.js";

@@ -1,6 +1,7 @@
 /**
- * Applies the exact types to the steps of a plan. At run time, a decimal is text and an exact time is a bigint, so only the plan can tell
- * that a step would order decimals as text, or compare values of different units.
+ * Checks the steps that use decimal fields and exact time fields, and converts durations to the units of
+ * those fields. At run time, a decimal is text and an exact time is a bigint, so only the plan can tell that
+ * a step would order decimals as text, or compare values of different units.
  */
 import {
   type Aggregator,
@@ -58,7 +59,7 @@ function hasExactType(fields: unknown): boolean {
   return Array.isArray(fields) && fields.some(({ type }) => isExactType(String(type)));
 }
 
-/** Returns the fields that a step orders or computes with. */
+/** Returns the fields that a step sorts by or does arithmetic on. */
 function numbersOf(step: Step, { steps }: PipelineSteps): readonly Use[] {
   switch (step.type) {
     case "orderBy":
@@ -108,7 +109,10 @@ function decimalIn(uses: readonly Use[], typeOf: TypeOf): string | undefined {
 
 type Match = readonly (readonly [of: number, field: string])[];
 
-/** Returns the sets of fields whose values a step compares with each other, or puts into one field. */
+/**
+ * Returns the sets of fields that must have compatible types: corresponding key fields of a join, or the
+ * fields with the same name in the inputs of a union.
+ */
 function matchesOf(step: Step, pipeline: PipelineSteps): readonly Match[] {
   if (step.type === "union")
     return step.sides

@@ -4,7 +4,10 @@ import type { RowFunction } from "../step-kind.js";
 
 const mappers = new WeakMap<object, readonly [map: AnyJob["map"], name: string]>();
 
-/** Returns the arguments from which `pairsOf` made a function; `undefined` for any other function. */
+/**
+ * If `pairsOf` created the function `run`, returns the `map` function and the name that it was created from.
+ * Otherwise returns `undefined`.
+ */
 export function mapperBehind(run: object): readonly [map: AnyJob["map"], name: string] | undefined {
   return mappers.get(run);
 }

@@ -55,8 +55,8 @@ export function rightSideOf(
 }
 
 /**
- * Returns the fields of a step's rows, if they are declared or a `map` lists them. If `areSure` is set, it
- * returns them only if no function can have changed them.
+ * Returns the fields of a step's rows, if they are declared or a `map` function returns an object literal.
+ * With `areSure`, declared fields are returned only if no function can have added others.
  */
 function fieldsAt(list: StepList, id: number, areSure: boolean): readonly string[] | undefined {
   const step = list.steps[id]!;

@@ -1,4 +1,7 @@
-/** The methods of rows. Each checks its arguments and records one step. */
+/**
+ * The methods that `plan` can call on rows, such as `map` and `filter`. Each checks its arguments and records
+ * one step.
+ */
 import {
   type AnyJob,
   fieldsTakenBy,
@@ -329,7 +332,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return new PlannedRows(this.list, this.list.add(step));
   }
 
-  /** Adds a step that keeps the keys of its input, if it has any. */
+  /** Adds a step and returns its rows, which are `KeyedRows` if these rows are. */
   #same(step: KindOfStep): PlannedRows {
     return this instanceof KeyedRows ? new KeyedRows(this.list, this.list.add(step)) : this.#then(step);
   }

@@ -1,11 +1,17 @@
-/** The base class of the objects that `plan` works with, and the class of values. */
+/**
+ * Defines `Planned`, the base class of the step handles that `plan` works with, and `PlannedValue`, the
+ * handle to a step that produces a single value.
+ */
 import { type Aggregator, isAsyncFunction, type Value, warningsOfPart } from "@fanfold/job";
 import { isRandom } from "../function-source.js";
 import { type Schema, StepMistake, shown } from "../schema.js";
 import type { RowFunction, SideSteps } from "../step-kind.js";
 import type { StepList } from "./step-list.js";
 
-/** A class that implements this has every method of the public interface `I`. The arguments are checked at run time, for JavaScript. */
+/**
+ * Requires a class to have every method of the public interface `I`, with any signature. The methods check
+ * their arguments at run time, because JavaScript callers have no type checks.
+ */
 export type MethodsOf<I> = { readonly [N in keyof I & string]: (...given: never) => unknown };
 
 /** A handle to one step of a plan. */

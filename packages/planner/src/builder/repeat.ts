@@ -58,7 +58,8 @@ export function repeat(list: StepList, { name, start, most, round }: Loop): Plan
   list.scope = outer;
   if (ends.length === 0) return last;
   if (last instanceof PlannedValue) return new PlannedValue(list, list.add({ type: "lastValue", rounds }));
-  // The side value is unused, but makes the step wait until the last round is known.
+  // The step below never reads this side value. Depending on it makes the step wait until it is known in
+  // which round the loop has ended.
   const side = { done: list.add({ type: "lastValue", rounds: ends }) };
   const rows = list.add({ type: "lastRows", name: list.name(`${name}/last`), rounds, guards, side });
   return last instanceof KeyedRows ? new KeyedRows(list, rows) : new PlannedRows(list, rows);

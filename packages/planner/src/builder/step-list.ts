@@ -31,7 +31,7 @@ export class StepList {
   readonly steps: Step[] = [];
   readonly rounds: number[] = [];
   readonly warnings: Set<string> = new Set();
-  /** The round that is being planned. */
+  /** The loop round that is being planned, and the condition for skipping its steps (see `Step.unless`). */
   scope: { readonly round?: Round | undefined; readonly unless?: number | undefined } = {};
   readonly #pipeline: Pick<PipelineSteps, "name" | "sources">;
   readonly #names = new Set<string>();
@@ -102,7 +102,7 @@ export class StepList {
     return whole;
   }
 
-  /** Returns the name, with a number if it is taken. */
+  /** Returns the wanted name, with a number appended if another step already has that name. */
   freeName(wanted: string): string {
     const stem = wanted.slice(0, nameCharsMax - 10);
     let name = stem;

@@ -22,8 +22,8 @@ const loadCost = 1 / 4;
 
 /**
  * Sends one side of a join to every task of the other side, which then needs no shuffle. The side must be
- * marked by `broadcast()` or come from small inputs. A side whose unmatched rows the join keeps cannot be
- * broadcast, because no task knows whether another task has a match.
+ * marked by `broadcast()` or come from small inputs. A side cannot be broadcast if the join outputs its
+ * unmatched rows, because no task knows whether another task has a match for them.
  */
 export const broadcastJoin: Rule = {
   name: "broadcast-join",

@@ -3,8 +3,9 @@ import { kindOf } from "../steps/known-steps.js";
 import type { Decisions } from "./rule.js";
 
 /**
- * Whether the stage that computes a step can start later at no cost. It cannot if other steps read this or an
- * earlier step of the stage, because those rows would be computed twice.
+ * Whether the stage that computes the step `last` can be delayed without extra work. It cannot if other steps
+ * also read the rows of `last` or of an earlier step in the stage, because those rows would be computed
+ * twice.
  */
 export function canWait(graph: StepGraph, decided: Decisions, last: number): boolean {
   const { steps, pipeline, needed } = graph;

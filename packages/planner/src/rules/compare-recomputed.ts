@@ -2,9 +2,10 @@ import { Layout } from "../stages/layout.js";
 import type { Rule } from "./rule.js";
 
 /**
- * Several stages compute the same rows if one of them has to wait for a value or a sample. Unless the rows
- * are known to be deterministic, each stage reports a digest of the last rows that they share. The job fails
- * if the digests differ.
+ * Checks that rows which are computed more than once come out the same each time. Several stages compute the
+ * same rows if one of them has to wait for a side value or a sample. Unless the rows are known to be
+ * deterministic, each stage reports a digest of the rows of the last step that the stages have in common. The
+ * job fails if the digests differ.
  */
 export const compareRecomputed: Rule = {
   name: "compare-recomputed",

@@ -9,8 +9,9 @@ import { bytesOf, type Size, sizesOf } from "./sizes.js";
  */
 const filteredBytesMin = 2 ** 20;
 /**
- * A side without filters probably has all keys of the other side. Its keys are collected only if its size is
- * below this fraction of the other side's size.
+ * A join side that has not been filtered probably contains every key of the other side, so a Bloom filter of
+ * its keys would drop few rows. The Bloom filter is built only if the side is at most this fraction of the
+ * other side's size.
  */
 const smallerShare = 1 / 64;
 

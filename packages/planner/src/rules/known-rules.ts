@@ -13,8 +13,8 @@ import { storeRows } from "./store-rows.js";
 import { topN } from "./top-n.js";
 
 /**
- * All rules, in the order in which they apply. Those from `storeRows` to `pruneFields` inspect the stages that result from the earlier
- * ones.
+ * All rules, in the order in which they are applied. The order matters: the rules from `storeRows` to
+ * `pruneFields` inspect the stages that result from earlier rules.
  */
 export const knownRules: readonly Rule[] = [
   partialAggregation,

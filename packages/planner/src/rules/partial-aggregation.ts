@@ -3,8 +3,8 @@ import type { Step } from "../pipeline-steps.js";
 import type { Rule } from "./rule.js";
 
 /**
- * Map tasks aggregate the rows of each key, and shuffle the states. Simple numeric aggregators do so in
- * kernels, without this rule.
+ * Makes map tasks aggregate the rows of each key, and shuffle the aggregator states instead of the rows.
+ * Simple numeric aggregators do not need this rule, because kernels pre-aggregate them anyway.
  */
 export const partialAggregation: Rule = {
   name: "partial-aggregation",

@@ -73,8 +73,8 @@ const makesRows: readonly Step["type"][] = ["select", "groupBy"];
 const mixesRows: readonly Step["type"][] = ["union", "lastRows"];
 
 /**
- * Returns the shape of each step's rows. Unlike the builder's schemas, shapes include the results of `map`,
- * and never cause errors.
+ * Returns the field list (shape) of each step's rows. Unlike the builder's schemas, shapes include the fields
+ * that a `map` returns. They are used only for optimization, and never cause errors.
  */
 function shapesOf({ steps, needed, pipeline, top }: StepGraph): readonly Shape[] {
   const shapes: Shape[] = [];
@@ -100,7 +100,10 @@ function shapesOf({ steps, needed, pipeline, top }: StepGraph): readonly Shape[]
   return shapes;
 }
 
-/** Returns the fields of each side that the rows of a join need; `undefined` if whole rows are needed. */
+/**
+ * Returns the fields that each side of a join must send through the shuffle; `undefined` if it must send
+ * whole rows.
+ */
 function carriedBy(
   step: JoinOnStep & Pick<Step, "schema">,
   wanted: Fields,

@@ -20,7 +20,7 @@ function chainToJoin(graph: StepGraph, reducer: number): readonly (readonly numb
   for (let id = graph.onlyReaderOf(reducer); id !== undefined; id = graph.onlyReaderOf(id)) {
     const step = graph.steps[id]!;
     if (step.type === "join") return [chain];
-    // A function with side values may have to wait for them.
+    // Stop at a step that uses side values, because it may have to wait for them.
     if (step.type !== "mapValues" || Object.keys(step.side).length > 0) break;
     chain.push(id);
   }

@@ -24,8 +24,8 @@ export interface Decisions {
   /** Steps that need no shuffle, because their rows are already in their groups. */
   readonly inPlace: ReadonlySet<number>;
   /**
-   * Maps a step with a single reader to the chain of steps that ends in it. The reader runs that chain while
-   * it reads the shuffle.
+   * The steps that run inside the step that reads them, such as a `reduce` and its `mapValues` inside a join.
+   * Maps the last step of each such chain to the whole chain.
    */
   readonly folded: ReadonlyMap<number, readonly number[]>;
   /** Maps each broadcast join to the side that is sent to every task. */

@@ -6,7 +6,7 @@ import { kindOf } from "../steps/known-steps.js";
 
 /** An estimated size, in bytes of input files. */
 export interface Size {
-  /** The size if no row were dropped. */
+  /** The size that the rows would have if no step dropped any. */
   readonly most: number;
   /** The estimated fraction of that size that remains after rows are dropped. */
   readonly share: number;

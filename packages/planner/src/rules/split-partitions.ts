@@ -26,7 +26,8 @@ function maySplit(
 ): boolean {
   const needs = layout.needs[head];
   if (isStored || needs?.type !== "shuffle" || needs.cut === undefined) return false;
-  // Splitting would change which partition a row is assigned to.
+  // Splitting would change the task numbers and row positions, by which this exchange assigns rows to
+  // partitions.
   if (exchanges.some(({ spread }) => spread === "tasks")) return false;
   if (within.some((id) => "keepsTasks" in layout.needs[id]!)) return false;
   return pipeline.outputs.every(

@@ -10,8 +10,9 @@ import type { Rule } from "./rule.js";
 const chainStepsMax = 2_500;
 
 /**
- * Stores rows that must be computed only once: those of `persist()`, and those of a database or a random function that several stages
- * need. Other rows are computed again by each stage, which costs no disk and works for rows that are not plain data.
+ * Stores rows that must be computed only once. These are rows marked by `persist()`, and rows that several
+ * stages need and that come from a database or a function that uses random numbers. Other rows are computed
+ * again by each stage, which needs no disk space and also works for rows that are not plain data.
  */
 export const storeRows: Rule = {
   name: "store-rows",

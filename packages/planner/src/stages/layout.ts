@@ -1,10 +1,10 @@
 /**
- * Decides which steps run together.
+ * Groups steps into stages.
  *
  * A stage begins with its *head*, a step that reads files or a shuffle, and runs all later steps up to the
- * next shuffles and outputs. So several readers of the same rows cost one pass. A step that waits for a value
- * or for a round of a loop gets a later stage, which reads the same input again. Stages are ordered by level:
- * a stage reads only from lower levels.
+ * next shuffles and outputs. So steps that read the same rows share one pass over them. A step that waits for
+ * a side value or for a round of a loop goes into a later stage, which reads the same input again. Each stage
+ * has a *level*, and reads only from stages with lower levels.
  */
 import type { Step } from "../pipeline-steps.js";
 import type { Decisions } from "../rules/rule.js";
@@ -19,7 +19,7 @@ interface Origin {
   readonly isStored: boolean;
 }
 
-/** A stage, before it has a number. */
+/** A stage that has not been given its number yet. */
 export interface Draft extends Origin {
   readonly level: number;
   readonly unless: number | undefined;
@@ -32,7 +32,7 @@ export interface Draft extends Origin {
 }
 
 export class Layout {
-  /** The needs of each step, by step number. Unused steps have no entry. */
+  /** How each step gets its input, by step number. Unused steps have no entry. */
   readonly needs: Needs[] = [];
   /** The stages, in ascending order of level. */
   readonly drafts: readonly Draft[];
@@ -51,7 +51,8 @@ export class Layout {
       const needs = kindOf(steps[id]!).needs(steps[id]!, { id, pipeline, decided });
       this.needs[id] = needs;
       this.#levels[id] = this.#levelOf(id);
-      // The builder makes the first steps from the sources, so `withPath()` shares the stage of its input.
+      // The number of a source is also the number of its input step. Using it as the head puts a `withPath()`
+      // step into the same stage as that input.
       const head = needs.type === "source" ? needs.source : id;
       this.#origins[id] = needs.type === "sameTask" ? this.originAfter(needs.of) : { head, isStored: false };
     }
@@ -100,8 +101,8 @@ export class Layout {
   }
 
   /**
-   * Returns the values that these steps read from exchanges, directly or through computed values. It skips
-   * the values in `seen`, and adds those that it visits.
+   * Returns the side values that these steps need from exchanges, directly or as inputs of computed values.
+   * It skips the values in `seen`, and adds those that it visits.
    */
   valuesOf(ids: readonly number[], seen: Set<number> = new Set()): readonly number[] {
     const found: number[] = [];
@@ -115,7 +116,10 @@ export class Layout {
     return found;
   }
 
-  /** Returns the exchanges from which a value, or the table or keys of a join, is read. */
+  /**
+   * Returns the exchanges that hold a side value. If `id` is a join, returns the exchange that holds its
+   * broadcast table or its filter keys.
+   */
   placesOfValue(id: number): readonly Wanted[] {
     const needs = this.needs[id]!;
     if ("table" in needs) return [needs.table!];
@@ -123,7 +127,8 @@ export class Layout {
   }
 
   /**
-   * Returns the values that a step reads directly. The table of a join is identified by the join's number.
+   * Returns the step numbers of the side values that a step reads directly. A join's broadcast table counts
+   * as a side value with the join's own number.
    */
   #givenTo(id: number): readonly number[] {
     const { steps } = this.#graph;
@@ -166,7 +171,7 @@ export class Layout {
     return spread === "ranges" ? level + 1 : level;
   }
 
-  /** Returns each exchange that a step needs, once. */
+  /** Returns all exchanges that the steps need, without duplicates. */
   #exchanges(): readonly Wanted[] {
     const { steps, needed } = this.#graph;
     const absorbed = new Set([...this.#decided.folded.values()].flat());

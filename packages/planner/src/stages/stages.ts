@@ -41,7 +41,7 @@ class StageList {
   readonly #places = new Map<string, ExchangePlace>();
   /** Maps each head to its first stage. */
   readonly #stageOfHead = new Map<number, number>();
-  /** The heads of the stages whose rows one round of a loop hands to the next. */
+  /** The heads of the stages that compute the result of a loop round. */
   readonly #roundHeads: ReadonlySet<number>;
 
   constructor(graph: StepGraph, decided: Decisions) {
@@ -127,8 +127,9 @@ class StageList {
   }
 
   /**
-   * Whether another stage reports this step's counters. If several stages compute a step, the counters come
-   * from the first stage that is skipped only when the step is.
+   * Whether the stage `draft` must ignore this step's counters, because another stage reports them. If
+   * several stages compute a step, the first one that has the same skip condition as the step reports its
+   * counters.
    */
   #isRepeated(id: number, draft: Draft): boolean {
     const stages = this.#layout.stagesOf(id);
@@ -137,8 +138,8 @@ class StageList {
   }
 
   /**
-   * Whether a step's functions may look up rows by identity. They cannot if they get plain rows, because no
-   * function has seen those before.
+   * Whether a step's functions may look up their rows by object identity, for example in a `Map`. That is
+   * impossible for plain rows, because they are new objects that no function has stored.
    */
   #mayLookUpRows(id: number, within: readonly number[]): boolean {
     const { steps, helpers } = this.#graph;
@@ -197,7 +198,8 @@ class StageList {
   #inputOf({ head, isStored }: Draft): StageInput {
     if (isStored) return { type: "exchanges", reads: [this.#readOf([storeOf(head)])], tasks: "partitions" };
     const needs = this.#layout.needs[head];
-    // An input that is used only by `withPath()` is not among the needed steps. Its number is that of its source.
+    // `needs` is undefined for an input that is used only through `withPath()`. In either case, the number of
+    // an input step is also the number of its source.
     if (needs?.type !== "shuffle") return { type: "splits", source: head };
     return { type: "exchanges", reads: needs.sides.map((side) => this.#readOf(side)), tasks: needs.tasks };
   }

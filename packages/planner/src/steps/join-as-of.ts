@@ -11,7 +11,7 @@ export interface JoinAsOfStep {
   readonly other: number;
   readonly by: readonly string[];
   readonly on: string;
-  /** The name of `on` in the right side's rows, which a prefix changes. */
+  /** The name of the field `on` in the right side's rows. It differs from `on` if the join adds a prefix. */
   readonly otherOn: string;
   readonly isForward: boolean;
   readonly tolerance: Distance | undefined;

@@ -21,7 +21,7 @@ export function keepsUnmatched(kind: JoinOnKind, side: number): boolean {
   return kind === "full" || (side === 0 ? kind === "left" || kind === "anti" : kind === "right");
 }
 
-/** Whether the join gives left rows only. */
+/** Whether the join only filters the left rows and adds no fields to them, as semi and anti joins do. */
 export function isFilter(kind: JoinOnKind): boolean {
   return kind === "semi" || kind === "anti";
 }
@@ -42,7 +42,7 @@ export function joinArguments(
   return { left, right, kind: known };
 }
 
-/** Returns a sentence about a field that both sides have and that is not their key. */
+/** Returns an error message if both sides have a field with the same name that is not a join key. */
 export function clashOf(
   { left, right }: Pick<JoinOnStep, "left" | "right">,
   leftFields: readonly string[],

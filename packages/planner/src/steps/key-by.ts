@@ -2,7 +2,10 @@ import type { Key } from "@fanfold/job";
 import { type Fields, fieldsReadBy, unionOf } from "../function-fields.js";
 import type { StepKind } from "../step-kind.js";
 
-/** Makes a pair of each row. Key and value are both fields or both functions; without `value`, the value is the row. */
+/**
+ * Turns each row into a key-value pair. `key` and `value` are either both field names or both functions.
+ * Without `value`, the whole row is the value.
+ */
 export interface KeyByStep {
   readonly type: "keyBy";
   readonly of: number;

@@ -1,13 +1,16 @@
 /** The steps that `repeat` adds around the rounds of a loop. */
 import type { SideSteps, StepKind } from "../step-kind.js";
 
-/** A value that one task computes. With `done`, that task also says whether the loop has ended. */
+/**
+ * A step that computes a value in a single task, and stores it for later stages. If `done` is set, that task
+ * also reports whether the loop has ended.
+ */
 export interface KeptStep {
   readonly type: "kept";
   readonly name: string;
   readonly of: number;
   readonly done: number | undefined;
-  /** Set in the last round that a loop may have. */
+  /** Set if this round is the last one that the loop's limit allows. */
   readonly isLast?: true;
 }
 

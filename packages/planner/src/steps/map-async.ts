@@ -1,8 +1,8 @@
 /**
  * `mapAsync` and `mapBatches` consist of two steps. The first partitions the rows by hash, which spreads them
  * over all tasks and brings equal rows and their stored results together. The second restores the original
- * order. So the stage that calls the function does nothing else, and no sample, backup or rerun of another
- * stage can call it.
+ * order. This puts the calls into a stage of their own, so sampling, backups and reruns of other stages never
+ * call the function.
  */
 import type { CallContext, CallLimits, JobLog } from "@fanfold/job";
 import type { Needs, SideSteps, SideValues, StepKind } from "../step-kind.js";

@@ -13,7 +13,9 @@ export interface OrderByStep {
 }
 
 /**
- * @param all equal to `schema` if that lists all fields, and otherwise undefined
+ * Parses sort fields, in which a leading `-` means descending order.
+ *
+ * @param all the same as `schema` if the rows have no other fields; otherwise undefined
  * @throws {StepMistake}
  */
 export function orderOf(

@@ -10,9 +10,9 @@ interface Aggregation<T extends string> {
   readonly by: Aggregator<unknown, unknown>;
 }
 
-/** One aggregate per key. */
+/** A step that aggregates the values of each key. */
 export type ReduceStep = Aggregation<"reduce">;
-/** One aggregate of all rows, as a value. */
+/** A step that aggregates all rows into a single value. */
 export type TotalStep = Aggregation<"total">;
 
 /**
@@ -29,8 +29,8 @@ const aggregation: Omit<StepKind<ReduceStep | TotalStep>, "gives" | "needs"> = {
   inputs: ({ of }) => [of],
   args: ({ by }) => aggregatorSignature(by),
   functions: ({ by }) => functionsOfAggregator(by),
-  // Fields are pruned only for aggregators that start before the shuffle. Others get the values after it, and
-  // what a stage writes must not depend on a later stage.
+  // Prune fields only if the aggregation starts before the shuffle. Otherwise the aggregator runs in the next
+  // stage, and the data that a stage writes must not depend on the code of a later stage.
   uses: ({ by }, _wanted, { id, decided, top }) =>
     aggregatesNumbers(by) || decided.merges.has(id) ? fieldsOfAggregators([by], top) : undefined,
   describe: ({ name, by }, { isHead }) =>

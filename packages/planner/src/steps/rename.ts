@@ -7,7 +7,10 @@ interface Renaming<T extends string> {
   readonly fields: readonly string[];
   /** The new name of each field. For `drop`, it is empty. */
   readonly names: readonly string[];
-  /** Set if the step implements the prefix of a join. The rows may then lack the fields. */
+  /**
+   * Set if the step was added to prefix the fields of a join's right side. It is then not an error if the
+   * rows lack those fields.
+   */
   readonly isPrefix?: true;
 }
 
@@ -46,7 +49,8 @@ export const rename: StepKind<RenameStep> = {
     // they can check them.
     if (schema === undefined || mayHaveMoreFields === true)
       return wanted && new Set([...wanted, ...fields, ...names]);
-    // Only an input is guaranteed to give the same rows when it is asked for an explicit list of fields.
+    // If whole rows are wanted, replace them by a list of fields only for an input. Other steps may produce
+    // different rows when they are given such a list.
     if (wanted === undefined && type !== "input") return undefined;
     const left = [...renamedFields({ fields, names }, schema.keys())];
     return new Set(left.flatMap(([name, field]) => (wanted?.has(name) === false ? [] : field)));

@@ -13,7 +13,7 @@ export interface SortedGroups {
 }
 
 /**
- * @param all equal to `schema` if that lists all fields, and otherwise undefined
+ * @param all the same as `schema` if the rows have no other fields; otherwise undefined
  * @throws {StepMistake}
  */
 export function sortedGroupsOf(
@@ -54,7 +54,10 @@ const keepsOrder: readonly Step["type"][] = [
   "results",
 ];
 
-/** Whether the rows of a step are in the order of an input. Any other order depends on the number of partitions, or on the rules. */
+/**
+ * Whether the rows of a step are still in the order in which they were read from an input. Any other order
+ * may vary with the number of partitions, or with the planner's rules.
+ */
 export function isInInputOrder({ steps }: PipelineSteps, id: number): boolean {
   let step = steps[id]!;
   while (keepsOrder.includes(step.type) && "of" in step) step = steps[step.of]!;

@@ -2,7 +2,7 @@ import type { AnyJob } from "@fanfold/job";
 import { opaque } from "../function-effects.js";
 import { byKey, type StepKind } from "../step-kind.js";
 
-/** A job with a reducer, as a step. */
+/** A step that runs a job's `map` and `reduce` on the rows. */
 export interface ThroughStep {
   readonly type: "through";
   readonly name: string;

@@ -1,7 +1,7 @@
 import { schemaOf } from "../schema.js";
 import type { StepKind } from "../step-kind.js";
 
-/** All rows of several steps. A task reads its partition of each side in turn. */
+/** Concatenates the rows of several steps. A task reads its partition of each of them in turn. */
 export interface UnionStep {
   readonly type: "union";
   readonly name: string;

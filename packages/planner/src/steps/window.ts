@@ -7,7 +7,7 @@ import { inGroups, type SortedGroups } from "./sorted-groups.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
 
-/** A checked window function. */
+/** A window function whose arguments have been validated. */
 export type WindowField =
   | { readonly type: "rowNumber" }
   | { readonly type: "rank"; readonly isDense: boolean }
@@ -78,7 +78,7 @@ function rollingOf(by: AnyAggregator, last: unknown, order: readonly string[]): 
   return { type: "lastRange", by, range: distance };
 }
 
-/** Returns the fields of the input that the functions name. */
+/** Returns the input fields that these window functions refer to by name. */
 export function fieldsOfWindow(computed: readonly WindowField[]): readonly string[] {
   return computed.flatMap((each) =>
     "by" in each ? fieldsTakenBy(each.by) : "field" in each ? each.field : [],
