@@ -49,9 +49,13 @@ export class PartialGroups {
   /** The number of values that generated code has added without `emit`. */
   directPairs = 0;
   /**
-   * Checks that rows have the fields that the aggregator takes. To add a row, generated code passes it to
-   * this check, calls `begin`, stages the key or sets the group, and runs `putCode` for each part of the
-   * aggregator.
+   * Checks that rows have the fields that the aggregator reads.
+   *
+   * Generated code adds a row in four steps (see `addCode`):
+   * 1. It passes the row to this check.
+   * 2. It calls `begin`.
+   * 3. It queues the row's key in `keys` for lookup, or writes a cached group number to `groups`.
+   * 4. It runs the code from `putCode` for each part of the aggregator.
    */
   readonly fields: FieldCheck;
   readonly keys: KeyTable = new KeyTable();

@@ -62,7 +62,10 @@ export class TextNumberer {
   readonly #inputAt: number;
   readonly #numbersAt: number;
   readonly #startsAt: number;
-  /** The address of a log: numbers of texts, and what to add to their sums. */
+  /**
+   * The address of the buffer in which `addToSums` passes a batch to the kernel. It holds two arrays: the
+   * number that identifies each text, and the value to add to that text's sum.
+   */
   readonly #logAt: number;
   /** The texts by number. */
   #texts: string[] = [];

@@ -98,7 +98,11 @@ export class BlockReader {
     return this.#offset - this.#slice.start;
   }
 
-  /** Returns the header of the next block. The slice must not have ended. @throws as `next` */
+  /**
+   * Returns the header of the next block without advancing. At least one block must be left to read.
+   *
+   * @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`
+   */
   peek(): BlockHeader {
     return this.#nextHeader();
   }

@@ -41,7 +41,13 @@ const takeText: readonly AggregatorKind[] = [
   "own",
 ];
 
-/** Returns the pipeline with durations in the units of their fields. @throws `JOB_INVALID` */
+/**
+ * Checks the steps that use decimal or exact time fields, and returns the pipeline with converted durations.
+ * A `joinAsOf` tolerance or a window range is converted from milliseconds to the unit of the field that it
+ * applies to, such as microseconds for `timestamp_us`.
+ *
+ * @throws `JOB_INVALID` if a step sorts by or computes with a decimal, or a join or union mixes units
+ */
 export function withExactFields(pipeline: PipelineSteps, list: StepList): PipelineSteps {
   const typeOf: TypeOf = (of, field) =>
     columnsOfStep(pipeline, of).find(({ name, elements }) => name === field && !elements)?.type ?? "any";

@@ -50,8 +50,9 @@ export const pruneFields: Rule = {
 };
 
 /**
- * Falls back to whole rows if a field is not in the schema. Either a function added it, or the error message
- * must list all fields.
+ * Returns `fields`, or `undefined` (whole rows) if the schema is known and lacks one of them. Such a field
+ * may have been added by a function. Otherwise its name is wrong, and the error message needs whole rows to
+ * list the fields that do exist.
  */
 function within(fields: Fields, schema: Schema | undefined): Fields {
   return schema === undefined || [...(fields ?? [])].every((field) => schema.has(field)) ? fields : undefined;
