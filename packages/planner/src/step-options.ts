@@ -11,7 +11,7 @@ const countMax = 1_000_000;
 export const dayMs = 86_400_000;
 const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: dayMs };
 
-/** @throws {StepMistake} */
+/** @throws {StepMistake} if the arguments are invalid */
 export function fieldsOf<T>(what: string, given: unknown, names: Partial<OptionNames<T>>): Unchecked<T> {
   const known = Object.keys(names).join(", ");
   if (typeof given !== "object" || given === null)
@@ -23,7 +23,7 @@ export function fieldsOf<T>(what: string, given: unknown, names: Partial<OptionN
   throw new StepMistake(`${shown(unknown)} is not an option; ${advice}`);
 }
 
-/** @throws {StepMistake} */
+/** @throws {StepMistake} if the arguments are invalid */
 export function whole(name: string, value: unknown, least: number, most: number = countMax): number {
   if (typeof value === "number" && Number.isInteger(value) && value >= least && value <= most) return value;
   throw new StepMistake(`${name} must be a whole number from ${least} to ${most}, not ${shown(value)}`);
@@ -47,7 +47,7 @@ export interface Distance {
   readonly isTime: boolean;
 }
 
-/** @throws {StepMistake} */
+/** @throws {StepMistake} if the arguments are invalid */
 export function distanceOf(option: string, value: unknown): Distance {
   const amount = typeof value === "number" ? value : msOfDuration(value);
   if (amount >= 0 && Number.isFinite(amount)) return { option, amount, isTime: typeof value !== "number" };

@@ -24,7 +24,7 @@ export function httpGet<T>(options: ClusterOptions, path: string): Promise<T> {
   return askAny(options, path, { method: "GET", timeoutMs: answerTimeoutMs });
 }
 
-/** The request must be safe to repeat: another coordinator gets it if one fails. @throws as `httpGet` */
+/** The request must be safe to repeat: another coordinator gets it if one fails. @throws the same errors as `httpGet` */
 export function httpPost<T>(options: ClusterOptions, path: string, timeoutMs: number): Promise<T> {
   return askAny(options, path, { method: "POST", timeoutMs });
 }

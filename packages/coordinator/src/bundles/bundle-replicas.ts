@@ -68,7 +68,7 @@ export class BundleReplicas {
     this.#stored.clear();
   }
 
-  /** Resolves when these peers have all of the bundles that any coordinator has. @throws as `put` */
+  /** Resolves when these peers have all of the bundles that any coordinator has. @throws the same errors as `put` */
   async spread(digests: Iterable<string>, peers: readonly string[]): Promise<void> {
     for (const digest of digests) {
       if ((await this.get(digest)) === undefined || peers.length === 0) continue;

@@ -114,7 +114,7 @@ export class Collector {
     else strategy.emit(key, value);
   }
 
-  /** Checks the key of a pair as `emit` does, without taking it. @throws as `emit` */
+  /** Checks the key of a pair as `emit` does, without taking it. @throws the same errors as `emit` */
   check(key: unknown): void {
     const { keys, options } = this.#single;
     const length = keys.encode(key);

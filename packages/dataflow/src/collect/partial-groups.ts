@@ -112,7 +112,7 @@ export class PartialGroups {
     this.emit = emitterOf(by, this);
   }
 
-  /** Begins a row, and returns its index in the batch. @throws as `flush` */
+  /** Begins a row, and returns its index in the batch. @throws the same errors as `flush` */
   begin(): number {
     if (this.#staged >= this.#stagedMax || this.keys.stagedBytes > stagedBytesMax) this.#endBatch();
     return this.#staged++;

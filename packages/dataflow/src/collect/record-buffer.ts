@@ -134,7 +134,7 @@ export class RecordBuffer {
 
   /**
    * Encodes a key at the position from `reserve`, and returns its end; -1 if it has more than `bytesMax`
-   * bytes. @throws as `Collector.emit`
+   * bytes. @throws the same errors as `Collector.emit`
    */
   putKey(key: unknown, bytesMax: number): number {
     const [keys, { chooser }] = [this.#keys, this.#options];

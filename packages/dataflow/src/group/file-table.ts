@@ -48,7 +48,7 @@ export class FileTable implements JoinTable {
     return Math.ceil(this.#end / headBytes);
   }
 
-  /** @throws as `flush` */
+  /** @throws the same errors as `flush` */
   add({ bytes, keyStart, keyEnd, valueStart, valueEnd }: RecordView): boolean {
     const bucket = bytesHash(bytes, keyStart, keyEnd) % this.#firsts.length;
     const record = Buffer.allocUnsafe(headBytes + keyEnd - keyStart + valueEnd - valueStart);

@@ -122,7 +122,7 @@ export class BlockReader {
     return block;
   }
 
-  /** Steps over the next block without reading it, and returns its header. The slice must not have ended. @throws as `next` */
+  /** Steps over the next block without reading it, and returns its header. The slice must not have ended. @throws the same errors as `next` */
   skip(): BlockHeader {
     const header = this.#nextHeader();
     this.#passed(header);

@@ -82,7 +82,7 @@ export class PlanRun {
     this.#planned = { sources: splitsPerSource(job.splits), partitions: job.partitions };
   }
 
-  /** Runs every task once. @throws as `runTask`. */
+  /** Runs every task once. @throws the same errors as `runTask`. */
   async all(): Promise<void> {
     try {
       for (const stage of this.#job.plan.stages) await this.#complete(stage);
@@ -91,7 +91,7 @@ export class PlanRun {
     }
   }
 
-  /** Runs one task, after all tasks that it needs. @throws as `runTask`. */
+  /** Runs one task, after all tasks that it needs. @throws the same errors as `runTask`. */
   async task(stage: Stage, task: number): Promise<TaskOutcome> {
     try {
       for (const id of stage.after) await this.#complete(this.#job.plan.stages[id]!);

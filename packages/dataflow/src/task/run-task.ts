@@ -39,7 +39,7 @@ export async function runTask(options: TaskOptions, ports: AttemptPorts): Promis
   }
 }
 
-/** Passes the records of a split into a segment file, or into the outputs. @throws as `runAttempt` */
+/** Passes the records of a split into a segment file, or into the outputs. @throws the same errors as `runAttempt` */
 export async function runMapAttempt(
   options: MapAttemptOptions,
   ports: AttemptPorts,
@@ -52,7 +52,7 @@ export async function runMapAttempt(
   return { ...result, segment: result.segment };
 }
 
-/** Samples the keys of a split. The same split gives the same sample. @throws as `runAttempt` */
+/** Samples the keys of a split. The same split gives the same sample. @throws the same errors as `runAttempt` */
 export async function runSampleAttempt(
   options: SampleAttemptOptions,
   ports: AttemptPorts,
@@ -68,7 +68,7 @@ export async function runSampleAttempt(
 
 /**
  * Reads a partition, or this task's piece of it.
- * @throws as `runAttempt`; `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`
+ * @throws the same errors as `runAttempt`; `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`
  */
 export async function runReduceAttempt(
   options: ReduceAttemptOptions,

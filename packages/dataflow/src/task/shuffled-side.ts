@@ -26,7 +26,7 @@ export class ShuffledSide {
     this.#kernel = kernel;
   }
 
-  /** @throws as `PartitionMerge.open` */
+  /** @throws the same errors as `PartitionMerge.open` */
   static async open(segments: readonly SegmentSlice[], options: ShuffledSideOptions): Promise<ShuffledSide> {
     const slices = [...segments].sort((a, b) => a.order - b.order);
     const kernel = takeKernel();

@@ -256,7 +256,7 @@ export class CoordinatorClient {
     });
   }
 
-  /** Stores a bundle at the coordinators, and sends it only if they do not have it. @throws as `request` */
+  /** Stores a bundle at the coordinators, and sends it only if they do not have it. @throws the same errors as `request` */
   async storeBundle({ digest, code }: { readonly digest: string; readonly code: Uint8Array }): Promise<void> {
     const known = code.length > askedBytesMin ? await this.request({ type: "hasBundle", digest }) : undefined;
     if (known?.type !== "stored") await this.request({ type: "putBundle", digest, code });

@@ -226,7 +226,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
    * Waits for the job to succeed, and yields its main output as typed pairs, in the order of the output files. For a
    * pipeline, yields the rows or the value of the named output; the name is optional if there is only one.
    *
-   * @throws as `result()`; `USAGE` for a job that was submitted without keeping records.
+   * @throws the same errors as `result()`; `USAGE` for a job that was submitted without keeping records.
    */
   output(): AsyncGenerator<OutputPair<J>, void, undefined>;
   output<N extends string>(name: N): AsyncGenerator<OutputOf<J, N>, void, undefined>;

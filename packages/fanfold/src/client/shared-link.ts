@@ -50,7 +50,7 @@ export class SharedLink {
 
   /**
    * Opens a link to the leader. Links that watch jobs use separate connections, so that a cancellation never waits
-   * behind an upload. @throws as `CoordinatorClient.connect`
+   * behind an upload. @throws the same errors as `CoordinatorClient.connect`
    */
   static async open(target: ClientOptions, watch?: Watch): Promise<SharedLink> {
     const { coordinators, token, surroundings = systemSurroundings } = target;
@@ -81,7 +81,7 @@ export class SharedLink {
     return this.#client.clusterId;
   }
 
-  /** @throws as `CoordinatorClient.request` */
+  /** @throws the same errors as `CoordinatorClient.request` */
   request(request: ClientRequest): Promise<ClientResult> {
     const send = (): Promise<ClientResult> => this.#client.request(request);
     return this.#retiringIfOutdated(
@@ -89,7 +89,7 @@ export class SharedLink {
     );
   }
 
-  /** @throws as `CoordinatorClient.storeBundle` */
+  /** @throws the same errors as `CoordinatorClient.storeBundle` */
   storeBundle(bundle: Parameters<CoordinatorClient["storeBundle"]>[0]): Promise<void> {
     const { uploads } = this.#connection;
     const upload =

@@ -16,7 +16,7 @@ const queue = new PQueue({ concurrency: 4 });
 /** Bundles that are being built. A finished one is not kept, because its files may change. */
 const building = new Map<string, Promise<Bundle>>();
 
-/** Bundles a job file, or joins a build of it that is under way. @throws as `bundleJob` */
+/** Bundles a job file, or joins a build of it that is under way. @throws the same errors as `bundleJob` */
 export function sharedBundle(file: string, options: BundleOptions): Promise<Bundle> {
   const jobFile = resolve(file);
   const key = JSON.stringify([jobFile, options.external]);
@@ -28,7 +28,7 @@ export function sharedBundle(file: string, options: BundleOptions): Promise<Bund
 
 const definitions = new WeakMap<Bundle, Promise<AnyJob | AnyPipeline>>();
 
-/** Loads a bundle once for all jobs that share it, because a process never unloads a module. @throws as `loadBundle` */
+/** Loads a bundle once for all jobs that share it, because a process never unloads a module. @throws the same errors as `loadBundle` */
 export function sharedDefinition(bundle: Bundle, dir: string): Promise<AnyJob | AnyPipeline> {
   const definition = definitions.get(bundle) ?? inTurn(() => loadBundle(bundle, dir));
   definitions.set(bundle, definition);

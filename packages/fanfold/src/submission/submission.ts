@@ -86,7 +86,7 @@ interface Place {
   readonly earlier?: Plan;
 }
 
-/** @throws as `prepareRun`; `USAGE` for a pipeline. */
+/** @throws the same errors as `prepareRun`; `USAGE` for a pipeline. */
 export async function prepareSubmission(
   bundle: Bundle,
   options: SubmitOptions,

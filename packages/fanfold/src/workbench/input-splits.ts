@@ -4,7 +4,7 @@ import type { Split } from "@fanfold/job";
 import type { JobSpec } from "@fanfold/scheduler";
 import { listSplits } from "@fanfold/storage";
 
-/** @throws as `listSplits` */
+/** @throws the same errors as `listSplits` */
 export function splitsOfInputs(
   code: Compiled,
   { inputs, reader, sources = [{ inputs, reader }], options }: JobSpec,

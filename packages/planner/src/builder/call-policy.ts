@@ -27,7 +27,7 @@ const versionCharsMax = 1_000;
 /** The maximum duration in days. Node's timers cannot wait much longer. */
 const durationDaysMax = 24;
 
-/** @throws {StepMistake} */
+/** @throws {StepMistake} if the arguments are invalid */
 export function callPolicyOf(given: unknown, isBatched: boolean): CallPolicy {
   const options = fieldsOf<Options>("the options", given ?? {}, isBatched ? batchOptions : asyncOptions);
   const { concurrency, rateLimit, retries, timeout, cache } = options;

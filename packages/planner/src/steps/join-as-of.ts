@@ -19,7 +19,7 @@ export interface JoinAsOfStep {
 
 const optionNames = { by: [], on: [], direction: ["strategy"], tolerance: [], prefix: ["suffix"], name: [] };
 
-/** @throws {StepMistake} */
+/** @throws {StepMistake} if the arguments are invalid */
 export function asOfArguments(
   given: unknown,
   [own, other]: readonly (Schema | undefined)[],

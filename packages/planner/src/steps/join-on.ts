@@ -26,7 +26,7 @@ export function isFilter(kind: JoinOnKind): boolean {
   return kind === "semi" || kind === "anti";
 }
 
-/** @throws {StepMistake} */
+/** @throws {StepMistake} if the arguments are invalid */
 export function joinArguments(
   on: unknown,
   kind: unknown,

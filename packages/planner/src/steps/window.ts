@@ -26,7 +26,7 @@ export interface WindowStep extends SortedGroups {
   readonly computed: readonly WindowField[];
 }
 
-/** @throws {StepMistake} */
+/** @throws {StepMistake} if the arguments are invalid */
 export function windowFieldOf(name: string, call: unknown, { order }: SortedGroups): WindowField {
   const { windowFunction: type, given = [] } = (call ?? {}) as Partial<WindowCall>;
   const [first, second] = given;

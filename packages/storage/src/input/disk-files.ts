@@ -141,7 +141,7 @@ export class DiskFiles {
 
   /**
    * Removes the files that an unfinished update of a table has added or replaced. Call it after all inputs
-   * are listed. @throws as `OutputWatch.check`
+   * are listed. @throws the same errors as `OutputWatch.check`
    */
   async withoutUncounted(files: PlannedFile[]): Promise<PlannedFile[]> {
     const uncounted = await this.#outputs.check();

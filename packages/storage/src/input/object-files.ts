@@ -28,7 +28,7 @@ import {
 import { globReach } from "./glob-reach.js";
 import { beingPublished, ignoreRefusal, isManifestName, OutputWatch } from "./pending-input.js";
 
-/** @throws as `listInputFiles` */
+/** @throws the same errors as `listInputFiles` */
 export async function findObjects(input: string, options: ListOptions): Promise<FoundFiles> {
   const { excludes = [], isChosen = () => true } = options;
   refuseExcluded(input, input, excludes);

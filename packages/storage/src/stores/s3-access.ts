@@ -39,7 +39,7 @@ export function useS3Access(access: S3Access): void {
   given = access;
 }
 
-/** Returns the current settings and credentials as text, for a worker's executors. @throws as `s3Access` */
+/** Returns the current settings and credentials as text, for a worker's executors. @throws the same errors as `s3Access` */
 export async function lentS3Access(): Promise<string> {
   isLender = true;
   return JSON.stringify(await s3Access());
@@ -75,7 +75,7 @@ export class S3AccessSource {
     this.#askForRole = askForRole;
   }
 
-  /** @throws as `s3Access` */
+  /** @throws the same errors as `s3Access` */
   async get(): Promise<S3Access> {
     if (this.#access !== undefined && Date.now() < this.#dueMs) return this.#access;
     this.#asking ??= this.#ask().finally(() => {

@@ -88,7 +88,7 @@ export interface Sample {
 /** The size limits of a sample. It must be read in a fraction of a second, even if its rows are wide. */
 const sampleLimits = { records: 10_000, bytes: 2 * 1024 * 1024 } as const;
 
-/** Reads the first records of each file. @throws as a job with this reader would */
+/** Reads the first records of each file. @throws the same errors as a job with this reader */
 export async function sampleOf(call: ReaderCall, files: readonly InputRange[]): Promise<Sample> {
   const reader = readerOf(call);
   const records: unknown[][] = [];

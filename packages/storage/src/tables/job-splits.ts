@@ -13,7 +13,7 @@ export type KnownSplits = readonly (readonly Split[] | null)[];
  * Yields the splits of each input in turn. If there are several inputs, each split carries the index of its
  * input.
  *
- * @throws as `planSplits` and `splitsOfSource`
+ * @throws the same errors as `planSplits` and `splitsOfSource`
  */
 export async function* splitsByInput(
   sources: readonly TableInput[],
@@ -26,7 +26,7 @@ export async function* splitsByInput(
   }
 }
 
-/** Returns the splits of each input. @throws as `splitsByInput` */
+/** Returns the splits of each input. @throws the same errors as `splitsByInput` */
 export async function listSplits(
   sources: readonly TableInput[],
   options: SplitOptions,

@@ -38,7 +38,7 @@ export async function publish(
  * The first phase of the commit: prepares all files durably but invisibly, so that `commitPublication` only
  * has to make them visible. Idempotent, even after the commit.
  *
- * @throws as `publish`.
+ * @throws the same errors as `publish`.
  */
 export async function preparePublication(
   request: PublishRequest,
@@ -51,7 +51,7 @@ export async function preparePublication(
   }
 }
 
-/** Makes the prepared files visible. Idempotent. @throws as `publish` */
+/** Makes the prepared files visible. Idempotent. @throws the same errors as `publish` */
 export async function commitPublication(
   request: PublishRequest,
   afterStep: AfterStep = () => {},

@@ -39,12 +39,12 @@ interface Answer {
   readonly error?: ErrorReport;
 }
 
-/** Returns the hash of each stage's code. @throws as `loadDefinition` */
+/** Returns the hash of each stage's code. @throws the same errors as `loadDefinition` */
 export async function stageHashesOf(bundlePath: string, spec: JobSpec): Promise<readonly StageHash[]> {
   return (await ask({ bundlePath, spec })).hashes!;
 }
 
-/** Returns what an incremental run on this machine would do in each stage. @throws as `loadDefinition` */
+/** Returns what an incremental run on this machine would do in each stage. @throws the same errors as `loadDefinition` */
 export async function forecastOf(
   bundlePath: string,
   { spec, ...run }: PlannedRun,

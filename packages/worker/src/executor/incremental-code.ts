@@ -35,7 +35,7 @@ async function takePreloaded(bundlePath: string, params: Uint8Array): Promise<Ob
   return taken?.bundlePath === bundlePath && Buffer.compare(taken.params, params) === 0 ? job : undefined;
 }
 
-/** Returns the job of an assignment, ready for an attempt. @throws as `loadDefinition` and `compile` */
+/** Returns the job of an assignment, ready for an attempt. @throws the same errors as `loadDefinition` and `compile` */
 export async function incrementalJobOf(
   assignment: TaskAssignment,
   { bundlePath, cacheDir }: { readonly bundlePath: string; readonly cacheDir: string },

@@ -56,7 +56,7 @@ export async function* arrowBatches(
   yield { path, records: [], offsetOf: () => 0, inputBytes: file.takeBytesRead() };
 }
 
-/** Describes a file's columns and batches. @throws as `arrowBatches` does before the first row */
+/** Describes a file's columns and batches. @throws the same errors as `arrowBatches` does before the first row */
 export async function describeArrow(spec: ArrowSpec, input: OpenInput): Promise<FileLook> {
   try {
     const { opened, rows } = await openTable(spec, input, "describe");

@@ -34,7 +34,7 @@ export function infersHeader(writer: { readonly kind: string; readonly columns?:
   return writer.kind === "csv" && writer.columns === undefined;
 }
 
-/** Records a CSV file's header in a schema note, if the writer keeps such notes. @throws as `noteSchema` */
+/** Records a CSV file's header in a schema note, if the writer keeps such notes. @throws the same errors as `noteSchema` */
 export function noteHeader(
   output: string,
   { kind, notesSchema }: Pick<TableSpec, "kind" | "notesSchema">,

@@ -115,7 +115,7 @@ async function* batchesOf(
   }
 }
 
-/** Describes a file's columns and row groups. @throws as `parquetBatches` does before the first row */
+/** Describes a file's columns and row groups. @throws the same errors as `parquetBatches` does before the first row */
 export async function describeParquet(
   spec: TableSpec,
   input: Pick<ParquetInput, "file" | "head" | "where" | "view">,
