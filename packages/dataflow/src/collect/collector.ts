@@ -1,10 +1,11 @@
 /**
- * The map side of the shuffle: takes emitted pairs, keeps them within a memory limit, and writes one sorted segment
- * file.
+ * The map side of the shuffle: takes emitted pairs, keeps them within a memory limit, and writes one sorted
+ * segment file.
  *
- * Pairs are encoded at once and buffered as bytes, unless a strategy holds them more cheaply. What does not fit is
- * written as sorted runs. At the end the runs are merged, partition by partition, and combined again. For
- * a hash join, records are only partitioned, and the runs are concatenated.
+ * Pairs are encoded at once and buffered as bytes, unless a `Strategy` can store them more cheaply, for
+ * example by summing them. When the buffer is full, it is spilled to disk as a sorted run. At the end the
+ * runs are merged, partition by partition, and combined again. For a hash join, records are only partitioned,
+ * and the runs are concatenated.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -34,7 +35,10 @@ export interface CollectorOptions {
   readonly memoryBytes: number;
   readonly workDir: string;
   readonly compression: Compression;
-  /** Limits on the number of buffered records. Tests lower them. */
+  /**
+   * Overrides for tests: the maximum number of buffered records, and the number of records that are sampled
+   * to decide whether to group them by key.
+   */
   readonly recordsMax?: number | undefined;
   readonly trialRecords?: number | undefined;
 }
@@ -46,8 +50,8 @@ export class Collector {
   #strategy: Strategy | undefined;
   #kernel: Kernel | undefined;
   /**
-   * Builds segment blocks in a kernel; set only if there are kernels. All segment writers use it, one after
-   * the other.
+   * Builds segment blocks in a kernel; set only if kernels are available. The writers of the spills and of
+   * the final segment share it, since only one of them runs at a time.
    */
   readonly #gatherer: BlockGatherer | undefined;
 
@@ -105,8 +109,8 @@ export class Collector {
   /**
    * Takes one pair. The caller may change or reuse the key and value afterwards.
    *
-   * @throws `KEY_UNSUPPORTED`, `VALUE_UNSUPPORTED`, `VALUE_TOO_LARGE`, `PARTITION_OUT_OF_RANGE`; while spilling also
-   * `DISK_FULL`, `OUTPUT_UNWRITABLE`, and `USER_CODE_FAILED` of the combiner
+   * @throws `KEY_UNSUPPORTED`, `VALUE_UNSUPPORTED`, `VALUE_TOO_LARGE`, `PARTITION_OUT_OF_RANGE`; while
+   * spilling also `DISK_FULL`, `OUTPUT_UNWRITABLE`, and `USER_CODE_FAILED` of the combiner
    */
   emit(key: unknown, value: unknown): void {
     const strategy = this.#strategy;
@@ -114,7 +118,7 @@ export class Collector {
     else strategy.emit(key, value);
   }
 
-  /** Checks the key of a pair as `emit` does, without taking it. @throws the same errors as `emit` */
+  /** Validates a key as `emit` does, but stores nothing. @throws the same errors as `emit` */
   check(key: unknown): void {
     const { keys, options } = this.#single;
     const length = keys.encode(key);
@@ -122,37 +126,41 @@ export class Collector {
   }
 
   /**
-   * Announces a batch of records whose texts the reader has numbered, giving equal texts the same number (see
-   * `TextNumberer`). A record that is emitted as its own key then needs no hash look-up.
+   * Announces the next batch of input records, which are strings. The reader has given each distinct string a
+   * number (see `TextNumberer`). If `map` emits a record itself as the key, that number replaces the hash
+   * look-up.
    */
   expectTexts(numbers: Numbers, position: RecordPosition): void {
     this.#strategy?.expectTexts(numbers, position);
   }
 
   /**
-   * Sets the number that the reader gave to the current record's text. Without an argument, the record has no
-   * number.
+   * Tells the collector which input string is mapped next, by the number that the reader gave it (see
+   * `expectTexts`). Omit the argument for a record without a number.
    */
   expectRecord(number = -1): void {
     this.#strategy?.expectRecord(number);
   }
 
   /**
-   * Returns the combiner's hash table, for kernels that aggregate pairs into it themselves; `undefined` if
-   * there is none, or it was given up.
+   * Returns the combiner's hash table, so that a kernel can aggregate pairs directly into it. Returns
+   * `undefined` if there is no such table, or if the collector has stopped using it.
    */
   kernelTable(): KernelTable | undefined {
     return this.#strategy instanceof NumberPairs ? this.#strategy.kernelTable() : undefined;
   }
 
-  /** Makes room in the combiner's hash table for another entry, and for `keyBytes` of long keys. */
+  /**
+   * Makes room in the combiner's hash table for one more entry, and for `keyBytes` bytes of keys that are too
+   * long to be stored inside an entry.
+   */
   makeRoom(keyBytes: number): void {
     (this.#strategy as NumberPairs).makeRoom(keyBytes);
   }
 
   /**
-   * The kernel that may append pairs directly. There is one only if pairs are buffered one by one, and the
-   * key's bytes alone decide the partition.
+   * The kernel that may append pairs directly to the record buffer. It is `undefined` if there is a combiner,
+   * if the partition does not follow from the encoded key alone, or if kernels are unavailable.
    */
   get pairsKernel(): Kernel | undefined {
     const { combine, options } = this.#single;
@@ -164,27 +172,30 @@ export class Collector {
     return this.#ungrouped().buffer;
   }
 
-  /** Appends an encoded key and the last value of `values`. */
+  /** Appends a pair that is already encoded. Its value is the one that `values` encoded last. */
   append(partition: number, keys: Buffer, keyStart: number, keyEnd: number, values: ValueEncoder): void {
     this.#ungrouped().append(partition, keys, keyStart, keyEnd, values);
   }
 
   /**
-   * Lets the kernel append pairs from the first `count` records that it has scanned into columns. Returns how
-   * many it could take.
+   * Lets the kernel build pairs from the first `count` input records that it has parsed into columns, and
+   * buffers them. Returns the number of records that it appended.
    */
   appendColumns(count: number): number {
     return this.#ungrouped().appendColumns(this.#kernel!, count);
   }
 
-  /** Takes the records of a block. The first bytes of each are the key, the rest is the value. */
+  /**
+   * Appends a batch of fixed-size binary records. The first `block.keyBytes` bytes of each record are its
+   * key, and the rest is its value.
+   */
   appendFixed(block: FixedBlock): void {
     this.#ungrouped().appendFixed(block);
   }
 
   /**
-   * Switches to buffering pairs one by one. Encoded records are never grouped, and must stay in order with
-   * the pairs before them.
+   * Stops grouping pairs by key, and returns the ungrouped buffer. Pairs that arrive already encoded are
+   * never grouped, so the earlier pairs must move to that buffer first to keep their order.
    */
   #ungrouped(): SinglePairs {
     if (this.#strategy instanceof GroupedPairs) this.#strategy.leave();

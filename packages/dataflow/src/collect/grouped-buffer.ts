@@ -1,13 +1,14 @@
 /**
- * Buffers the pairs of jobs without a combiner, as long as keys repeat. It stores each different key once, and a log
- * of key numbers and values in the order of emission.
+ * Buffers the pairs of jobs without a combiner, as long as keys repeat. It stores each distinct key once and
+ * gives it a group number. For each pair, it stores only that number and the value, in the order of emission.
  *
- * Intuition: to sort a million pairs of a hundred thousand words, it is enough to sort a hundred thousand words. One
- * pass over the log then moves the pairs to the places of their keys (a counting sort by the rank of the key). The
- * values of a key end up side by side, in order, without comparing, copying or reading a key again.
+ * Intuition: to sort a million pairs with a hundred thousand distinct words, it is enough to sort the hundred
+ * thousand words. One pass over the pairs then moves each value to its key's range (a counting sort by the
+ * rank of the key). The values of a key end up side by side, in order, without comparing, copying or reading
+ * a key again.
  *
- * Whole numbers are stored as numbers, with eight bytes each. After the first other value, all values are stored
- * encoded.
+ * Integer values are stored as numbers, with eight bytes each. Once any other value arrives, all values are
+ * stored as encoded bytes.
  */
 
 import { copyBytes } from "../codec/compare-bytes.js";
@@ -24,11 +25,11 @@ import type { SegmentWriter } from "../segment/segment-writer.js";
 import { indexMask, rowWords, sortRecords } from "../segment/sort-records.js";
 
 /**
- * The memory per record: the number of its key, its value or the value's position, and a second copy of that
- * for sorting by key.
+ * The bytes per record: 4 for its group number, 8 for its value or the value's position, and 8 for its slot
+ * in the array that is sorted by key.
  */
 const recordBytes = 20;
-/** Further memory per group: the position of its values, and its share in the sort. */
+/** The additional bytes per group: 4 for the position of its values, and 8 for sorting its key. */
 const groupBytes = 12;
 /**
  * The number of records in the trial: the initial sample that decides whether keys repeat often enough for
@@ -36,18 +37,18 @@ const groupBytes = 12;
  */
 const trialRecordsDefault = 16384;
 /**
- * The trial also ends when keys and values reach this size. It is smaller than any buffer, so that the result
- * does not depend on memory.
+ * The initial sample also ends when its keys and values reach this many bytes. The limit is smaller than any
+ * buffer, so the decision to group does not depend on the task's memory.
  */
 const trialBytesMax: number = 1024 * 1024;
 /**
- * The initial size of the value arena, which is enough for the initial sample of records. Reserving all the
- * memory at once, even if unused, would cause a garbage collection in every attempt.
+ * The initial size of the buffer for encoded values, which is enough for the initial sample of records.
+ * Reserving all the memory at once, even if unused, would cause a garbage collection in every attempt.
  */
 const arenaBytesAtFirst: number = 2 * trialBytesMax;
 /**
- * The minimum number of records per key in the initial sample for grouping to be worthwhile. Later records
- * mostly have known keys.
+ * Grouping is used only if the initial sample has at least this many records per key. The threshold is low
+ * because later records mostly repeat keys that were already seen.
  */
 const repeatsMin = 1.5;
 const notSeen = -1;
@@ -62,7 +63,10 @@ export interface GroupedBufferOptions {
   readonly values: ValueEncoder;
   /** Whether only the first value of each key is needed. */
   readonly keepsFirst: boolean;
-  /** Limits on the number of buffered records. Tests lower them. */
+  /**
+   * Overrides for tests: the maximum number of buffered records, and the number of records that are sampled
+   * to decide whether to group them by key.
+   */
   readonly recordsMax?: number | undefined;
   readonly trialRecords?: number | undefined;
 }
@@ -81,7 +85,10 @@ export class GroupedBuffer {
   /** The bytes of the memory budget that are left for records and further values. */
   #room = 0;
   #groups: Uint32Array;
-  /** Whole numbers; or, with `#arena`, the start of each encoded value, followed by the end of the last one. */
+  /**
+   * The values themselves, while all are integers. Once `#arena` holds the encoded values, this array has the
+   * start of each one, followed by the end of the last.
+   */
   #values: Float64Array;
   #ordered: Float64Array;
   #arena: Buffer | undefined;
@@ -149,7 +156,7 @@ export class GroupedBuffer {
     return this.count + this.#dropped >= this.#trialRecords || this.#trialBytes >= trialBytesMax;
   }
 
-  /** Whether grouping pays: keys repeat often, and keys and values are small. */
+  /** Whether grouping is worthwhile: keys repeat often, and keys and values are small. */
   get pays(): boolean {
     return this.#table.count * repeatsMin <= this.count + this.#dropped && this.#trialBytes < trialBytesMax;
   }
@@ -158,7 +165,10 @@ export class GroupedBuffer {
     return this.#table.keyBytes + this.#arenaUsed;
   }
 
-  /** Sets the reader's list of texts, to which the numbers passed to `appendText` refer. */
+  /**
+   * Sets the reader's list of distinct input strings. The `number` argument of `appendText` is an index into
+   * this list.
+   */
   expectTexts(texts: readonly string[]): void {
     if (texts !== this.#texts) this.#groupsOfTexts.fill(notSeen);
     this.#texts = texts;
@@ -168,7 +178,10 @@ export class GroupedBuffer {
     this.#groupsOfTexts = grown;
   }
 
-  /** Adds a pair whose key is the text with this number. Returns false, and does nothing, if the buffer is full. */
+  /**
+   * Like `append`, for a key that is the string at index `number` of the list given to `expectTexts`. The
+   * index saves a hash look-up.
+   */
   appendText(number: number, key: string, value: unknown): boolean {
     let group = this.#groupsOfTexts[number] ?? notSeen;
     if (group < 0) {
@@ -181,7 +194,7 @@ export class GroupedBuffer {
   /**
    * Adds a pair. Returns false, and does nothing, if the buffer is full; an empty buffer takes any pair.
    *
-   * @throws the errors of the key, the partitioner and the value
+   * @throws if the key or the value cannot be encoded, or if the partitioner fails
    */
   append(key: unknown, value: unknown): boolean {
     return this.#append(this.#groupOf(key), value);
@@ -213,8 +226,8 @@ export class GroupedBuffer {
 
   #append(group: number, value: unknown): boolean {
     const index = this.count;
-    // Drop the value if its key already has one. When only first values are stored, the key is known if its
-    // group number is below the record count.
+    // Drop the value if its key already has one. With `keepsFirst`, each group has exactly one record, so a
+    // group number below the record count means that the key was seen before.
     if (this.#options.keepsFirst && group < index) {
       if (!isPlainScalar(value)) this.#options.values.encode(value);
       this.#dropped += 1;
@@ -282,7 +295,10 @@ export class GroupedBuffer {
     return true;
   }
 
-  /** Passes every record to `take` in the order of emission, with its value encoded in `values[0, valueLength)`. */
+  /**
+   * Calls `take` with the partition and key of each record, in the order of emission. During the call, the
+   * encoder `options.values` holds the record's encoded value.
+   */
   forEach(take: (partition: number, keys: Buffer, start: number, end: number) => void): void {
     const { values } = this.#options;
     const { keys, rows } = this.#table;
@@ -305,7 +321,8 @@ export class GroupedBuffer {
   }
 
   /**
-   * Writes all records by partition and key; those of a key in the order of emission. The buffer is empty afterwards.
+   * Writes all records, sorted by partition and key. Records with the same key stay in the order of emission.
+   * The buffer is empty afterwards.
    */
   writeTo(writer: SegmentWriter): void {
     const table = this.#table;

@@ -13,7 +13,7 @@ export class GroupedPairs implements Strategy {
   readonly #single: SinglePairs;
   readonly #options: Options;
   readonly #onLeft: () => void;
-  /** The buffer is created with the first pair, because records that arrive in blocks never need it. */
+  /** The buffer is created on first use, because a task that only appends encoded records never needs it. */
   #buffer: GroupedBuffer | undefined;
   #isSure = false;
   #number = -1;

@@ -1,4 +1,7 @@
-/** The strategy for a numeric combiner: numbers are aggregated in a table as they are emitted. Kernels may fill that table themselves. */
+/**
+ * The collector's strategy for a numeric combiner, such as a sum. It aggregates numbers in a hash table as
+ * they are emitted. Kernels may also add to that table directly.
+ */
 import { isMissing } from "@fanfold/job";
 import { entryBytes, type NumericFold, NumericTable } from "../fold/numeric-table.js";
 import { isPartial, keepsTable } from "../fold/partial-aggregation.js";
@@ -40,7 +43,8 @@ export class NumberPairs implements Strategy {
     this.#kernel = kernel;
     this.#handOver = handOver;
     this.#table = new NumericTable({ fold, chooser, bytesMax, memory });
-    // If a user's function chooses the partition, it is called when the key is emitted, so that its errors name the record.
+    // The optimizations below delay the choice of a partition, so skip them if a user's function takes part
+    // in that choice. It must run during `emit`, so that its errors name the right record.
     if (!chooser.looksAtBytes) return;
     if (kernel !== undefined) this.#shortKeys = new ShortKeys(kernel, fold);
     if (fold === "sum") this.#numbered = new NumberedSums((source, zeros) => this.#addSums(source, zeros));
@@ -53,7 +57,10 @@ export class NumberPairs implements Strategy {
     return { kernel: this.#kernel!, table: this.#table };
   }
 
-  /** Makes room in the table for another entry, and for `keyBytes` of long keys. */
+  /**
+   * Makes room in the table for one more entry, and for `keyBytes` bytes of keys that are too long to be
+   * stored inside an entry.
+   */
   makeRoom(keyBytes: number): void {
     if (this.#table.makeRoom(keyBytes)) return;
     this.#flushShortKeys();
@@ -139,14 +146,16 @@ export class NumberPairs implements Strategy {
     this.#handOver(key, value);
   }
 
-  /** Adds the gathered pairs to the table, before other code uses it. */
+  /**
+   * Adds the pairs that are queued in `#shortKeys` to the table. Call it before other code uses the table.
+   */
   #flushShortKeys(): void {
     this.#shortKeys?.flush(this.#table, () => this.makeRoom(shortKeyBytesMax));
   }
 
   /**
-   * Adds the sum of each numbered text to the table. Sums of zero are added only for the texts in `zeros`. A
-   * kernel does most of the work.
+   * Adds the per-string sums that `source` has kept to the combiner's table, mostly with a kernel. A sum of
+   * zero is skipped unless `zeros` lists its string's number, which means that the string was emitted.
    */
   #addSums(source: TextNumberer, zeros: readonly number[]): void {
     const { texts } = source;
@@ -161,7 +170,10 @@ export class NumberPairs implements Strategy {
     for (const number of zeros) this.#addText(texts[number]!, 0);
   }
 
-  /** Adds the sums of the texts `[from, to)` to the table with a kernel. Returns how many it added. */
+  /**
+   * Uses a kernel to add the sums of the strings numbered `[from, to)` to the table. The kernel may stop
+   * early, so this returns how many strings it processed.
+   */
   #addEntries(source: TextNumberer, from: number, to: number): number {
     const kernel = this.#kernel!;
     this.#entriesAt ??= kernel.allocate(sumsAtOnce * entryBytes);
@@ -211,7 +223,10 @@ export class NumberPairs implements Strategy {
     return sorted;
   }
 
-  /** Returns the table in the order of a segment, sorted by a kernel, if there are no other pairs. */
+  /**
+   * Sorts the table's entries by partition and key with a kernel, so that they can be written directly as the
+   * segment. Returns `undefined` if that is not possible, for example because other pairs were buffered.
+   */
   #sortedTable(): SortedEntries | undefined {
     const [table, kernel] = [this.#table, this.#kernel];
     if (!table.isWritable || kernel === undefined || !this.#single.isEmpty || !table.settle())

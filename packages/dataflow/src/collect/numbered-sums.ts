@@ -1,15 +1,16 @@
 /**
- * Sums the values that are emitted with the current record's own text as the key, as in a word count. The
- * reader has given each distinct text a number (`TextNumberer`), so this needs no hash look-up and only
- * appends to a log. The numberer, which has an entry for each text, applies a few thousand log entries at a
- * time.
+ * Sums the values of pairs whose key is the input record itself, as in a word count that calls
+ * `emit(word, 1)`. The reader's `TextNumberer` has given each distinct string a number, and keeps a sum for
+ * it. So this class needs no hash look-up: it queues the number and the value, and the numberer applies a few
+ * thousand of these updates at a time.
  *
- * Most jobs that emit a record as it is emit it once, with the value 1. So the numberer adds one for each record in
- * advance, while its entry is in the cache. The log then only has corrections: for example -1 for a record that was
- * not emitted. If there are many corrections, the numberer stops adding in advance.
+ * Most such jobs emit each record once, with the value 1. So the numberer adds 1 for each record in advance,
+ * while the string's entry is in the CPU cache. Only corrections are queued then: for example -1 for a record
+ * that was not emitted. If there are many corrections, the numberer stops adding in advance.
  *
- * Sums must be exact. Those of small whole numbers are; the numberer cannot store what other values lose by rounding.
- * So with the first other value, everything moves to the table, which is used from then on.
+ * Sums must be exact. Sums of small integers are, but the numberer cannot store the rounding errors of other
+ * numbers. So when the first other value arrives, all sums move to the combiner's hash table, which is used
+ * from then on.
  */
 
 import type { SortedEntries } from "../fold/sorted-entries.js";
@@ -22,14 +23,17 @@ import { type Numbers, sumsAtOnce, type TextNumberer } from "./text-numberer.js"
  * The largest value that is summed here. Sums stay exact even if every addition of an attempt has this size.
  */
 const valueMax = 2 ** 20;
-/** The number for a record that has no numbered text. */
+/** Stands in for the string number of a record that the reader has not numbered. */
 const none = -1;
-/** Records are counted in advance as long as at most one in this many needs a correction. */
+/**
+ * The numberer adds 1 for each record before it is emitted, as long as at most one in this many records turns
+ * out not to be emitted with the value 1.
+ */
 const recordsPerMiss = 4;
 
 /**
- * Adds a numberer's sums to the combiner's table: all that are not zero, and those of the texts in `zeros`,
- * which were emitted but sum to zero.
+ * Adds the per-string sums of `source` to the combiner's table. A sum of zero is skipped unless `zeros` lists
+ * its string's number, which means that the string was emitted.
  */
 export type TakeSums = (source: TextNumberer, zeros: readonly number[]) => void;
 
@@ -45,12 +49,13 @@ export class NumberedSums {
   #batch: RecordBatch | undefined;
   #position: RecordPosition = { batch: undefined, index: 0 };
   /**
-   * Whether the numberer has already added 1 for each record of the batch. If so, `#owed` is the number of
-   * the current text until it is emitted with the value 1.
+   * Whether the numberer has already added 1 to the sum of each record in the batch. If so, `#owed` holds the
+   * number of the current record's string until `map` emits it with the value 1. If `map` does not, the 1 is
+   * subtracted again.
    */
   #isCounted = false;
   #owed = none;
-  /** The records so far, and how many of them needed a correction. */
+  /** The number of records so far, and how many of them were counted in advance but not emitted with 1. */
   #seen = 0;
   #missed = 0;
   /** The numbers of the texts that were emitted with a value of zero or less. Only their sums can be zero. */
@@ -60,7 +65,7 @@ export class NumberedSums {
     this.#take = take;
   }
 
-  /** Announces the next records; `position` says which one is current. */
+  /** Starts a new batch of input records. `position` tracks which of them is being mapped. */
   use(records: Numbers, position: RecordPosition): void {
     if (this.#isStopped || records === this.#records) return;
     const { source } = records;
@@ -78,7 +83,7 @@ export class NumberedSums {
     if (source !== undefined) source.countsWords = this.#missed * recordsPerMiss <= this.#seen;
   }
 
-  /** Sets the current record by the number of its text; `none` for a record without a number. */
+  /** Moves on to the next input record. `number` identifies its string, or is `none` if it has no number. */
   expect(number: number): void {
     if (this.#owed !== none) this.#settle();
     this.#owed = this.#isCounted ? number : none;
@@ -146,8 +151,8 @@ export class NumberedSums {
   }
 
   /**
-   * Returns all sums sorted by partition and key, valid until they are released. Returns `undefined` if there
-   * are none, or if some can only be passed on by `flush`.
+   * Returns all sums sorted by partition and key, valid until `release`. Returns `undefined` if no sums are
+   * kept, or if an emitted key has the sum zero. The sorted result would omit that key, so use `flush` then.
    */
   sorted(partitions: number, chooser: PartitionChooser): SortedEntries | undefined {
     const source = this.#source;
@@ -155,7 +160,7 @@ export class NumberedSums {
     return source.sortedSums(partitions, chooser);
   }
 
-  /** Ends the use of numbered sums. The table gets everything from now on. */
+  /** Moves all sums to the combiner's table and stops summing here. Later pairs must go to that table. */
   stop(): void {
     this.#settle();
     const { batch, index } = this.#position;

@@ -1,10 +1,12 @@
 /**
- * Groups values before the shuffle. A key table gives each key a group number, and accumulators hold the states by that number. The groups go
- * to the collector when they outgrow their memory. They reach the reducer in input order, so aggregators such as `first()` give the same
- * result as without this table.
+ * Aggregates values by key before the shuffle. A hash table gives each key a group number, which indexes the
+ * aggregator's states. When the groups exceed their memory, their states are passed to the collector. They
+ * reach the reducer in input order, so aggregators such as `first()` give the same result as without this
+ * table.
  *
- * Rows are staged in batches, as encoded keys and numbers, so that the cache misses of a batch overlap. Any other value is added at once: it
- * may be refused, and the error must name its row.
+ * The encoded keys and numeric values of rows are queued and processed in batches, so that their CPU cache
+ * misses overlap. Any other value is added at once, because the aggregator may reject it, and the error must
+ * name its row.
  */
 import { type Aggregator, type AggregatorPart, fieldCode, generated, partsOf, takenOf } from "@fanfold/job";
 import type { FieldCheck } from "../checks/field-check.js";
@@ -14,7 +16,7 @@ import { ValueLists } from "../fold/value-lists.js";
 import { KeyTable, stagedKeysMax } from "../group/key-table.js";
 import type { Collector } from "./collector.js";
 
-/** How much larger a state is on the heap than encoded. This is rough. */
+/** A rough estimate of how many times larger an aggregator's state is on the heap than when it is encoded. */
 const heapFactor = 8;
 const statesSampled = 32;
 /**
@@ -22,11 +24,14 @@ const statesSampled = 32;
  * the old one is freed later.
  */
 const growthFactor = 2.5;
-/** A table grows beyond this many keys only if older keys recur, and not just the latest ones. */
+/**
+ * When the table reaches this many keys, it checks whether a large table is worthwhile. It keeps growing only
+ * if older keys recur, and not just the latest ones.
+ */
 const trialKeys = 16_384;
 /**
- * A large table is kept only if, per key, at least this many values belong to keys that a small table would
- * already have evicted.
+ * The threshold for growing beyond `trialKeys`. The rows whose key a small table (`smallTableKeys`) would
+ * already have evicted are counted, and there must be at least this many of them per key in the table.
  */
 const returnsPerKeyMin = 1 / 128;
 /**
@@ -34,13 +39,13 @@ const returnsPerKeyMin = 1 / 128;
  * processor's cache. It still combines neighbouring rows with equal keys.
  */
 const smallTableKeys = 256;
-/** After the small table was emptied this many times, a large one is tried again. */
+/** After the table has been emptied this many times at `smallTableKeys` keys, it may grow large again. */
 const smallTables = 1024;
 /** A batch of rows ends early once its encoded keys reach this size. */
 const stagedBytesMax = 2 ** 18;
 /**
- * The maximum size of the collected value lists. A group's list is shuffled as one value, which must stay far
- * below the limit for values.
+ * The maximum bytes in `ValueLists`, which lists each group's values if an aggregator cannot merge its
+ * states. A group's list is shuffled as one value, which must stay far below the size limit for values.
  */
 const listBytesMax = 2 ** 24;
 const skippingMissing: readonly string[] = ["sum", "mean", "countWhere", "countDistinct", "topK"];
@@ -49,19 +54,17 @@ export class PartialGroups {
   /** The number of values that generated code has added without `emit`. */
   directPairs = 0;
   /**
-   * Checks that rows have the fields that the aggregator reads.
-   *
-   * Generated code adds a row in four steps (see `addCode`):
-   * 1. It passes the row to this check.
-   * 2. It calls `begin`.
-   * 3. It queues the row's key in `keys` for lookup, or writes a cached group number to `groups`.
-   * 4. It runs the code from `putCode` for each part of the aggregator.
+   * Checks that rows have the fields that the aggregator reads. Generated code passes rows to it before
+   * adding them (see `operators/grouping-code.ts`).
    */
   readonly fields: FieldCheck;
   readonly keys: KeyTable = new KeyTable();
   /** The group number of each row in the batch. */
   readonly groups: Int32Array = new Int32Array(stagedKeysMax);
-  /** Caches of group numbers, which must be cleared with the table. */
+  /**
+   * The caches in which generated code remembers the group numbers of keys. They must be cleared whenever the
+   * key table is.
+   */
   readonly memos: { clear(): void }[] = [];
   readonly emit: (key: unknown, value: unknown) => void;
   readonly #by: Aggregator<unknown, unknown>;
@@ -72,29 +75,32 @@ export class PartialGroups {
   readonly #lists: readonly ValueLists[];
   readonly #encoder = new ValueEncoder();
   /**
-   * For each part of the aggregator, the number that each row of the batch adds, or `NaN` for none. Absent if
-   * the part takes its values at once.
+   * One array for each part of the aggregator (see `partsOf`). It holds the number that each row of the batch
+   * adds, or `NaN` for none. It is `undefined` for a part that cannot add numbers in batches.
    */
   readonly #columns: readonly (Float64Array | undefined)[];
   /** For each part of the aggregator, whether it ignores missing values. */
   readonly #skipsMissing: readonly boolean[];
   /**
-   * The rows in the batch. `#applied` counts those whose numbers have been added, and `#stagedMax` is the
-   * limit.
+   * `#staged` is the number of rows in the batch, and `#stagedMax` is its limit. `#applied` counts the rows
+   * whose numbers have already been added to the aggregator's states.
    */
   #staged = 0;
   #applied = 0;
   #stagedMax = stagedKeysMax;
   /**
-   * The estimated heap size of one group's objects. It is measured each time that the number of values has
-   * doubled.
+   * The estimated heap size of one group's state. It is measured again each time that the number of added
+   * rows has doubled.
    */
   #heapBytes = 0;
   #added = 0;
   #nextLook = 0;
   /** The number of keys before this batch. */
   #sizeBefore = 0;
-  /** The number of values whose key recurred after a small table would have evicted it. */
+  /**
+   * The number of rows whose key would already have been evicted from a table of `smallTableKeys` keys. It
+   * measures the benefit of a larger table.
+   */
   #returns = 0;
   #smallLeft = 0;
 
@@ -112,13 +118,18 @@ export class PartialGroups {
     this.emit = emitterOf(by, this);
   }
 
-  /** Begins a row, and returns its index in the batch. @throws the same errors as `flush` */
+  /**
+   * Adds a row to the batch, and returns its index there. The caller must then queue the row's key in `keys`
+   * or write its group number to `groups`, and call `put` for each part of the aggregator.
+   *
+   * @throws the same errors as `flush`
+   */
   begin(): number {
     if (this.#staged >= this.#stagedMax || this.keys.stagedBytes > stagedBytesMax) this.#endBatch();
     return this.#staged++;
   }
 
-  /** Looks up the group number of each staged row, and creates states for new groups. */
+  /** Looks up the group number of each queued key, and creates the aggregator's states for new groups. */
   findGroups(): void {
     this.keys.intern(this.groups);
     if (this.#states.size < this.keys.size) this.#states.growTo(this.keys.size);
@@ -142,7 +153,10 @@ export class PartialGroups {
     states.add(this.groups[place]!, value);
   }
 
-  /** Returns code that does the same as `put`, with the variables `place` and `value`. A call would put each number on the heap. */
+  /**
+   * Returns JavaScript source that does the same as `put`. `place` and `value` are names of variables in that
+   * source. Numbers are stored inline, because passing them to `put` would allocate each on the heap.
+   */
   putCode(part: number, place: string, value: string, bind: (value: unknown) => string): string {
     const column = this.#columns[part];
     const call = `${bind(this)}.put(${part}, ${place}, ${value});`;
@@ -249,8 +263,8 @@ export class PartialGroups {
 }
 
 /**
- * Returns the code of the value that one part of an aggregator adds. `taken` gives the code of its input: a
- * field, a function's result or the whole value.
+ * Returns the JavaScript expression for the value that one part of an aggregator adds. `taken` returns the
+ * expression for the part's input: a field, a function's result or the whole value.
  */
 export function takenCode({ by }: AggregatorPart, taken: () => string): string {
   if (by.kind === "count") return "1";

@@ -1,10 +1,11 @@
 /**
- * Buffers emitted records in encoded form until they are sorted. It has an arena of bytes and one row of
- * positions per record, and no object per record.
+ * Buffers emitted records in encoded form until they are sorted. Keys and values lie in one byte array, the
+ * *arena*. Each record has a *row* of four integers: its offset, key length, value length and partition. No
+ * object is created per record.
  *
- * All memory is allocated at once, because untouched pages cost nothing and growing would copy. The limit
- * applies to what is used: the arena's bytes, plus each record's row and its share of the sort. If the memory
- * belongs to a kernel, the kernel sorts.
+ * All memory is allocated at once, because untouched pages cost nothing and growing would copy. The memory
+ * limit counts only what is used: the bytes in the arena, plus each record's row and its space for sorting.
+ * If the memory belongs to a kernel, the kernel sorts.
  */
 
 import { copyBytes } from "../codec/compare-bytes.js";
@@ -23,11 +24,11 @@ import { partitionRecords, rowWords, sortRecords } from "../segment/sort-records
 import { SortedPlaces, sortHistogramBytes } from "../segment/sorted-places.js";
 import { SortedStream } from "../segment/sorted-stream.js";
 
-/** The overhead per record: four columns of four bytes, and twice eight bytes for the sort. */
+/** The overhead per record: 16 bytes for its offset, lengths and partition, and 16 bytes for sorting. */
 const overheadBytes = 32;
 /**
- * The record size for which the table of positions is dimensioned. With smaller records, that table fills up
- * before the bytes do.
+ * The average record size that is assumed when the maximum number of records is computed. With smaller
+ * records, the buffer reaches that number before it reaches its limit in bytes.
  */
 const leanRecordBytes = 16;
 /** The bytes beyond a record that may be read when it is prefetched. */
@@ -66,7 +67,7 @@ export class RecordBuffer {
   /** The arena, which holds the encoded keys and values. */
   bytes: Buffer = Buffer.alloc(0);
   view: DataView = new DataView(new ArrayBuffer(0));
-  /** The number of leading rows whose partition is set. */
+  /** The number of records, counted from the first, whose partition has been computed. */
   #placed = 0;
   readonly #options: RecordBufferOptions;
   readonly #kernel: Kernel | undefined;
@@ -96,8 +97,8 @@ export class RecordBuffer {
     const fit = Math.floor(bytesMax / (overheadBytes + leanRecordBytes));
     this.#recordsMax = Math.max(1, Math.min(fit, options.recordsMax ?? bufferRecordsMax, bufferRecordsMax));
     const startsBytes = this.#kernel === undefined ? 0 : Math.ceil(partitions + 1) * 8 + sortHistogramBytes;
-    // The arena must hold any single key without growing, because the memory must not move while records are
-    // copied from within it, such as a table's.
+    // The arena must hold any single key without growing. Growing could move the memory while a key is being
+    // copied from elsewhere in it, such as from the combiner's table.
     this.#arenaBytes = Math.max(bytesMax, keyBytesMax + spareBytes);
     // The arena comes first. Its used part is contiguous, so merges can reuse those pages.
     this.#ownArenaAt = memory.allocate(this.#arenaBytes + spareBytes);
@@ -199,8 +200,9 @@ export class RecordBuffer {
   }
 
   /**
-   * Appends a block's records from `first` on, with key and value as bytes. `head` is the header of each
-   * value. Returns how many fit; an empty buffer takes any record.
+   * Appends the fixed-size records of `block`, starting at index `first`. Keys and values are encoded as byte
+   * arrays, and `head` is the encoding's prefix for each value. Returns how many records fit; an empty buffer
+   * takes any record.
    */
   appendFixed(block: FixedBlock, first: number, head: Buffer): number {
     const { size, keyBytes, count } = block;
@@ -226,8 +228,8 @@ export class RecordBuffer {
   }
 
   /**
-   * Appends the scanned records `[from, to)` with a kernel, which `useKey` has configured. Returns the first
-   * record that it did not take.
+   * Lets the kernel build pairs from the records `[from, to)` that it has parsed into columns. `useKey` must
+   * have told it which columns to use. Returns the index of the first record that was not appended.
    */
   appendColumns(kernel: Kernel, from: number, to: number): number {
     const fit = Math.min(to - from, this.#recordsMax - this.count);

@@ -1,8 +1,10 @@
 /**
- * Gathers pairs of short keys and numbers, which a kernel then adds to the combiner's table.
+ * Queues pairs that have a short key and a numeric value. A kernel then adds them to the combiner's hash
+ * table in batches.
  *
- * Intuition: a single look-up of a rare key waits for memory twice, while the processor does nothing else. So `emit`
- * only copies the bytes of the key. For some hundred keys at a time, a kernel lets these waits overlap.
+ * Intuition: looking up a rare key causes two CPU cache misses, during which the processor is idle. So `emit`
+ * only copies the bytes of the key. The kernel looks up a few hundred keys at a time, so that their cache
+ * misses overlap.
  */
 import { copyBytes } from "../codec/compare-bytes.js";
 import { writeFlatTuple } from "../codec/key-encoder.js";
@@ -47,7 +49,9 @@ export class ShortKeys {
     return this.count === keysMax;
   }
 
-  /** Adds a pair. Returns false, and does nothing, if the key is not short or not ASCII. There must be room. */
+  /**
+   * Adds a pair. Returns false, and does nothing, if the key is not short or not ASCII. There must be room.
+   */
   add(key: string, value: number): boolean {
     const { length } = key;
     if (length > loopedStringMax) return false;

@@ -1,4 +1,7 @@
-/** Buffers encoded pairs one by one. A full buffer is sorted, combined, and written as a run. Every strategy of a collector falls back to it. */
+/**
+ * Buffers each encoded pair as a separate record. A full buffer is sorted, combined, and spilled as a run.
+ * The collector uses this class whenever no `Strategy` suits the data.
+ */
 import { KeyEncoder } from "../codec/key-encoder.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { type Combine, writeStream } from "../fold/combine-groups.js";
@@ -70,7 +73,9 @@ export class SinglePairs {
     this.append(partition, keys.bytes, 0, keyLength, values);
   }
 
-  /** Appends an encoded key and the last value of `values`. If there is no room, it spills first. */
+  /**
+   * Appends an encoded key with the value that `values` encoded last. If the buffer is full, it spills first.
+   */
   append(partition: number, keys: Buffer, keyStart: number, keyEnd: number, values: ValueEncoder): void {
     const { buffer } = this;
     if (buffer.append(partition, keys, keyStart, keyEnd, values.bytes, values.length)) return;
@@ -79,8 +84,8 @@ export class SinglePairs {
   }
 
   /**
-   * Lets the kernel append pairs from the first `count` records that it has scanned into columns. Returns how
-   * many it could take.
+   * Lets the kernel build pairs from the first `count` input records that it has parsed into columns, and
+   * buffers them. Returns the number of records that it appended.
    */
   appendColumns(kernel: Kernel, count: number): number {
     let done = 0;
@@ -95,7 +100,10 @@ export class SinglePairs {
     return done;
   }
 
-  /** Takes the records of a block. The first bytes of each are the key, the rest is the value. */
+  /**
+   * Appends a batch of fixed-size binary records. The first `block.keyBytes` bytes of each record are its
+   * key, and the rest is its value.
+   */
   appendFixed(block: FixedBlock): void {
     const head = this.values.headOfBytes(block.size - block.keyBytes);
     for (let done = 0; done < block.count; ) {

@@ -83,7 +83,8 @@ export class SpilledRuns {
         this.spilledBytes += merge.spilledBytes;
       } finally {
         merge.close();
-        // Free the merge's kernel memory, unless the block gatherer has allocated more after it meanwhile.
+        // Free the kernel memory that the merge allocated. Skip this if the block gatherer grew during the
+        // merge, because rewinding would free its new buffers too.
         if (mark !== undefined && grown === gatherer?.grown) kernel?.rewind(mark);
       }
     }

@@ -1,4 +1,7 @@
-/** The interface of a collector's strategies, which hold pairs more cheaply than one by one. */
+/**
+ * A strategy stores a collector's pairs more cheaply than as separate records: it aggregates numbers
+ * (`NumberPairs`), or stores a repeated key only once (`GroupedPairs`).
+ */
 import type { SegmentWriter } from "../segment/segment-writer.js";
 import type { RecordPosition } from "../task-context.js";
 import type { Numbers } from "./text-numberer.js";
@@ -12,11 +15,15 @@ export interface Strategy {
    */
   emit(key: unknown, value: unknown): void;
   /**
-   * Announces a batch of records whose texts the reader has numbered, giving equal texts the same number (see
-   * `TextNumberer`). A record that is emitted as its own key then needs no hash look-up.
+   * Announces the next batch of input records, which are strings. The reader has given each distinct string a
+   * number (see `TextNumberer`). If `map` emits a record itself as the key, that number replaces the hash
+   * look-up.
    */
   expectTexts(numbers: Numbers, position: RecordPosition): void;
-  /** Sets the number that the reader gave to the current record's text; negative if it has none. */
+  /**
+   * Tells the strategy which input string is mapped next, by the number that the reader gave it (see
+   * `expectTexts`). The number is negative if the record has none.
+   */
   expectRecord(number: number): void;
   /**
    * Returns a writer for the whole segment, if the strategy holds all pairs. If it does not, it moves its
@@ -27,8 +34,9 @@ export interface Strategy {
 }
 
 /**
- * Whether a key is the text of the current record. `Object.is` compares references first and reads nothing if they are equal. `===` would
- * read the type, which is a cache miss for most strings.
+ * Returns whether `key` is the current input record, which is the string `texts[number]`. `Object.is`
+ * compares references first, and does not read the string if they are equal. `===` would read the string's
+ * type, which is a CPU cache miss for most strings.
  */
 export function isRecord(key: unknown, texts: readonly string[], number: number): boolean {
   return number >= 0 && Object.is(key, texts[number]);

@@ -1,12 +1,13 @@
 /**
- * Gives equal texts the same number and the same string, and decodes each text once. It is for readers whose records
- * repeat.
+ * Interns the strings that a reader finds in its input. Each distinct string is decoded once and gets a
+ * number, which is its index in `texts`. This helps readers whose records repeat, such as words.
  *
- * Intuition: creating a string for each word limits the speed of `line.split(" ")`. Looking a word up by its bytes
- * costs a fraction of that. The table for it is limited: when it is full, numbering starts again.
+ * Intuition: creating a string for each word limits the speed of `line.split(" ")`. Looking a word up by its
+ * bytes costs a fraction of that. The hash table has a size limit: when it is full, it is cleared and
+ * numbering starts again.
  *
- * Each entry has room for a sum, next to the data that numbering has just loaded into the cache. `NumberedSums` uses
- * it.
+ * Each table entry also has room for a sum, which `NumberedSums` uses. Updating it is cheap, because the
+ * look-up has just loaded the entry into the CPU cache.
  */
 
 import { textAt } from "../codec/native-text.js";
@@ -24,14 +25,17 @@ export const numberedBytesMax: number = 128 * 1024;
 const wordsMax = numberedBytesMax / 2 + 1;
 /** Padding after a text, because kernels read sixteen bytes at a time and may read past its end. */
 export const paddingBytes: number = 64;
-/** The size of the table: 300,000 different texts, and as many strings. */
+/**
+ * The memory limit of the hash table. It is enough for 300,000 distinct texts, each of which is also kept as
+ * a JavaScript string.
+ */
 const tableBytesMax = 2 * 16 * 1024 * 1024;
 const space = 32;
 
 /** How many sums are updated at a time. */
 export const sumsAtOnce = 4096;
 
-/** Texts by number: the text of the i-th record is `texts[numbers[i]]`. */
+/** A batch of string records in dictionary encoding: record `i` is `texts[numbers[i]]`. */
 export interface Numbers {
   /** The number of each record's text. Valid until the next records are numbered. */
   readonly numbers: Uint32Array;
@@ -40,7 +44,7 @@ export interface Numbers {
    * their meaning.
    */
   readonly texts: readonly string[];
-  /** The numberer, which can also keep sums of the texts. */
+  /** The `TextNumberer` that assigned the numbers. It can also keep a sum for each distinct string. */
   readonly source?: TextNumberer;
   /**
    * Whether each record was already counted, by adding 1 to the sum of its text as if it had been emitted
@@ -63,15 +67,18 @@ export class TextNumberer {
   readonly #numbersAt: number;
   readonly #startsAt: number;
   /**
-   * The address of the buffer in which `addToSums` passes a batch to the kernel. It holds two arrays: the
-   * number that identifies each text, and the value to add to that text's sum.
+   * The address of the buffer that `addToSums` passes to the kernel. It holds two arrays of equal length:
+   * indexes into `texts`, and the amount to add to the sum of each of those strings.
    */
   readonly #logAt: number;
   /** The texts by number. */
   #texts: string[] = [];
   /** Whether a reader is using the numberer, so that it is not in the pool. */
   #isInUse = true;
-  /** Set while the sums are in use. It is called before the table is cleared and texts are numbered anew. */
+  /**
+   * A callback that saves the sums before the full table is cleared. It is set only while sums are being
+   * kept.
+   */
   #beforeLoss: (() => void) | undefined;
   #mark: KernelMark | undefined;
   /** The number of words that the last call of `words` has numbered. */
@@ -97,8 +104,8 @@ export class TextNumberer {
   }
 
   /**
-   * Takes a numberer from the pool, with the texts of its last user, or creates one. Returns `undefined` if there are
-   * no kernels.
+   * Takes a numberer from the pool, or creates one. A pooled numberer still knows the strings from its
+   * previous use. Returns `undefined` if kernels are unavailable.
    */
   static take(): TextNumberer | undefined {
     const known = kept.pop();
@@ -110,7 +117,10 @@ export class TextNumberer {
     return kernel === undefined ? undefined : new TextNumberer(kernel);
   }
 
-  /** Returns the numberer to the pool as soon as its sums are not needed. */
+  /**
+   * Ends the reader's use of this numberer. It goes back to the pool now or, if sums are still being kept,
+   * after `releaseSums`.
+   */
   release(): void {
     this.#isInUse = false;
     if (this.#beforeLoss === undefined) this.#keep();
@@ -163,7 +173,7 @@ export class TextNumberer {
     this.#table.withKernel(kernel, () => kernel.calls.addToEach(at, this.#wordCount - from, -1));
   }
 
-  /** Returns the entries whose sum is not zero, in the order of a segment. Valid until the sums are released. */
+  /** Returns the entries whose sum is not zero, sorted by partition and key. Valid until `releaseSums`. */
   sortedSums(partitions: number, chooser: PartitionChooser): SortedEntries {
     this.#mark ??= this.kernel.mark;
     return new SortedEntries(this.kernel, this.#table, { partitions, chooser, leavesOut: true });
@@ -196,7 +206,9 @@ export class TextNumberer {
     return reader;
   }
 
-  /** Copies `bytes[start, end)`, at most `numberedBytesMax`, to the kernel's memory, and returns the address. */
+  /**
+   * Copies `bytes[start, end)`, at most `numberedBytesMax`, to the kernel's memory, and returns the address.
+   */
   load(bytes: Buffer, start: number, end: number, padding: number = space): number {
     const memory = this.kernel.bytes;
     bytes.copy(memory, this.#inputAt, start, end);
@@ -223,7 +235,7 @@ export class TextNumberer {
       calls.numberWords(at, to, this.#numbersAt, this.#startsAt, wordsMax, ...flags);
     };
     this.#useTable(() => take(from));
-    // A full table stops before a word. After making room, numbering continues there.
+    // The kernel took no word because the table is full. Make room and try again.
     if (calls.wordsStop() < to && calls.wordsTaken() === 0) {
       this.#makeRoom(to - from);
       this.#useTable(() => take(from));
@@ -281,8 +293,8 @@ const readersMax = 4;
 const anyPartition: PartitionChooser = new PartitionChooser({}, 1, undefined);
 
 /**
- * Loads the texts of the records `[from, to)` into the cache before they are mapped. One by one, each rare text is a
- * cache miss; here the processor waits for many at the same time.
+ * Prefetches the strings of the records `[from, to)` into the CPU cache before they are mapped. Each rare
+ * string causes a cache miss, and this loop lets the processor wait for many of them at once.
  */
 export function touchTexts({ numbers, texts }: Numbers, from: number, to: number): void {
   let missing = 0;

@@ -1,4 +1,7 @@
-/** Tells whether WebAssembly can be used. Batch systems limit a process's address space (`ulimit -v`). */
+/**
+ * Checks whether the process has enough address space for WebAssembly. Batch schedulers may limit it with
+ * `ulimit -v`.
+ */
 import { readFileSync } from "node:fs";
 import { env, execArgv } from "node:process";
 

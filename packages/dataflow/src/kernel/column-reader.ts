@@ -60,7 +60,10 @@ export class ColumnReader extends FieldScanner {
     return { ...parts, values, indices };
   }
 
-  /** Moves the cells of these rows, which are in ascending order, to the front of a field's column. */
+  /**
+   * Filters a field's column in place, by moving the cells at the indexes `rows` to the front. The indexes
+   * must be in ascending order.
+   */
   keep(field: number, rows: Int32Array, records: number): void {
     const cells = this.#kernel.words(this.columnAt(field), 2 * records);
     for (let to = 0; to < rows.length; to++) {

@@ -1,11 +1,12 @@
 /**
  * Reads the declared fields of JSON objects, CSV rows or delimited lines into columns, and skips the other
- * fields. The kernel leaves unusual lines to the format's fallback.
+ * fields. The kernel stops at any line that it cannot handle, and the format's JavaScript parser reads that
+ * line.
  */
 import type { FieldSpec } from "@fanfold/job";
 import type { Kernel } from "./kernel.js";
 
-/** Records read at a time. */
+/** The maximum number of records that one scan reads. */
 export const scanRecordsMax = 4096;
 const specBytes = 16;
 /**
@@ -31,7 +32,7 @@ export type FieldLayout =
       readonly kind: "delimited";
       readonly fields: readonly FieldSpec[];
       readonly delimiter: string;
-      /** For each field of a line, the number of its column, or -1. */
+      /** For each field of a line, the index of the column that receives it; -1 if the field is skipped. */
       readonly columns: readonly number[];
       /**
        * CSV: the maximum number of fields in a row. With 0, a line may have any number, but must have all
@@ -45,7 +46,10 @@ export type FieldLayout =
       readonly cells?: CellLayout;
     };
 
-/** The notation of a table's cells, if it is not the default. */
+/**
+ * Describes how numbers, missing values, headers and comments are written in delimited text, if that differs
+ * from the default.
+ */
 export interface CellLayout {
   /** The decimal separator. With a comma, points may separate thousands. */
   readonly decimal: "." | ",";
@@ -55,13 +59,13 @@ export interface CellLayout {
    */
   readonly isDecimalOpen: boolean;
   /**
-   * With a decimal comma: the indexes of the fields in which the kernel leaves a number such as `1.234` to
-   * the JavaScript parser.
+   * Used with a decimal comma: the indexes of the fields in which a number such as `1.234` is still
+   * ambiguous. The kernel leaves such numbers to the JavaScript parser.
    */
   readonly openFields: readonly number[];
   /**
-   * Detects repeated header rows: a row is left to the JavaScript parser if this text field holds one of
-   * these names. No name is empty.
+   * Detects repeated header rows. If the string field at index `field` equals one of `names`, the kernel
+   * leaves the row to the JavaScript parser. The names must not be empty.
    */
   readonly header?: { readonly field: number; readonly names: readonly string[] } | undefined;
   /** The texts that mean a missing value, besides the empty one. None of them is a number. */

@@ -1,6 +1,8 @@
 /** Starts WebAssembly binaries. */
 
-/** The used part of the platform's `WebAssembly`. Its types exist only for browsers. */
+/**
+ * The part of the global `WebAssembly` object that this file uses. TypeScript declares it only for browsers.
+ */
 interface Platform {
   readonly Module: new (binary: Uint8Array) => object;
   readonly Memory: new (size: { readonly initial: number }) => object;

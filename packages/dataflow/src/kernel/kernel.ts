@@ -1,10 +1,11 @@
 /**
- * The kernels of the record path, compiled from `assembly/`. They process bytes and records without calling
- * JavaScript.
+ * Loads and pools the WebAssembly kernels, which are compiled from `assembly/`. They process bytes and
+ * records without calling JavaScript.
  *
- * A kernel owns one memory and allocates nothing. Its user allocates from front to back through this class. Every
- * kernel function has a fallback in JavaScript, with which the tests compare it. So without WebAssembly, or with
- * `FANFOLD_KERNELS=off`, jobs are slower but have the same result.
+ * Each `Kernel` is an instance of the module with its own memory. The WebAssembly code never allocates;
+ * callers reserve memory with `allocate`, a bump allocator. Every kernel function has a fallback in
+ * JavaScript, with which the tests compare it. So without WebAssembly, or with `FANFOLD_KERNELS=off`, jobs
+ * are slower but have the same result.
  */
 import { env } from "node:process";
 import { hasRoomForWasm } from "./address-space.js";
@@ -171,18 +172,27 @@ export interface KernelCalls {
 /** The initial size of a kernel's memory. It is enough for a task with the default `--memory`. */
 const bytesAtFirst = 384 * 1024 * 1024;
 /**
- * Memory grows by this many pages, of which the system provides only those that are used. V8 counts each growth as a
- * large new buffer, so growing by a few megabytes at a time would cause one garbage collection after the other.
+ * Memory grows by this many pages, of which the system provides only those that are used. V8 counts each
+ * growth as a large new buffer, so growing by a few megabytes at a time would cause one garbage collection
+ * after the other.
  */
 const growthPages = 4096;
-/** Below this address, the binary has its own variables, and scanners may read the bytes before a text. */
+/**
+ * The first address that is allocated. The memory below it holds the module's own variables, and lets
+ * scanners safely read the bytes just before their input.
+ */
 const firstAddress = 32768;
 const lineBytes = 64;
 
-/** A memory that grows at its end, for tables. */
+/**
+ * A contiguous memory from which hash tables and buffers are allocated. It grows on demand, which may move it
+ * and invalidate existing views.
+ */
 export interface GrowingMemory {
   readonly bytes: Buffer;
-  /** Allocates `bytes` bytes, aligned to a cache line, and returns their address. Their content is undefined. */
+  /**
+   * Allocates `bytes` bytes, aligned to a cache line, and returns their address. Their content is undefined.
+   */
   allocate(bytes: number): number;
   /** Calls `listener` when the memory has moved, so that it can create new views. */
   onMoved(listener: () => void): void;
@@ -196,7 +206,7 @@ export interface KernelMark {
 export class Kernel implements GrowingMemory {
   readonly calls: KernelCalls;
   bytes: Buffer;
-  /** The most that was ever allocated at once. */
+  /** The peak number of allocated bytes. */
   usedBytes = 0;
   #next = firstAddress;
   #listeners: (() => void)[] = [];
@@ -250,17 +260,22 @@ export class Kernel implements GrowingMemory {
     this.#listeners.length = mark.listeners;
   }
 
-  /** Prepares the kernel for its next user. It keeps its memory, so that the system need not provide it again. */
+  /**
+   * Prepares the kernel for its next user. It keeps its memory, so that the system need not provide it again.
+   */
   reset(): void {
     this.#next = firstAddress;
     this.#listeners = [];
   }
 }
 
-/** The maximum spare room that is added when the memory grows. Unused memory is free, but copying is not. */
+/**
+ * The maximum spare room that is added when the memory grows. Spare room costs nothing until it is used,
+ * while each growth copies the whole memory.
+ */
 const roomBytesMax = 256 * 1024 * 1024;
 
-/** Plain memory, used without kernels. */
+/** A `GrowingMemory` backed by an ordinary buffer, used when kernels are unavailable. */
 export class PlainMemory implements GrowingMemory {
   bytes: Buffer = Buffer.alloc(0);
   #next = 0;
@@ -287,8 +302,9 @@ export class PlainMemory implements GrowingMemory {
 const kept: Kernel[] = [];
 const keptMax = 2;
 /**
- * The pool may hold more kernels while they have used little memory. Creating one is costly: V8 counts its
- * reserved memory, and runs a full garbage collection.
+ * The pool may hold up to `kernelsMax` kernels, instead of `keptMax`, if together they have used at most
+ * `usedBytesMax`. Creating a kernel is costly: V8 counts its reserved memory, and runs a full garbage
+ * collection.
  */
 const smallPool = { kernelsMax: 8, usedBytesMax: 32 * 1024 * 1024 } as const;
 /** Memory never shrinks, so a kernel with more memory than this is not pooled. */
@@ -311,8 +327,8 @@ export function returnKernel(kernel: Kernel): void {
 }
 
 /**
- * Returns a kernel, and empties the pool unless it holds little memory, so that the system gets that memory
- * back. Use it before work that needs no kernels.
+ * Releases a kernel like `returnKernel`, and then empties the pool unless it holds little memory. This gives
+ * the memory back to the system. Use it before work that needs no kernels.
  */
 export function dropKernel(kernel: Kernel): void {
   returnKernel(kernel);
@@ -323,7 +339,10 @@ function usedBytesOf(kernels: readonly Kernel[]): number {
   return kernels.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
 }
 
-/** Returns whether there are kernels. `FANFOLD_KERNELS=off` turns them off, and so does a limit of the address space. */
+/**
+ * Returns whether kernels can be used. They cannot if WebAssembly is missing, if `FANFOLD_KERNELS=off` is
+ * set, or if the process has too little address space.
+ */
 export function areKernelsOn(): boolean {
   return typeof webAssembly() === "object" && env["FANFOLD_KERNELS"] !== "off" && hasRoomForWasm();
 }

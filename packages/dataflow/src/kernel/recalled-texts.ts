@@ -1,6 +1,6 @@
 /**
- * A cache of recently decoded strings. Most fields of a log repeat, and a cached string need not be created
- * again. A column with few hits bypasses the cache, except for an occasional trial.
+ * A cache of recently decoded strings. Field values often repeat, as in log files, and a cached string need
+ * not be created again. A column with few hits bypasses the cache, and tries it again some batches later.
  */
 
 import { textAt } from "../codec/native-text.js";
@@ -13,7 +13,10 @@ import type { Kernel } from "./kernel.js";
 const slotCount = 16_384;
 const slotBytes = 64;
 const restBytes = 192;
-/** Flags a text that is new in its slot. A text without a slot has all bits set. */
+/**
+ * The kernel reports a cache slot for each string. It adds the flag `isNew` on a miss, when the string must
+ * be decoded and stored in that slot. It reports `noSlot` for a string that is missing or too long to cache.
+ */
 const isNew = 0x8000;
 const noSlot = 0xffff;
 /** The minimum hit rate at which the cache is used. A lookup costs a tenth of creating a string. */
@@ -39,7 +42,10 @@ export class RecalledTexts {
     kernel.bytes.fill(0, this.#slotsAt, this.#slotsAt + slotCount * slotBytes);
   }
 
-  /** Returns the strings of the column of positions at `columnAt`. `undefined` marks a missing value. */
+  /**
+   * Decodes the column at the address `columnAt`, whose cells each hold the address and length of a string.
+   * `index` identifies the column for tracking its hit rate. `undefined` marks a missing value.
+   */
   column(index: number, columnAt: number, count: number): (string | undefined)[] {
     const places = this.#kernel.words(columnAt, 2 * count);
     const pauses = this.#pauses[index] ?? 0;
@@ -71,7 +77,10 @@ export class RecalledTexts {
     return texts;
   }
 
-  /** Visits the texts in the kernel's order, because a slot may be reused within one batch. */
+  /**
+   * Returns a column's strings, taking hits from the cache and storing misses in it. It must go through them
+   * in the same order as the kernel did, because a slot may be reused within one batch.
+   */
   #recalled(places: Uint32Array, count: number): (string | undefined)[] {
     const { bytes } = this.#kernel;
     const strings = this.#strings;

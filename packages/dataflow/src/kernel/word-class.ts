@@ -1,7 +1,7 @@
 /**
- * Lets a kernel find the words of a regular expression that repeats one character class, such as
- * `/[a-z']+/i`, `/\S+/` or `/\p{L}+/u`. Each character is tested with the expression itself, so the kernel
- * respects its flags.
+ * Lets a kernel find the matches ("words") of a regular expression that repeats one character class, such as
+ * `/[a-z']+/i`, `/\S+/` or `/\p{L}+/u`. The kernel uses a bitmap of the characters in the class. The bitmap
+ * is built by running the expression itself, so it respects the expression's flags.
  */
 import type { Kernel } from "./kernel.js";
 
@@ -15,14 +15,15 @@ const asciiEnd = 0x80;
 const surrogates = { first: 0xd800, last: 0xdfff };
 const codePoints = 0x110000;
 /**
- * Characters are tested in pages of this size, when one of them first occurs. Must match `assembly/marks.ts`.
+ * The bitmap of a character class is built in *pages* of this many code points, each when one of its
+ * characters first occurs. Must match `assembly/marks.ts`.
  */
 const pageCharacters = 0x1000;
 const pageBytes: number = pageCharacters / 8;
 const pages: number = codePoints / pageCharacters;
 /**
- * The result of the kernel's `markWords` if it has finished. Any other result is a page of characters that it
- * needs first.
+ * The kernel's `markWords` returns this when it has finished. Any other result is the number of a bitmap page
+ * that must be loaded before it is called again.
  */
 const isMarked = -1;
 
@@ -64,7 +65,10 @@ export class WordClass {
     return taken === 0 || taken === all.length ? new WordClass(pattern, taken > 0) : undefined;
   }
 
-  /** Returns one bit for each character of a page. The bits of ASCII characters are not valid. */
+  /**
+   * Returns one page of the class's bitmap, with a bit for each of its code points. For ASCII characters, use
+   * `ascii` instead, because their bits here are not valid.
+   */
   page(number: number): Buffer {
     const known = this.#pages.get(number);
     if (known !== undefined) return known;
@@ -90,11 +94,17 @@ function textOf(from: number, to: number): string {
   return String.fromCodePoint(...Array.from({ length: to - from }, (_, i) => from + i));
 }
 
-/** Marks, in the memory of a kernel, which bytes are in words of a class. */
+/**
+ * Builds a bitmap in a kernel's memory that marks which bytes of a text belong to words, as defined by a
+ * `WordClass`.
+ */
 export class WordMarker {
   readonly #kernel: Kernel;
   readonly #asciiAt: number;
-  /** One byte per page that says whether it is loaded, followed by the pages. */
+  /**
+   * The address of the character class's bitmap. It starts with one byte per page that says whether the page
+   * is loaded, followed by the pages.
+   */
   readonly #pagesAt: number;
   readonly #marksAt: number;
   #class: WordClass | undefined;
@@ -107,7 +117,10 @@ export class WordMarker {
     this.#marksAt = kernel.allocate(bytesMax / 8 + 16);
   }
 
-  /** Marks the text in `[from, to)`, for the kernel functions that read marked words. */
+  /**
+   * Marks the bytes that belong to words in the text at the addresses `[from, to)`. The kernel's `countWords`
+   * and `numberWords` can then use the marks.
+   */
   mark(characters: WordClass, from: number, to: number): void {
     const { bytes, calls } = this.#kernel;
     if (characters !== this.#class) {

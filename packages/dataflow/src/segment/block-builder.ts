@@ -56,7 +56,7 @@ export class BlockBuilder {
     return true;
   }
 
-  /** Bytes that `write` can need at most. */
+  /** The maximum number of bytes that `write` needs. */
   get payloadBytesMax(): number {
     return payloadHeadBytes + this.records * 8 + this.#keysUsed + this.#valuesUsed;
   }

@@ -6,15 +6,17 @@ import type { Kernel } from "../kernel/kernel.js";
 import { blockBytes, keyBytesMax } from "../limits.js";
 import { payloadHeadBytes } from "./segment-format.js";
 
-/** The maximum number of records in a block, since each counts as at least two bytes. */
+/** The maximum number of records in a block. Each record adds at least two bytes to the block's size. */
 const recordsMax = blockBytes / 2;
-/** The layout of a block's state in the kernel, in words. */
+/**
+ * The kernel keeps a block's state in this many 32-bit words. The next constants are indexes of those words.
+ */
 const blockWords = 9;
 const valuesMaxWord = 5;
 const keysUsedWord = 6;
 const valuesUsedWord = 7;
 const recordsWord = 8;
-/** The kernel's copies may write this far past their end. */
+/** The kernel may write this many bytes past the end of a copy, so buffers need this much padding. */
 export const looseBytes = 16;
 
 export interface GatheredBlock {

@@ -1,9 +1,9 @@
 /**
  * Reads one partition of a segment block by block, and checks every byte before it is used.
  *
- * A reader has one window of file bytes and, for compressed blocks, one raw block. If a kernel will process them,
- * both lie in its memory. In a merge of hundreds of sources, the reader has only one block, and does not keep its
- * file open.
+ * A reader has a read buffer (the *window*) and, for compressed blocks, a buffer for one decompressed block.
+ * If a kernel will process the blocks, both buffers lie in its memory. In a merge of hundreds of segments,
+ * each reader holds only one block, and does not keep its file open.
  */
 import { closeSync, openSync, readSync } from "node:fs";
 import type { GrowingMemory } from "../kernel/kernel.js";
@@ -32,11 +32,14 @@ export interface SegmentSlice {
    */
   readonly mapTask?: number;
   /**
-   * Set if the slice has only some blocks of the partition: the number of the first one. It may end before
-   * the partition's last block.
+   * The sequence number of the slice's first block, set only if the slice covers just a part of the
+   * partition. Such a slice may end before the partition's last block.
    */
   readonly firstBlock?: number;
-  /** The file's bytes from `start` on, at least to the end of the slice, if they are in memory. The file is not opened then. */
+  /**
+   * An in-memory copy of the file, from the offset `cached.start` to at least the end of the slice. If it is
+   * set, the file is not opened.
+   */
   readonly cached?: { readonly start: number; readonly bytes: Buffer };
 }
 
@@ -47,9 +50,15 @@ export interface BlockReaderOptions {
    * blocks are read one by one.
    */
   readonly windowBytes: number;
-  /** Space for file bytes, shared by readers that are used one after the other. Default: a buffer of its own. */
+  /**
+   * A read buffer to share with other readers, which must not run at the same time. By default, the reader
+   * allocates its own.
+   */
   readonly window?: Room | undefined;
-  /** Space for compressed bytes while a block is decompressed, shared by readers that read block by block. */
+  /**
+   * A scratch buffer that holds a compressed block while it is decompressed. Readers that read one block at a
+   * time share it.
+   */
   readonly compressed?: Room | undefined;
   readonly keepsFileOpen: boolean;
   /**
@@ -58,7 +67,10 @@ export interface BlockReaderOptions {
   readonly memory?: GrowingMemory | undefined;
 }
 
-/** A payload: `bytes[at, end)` has the columns of `records` records. Valid until the next block is requested. */
+/**
+ * The uncompressed payload of one block. `bytes[at, end)` holds the keys and values of `records` records (see
+ * `segment-format.ts`). It is valid until the next block is requested.
+ */
 export interface Block {
   readonly bytes: Buffer;
   readonly at: number;
@@ -122,7 +134,10 @@ export class BlockReader {
     return block;
   }
 
-  /** Steps over the next block without reading it, and returns its header. The slice must not have ended. @throws the same errors as `next` */
+  /**
+   * Steps over the next block without reading it, and returns its header. The slice must not have ended.
+   * @throws the same errors as `next`
+   */
   skip(): BlockHeader {
     const header = this.#nextHeader();
     this.#passed(header);
@@ -238,7 +253,9 @@ export class BlockReader {
   }
 }
 
-/** A buffer that grows on demand, in a given memory or on its own. */
+/**
+ * A buffer that grows on demand. It lies in the given `GrowingMemory`, or else comes from the buffer pool.
+ */
 export class Room {
   at = 0;
   readonly #memory: GrowingMemory | undefined;
@@ -254,7 +271,10 @@ export class Room {
     return this.#memory?.bytes ?? this.#own;
   }
 
-  /** Makes room for `length` bytes, moves `kept` bytes from `from` to its start, and returns the position. */
+  /**
+   * Grows the buffer to at least `length` bytes, and returns its start in `bytes`. The `kept` bytes at offset
+   * `from` are preserved and moved to the start.
+   */
   reserve(length: number, from = 0, kept = 0): number {
     const { bytes, at } = this;
     const before = this.#own;

@@ -1,6 +1,6 @@
 /**
- * Pools the large buffers that every attempt needs. The garbage collector does not count their bytes as its own, so
- * without a pool those of dozens of attempts would accumulate.
+ * Pools the large buffers that every attempt needs. The garbage collector does not count their bytes as its
+ * own, so without a pool those of dozens of attempts would accumulate.
  */
 
 /** The size of the whole pool. When it is exceeded, the oldest buffers are left to the garbage collector. */
@@ -22,7 +22,10 @@ export function takeBuffer(bytes: number): Buffer {
   return Buffer.from(takeBytes(bytes));
 }
 
-/** Returns the buffer behind `view` to the pool. It must come from here, not be in use, and be returned only once. */
+/**
+ * Returns the buffer behind `view` to the pool. It must come from here, not be in use, and be returned only
+ * once.
+ */
 export function returnBytes(view: ArrayBufferView): void {
   const buffer = view.buffer as ArrayBuffer;
   if (buffer.byteLength > pieceKeptMax) return;

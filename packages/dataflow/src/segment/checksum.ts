@@ -1,4 +1,7 @@
-/** The CRC-32 of a range of bytes. A wide shuffle has millions of tiny blocks, for which a call to zlib costs more than the sum itself. */
+/**
+ * Computes CRC-32 checksums. A shuffle with many partitions has millions of tiny blocks. Their checksums are
+ * computed in JavaScript, because the call to zlib would cost more than the computation.
+ */
 import { crc32 } from "node:zlib";
 
 const loopedBytesMax = 128;

@@ -64,7 +64,10 @@ export class FileOutput {
     this.#used = 0;
   }
 
-  /** Writes both buffers in one call, as far as the system accepts them. */
+  /**
+   * Writes the buffered bytes and then `bytes` with one system call. After a partial write, it writes the
+   * rest separately.
+   */
   #writeWithBuffered(bytes: Buffer): void {
     const used = this.#used;
     this.#used = 0;

@@ -1,9 +1,9 @@
-/** Builds the error for a full disk: which disk, its size, and its use. */
+/** Builds the error for a full disk. It names the disk, its size, and the kind of files being written. */
 import { statfsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 
-/** The kinds of files that a job writes. Each has an option that moves it elsewhere. */
+/** The kinds of files that a job writes. The user can choose the location of each kind with an option. */
 export type DiskUse = "temporary files" | "output";
 
 /** Whether a write failed for lack of space. An exceeded quota counts too. */
@@ -12,7 +12,7 @@ export function isDiskFull(thrown: unknown): boolean {
   return code === "ENOSPC" || code === "EDQUOT";
 }
 
-/** `thrown` is the system's error from writing `path`. */
+/** Returns the `DISK_FULL` error for `path`. `thrown` is the system's error from the failed write. */
 export function diskFullError(path: string, thrown: unknown, use: DiskUse): FanfoldError {
   const { mount, bytes, hasRoomForFiles } = diskOf(path);
   const isQuota = (thrown as { code?: unknown } | null)?.code === "EDQUOT";

@@ -1,11 +1,11 @@
 /**
  * Builds the payload of a block with few distinct keys. Each key is stored once, with its number of records.
  *
- * Without a combiner, a segment holds a frequent key thousands of times. Stored once, it need not be copied,
- * compared or merged again. Integer values, such as positions and identifiers, are delta-encoded, mostly in
- * one or two bytes.
+ * Without a combiner, a segment holds a frequent key thousands of times. Storing it once saves copying,
+ * comparing and merging the repeats. Integer values, such as positions and identifiers, are delta-encoded,
+ * mostly in one or two bytes.
  *
- * The payload depends only on the records, whether they are appended one by one or as many numbers at once.
+ * The same records always give the same payload, whether they are added with `append` or `appendNumbers`.
  */
 
 import { copyBytes, equalBytes } from "../codec/compare-bytes.js";
@@ -22,10 +22,10 @@ import { groupedHeadBytes, layoutGrouped, layoutNumbers, valueScratchBytes } fro
 const wholeMax = 2 ** 51;
 const groupsAtFirst = 1024;
 const recordsAtFirst = 4096;
-/** A group adds two lengths to a block, besides its key. */
+/** The bytes counted per group for its key length and its record count, in addition to the key itself. */
 const groupOverheadBytes = 4;
 const lengthBytes = 2;
-/** A difference is stored with seven bits per byte. */
+/** The maximum size of a delta-encoded value, which is a varint with seven bits per byte. */
 const varintBytesMax = 8;
 /** Smaller differences are encoded with 32-bit arithmetic. */
 const smallMax = 2 ** 29;
@@ -59,7 +59,7 @@ export class GroupedBlockBuilder {
     return this.#keysUsed + this.#valuesUsed + this.#groups * groupOverheadBytes + lengths;
   }
 
-  /** Bytes that `write` can need at most. */
+  /** The maximum number of bytes that `write` needs. */
   get payloadBytesMax(): number {
     const lengths = this.#groups * 8 + this.records * 4;
     return groupedHeadBytes + lengths + this.#keysUsed + this.#valuesUsed + valueScratchBytes;

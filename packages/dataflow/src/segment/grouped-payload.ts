@@ -29,7 +29,7 @@ export class GroupedPayload {
   #at = 0;
   #number = 0;
 
-  /** Shows the block's records in `view`. Call `next` for the first one. */
+  /** Prepares to read a block. Each call of `next`, including the first, points `view` at the next record. */
   constructor({ bytes: raw, at, end, records }: Block, view: RecordView) {
     this.#view = view;
     this.#raw = raw;

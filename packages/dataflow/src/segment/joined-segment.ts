@@ -1,6 +1,7 @@
 /**
- * Concatenates the segments of several exchanges into one file, with the partitions of the second after those
- * of the first. So a task has one output to serve, copy or lose, however many steps read it.
+ * Concatenates the segments that a task wrote for several exchanges into one file. The partitions of each
+ * segment follow those of the previous one. A task thus has a single output file, however many steps read it,
+ * and that file is served, copied or lost as a whole.
  */
 import { createHash } from "node:crypto";
 import { closeSync, openSync, readSync, rmSync } from "node:fs";

@@ -1,9 +1,10 @@
 /**
- * Streams sorted records from a kernel's memory: as batches of places for other kernel functions, or one by
- * one for JavaScript.
+ * Streams sorted records from a kernel's memory: in batches for other kernel functions, or one by one for
+ * JavaScript.
  *
- * A place is four words: the key's address and length, and the value's address and length. The highest bit of
- * the key's length says that the key equals the previous one.
+ * A batch is an array of *places*. A place locates one record with four 32-bit words: the key's address and
+ * length, and the value's address and length. The highest bit of the key's length is set if the key equals
+ * the previous one.
  */
 import type { Kernel } from "../kernel/kernel.js";
 import { type RecordStream, RecordView } from "./record-view.js";
@@ -20,8 +21,8 @@ export interface PlaceSource {
   readonly kernel: Kernel;
   readonly placesAt: number;
   /**
-   * Writes at most `placesMax` further places at `placesAt`, and returns their number; 0 at the end. The
-   * previous batch becomes invalid.
+   * Writes the positions of the next records, at most `placesMax`, to the address `placesAt`. Returns how
+   * many it wrote; 0 at the end. The previous batch becomes invalid.
    */
   nextPlaces(): number;
 }

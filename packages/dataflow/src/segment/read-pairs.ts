@@ -1,4 +1,4 @@
-/** Reads small shuffled results whole: the side values of a pipeline's tasks. */
+/** Reads a small shuffled result completely into memory. Pipeline tasks load their side values this way. */
 import { FanfoldError } from "@fanfold/job";
 import { decodeKeyAt } from "../codec/key-decoder.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
@@ -7,7 +7,11 @@ import type { SegmentSlice } from "./block-reader.js";
 import type { RecordView } from "./record-view.js";
 import { SegmentReader } from "./segment-reader.js";
 
-/** @throws `VALUE_TOO_LARGE` for more than `bytesMax`, `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
+/**
+ * Returns all pairs in the slices, decoded. `name` and `advice` appear in the error for too much data.
+ *
+ * @throws `VALUE_TOO_LARGE` for more than `bytesMax` bytes, `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`
+ */
 export function readPairs(
   slices: readonly SegmentSlice[],
   bytesMax: number,
@@ -23,7 +27,9 @@ export function readPairs(
   return pairs;
 }
 
-/** Yields the records of a shuffle with one partition, segment by segment. Each is valid until the next one. */
+/**
+ * Yields the records of a shuffle with one partition, segment by segment. Each is valid until the next one.
+ */
 export function* recordsIn(slices: readonly SegmentSlice[]): Generator<RecordView, void, undefined> {
   for (const slice of [...slices].sort((a, b) => a.order - b.order)) {
     if (slice.end === slice.start) continue;

@@ -36,7 +36,10 @@ export const payloadHeadBytes = 12;
  * record count follow that header.
  */
 export const groupedHeadBytes = 20;
-/** Zeros at the end of a payload of numbers, into which its reader encodes the current number. */
+/**
+ * The padding at the end of a block with delta-encoded values. It is written as zeros, and the reader uses it
+ * as scratch space to encode the current value.
+ */
 export const valueScratchBytes = 16;
 
 export const layoutGrouped = 1;
@@ -56,7 +59,7 @@ export interface BlockHeader {
   readonly storedBytes: number;
   readonly codec: number;
   readonly isLast: boolean;
-  /** Whether the payload is a grouped one. */
+  /** Whether the payload stores each key once for all its records. */
   readonly isGrouped: boolean;
   readonly payloadCrc: number;
 }
@@ -94,7 +97,10 @@ export function readBlockHeader(bytes: Buffer, at: number): BlockHeader | undefi
   };
 }
 
-/** Bytes needed for a length: 0 when all are equal, else 1, 2 or 4. */
+/**
+ * Returns the bytes needed to store each length in the range `[least, most]`: 1, 2 or 4, or 0 if all lengths
+ * are equal.
+ */
 export function widthOf(least: number, most: number): number {
   if (least === most) return 0;
   return most < 0x100 ? 1 : most < 0x10000 ? 2 : 4;

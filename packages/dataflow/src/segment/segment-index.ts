@@ -7,7 +7,10 @@ import { crc32 } from "node:zlib";
 import { corruptSegment, readError } from "./disk-error.js";
 import { digestBytes, indexEntryBytes, trailerBytes, trailerMagic } from "./segment-format.js";
 
-/** The bytes `[offset, offset + bytes)` of a segment file hold one partition, and can be sent and kept as they are. */
+/**
+ * The bytes `[offset, offset + bytes)` of a segment file, which hold one partition. They can be sent and
+ * stored without the rest of the file.
+ */
 export interface PartitionRange {
   readonly offset: number;
   readonly bytes: number;
@@ -52,7 +55,7 @@ export function segmentFooter({ ends, records, dataBytes, digest }: SegmentConte
 /**
  * Reads and checks the index of a segment file.
  *
- * @throws `SEGMENT_UNAVAILABLE` when the file cannot be read, `SEGMENT_CORRUPT` when it is cut or damaged.
+ * @throws `SEGMENT_UNAVAILABLE` if the file cannot be read, `SEGMENT_CORRUPT` if it is truncated or damaged.
  */
 export function readSegmentIndex(path: string): SegmentIndex {
   let file: number;

@@ -9,7 +9,10 @@ export class SegmentReader implements RecordStream {
   readonly view: RecordView = new RecordView();
   readonly #blocks: BlockReader;
   #left = 0;
-  /** The positions of the columns in the block. */
+  /**
+   * The layout of the current block. A width is the size of each stored length, or 0 if all keys or values
+   * have the length `#keyLength` or `#valueLength`. The `…At` fields point to the next stored lengths.
+   */
   #keyWidth = 0;
   #valueWidth = 0;
   #keyLength = 0;
@@ -23,7 +26,7 @@ export class SegmentReader implements RecordStream {
     this.#blocks = new BlockReader(slice, options);
   }
 
-  /** How many bytes of the slice have been reached. */
+  /** The number of bytes of the slice that have been read, including the whole current block. */
   get bytesRead(): number {
     return this.#blocks.bytesRead;
   }

@@ -1,8 +1,9 @@
 /**
  * Writes sorted records as a segment file. Spilled runs are segments without compression.
  *
- * The digest covers the checksums of the raw payloads, which depend only on the records. So two attempts of the same
- * map have the same digest, whatever their memory, disk or compression, unless the user's code is not deterministic.
+ * The digest covers the checksums of the raw payloads, which depend only on the records. So two attempts of
+ * the same map have the same digest, whatever their memory, disk or compression, unless the user's code is
+ * not deterministic.
  */
 import { createHash } from "node:crypto";
 import { blockBytes, compressionRatioMin, compressionRetryBlocks } from "../limits.js";
@@ -16,7 +17,9 @@ import { placeWords } from "./places-stream.js";
 import { blockHeaderBytes, codecLz4, codecStored, writeBlockHeader } from "./segment-format.js";
 import { segmentFooter } from "./segment-index.js";
 
-/** `auto` compresses if the first blocks show that it pays. */
+/**
+ * `auto` compresses blocks as long as they shrink enough. If one does not, it tries again some blocks later.
+ */
 export type Compression = "auto" | "none";
 
 export interface SegmentSummary {
@@ -26,8 +29,8 @@ export interface SegmentSummary {
   readonly records: number;
   readonly partitions: number;
   /**
-   * The SHA-256, in hex, of the blocks' sizes and CRC-32s before compression. Attempts that wrote different records
-   * have different digests.
+   * The SHA-256, in hex, of the blocks' sizes and CRC-32s before compression. Attempts that wrote different
+   * records have different digests.
    */
   readonly digest: string;
 }
@@ -101,7 +104,10 @@ export class SegmentWriter {
     this.#builder.append(keys, keyStart, keyEnd, values, valueStart, valueEnd);
   }
 
-  /** Appends records of one key with the whole numbers `numbers[from, to)` as values. Only for grouped records. */
+  /**
+   * Appends records of one key with the whole numbers `numbers[from, to)` as values. Only for grouped
+   * records.
+   */
   appendNumbers(
     partition: number,
     keys: Buffer,
@@ -255,7 +261,7 @@ export class SegmentWriter {
     this.#undigestedBytes = 0;
   }
 
-  /** Returns the compressed payload, if compression pays. */
+  /** Returns the compressed payload; `undefined` if compression is off, is paused, or saves too little. */
   #compress(raw: Buffer): Buffer | undefined {
     if (!this.#isCompressing && this.#storeFor > 0) {
       this.#storeFor -= 1;

@@ -69,7 +69,10 @@ function commonLength(bytes: Buffer, a: number, b: number, most: number): number
   return length;
 }
 
-/** Counting sort by partition, packing each record as it goes. */
+/**
+ * Orders the records by partition with a counting sort, and writes each record's 64-bit sort key to `words`.
+ * Returns the start of each partition.
+ */
 function dealToPartitions(input: Sortable, words: Uint32Array, depth: number): Uint32Array {
   const { rows, count } = input;
   const starts = new Uint32Array(input.partitionCount + 1);
@@ -88,7 +91,10 @@ function dealToPartitions(input: Sortable, words: Uint32Array, depth: number): U
   return starts;
 }
 
-/** Writes the number for record `index`: its five key bytes from `depth` on, zeros after the key's end. */
+/**
+ * Writes the 64-bit sort key of record `index` at position `at`: five key bytes from offset `depth` on,
+ * followed by the index. A shorter key is padded with zeros.
+ */
 function pack(input: Sortable, words: Uint32Array, at: number, index: number, depth: number): void {
   const bytes = input.bytes;
   const left = input.rows[rowWords * index + 1]! - depth;
@@ -113,8 +119,8 @@ class RunSorter {
   readonly #space: BigUint64Array;
   readonly #words: Uint32Array;
   /**
-   * The runs still to be sorted, as start, end and depth. An explicit stack, because keys may be a megabyte
-   * long.
+   * The ranges that remain to be sorted, each as start, end and offset into the keys. This stack replaces
+   * recursion, which could overflow because keys may be a megabyte long.
    */
   readonly #pending: number[] = [];
 
@@ -124,7 +130,10 @@ class RunSorter {
     this.#words = words;
   }
 
-  /** Sorts the positions `[start, end)`, whose numbers hold the key bytes from `depth` on. */
+  /**
+   * Sorts the positions `[start, end)`. Their 64-bit sort keys must hold the key bytes from offset `depth`
+   * on.
+   */
   sort(start: number, end: number, depth: number): void {
     this.#sortPacked(start, end, depth);
     while (this.#pending.length > 0) {
@@ -233,7 +242,10 @@ class RunSorter {
     }
   }
 
-  /** Compares from `depth` on, where both keys have been found to agree. */
+  /**
+   * Compares the keys of the records `a` and `b`, skipping the first `depth` bytes, which are known to be
+   * equal.
+   */
   #compare(a: number, b: number, depth: number): number {
     const { bytes, rows } = this.#input;
     const startA = rows[rowWords * a]!;

@@ -3,7 +3,10 @@ import type { RecordStream } from "./record-view.js";
 import { RecordView } from "./record-view.js";
 import { indexMask, rowWords, type Sortable, type SortedOrder } from "./sort-records.js";
 
-/** Records to prefetch: more than the cache misses that a core can have outstanding. */
+/**
+ * The number of records to prefetch at once. It exceeds the number of cache misses that a CPU core can wait
+ * for at the same time.
+ */
 const fetchRecords = 32;
 const cacheLineBytes = 64;
 
