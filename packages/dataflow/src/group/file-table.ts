@@ -15,13 +15,16 @@ const headBytes = 16;
 const readBytes = 512;
 const pendingBytesMax = 2 ** 20;
 
-/** A hash table whose buckets are chains of records in a file. An entry is a position there, divided by `headBytes`. */
+/**
+ * A hash table whose buckets are linked lists of records in a file. A record's entry number is its offset in
+ * the file, divided by `headBytes` and rounded down.
+ */
 export class FileTable implements JoinTable {
   readonly isUnique = false;
   readonly isInMemory = false;
   readonly #path: string;
   readonly #file: number;
-  /** The first and the last record of each bucket. */
+  /** The file offsets of the first and the last record of each bucket; -1 if the bucket is empty. */
   readonly #firsts: Float64Array;
   readonly #lasts: Float64Array;
   readonly #key = new KeyEncoder();

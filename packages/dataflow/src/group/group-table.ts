@@ -1,13 +1,13 @@
 /**
  * Numbers the distinct keys of emitted pairs from 0, in the order of their first appearance.
  *
- * Intuition: if there are few distinct keys, only the keys need to be sorted, written and merged. Look-ups
- * are dominated by cache misses. So the index has four bytes per slot, and entries are stored in order of
- * appearance, which puts the frequent keys side by side.
+ * Grouping pairs by key pays off if there are few distinct keys, because only those keys need to be sorted,
+ * written and merged. Look-ups are dominated by cache misses. So the hash index has only four bytes per slot,
+ * and entries are stored in order of appearance, which puts the frequent keys side by side.
  *
- * A slot of the index is zero if it is free. Otherwise it holds the first byte of the hash and the key's
- * number from 1. An entry is six 32-bit words: the first 16 bytes of the key, zero-padded, its length and its
- * hash. The complete keys are stored in an arena.
+ * A slot of the index is zero if it is free. Otherwise it holds the top byte of the hash, and the key's
+ * number plus 1. An entry is six 32-bit words: the key itself, zero-padded, if it fits into 16 bytes, then
+ * its length and its hash. All keys are also stored in the buffer `keys`.
  */
 import { keyHash } from "@fanfold/placement";
 import { copyBytes, equalBytes } from "../codec/compare-bytes.js";
@@ -18,12 +18,15 @@ import { rowWords } from "../segment/sort-records.js";
 const entryWords = 6;
 const lengthWord = 4;
 const hashWord = 5;
-/** The bits of a slot that hold the number. The rest belong to the hash. */
+/** The bits of a slot that hold the key's number plus 1. The other bits hold the top byte of its hash. */
 const numberMask = 0xffffff;
 const inlineBytesMax = 16;
-/** The largest load at which linear probing is fast. */
+/** The highest load factor at which linear probing is still fast. */
 const loadMax = 0.6;
-/** The memory per group for slots, entry and row, just after their arrays have grown. */
+/**
+ * The bytes per key in `#index`, `#entries` and `rows` in the worst case, just after these arrays have
+ * doubled.
+ */
 const groupBytes: number = Math.ceil((2 * 4) / loadMax) + 2 * (entryWords + rowWords) * 4;
 const slotsAtFirst = 1 << 13;
 const arenaBytesAtFirst = 1 << 16;
@@ -40,8 +43,8 @@ let spare: GroupTable | undefined;
 export class GroupTable {
   count = 0;
   /**
-   * The keys' bytes. Group g has its key's position at `rows[4 * g]`, followed by its length, as
-   * `sortRecords` expects.
+   * The encoded keys. The key of group g starts at offset `rows[4 * g]` and has length `rows[4 * g + 1]`,
+   * which is the layout that `sortRecords` expects.
    */
   keys: Buffer = Buffer.allocUnsafeSlow(arenaBytesAtFirst);
   rows: Uint32Array = new Uint32Array(groupsAtFirst * rowWords);
@@ -73,7 +76,10 @@ export class GroupTable {
     return this.count * groupBytes + this.keyBytes;
   }
 
-  /** Returns the group of a short ASCII string, using only registers; -1 for any other key. */
+  /**
+   * Returns the group number of a short ASCII string, without encoding it into a buffer. Returns -1 if the
+   * key is not in the table, is too long, or is not ASCII.
+   */
   groupOfText(key: string): number {
     const { length } = key;
     if (length >= inlineBytesMax) return -1;

@@ -15,7 +15,7 @@ export class NumberWindow {
   readonly numbers: Float64Array = new Float64Array(numbersMax);
   /** The group that the numbers belong to. An iterator may outlive its group. */
   owner: GroupValues | undefined;
-  /** `numbers[at, end)` have not been handed out. */
+  /** `numbers[at, end)` holds the values that the iterator has not returned yet. */
   at = 0;
   end = 0;
 }
@@ -27,7 +27,9 @@ export class GroupValues implements Iterable<unknown> {
   #isOver = false;
   readonly #guard: Guard | undefined;
   readonly #window: NumberWindow | undefined;
-  /** Whether the current record's numbers were already taken, so that it must be skipped. */
+  /**
+   * Whether the stream's current record was already copied to the number buffer, so that it must be skipped.
+   */
   #isTakenToEnd = false;
 
   /**
@@ -58,8 +60,8 @@ export class GroupValues implements Iterable<unknown> {
   }
 
   /**
-   * Returns the next value when the window is empty, and refills the window if the values are stored as
-   * numbers.
+   * Reads the next value from the stream. The iterator calls it when the `NumberWindow` buffer is empty. If
+   * the values are stored as numbers, it also refills that buffer.
    *
    * @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`
    */

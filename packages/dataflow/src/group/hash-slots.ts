@@ -1,4 +1,7 @@
-/** The slots of a key table: maps from 32-bit integers to positive ones, in typed arrays. */
+/**
+ * Hash maps from 32-bit integers to positive integers, stored in typed arrays. `KeyTable` uses them as
+ * indexes.
+ */
 
 const slotsAtFirst = 256;
 
@@ -13,7 +16,10 @@ export function slotOf(hash: number, shift: number): number {
   return (Math.imul(hash ^ (hash >>> 16), 0x9e3779b1 | 0) >>> shift) << 1;
 }
 
-/** Pairs of words, with linear probing. The second word is 0 in a free slot, and at most half of the slots are used. */
+/**
+ * A hash table with linear probing. Each slot is two 32-bit words: a hash and a value. The value is 0 in a
+ * free slot, and at most half of the slots are used.
+ */
 export class Slots {
   pairs: Int32Array = new Int32Array(2 * slotsAtFirst);
   shift: number = 32 - Math.log2(slotsAtFirst);
@@ -55,7 +61,10 @@ export class Slots {
   }
 }
 
-/** The maximum length of a dense array, per key. Hash slots take four to eight words per key. */
+/**
+ * Keys are moved to a directly indexed array only if their range is less than this many times their count.
+ * For comparison, the hash table takes four to eight words per key.
+ */
 const spanPerKeyMax = 8;
 const noKeys = new Int32Array(0);
 
@@ -96,8 +105,8 @@ export class IntegerSlots {
   }
 
   /**
-   * Loads the slots of the keys at the odd positions before `end` into the processor's cache. The result only
-   * keeps the compiler from dropping the loads.
+   * Loads the hash slots for `keys[1]`, `keys[3]` and so on, up to index `end`, into the CPU cache. The
+   * return value has no meaning; it only keeps the compiler from removing the loads.
    */
   prefetch(keys: Int32Array, end: number): number {
     const { pairs, shift, size } = this.#slots;

@@ -35,7 +35,10 @@ const hashes = 1024;
 const keyCharsMax = 60;
 const windowBytes: number = 256 * 1024;
 
-/** The heaviest key of the largest partition, when that is much larger than the others. */
+/**
+ * Returns the most frequent key of a segment's largest partition. Returns `undefined` unless that partition
+ * is much larger than average and the key accounts for a significant share of it.
+ */
 export function heavyKeyOf(path: string): HeavyKey | undefined {
   const index = readSegmentIndex(path);
   let [largest, most, all] = [0, 0, 0];

@@ -27,12 +27,18 @@ export interface JoinTable {
   /** Must be called after the last `add`, and before the first look-up. */
   flush(): void;
   first(key: unknown): number;
-  /** Writes the first entry of each key of the current batch to `entries`. Only tables in memory have it. */
+  /**
+   * Looks up each record of the batch, and writes its first matching entry, or -1, to `entries`. Only tables
+   * in memory have this method.
+   */
   firstOfEach?(batch: RecordBatches, entries: Int32Array): void;
-  /** Returns the next entry of the key that `first` was given last. */
+  /** Returns the next entry for the key that was last passed to `first`; -1 if there is none. */
   next(entry: number): number;
   row(entry: number): unknown;
-  /** Returns each of `width` fields as a column with a row for each entry, if the rows are arrays without objects. */
+  /**
+   * Returns the rows as `width` columns, each indexed by entry number. Returns `undefined` unless all rows
+   * are arrays that contain no objects.
+   */
   columns?(width: number): TableColumns | undefined;
 }
 

@@ -1,8 +1,10 @@
 /**
  * Numbers distinct keys from 0, and keeps their encoded bytes.
  *
- * It is a flat hash table in typed arrays, so a look-up touches one slot and one entry, and creates no object. A 32-bit integer is found
- * without encoding it. In a large table, each look-up is a cache miss or two. So keys can be *staged*, and `intern` lets their misses overlap.
+ * It is a flat hash table in typed arrays, so a look-up touches one slot and one entry, and creates no
+ * object. A 32-bit integer is found without encoding it. In a large table, each look-up causes one or two CPU
+ * cache misses. Callers can therefore queue (*stage*) several keys, and `intern` then looks them up as a
+ * batch, so that the CPU waits for their cache misses in parallel.
  */
 import { copyBytes } from "../codec/compare-bytes.js";
 import { numberAt } from "../codec/key-decoder.js";
@@ -17,33 +19,39 @@ export const stagedKeysMax = 512;
  * anyway.
  */
 const prefetchedKeysMin = 2048;
-/** An entry has the key's number and its length in bytes, and then the bytes, padded with zeros to whole words. */
+/**
+ * The 32-bit words in an entry's header: the key's number and its length in bytes. The key's bytes follow,
+ * padded with zeros to whole words.
+ */
 const headWords = 2;
 
 export class KeyTable {
   size = 0;
   /** The memory of the table's entries, as bytes. */
   entryBytes: Buffer = Buffer.alloc(0);
-  /** Holds the staged keys. Generated code encodes a key there, between `reserve` and `stageWritten`. */
+  /**
+   * The buffer for keys that are queued for look-up. Generated code can encode a key directly into it: it
+   * calls `reserve`, writes the bytes, and then calls `stageWritten`.
+   */
   bytes: Buffer = Buffer.alloc(0);
   view: DataView = new DataView(new ArrayBuffer(0));
-  /** The bytes of the staged keys. */
+  /** The number of bytes that the queued keys occupy in `bytes`. */
   stagedBytes = 0;
   /** Receives the values that `#prefetch` loads, so that the compiler does not remove those loads. */
   touched = 0;
   #words: Int32Array = new Int32Array(0);
-  /** Position 0 stays unused, so that it can mark a free slot. */
+  /** The next free position in `#words`. Position 0 is never used, so that 0 can mark a free hash slot. */
   #used = 1;
   /** The position of each key's entry in words, indexed by the key's number. */
   #entries: Int32Array = new Int32Array(256);
-  /** Pairs of a hash and the position of an entry. */
+  /** Maps the hash of a key to the position of its entry in `#words`. */
   readonly #hashes = new Slots();
   readonly #integers = new IntegerSlots();
   readonly #encoder = new KeyEncoder();
   #stagedWords: Int32Array = new Int32Array(0);
   /**
-   * Four words per staged encoded key: its index in the batch, its first word, its length in bytes, and its
-   * hash.
+   * Four words per queued encoded key: its index in the batch, its start in `#stagedWords`, its length in
+   * bytes, and its hash.
    */
   readonly #staged = new Int32Array(4 * stagedKeysMax);
   #stagedCount = 0;
@@ -56,7 +64,11 @@ export class KeyTable {
     return 4 * (this.#used + this.size + this.#hashes.pairs.length) + this.#integers.usedBytes;
   }
 
-  /** Returns the number of a key, or -1. No key may be staged. @throws `KEY_UNSUPPORTED` */
+  /**
+   * Returns the number of a key, or -1 if it is not in the table. Do not call it while keys are queued by
+   * `stage`.
+   * @throws `KEY_UNSUPPORTED`
+   */
   find(key: unknown): number {
     if (typeof key === "number" && (key | 0) === key) return this.#integers.get(key) - 1;
     this.stage(0, key);
@@ -66,8 +78,8 @@ export class KeyTable {
   }
 
   /**
-   * Queues a key for the next `intern`, which puts the key's number at index `place` of its result. @throws
-   * `KEY_UNSUPPORTED`
+   * Queues a key for the next call of `intern`, which writes the key's number to `numbers[place]`.
+   * @throws `KEY_UNSUPPORTED`
    */
   stage(place: number, key: unknown): void {
     if (typeof key === "number" && (key | 0) === key) {
@@ -117,8 +129,8 @@ export class KeyTable {
   }
 
   /**
-   * Looks up all staged keys, adds those that are new, and writes each key's number to its index in
-   * `numbers`.
+   * Looks up all queued keys, and adds those that are new. Writes each key's number to `numbers`, at the
+   * index that was given when the key was queued.
    */
   intern(numbers: Int32Array): void {
     if (this.#integerCount > 0) this.#internIntegers(numbers);

@@ -50,7 +50,10 @@ export class PartitionChooser {
     if (this.#boundaries !== undefined) this.#boundariesAt = putBoundaries(kernel, this.#boundaries);
   }
 
-  /** Sets the partitions of a kernel's rows `[from, to)`, with the same result as `place`. */
+  /**
+   * Assigns a partition to each of the records `[from, to)` in a kernel's buffer, with the same result as
+   * `place`.
+   */
   placeRows(kernel: Kernel, from: number, to: number): void {
     const { calls } = kernel;
     if (this.#boundaries === undefined) {

@@ -18,7 +18,10 @@ import { RepeatedValues } from "./repeated-values.js";
 export interface JoinSide {
   readonly groups: GroupStream;
   readonly fold: JoinFold | undefined;
-  /** Replaces the decoder of values. Keys are then not decoded either. */
+  /**
+   * If set, it decodes this side's values instead of the default decoder, and `give` passes `undefined` as
+   * the key.
+   */
   readonly decode?: ((record: RecordView) => unknown) | undefined;
 }
 
@@ -90,8 +93,8 @@ export class JoinedGroups {
   }
 
   /**
-   * Passes each pair of values of the current key to `take`, or to `takeShared` if it shares a value or its
-   * key with other pairs.
+   * Passes each joined pair of the current key to `take`. If the key has several matching pairs, they go to
+   * `takeShared` instead, because they share the key and some values with each other.
    */
   give(take: TakeJoined, takeShared: TakeJoined): void {
     const { kind } = this.#options;

@@ -120,8 +120,8 @@ export class MergedStream implements RecordStream {
 }
 
 /**
- * Returns the type's tag, which is below 16, and the next six bytes, padded with zeros, as one number. Its 52
- * bits are exact in a double.
+ * Returns the first seven bytes of a key as one number: its type tag, which is below 16, and the next six
+ * bytes, padded with zeros. The number has at most 52 bits, so a double holds it exactly.
  */
 function prefixOf(view: RecordView): number {
   const { bytes, keyStart, keyEnd } = view;

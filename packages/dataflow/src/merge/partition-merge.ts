@@ -33,14 +33,14 @@ import { MergedStream } from "./merged-stream.js";
 export interface MergeOptions {
   readonly partition: number;
   readonly memoryBytes: number;
-  /** The folder for the runs of extra passes. */
+  /** The folder for the temporary sorted files (*runs*) that a merge in several passes writes. */
   readonly workDir: string;
   /**
    * The prefix of the runs' file names, because a task may merge its input and its own spills in one folder.
    * Default: `merge`.
    */
   readonly runName?: string;
-  /** Combines the records of extra runs. The result of the merge itself is not combined. */
+  /** The combiner for the temporary files of intermediate passes. It is not applied in the final pass. */
   readonly combine: Combine | undefined;
   readonly pace: Pick<Pace, "restWhenDue">;
   /** A kernel that does the merge in its own memory. It is borrowed until the merge is closed. */
@@ -68,7 +68,7 @@ interface Opened {
 }
 
 export class PartitionMerge {
-  /** The number of runs written by extra passes, and their bytes. */
+  /** The number of temporary files that intermediate merge passes wrote, and their total size. */
   spills = 0;
   spilledBytes = 0;
   #options: MergeOptions;
@@ -101,7 +101,10 @@ export class PartitionMerge {
     return this.#opened.keys();
   }
 
-  /** Whether there is a kernel and the merge needs it; if not, the caller may return it to the pool. */
+  /**
+   * Whether the merge uses the kernel that it was given. If not, the caller may return the kernel to the
+   * pool.
+   */
   get usesKernel(): boolean {
     return this.#options.kernel !== undefined;
   }
@@ -114,8 +117,8 @@ export class PartitionMerge {
   async #open(slices: readonly SegmentSlice[]): Promise<void> {
     const { partition } = this.#options;
     let sources = slices.filter((slice) => slice.end > slice.start).map((slice) => probe(slice, partition));
-    // Merge in JavaScript if any source stores each key only once. Kernels cannot read such blocks, and there
-    // is little to merge.
+    // Merge in JavaScript if any source is grouped. Kernels cannot read grouped blocks, and such blocks store
+    // each key only once, so there is little to merge.
     if (sources.some((source) => source.isGrouped)) this.#options = { ...this.#options, kernel: undefined };
     for (;;) {
       const groups = groupsWithin(sources, this.#options);
@@ -207,7 +210,7 @@ function costOf({ slice: { start, end }, rawBytes }: ProbedSlice): number {
   return Math.max(2 * Math.min(blockBytes, end - start), rawBytes > 2 * blockBytes ? rawBytes : 0);
 }
 
-/** Divides the sources into groups of neighbours that can each be merged at once. */
+/** Divides the sources into groups of adjacent ones, each small enough to be merged in one pass. */
 function groupsWithin(
   sources: readonly ProbedSlice[],
   { memoryBytes, kernel }: MergeOptions,

@@ -24,12 +24,12 @@ export interface PieceOptions {
 }
 
 /**
- * The number of blocks per piece whose first key is sampled. The sizes of the pieces then differ by at most a
- * sixteenth, if blocks are small enough.
+ * To choose the piece boundaries, the first keys of this many blocks per piece are sampled. The sizes of the
+ * pieces then differ by at most a sixteenth, if blocks are small enough.
  */
 const samplesPerPiece = 16;
 
-/** A point in the order of all records: where a block begins. */
+/** A boundary between two pieces. It is the start of a block, and `key` is that block's first key. */
 interface Cut {
   readonly key: Buffer;
   readonly segment: number;
@@ -44,9 +44,12 @@ interface Place {
 }
 
 /**
- * @param sides the segments of the partition, for one shuffle or for both sides of a join. If pieces are cut
- *   `by` rows, the first side is cut, and each piece gets all rows of the second side with matching keys.
- * @returns the slices of each side that belong to the piece
+ * Returns, for each side, the slices that belong to one piece of a split partition.
+ *
+ * If `by` is `"rows"`, the rows of the first side are divided among the pieces, and each piece gets all rows
+ * of the second side in its key range.
+ *
+ * @param sides the segments of the partition, for one shuffle or for both sides of a join
  * @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`, `DISK_FULL`
  */
 export function slicesOfPiece(

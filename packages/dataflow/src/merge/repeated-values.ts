@@ -18,7 +18,8 @@ export class RepeatedValues implements Iterable<unknown> {
   #fileBytes = 0;
 
   /**
-   * Consumes the rest of the group after its first value. `pathOf` is called only if a file is needed.
+   * Buffers `first`, which the caller has already read, and the remaining values of the current group.
+   * `pathOf` is called only if a file is needed.
    * @throws `DISK_FULL`, `OUTPUT_UNWRITABLE`
    */
   constructor(

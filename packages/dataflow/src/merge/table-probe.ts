@@ -1,4 +1,4 @@
-/** One pass of a hash join: reads the records of a side, and finds the entries of a table that have their keys. */
+/** One pass of a hash join: reads the records of one side, and looks up their keys in the join table. */
 import type { KeyCheck } from "../checks/key-check.js";
 import { decodeKeyAt } from "../codec/key-decoder.js";
 import type { JoinTable } from "../group/join-table.js";
@@ -6,21 +6,27 @@ import { stagedKeysMax } from "../group/key-table.js";
 import type { RecordBatches } from "../segment/record-batches.js";
 import { RecordView } from "../segment/record-view.js";
 
-/** Describes the rows that a pass gives for each record. */
+/** Specifies which rows a pass of a hash join outputs for each record that it looks up. */
 export interface Pass {
   readonly side: number;
-  /** Whether a record is given with each of its matches. */
+  /** Whether a record is output once with each matching row of the table. */
   readonly givesPairs: boolean;
-  /** Whether a record is given by itself if it has a match, and if it has none. */
+  /**
+   * Whether a record is output alone, without a row of the table: `givesMatched` applies if it has a match,
+   * and `givesUnmatched` if it has none.
+   */
   readonly givesMatched: boolean;
   readonly givesUnmatched: boolean;
-  /** If set, the pass marks the first entry of each key that it finds. */
+  /**
+   * If set, the pass marks each key that it finds, by storing 1 here at the index of the key's first table
+   * entry.
+   */
   readonly marks?: Uint8Array | undefined;
-  /** If set, a record has a match only if an earlier pass has marked its key. */
+  /** The `marks` of an earlier pass. If set, a record counts as matched only if its key is marked there. */
   readonly marked?: Uint8Array | undefined;
 }
 
-/** Takes a record with an entry of the table, or with -1 for none. */
+/** Receives each output row as a record and its matching table entry, or -1 if the record is output alone. */
 export interface MatchTaker {
   add(record: RecordView, entry: number): void;
 }
@@ -38,13 +44,13 @@ export class TableProbe {
     this.#pass = pass;
   }
 
-  /** Returns the key of the record that was given last. */
+  /** Returns the key of the record that was processed last. */
   key(): unknown {
     const { bytes, keyStart, keyEnd } = this.#record;
     return decodeKeyAt(bytes, keyStart, keyEnd);
   }
 
-  /** Gives the rows of a batch of at most `stagedKeysMax` records. */
+  /** Looks up a batch of at most `stagedKeysMax` records, and passes the resulting rows to `taker`. */
   give(batch: RecordBatches, taker: MatchTaker): void {
     const [table, keys, entries] = [this.#table, this.#keys, this.#entries];
     const { side, givesPairs, givesMatched, givesUnmatched, marks, marked } = this.#pass;

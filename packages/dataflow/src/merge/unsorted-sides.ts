@@ -17,11 +17,14 @@ import { blocksOf } from "./partition-piece.js";
 
 type Slices = readonly SegmentSlice[];
 
-/** The maximum number of parts, because each has an open file and a buffer while it is written. */
+/** The maximum number of files into which a side is divided. Each needs a file handle and a write buffer. */
 const partsMax = 128;
 const batchRecords = 4096;
 
-/** Returns the memory that a table of these records needs. @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
+/**
+ * Returns the memory that a table of these records needs.
+ * @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`
+ */
 export function tableBytesOf(slices: Slices, partition: number): number {
   let bytes = 0;
   for (const slice of slices)

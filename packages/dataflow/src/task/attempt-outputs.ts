@@ -1,7 +1,7 @@
 /**
- * The output files of one attempt: the main output, named outputs and skipped records. An output's *twin*
- * holds the same records with their types, for `collect`. Named outputs and skipped records are opened on
- * first write.
+ * The output files of one attempt: the main output, named outputs and skipped records. For `collect`, an
+ * output also gets a copy (its *twin*) that preserves the types of its records. The files of named outputs
+ * and skipped records are opened on first write.
  */
 
 import { join } from "node:path";
@@ -44,8 +44,8 @@ export function twinOf({ name, path }: { readonly name: string; readonly path: s
 const placeholderPrefix = "_empty.";
 
 /**
- * If the file is an empty placeholder, returns the name of its output. A placeholder is published only if
- * that output has no other file.
+ * Returns the name of the output for which this file is a placeholder; `undefined` for any other file. A
+ * placeholder has no rows, and is published only if its output has no other file.
  */
 export function placeholderOf({ name }: { readonly name: string }): string | undefined {
   return name.startsWith(placeholderPrefix) ? name.slice(placeholderPrefix.length) : undefined;
@@ -139,7 +139,9 @@ export class AttemptOutputs {
     return this.takesRaw && this.#main?.writeGathered !== undefined ? this.#main.gathers : undefined;
   }
 
-  /** Writes `records` pairs in the layout `gathers`. */
+  /**
+   * Writes `records` undecoded pairs from `bytes[start, end)`, which must have the layout given by `gathers`.
+   */
   writeGathered(bytes: Buffer, start: number, end: number, records: number): void {
     this.#main!.writeGathered!(bytes, start, end, records);
     this.records += records;
@@ -153,7 +155,7 @@ export class AttemptOutputs {
     return this.#records === undefined ? this.#main?.kernelLines : undefined;
   }
 
-  /** Writes lines in the format `kernelLines`. */
+  /** Writes `lines` lines from `bytes[start, end)`, which must have the format given by `kernelLines`. */
   writeLines(bytes: Buffer, start: number, end: number, lines: number): void {
     this.#main!.writeLines!(bytes, start, end, lines);
     this.records += lines;

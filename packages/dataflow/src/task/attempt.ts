@@ -1,6 +1,7 @@
 /**
- * One attempt of a task: its guard, counters, outputs, exchanges, skipping of bad records, hooks and metrics. A feed delivers the input
- * to the program's code; nothing else differs between map, reduce and sample tasks.
+ * Runs one attempt of a task. It manages the attempt's counters, outputs, exchanges, skipped records and
+ * metrics, and calls `setup` and `teardown`. Map, reduce and sample tasks share this code. They differ only
+ * in their feed, which delivers the input to the program's code.
  */
 import { collectWarnings, type FanfoldError, type JobWarning, type MapContext } from "@fanfold/job";
 import type {
@@ -57,8 +58,8 @@ type Options = AttemptOptions & Partial<Partitioning> & { readonly sampleRecords
 /**
  * Runs an attempt. If it fails, its outputs and spills are removed.
  *
- * @throws errors of the input and the sinks as they are; `USER_CODE_FAILED`, `KEY_UNSUPPORTED`, `VALUE_UNSUPPORTED` and the like with
- * function, record, task and attempt; the signal's reason if aborted
+ * @throws errors of the input and the sinks as they are; `USER_CODE_FAILED`, `KEY_UNSUPPORTED`,
+ * `VALUE_UNSUPPORTED` and the like with function, record, task and attempt; the signal's reason if aborted
  */
 export async function runAttempt<O extends Options>(
   options: O,
@@ -96,8 +97,9 @@ export class Attempt implements RunningTask {
   tried: RunningTask["tried"];
   readonly exchanges: Exchanges | undefined;
   /**
-   * Set in a sample task, where it takes the pairs instead of the shuffle. Such a task's outputs, counters
-   * and skipped records are discarded, because its records will be read again.
+   * Set in a task that samples keys for range partitioning. Emitted pairs then go to this sample instead of a
+   * shuffle. The task's outputs, counters and skipped records are discarded, because its records will be read
+   * again.
    */
   readonly sample: KeySample | undefined;
   readonly workDir: string;
@@ -167,8 +169,9 @@ export class Attempt implements RunningTask {
   }
 
   /**
-   * Wraps an error of user code with its position. An error recorded by the guard takes precedence, because
-   * user code may have caught it.
+   * Wraps an error of user code with the function and record that caused it. If the framework has thrown an
+   * error to user code (recorded in `guard`), that error is used instead, because user code may have caught
+   * it.
    */
   readonly blame = (thrown: unknown, place: UserPlace): FanfoldError =>
     thrownByUser(this.guard.hasFailed ? this.guard.failure : thrown, {
@@ -238,13 +241,15 @@ export class Attempt implements RunningTask {
     for (const release of this.#releases.splice(0)) release();
   }
 
-  /** The number of pairs from `emit` and from generated code. */
+  /**
+   * The number of pairs so far, whether passed to `emit` or written directly to a buffer by generated code.
+   */
   get #pairs(): number {
     const direct = this.direct.reduce((total, target) => total + (target?.directPairs ?? 0), 0);
     return this.#emitters.reduce((total, { pairs }) => total + pairs(), direct);
   }
 
-  /** Runs user code that belongs to no record. */
+  /** Runs user code outside the processing of any record, and wraps its errors. */
   #call<T>(action: () => T): T {
     try {
       const result = action();

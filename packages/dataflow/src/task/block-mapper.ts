@@ -1,9 +1,9 @@
 /**
- * Maps blocks of lines without a call per record, for built-in mappers whose pairs a kernel can aggregate.
+ * Runs a built-in mapper on whole blocks of lines in a kernel, without a JavaScript call per record.
  *
- * It supports counted words; keys of declared fields with a number or 1 as the value, aggregated by `sum`, `min`
- * or `max` in the combiner's table; and pairs of declared fields that are kept as they are. The JavaScript path handles
- * lines that a kernel cannot.
+ * It supports three cases. It counts words. It aggregates a numeric field, or the constant 1, by a key made
+ * of declared fields, using `sum`, `min` or `max` in the combiner's table. Or it emits pairs of declared
+ * fields without aggregating them. The JavaScript path handles lines that a kernel cannot.
  */
 import type { Collector } from "../collect/collector.js";
 import type { KernelTable } from "../collect/number-pairs.js";
@@ -18,11 +18,14 @@ import type { Selection } from "../program.js";
 import type { KeyPlan } from "./map-path.js";
 import type { MapPath } from "./record-path.js";
 
-/** The largest block. A longer one has an unusually long line. */
+/** The maximum size of a block that a kernel maps. Only an unusually long line makes a block larger. */
 const blockBytesMax = 256 * 1024;
 /** The buffer for composing a key. Records with longer keys take the JavaScript path. */
 const keyScratchBytes = 16 * 1024;
-/** The size of the kernel's memo of keys, a power of two. It fits into the cache together with the table. */
+/**
+ * The number of slots in the kernel's look-up cache for keys; a power of two. It is small enough to fit into
+ * the CPU cache together with the combiner's table.
+ */
 const memoSlots = 32 * 1024;
 const lineFeed = 10;
 const space = 32;
@@ -35,7 +38,10 @@ export interface BlockProgress {
   readonly pairs?: number;
 }
 
-/** Returns a kernel mapper for blocks of `layout`; `undefined` if the task's `path` has none for them. */
+/**
+ * Creates a kernel mapper for blocks with this `layout`. Returns `undefined` if `path`, the way in which the
+ * task maps its records, cannot use a kernel for such blocks.
+ */
 export function blockMapperOf(
   path: MapPath,
   layout: BlockLayout,
@@ -79,11 +85,14 @@ export class BlockMapper {
   readonly #borrowed: Borrowed;
   readonly #inputAt: number;
   readonly #scanner: FieldScanner | undefined;
-  /** The scanner's layout as JSON. Each file of a split has its own, and its columns may be in another order. */
+  /**
+   * The field layout that the scanner was built for, as JSON. Each file of a split has its own layout,
+   * because its columns may be in a different order.
+   */
   readonly #layoutText: string | undefined;
   /** The block that was last copied to the kernel's memory. */
   #loaded: RecordBlock | undefined;
-  /** Set if words consist of a class of characters. */
+  /** Set if a word is defined as a run of characters from a character class, such as `[a-z]+`. */
   readonly #characters: WordClass | undefined;
   readonly #marker: WordMarker | undefined;
 
@@ -125,20 +134,20 @@ export class BlockMapper {
   }
 
   /**
-   * Returns whether the combiner's table is still in use, after adding to it the pairs that JavaScript has
-   * emitted. It is always true for a mapper that needs no table.
+   * Adds the pairs that JavaScript has emitted to the combiner's table, and returns whether the collector
+   * still uses that table. Always returns true for a mapper that needs no table.
    */
   #hasTable(): boolean {
     return this.#borrowed.table === undefined || this.#collector.kernelTable() !== undefined;
   }
 
   /**
-   * Maps lines from `start` on, which must be where the last call stopped, or the start of a later line. Stops at the
-   * end of the block, or before a line for the JavaScript path.
+   * Maps the lines from `start`, which must be where the last call stopped, or the start of a later line.
+   * Stops at the end of the block, or before a line that only JavaScript can map.
    */
   mapBlock(block: RecordBlock, start: number): BlockProgress {
-    // The check first adds the pairs that JavaScript has emitted to the table, which may make the collector
-    // give the table up.
+    // This check adds the pairs that JavaScript has emitted to the combiner's table, which may cause the
+    // collector to stop using the table.
     if (!this.#hasTable()) return { end: start, records: 0 };
     const toAddress = this.#inputAt - block.start;
     const to = toAddress + block.end;
@@ -150,7 +159,7 @@ export class BlockMapper {
     return { end: end - toAddress, ...counts };
   }
 
-  /** Copies the block from `start` on, so that it ends at address `to`. */
+  /** Copies the block's bytes from `start` into the kernel's memory, so that they end at address `to`. */
   #load(block: RecordBlock, start: number, to: number): void {
     const { bytes } = this.#borrowed.kernel;
     block.bytes.copy(bytes, to + start - block.end, start, block.end);

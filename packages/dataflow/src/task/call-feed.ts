@@ -1,7 +1,7 @@
 /**
  * Runs the stage of an async step. It reads rows in the order of their hashes, uses stored results where they
- * exist, and calls the step's function for the other rows. One loop does all the work; finished calls, leases
- * and timers only wake it.
+ * exist, and calls the step's function for the other rows. One loop does all the work. Finished calls,
+ * replies from the rate and concurrency limiter, and timers only wake that loop.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -28,21 +28,21 @@ import { StoredResults } from "./stored-results.js";
 /** One distinct input row. Equal rows share it, and so share one call. */
 interface Row extends CallRow {
   /**
-   * The input positions of this row's occurrences that still wait for the call's result. Each position takes
-   * two array elements.
+   * The input positions at which this row occurs and still waits for the call's result. Each position takes
+   * two array elements: the `place` and `index` arguments of `CallChain.take`.
    */
   readonly positions: number[];
   outcome: Entry | undefined;
   /**
-   * Whether the next result that is passed on for this row counts as called, instead of cached, in the
-   * metrics.
+   * Whether the metrics count this row's next occurrence as `called` rather than `cached`. Only the first
+   * occurrence can count as `called`.
    */
   isCalled: boolean;
 }
 
-/** Rows that are read between two checks of the calls. */
+/** The maximum number of rows that the main loop reads before it checks for finished calls again. */
 const rowsPerTurn = 256;
-/** The approximate memory of a waiting row besides its bytes, and of one position. */
+/** Estimated memory use in bytes: the overhead of a row that waits for its result, and one input position. */
 const [rowBytes, positionBytes] = [400, 16];
 /**
  * How many calls are prepared beyond those that can run, so that calls which wait for a retry do not hold up
@@ -66,8 +66,8 @@ export class CallFeed extends PartitionFeed {
   #stored: StoredResults | undefined;
   #caller: Caller<Row> | undefined;
   /**
-   * The row that is being read. `#first` is the first row that needs a call, while it waits for the step's
-   * resource to open.
+   * `#row` is the row that is being read. `#first` holds the first row that needs a call, until the step's
+   * `open` function has created the resource that calls use.
    */
   #row: Row | undefined;
   #first: Row | undefined;
@@ -177,8 +177,8 @@ export class CallFeed extends PartitionFeed {
       await (hasRead || hasStarted
         ? undefined
         : this.#alarm.sleep(Math.min(dueMs, nowMs + progressIntervalMs)));
-      // Report no progress while calls without a timeout are only waiting, so that the stall timeout ends the
-      // attempt if they hang.
+      // Report no progress while the task only waits for calls that have no timeout. If they hang, the stall
+      // timeout then ends the attempt.
       const mayHang = caller?.gate.running && this.#calls.step.policy.timeoutMs === undefined;
       if (!pace.isDue() || (mayHang && !hasRead && !hasStarted && caller.ended === reportedEnds)) continue;
       reportedEnds = caller?.ended ?? 0;
@@ -246,8 +246,8 @@ export class CallFeed extends PartitionFeed {
     const { positions } = row;
     const error = entry.note?.error;
     if (error !== undefined && this.attempt.skips === undefined) {
-      // Fail without a retry of the task. The call has had its own retries, which another attempt would only
-      // repeat.
+      // Fail without retrying the task. The call has already been retried, and another attempt would only
+      // repeat those retries.
       this.#failure ??= FanfoldError.fromReport({ ...error, details: { retry: "never" } });
       return;
     }

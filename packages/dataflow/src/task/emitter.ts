@@ -10,15 +10,20 @@ export interface EmitTarget {
 }
 
 export interface Emitter {
-  /** Passes a pair on. A refused pair throws, and fails the attempt even if user code catches the error. */
+  /**
+   * Passes a pair to the target. Throws if the target rejects it; the attempt then fails even if user code
+   * catches the error.
+   */
   readonly emit: EmitFunction;
-  /** How many pairs were taken. */
+  /** Returns the number of pairs that the target has accepted. */
   readonly pairs: () => number;
   /** Refuses all further pairs, because the attempt has ended. */
   readonly close: () => void;
 }
 
-/** Creates the `emit` function. It is a closure over plain variables, because that form is the fastest. */
+/**
+ * Creates the `emit` function. It keeps its state in local variables of a closure, which is the fastest form.
+ */
 export function createEmitter(open: EmitTarget, guard: Guard): Emitter {
   let target = open;
   let pairs = 0;

@@ -23,7 +23,7 @@ import { LimitedTarget } from "./limited-target.js";
 type ExchangesOptions = AttemptOptions & Partial<Partitioning>;
 
 /**
- * Creates the exchanges of a task that later stages read; `undefined` if it writes output files only.
+ * Creates the shuffles that a task writes for later stages; `undefined` if it writes only output files.
  *
  * @param share the fraction of the attempt's memory that the exchanges may use
  */
@@ -71,14 +71,14 @@ export class Exchanges {
     );
   }
 
-  /** Whether every exchange has a limit, and has reached it. */
+  /** Whether every exchange has a row limit and has reached it. */
   get isFull(): boolean {
     return this.targets.every((target) => target instanceof LimitedTarget && target.isFull);
   }
 
   /**
-   * The only collector, for callers that can fill it faster than pair by pair; `undefined` if rows go to
-   * several exchanges.
+   * The task's single collector, for callers that fill it in bulk instead of calling `emit`. It is
+   * `undefined` if there are several exchanges, or if pairs must first be limited, hashed or aggregated.
    */
   get only(): Collector | undefined {
     const [{ merges = false, limit, hashesMax } = {}] = this.#shuffles;
@@ -106,14 +106,15 @@ export class Exchanges {
     return this.#collectors.reduce((total, { spilledBytes }) => total + spilledBytes, 0);
   }
 
-  /** Flushes the tables in front of the collectors. Call it before `finish`. */
+  /** Passes buffered partial aggregates and key hashes to the collectors. Call it before `finish`. */
   flush(): void {
     for (const table of this.#tables) table.flush();
   }
 
   /**
-   * Reports whether each numeric aggregator got any value that is not `undefined`. This is done once at the
-   * end, because a check of each value would slow down the fastest path.
+   * Records an observation for each numeric aggregator: whether it received any value other than `undefined`.
+   * This is done once at the end, because checking each value would slow down the fastest path. `pairs` holds
+   * the number of pairs emitted to each exchange.
    */
   observe(pairs: readonly number[]): void {
     for (const [index, shuffle] of this.#shuffles.entries()) {
@@ -193,7 +194,10 @@ class Counted {
     this.#collector.emit(key, 1);
   }
 
-  /** If both the key and the value are invalid, the key is blamed, as the collector does. */
+  /**
+   * Throws if the value cannot be encoded. If the key is invalid too, it throws the key's error instead, as
+   * the collector does.
+   */
   #refuse(key: unknown, value: unknown): void {
     try {
       this.#values.encode(value);

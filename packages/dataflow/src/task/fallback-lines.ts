@@ -7,13 +7,16 @@
  * kernel.
  */
 const linesMax = 512;
-/** A kernel pays off if it reads this many records between two stops. */
+/** Switching to the kernel is worthwhile if it reads at least this many records before it stops again. */
 const recordsMin = 8;
 
 export class FallbackLines {
   #count = 1;
 
-  /** Returns the fallback's number of lines, given how many records the kernel read before it stopped. */
+  /**
+   * Returns how many lines JavaScript should parse next, given how many records the kernel read before it
+   * stopped.
+   */
   next(records: number): number {
     this.#count = records < recordsMin ? Math.min(this.#count * 2, linesMax) : 1;
     return this.#count;

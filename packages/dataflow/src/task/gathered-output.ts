@@ -47,8 +47,8 @@ export class GatheredOutput {
       const taken = this.#gather(done, count - done);
       done += taken;
       if (done === count) break;
-      // The kernel stopped because the buffer is full, or because it cannot write this record. If it took
-      // nothing with an empty buffer, the record is the cause.
+      // The kernel stopped because the buffer is full, or because it cannot write this record. If it wrote
+      // nothing although the buffer was empty, the record is the cause.
       const wasEmpty = this.#used === 0;
       this.flush();
       if (taken > 0 || !wasEmpty) continue;

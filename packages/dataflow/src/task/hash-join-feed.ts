@@ -1,10 +1,10 @@
 /**
  * Delivers the joined pairs of one partition of two unsorted shuffles.
  *
- * The smaller side is loaded into a table, and the records of the other side *probe* it. If the table has the
- * left side and the join also gives left rows by themselves, the probe marks the keys that it finds, and a
- * second pass over the left side reads the marks. A large partition is first divided by key on disk, as in
- * the Grace hash join.
+ * The smaller side is loaded into a hash table, and each record of the other side is looked up in it (the
+ * *probe*). Left, semi and anti joins also output left rows without a right row. If the table holds the left
+ * side of such a join, the probe marks the keys that it finds, and a second pass over the left side uses the
+ * marks to select those rows. A large partition is first divided by key on disk, as in the Grace hash join.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -31,7 +31,7 @@ const tableShare = 1 / 4;
 export class HashJoinFeed extends PartitionFeed {
   readonly #keys = new KeyCheck(this.attempt.observer, this.options.program.join!.step, "join");
   readonly #kind = this.options.program.join!.kind;
-  /** Counts the work of all passes, and closes the current one. */
+  /** The metrics of all passes over the input. Its `close` closes the reader of the current pass. */
   readonly #input = {
     bytesRead: 0,
     keys: 0,
@@ -39,7 +39,7 @@ export class HashJoinFeed extends PartitionFeed {
     spilledBytes: 0,
     close: () => this.#batches?.close(),
   };
-  /** Presents each batch of records that probes the table as a group. */
+  /** An adapter for `eachGroup`, which then treats each batch of records to look up as one group. */
   readonly #cursor = {
     group: 0,
     records: 0,
@@ -126,7 +126,7 @@ export class HashJoinFeed extends PartitionFeed {
 
   async #run(table: JoinTable, sides: readonly Slices[], pass: Pass): Promise<void> {
     const { tried, chain } = this;
-    // An earlier pass may have stopped early, which leaves its marks incomplete.
+    // Stop if no more rows are needed. An earlier pass may then have left its key marks incomplete.
     if (chain.isDone?.() === true) return;
     const { side, givesPairs, marked } = pass;
     const giveRow = ({ bytes, valueStart, valueEnd }: RecordView, entry: number): void => {
@@ -134,7 +134,7 @@ export class HashJoinFeed extends PartitionFeed {
       const match = entry < 0 ? undefined : table.row(entry);
       chain.take!(undefined, side === 0 ? [own, match] : [match, own]);
     };
-    // If bad records are skipped, each joined row counts as a record.
+    // If the job skips bad records, an error skips only the joined row that caused it.
     const rows: MatchTaker = {
       add: tried === undefined ? giveRow : (record, entry) => tried.row(() => giveRow(record, entry)),
     };

@@ -1,11 +1,17 @@
-/** Collects the hashes of the keys that are emitted, and passes them on as one value. The other side of a join is filtered by them. */
+/**
+ * Collects the hashes of the join keys that a task emits, and emits them all as a single value. A Bloom
+ * filter for the other side of the join is built from them.
+ */
 import { copyOf } from "@fanfold/job";
 import { keyHash } from "../group/key-hash.js";
 import type { KeyHashes } from "../program.js";
 import type { EmitTarget } from "./emitter.js";
 
 const examplesMax = 16;
-/** The types of this many initial keys are checked. After that, only a sample of the keys is checked. */
+/**
+ * Examples of the key types are taken from the first `lookedFirst` keys, and after that from every
+ * `lookedFirst`-th key.
+ */
 const lookedFirst = 64;
 
 export class HashedKeys implements EmitTarget {

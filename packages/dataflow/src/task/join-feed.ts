@@ -5,7 +5,7 @@ import { GroupStream } from "../group/group-stream.js";
 import { JoinedGroups, type JoinSide, type TakeJoined } from "../merge/joined-groups.js";
 import { PartitionFeed } from "./partition-feed.js";
 
-/** The share of a task's memory for the values of one key that a join holds, as they are encoded. */
+/** The fraction of a task's memory in which a join may buffer one key's values, measured in encoded bytes. */
 const heldShare = 1 / 16;
 
 export class JoinFeed extends PartitionFeed {
@@ -43,7 +43,7 @@ export class JoinFeed extends PartitionFeed {
     });
   }
 
-  /** If bad records are skipped, each joined row counts as a record. */
+  /** If the job skips bad records, wraps `take` so that an error skips only the joined row that caused it. */
   #tried(take: TakeJoined): TakeJoined {
     const { tried } = this;
     return tried === undefined ? take : (key, pair) => tried.row(() => take(key, pair));

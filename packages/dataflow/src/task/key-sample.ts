@@ -1,4 +1,7 @@
-/** Samples the keys that a task emits, to choose the ranges of a total order. */
+/**
+ * Samples the keys that a task emits. The sample determines the partition boundaries for a globally sorted
+ * output.
+ */
 
 import { packKeys } from "@fanfold/placement";
 import { KeyEncoder } from "../codec/key-encoder.js";
@@ -19,11 +22,11 @@ export class KeySample {
   readonly #encoder: KeyEncoder = new KeyEncoder();
   readonly #keysMax: number;
   /**
-   * The sampled keys, as strings with one character per byte. Such strings sort like the bytes, and many
-   * times as fast.
+   * The sampled keys, encoded, as strings with one character per byte. Such strings have the same order as
+   * the bytes, and are much faster to sort.
    */
   #keys: string[] = [];
-  /** One in this many keys is kept. It doubles whenever there are too many. */
+  /** One in this many keys is kept. The interval doubles whenever the sample grows too large. */
   #interval = 1;
   #seen = 0;
 

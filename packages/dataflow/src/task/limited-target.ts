@@ -1,6 +1,7 @@
 /**
- * Passes on only the pairs that can be within a shuffle's row limit. It gets a record's pairs only after the
- * record has succeeded, so a skipped record does not count.
+ * Applies a shuffle's row limit early, by dropping pairs that cannot be part of the limited result. It
+ * receives a record's pairs only after the record has succeeded, so a skipped record does not count toward
+ * the limit.
  */
 import { KeyEncoder } from "../codec/key-encoder.js";
 import { latin1Slice } from "../codec/native-text.js";
@@ -17,7 +18,9 @@ export class LimitedTarget implements EmitTarget {
    * they are sorted and the larger half is dropped.
    */
   #keys: string[] = [];
-  /** An upper bound for keys: the limit is already reached by keys that are less than or equal to it. */
+  /**
+   * Keys at or above this bound are dropped, because enough keys up to it have been seen to fill the limit.
+   */
   #bound: string | undefined;
 
   constructor(target: EmitTarget, limit: NonNullable<Shuffle["limit"]>) {

@@ -1,4 +1,4 @@
-/** Takes the pairs of a job that go to its main output. */
+/** Validates the pairs that a job emits, and writes them to its main output. */
 import { KeyEncoder } from "../codec/key-encoder.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { isPlainScalar } from "../codec/value-tags.js";

@@ -21,34 +21,34 @@ import { partialAggregatorOf } from "../fold/partial-aggregation.js";
 import { WordClass } from "../kernel/word-class.js";
 import type { MapProgram, Shuffle } from "../program.js";
 
-/** The fields from which a kernel makes key and value. */
+/** The indices of the input fields from which a kernel builds a pair's key and value. */
 export interface KeyPlan {
   readonly fields: readonly number[];
   readonly isTuple: boolean;
-  /** The field of the value; -1 if the value is 1. */
+  /** The index of the field that holds the value; -1 if the value is the constant 1. */
   readonly value: number;
 }
 
 export type KernelPath =
   /** A kernel counts words in the bytes of the input. */
   | { readonly kind: "words" }
-  /** A kernel aggregates declared fields while it finds them in the bytes of the input. */
+  /** A kernel parses the declared fields from the input bytes and aggregates them in the same pass. */
   | { readonly kind: "fields"; readonly plan: KeyPlan; readonly fold: NumericFold }
-  /** A kernel makes pairs of declared fields while it finds them in the bytes of the input. */
+  /** A kernel parses the declared fields from the input bytes and builds key-value pairs from them. */
   | { readonly kind: "pairs"; readonly plan: KeyPlan }
-  /** Records of one size are copied whole. */
+  /** Fixed-size records are copied without being parsed. */
   | { readonly kind: "fixedRecords" };
 
 /** Something in a job that prevents a faster path. */
 export type Obstacle =
   /** `map` is the user's own function, not a built-in mapper. */
   | "map"
-  /** A function of the job is called with each key. */
+  /** The job's own `partitioner` or `groupBy` function must be called for each key. */
   | "partitioner"
   | "groupBy"
   /** Some fields come from the folder names of a partitioned table. */
   | "folders"
-  /** The pattern for words is more than one repeated character class. */
+  /** The regular expression for words is not just a repeated character class, such as `[a-z]+`. */
   | "pattern"
   | "undeclaredFields"
   | "repeatedField"
@@ -57,7 +57,7 @@ export type Obstacle =
   | "dates"
   /** The CSV options, such as the quote or escape character, are not supported by kernels. */
   | "cells"
-  /** Bad records are skipped, so each one is tried by itself. */
+  /** The job skips bad records, so it must process records one at a time to be able to undo a failed one. */
   | "skipping";
 
 /**
@@ -85,8 +85,9 @@ function specOfFunction({ map, reader }: MapProgram): MapperSpec | undefined {
 }
 
 /**
- * Returns the kernel path for a shuffle without a combiner. Fields are mapped to pairs only for the reducer
- * `identity()`; for other reducers, it is better to store repeated keys once.
+ * Returns how a kernel can map records if the shuffle has no numeric combiner. A kernel builds pairs from
+ * fields only for the reducer `identity()`. For other reducers, it is better to let the collector store each
+ * repeated key only once.
  */
 function pairsPathOf(
   program: MapProgram,
@@ -146,8 +147,10 @@ function keyPlanOf(
 }
 
 /**
- * Returns the one field that the aggregator needs: among those that `pick` selects for the value or, without
- * `pick`, among all fields of the record.
+ * Returns the single input field that supplies the aggregated value; `undefined` if there is none.
+ *
+ * `pick` lists the fields that the mapper emits as the value; without it, the value is the whole record.
+ * `taken` is the field that the aggregator reads from that value; without it, the value is used as it is.
  */
 function valueFieldOf(
   pick: readonly FieldName[] | undefined,

@@ -1,8 +1,8 @@
 /**
  * Calls a map function with each record of a batch.
  *
- * The synchronous path is a plain loop; it only awaits if `map` returns a promise. It checks the clock every few records, so that a slow
- * `map` cannot block the executor's messages.
+ * The synchronous path is a plain loop; it only awaits if `map` returns a promise. It checks the clock every
+ * few records, so that a slow `map` cannot block the executor's messages.
  */
 import { copyOf, type FanfoldError, type MapContext } from "@fanfold/job";
 import type { Collector } from "../collect/collector.js";
@@ -32,7 +32,10 @@ export interface MapperParts {
   /** Set for a job that skips bad records. */
   readonly trial: Trial | undefined;
   readonly skips: Skips | undefined;
-  /** If the reader assigns ids to texts, this collector receives the id of each record. */
+  /**
+   * If the reader gives each distinct string a number, this collector is told the number of each record,
+   * which saves it a hash look-up.
+   */
   readonly collector: Collector | undefined;
 }
 
@@ -45,11 +48,13 @@ export class Mapper {
   readonly #emit: EmitFunction;
   readonly #pace: Pace;
   readonly #retries = new RecordRetries();
-  /** The first record of the batch that `#mapSome` has not reached. */
+  /** The index of the next record to map in the current batch. */
   #next = 0;
   /** The number of records in the batch. */
   #count = 0;
-  /** The number of records between two checks of the clock, minus one; 0 if records take long. */
+  /**
+   * The number of records between two checks of the clock, minus one. It is 0 while records are slow to map.
+   */
   #clockMask = clockInterval - 1;
   /** The number of rows between two checks of the clock, for records that arrive as columns. */
   #rowsAtOnce = 1;
@@ -101,7 +106,7 @@ export class Mapper {
     let unchanged: unknown;
     for (let i = 0; i < count; i += stride) {
       position.index = i;
-      // A failed try may have modified its record.
+      // Retry with a copy, because the failed call may have modified the record.
       const record = this.#retries.count === 0 ? batch.records[i] : unchanged;
       unchanged = copyOf(record);
       try {
@@ -131,13 +136,16 @@ export class Mapper {
     }
   }
 
-  /** Checks whether `map` has returned a value for the current record that it should have emitted. */
+  /** Checks whether `map` has mistakenly returned a result for the current record instead of emitting it. */
   #look(returned: unknown, wasPromised: boolean): void {
     const { returned: values, position } = this.#parts;
     if (returned !== undefined) values.look(returned, this.#recordsDone + position.index, wasPromised);
   }
 
-  /** Skips a bad record. @throws the error itself if it has another cause, or the job skips none */
+  /**
+   * Skips a bad record.
+   * @throws `error` if the record did not cause it, or if the job does not skip bad records
+   */
   #skip(place: { readonly path: string; readonly offset: number }, error: FanfoldError): void {
     const { skips } = this.#parts;
     if (skips === undefined || !isBadRecord(error)) throw error;
@@ -162,7 +170,10 @@ export class Mapper {
     return this.#bytesDone + Math.floor((batch.inputBytes * this.#next) / this.#count);
   }
 
-  /** Works like `#mapSome`, and tells the collector the number of each text. */
+  /**
+   * Works like `#mapSome`, for a reader that gives each distinct string a number. It tells the collector each
+   * record's number, so that a record emitted as its own key needs no hash look-up.
+   */
   #mapNumbered(numbered: Numbers, collector: Collector): PromiseLike<unknown> | undefined {
     const { chain, context, position, guard } = this.#parts;
     const map = chain.map;
@@ -190,7 +201,7 @@ export class Mapper {
     return undefined;
   }
 
-  /** Maps rows until the time is up or the batch ends. */
+  /** Maps rows until the batch ends or it is time to yield to the event loop. */
   #mapColumns(loop: ColumnLoop, batch: ColumnBatch): undefined {
     const { count } = batch;
     const { position, guard } = this.#parts;
@@ -203,7 +214,7 @@ export class Mapper {
     }
   }
 
-  /** Maps records until one is asynchronous, the time is up, or the batch ends. */
+  /** Maps records until `map` returns a promise, the batch ends, or it is time to yield to the event loop. */
   #mapSome(records: readonly unknown[], stride: number): PromiseLike<unknown> | undefined {
     const { chain, context, position, guard } = this.#parts;
     const map = chain.map;

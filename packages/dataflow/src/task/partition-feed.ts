@@ -1,4 +1,7 @@
-/** The common part of the feeds that read shuffles: their merged sides, the loop over keys, and errors that name the key. */
+/**
+ * The base class of the feeds that read shuffles. It merges each shuffle's segments, loops over the keys, and
+ * adds the current key to errors.
+ */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Aggregator, FanfoldError } from "@fanfold/job";
@@ -17,7 +20,7 @@ import { type Groups, TriedGroups } from "./tried-groups.js";
 
 /** How many groups are reduced between two checks of the clock; a power of two. */
 export const clockInterval = 64;
-/** The share of a task's memory for the distinct values of one aggregator. */
+/** The fraction of a task's memory that one aggregator may use for its set of distinct values. */
 const setShare = 1 / 8;
 
 /** From this attempt number on, a failing key is skipped even if its error is transient. */
@@ -118,7 +121,9 @@ export abstract class PartitionFeed implements Feed {
     return (groups) => foldGroup(groups, checking);
   }
 
-  /** Sets the groups that errors and metrics refer to. */
+  /**
+   * Sets the stream of groups that is being read. Errors take their key from it, and metrics their counts.
+   */
   protected use(groups: Groups): void {
     const { trial, skips, guard, pace } = this.attempt;
     const { partition, signal, attempt, maxAttempts = skippingAttempt } = this.options;
@@ -156,8 +161,8 @@ export abstract class PartitionFeed implements Feed {
   }
 
   /**
-   * Passes on all buffered rows, and yields to the event loop between chunks. Returns false if further rows
-   * would change nothing.
+   * Passes on all buffered rows, and yields to the event loop between chunks. Returns false if the following
+   * steps need no more rows.
    */
   protected async deliver(waiting: PendingRows): Promise<boolean> {
     const { pace } = this.attempt;
@@ -170,7 +175,7 @@ export abstract class PartitionFeed implements Feed {
     return true;
   }
 
-  /** Returns the error with the key that user code was given. */
+  /** Wraps an error of user code with the key or row that the code was processing. */
   protected blame(thrown: unknown): FanfoldError {
     const place = this.waiting?.failed ?? { key: this.groups!.keyOfGroup() };
     return this.attempt.blame(thrown, { function: "reduce", ...place });

@@ -1,6 +1,6 @@
 /**
- * Runs the tasks of a plan sequentially in this process, without any cluster code. It is the reference for a
- * cluster's results, and also runs replays, law checks and single steps.
+ * Runs the tasks of a plan sequentially in this process, without any cluster code. A cluster must produce the
+ * same results. Replays, `checkLaws` and runs of a single step also use it.
  */
 import {
   errorOfStage,
@@ -36,20 +36,27 @@ export interface PlannedJob {
   readonly splits: readonly Split[];
   /** The number of partitions; 0 for a job without `reduce`. */
   readonly partitions: number;
-  /** The range boundaries of a total order, if they are known. No sample is taken then. */
+  /** The partition boundaries for a globally sorted output, if already known. Keys are then not sampled. */
   readonly boundaries?: readonly Uint8Array[] | undefined;
   readonly code: Compiled;
-  /** By stage: how many tasks read each partition, if some partitions are split. */
+  /**
+   * Maps a stage's id to the number of tasks that read each of its partitions, if some partitions are split.
+   */
   readonly pieces?: ReadonlyMap<number, readonly number[]> | undefined;
-  /** Set if the caller switches to `Plan.fallback` when a task asks for that. */
+  /**
+   * Set if the caller can switch to the plan without broadcast joins (`Plan.fallback`) when a task requests
+   * it.
+   */
   readonly canFallBack?: boolean | undefined;
 }
 
 /** The environment of the tasks. */
 export interface PlanHost {
-  /** Returns the settings of an attempt, with existing folders of its own. */
+  /** Returns the settings of an attempt. The folders in them must exist and belong only to that attempt. */
   attempt(stage: Stage, task: number): AttemptSettings;
-  /** `split` is the index of the split that the task reads, if any. */
+  /**
+   * Returns a task's input and output interfaces. `split` is the index of the split that it reads, if any.
+   */
   ports(task: TaskOptions, stage: Stage, split: number | undefined): AttemptPorts;
   /** Returns the order in which a stage's tasks run. Default: by number. */
   order?(tasks: readonly number[]): readonly number[];
@@ -66,13 +73,16 @@ export class PlanRun {
   readonly #segments = new Map<number, readonly string[]>();
   /** The range boundaries of each stage that partitions by ranges. */
   readonly #boundaries = new Map<number, readonly Uint8Array[]>();
-  /** The stages that have ended their loop, and the stages of the skipped rounds. */
+  /**
+   * `#ended` holds the stages that ended a loop. `#skipped` holds the stages of the rounds that then did not
+   * run.
+   */
   readonly #ended = new Set<number>();
   readonly #skipped = new Set<number>();
   readonly #observed: ObservedStage[] = [];
   readonly #topics = new Set<string>();
   readonly #resources = new Resources();
-  /** The limiter of each async step, by stage. */
+  /** The rate and concurrency limiter of each async step, by stage id. */
   readonly #ledgers = new Map<number, CallLink>();
   #hasSkips = false;
 
@@ -212,7 +222,10 @@ export function plannedTaskOf(
   });
 }
 
-/** Returns one partition of a segment. `index` counts the partitions of all its exchanges. */
+/**
+ * Returns one partition of a segment. Partitions are numbered consecutively across all exchanges in the
+ * segment, and `index` is such a number.
+ */
 export function sliceOf(path: string, index: number, order: number): SegmentSlice {
   const { offset, bytes } = readSegmentIndex(path).partition(index);
   return { path, start: offset, end: offset + bytes, order };

@@ -1,6 +1,7 @@
 /**
- * Shows an encoded key and value as text or bytes without decoding them, for reducers that pass pairs on. A
- * pair whose bytes are ambiguous must be decoded.
+ * Exposes an encoded key and value as UTF-8 text or raw bytes without decoding them, for reducers that output
+ * their pairs unchanged. If the encoded bytes might differ from that text or those bytes, the caller must
+ * decode the pair.
  */
 import { tagBytes, tagNull, tagString } from "../codec/key-tags.js";
 import {
@@ -18,7 +19,7 @@ import type { RecordView } from "../segment/record-view.js";
 
 /** The first byte of every lone surrogate in WTF-8, and of some valid characters. */
 const surrogateLead = 0xed;
-/** The index of plain bytes in `viewClasses`. */
+/** The index of `Uint8Array` in `viewClasses`. */
 const plainBytes = 0;
 
 export class RawPairView implements RawPair {

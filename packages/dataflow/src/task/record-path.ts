@@ -1,7 +1,8 @@
 /**
- * Chooses how a task's records are processed, from its program alone: which steps a kernel does on the bytes, and
- * which ones call functions with values. Data may force a task from a fast path to its fallback (a value that is not
- * a number, a line that is too long for a kernel), but never the other way. `explain` shows the path.
+ * Chooses how a task's records are processed, from its program alone: which steps a kernel does on the bytes,
+ * and which ones call functions with values. Data may force a task from a fast path to its fallback (a value
+ * that is not a number, a line that is too long for a kernel), but never the other way. `explain` shows the
+ * path.
  */
 import { type Aggregator, type AnyJob, isIdentity } from "@fanfold/job";
 import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
@@ -19,13 +20,13 @@ export type MapPath =
 export interface RecordPath {
   readonly map: MapPath;
   /**
-   * The content of a map task's buffer: a number or two per key, all pairs, or nothing because map tasks write the
-   * output.
+   * The content of a map task's buffer. `numbers`: one or two aggregated numbers per key. `pairs`: all
+   * emitted pairs. `nothing`: there is no shuffle, so map tasks write the output directly.
    */
   readonly collect: "numbers" | "pairs" | "nothing";
   /**
-   * The work of reduce tasks: aggregate numbers in a kernel; pass pairs on undecoded; or call `reduce` with each
-   * key.
+   * The work of reduce tasks: aggregate numbers in a kernel; pass pairs on undecoded; or call `reduce` with
+   * each key.
    */
   readonly reduce: "numbers" | "undecoded" | "groups" | "nothing";
   /** The reason why the job has no faster path. */
@@ -36,7 +37,7 @@ export interface PathOptions {
   readonly skipBadRecords?: number | undefined;
 }
 
-/** Returns the paths of a job's map and reduce tasks as one. */
+/** Returns how both the map tasks and the reduce tasks of a job process their records. */
 export function recordPathOf(job: AnyJob, options: PathOptions = {}): RecordPath {
   const maps = taskPathOf(programOfJob(job, "map"), options);
   const { reduce, obstacle = maps.obstacle } = taskPathOf(programOfJob(job, "reduce"), options);

@@ -1,5 +1,6 @@
 /**
- * Decides whether a failed record is retried before it is skipped. A busy service does not make a record bad.
+ * Decides whether a failed record is retried before it is skipped. A transient error, such as one from an
+ * overloaded service, does not mean that the record is bad.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { FanfoldError } from "@fanfold/job";
@@ -7,11 +8,12 @@ import { backoffAfter } from "../calls/retry-delay.js";
 
 const retriesMax = 3;
 /**
- * If retries fail for this many records without a success between them, the errors are not really transient.
+ * Retrying stops once this many records have used up their retries with no successful retry in between,
+ * because the errors are then evidently not transient.
  */
 const vainRecordsMax = 10;
 
-/** Returns whether user code has thrown an error that may be gone at the next try. */
+/** Returns whether the error comes from user code and may be transient, so that a retry could succeed. */
 export function isTransient({ code, details }: FanfoldError): boolean {
   return code === "USER_CODE_FAILED" && "function" in details && details["retry"] === undefined;
 }

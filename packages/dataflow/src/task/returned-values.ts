@@ -2,17 +2,18 @@
  * Detects functions that return or yield values instead of emitting them, as is usual in other frameworks.
  * Such values would be lost.
  *
- * But correct programs return all kinds of values without a meaning. An arrow function without braces returns the
- * result of `list.push(…)`, `seen.add(…)` or `line && emit(…)`; a job that only writes to a database returns its
- * answers; `line.match(/\d/g) || emit("no digits", 1)` returns an array. So only values that cannot have such a
- * reason are refused:
+ * However, correct programs also return values by accident. An arrow function without braces returns the
+ * result of `list.push(…)`, `seen.add(…)` or `line && emit(…)`. A job that only writes to a database returns
+ * the database's responses. `line.match(/\d/g) || emit("no digits", 1)` returns an array. So only these
+ * values, which cannot be explained that way, are rejected:
  *
- * - a generator or another iterator, always, because no one runs it;
- * - a list of pairs, if the call emitted nothing;
- * - any value of a function that uses neither `emit` nor the context, if no `setup` or `teardown` can use what it
- * stored. It is allowed if it may be the answer of a database or service, as in `(line) => insert.run(line)`, unless
- * a `reduce` needs the pairs of `map`. Booleans and falsy values are never refused;
- * - a list of pairs that `teardown` might have emitted, if the whole task has emitted nothing.
+ * - A generator or another iterator, because nothing would consume it.
+ * - A list of pairs, if the call emitted nothing. If the job has `setup` or `teardown`, which might emit the
+ *   list later, it is rejected only if the whole task emits nothing.
+ * - Any value from a function that uses neither `emit` nor the context, if the job has no `setup` or
+ *   `teardown` that could use what the function stored. Booleans and falsy values are allowed. So is a value
+ *   that may be the response of a database or service, as in `(line) => insert.run(line)`, unless it comes
+ *   from a `map` that is followed by a `reduce`.
  *
  * For other values, a task that has emitted nothing logs a warning.
  */
@@ -22,7 +23,7 @@ import { Mistake, thrownByUser } from "../user-error.js";
 
 export interface ReturnedValuesParts {
   readonly name: "map" | "reduce";
-  /** Increases with everything that the function emits or writes. */
+  /** Returns a counter that increases whenever the user's function emits a pair or writes to an output. */
   readonly effects: () => number;
 }
 
@@ -47,14 +48,14 @@ export class ReturnedValues {
   readonly #isMute: boolean;
   readonly #feedsReduce: boolean;
   /**
-   * The number of the last call that returned a list. `#done` is the count of emits and writes up to that
-   * call.
+   * `#call` is the number of the last call that returned a list of pairs. `#done` is the count of emits and
+   * writes at the end of that call.
    */
   #call = -1;
   #done = 0;
   /**
-   * Advice about return values that may have been meant to be emitted. If the task emits nothing, `#suspect`
-   * fails it, and `#ignored` causes a warning.
+   * These describe return values that the user may have meant to emit. If the task ends without emitting
+   * anything, it fails with the message in `#suspect`, or else warns about the kind of value in `#ignored`.
    */
   #suspect: string | undefined;
   #ignored: string | undefined;
@@ -71,8 +72,8 @@ export class ReturnedValues {
   }
 
   /**
-   * Checks a return value that is not `undefined`. Calls are numbered from 0. `wasPromised`: the value came from a
-   * promise.
+   * Checks a return value that is not `undefined`. Calls are numbered from 0. `wasPromised`: the value came
+   * from a promise.
    *
    * @throws {Mistake}
    */
@@ -88,7 +89,10 @@ export class ReturnedValues {
     else this.#ignored ??= kindOf(returned);
   }
 
-  /** Returns whether the function may have been called for its effect elsewhere, and not for its result. */
+  /**
+   * Returns whether the value may just be the result of a side effect, such as a database write, rather than
+   * a result that the user meant to emit.
+   */
   #mayBeAnswer(returned: unknown, wasPromised: boolean): boolean {
     if (this.#feedsReduce) return false;
     if (wasPromised) return true;

@@ -39,7 +39,10 @@ export async function runTask(options: TaskOptions, ports: AttemptPorts): Promis
   }
 }
 
-/** Passes the records of a split into a segment file, or into the outputs. @throws the same errors as `runAttempt` */
+/**
+ * Passes the records of a split into a segment file, or into the outputs.
+ * @throws the same errors as `runAttempt`
+ */
 export async function runMapAttempt(
   options: MapAttemptOptions,
   ports: AttemptPorts,
@@ -52,7 +55,10 @@ export async function runMapAttempt(
   return { ...result, segment: result.segment };
 }
 
-/** Samples the keys of a split. The same split gives the same sample. @throws the same errors as `runAttempt` */
+/**
+ * Samples the keys of a split. The same split gives the same sample.
+ * @throws the same errors as `runAttempt`
+ */
 export async function runSampleAttempt(
   options: SampleAttemptOptions,
   ports: AttemptPorts,

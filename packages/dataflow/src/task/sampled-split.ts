@@ -1,4 +1,6 @@
-/** Chooses the records of a split that a sample of keys is taken from: every n-th one, from parts all over the split. */
+/**
+ * Chooses the records from which keys are sampled: every n-th record of small ranges spread over the split.
+ */
 
 import type { InputRange, Split } from "@fanfold/job";
 import { readerFacts } from "@fanfold/job";
@@ -13,7 +15,7 @@ export function glimpsesOf({ split, program, sampleRecordsMax }: SampleAttemptOp
   const { reader } = program;
   // A format with row groups cannot be read in small byte ranges.
   if (reader.kind !== "source" && readerFacts[reader.kind].unit === "group") return split;
-  // If the size of records is known, the parts have no more records than needed.
+  // For fixed-size records, make each range only as large as the sample needs.
   const wanted =
     reader.kind === "fixedRecords" ? reader.bytes * Math.ceil(sampleRecordsMax / glimpses) : glimpseBytesMax;
   const glimpseBytes = Math.min(glimpseBytesMax, Math.max(wanted, glimpseBytesMin));
@@ -31,8 +33,8 @@ function glimpsesOfRange(range: InputRange, glimpseBytes: number): InputRange[] 
 }
 
 /**
- * The number of parts that are read from a split. It is enough for a representative sample of a file whose
- * regions differ.
+ * The number of small ranges that are sampled from each range of a split. It is enough for a representative
+ * sample of a file whose regions differ.
  */
 const glimpses = 32;
 const glimpseBytesMax = 64 * 1024;

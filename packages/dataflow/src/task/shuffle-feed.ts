@@ -1,4 +1,7 @@
-/** Delivers one partition of a shuffle: as aggregates, as keys with their values, as single rows, or undecoded to the writer. */
+/**
+ * Reads one partition of a shuffle. It passes the program an aggregate per key, each key with its values, or
+ * single rows. If pairs are output unchanged, it can also copy them to the writer without decoding them.
+ */
 import type { Aggregator } from "@fanfold/job";
 import { budgetOf } from "../attempt-options.js";
 import { decodeKeyAt } from "../codec/key-decoder.js";
@@ -209,7 +212,7 @@ export class ShuffleFeed extends PartitionFeed {
     };
   }
 
-  /** Waits for an asynchronous `reduce`. It may read its values until then. */
+  /** Waits for an asynchronous `reduce`, which may keep reading its values until its promise settles. */
   async #settled(pending: PromiseLike<unknown>, values: GroupValues, group: number): Promise<void> {
     try {
       const returned = await pending;

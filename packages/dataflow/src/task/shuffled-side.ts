@@ -51,7 +51,7 @@ export class ShuffledSide {
     return this.#merge.stream;
   }
 
-  /** The number of distinct keys so far, if a kernel merges. */
+  /** The number of distinct keys merged so far. It is counted only if a kernel does the merge. */
   get keys(): number {
     return this.#merge.keys;
   }

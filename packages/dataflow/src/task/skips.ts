@@ -37,7 +37,10 @@ export class Skips {
    */
   readonly #outputs: AttemptOutputs | undefined;
   readonly #first: string[] = [];
-  /** Records of files whose line numbers have not been looked up yet. */
+  /**
+   * Skipped records from input files that are not saved yet, because their line numbers must be looked up
+   * first.
+   */
   #unsaved: (FilePlace & { readonly code: string })[] = [];
   #count = 0;
 
@@ -67,7 +70,9 @@ export class Skips {
     else this.#outputs.writeSkipped({ stage, task, ...place, ...reason });
   }
 
-  /** Saves the records of files that were skipped since the last call. */
+  /**
+   * Saves the records from input files that were skipped since the last call, with line numbers if available.
+   */
   async save(lines: LineNumbers | undefined): Promise<void> {
     if (this.#unsaved.length === 0) return;
     const records = this.#unsaved.sort((a, b) => a.offset - b.offset);

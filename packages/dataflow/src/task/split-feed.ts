@@ -1,4 +1,6 @@
-/** Delivers the records of a split: to a kernel where one can do the mapper's work, and else to the program's code. */
+/**
+ * Delivers the records of a split to a kernel if one can replace the mapper, or else to the program's code.
+ */
 import type { MapAttemptOptions, SampleAttemptOptions } from "../attempt-options.js";
 import type { RecordBatch, RecordBlock, RecordSource } from "../ports.js";
 import type { MapChain } from "../program.js";
@@ -20,7 +22,7 @@ export class SplitFeed implements Feed {
   #blockMapper: BlockMapper | undefined;
   #hasLooked = false;
   readonly #fallbackLines: FallbackLines = new FallbackLines();
-  /** The number of records of which a kernel has made a pair. */
+  /** The number of records that a kernel has turned into pairs. */
   #kernelRecords = 0;
 
   constructor(attempt: Attempt, options: MapAttemptOptions, source: RecordSource) {
@@ -103,7 +105,7 @@ export class SplitFeed implements Feed {
     return this.#blockMapper?.canMap(block) ?? false;
   }
 
-  /** Maps a block by kernels, and the lines that they cannot handle by the JavaScript path. */
+  /** Maps a block with a kernel, and falls back to JavaScript for lines that the kernel cannot handle. */
   async #mapBlock(block: RecordBlock, batch: RecordBatch): Promise<void> {
     let bytesLeft = batch.inputBytes;
     for (let at = block.start; at < block.end; ) {

@@ -1,4 +1,7 @@
-/** Looks up the stored results of a task's rows. They are sorted on disk like a shuffle, so memory does not grow with the cache. */
+/**
+ * Looks up the results of an async step that earlier attempts or jobs stored in journals. The results are
+ * sorted on disk like a shuffle, so memory use does not grow with the cache.
+ */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Entry, Note } from "../calls/journal-format.js";

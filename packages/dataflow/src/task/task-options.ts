@@ -51,7 +51,7 @@ export function taskOptionsOf(
   return { ...options, program, partition, piece, segments: inTurn(sides) };
 }
 
-/** Concatenates the segments of several sides, and numbers them in that order. */
+/** Concatenates the segments of several shuffles, and renumbers their `order` to match that sequence. */
 function inTurn(sides: TaskInputs["segments"]): readonly SegmentSlice[] {
   let first = 0;
   return sides.flatMap((slices) => {

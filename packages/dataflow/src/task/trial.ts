@@ -1,9 +1,10 @@
 /**
- * Buffers the effects of user code for one record (or one key of a reduce) until it has returned. So a skipped record
- * leaves nothing behind: no pair, no counter, no line of a named output.
+ * Buffers the effects of user code for one record, or one key of a reduce, until the code has returned. A
+ * skipped record therefore leaves nothing behind: no pair, no counter increment, no line of a named output.
  *
- * Buffered values are copied at once, because user code may reuse them. Outside of a trial, effects take place at
- * once. Only jobs that skip bad records pay for this.
+ * A *trial* lasts from `begin` to `commit` or `rollback`. Values are copied when they are buffered, because
+ * user code may reuse them. Outside a trial, effects are applied immediately. Only jobs that skip bad records
+ * have this overhead.
  */
 
 import { FanfoldError } from "@fanfold/job";
@@ -18,7 +19,7 @@ export interface TrialParts {
   readonly outputs: { named(name: string): { write(value: unknown): void } };
   readonly counters: Counters;
   readonly guard: Guard;
-  /** The limit for buffered effects, which tests lower. */
+  /** The maximum size of the buffered effects, in bytes. Tests set a lower one. */
   readonly bytesMax?: number;
 }
 
@@ -36,7 +37,8 @@ export class Trial {
   /** The number of all effects that were ever buffered. */
   #buffered = 0;
   /**
-   * Set if the record's effects were too many to buffer, so that they have taken place and cannot be undone.
+   * Set once the record's effects have been applied and cannot be undone: at `commit`, or earlier if they
+   * outgrew the buffer.
    */
   #isSpent = false;
 
@@ -144,8 +146,8 @@ export class Trial {
 }
 
 /**
- * Copies a value for a named output. These outputs take values that a shuffle would refuse; a value that cannot be
- * copied is used as it is.
+ * Copies a value for a named output. These outputs take values that a shuffle would refuse; a value that
+ * cannot be copied is used as it is.
  */
 function cloneOf(value: unknown): unknown {
   try {
@@ -155,7 +157,10 @@ function cloneOf(value: unknown): unknown {
   }
 }
 
-/** Returns whether an error is caused by this record or key, and not by the machine, the job or another part of it. */
+/**
+ * Returns whether an error was caused by the record or key being processed, so that skipping it can help.
+ * Errors of the machine, of the job as a whole, or of functions other than `map` and `reduce` do not qualify.
+ */
 export function isBadRecord(error: unknown): error is FanfoldError {
   return (
     error instanceof FanfoldError &&

@@ -9,7 +9,7 @@ import { isTransient } from "./record-retries.js";
 import type { Skips } from "./skips.js";
 import { isBadRecord, type Trial } from "./trial.js";
 
-/** Keys with their values, one after the other. */
+/** A cursor over groups, which advances one key at a time. */
 export type Groups = Pick<GroupStream, "nextGroup" | "keyOfGroup" | "group" | "records">;
 
 interface TriedGroupsParts {
@@ -34,8 +34,8 @@ export class TriedGroups {
   }
 
   /**
-   * Calls `step` for each group.
-   * @throws errors that no key is to blame for; `SKIP_LIMIT_EXCEEDED`
+   * Calls `step` for each group, and skips the groups that are bad.
+   * @throws errors that cannot be skipped, such as those that no key caused; `SKIP_LIMIT_EXCEEDED`
    */
   async all(step: () => PromiseLike<unknown> | undefined): Promise<void> {
     const { trial, guard, pace, groups } = this.#parts;
