@@ -244,3 +244,16 @@ it("replaces a spent executor once for a later job, and not for jobs that altern
   expect(processes).toEqual([1, 1, 2, 2, 2, 3]);
   expect(pool.runningCount).toBe(0);
 });
+
+it("keeps the next attempt from an executor that is about to exit", () => {
+  const { pool, started } = poolOf(1);
+  const [first, second]: DaemonToExecutor[][] = [[], []];
+  const link = ready(pool, started[0]!, first);
+  pool.run(order(0));
+  link.onMessage({ type: "exiting" });
+  link.onMessage({ type: "finished", attempt: order(0).assignment.attempt, result: {} as never });
+  pool.run(order(1));
+  started[0]!.handlers.onExit("exited with code 1");
+  ready(pool, started[1]!, second);
+  expect([first, second]).toMatchObject([[order(0)], [order(1)]]);
+});

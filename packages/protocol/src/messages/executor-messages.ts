@@ -120,6 +120,8 @@ export type ExecutorToDaemon =
   | { readonly type: "jobReleased"; readonly jobId: string }
   /** The process keeps something of its jobs that a later job must not see, or that takes too much memory. */
   | { readonly type: "spent" }
+  /** The process exits after it has reported its current attempt, so it must not be given another. */
+  | { readonly type: "exiting" }
   /** The executor's first message on the link. It is ready for work. */
   | { readonly type: "ready"; readonly executorId: string }
   /** Sent a few times a second while an attempt runs. */
@@ -217,6 +219,7 @@ const executorToDaemon = s.variant<ExecutorToDaemon>("type", [
   callsRequested,
   s.record<FromExecutor<"jobReleased">>({ type: s.literal("jobReleased"), jobId: s.name }),
   s.record<FromExecutor<"spent">>({ type: s.literal("spent") }),
+  s.record<FromExecutor<"exiting">>({ type: s.literal("exiting") }),
   s.record<FromExecutor<"ready">>({ type: s.literal("ready"), executorId: s.name }),
   s.record<FromExecutor<"progress">>({
     type: s.literal("progress"),

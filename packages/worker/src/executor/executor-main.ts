@@ -194,6 +194,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     network,
     tidy: () => heap.tidy(),
     isSpent: (jobStart) => leftovers.areThere(jobStart),
+    exitsWhenTainted: true,
   });
   link.send({ type: "ready", executorId: handshake.executorId });
   if (handshake.profilerFd !== undefined) startProfiler(handshake.profilerFd);

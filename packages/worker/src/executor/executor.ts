@@ -74,6 +74,8 @@ export interface ExecutorMeans {
   loadJob(bundlePath: string, jobName: string, jobStart?: string): Promise<AnyJob | AnyPipeline>;
   /** Whether later jobs need a new process. Absent if there can be none. */
   isSpent?(jobStart: string): boolean;
+  /** Set if `onTainted` ends the process. */
+  readonly exitsWhenTainted?: boolean;
   /** Loads the code for incremental runs. If it is absent, an incremental job runs all its tasks. */
   loadIncremental?(): Promise<typeof import("./incremental-code.js")>;
   readonly runTask: typeof runTask;
@@ -230,6 +232,7 @@ export class Executor {
       snapshot?.end();
       this.#tellPrinted(attempt);
       this.#tellSpent(run);
+      if (isStray && this.#means.exitsWhenTainted === true) this.#link.send({ type: "exiting" });
       if (error instanceof FetchFailure) {
         this.#link.send({ type: "fetchFailed", attempt, error: error.report, missing: error.missing });
       } else {

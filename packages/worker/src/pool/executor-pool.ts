@@ -104,7 +104,7 @@ export interface PoolHandlers {
 /** Messages of an executor about its attempt. */
 export type AttemptMessage = Exclude<
   ExecutorToDaemon,
-  { type: "ready" | "printed" | "jobReleased" | "spent" }
+  { type: "ready" | "printed" | "jobReleased" | "spent" | "exiting" }
 >;
 
 type Told = Extract<DaemonToExecutor, { readonly type: "sources" | "s3Access" | "leaseCalls" }>;
@@ -131,6 +131,7 @@ interface Slot {
   printed: PrintedBytes | undefined;
   /** Set once its process keeps something that later jobs must not see, such as an outside package. */
   isSpent?: boolean;
+  isExiting?: boolean;
   /** The number of the latest job that had arrived when its process started, or that it has run. */
   latestJob: number;
 }
@@ -324,7 +325,7 @@ export class ExecutorPool {
     };
     slot.stderrTail = new StderrTail();
     slot.printed = undefined;
-    slot.isSpent = false;
+    slot.isSpent = slot.isExiting = false;
     slot.latestJob = this.#jobs;
     slot.process = this.#dependencies.startExecutor(
       {
@@ -357,8 +358,8 @@ export class ExecutorPool {
           return;
         }
         if (message.type === "jobReleased") return this.releases.remove(link, message.jobId);
-        if (message.type === "spent") {
-          if (slot?.link === link) slot.isSpent = true;
+        if (message.type === "spent" || message.type === "exiting") {
+          if (slot?.link === link) slot[message.type === "spent" ? "isSpent" : "isExiting"] = true;
           return;
         }
         const running = slot?.running;
@@ -451,7 +452,7 @@ export class ExecutorPool {
     }
     for (const slot of this.#slots) {
       if (this.#queue.length === 0) return;
-      if (slot.link === undefined || slot.running !== undefined) continue;
+      if (slot.link === undefined || slot.running !== undefined || slot.isExiting) continue;
       const order = this.#queue[0]!;
       const job = this.#numberOf(order);
       // Jobs that alternate replace a process once each. The resources of async steps must be disposed of first.
