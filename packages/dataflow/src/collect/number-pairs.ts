@@ -154,8 +154,8 @@ export class NumberPairs implements Strategy {
   }
 
   /**
-   * Adds the per-string sums that `source` has kept to the combiner's table, mostly with a kernel. A sum of
-   * zero is skipped unless `zeros` lists its string's number, which means that the string was emitted.
+   * Adds the sum of each string key in `source` to the combiner's table, with a kernel where possible. A sum
+   * of zero is skipped, unless `zeros` has the index of its key in `source.texts`.
    */
   #addSums(source: TextNumberer, zeros: readonly number[]): void {
     const { texts } = source;

@@ -13,7 +13,10 @@ const numbersMax = 1024;
 /** A buffer for values that are stored as numbers. All groups of an attempt share it. */
 export class NumberWindow {
   readonly numbers: Float64Array = new Float64Array(numbersMax);
-  /** The group that the numbers belong to. An iterator may outlive its group. */
+  /**
+   * The group whose values are in the buffer. An iterator checks it, so that one kept from an earlier group
+   * cannot return a later group's values.
+   */
   owner: GroupValues | undefined;
   /** `numbers[at, end)` holds the values that the iterator has not returned yet. */
   at = 0;

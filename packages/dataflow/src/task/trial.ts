@@ -23,7 +23,7 @@ export interface TrialParts {
   readonly bytesMax?: number;
 }
 
-/** The approximate memory of one buffered effect, besides its text or bytes. */
+/** The estimated overhead in bytes of one buffered `emit` or `write`, without its data. */
 const actionBytes = 64;
 
 export class Trial {

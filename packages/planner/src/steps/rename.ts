@@ -49,8 +49,8 @@ export const rename: StepKind<RenameStep> = {
     // they can check them.
     if (schema === undefined || mayHaveMoreFields === true)
       return wanted && new Set([...wanted, ...fields, ...names]);
-    // If whole rows are wanted, replace them by a list of fields only for an input. Other steps may produce
-    // different rows when they are given such a list.
+    // If later steps need whole rows, request specific fields only when the previous step is an `input`.
+    // Other kinds of step may produce different rows when only some of their fields are requested.
     if (wanted === undefined && type !== "input") return undefined;
     const left = [...renamedFields({ fields, names }, schema.keys())];
     return new Set(left.flatMap(([name, field]) => (wanted?.has(name) === false ? [] : field)));

@@ -1,4 +1,7 @@
-/** Finds the steps whose rows arrive already partitioned and ordered as they need them, from an earlier step with the same groups. */
+/**
+ * Finds `window` and `groupBy` steps whose input is already partitioned and sorted, because an earlier step
+ * has grouped the rows in the same way.
+ */
 import type { Step } from "../pipeline-steps.js";
 
 /**
