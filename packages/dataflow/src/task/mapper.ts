@@ -33,8 +33,8 @@ export interface MapperParts {
   readonly trial: Trial | undefined;
   readonly skips: Skips | undefined;
   /**
-   * If the reader gives each distinct string a number, this collector is told the number of each record,
-   * which saves it a hash look-up.
+   * If the reader gives each distinct string a number, the mapper passes each record's number to this
+   * collector, which saves a hash look-up.
    */
   readonly collector: Collector | undefined;
 }

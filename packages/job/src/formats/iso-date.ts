@@ -6,7 +6,7 @@ export interface IsoSyntax {
   readonly longYears: "signed" | "unsigned";
   /** The fewest digits of a month or day. With 1, `2026-1-5` is accepted. */
   readonly dayDigitsMin: 1 | 2;
-  /** What may be written without hyphens and colons: a `date` as in `20261221`, or a `timestamp` as in `20261221T103000Z`. */
+  /** The form that may omit hyphens and colons: a `date` as in `20261221`, or a `timestamp` as in `20261221T103000Z`. */
   readonly basicForm: "date" | "timestamp" | "none";
   /** The characters that may stand between the date and the time. */
   readonly timeSeparators: string;
