@@ -119,6 +119,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
     "checks",
     "fold",
     "group",
+    "hash",
     "segment",
     "kernel",
     "codec",

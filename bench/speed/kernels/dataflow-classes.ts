@@ -8,10 +8,10 @@ import type * as TextNumberers from "../../../packages/dataflow/dist/collect/tex
 import type * as Combining from "../../../packages/dataflow/dist/fold/combine-groups.js";
 import type * as Folding from "../../../packages/dataflow/dist/fold/fold-group.js";
 import type * as HashAggregations from "../../../packages/dataflow/dist/fold/hash-aggregation.js";
-import type * as NumericTables from "../../../packages/dataflow/dist/fold/numeric-table.js";
-import type * as SortedTables from "../../../packages/dataflow/dist/fold/sorted-entries.js";
 import type * as GroupStreams from "../../../packages/dataflow/dist/group/group-stream.js";
 import type * as PartitionChoosers from "../../../packages/dataflow/dist/group/partition-chooser.js";
+import type * as NumericTables from "../../../packages/dataflow/dist/hash/numeric-table.js";
+import type * as SortedTables from "../../../packages/dataflow/dist/hash/sorted-entries.js";
 import type * as Barrel from "../../../packages/dataflow/dist/index.js";
 import type * as Kernels from "../../../packages/dataflow/dist/kernel/kernel.js";
 import type * as PartitionMerges from "../../../packages/dataflow/dist/merge/partition-merge.js";
@@ -45,13 +45,13 @@ const files = [
   "group/group-stream",
   "kernel/kernel",
   "codec/key-encoder",
-  "fold/numeric-table",
+  "hash/numeric-table",
   "group/partition-chooser",
   "merge/partition-merge",
   "collect/record-buffer",
   "segment/segment-writer",
   "collect/short-keys",
-  "fold/sorted-entries",
+  "hash/sorted-entries",
   "collect/text-numberer",
   "codec/value-encoder",
 ];

@@ -1,5 +1,5 @@
 /**
- * Exact sums, as in `src/fold/numeric-table.ts`. An entry holds the total, its *low* holds the total's
+ * Exact sums, as in `src/hash/numeric-table.ts`. An entry holds the total, its *low* holds the total's
  * rounding errors, and a list of *rests* holds what fits into neither.
  */
 import { beginLows, entriesAt, errorsAt, lowAt, lowsAt, stopHere } from "./table";

@@ -1,5 +1,5 @@
 /**
- * The kernel's access to the combiner table of `src/fold/numeric-table.ts`. Both sides work on the same
+ * The kernel's access to the combiner table of `src/hash/numeric-table.ts`. Both sides work on the same
  * index and entries, so the layout and hashes must match.
  *
  * Callers gather up to `batchMax` keys and resolve them together. The loads of the index, and then those of

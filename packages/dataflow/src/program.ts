@@ -26,7 +26,7 @@ import type { RecordBuffer } from "./collect/record-buffer.js";
 import type { ColumnBatch } from "./columns.js";
 import type { GroupFold } from "./fold/fold-group.js";
 import type { GroupStream } from "./group/group-stream.js";
-import type { JoinTable } from "./group/join-table.js";
+import type { JoinTable } from "./hash/join-table.js";
 import type { MatchTaker } from "./merge/table-probe.js";
 import type { RecordView } from "./segment/record-view.js";
 import type { EmitFunction } from "./task/emitter.js";

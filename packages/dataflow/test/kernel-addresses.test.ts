@@ -1,9 +1,9 @@
 /** Kernels of attempts with gigabytes of memory: addresses that are negative where they are taken for signed numbers. */
 import { expect, test } from "vitest";
 import { KeyEncoder } from "../src/codec/key-encoder.js";
-import { NumericTable } from "../src/fold/numeric-table.js";
-import { SortedEntries } from "../src/fold/sorted-entries.js";
 import { PartitionChooser } from "../src/group/partition-chooser.js";
+import { NumericTable } from "../src/hash/numeric-table.js";
+import { SortedEntries } from "../src/hash/sorted-entries.js";
 import { ColumnReader } from "../src/kernel/column-reader.js";
 import { Kernel } from "../src/kernel/kernel.js";
 

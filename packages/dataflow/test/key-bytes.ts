@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { decodeValueAt } from "../src/codec/value-decoder.js";
 import { ValueEncoder } from "../src/codec/value-encoder.js";
-import type { NumericFold, NumericTable } from "../src/fold/numeric-table.js";
+import type { NumericFold, NumericTable } from "../src/hash/numeric-table.js";
 import { encodeKey } from "../src/index.js";
 import { anyKey } from "./key-oracle.js";
 

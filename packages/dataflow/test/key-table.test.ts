@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { keyHash } from "../src/group/key-hash.js";
-import { KeyTable } from "../src/group/key-table.js";
+import { keyHash } from "../src/hash/key-hash.js";
+import { KeyTable } from "../src/hash/key-table.js";
 import { encodeKey } from "../src/index.js";
 
 const part = fc.oneof(

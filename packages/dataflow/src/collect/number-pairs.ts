@@ -3,9 +3,9 @@
  * they are emitted. Kernels may also add to that table directly.
  */
 import { isMissing } from "@fanfold/job";
-import { entryBytes, type NumericFold, NumericTable } from "../fold/numeric-table.js";
 import { isPartial, keepsTable } from "../fold/partial-aggregation.js";
-import { SortedEntries } from "../fold/sorted-entries.js";
+import { entryBytes, type NumericFold, NumericTable } from "../hash/numeric-table.js";
+import { SortedEntries } from "../hash/sorted-entries.js";
 import type { Kernel } from "../kernel/kernel.js";
 import type { RecordPosition } from "../task-context.js";
 import { NumberedSums } from "./numbered-sums.js";

@@ -13,8 +13,8 @@
  * from then on.
  */
 
-import type { SortedEntries } from "../fold/sorted-entries.js";
 import type { PartitionChooser } from "../group/partition-chooser.js";
+import type { SortedEntries } from "../hash/sorted-entries.js";
 import type { RecordBatch } from "../ports.js";
 import type { RecordPosition } from "../task-context.js";
 import { type Numbers, sumsAtOnce, type TextNumberer } from "./text-numberer.js";

@@ -13,7 +13,7 @@ import type { FieldCheck } from "../checks/field-check.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { Accumulators } from "../fold/accumulators.js";
 import { ValueLists } from "../fold/value-lists.js";
-import { KeyTable, stagedKeysMax } from "../group/key-table.js";
+import { KeyTable, stagedKeysMax } from "../hash/key-table.js";
 import type { Collector } from "./collector.js";
 
 /** A rough estimate of how many times larger an aggregator's state is on the heap than when it is encoded. */

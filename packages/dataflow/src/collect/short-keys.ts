@@ -9,7 +9,7 @@
 import { copyBytes } from "../codec/compare-bytes.js";
 import { writeFlatTuple } from "../codec/key-encoder.js";
 import { tagString } from "../codec/key-tags.js";
-import { type NumericFold, type NumericTable, numericFolds } from "../fold/numeric-table.js";
+import { type NumericFold, type NumericTable, numericFolds } from "../hash/numeric-table.js";
 import type { Kernel } from "../kernel/kernel.js";
 
 const keysMax = 512;

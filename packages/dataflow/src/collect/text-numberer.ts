@@ -11,9 +11,9 @@
  */
 
 import { textAt } from "../codec/native-text.js";
-import { NumericTable } from "../fold/numeric-table.js";
-import { SortedEntries } from "../fold/sorted-entries.js";
 import { PartitionChooser } from "../group/partition-chooser.js";
+import { NumericTable } from "../hash/numeric-table.js";
+import { SortedEntries } from "../hash/sorted-entries.js";
 import { ColumnReader } from "../kernel/column-reader.js";
 import type { FieldLayout } from "../kernel/field-scanner.js";
 import { type Kernel, type KernelMark, returnKernel, takeKernel } from "../kernel/kernel.js";

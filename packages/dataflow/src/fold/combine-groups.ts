@@ -6,13 +6,13 @@ import type { Aggregator } from "@fanfold/job";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { GroupStream } from "../group/group-stream.js";
 import { GroupValues } from "../group/group-values.js";
+import type { NumericFold } from "../hash/numeric-table.js";
 import type { Shuffle } from "../program.js";
 import { PlacesStream } from "../segment/places-stream.js";
 import type { RecordStream } from "../segment/record-view.js";
 import type { SegmentWriter } from "../segment/segment-writer.js";
 import { thrownByUser } from "../user-error.js";
 import { addUp, foldGroup } from "./fold-group.js";
-import type { NumericFold } from "./numeric-table.js";
 import {
   aggregatePartially,
   CountedSum,

@@ -8,14 +8,14 @@
 import type { Aggregator } from "@fanfold/job";
 import { decodeKeyAt } from "../codec/key-decoder.js";
 import { PartitionChooser } from "../group/partition-chooser.js";
+import { NumericTable, numericFolds } from "../hash/numeric-table.js";
+import { SortedEntries } from "../hash/sorted-entries.js";
 import { type Kernel, returnKernel, takeKernel } from "../kernel/kernel.js";
 import { blockBytes, bufferBytesMax, mergeWindowBytesMax } from "../limits.js";
 import type { Pace } from "../pace.js";
 import type { KernelLines } from "../ports.js";
 import { type Block, BlockReader, Room, type SegmentSlice } from "../segment/block-reader.js";
-import { NumericTable, numericFolds } from "./numeric-table.js";
 import { isPartial } from "./partial-aggregation.js";
-import { SortedEntries } from "./sorted-entries.js";
 
 /** The kernel's result for a block that it has added completely. */
 const isDone = 0;

@@ -6,7 +6,7 @@ import type { AggregatorPart, AggregatorRoom } from "@fanfold/job";
 import { copyBytes } from "../codec/compare-bytes.js";
 import { nextArrayLength, nextValue } from "../codec/value-decoder.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
-import { grown } from "../group/hash-slots.js";
+import { grown } from "../hash/hash-slots.js";
 import { type Accumulator, States } from "./accumulator.js";
 
 export class ValueLists implements Accumulator {

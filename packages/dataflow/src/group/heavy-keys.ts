@@ -5,11 +5,11 @@
  */
 import { decodeKey } from "../codec/codec.js";
 import { keyOfDescending } from "../codec/descending-key.js";
+import { bytesHash } from "../hash/key-hash.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { RecordView } from "../segment/record-view.js";
 import { readSegmentIndex } from "../segment/segment-index.js";
 import { SegmentReader } from "../segment/segment-reader.js";
-import { bytesHash } from "./key-hash.js";
 
 export interface HeavyKey {
   readonly partition: number;

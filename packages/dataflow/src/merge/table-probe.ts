@@ -1,8 +1,8 @@
 /** One pass of a hash join: reads the records of one side, and looks up their keys in the join table. */
 import type { KeyCheck } from "../checks/key-check.js";
 import { decodeKeyAt } from "../codec/key-decoder.js";
-import type { JoinTable } from "../group/join-table.js";
-import { stagedKeysMax } from "../group/key-table.js";
+import type { JoinTable } from "../hash/join-table.js";
+import { stagedKeysMax } from "../hash/key-table.js";
 import type { RecordBatches } from "../segment/record-batches.js";
 import { RecordView } from "../segment/record-view.js";
 

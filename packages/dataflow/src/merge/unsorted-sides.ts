@@ -7,8 +7,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { JoinOnKind, PartitionPiece } from "@fanfold/job";
-import { entryBytes } from "../group/join-table.js";
-import { bytesHash } from "../group/key-hash.js";
+import { entryBytes } from "../hash/join-table.js";
+import { bytesHash } from "../hash/key-hash.js";
 import type { Pace } from "../pace.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { inOrder, RecordBatches } from "../segment/record-batches.js";

@@ -5,7 +5,7 @@
 import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { RecordBuffer } from "../collect/record-buffer.js";
-import { holdsScalars, type JoinTable } from "../group/join-table.js";
+import { holdsScalars, type JoinTable } from "../hash/join-table.js";
 import { areKernelsOn } from "../kernel/kernel.js";
 import { broadcastTableAt } from "./broadcast-table.js";
 import { EncodingCode, encodedCellsMax } from "./encoding-code.js";

@@ -2,7 +2,7 @@
 import { identity, type StepExchange } from "@fanfold/job";
 import { KeyCheck } from "../checks/key-check.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
-import { keyHash } from "../group/key-hash.js";
+import { keyHash } from "../hash/key-hash.js";
 import type { KeyHashes, Shuffle } from "../program.js";
 import { recordsIn } from "../segment/read-pairs.js";
 import { carriedAt } from "./joined-rows.js";

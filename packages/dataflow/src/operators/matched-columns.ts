@@ -4,7 +4,7 @@
  */
 import { DecodedColumn, readRow } from "../codec/decoded-column.js";
 import type { Column } from "../columns.js";
-import type { JoinTable, TableColumns } from "../group/join-table.js";
+import type { JoinTable, TableColumns } from "../hash/join-table.js";
 import type { MatchTaker } from "../merge/table-probe.js";
 import type { RecordView } from "../segment/record-view.js";
 import { DecodedRows, decodedRowsMax, ViewCache } from "./decoded-rows.js";

@@ -8,7 +8,7 @@
 import type { Collector } from "../collect/collector.js";
 import type { KernelTable } from "../collect/number-pairs.js";
 import { paddingBytes } from "../collect/text-numberer.js";
-import { numericFolds } from "../fold/numeric-table.js";
+import { numericFolds } from "../hash/numeric-table.js";
 import { ColumnReader } from "../kernel/column-reader.js";
 import { type FieldLayout, FieldScanner } from "../kernel/field-scanner.js";
 import type { Kernel } from "../kernel/kernel.js";

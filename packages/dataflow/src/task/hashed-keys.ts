@@ -3,7 +3,7 @@
  * filter for the other side of the join is built from them.
  */
 import { copyOf } from "@fanfold/job";
-import { keyHash } from "../group/key-hash.js";
+import { keyHash } from "../hash/key-hash.js";
 import type { KeyHashes } from "../program.js";
 import type { EmitTarget } from "./emitter.js";
 

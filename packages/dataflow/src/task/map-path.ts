@@ -16,8 +16,8 @@ import {
 } from "@fanfold/job";
 import { builtInEqualTo } from "@fanfold/planner";
 import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
-import type { NumericFold } from "../fold/numeric-table.js";
 import { partialAggregatorOf } from "../fold/partial-aggregation.js";
+import type { NumericFold } from "../hash/numeric-table.js";
 import { WordClass } from "../kernel/word-class.js";
 import type { MapProgram, Shuffle } from "../program.js";
 
