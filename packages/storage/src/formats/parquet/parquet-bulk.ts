@@ -124,12 +124,12 @@ function lowHalves(halves: Int32Array): Int32Array | undefined {
   return values;
 }
 
-function wholes(halves: Int32Array): Float64Array | undefined {
+function wholes(halves: Int32Array, divisor = 1): Float64Array | undefined {
   const values = new Float64Array(halves.length / 2);
   for (let i = 0; i < values.length; i++) {
     const value = halves[2 * i + 1]! * 2 ** 32 + (halves[2 * i]! >>> 0);
     if (Math.abs(value) > Number.MAX_SAFE_INTEGER) return undefined;
-    values[i] = value;
+    values[i] = value / divisor;
   }
   return values;
 }
@@ -149,7 +149,8 @@ function ofBigEndian(stored: readonly unknown[]): Float64Array | undefined {
 }
 
 function divided(stored: Stored, divisor: number): Float64Array | undefined {
-  const integers = stored instanceof BigInt64Array ? wholes(halvesOf(stored)) : integersOf(stored);
+  if (stored instanceof BigInt64Array) return wholes(halvesOf(stored), divisor);
+  const integers = integersOf(stored);
   if (integers === undefined) return undefined;
   // A Float64Array here is already a copy, so it can be modified in place.
   const values = integers instanceof Float64Array ? integers : new Float64Array(integers);

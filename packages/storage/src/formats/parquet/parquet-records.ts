@@ -188,23 +188,37 @@ function storedColumnsOf(
     conversion: (asText: boolean) => conversionOf(tree, { ...calendar, onCut }, asText),
     bulk: (field?: ColumnSpec) =>
       isPlain(tree, field) ? bulkConversionOf(tree.element, field?.type, onCut) : undefined,
-    isValid: (field?: ColumnSpec) =>
-      isPlain(tree, field) &&
-      metadata.row_groups.every(({ columns }) => {
-        const chunk = columns.find(
-          ({ meta_data }) => meta_data?.path_in_schema[0] === tree.element.name,
-        )?.meta_data;
-        const mayBeNull = tree.element.repetition_type !== "REQUIRED" && chunk?.statistics?.null_count !== 0n;
-        return (
-          chunk !== undefined &&
-          !(mayBeNull && field?.isOptional === false) &&
-          isValidByFooter(tree.element, field?.type, chunk)
-        );
-      }),
+    isValid: (field?: ColumnSpec) => isPlain(tree, field) && isAlwaysValid(metadata, tree, field),
   });
   const stored = trees.map((tree) => ({ ...columnOf(tree), tree }));
   if (viewed !== undefined) return viewedColumns(viewed, stored, columnOf);
   const index = pandasIndexOf(noteOf(metadata, "pandas"), stored);
   const cells = (from: number, to: number): StoredCells => ({ values: rowNumbers(from, to) });
   return index?.rows === Number(metadata.num_rows) ? [...stored, { ...index.column, cells }] : stored;
+}
+
+/** Every split of a file asks the same, and each answer takes a pass over all row groups. */
+const validColumns = new WeakMap<ParquetFile["metadata"], Map<string, boolean>>();
+
+/** Whether the footer proves that a flat column has no value that would make a record malformed. */
+function isAlwaysValid(
+  metadata: ParquetFile["metadata"],
+  { element }: SchemaTree,
+  field: ColumnSpec | undefined,
+): boolean {
+  const known = validColumns.get(metadata) ?? new Map<string, boolean>();
+  const question = JSON.stringify([element.name, field?.type, field?.isOptional]);
+  const isValid =
+    known.get(question) ??
+    metadata.row_groups.every(({ columns }) => {
+      const chunk = columns.find(({ meta_data }) => meta_data?.path_in_schema[0] === element.name)?.meta_data;
+      const mayBeNull = element.repetition_type !== "REQUIRED" && chunk?.statistics?.null_count !== 0n;
+      return (
+        chunk !== undefined &&
+        !(mayBeNull && field?.isOptional === false) &&
+        isValidByFooter(element, field?.type, chunk)
+      );
+    });
+  validColumns.set(metadata, known.set(question, isValid));
+  return isValid;
 }
