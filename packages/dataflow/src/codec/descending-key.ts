@@ -1,7 +1,7 @@
 /** The encoder for keys that sort in descending order. */
 import type { Key } from "@fanfold/job";
 import { decodeKey } from "./codec.js";
-import { KeyEncoder, writeFlatTuple } from "./key-encoder.js";
+import { KeyEncoder, writeFlatTuple, writeNumber } from "./key-encoder.js";
 import { tagEnd, tagTuple } from "./key-tags.js";
 
 const encoder: KeyEncoder = new KeyEncoder();
@@ -23,6 +23,18 @@ export function descendingKey(key: Key): Uint8Array {
   const [source, bytes] = [encoder.bytes, Buffer.allocUnsafe(encoder.length)];
   for (let i = 0; i < bytes.length; i++) bytes[i] = ~source[i]!;
   return bytes;
+}
+
+/** Returns a function that equals `descendingKey([number])` but allocates nothing. Each result overwrites the last. */
+export function descendingNumbers(): (number: number) => Uint8Array {
+  const bytes = Buffer.from(descendingKey([0]));
+  // The number follows the tags of two tuples.
+  const start = 2;
+  return (number) => {
+    const end = writeNumber(bytes, start, number);
+    for (let i = start; i < end; i++) bytes[i] = ~bytes[i]!;
+    return bytes;
+  };
 }
 
 /** Encodes `[key]` if `key` is a flat tuple, as those of `orderBy` are. The encoder is slow for nested tuples. */

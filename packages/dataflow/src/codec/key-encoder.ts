@@ -332,7 +332,7 @@ export function writeOther(bytes: Buffer, at: number, element: unknown): number 
  * Writes the type tag and the number as big-endian IEEE 754. The sign bit is flipped, and for a negative
  * number all bits are, so that the bytes sort like the numbers.
  */
-function writeNumber(bytes: Buffer, at: number, value: number): number {
+export function writeNumber(bytes: Buffer, at: number, value: number): number {
   doubleView[0] = value === 0 ? 0 : value;
   let high = wordView[1]!;
   let low = wordView[0]!;

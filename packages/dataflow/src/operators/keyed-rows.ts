@@ -5,6 +5,7 @@ import { RecordBuffer } from "../collect/record-buffer.js";
 import type { EmitFunction } from "../task/emitter.js";
 import { EncodingCode, nameCharsMax } from "./encoding-code.js";
 import type { Operator, RunningPlace } from "./operator.js";
+import type { Code, RowCode } from "./row-code.js";
 import { type FieldValues, flatRow } from "./row-literal.js";
 
 export interface RowKey {
@@ -19,10 +20,10 @@ export interface RowKey {
 export function keyedRows(
   { step, check, fields, keyOf }: RowKey,
   emit: EmitFunction,
-  { task, stage }: RunningPlace,
+  at: RunningPlace,
   exchange: StepExchange,
 ): Operator {
-  const target = task.direct[stage.exchanges.indexOf(exchange)];
+  const write = rowWriter(emit, at, exchange);
   return {
     push(given) {
       const row = flatRow(given, step);
@@ -32,16 +33,34 @@ export function keyedRows(
     generate(row, code) {
       code.flat(row, step, check);
       const key = code.compute(`${code.bind(keyOf)}(${code.part(row, fields && new Set(fields))})`);
-      const [fallback, { cells }] = [`${code.bind(emit)}(${key}, ${row.code});`, row];
-      const hasShortNames =
-        cells !== undefined && [...cells.keys()].every(({ length }) => length <= nameCharsMax);
-      if (!hasShortNames || !(target instanceof RecordBuffer)) return code.line(fallback);
-      EncodingCode.write(code, { target, cells: 2 * cells.size + 1, fallback }, (encoding) => {
-        encoding.advance(`${code.bind(target)}.putKey(${key}, ${partBytesMax})`);
-        const keyEnd = code.compute(encoding.at);
-        encoding.fields(cells);
-        code.line(`${code.bind(target)}.commit(${keyEnd}, ${encoding.at});`);
-      });
+      write(key, row, code);
     },
+  };
+}
+
+/** Sends whole rows to a shuffle that keeps their order. They all have the key `null`. */
+export function unkeyedRows(emit: EmitFunction, at: RunningPlace, exchange: StepExchange): Operator {
+  const write = rowWriter(emit, at, exchange);
+  return { push: (row) => emit(null, row), generate: (row, code) => write("null", row, code) };
+}
+
+/** Returns a function that generates the code to shuffle a row. That code encodes it from its fields where it can. */
+function rowWriter(
+  emit: EmitFunction,
+  { task, stage }: RunningPlace,
+  exchange: StepExchange,
+): (key: string, row: RowCode, code: Code) => void {
+  const target = task.direct[stage.exchanges.indexOf(exchange)];
+  return (key, row, code) => {
+    const [fallback, { cells }] = [`${code.bind(emit)}(${key}, ${row.code});`, row];
+    const hasShortNames =
+      cells !== undefined && [...cells.keys()].every(({ length }) => length <= nameCharsMax);
+    if (!hasShortNames || !(target instanceof RecordBuffer)) return code.line(fallback);
+    EncodingCode.write(code, { target, cells: 2 * cells.size + 1, fallback }, (encoding) => {
+      encoding.advance(`${code.bind(target)}.putKey(${key}, ${partBytesMax})`);
+      const keyEnd = code.compute(encoding.at);
+      encoding.fields(cells);
+      code.line(`${code.bind(target)}.commit(${keyEnd}, ${encoding.at});`);
+    });
   };
 }

@@ -1,7 +1,7 @@
 /** Turns the values of some fields into parts of a key, whose bytes sort as `orderBy` promises. */
 import { compareKeys, isMissing, type Key } from "@fanfold/job";
 import type { KeyCheck } from "../checks/key-check.js";
-import { descendingKey } from "../codec/descending-key.js";
+import { descendingKey, descendingNumbers } from "../codec/descending-key.js";
 import { checkKeyField } from "./named-fields.js";
 import { type FieldValues, getterOf } from "./row-literal.js";
 
@@ -11,13 +11,17 @@ export interface RowOrder {
   readonly descending: readonly boolean[];
 }
 
-/** Returns a function that appends a row's sort fields to a key. @param step the step's name in messages */
+/**
+ * Returns a function that appends a row's sort fields to a key. The key is valid until its next call.
+ * @param step the step's name in messages
+ */
 export function orderAppender(
   { fields, descending }: RowOrder,
   step: string,
   keys: KeyCheck | undefined,
 ): (key: unknown[], row: FieldValues) => void {
   const getters = fields.map(getterOf);
+  const reversers = descending.map((isDescending) => (isDescending ? descendingNumbers() : undefined));
   return (key, row) => {
     for (let i = 0; i < getters.length; i++) {
       const value = getters[i]!(row);
@@ -26,10 +30,11 @@ export function orderAppender(
       if (isMissing(value)) continue;
       if (typeof value === "object") checkKeyField(value, step, fields[i]!);
       keys?.seePart(typeof value === "bigint" ? 0 : value, getters.length === 1 ? -1 : i);
+      if (typeof value === "number" && Math.abs(value) <= Number.MAX_SAFE_INTEGER)
+        key.push(reversers[i]?.(value) ?? value);
       // In descending order, encode `NaN` as an empty tuple. That sorts after the bytes of all other values,
       // so `NaN` comes last, as it does in ascending order.
-      if (descending[i]) key.push(Number.isNaN(value) ? [] : descendingKey(partsOf(value)));
-      else if (typeof value === "number" && Math.abs(value) <= Number.MAX_SAFE_INTEGER) key.push(value);
+      else if (descending[i]) key.push(Number.isNaN(value) ? [] : descendingKey(partsOf(value)));
       else key.push(...partsOf(value));
     }
   };

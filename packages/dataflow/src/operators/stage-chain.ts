@@ -5,6 +5,7 @@ import { ValueEncoder } from "../codec/value-encoder.js";
 import type { MapChain, ReduceChain, RunningTask } from "../program.js";
 import type { EmitFunction } from "../task/emitter.js";
 import { columnOutput } from "./column-output.js";
+import { unkeyedRows } from "./keyed-rows.js";
 import { operatorOf } from "./known-operators.js";
 import {
   contextAt,
@@ -166,8 +167,8 @@ export class StageChain {
   #writerOf(exchange: StepExchange, emit: EmitFunction): Consumer {
     const { steps } = this.#place.pipeline;
     const { of, by, isStored } = exchange;
-    if (isStored || kindOf(steps[of]!).gives === "value")
-      return { operator: withoutKey(emit), mayModify: false };
+    if (isStored) return { operator: unkeyedRows(emit, this.#at(of), exchange), mayModify: false };
+    if (kindOf(steps[of]!).gives === "value") return { operator: withoutKey(emit), mayModify: false };
     const step = by === undefined ? undefined : steps[by]!;
     const operator = (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
     return { operator, mayModify: step !== undefined && !step.isHarmless };
