@@ -72,26 +72,39 @@ export function valueCode(
   return hasNulls === true ? `(${value} ?? null)` : value;
 }
 
-type RowsMaker = (columns: readonly Column[], count: number) => unknown[];
+export type RowReader = (row: number) => unknown;
+type ReaderMaker = (columns: readonly Column[]) => RowReader;
 
-let last: { readonly layout: string; readonly make: RowsMaker | undefined } | undefined;
+let last: { readonly layout: string; readonly make: ReaderMaker | undefined } | undefined;
 
-/** Returns the rows as objects or, with `isTuple`, as arrays. */
-export function rowsOf(batch: ColumnBatch, isTuple = false): unknown[] {
-  const { columns, count } = batch;
+/**
+ * Returns a function that creates a row as an object or, with `isTuple`, as an array. V8 can leave the object
+ * out if the row goes straight to a function that it inlines.
+ */
+export function rowReader(batch: ColumnBatch, isTuple = false): RowReader {
+  const { columns } = batch;
   const layout = `${isTuple}${layoutOf(batch)}`;
   if (last?.layout !== layout) {
     const { head, cells } = columnsCode(batch);
     const row = isTuple ? `[${cells.join()}]` : literalCode(columns.map(({ name }, n) => [name, cells[n]!]));
-    const body = `${head} const rows = []; for (let i = 0; i < count; i++) rows.push(${row}); return rows;`;
-    last = { layout, make: generated<RowsMaker>(`return (columns, count) => { ${body} };`) };
+    last = {
+      layout,
+      make: generated<ReaderMaker>(`return (columns) => { ${head} return (i) => (${row}); };`),
+    };
   }
-  if (last.make !== undefined) return last.make(columns, count);
-  return Array.from({ length: count }, (_, row) =>
+  if (last.make !== undefined) return last.make(columns);
+  return (row) =>
     isTuple
       ? columns.map((column) => valueAt(column, row))
-      : Object.fromEntries(columns.map((column) => [column.name, valueAt(column, row)])),
-  );
+      : Object.fromEntries(columns.map((column) => [column.name, valueAt(column, row)]));
+}
+
+/** Returns all rows of `rowReader`. */
+export function rowsOf(batch: ColumnBatch, isTuple = false): unknown[] {
+  const read = rowReader(batch, isTuple);
+  const rows: unknown[] = [];
+  for (let row = 0; row < batch.count; row++) rows.push(read(row));
+  return rows;
 }
 
 /** Returns what a column stores for a row: `undefined` if it is missing, and a time as a number. */

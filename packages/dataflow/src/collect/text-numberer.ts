@@ -20,7 +20,7 @@ import { type Kernel, type KernelMark, returnKernel, takeKernel } from "../kerne
 import { type WordClass, WordMarker } from "../kernel/word-class.js";
 
 /** The largest block of text, in bytes. The caller handles longer ones. */
-export const numberedBytesMax: number = 128 * 1024;
+export const numberedBytesMax: number = 256 * 1024;
 /** The maximum number of words in a block, since at most every other byte starts a word. */
 const wordsMax = numberedBytesMax / 2 + 1;
 /** Padding after a text, because kernels read sixteen bytes at a time and may read past its end. */

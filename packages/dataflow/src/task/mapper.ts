@@ -7,7 +7,7 @@
 import { copyOf, type FanfoldError, type MapContext } from "@fanfold/job";
 import type { Collector } from "../collect/collector.js";
 import { type Numbers, touchTexts } from "../collect/text-numberer.js";
-import type { ColumnBatch } from "../columns.js";
+import { type ColumnBatch, type RowReader, rowReader } from "../columns.js";
 import { isThenable, type Pace } from "../pace.js";
 import type { RecordBatch } from "../ports.js";
 import type { ColumnLoop, MapChain } from "../program.js";
@@ -77,13 +77,15 @@ export class Mapper {
     this.#count = count;
     for (const error of batch.malformed ?? []) this.#skip(placeOf(batch, error), error);
     if (trial !== undefined) await this.#tryAll(batch, stride, trial);
+    let read: RowReader | undefined;
     while (this.#next < count) {
+      if (loop === undefined && numbered === undefined) read ??= readerOf(batch);
       try {
         const pending =
           loop !== undefined
             ? this.#mapColumns(loop, columns!)
             : numbered === undefined
-              ? this.#mapSome(batch.records, stride)
+              ? this.#mapSome(read!, stride)
               : this.#mapNumbered(numbered, collector!);
         if (pending !== undefined) this.#look(await pending, true);
         guard.check();
@@ -215,14 +217,15 @@ export class Mapper {
   }
 
   /** Maps records until `map` returns a promise, the batch ends, or it is time to yield to the event loop. */
-  #mapSome(records: readonly unknown[], stride: number): PromiseLike<unknown> | undefined {
+  #mapSome(read: RowReader, stride: number): PromiseLike<unknown> | undefined {
     const { chain, context, position, guard } = this.#parts;
     const map = chain.map;
     const emit = this.#emit;
-    for (let i = this.#next; i < records.length; i += stride) {
+    const count = this.#count;
+    for (let i = this.#next; i < count; i += stride) {
       position.index = i;
-      const returned: unknown = map(records[i], emit as never, context);
-      this.#next = Math.min(i + stride, records.length);
+      const returned: unknown = map(read(i), emit as never, context);
+      this.#next = Math.min(i + stride, count);
       if (returned !== undefined) {
         if (isThenable(returned)) return returned;
         this.#look(returned, false);
@@ -235,6 +238,12 @@ export class Mapper {
     }
     return undefined;
   }
+}
+
+function readerOf(batch: RecordBatch): RowReader {
+  if (batch.columns !== undefined) return rowReader(batch.columns);
+  const { records } = batch;
+  return (index) => records[index];
 }
 
 /** Returns the position of a record that a reader's error is about. */

@@ -44,8 +44,8 @@ export class ReturnedValues {
   readonly #log: AttemptOptions["log"];
   readonly #parts: ReturnedValuesParts;
   readonly #hasHooks: boolean;
-  /** Whether the function uses neither `emit` nor the context. */
-  readonly #isMute: boolean;
+  /** Whether the function uses neither `emit` nor the context. It parses the function, which few tasks need. */
+  readonly #isMute: () => boolean;
   readonly #feedsReduce: boolean;
   /**
    * `#call` is the number of the last call that returned a list of pairs. `#done` is the count of emits and
@@ -66,8 +66,12 @@ export class ReturnedValues {
     this.#log = log;
     this.#parts = parts;
     this.#hasHooks = program.setup !== undefined || program.teardown !== undefined;
-    this.#isMute =
-      typeof called === "function" && !usesParameter(called as () => unknown, name === "map" ? 1 : 2);
+    let isMute: boolean | undefined;
+    this.#isMute = () => {
+      isMute ??=
+        typeof called === "function" && !usesParameter(called as () => unknown, name === "map" ? 1 : 2);
+      return isMute;
+    };
     this.#feedsReduce = name === "map" && program.exchanges.length > 0;
   }
 
@@ -83,7 +87,7 @@ export class ReturnedValues {
     refuseIterator(returned);
     const isArray = Array.isArray(returned);
     if (isArray && returned.length === 0) return;
-    if (this.#isMute && !this.#hasHooks && !this.#mayBeAnswer(returned, wasPromised))
+    if (this.#isMute() && !this.#hasHooks && !this.#mayBeAnswer(returned, wasPromised))
       throw new Mistake(adviceOn(returned));
     if (isArray && returned.every(isPair)) this.#lookAtList(returned, call);
     else this.#ignored ??= kindOf(returned);

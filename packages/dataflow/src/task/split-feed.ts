@@ -77,7 +77,7 @@ export class SplitFeed implements Feed {
     }
     const { block } = batch;
     if (block !== undefined && this.#canMapBlock(block)) return this.#mapBlock(block, batch);
-    const parts = this.#chain.loopFor === undefined ? undefined : batch.inColumns?.();
+    const parts = batch.inColumns?.();
     return parts === undefined ? this.#mapper.mapBatch(batch) : this.#mapParts(parts, batch.inputBytes);
   }
 
