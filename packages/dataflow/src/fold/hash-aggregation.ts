@@ -7,6 +7,7 @@
  */
 import type { Aggregator } from "@fanfold/job";
 import { decodeKeyAt } from "../codec/key-decoder.js";
+import { ValueEncoder } from "../codec/value-encoder.js";
 import { PartitionChooser } from "../group/partition-chooser.js";
 import { NumericTable, numericFolds } from "../hash/numeric-table.js";
 import { SortedEntries } from "../hash/sorted-entries.js";
@@ -15,7 +16,9 @@ import { blockBytes, bufferBytesMax, mergeWindowBytesMax } from "../limits.js";
 import type { Pace } from "../pace.js";
 import type { KernelLines } from "../ports.js";
 import { type Block, BlockReader, Room, type SegmentSlice } from "../segment/block-reader.js";
+import { type RecordStream, RecordView } from "../segment/record-view.js";
 import { isPartial } from "./partial-aggregation.js";
+import { showCopy } from "./summed-stream.js";
 
 /** The kernel's result for a block that it has added completely. */
 const isDone = 0;
@@ -104,6 +107,21 @@ export class HashAggregation {
     const number = this.#sorted!.numberAt(index);
     const { start, end } = this.#table.keyAt(number);
     return { key: decodeKeyAt(this.#kernel.bytes, start, end), value: this.#table.valueAt(number) };
+  }
+
+  /** Returns the entries as records, in key order. */
+  stream(): RecordStream {
+    const [view, values] = [new RecordView(), new ValueEncoder()];
+    let index = 0;
+    const next = (): boolean => {
+      if (index === this.count) return false;
+      const number = this.#sorted!.numberAt(index++);
+      const { start, end } = this.#table.keyAt(number);
+      values.encode(this.#table.valueAt(number));
+      showCopy(view, this.#kernel.bytes, start, end, values);
+      return true;
+    };
+    return { view, next };
   }
 
   /** Formats entries as lines of text, starting at index `from`. See `SortedEntries.linesFrom`. */

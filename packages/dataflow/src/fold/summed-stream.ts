@@ -30,15 +30,23 @@ export class SummedStream implements RecordStream {
   next(): boolean {
     const groups = this.#groups;
     if (!groups.nextGroup()) return false;
-    const valueLength = this.#values.encode(foldGroup(groups, this.#sum));
-    const { view } = this;
-    const { keyLength } = groups;
-    if (view.bytes.length < keyLength + valueLength) view.bytes = Buffer.alloc(2 * (keyLength + valueLength));
-    copyBytes(view.bytes, 0, groups.keyBytes, 0, keyLength);
-    copyBytes(view.bytes, keyLength, this.#values.bytes, 0, valueLength);
-    view.keyEnd = keyLength;
-    view.valueStart = keyLength;
-    view.valueEnd = keyLength + valueLength;
+    this.#values.encode(foldGroup(groups, this.#sum));
+    showCopy(this.view, groups.keyBytes, 0, groups.keyLength, this.#values);
     return true;
   }
+}
+
+/** Copies the key in `keys[start, end)` and the last value that `values` has encoded into the view's own buffer. */
+export function showCopy(
+  view: RecordView,
+  keys: Buffer,
+  start: number,
+  end: number,
+  values: ValueEncoder,
+): void {
+  view.keyEnd = view.valueStart = end - start;
+  view.valueEnd = view.valueStart + values.length;
+  if (view.bytes.length < view.valueEnd) view.bytes = Buffer.alloc(2 * view.valueEnd);
+  copyBytes(view.bytes, 0, keys, start, end);
+  copyBytes(view.bytes, view.valueStart, values.bytes, 0, values.length);
 }

@@ -13,6 +13,7 @@ import { GroupValues, NumberWindow } from "../group/group-values.js";
 import { isThenable } from "../pace.js";
 import type { ReduceChain } from "../program.js";
 import { PlacesStream } from "../segment/places-stream.js";
+import type { RecordStream } from "../segment/record-view.js";
 import type { Feed } from "./attempt.js";
 import { GatheredOutput } from "./gathered-output.js";
 import { clockInterval, PartitionFeed } from "./partition-feed.js";
@@ -28,15 +29,13 @@ export class ShuffleFeed extends PartitionFeed {
   #passed: GatheredOutput | undefined;
 
   async run(): Promise<void> {
-    const { segments, program } = this.options;
+    const { program } = this.options;
     const { shuffle } = program;
     const { outputs } = this.attempt;
     const path = taskPathOf(program, this.options).reduce;
-    if (path === "numbers" && (await this.#foldAll())) return;
-    const { stream: merged } = await this.openSide(segments, shuffle, 1);
-    if (getsSums(shuffle))
-      this.#summed = new SummedStream(merged, shuffle.combine as Aggregator<unknown, unknown>);
-    const stream = this.#summed ?? merged;
+    const aggregation = path === "numbers" ? await this.#aggregate(aggregatorOf(shuffle)) : undefined;
+    if (aggregation !== undefined) return await this.#writeAggregation(aggregation);
+    const stream = await this.#openStream();
     const isPassedOn = path === "undecoded" && outputs.takesRaw;
     const layout = isPassedOn ? outputs.gathers : undefined;
     if (layout !== undefined && stream instanceof PlacesStream)
@@ -64,7 +63,7 @@ export class ShuffleFeed extends PartitionFeed {
       ...metrics,
       recordsIn: (this.#aggregation ?? this.#summed ?? this.#passed)?.records ?? metrics.recordsIn,
       pairsEmitted: this.#rawPairs + (this.#passed?.pairs ?? 0),
-      groups: this.#aggregation?.count ?? metrics.groups,
+      groups: this.groups?.group ?? this.#aggregation?.count ?? metrics.groups,
     };
   }
 
@@ -73,24 +72,33 @@ export class ShuffleFeed extends PartitionFeed {
     this.#aggregation?.close();
   }
 
-  /** Reduces in a kernel. Returns false, with nothing written, if that is not possible. */
-  async #foldAll(): Promise<boolean> {
-    const { program, segments, partition } = this.options;
+  /** Returns the partition's records in key order. With `combine: sum()`, each key has one record. */
+  async #openStream(): Promise<RecordStream> {
+    const { segments, program } = this.options;
+    const { shuffle } = program;
+    const sum = getsSums(shuffle) ? (shuffle.combine as Aggregator<unknown, unknown>) : undefined;
+    const sums = sum && (await this.#aggregate(sum));
+    if (sums !== undefined) return sums.stream();
+    const { stream } = await this.openSide(segments, shuffle, 1);
+    this.#summed = sum && new SummedStream(stream, sum);
+    return this.#summed ?? stream;
+  }
+
+  /** Aggregates the whole partition in a kernel; `undefined` if that is not possible. */
+  async #aggregate(aggregator: Aggregator<unknown, unknown>): Promise<HashAggregation | undefined> {
+    const { segments, partition } = this.options;
     const aggregation = HashAggregation.take({
       partition,
-      aggregator: aggregatorOf(program.shuffle),
+      aggregator,
       memoryBytes: Math.floor(budgetOf(this.options) / 2),
       pace: this.attempt.pace,
     });
-    if (aggregation === undefined) return false;
+    if (aggregation === undefined) return undefined;
     this.#aggregation = aggregation;
-    if (await aggregation.fill([...segments].sort((a, b) => a.order - b.order))) {
-      await this.#writeAggregation(aggregation);
-      return true;
-    }
+    if (await aggregation.fill([...segments].sort((a, b) => a.order - b.order))) return aggregation;
     this.#aggregation = undefined;
     aggregation.close();
-    return false;
+    return undefined;
   }
 
   async #writeAggregation(aggregation: HashAggregation): Promise<void> {
