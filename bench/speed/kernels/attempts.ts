@@ -88,9 +88,11 @@ export function withoutKernels(source: Source): Source {
 export function withoutRecall(source: Source): Source {
   const kernels = [dataflow.takeKernel()!, dataflow.takeKernel()!];
   for (const kernel of kernels) {
-    const recallTexts: typeof kernel.calls.recallTexts = (_column, count, found) => {
-      kernel.bytes.fill(0xff, found, found + 2 * count);
-      return count;
+    const { calls } = kernel;
+    // Reporting no hits makes the reader bypass the dictionary for most batches.
+    const recallTexts: typeof calls.recallTexts = (...given) => {
+      calls.recallTexts(...given);
+      return 0;
     };
     Object.defineProperty(kernel, "calls", { value: { ...kernel.calls, recallTexts } });
     // The attempts of this process take them again.

@@ -23,14 +23,11 @@ export function copyLoosely(target: usize, source: usize, length: u32): void {
 
 /** Returns the length of the common prefix of two strings, up to `most`. */
 export function commonLength(a: usize, b: usize, most: u32): u32 {
-  let i: u32 = 0;
-  while (i + 8 <= most) {
-    const difference = load<u64>(a + i) ^ load<u64>(b + i);
-    if (difference != 0) return i + ((ctz<u64>(difference) as u32) >> 3);
-    i += 8;
+  for (let i: u32 = 0; i < most; i += 16) {
+    const different = i8x16.bitmask(i8x16.ne(v128.load(a + i), v128.load(b + i)));
+    if (different != 0) return min<u32>(most, i + ctz<u32>(different));
   }
-  while (i < most && load<u8>(a + i) == load<u8>(b + i)) i += 1;
-  return i;
+  return most;
 }
 
 /**
@@ -39,7 +36,7 @@ export function commonLength(a: usize, b: usize, most: u32): u32 {
  */
 export function compareBytes(a: usize, aLength: u32, b: usize, bLength: u32): i32 {
   const most = min<u32>(aLength, bLength);
-  const shared = commonLength(a, b, most);
+  const shared = inline.always(commonLength(a, b, most));
   if (shared == most) return (aLength as i32) - (bLength as i32);
   return (load<u8>(a + shared) as i32) - (load<u8>(b + shared) as i32);
 }

@@ -150,12 +150,12 @@ function accumulate(entry: usize, value: f64, isFirst: bool, fold: u32): void {
   if (isFirst || old != old || (fold == foldMin ? value < old : value > old)) store<f64>(entry, value, 24);
 }
 
-let numberRead: f64 = 0;
+export let numberRead: f64 = 0;
 
 /** Reads a number as `value-encoder.ts` writes it, and returns where it ends; 0 for any other value. */
 // @ts-ignore: decorator
 @inline
-function readNumber(at: usize): usize {
+export function readNumber(at: usize): usize {
   const head = load<u8>(at) as u32;
   if (head >= 0x80) {
     numberRead = (head & 0x7f) as f64;

@@ -13,6 +13,8 @@ export { useHeader } from "./header-names";
 export { jsonNeedsFallback, jsonStop, scanJson } from "./json";
 export { useJson } from "./json-members";
 export { appendColumns, pairsNeedFallback, pairsEnd } from "./pairs";
+export { encodeStrings } from "./string-keys";
+export { combineStates } from "./states";
 export { recallTexts } from "./recall";
 export { markWords } from "./marks";
 export { countWords, numberWords, wordsStop, wordsTaken } from "./words";

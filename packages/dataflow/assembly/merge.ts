@@ -1,6 +1,10 @@
 /**
  * The kernel's version of `src/merge/merged-stream.ts`. The tournament tree caches eight bytes of each key.
  * When a block is exhausted, the caller first consumes the places that point into it, and then replaces it.
+ *
+ * A key that many sources have would be compared in full at every level. So a record that loses against an
+ * equal key gets the prefix `tied`. Its node is next visited when that key has just been returned, and then
+ * it wins without a comparison. This is offset-value coding, reduced to one bit.
  */
 import { commonLength, compareBytes, prefixOf } from "./bytes";
 import { placeShift, putPlace, sameKey, valueLengthOf, valueOf } from "./places";
@@ -15,6 +19,8 @@ const sourceShift: u32 = 6;
 const nodeShift: u32 = 4;
 /** Above every prefix, which begins with a tag. */
 const endedPrefix: u64 = u64.MAX_VALUE;
+/** Below every prefix. */
+const tied: u64 = 0;
 const headBytes: usize = 12;
 const nobody: u32 = 0xffffffff;
 
@@ -22,6 +28,8 @@ let sourcesAt: usize = 0;
 let sourceCount: u32 = 0;
 let nodesAt: usize = 0;
 let winner: u32 = nobody;
+/** Whether the winner has the key that was returned last. Not used while `arePrefixesKeys`. */
+let isWinnerTied = false;
 /** The source whose block is used up. */
 let waiting: u32 = nobody;
 /** The key of the last record returned, and the space for a copy of it when its block is replaced. */
@@ -88,12 +96,15 @@ export function openSource(source: u32, payload: usize, count: u32): void {
     keyBytes = 0;
     for (let i: u32 = 0; i < count; i++) keyBytes += lengthAt(keyLengths + i * keyWidth, keyWidth);
   }
+  const werePrefixesKeys = arePrefixesKeys;
   if (keyWidth > 0 || keyLength != numberKeyBytes) arePrefixesKeys = false;
   if (arePrefixesKeys) {
     let lastBytes: u32 = 0;
     for (let p = keysStart; p < keysStart + keyBytes; p += numberKeyBytes) lastBytes |= load<u8>(p, 8);
     arePrefixesKeys = lastBytes == 0;
   }
+  // Ties have not been marked so far, so all matches must be played again.
+  if (werePrefixesKeys != arePrefixesKeys) winner = nobody;
   store<u32>(at, keysStart as u32, 8);
   store<u32>(at, 0, 12);
   store<u32>(at, (keysStart as u32) + keyBytes, 16);
@@ -139,29 +150,39 @@ function step(at: usize): bool {
   }
   store<u32>(at, keyLength, 12);
   store<u32>(at, valueLength, 20);
-  store<u64>(at, prefixOf(key as usize, keyLength));
+  store<u64>(at, max<u64>(tied + 1, prefixOf(key as usize, keyLength)));
   return true;
 }
 
+/** Plays a match between two sources with the same prefix. Stores the loser in the node at `at`, and returns the winner. */
+function playInFull(at: usize, prefix: u64, a: u32, b: u32): u32 {
+  const atA = sourceAt(a);
+  const atB = sourceAt(b);
+  const order = inline.always(compareBytes(load<u32>(atA, 8), load<u32>(atA, 12), load<u32>(atB, 8), load<u32>(atB, 12)));
+  const aWins = ((order < 0) as u32) | (((order == 0) as u32) & ((a < b) as u32));
+  store<u64>(at, select<u64>(tied, prefix, order == 0));
+  store<u32>(at, select<u32>(b, a, aWins), 8);
+  return select<u32>(a, b, aWins);
+}
+
+/** Whether the prefixes of two records leave their order open. */
 // @ts-ignore: decorator
 @inline
-function beats(prefixA: u64, a: u32, prefixB: u64, b: u32): bool {
-  if (prefixA != prefixB) return prefixA < prefixB;
-  return prefixA == endedPrefix ? a < b : beatsInFull(a, b);
+function needsKeys(a: u64, b: u64): bool {
+  return !arePrefixesKeys && (((a == b) as u32) & ((a != tied) as u32) & ((a != endedPrefix) as u32)) != 0;
 }
 
 // @ts-ignore: decorator
 @inline
-function beatsInFull(a: u32, b: u32): bool {
-  const atA = sourceAt(a);
-  const atB = sourceAt(b);
-  const keyA = load<u32>(atA, 8) as usize;
-  const keyB = load<u32>(atB, 8) as usize;
-  const lengthA = load<u32>(atA, 12);
-  const lengthB = load<u32>(atB, 12);
-  if (lengthA == lengthB && lengthA <= 16 && areEqual(keyA, keyB, lengthA)) return a < b;
-  const order = compareBytes(keyA, lengthA, keyB, lengthB);
-  return order != 0 ? order < 0 : a < b;
+function beats(prefixA: u64, a: u32, prefixB: u64, b: u32): u32 {
+  return ((prefixA < prefixB) as u32) | (((prefixA == prefixB) as u32) & ((a < b) as u32));
+}
+
+/** Whether the current key of the source at `at` is the one that was returned last. */
+// @ts-ignore: decorator
+@inline
+function repeatsKey(at: usize): bool {
+  return load<u64>(at) == lastPrefix && load<u32>(at, 12) == lastLength && areEqual(lastAt, load<u32>(at, 8), lastLength);
 }
 
 /** Keys with equal prefixes are mostly equal, and short. */
@@ -179,6 +200,7 @@ function play(node: u32): u32 {
   const right = play(2 * node + 1);
   const leftPrefix = load<u64>(sourceAt(left));
   const rightPrefix = load<u64>(sourceAt(right));
+  if (needsKeys(leftPrefix, rightPrefix)) return playInFull(nodeAt(node), leftPrefix, left, right);
   const leftWins = beats(leftPrefix, left, rightPrefix, right);
   store<u64>(nodeAt(node), leftWins ? rightPrefix : leftPrefix);
   store<u32>(nodeAt(node), leftWins ? right : left, 8);
@@ -188,15 +210,20 @@ function play(node: u32): u32 {
 // @ts-ignore: decorator
 @inline
 function replay(source: u32): void {
+  // A source stays the winner while its key repeats.
+  isWinnerTied = !arePrefixesKeys && repeatsKey(sourceAt(source));
+  if (isWinnerTied) return;
   let best = source;
   let bestPrefix = load<u64>(sourceAt(source));
   for (let node = (source + sourceCount) >> 1; node > 0; node >>= 1) {
     const at = nodeAt(node);
     const loserPrefix = load<u64>(at);
     const loser = load<u32>(at, 8);
-    let isBeaten = (loserPrefix < bestPrefix) as u32;
-    if (arePrefixesKeys) isBeaten |= ((loserPrefix == bestPrefix) as u32) & ((loser < best) as u32);
-    else if (loserPrefix == bestPrefix) isBeaten = beats(loserPrefix, loser, bestPrefix, best) as u32;
+    if (needsKeys(loserPrefix, bestPrefix)) {
+      best = playInFull(at, bestPrefix, loser, best);
+      continue;
+    }
+    const isBeaten = beats(loserPrefix, loser, bestPrefix, best);
     // Without a branch, because the winner cannot be predicted.
     store<u64>(at, select<u64>(bestPrefix, loserPrefix, isBeaten != 0));
     store<u32>(at, select<u32>(best, loser, isBeaten != 0), 8);
@@ -204,6 +231,7 @@ function replay(source: u32): void {
     bestPrefix = select<u64>(loserPrefix, bestPrefix, isBeaten != 0);
   }
   winner = best;
+  isWinnerTied = bestPrefix == tied;
 }
 
 /**
@@ -212,12 +240,11 @@ function replay(source: u32): void {
  */
 export function mergeSome(places: usize, most: u32): u32 {
   if (sourceCount == 0) return 0;
-  if (waiting != nobody) {
-    replay(waiting);
-    waiting = nobody;
-  } else if (winner == nobody) {
+  if (winner == nobody) {
     winner = play(1);
-  }
+    isWinnerTied = repeatsKey(sourceAt(winner));
+  } else if (waiting != nobody) replay(waiting);
+  waiting = nobody;
   let count: u32 = 0;
   while (count < most) {
     const at = sourceAt(winner);
@@ -259,8 +286,7 @@ function touchValues(places: usize, count: u32): void {
 function give(at: usize, prefix: u64, place: usize): void {
   const key = load<u32>(at, 8) as usize;
   const length = load<u32>(at, 12);
-  let same = (prefix == lastPrefix) as u32;
-  if (!arePrefixesKeys && same != 0) same = (length == lastLength && areEqual(lastAt, key, length)) as u32;
+  const same = (arePrefixesKeys ? prefix == lastPrefix : isWinnerTied) as u32;
   keys += 1 - same;
   putPlace(place, key, length | (sameKey & -same), load<u32>(at, 16) as usize, load<u32>(at, 20));
   lastAt = key;

@@ -1,93 +1,96 @@
 /**
- * A direct-mapped cache of recent texts, so that JavaScript can reuse their strings. A slot holds the hash,
- * the length and the first bytes of its latest text. The rest of a longer text is stored elsewhere, which
- * keeps the slots compact.
+ * Dictionary-encodes a column of texts, so that JavaScript creates one string per distinct text. The layout is
+ * described in `src/kernel/recalled-texts.ts`.
  */
-const slotBytes: usize = 64;
-const headBytes: usize = 16;
-const nearBytes: u32 = 48;
-const farBytes: usize = 192;
-const textBytesMax: u32 = nearBytes + (farBytes as u32);
+import { copyLoosely } from "./bytes";
+import { loadPadded } from "./table";
 
-/** Set in a slot number if the text is new in that slot. */
-const isNew: u32 = 0x8000;
-/** The slot number of a text that is too long or missing. */
-const none: u32 = 0xffff;
+const textBytesMax: u32 = 240;
+const slotMask: u32 = 0xffff;
+const slotsOffset: usize = 64;
+const entriesOffset: usize = slotsOffset + 2 * 0x10000;
+/** After this many occupied slots, a text replaces the last of them. A duplicate entry is harmless. */
+const probesMax: u32 = 8;
 
 /**
- * Writes the slot of each text of a column to `found`, in two bytes, and returns the number of hits.
- * `slotCount` is a power of two. `rests` holds the rests of long texts.
+ * Writes the number of each text of a column to `found`, and returns how many were in the dictionary. A missing
+ * text has the number 0. The row of each new entry is appended to `added`.
  */
-export function recallTexts(column: usize, count: u32, found: usize, slots: usize, rests: usize, slotCount: u32): u32 {
+export function recallTexts(column: usize, count: u32, found: usize, added: usize, dictionary: usize): u32 {
+  // A pass of its own has no branch that waits for a hash.
+  for (let row: usize = 0; row < count; row++) {
+    const cell = column + (row << 3);
+    store<u32>(found + (row << 2), hashOf(load<u32>(cell), min<u32>(load<u32>(cell, 4), textBytesMax)));
+  }
   let recalled: u32 = 0;
-  for (let i: u32 = 0; i < count; i++) {
-    const cell = column + ((i as usize) << 3);
-    const text = load<u32>(cell) as usize;
-    const length = load<u32>(cell, 4);
-    const foundAt = found + ((i as usize) << 1);
-    if (text == 0 || length > textBytesMax) {
-      store<u16>(foundAt, none);
-      continue;
-    }
-    const hash = hashOf(text, length);
-    const index = hash & (slotCount - 1);
-    const slot = slots + (index as usize) * slotBytes;
-    const rest = rests + (index as usize) * farBytes;
-    if (load<u32>(slot) == hash && load<u32>(slot, 4) == length && isSame(text, length, slot, rest)) {
-      store<u16>(foundAt, index);
+  for (let row: usize = 0; row < count; row++) {
+    const text = load<u32>(column + (row << 3)) as usize;
+    const length = load<u32>(column + (row << 3), 4);
+    const hash = load<u32>(found + (row << 2));
+    let number: u32 = 0;
+    for (let probe: u32 = 0; text != 0; probe++) {
+      const slot = dictionary + slotsOffset + ((((hash + probe) & slotMask) as usize) << 1);
+      number = load<u16>(slot);
+      if (number == 0 || probe == probesMax) {
+        number = add(dictionary, slot, text, length);
+        store<u32>(added, row as u32);
+        added += 4;
+        break;
+      }
+      const entry = dictionary + entriesOffset + ((number as usize) << 3);
+      if (load<u32>(entry, 4) != length || !isSame(text, load<u32>(entry), length)) continue;
       recalled += 1;
-      continue;
+      break;
     }
-    store<u32>(slot, hash);
-    store<u32>(slot, length, 4);
-    keep(text, length, slot, rest);
-    store<u16>(foundAt, index | isNew);
+    store<u32>(found + (row << 2), number);
   }
   return recalled;
 }
 
-/** Never zero, which marks an empty slot. May read the bytes before the text. */
+/** Gives a text the next number. A long text is not stored, and so never found again. */
+function add(dictionary: usize, slot: usize, text: usize, length: u32): u32 {
+  const number = load<u32>(dictionary);
+  store<u32>(dictionary, number + 1);
+  if (length > textBytesMax) return number;
+  const kept = load<u32>(dictionary, 4);
+  const entry = dictionary + entriesOffset + ((number as usize) << 3);
+  copyLoosely(kept, text, length);
+  store<u32>(dictionary, kept + length, 4);
+  store<u32>(entry, kept);
+  store<u32>(entry, length, 4);
+  store<u16>(slot, number);
+  return number;
+}
+
+/** It takes 32 bytes at a time, like `isSame`, so that the branches do not depend on the length of most texts. */
 // @ts-ignore: decorator
 @inline
 function hashOf(text: usize, length: u32): u32 {
   let hash: u64 = length;
-  const end = text + length;
-  for (let p = text; p + 8 < end; p += 8) hash = mixed(hash ^ load<u64>(p));
-  if (length > 8) hash ^= load<u64>(end - 8);
-  else if (length > 0) hash ^= load<u64>(end - 8) >> ((8 - length) << 3);
-  return ((mixed(hash) >> 32) as u32) | 0x80000000;
+  for (let at: u32 = 0; at < length; at += 32) {
+    const left = min<u32>(length - at, 32);
+    const low = loadPadded(text + at, left);
+    const high = loadPadded(text + at + 16, max<u32>(left, 16) - 16);
+    hash = mixed(mixed(hash ^ i64x2.extract_lane(low, 0)) ^ i64x2.extract_lane(low, 1));
+    hash = mixed(mixed(hash ^ i64x2.extract_lane(high, 0)) ^ i64x2.extract_lane(high, 1));
+  }
+  return (hash >> 48) as u32;
 }
 
-/**
- * Folds the high half, which has the last bytes of a text, into the low one first. The product's high half
- * then depends on all bits.
- */
+/** Folds the high half into the low one first. The product's high half then depends on all bits. */
 // @ts-ignore: decorator
 @inline
 function mixed(hash: u64): u64 {
   return (hash ^ (hash >> 32)) * 0x9e3779b97f4a7c15;
 }
 
-/** Returns the address of a cached text's sixteen bytes from offset `at`. */
 // @ts-ignore: decorator
 @inline
-function partAt(at: u32, slot: usize, rest: usize): usize {
-  return at < nearBytes ? slot + headBytes + at : rest + (at - nearBytes);
-}
-
-// @ts-ignore: decorator
-@inline
-function isSame(text: usize, length: u32, slot: usize, rest: usize): bool {
-  for (let at: u32 = 0; at < length; at += 16) {
-    let wrong = i8x16.bitmask(i8x16.ne(v128.load(text + at), v128.load(partAt(at, slot, rest))));
-    if (length - at < 16) wrong &= (1 << (length - at)) - 1;
-    if (wrong != 0) return false;
+function isSame(a: usize, b: usize, length: u32): bool {
+  for (let at: u32 = 0; at < length; at += 32) {
+    const low = i8x16.bitmask(i8x16.ne(v128.load(a + at), v128.load(b + at)));
+    const high = i8x16.bitmask(i8x16.ne(v128.load(a + at, 16), v128.load(b + at, 16)));
+    if (ctz<u32>(low | (high << 16)) < min<u32>(length - at, 32)) return false;
   }
   return true;
-}
-
-// @ts-ignore: decorator
-@inline
-function keep(text: usize, length: u32, slot: usize, rest: usize): void {
-  for (let at: u32 = 0; at < length; at += 16) v128.store(partAt(at, slot, rest), v128.load(text + at));
 }

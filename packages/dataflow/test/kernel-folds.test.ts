@@ -74,25 +74,45 @@ describe("pairs gathered for a kernel", () => {
     );
   });
 
-  test("may be strings, of which it takes the short ones in ASCII", () => {
-    const text = fc.oneof(
-      fc.string({ maxLength: 30 }),
-      fc.constantFrom("", "__proto__", "é", "\ud800", "\0", "\x7f", "\x80"),
+  test("may be any short strings, which get the bytes that the key encoder gives them", () => {
+    const unit = fc.constantFrom(
+      "a",
+      "\0",
+      "\x7f",
+      "\x80",
+      "é",
+      "\u0100",
+      "\u07ff",
+      "\u0800",
+      "\u8000",
+      "\ud800",
+      "\udfff",
+      "\uffff",
+    );
+    const key = fc.oneof(
+      fc.string({ maxLength: 90, size: "max" }),
+      fc.string({ unit, maxLength: 90, size: "max" }),
+      fc.tuple(fc.nat(40), unit).map(([length, last]) => "a".repeat(length) + last),
+      fc.constantFrom("", "__proto__", "\uffff".repeat(84)),
+      fc.tuple(fc.nat()),
     );
     fc.assert(
-      fc.property(fc.array(text, { maxLength: 100 }), (texts) => {
+      fc.property(fc.array(key, { maxLength: 600, size: "max" }), tableBytes, (keys, bytesMax) => {
         kernel.reset();
-        const table = tableOf("sum", 2 ** 20);
+        const table = tableOf("sum", bytesMax);
         const gathered = new ShortKeys(kernel, "sum");
         const [found, expected] = [new FoldOracle("sum"), new FoldOracle("sum")];
-        for (const each of texts) if (gathered.add(each, 1)) expected.add(encodeKey(each), 1);
-        gathered.flush(table, () => table.makeRoom(shortKeyBytesMax));
+        for (const [index, each] of keys.entries()) {
+          if (typeof each === "string") gathered.add(each, index);
+          else gathered.addTuple(each, index);
+          if (each.length <= 84) expected.add(encodeKey(each), index);
+          if (index % 7 === 0) gathered.strings.copy();
+        }
+        gathered.flush(table, () => table.makeRoom(shortKeyBytesMax) || drain(table, found));
         drain(table, found);
         expect(found.folded).toEqual(expected.folded);
-        const isTaken = (each: string): boolean =>
-          each.length <= 24 && Buffer.byteLength(each) === each.length;
-        expect([...expected.folded.values()].reduce((a, b) => a + b, 0)).toBe(texts.filter(isTaken).length);
       }),
+      { numRuns: 40 },
     );
   });
 });

@@ -9,6 +9,7 @@ import { PartitionMerge } from "../src/merge/partition-merge.js";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
 import { makeFolder } from "./memory-ports.js";
+import { randomOf } from "./random-numbers.js";
 
 let folder: { path: string; remove: () => void };
 beforeEach(() => {
@@ -70,6 +71,39 @@ test("equal keys come in the order of their sources, in one pass and in many, wi
       expect(readdirSync(folder.path).length).toBe(files);
     }
   }
+});
+
+test.each([2, 3, 7, 16, 33])("%i sources that share keys are merged like a stable sort", async (sources) => {
+  const random = randomOf(sources);
+  const kinds = [
+    (n: number) => n,
+    (n: number) => 20 + n / 3,
+    (n: number) => `a long common prefix ${"\0".repeat(n % 3)}${n % 5 || ""}`,
+  ];
+  const all: { key: Buffer; id: number }[] = [];
+  const slices = Array.from({ length: sources }, (_, order) => {
+    const path = join(folder.path, `segment-${order}`);
+    const writer = new SegmentWriter(path, { partitions: 1, compression: "none", isDigested: false });
+    // The first blocks have only whole numbers, which the kernel compares in another way.
+    const keys = Array.from({ length: 150 + random(150) }, () =>
+      Buffer.from(encodeKey(kinds[random(3)]!(random(30)))),
+    );
+    for (const key of keys.sort(Buffer.compare)) {
+      const value = Buffer.alloc(8_000);
+      value.writeUInt32LE(all.length);
+      all.push({ key, id: all.length });
+      writer.append(0, key, 0, key.length, value, 0, value.length);
+    }
+    writer.finish();
+    return { path, start: 0, end: writer.ends[0]!, order };
+  });
+  const options = { partition: 0, workDir: folder.path, combine: undefined, pace, memoryBytes: 1 << 26 };
+  const merge = await PartitionMerge.open(slices, { ...options, kernel: new Kernel() });
+  const [{ view }, ids] = [merge.stream, [] as number[]];
+  while (merge.stream.next()) ids.push(view.bytes.readUInt32LE(view.valueStart));
+  merge.close();
+  expect(ids).toEqual(all.sort((a, b) => Buffer.compare(a.key, b.key)).map(({ id }) => id));
+  expect(merge.keys).toBe(new Set(all.map(({ key }) => key.toString("hex"))).size);
 });
 
 test("a kernel merges tiny sources in memory in one pass, up to a limit", async () => {

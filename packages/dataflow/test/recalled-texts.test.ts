@@ -37,12 +37,13 @@ class Columns {
       at += length + 1 + (index % 3);
       bytes[at - 1] = index;
     }
-    return this.#texts.column(column, this.#columnAt, texts.length);
+    const { values, indices } = this.#texts.column(column, this.#columnAt, texts.length);
+    return Array.from(indices, (index) => values[index]);
   }
 }
 
 /** Around the sizes at which a text is looked at differently, and alike but for one character. */
-const lengths = [0, 1, 7, 8, 9, 15, 16, 17, 47, 48, 49, 64, 239, 240, 241, 300];
+const lengths = [0, 1, 7, 8, 9, 15, 16, 17, 31, 32, 33, 47, 48, 49, 64, 239, 240, 241, 300];
 const alike = fc
   .tuple(fc.constantFrom(...lengths), fc.nat(), fc.constantFrom("b", "\0", "~"))
   .map(([length, place, other]) => {
@@ -76,6 +77,17 @@ describe("texts of columns", () => {
     const long = texts.map((path) => `${path}x`);
     expect(columns.read(1, long)).toEqual(long);
     expect(columns.recalled).toBe(400 - paths.length);
+  });
+
+  test.each([8, 200])("of %i bytes stay right when the dictionary fills up and starts again", (length) => {
+    const columns = new Columns();
+    for (let scan = 0; scan < 300; scan++) {
+      const texts = Array.from({ length: recordsMax }, (_, row) =>
+        `${scan * 250 + (row >> 1)}`.padStart(length),
+      );
+      expect(columns.read(0, texts).join()).toBe(texts.join());
+    }
+    expect(columns.recalled).toBeGreaterThanOrEqual(300 * 256);
   });
 
   test("are looked up only now and then where they do not repeat, until they do", () => {

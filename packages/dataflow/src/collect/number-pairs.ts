@@ -97,6 +97,10 @@ export class NumberPairs implements Strategy {
     return sorted;
   }
 
+  releaseStrings(): void {
+    this.#shortKeys?.strings.copy();
+  }
+
   release(): void {
     this.#numbered?.release();
   }

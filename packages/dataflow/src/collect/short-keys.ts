@@ -3,28 +3,28 @@
  * table in batches.
  *
  * Intuition: looking up a rare key causes two CPU cache misses, during which the processor is idle. So `emit`
- * only copies the bytes of the key. The kernel looks up a few hundred keys at a time, so that their cache
+ * only queues the key. The kernel looks up many keys at a time, so that their cache
  * misses overlap.
  */
 import { copyBytes } from "../codec/compare-bytes.js";
 import { writeFlatTuple } from "../codec/key-encoder.js";
-import { tagString } from "../codec/key-tags.js";
 import { type NumericFold, type NumericTable, numericFolds } from "../hash/numeric-table.js";
 import type { Kernel } from "../kernel/kernel.js";
+import { QueuedStrings, queuedUnitsMax } from "./queued-strings.js";
 
-const keysMax = 512;
+const keysMax = 1024;
 /**
  * The maximum length of an encoded key that counts as short. It covers strings of usual length, and tuples of
  * a few of them.
  */
-export const shortKeyBytesMax = 64;
-/** The maximum length of a string that this class encodes itself. */
-const loopedStringMax = 24;
+export const shortKeyBytesMax: number = 1 + 3 * queuedUnitsMax;
 /** Space before the first key and after the last, for kernels that read sixteen bytes at a time. */
 const paddingBytes = 64;
 
 export class ShortKeys {
   count = 0;
+  /** String keys are queued apart from the others. A key always takes the same way, so its values stay in order. */
+  readonly strings: QueuedStrings;
   readonly #fold: number;
   readonly #kernel: Kernel;
   /** The addresses in the kernel's memory of the keys, their lengths and the numbers. */
@@ -32,13 +32,14 @@ export class ShortKeys {
   readonly #lengthsAt: number;
   readonly #numbersAt: number;
   // Pairs are gathered outside of the kernel's memory, which may move.
-  readonly #keys: Buffer = Buffer.alloc(keysMax * shortKeyBytesMax);
+  readonly #keys: Buffer = Buffer.allocUnsafeSlow(keysMax * shortKeyBytesMax);
   readonly #lengths: Buffer = Buffer.alloc(keysMax);
   readonly #numbers: Float64Array = new Float64Array(keysMax);
   #used = 0;
 
   constructor(kernel: Kernel, fold: NumericFold) {
     this.#kernel = kernel;
+    this.strings = new QueuedStrings(kernel, keysMax);
     this.#fold = numericFolds.indexOf(fold);
     this.#keysAt = kernel.allocate(keysMax * shortKeyBytesMax + 2 * paddingBytes) + paddingBytes;
     this.#lengthsAt = kernel.allocate(keysMax);
@@ -49,23 +50,11 @@ export class ShortKeys {
     return this.count === keysMax;
   }
 
-  /**
-   * Adds a pair. Returns false, and does nothing, if the key is not short or not ASCII. There must be room.
-   */
+  /** Adds a pair. Returns false, and does nothing, if the key is not short. There must be room. */
   add(key: string, value: number): boolean {
-    const { length } = key;
-    if (length > loopedStringMax) return false;
-    const keys = this.#keys;
-    const at = this.#used + 1;
-    let units = 0;
-    for (let i = 0; i < length; i++) {
-      const unit = key.charCodeAt(i);
-      units |= unit;
-      keys[at + i] = unit;
-    }
-    if (units > 0x7f) return false;
-    keys[at - 1] = tagString;
-    this.#take(length + 1, value);
+    if (key.length > queuedUnitsMax) return false;
+    this.strings.add(key, value);
+    this.count += 1;
     return true;
   }
 
@@ -87,8 +76,9 @@ export class ShortKeys {
   }
 
   #take(length: number, value: number): void {
-    this.#lengths[this.count] = length;
-    this.#numbers[this.count] = value;
+    const index = this.count - this.strings.count;
+    this.#lengths[index] = length;
+    this.#numbers[index] = value;
     this.#used += length;
     this.count += 1;
   }
@@ -97,15 +87,8 @@ export class ShortKeys {
   flush(table: NumericTable, makeRoom: () => void): void {
     const { count } = this;
     if (count === 0) return;
-    const used = this.#used;
-    // Reset the count first, because `makeRoom` may flush again and must not find the same pairs.
-    this.count = 0;
-    this.#used = 0;
+    this.#moveToKernel();
     const kernel = this.#kernel;
-    this.#keys.copy(kernel.bytes, this.#keysAt, 0, used);
-    this.#lengths.copy(kernel.bytes, this.#lengthsAt, 0, count);
-    const { buffer, byteOffset } = kernel.bytes;
-    new Float64Array(buffer, byteOffset + this.#numbersAt, count).set(this.#numbers.subarray(0, count));
     let key = this.#keysAt;
     for (let done = 0; done < count; ) {
       const from = done;
@@ -114,8 +97,22 @@ export class ShortKeys {
         done += kernel.calls.foldKeys(key, lengths, numbers, count - from, this.#fold);
       });
       if (done === count) break;
-      for (let i = from; i < done; i++) key += this.#lengths[i]!;
+      for (let i = from; i < done; i++) key += kernel.bytes[this.#lengthsAt + i]!;
       makeRoom();
     }
+  }
+
+  /** This empties the queue before any pair is added, because `makeRoom` may flush again. */
+  #moveToKernel(): void {
+    const { count, strings } = this;
+    const { bytes } = this.#kernel;
+    const encoded = count - strings.count;
+    const numbers = new Float64Array(bytes.buffer, bytes.byteOffset + this.#numbersAt, count);
+    this.#keys.copy(bytes, this.#keysAt, 0, this.#used);
+    this.#lengths.copy(bytes, this.#lengthsAt, 0, encoded);
+    numbers.set(this.#numbers.subarray(0, encoded));
+    numbers.set(strings.numbers.subarray(0, strings.count), encoded);
+    strings.encodeTo(this.#keysAt + this.#used, this.#lengthsAt + encoded);
+    this.count = this.#used = 0;
   }
 }

@@ -16,7 +16,13 @@ import { methodOf } from "./compiled-aggregator.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
 
+/** The meanings of the numbers in a state. Kernels identify each by its index. `high` and `low` make one exact sum. */
+export const cellKinds = ["count", "high", "low", "min", "max"] as const;
+export type CellKind = (typeof cellKinds)[number];
+
 export interface Accumulator {
+  /** The meaning of each number that `write` encodes. Absent if a kernel cannot merge the states. */
+  readonly kinds?: readonly CellKind[] | undefined;
   /** Whether some states are objects, whose size in memory is not known. */
   readonly hasObjects: boolean;
   /** Adds the empty groups `[from, to)`. If `from` is 0, all earlier groups are discarded. */

@@ -12,7 +12,7 @@ import {
 import { decodeValueAt, seekValue } from "../codec/value-decoder.js";
 import type { ValueEncoder } from "../codec/value-encoder.js";
 import { statesMark } from "../codec/value-tags.js";
-import { type Accumulator, BuiltInStates, States } from "./accumulator.js";
+import { type Accumulator, BuiltInStates, type CellKind, States } from "./accumulator.js";
 import { type Cells, Counts, DistinctNumbers, Extremes, rankedMax, Totals } from "./number-accumulators.js";
 import { ValueLists } from "./value-lists.js";
 
@@ -43,6 +43,12 @@ export class Accumulators {
   /** The bytes that one group takes in the typed array. */
   get groupBytes(): number {
     return 8 * this.#cells.initial.length;
+  }
+
+  /** The meaning of each number in an encoded state; `undefined` if a kernel cannot merge the states. */
+  get kinds(): readonly CellKind[] | undefined {
+    const kinds = this.parts.map((part) => part.kinds);
+    return kinds.every((each) => each !== undefined) ? kinds.flat() : undefined;
   }
 
   /** Adds empty groups until there are `size`. After `size = 0`, all earlier groups are discarded. */

@@ -9,7 +9,7 @@
 import { type AggregatorPart, type AggregatorRoom, savedOf, thrownInField } from "@fanfold/job";
 import { nextArrayLength, nextNumbers, nextValue } from "../codec/value-decoder.js";
 import type { ValueEncoder } from "../codec/value-encoder.js";
-import type { Accumulator } from "./accumulator.js";
+import type { Accumulator, CellKind } from "./accumulator.js";
 
 export interface Cells {
   numbers: Float64Array;
@@ -109,6 +109,8 @@ abstract class NumberStates implements Accumulator {
 
 /** Counts the truthy values. For `count()`, the caller passes 1 for every row. */
 export class Counts extends NumberStates {
+  readonly kinds: readonly CellKind[] = ["count"];
+
   constructor(part: AggregatorPart, cells: Cells) {
     super(part, cells, [0]);
   }
@@ -144,11 +146,13 @@ export class Counts extends NumberStates {
  * (see `ExactSum`). For a mean, it also keeps the count.
  */
 export class Totals extends NumberStates {
+  readonly kinds: readonly CellKind[];
   readonly #isMean: boolean;
 
   constructor(part: AggregatorPart, cells: Cells) {
     super(part, cells, part.by.kind === "mean" ? [0, 0, 0] : [0, 0]);
     this.#isMean = part.by.kind === "mean";
+    this.kinds = this.#isMean ? ["high", "low", "count"] : ["high", "low"];
   }
 
   add(group: number, value: unknown): void {
@@ -223,11 +227,13 @@ function addExactly(numbers: Float64Array, at: number, values: Float64Array, ind
  * input than the values in the group's fallback state.
  */
 export class Extremes extends NumberStates {
+  readonly kinds: readonly CellKind[] | undefined;
   readonly #sign: number;
 
   constructor(part: AggregatorPart, cells: Cells, count: number) {
     super(part, cells, new Array<number>(count).fill(Number.NaN));
     this.#sign = part.by.kind === "min" ? -1 : 1;
+    this.kinds = count === 1 ? [this.#sign < 0 ? "min" : "max"] : undefined;
   }
 
   add(group: number, value: unknown): void {

@@ -34,30 +34,37 @@ export class ColumnReader extends FieldScanner {
 
   /** Returns a column of strings. `undefined` marks a missing value. */
   texts(field: number, records: number): (string | undefined)[] {
-    return this.#texts.column(field, this.columnAt(field), records);
+    const { values, indices } = this.#texts.column(field, this.columnAt(field), records);
+    const texts = new Array<string | undefined>(records);
+    for (let row = 0; row < records; row++) texts[row] = values[indices[row]!];
+    return texts;
   }
 
   /** Returns the column of a field that is not a date, valid until the next scan. */
   column(field: number, records: number): Column {
     const { name, type, isOptional } = this.#fields[field]!;
-    const parts = { name, holds: "scalars" } as const;
-    if (type === "string") return { ...parts, values: this.texts(field, records) };
+    const holds = "scalars";
+    if (type === "string") {
+      const { values, indices } = this.#texts.column(field, this.columnAt(field), records);
+      return { name, holds, values, indices };
+    }
     if (type === "bigint") {
       const values = this.bigints(field, records);
       return {
-        ...parts,
+        name,
+        holds,
         values: isOptional
           ? Array.from(values, (value) => (value === missingBigint ? undefined : value))
           : values,
       };
     }
     const numbers = this.numbers(field, records);
-    const values = type === "boolean" ? [false, true] : type === "int32" ? new Int32Array(numbers) : numbers;
-    if (!isOptional && type !== "boolean") return { ...parts, values };
+    const values = type === "boolean" ? [false, true] : type === "int32" ? integersOf(numbers) : numbers;
+    if (!isOptional && type !== "boolean") return { name, holds, values };
     const indices = new Int32Array(records);
     for (let row = 0; row < records; row++)
       indices[row] = Number.isNaN(numbers[row]) ? values.length : type === "boolean" ? numbers[row]! : row;
-    return { ...parts, values, indices };
+    return { name, holds, values, indices };
   }
 
   /**
@@ -72,4 +79,11 @@ export class ColumnReader extends FieldScanner {
       cells[2 * to + 1] = cells[from + 1]!;
     }
   }
+}
+
+/** A loop is several times as fast as the constructor's conversion. */
+function integersOf(numbers: Float64Array): Int32Array {
+  const integers = new Int32Array(numbers.length);
+  for (let row = 0; row < numbers.length; row++) integers[row] = numbers[row]!;
+  return integers;
 }

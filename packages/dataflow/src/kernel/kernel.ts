@@ -59,6 +59,7 @@ export interface KernelCalls {
   addNumbered(numbers: number, values: number, count: number): void;
   addToEach(numbers: number, count: number, value: number): void;
   clearSums(count: number): void;
+  encodeStrings(units: number, lengths: number, count: number, keys: number): void;
   foldKeys(keys: number, lengths: number, numbers: number, count: number, fold: number): number;
   copyValues(items: number, from: number, to: number, target: number): void;
   writeLines(
@@ -124,14 +125,7 @@ export interface KernelCalls {
   scanDelimited(from: number, to: number, starts: number, most: number): number;
   delimitedStop(): number;
   delimitedNeedsFallback(): number;
-  recallTexts(
-    column: number,
-    count: number,
-    found: number,
-    slots: number,
-    rests: number,
-    slotCount: number,
-  ): number;
+  recallTexts(column: number, count: number, found: number, added: number, dictionary: number): number;
   useRows(arena: number, rows: number): void;
   appendFixed(
     input: number,
@@ -166,6 +160,7 @@ export interface KernelCalls {
   endSource(source: number): void;
   mergeSome(places: number, most: number): number;
   mergeWaiting(): number;
+  combineStates(places: number, count: number, kinds: number, width: number, target: number): number;
   mergeKeys(): number;
 }
 
@@ -300,6 +295,7 @@ export class PlainMemory implements GrowingMemory {
 
 /** The pool of kernels. New memory would cost a page fault for every page. */
 const kept: Kernel[] = [];
+let isFirstKernel = true;
 const keptMax = 2;
 /**
  * The pool may hold up to `kernelsMax` kernels, instead of `keptMax`, if together they have used at most
@@ -315,6 +311,9 @@ const keptBytesMax = 1024 * 1024 * 1024;
  */
 export function takeKernel(): Kernel | undefined {
   if (!areKernelsOn()) return undefined;
+  // Nearly every process needs a second kernel. If both are created together, V8 collects garbage only once.
+  if (isFirstKernel) kept.push(new Kernel(), new Kernel());
+  isFirstKernel = false;
   return kept.pop() ?? new Kernel();
 }
 

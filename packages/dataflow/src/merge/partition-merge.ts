@@ -7,6 +7,7 @@
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import type { CellKind } from "../fold/accumulator.js";
 import type { Combine } from "../fold/combine-groups.js";
 import { StreamWriter } from "../fold/combine-groups.js";
 import type { Kernel } from "../kernel/kernel.js";
@@ -27,6 +28,7 @@ import type { RecordStream } from "../segment/record-view.js";
 import { type BlockHeader, blockHeaderBytes, readBlockHeader } from "../segment/segment-format.js";
 import { SegmentReader } from "../segment/segment-reader.js";
 import { SegmentWriter } from "../segment/segment-writer.js";
+import { CombinedStates, stateCellsMax } from "./combined-states.js";
 import { MergedPlaces } from "./merged-places.js";
 import { MergedStream } from "./merged-stream.js";
 
@@ -42,6 +44,8 @@ export interface MergeOptions {
   readonly runName?: string;
   /** The combiner for the temporary files of intermediate passes. It is not applied in the final pass. */
   readonly combine: Combine | undefined;
+  /** Set if the values are aggregator states with these numbers. The final pass may then combine those of a key. */
+  readonly stateKinds?: readonly CellKind[] | undefined;
   readonly pace: Pick<Pace, "restWhenDue">;
   /** A kernel that does the merge in its own memory. It is borrowed until the merge is closed. */
   readonly kernel?: Kernel | undefined;
@@ -64,6 +68,7 @@ interface Source {
 interface Opened {
   readonly sources: readonly Source[];
   readonly stream: RecordStream;
+  readonly combined?: CombinedStates | undefined;
   keys(): number;
 }
 
@@ -109,6 +114,11 @@ export class PartitionMerge {
     return this.#options.kernel !== undefined;
   }
 
+  /** The number of records that the stream has left out so far, because it combined them with others. */
+  get combinedRecords(): number {
+    return this.#opened.combined?.removed ?? 0;
+  }
+
   /** How many bytes of the slices have been read. */
   get bytesRead(): number {
     return this.#opened.sources.reduce((total, source) => total + source.bytesRead, 0);
@@ -149,7 +159,7 @@ export class PartitionMerge {
       gatherer: kernel === undefined ? undefined : new BlockGatherer(kernel),
     });
     this.#ownPaths.add(path);
-    const { sources, stream } = openAll(group, this.#options);
+    const { sources, stream } = openAll(group, { ...this.#options, stateKinds: undefined });
     try {
       const steps = new StreamWriter({ stream, partition, writer, combine });
       while (!steps.writeSome()) await pace.restWhenDue();
@@ -237,7 +247,7 @@ function groupsWithin(
 }
 
 function openAll(slices: readonly ProbedSlice[], options: MergeOptions): Opened {
-  const { partition, memoryBytes, kernel } = options;
+  const { partition, memoryBytes, kernel, stateKinds } = options;
   const share = Math.floor(Math.min(mergeWindowsBytesMax, memoryBytes) / Math.max(1, slices.length));
   // Read block by block if the read-ahead buffer would be hardly larger than a block, because it would mostly
   // read the same bytes twice.
@@ -258,5 +268,7 @@ function openAll(slices: readonly ProbedSlice[], options: MergeOptions): Opened 
   }
   const sources = slices.map(({ slice }, index) => new BlockReader(slice, readerOptions(slice, index)));
   const places = new MergedPlaces(kernel, sources);
-  return { sources, stream: new PlacesStream(places), keys: () => places.keys };
+  const combined =
+    stateKinds && stateKinds.length <= stateCellsMax ? new CombinedStates(places, stateKinds) : undefined;
+  return { sources, combined, stream: new PlacesStream(combined ?? places), keys: () => places.keys };
 }

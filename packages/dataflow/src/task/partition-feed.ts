@@ -26,7 +26,8 @@ const setShare = 1 / 8;
 /** From this attempt number on, a failing key is skipped even if its error is transient. */
 const skippingAttempt = 3;
 
-type Input = Pick<ShuffledSide, "bytesRead" | "keys" | "spills" | "spilledBytes" | "close">;
+type Input = Pick<ShuffledSide, "bytesRead" | "keys" | "spills" | "spilledBytes" | "close"> &
+  Partial<Pick<ShuffledSide, "combinedRecords">>;
 
 export abstract class PartitionFeed implements Feed {
   protected readonly attempt: Attempt;
@@ -61,7 +62,7 @@ export abstract class PartitionFeed implements Feed {
   metrics(): ReturnType<Feed["metrics"]> {
     const { segments, others = [] } = this.options;
     return {
-      recordsIn: this.groups?.records ?? 0,
+      recordsIn: (this.groups?.records ?? 0) + this.#sum(({ combinedRecords = 0 }) => combinedRecords),
       bytesIn: [...segments, ...others].reduce((total, slice) => total + slice.end - slice.start, 0),
       pairsEmitted: 0,
       groups: this.groups?.group ?? this.sides[0]?.keys ?? 0,

@@ -1,6 +1,8 @@
 /** The merged segments of one shuffle that a task reads, and the kernel that merges them. */
 
+import type { Aggregator } from "@fanfold/job";
 import { dropNumberers } from "../collect/text-numberer.js";
+import { Accumulators } from "../fold/accumulators.js";
 import { combineOf } from "../fold/combine-groups.js";
 import { dropKernel, type Kernel, returnKernel, takeKernel } from "../kernel/kernel.js";
 import { PartitionMerge } from "../merge/partition-merge.js";
@@ -29,11 +31,15 @@ export class ShuffledSide {
   /** @throws the same errors as `PartitionMerge.open` */
   static async open(segments: readonly SegmentSlice[], options: ShuffledSideOptions): Promise<ShuffledSide> {
     const slices = [...segments].sort((a, b) => a.order - b.order);
+    const { merges, reduce } = options.shuffle;
+    const stateKinds =
+      merges === true ? new Accumulators(reduce as Aggregator<unknown, unknown>).kinds : undefined;
     const kernel = takeKernel();
     try {
       const merge = await PartitionMerge.open(slices, {
         ...options,
         kernel,
+        stateKinds,
         combine: combineOf(options.shuffle),
       });
       if (merge.usesKernel) return new ShuffledSide(merge, kernel);
@@ -54,6 +60,10 @@ export class ShuffledSide {
   /** The number of distinct keys merged so far. It is counted only if a kernel does the merge. */
   get keys(): number {
     return this.#merge.keys;
+  }
+
+  get combinedRecords(): number {
+    return this.#merge.combinedRecords;
   }
 
   get bytesRead(): number {
