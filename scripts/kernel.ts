@@ -69,7 +69,7 @@ function moduleText(binary: Uint8Array): string {
   const lines =
     Buffer.from(binary)
       .toString("base64")
-      .match(/.{1,160}/g) ?? [];
+      .match(/.{1,240}/g) ?? [];
   const quoted = lines.map((line) => `  "${line}",`).join("\n");
   return `/** Made by \`pnpm kernel\` from \`assembly/\`: the compiled kernels, in base64. Not to be edited. */\nexport const kernelBinary: string = [\n${quoted}\n].join("");\n`;
 }

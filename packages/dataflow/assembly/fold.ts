@@ -241,50 +241,59 @@ export function addEntries(at: usize, n: u32): u32 {
 export function foldKeys(keys: usize, lengths: usize, numbers: usize, n: u32, fold: u32): u32 {
   let key = keys;
   let done: u32 = 0;
-  let gathered: u32 = 0;
-  let hashed: u32 = 0;
-  let nextHash: u32 = 0;
-  while (done < n) {
-    const length = load<u8>(lengths + done) as u32;
-    const number = load<f64>(numbers + ((done as usize) << 3));
-    if (length <= 16) {
-      if (gathered == 0 && !hasRoom()) break;
-      const padded = loadPadded(key, length);
-      gather(gathered, padded, length, hashOfShort(padded));
-      store<f64>(values + ((gathered as usize) << 3), number);
-      if (fold >= foldMean) store<f64>(counts + ((gathered as usize) << 3), 1);
-      gathered += 1;
-      if (gathered == batchMax) {
-        foldBegun(gathered, fold);
-        gathered = 0;
-      }
-    } else {
-      if (nextHash == hashed) {
-        hashed = hashLongKeys(key, lengths + done, n - done);
-        nextHash = 0;
-      }
-      const entry = entryOfHashed(key, length, load<u32>(hashes + ((nextHash++ as usize) << 2)));
-      if (entry == 0) break;
-      accumulate(entry, number, isFresh, fold);
-      if (fold >= foldMean) countMore(entry, 1);
+  while (done < n && hasRoom()) {
+    // Sort a batch into inline and long keys without a branch, because their lengths are hard to predict.
+    const end = min<u32>(n, done + batchMax);
+    const start = key;
+    let shorts: u32 = 0;
+    let longs: u32 = 0;
+    for (let i = done; i < end; i++) {
+      const length = load<u8>(lengths + i) as u32;
+      const item = (i << 16) | ((key - start) as u32);
+      store<u32>(shortItems + ((shorts as usize) << 2), item);
+      store<u32>(longItems + ((longs as usize) << 2), item);
+      shorts += (length <= 16) as u32;
+      longs += (length > 16) as u32;
+      key += length;
     }
-    key += length;
-    done += 1;
+    done = min<u32>(end, foldLongKeys(start, lengths, numbers, longs, fold));
+    let gathered: u32 = 0;
+    for (; gathered < shorts; gathered++) {
+      const item = load<u32>(shortItems + ((gathered as usize) << 2));
+      const index = item >> 16;
+      if (index >= done) break;
+      const length = load<u8>(lengths + index) as u32;
+      const padded = loadPadded(start + (item & 0xffff), length);
+      gather(gathered, padded, length, hashOfShort(padded));
+      store<f64>(values + ((gathered as usize) << 3), load<f64>(numbers + ((index as usize) << 3)));
+      if (fold >= foldMean) store<f64>(counts + ((gathered as usize) << 3), 1);
+    }
+    foldBegun(gathered, fold);
+    if (done < end) break;
   }
-  foldBegun(gathered, fold);
   return done;
 }
 
+/** An item has a key's index in its high half, and its offset from the batch's first key in its low half. */
+const shortItems: usize = memory.data(256, 64);
+const longItems: usize = memory.data(256, 64);
 const hashes: usize = memory.data(256, 64);
 
-/** Hashes the next `batchMax` long keys among `n` keys, and loads their entries into the cache. Returns how many there were. */
-function hashLongKeys(keys: usize, lengths: usize, n: u32): u32 {
-  let count: u32 = 0;
-  for (let i: u32 = 0, key = keys; i < n && count < batchMax; i++) {
-    const length = load<u8>(lengths + i) as u32;
-    if (length > 16) store<u32>(hashes + ((count++ as usize) << 2), hashOfBytes(key, length));
-    key += length;
+/** Folds the first `n` of `longItems`. Returns the index of the first key that has no room; all ones if there is none. */
+function foldLongKeys(keys: usize, lengths: usize, numbers: usize, n: u32, fold: u32): u32 {
+  const end = (n as usize) << 2;
+  for (let at: usize = 0; at < end; at += 4) {
+    const item = load<u32>(longItems + at);
+    store<u32>(hashes + at, hashOfBytes(keys + (item & 0xffff), load<u8>(lengths + (item >> 16))));
   }
-  touchLong(hashes, count);
-  return count;
+  touchLong(hashes, n);
+  for (let at: usize = 0; at < end; at += 4) {
+    const item = load<u32>(longItems + at);
+    const index = item >> 16;
+    const entry = entryOfHashed(keys + (item & 0xffff), load<u8>(lengths + index), load<u32>(hashes + at));
+    if (entry == 0) return index;
+    accumulate(entry, load<f64>(numbers + ((index as usize) << 3)), isFresh, fold);
+    if (fold >= foldMean) countMore(entry, 1);
+  }
+  return u32.MAX_VALUE;
 }

@@ -22,6 +22,7 @@ export function recallTexts(column: usize, count: u32, found: usize, added: usiz
     const cell = column + (row << 3);
     store<u32>(found + (row << 2), hashOf(load<u32>(cell), min<u32>(load<u32>(cell, 4), textBytesMax)));
   }
+  touchTexts(found, count, dictionary);
   let recalled: u32 = 0;
   for (let row: usize = 0; row < count; row++) {
     const text = load<u32>(column + (row << 3)) as usize;
@@ -45,6 +46,17 @@ export function recallTexts(column: usize, count: u32, found: usize, added: usiz
     store<u32>(found + (row << 2), number);
   }
   return recalled;
+}
+
+/** Loads the slot, entry and text for each hash into the CPU cache. Without a branch, the cache misses overlap. */
+function touchTexts(hashes: usize, count: u32, dictionary: usize): void {
+  let sum: u32 = 0;
+  for (let row: usize = 0; row < count; row++) {
+    const number = load<u16>(dictionary + slotsOffset + ((load<u32>(hashes + (row << 2)) as usize) << 1)) as usize;
+    sum += load<u8>(load<u32>(dictionary + entriesOffset + (number << 3)));
+  }
+  // Stored so that the compiler does not remove the loads.
+  store<u32>(dictionary, sum, 8);
 }
 
 /** Gives a text the next number. A long text is not stored, and so never found again. */

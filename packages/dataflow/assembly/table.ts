@@ -229,7 +229,7 @@ export function entryOfShort(key: v128, length: u32): usize {
   return hasRoom() ? foundOrMade(key, length, hashOfShort(key)) : 0;
 }
 
-/** MurmurHash3 x86_32, as `keyHash` of `placement`. */
+/** MurmurHash3 x86_32, as `keyHash` of `placement`. It may read four bytes past the end. */
 export function hashOfBytes(at: usize, length: u32): u32 {
   let hash: u32 = 0;
   const blocksEnd = at + (length & ~3);
@@ -237,13 +237,9 @@ export function hashOfBytes(at: usize, length: u32): u32 {
     hash ^= rotl<u32>(load<u32>(p) * 0xcc9e2d51, 15) * 0x1b873593;
     hash = rotl<u32>(hash, 13) * 5 + 0xe6546b64;
   }
-  let tail: u32 = 0;
-  if ((length & 3) == 3) tail ^= (load<u8>(blocksEnd, 2) as u32) << 16;
-  if ((length & 3) >= 2) tail ^= (load<u8>(blocksEnd, 1) as u32) << 8;
-  if ((length & 3) >= 1) {
-    tail ^= load<u8>(blocksEnd) as u32;
-    hash ^= rotl<u32>(tail * 0xcc9e2d51, 15) * 0x1b873593;
-  }
+  // No branch on the length, which is hard to predict. An empty tail changes nothing.
+  const tail = load<u32>(blocksEnd) & ((1 << ((length & 3) << 3)) - 1);
+  hash ^= rotl<u32>(tail * 0xcc9e2d51, 15) * 0x1b873593;
   hash ^= length;
   hash ^= hash >> 16;
   hash *= 0x85ebca6b;

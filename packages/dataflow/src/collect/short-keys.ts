@@ -8,6 +8,7 @@
  */
 import { copyBytes } from "../codec/compare-bytes.js";
 import { writeFlatTuple } from "../codec/key-encoder.js";
+import { tagString } from "../codec/key-tags.js";
 import { type NumericFold, type NumericTable, numericFolds } from "../hash/numeric-table.js";
 import type { Kernel } from "../kernel/kernel.js";
 import { QueuedStrings, queuedUnitsMax } from "./queued-strings.js";
@@ -18,12 +19,14 @@ const keysMax = 1024;
  * a few of them.
  */
 export const shortKeyBytesMax: number = 1 + 3 * queuedUnitsMax;
+/** V8 always stores a string of up to this length in one piece, so a loop reads it quickly. */
+const flatStringMax = 12;
 /** Space before the first key and after the last, for kernels that read sixteen bytes at a time. */
 const paddingBytes = 64;
 
 export class ShortKeys {
   count = 0;
-  /** String keys are queued apart from the others. A key always takes the same way, so its values stay in order. */
+  /** Strings that a kernel encodes have their own queue. They are added to the table last. */
   readonly strings: QueuedStrings;
   readonly #fold: number;
   readonly #kernel: Kernel;
@@ -52,9 +55,29 @@ export class ShortKeys {
 
   /** Adds a pair. Returns false, and does nothing, if the key is not short. There must be room. */
   add(key: string, value: number): boolean {
+    // Where many keys are longer, the branch on the length costs more than the loop saves. Once this is true,
+    // it stays true for the batch, so the values of a key stay in order.
+    const queuesAll = 4 * this.strings.count > this.count + 16;
+    if (!queuesAll && key.length <= flatStringMax && this.#addAscii(key, value)) return true;
     if (key.length > queuedUnitsMax) return false;
     this.strings.add(key, value);
     this.count += 1;
+    return true;
+  }
+
+  #addAscii(key: string, value: number): boolean {
+    const { length } = key;
+    const keys = this.#keys;
+    const at = this.#used + 1;
+    let units = 0;
+    for (let i = 0; i < length; i++) {
+      const unit = key.charCodeAt(i);
+      units |= unit;
+      keys[at + i] = unit;
+    }
+    if (units > 0x7f) return false;
+    keys[at - 1] = tagString;
+    this.#take(length + 1, value);
     return true;
   }
 

@@ -81,7 +81,8 @@ export class RecalledTexts {
 
   #clear(): void {
     const [kernel, at] = [this.#kernel, this.#dictionaryAt];
-    kernel.bytes.fill(0, at, at + entriesOffset);
+    // This includes entry 0, whose address the kernel follows for a free slot.
+    kernel.bytes.fill(0, at, at + entriesOffset + 8);
     kernel.words(at, 2).set([1, at + entriesOffset + 8 * stringsMax]);
     // Earlier columns of the batch still use the old array.
     this.#strings = [undefined];
