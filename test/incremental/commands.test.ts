@@ -156,3 +156,27 @@ it.skipIf(!canMount)("tells files that are sent with the job apart by their cont
   expect(await tasksIn(project, submit)).toMatchObject({ lines: { "file changed": 1, reused: 1 } });
   expect([textOf(server).includes("q\t1"), existsSync(project.at(".fanfold-cache"))]).toEqual([true, false]);
 });
+
+it.skipIf(!canMount)("serves reused map outputs to workers on other machines", async () => {
+  const more = Array.from({ length: 10 }, (_, n) => [`in/more-${n}`, "p\nq\nr\ns\nt\nu\n"]);
+  const project = new Project({ ...files, ...Object.fromEntries(more) });
+  const { url } = await startCoordinator(project.at("c"));
+  // Each data folder is visible only to its worker, so segments must cross the network.
+  const start = (dir: string) => {
+    mkdirSync(dir);
+    const through = ["unshare", "-rm", "sh", "-c", 'mount -t tmpfs tmpfs "$0" && exec "$@"', dir];
+    const args = ["worker", "--slots", "1", "--coordinators", url, "--data-dir", dir];
+    return new FanfoldProcess(args, { cwd: project.dir, through }).printed(/worker is up/);
+  };
+  await Promise.all([start(project.at("w1")), start(project.at("w2"))]);
+  const submit = ["submit", "job.ts", "in", "--out", "out", "--incremental", "--coordinators", url];
+  await tasksIn(project, submit);
+  project.write({ "in/new": "p\n" });
+  const { stdout } = await fanfold([...submit, "--json"], { cwd: project.dir });
+  const once = { failedAttempts: 0, lostAttempts: 0, remadeOutputs: 0 };
+  expect(JSON.parse(stdout)).toMatchObject({
+    state: "succeeded",
+    stages: [{ ...once, incremental: { reused: 12, ran: { "new file": 1 } } }, once],
+  });
+  expect(textOf(project)).toContain("p\t11\n");
+});

@@ -3,6 +3,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { TaskOutcome } from "@fanfold/dataflow";
 import type { EntryFile, TaskCache } from "@fanfold/storage";
+import { segmentFileName } from "../job-folders.js";
 import { digestOf } from "./value-graph.js";
 
 export interface TaskFolders {
@@ -55,7 +56,7 @@ export async function lookUp(place: EntryPlace): Promise<Lookup> {
   const { cache, key, workDir, outputDir } = place;
   const pathOf = (name: string): string | undefined =>
     name === segmentName
-      ? join(workDir, "reused.segment")
+      ? join(workDir, segmentFileName)
       : outputDir && join(outputDir, relative(outputFolder, name));
   try {
     const entry = await cache.open(key);
