@@ -78,7 +78,8 @@ export class EarlierRuns {
   readonly #stages = new Set<string>();
   /**
    * The tasks of earlier runs, keyed by the hashes of their stage and of their file or partition. Each key
-   * has only the tasks of the latest run in which it occurred.
+   * has the tasks of the latest successful run in which it occurred, and of the runs since. Those alone are not
+   * enough: several stages can have one name, and an unfinished run may have reached only the first.
    */
   readonly #tasks = new Map<string, EarlierTask[]>();
 
@@ -91,7 +92,8 @@ export class EarlierRuns {
         const known = this.#tasks.get(`${stage}.${slot}`) ?? [];
         this.#stages.add(stage);
         this.#tasks.set(`${stage}.${slot}`, known);
-        if ((known[0]?.run ?? run) === run)
+        const oldest = known.at(-1)?.run ?? run;
+        if (oldest === run || !oldest.hasSucceeded)
           known.push({ run, key, pieces: Number(pieces), parts: parts.split("-"), whyUncached });
       }
     }
