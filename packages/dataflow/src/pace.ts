@@ -17,13 +17,11 @@ export interface PaceOptions {
 export class Pace {
   readonly #options: PaceOptions;
   readonly #progress: () => AttemptProgress;
-  readonly #betweenBatches: (() => void) | undefined;
   #restedAt: number = performance.now();
   #reportedAt: number = performance.now();
 
-  /** `progress` is called only when a report is due, and `betweenBatches` whenever the attempt could yield. */
-  constructor(options: PaceOptions, progress: () => AttemptProgress, betweenBatches?: () => void) {
-    this.#betweenBatches = betweenBatches;
+  /** `progress` is called only when a report is due. */
+  constructor(options: PaceOptions, progress: () => AttemptProgress) {
     this.#options = options;
     this.#progress = progress;
   }
@@ -54,7 +52,6 @@ export class Pace {
    * @throws the signal's reason if the attempt was aborted
    */
   async rest(): Promise<void> {
-    this.#betweenBatches?.();
     const now = performance.now();
     if (now - this.#reportedAt >= progressIntervalMs) {
       this.#reportedAt = now;
@@ -67,9 +64,7 @@ export class Pace {
 
   /** Calls `rest` if it is due; otherwise returns `undefined`. */
   restWhenDue(): Promise<void> | undefined {
-    if (this.isDue()) return this.rest();
-    this.#betweenBatches?.();
-    return undefined;
+    return this.isDue() ? this.rest() : undefined;
   }
 
   /** Sends the last progress report. */

@@ -106,7 +106,6 @@ describe("pairs gathered for a kernel", () => {
           if (typeof each === "string") gathered.add(each, index);
           else gathered.addTuple(each, index);
           if (each.length <= 84) expected.add(encodeKey(each), index);
-          if (index % 7 === 0) gathered.strings.copy();
         }
         gathered.flush(table, () => table.makeRoom(shortKeyBytesMax) || drain(table, found));
         drain(table, found);

@@ -118,11 +118,6 @@ export class Collector {
     else strategy.emit(key, value);
   }
 
-  /** Call it between batches of records: a queued key may be a slice that keeps a large string alive. */
-  releaseStrings(): void {
-    this.#strategy?.releaseStrings?.();
-  }
-
   /** Validates a key as `emit` does, but stores nothing. @throws the same errors as `emit` */
   check(key: unknown): void {
     const { keys, options } = this.#single;

@@ -97,10 +97,6 @@ export class NumberPairs implements Strategy {
     return sorted;
   }
 
-  releaseStrings(): void {
-    this.#shortKeys?.strings.copy();
-  }
-
   release(): void {
     this.#numbered?.release();
   }

@@ -30,8 +30,6 @@ export interface Strategy {
    * pairs to `SinglePairs` or to a spill file, and returns `undefined`.
    */
   finish(): { writeTo(writer: SegmentWriter): void } | undefined;
-  /** Copies the emitted strings that the strategy still refers to, so that they can be garbage-collected. */
-  releaseStrings?(): void;
   release(): void;
 }
 

@@ -118,11 +118,7 @@ export class Attempt implements RunningTask {
     this.guard = guard;
     this.workDir = options.workDir;
     this.outputs = new AttemptOutputs(program.outputs, ports.sinks, options.outputDir);
-    this.pace = new Pace(
-      options,
-      () => this.#progress(),
-      () => this.exchanges?.releaseStrings(),
-    );
+    this.pace = new Pace(options, () => this.#progress());
     // A task that reads a shuffle needs half of its memory to merge.
     if (sampleRecordsMax === undefined)
       this.exchanges = exchangesOf(options, this.observer, program.kind === "map" ? 1 : 1 / 2);

@@ -106,10 +106,6 @@ export class Exchanges {
     return this.#collectors.reduce((total, { spilledBytes }) => total + spilledBytes, 0);
   }
 
-  releaseStrings(): void {
-    for (const collector of this.#collectors) collector.releaseStrings();
-  }
-
   /** Passes buffered partial aggregates and key hashes to the collectors. Call it before `finish`. */
   flush(): void {
     for (const table of this.#tables) table.flush();
