@@ -57,7 +57,7 @@ export interface LineBlock {
   readonly isLast: boolean;
   /**
    * Returns the block's bytes from `at` on to the reader, because the record that starts there is incomplete.
-   * Call it before requesting the next block.
+   * Call it before requesting the next block. It is idempotent, because a block may be parsed twice.
    */
   putBack(at: number): void;
 }
@@ -130,7 +130,7 @@ export class LineBlocks {
           length,
           offset: this.#offset,
           isLast: this.#isDone && !this.#isCutOff,
-          putBack: (at) => this.#putBack(at),
+          putBack: (at) => this.#putBack(at, length),
         };
       }
       if (this.#isDone) return undefined;
@@ -148,10 +148,9 @@ export class LineBlocks {
     this.#buffer = nothing;
   }
 
-  #putBack(at: number): void {
-    const length = this.#taken - at;
+  #putBack(at: number, blockLength: number): void {
     this.#taken = at;
-    this.#scanned = length;
+    this.#scanned = blockLength - at;
     this.#isDone = this.#isCutOff;
   }
 

@@ -108,7 +108,7 @@ export class FolderColumns {
   added(batch: RecordBatch): RecordBatch {
     const { path, malformed, inputBytes } = batch;
     // The only file of an empty table is in no partition folder.
-    if (batch.records.length === 0) return batch;
+    if ((batch.columns?.count ?? batch.records.length) === 0) return batch;
     if (path !== this.#path) this.#values = this.#valuesOf(path);
     this.#path = path;
     const values = this.#values;
