@@ -290,3 +290,15 @@ describe("a partition folded in a kernel", () => {
     expect(outcomes).toEqual(new Set([true, false]));
   });
 });
+
+test("the first of equal minima wins, whichever keys come before and between them", () => {
+  kernel.reset();
+  const table = tableOf("min", 2 ** 20);
+  const gathered = new ShortKeys(kernel, "min");
+  for (let i = 0; i < 20; i++) gathered.add("a key of some length", 1);
+  gathered.add("k", -0);
+  for (let i = 0; i < 200; i++) gathered.addTuple([1], 1);
+  gathered.add("k", 0);
+  gathered.flush(table, () => table.makeRoom(shortKeyBytesMax));
+  expect(Array.from({ length: table.count }, (_, n) => table.valueAt(n)).sort()).toEqual([-0, 1, 1]);
+});

@@ -39,6 +39,7 @@ export class ShortKeys {
   readonly #lengths: Buffer = Buffer.alloc(keysMax);
   readonly #numbers: Float64Array = new Float64Array(keysMax);
   #used = 0;
+  #queuesAll = false;
 
   constructor(kernel: Kernel, fold: NumericFold) {
     this.#kernel = kernel;
@@ -57,8 +58,8 @@ export class ShortKeys {
   add(key: string, value: number): boolean {
     // Where many keys are longer, the branch on the length costs more than the loop saves. Once this is true,
     // it stays true for the batch, so the values of a key stay in order.
-    const queuesAll = 4 * this.strings.count > this.count + 16;
-    if (!queuesAll && key.length <= flatStringMax && this.#addAscii(key, value)) return true;
+    this.#queuesAll ||= 4 * this.strings.count > this.count + 16;
+    if (!this.#queuesAll && key.length <= flatStringMax && this.#addAscii(key, value)) return true;
     if (key.length > queuedUnitsMax) return false;
     this.strings.add(key, value);
     this.count += 1;
@@ -137,5 +138,6 @@ export class ShortKeys {
     numbers.set(strings.numbers.subarray(0, strings.count), encoded);
     strings.encodeTo(this.#keysAt + this.#used, this.#lengthsAt + encoded);
     this.count = this.#used = 0;
+    this.#queuesAll = false;
   }
 }
