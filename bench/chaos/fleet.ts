@@ -1,9 +1,9 @@
 /** A fleet of real processes on this machine, for commands that kill some of them: coordinators and workers. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { appendFileSync, mkdirSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { freePorts } from "@fanfold/scripts/free-ports";
 import { type ClientOptions, CoordinatorClient, FanfoldError } from "fanfold";
 import { type NetworkHost, PrivateNetwork } from "./private-network.js";
 
@@ -187,22 +187,4 @@ export class Fleet {
   async stop(): Promise<void> {
     await Promise.all([...this.coordinators, ...this.workers].map((each) => each.kill()));
   }
-}
-
-/** Ports that are free now; held all at once, so that they differ. */
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  const ports = await Promise.all(
-    servers.map(
-      (server) =>
-        new Promise<number>((resolve) => {
-          server.listen(0, "127.0.0.1", () => {
-            const address = server.address();
-            resolve(typeof address === "object" && address !== null ? address.port : 0);
-          });
-        }),
-    ),
-  );
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }

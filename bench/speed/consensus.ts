@@ -5,11 +5,11 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
+import { freePort } from "@fanfold/scripts/free-ports";
 import { type ClientOptions, CoordinatorClient, isPassing, submitJob } from "fanfold";
 import { quantile } from "./statistics.js";
 
@@ -81,15 +81,6 @@ async function startReplicas(): Promise<Replica[]> {
 function start(args: readonly string[]): ChildProcess {
   const env = { ...process.env, FANFOLD_TOKEN: token, FANFOLD_LOG: "error" };
   return spawn(process.execPath, [command, ...args], { env, stdio: "ignore" });
-}
-
-function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, "127.0.0.1", () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === "object" && address !== null ? address.port : 0));
-    });
-  });
 }
 
 /** Jobs that wait for a worker, of whom there is none. */

@@ -1,7 +1,7 @@
 /** A cluster of real processes on this machine, for benchmarks that kill some of them. */
 import { type ChildProcess, spawn } from "node:child_process";
-import { createServer } from "node:net";
 import { join } from "node:path";
+import { freePort } from "@fanfold/scripts/free-ports";
 import { type ClientOptions, CoordinatorClient, isPassing } from "fanfold";
 import { repositoryRoot } from "./contender.js";
 
@@ -100,13 +100,4 @@ const pollMs = 100;
 function start(args: readonly string[], env: Readonly<Record<string, string>>): ChildProcess {
   const all = { ...process.env, FANFOLD_TOKEN: token, FANFOLD_LOG: "error", ...env };
   return spawn(process.execPath, [command, ...args], { env: all, stdio: "ignore" });
-}
-
-export function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, "127.0.0.1", () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === "object" && address !== null ? address.port : 0));
-    });
-  });
 }

@@ -3,10 +3,10 @@ import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
+import { freePort } from "../free-ports.js";
 
 const isInstalled = ["radosgw", "ceph-mon", "ceph-osd"].every((program) =>
   (process.env["PATH"] ?? "").split(delimiter).some((dir) => existsSync(join(dir, program))),
@@ -146,12 +146,4 @@ rgw override bucket index max shards = 1
 rgw enable gc threads = false
 rgw enable lc threads = false
 `;
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, host);
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
 }

@@ -5,7 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { freePort, host, keys, type S3Server } from "./ceph.js";
+import { freePorts } from "../free-ports.js";
+import { host, keys, type S3Server } from "./ceph.js";
 
 export async function startSeaweedFs(): Promise<S3Server> {
   const dir = mkdtempSync(join(tmpdir(), "fanfold-s3-"));
@@ -14,11 +15,10 @@ export async function startSeaweedFs(): Promise<S3Server> {
     join(dir, "s3.json"),
     JSON.stringify({ identities: [{ name: "writer", credentials, actions: ["Admin"] }] }),
   );
-  const ports = new Set<number>();
-  while (ports.size < 8) ports.add(await freePort());
+  const ports = await freePorts(8);
   const names = ["s3", "master", "volume", "filer"].flatMap((part) => [`${part}.port`, `${part}.port.grpc`]);
   const options = [
-    ...[...ports].map((port, index) => `-${names[index]}=${port}`),
+    ...ports.map((port, index) => `-${names[index]}=${port}`),
     ...[
       `-ip=${host}`,
       `-ip.bind=${host}`,

@@ -1,12 +1,12 @@
 /** Runs three coordinators and three workers on this machine, for screenshots. */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import type { JobSummary } from "fanfold";
+import { freePort } from "../free-ports.js";
 
 export const root: string = fileURLToPath(new URL("../../../", import.meta.url));
 const command: string = join(root, "packages/cli/bin/fanfold.js");
@@ -119,13 +119,3 @@ export class DemoCluster {
 }
 
 const environment: NodeJS.ProcessEnv = { ...process.env, FANFOLD_TOKEN: token };
-
-function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, "127.0.0.1", () => {
-      const address = server.address();
-      const port = typeof address === "object" && address !== null ? address.port : 0;
-      server.close(() => resolve(port));
-    });
-  });
-}

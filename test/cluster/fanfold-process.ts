@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach } from "vitest";
+import { freePort } from "../../scripts/free-ports.js";
 
 export const command: string = fileURLToPath(new URL("../../packages/cli/bin/fanfold.js", import.meta.url));
 export const jobs: string = fileURLToPath(new URL("./jobs/", import.meta.url));
@@ -113,9 +114,10 @@ export function fanfold(
 /** A coordinator on a free port, up and listening. */
 export async function startCoordinator(
   dataDir: string,
-  port = 0,
+  port?: number,
 ): Promise<{ readonly process: FanfoldProcess; readonly url: string }> {
-  const started = new FanfoldProcess(["coordinator", "--listen", `127.0.0.1:${port}`, "--data-dir", dataDir]);
+  const listen = `127.0.0.1:${port ?? (await freePort())}`;
+  const started = new FanfoldProcess(["coordinator", "--listen", listen, "--data-dir", dataDir]);
   const match = await started.printed(/"url":"(ws:[^"]+)"/);
   return { process: started, url: match[1] ?? "" };
 }

@@ -1,8 +1,8 @@
 /** Coordinators that come and go on free ports, each with a folder of its own. */
 import { join } from "node:path";
 import { CoordinatorClient } from "fanfold";
+import { freePorts } from "../../scripts/free-ports.js";
 import { FanfoldProcess, type Finished, fanfold, token } from "./fanfold-process.js";
-import { freePorts } from "./replicas.js";
 
 /** The log begins with the term in Paxos, the term in the job table, and the members. */
 const firstRosterIndex = 3;

@@ -2,9 +2,9 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, it } from "vitest";
+import { freePorts } from "../../scripts/free-ports.js";
 import { FanfoldProcess, fanfold, jobs, tempFolder } from "./fanfold-process.js";
 import { canFakeTime, clockShiftedBy } from "./other-date.js";
-import { freePorts } from "./replicas.js";
 
 let dir: string;
 let address: string;

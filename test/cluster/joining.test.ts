@@ -9,8 +9,8 @@ import { text } from "node:stream/consumers";
 import { clientCodec, frameBytesMax } from "@fanfold/protocol";
 import { dial } from "@fanfold/transport";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { freePorts } from "../../scripts/free-ports.js";
 import { FanfoldProcess, type Finished, fanfold, jobs, outputLines, tempFolder } from "./fanfold-process.js";
-import { freePorts } from "./replicas.js";
 
 let dir: string;
 

@@ -1,7 +1,6 @@
-/** Three coordinators that agree by Paxos, on free ports, each with its own disk. */
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { CoordinatorClient, FanfoldError } from "fanfold";
+import { freePorts } from "../../scripts/free-ports.js";
 import { FanfoldProcess, fanfold, token } from "./fanfold-process.js";
 
 export interface Replica {
@@ -113,22 +112,4 @@ export async function patiently<T>(attempt: () => Promise<T>): Promise<T> {
       if (!(error instanceof FanfoldError) || error.code !== "NO_LEADER") throw error;
     }
   }
-}
-
-/** Ports that are free now; held all at once, so that they differ. */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  const ports = await Promise.all(
-    servers.map(
-      (server) =>
-        new Promise<number>((resolve) => {
-          server.listen(0, "127.0.0.1", () => {
-            const address = server.address();
-            resolve(typeof address === "object" && address !== null ? address.port : 0);
-          });
-        }),
-    ),
-  );
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }

@@ -4,11 +4,11 @@
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, watch, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { Coordinator } from "@fanfold/coordinator";
 import { type JobResult, type JobRun, runJob, submitJob } from "fanfold";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { freePort } from "../../scripts/free-ports.js";
 import { sweep } from "../sweeps.js";
 import { type FanfoldProcess, jobs, startWorker, tempFolder, token } from "./fanfold-process.js";
 import { ShuffleGate } from "./shuffle-gate.js";
@@ -88,16 +88,6 @@ async function startWorkers(): Promise<void> {
     startWorker("w1", coordinator.url, at("w1"), [...more, ...behindGate]),
     startWorker("w2", coordinator.url, at("w2"), more),
   ]);
-}
-
-function freePort(): Promise<number> {
-  const server = createServer();
-  return new Promise((resolve) => {
-    server.listen(0, "127.0.0.1", () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === "object" && address !== null ? address.port : 0));
-    });
-  });
 }
 
 /** Holds the job at this step; resolves with the worker that has reached it. */

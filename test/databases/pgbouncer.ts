@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "../free-ports.js";
+import { freePorts } from "../../scripts/free-ports.js";
 import { programPath } from "../programs.js";
 import { password, unprivileged } from "./postgres-server.js";
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { postgres } from "fanfold/postgres";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { freePorts } from "../free-ports.js";
+import { freePorts } from "../../scripts/free-ports.js";
 import { isInstalled } from "../programs.js";
 import { hasPostgres, PostgresServer, password, psql } from "./postgres-server.js";
 import { rowsOf } from "./steps.js";

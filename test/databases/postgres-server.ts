@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import pg from "pg";
-import { freePorts } from "../free-ports.js";
+import { freePorts } from "../../scripts/free-ports.js";
 
 /** Where Debian keeps the programs of each version. */
 const debian = "/usr/lib/postgresql";

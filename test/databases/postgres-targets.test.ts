@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { postgres } from "fanfold/postgres";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { freePorts } from "../free-ports.js";
+import { freePorts } from "../../scripts/free-ports.js";
 import { hasPostgres, leftoversQuery, PostgresServer, password } from "./postgres-server.js";
 import { collectWarnings, rowsOf, write } from "./steps.js";
 

@@ -3,8 +3,8 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { freePorts } from "../../scripts/free-ports.js";
 import { outputLines } from "../cluster/fanfold-process.js";
-import { freePorts } from "../cluster/replicas.js";
 import { GuideReader } from "./guide-reader.js";
 
 const hasDuckDb = hasPython(["duckdb"], "the SQL of the guides");

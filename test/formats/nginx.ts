@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "../free-ports.js";
+import { freePorts } from "../../scripts/free-ports.js";
 import { programPath } from "../programs.js";
 
 const program = programPath("nginx", ["/usr/sbin"]);
