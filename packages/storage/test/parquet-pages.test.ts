@@ -6,6 +6,7 @@ import { parquet } from "@fanfold/job";
 import { describe, expect, test, vi } from "vitest";
 import { openParquet, rowGroupsOf } from "../src/formats/parquet/parquet-file.js";
 import { groupColumnsOf } from "../src/formats/parquet/parquet-group.js";
+import { createRecordSource } from "../src/index.js";
 import { ObjectFile } from "../src/stores/object-file.js";
 import type { InputStore } from "../src/stores/object-store.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
@@ -131,5 +132,37 @@ def answer(request):
     const rows = Array.from((await column!.take(30_000)).values as unknown[], String);
     expect(new Set(rows)).toEqual(new Set([String(upTo(100))]));
     expect(slice).toHaveBeenCalledTimes(3);
+  });
+});
+
+describe.skipIf(!hasPython(["pyarrow"], "reused buffers of Parquet pages"))("the doubles of a batch", () => {
+  // Random numbers do not shrink, so pages of version 2 store them without compression.
+  const write = pythonAnswers<
+    { readonly path: string; readonly codec: string; readonly version: string },
+    number[]
+  >(`
+import random, pyarrow as pa, pyarrow.parquet as pq
+random.seed(1)
+def answer(table):
+    values = [random.random() for _ in range(8000)]
+    schema = pa.schema([pa.field("x", pa.float64(), False)])
+    # Headers of many lengths, because only aligned values are read without a copy.
+    pq.write_table(pa.table([values], schema), table["path"], row_group_size=1000, max_rows_per_page=50, write_page_checksum=True,
+        use_dictionary=False, compression=table["codec"], data_page_version=table["version"])
+    return values
+`);
+
+  test.each([
+    ["none", "1.0"],
+    ["snappy", "1.0"],
+    ["snappy", "2.0"],
+    ["zstd", "2.0"],
+  ])("stay the same while later row groups are read: %s, pages of version %s", async (codec, version) => {
+    const path = join(folder, "kept.parquet");
+    const expected = await write({ path, codec, version });
+    const batches = [];
+    for await (const batch of createRecordSource(parquet().reader).batches({ ranges: [rangeOf(path)] }))
+      batches.push(batch);
+    expect(batches.flatMap(({ records }) => records)).toEqual(expected.map((x) => ({ x })));
   });
 });

@@ -42,12 +42,21 @@ export interface InputFile extends ByteReader {
 /**
  * Reads `length` bytes from `position`, or fewer if the file ends. The file's position is left after them.
  */
-export async function bytesAt(
+export function bytesAt(
   file: Pick<InputFile, "seek" | "read">,
   position: number,
   length: number,
 ): Promise<Buffer> {
-  const bytes = Buffer.allocUnsafe(length);
+  return fillFrom(file, position, Buffer.allocUnsafe(length));
+}
+
+/** Like `bytesAt`, into the caller's buffer. */
+export async function fillFrom(
+  file: Pick<InputFile, "seek" | "read">,
+  position: number,
+  bytes: Buffer,
+): Promise<Buffer> {
+  const { length } = bytes;
   let filled = 0;
   file.seek(position);
   while (filled < length) {

@@ -1,9 +1,10 @@
 /** Decodes the pages of a column without lists to distinct values and an index for each row, so that a dictionary is converted only once. */
-import { areKernelsOn, textSlackBytes } from "@fanfold/dataflow";
+import { areKernelsOn } from "@fanfold/dataflow";
 import type { ColumnDecoder, DataPageHeader, DecodedArray, PageHeader } from "hyparquet/src/types.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import { isOneRun, readRuns } from "./hybrid-runs.js";
 import { kernelRuns, kernelSnappy } from "./page-kernel.js";
+import type { PageRooms, RoomUse } from "./page-rooms.js";
 import type { ParquetLibrary } from "./parquet-library.js";
 import type { PageDecoder } from "./parquet-pages.js";
 import { PlainTexts } from "./plain-texts.js";
@@ -13,27 +14,6 @@ export interface FlatPage {
   readonly rows: number;
   /** Returns the values of some rows. Each call must start where the previous one ended. */
   take(from: number, to: number): StoredCells;
-}
-
-type RoomUse = "levels" | "indices" | "page" | "dictionary" | "bounds";
-
-/**
- * Buffers that all pages of a column reuse. Allocating costs more than filling them, and triggers full
- * garbage collections.
- */
-export class PageRooms {
-  readonly #buffers = new Map<RoomUse, ArrayBuffer>();
-
-  bytes(use: RoomUse, length: number): Uint8Array {
-    // Allocate some extra, because pages vary slightly in size.
-    if ((this.#buffers.get(use)?.byteLength ?? -1) < length + textSlackBytes)
-      this.#buffers.set(use, new ArrayBuffer(length + (length >>> 3) + textSlackBytes));
-    return new Uint8Array(this.#buffers.get(use)!, 0, length);
-  }
-
-  integers(use: RoomUse, length: number): Int32Array {
-    return new Int32Array(this.bytes(use, 4 * length).buffer, 0, length);
-  }
 }
 
 export class FlatPages implements PageDecoder<FlatPage> {
@@ -49,6 +29,10 @@ export class FlatPages implements PageDecoder<FlatPage> {
     this.#library = library;
     this.#decoder = { ...decoder, schemaPath: decoder.schemaPath.slice(0, 1) };
     this.#isOptional = decoder.element.repetition_type !== "REQUIRED";
+  }
+
+  room(length: number): Buffer | undefined {
+    return this.#decoder.codec === "UNCOMPRESSED" ? undefined : bufferOf(this.#rooms.bytes("stored", length));
   }
 
   dictionary(bytes: Uint8Array, header: PageHeader): void {
@@ -112,7 +96,7 @@ export class FlatPages implements PageDecoder<FlatPage> {
     const data = bytes.subarray(end);
     return {
       levels: bytes.subarray(second.repetition_levels_byte_length, end),
-      data: second.is_compressed === false ? data : this.#decompressed(data, length - end, use),
+      data: second.is_compressed === false ? data.slice() : this.#decompressed(data, length - end, use),
     };
   }
 

@@ -11,11 +11,11 @@ import type {
   SchemaTree,
 } from "hyparquet";
 import { signatureOf } from "../../bytes/file-signature.js";
-import { type ByteSpan, bytesAt, type InputFile } from "../../bytes/input-file.js";
+import { type ByteSpan, bytesAt, fillFrom, type InputFile } from "../../bytes/input-file.js";
 import { zstdBufferDecompressor } from "../../bytes/zstd-library.js";
 import { corrupt, unsupported } from "../file-errors.js";
-import type { PageRooms } from "./flat-pages.js";
 import { kernelSnappy } from "./page-kernel.js";
+import type { PageRooms } from "./page-rooms.js";
 import { renameEqualColumns } from "./parquet-footer.js";
 import { type ParquetLibrary, parquetLibrary } from "./parquet-library.js";
 import { plainElements } from "./parquet-values.js";
@@ -23,6 +23,8 @@ import { plainElements } from "./parquet-values.js";
 export interface ParquetFile {
   readonly library: ParquetLibrary;
   readonly buffer: AsyncBuffer;
+  /** Fills `target` from a position, and returns the part that was filled. Calls must not overlap. */
+  readInto(target: Buffer, position: number): Promise<Buffer>;
   readonly metadata: FileMetaData;
   readonly columns: readonly SchemaTree[];
   /** The schema that pages are decoded by; see `plainElements`. */
@@ -75,6 +77,7 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
     return {
       library,
       buffer,
+      readInto: (target, position) => fillFrom(file, position, target),
       metadata,
       columns: root.children,
       plainSchema,

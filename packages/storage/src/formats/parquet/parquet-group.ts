@@ -6,7 +6,8 @@ import type { DecodedArray, SchemaTree } from "hyparquet";
 import type { AsyncPages, ColumnDecoder, Levels, PageHeader } from "hyparquet/src/types.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import { batchRows } from "../columns/table-rows.js";
-import { type FlatPage, FlatPages, PageRooms } from "./flat-pages.js";
+import { type FlatPage, FlatPages } from "./flat-pages.js";
+import { takeRooms } from "./page-rooms.js";
 import type { ParquetFile, RowGroup } from "./parquet-file.js";
 import type { ParquetLibrary } from "./parquet-library.js";
 import { ChunkPages, type PageDecoder, readerOf } from "./parquet-pages.js";
@@ -52,7 +53,7 @@ export function groupColumnsOf(
   const columnOf = (tree: SchemaTree): GroupColumn => {
     const { name } = tree.element;
     if (isFlat(tree)) {
-      const own = file.rooms.get(name) ?? new PageRooms();
+      const own = file.rooms.get(name) ?? takeRooms();
       file.rooms.set(name, own);
       return new FlatColumn(
         name,

@@ -7,6 +7,8 @@ import { hasShortChunkSizes } from "./parquet-footer.js";
 
 /** Decodes the stored bytes of pages to values. */
 export interface PageDecoder<Page> {
+  /** Returns a reusable buffer for stored bytes, unless decoded values may be views of them. */
+  room?(length: number): Buffer | undefined;
   dictionary(bytes: Uint8Array, header: PageHeader): void;
   page(bytes: Uint8Array, header: PageHeader): Page;
 }
@@ -125,7 +127,15 @@ export class ChunkPages<Page> {
     const lacking = bytes - this.#held.length;
     const end = Math.min(this.#end, this.#position + Math.max(lacking, this.#readBytes));
     if (!(lacking > 0) || end <= this.#position) return;
-    const more = new Uint8Array(await this.#file.buffer.slice(this.#position, end));
+    const room = this.#held.length === 0 ? this.#decoder.room?.(end - this.#position) : undefined;
+    const more =
+      room === undefined
+        ? new Uint8Array(await this.#file.buffer.slice(this.#position, end))
+        : new Uint8Array(
+            room.buffer,
+            room.byteOffset,
+            (await this.#file.readInto(room, this.#position)).length,
+          );
     this.#position = end;
     if (this.#held.length === 0) this.#held = more;
     else {

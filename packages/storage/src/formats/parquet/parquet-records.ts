@@ -19,6 +19,7 @@ import type { FileLook } from "../format.js";
 import type { Warn } from "../reader-warning.js";
 import { cellsOfRows, type FileView, keptRows, type SourcedColumn, viewedColumns } from "./file-view.js";
 import { groupChoice } from "./group-choice.js";
+import { releaseRooms } from "./page-rooms.js";
 import { bulkConversionOf, isValidByFooter } from "./parquet-bulk.js";
 import {
   checkNotEncrypted,
@@ -82,6 +83,7 @@ export async function* parquetBatches(
   // Yield even if no row group begins in this range, so that the bytes of all ranges add up to the file's
   // size.
   yield { path, records: [], offsetOf: () => 0, inputBytes: bytesLeft };
+  releaseRooms(opened.rooms.values());
 }
 
 async function* batchesOf(
