@@ -1,6 +1,14 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
-import { type AnyJob, defineJob, type Emit, FanfoldError, rangePartitioner, sum } from "@fanfold/job";
+import {
+  type AnyJob,
+  defineJob,
+  type Emit,
+  FanfoldError,
+  parquet,
+  rangePartitioner,
+  sum,
+} from "@fanfold/job";
 import { unpackKeys } from "@fanfold/placement";
 import { describe, expect, test } from "vitest";
 import { runMapAttempt, runReduceAttempt, runSampleAttempt } from "../src/index.js";
@@ -166,6 +174,16 @@ describe("a map attempt that may skip bad records", () => {
       },
     } as AnyJob;
     expect((await mapWith(setup, records, { skipBadRecords: 1000 })).error.message).toContain("setup threw");
+  });
+
+  test("names the row of a table, as a failure does", async () => {
+    const job = { ...touchy, input: parquet() } as AnyJob;
+    async function* batches() {
+      yield { path: "a.parquet", records, offsetOf: (index: number) => index, inputBytes: 1 };
+    }
+    const options = { ...mapOptions(job, [], 0), skipBadRecords: 2 };
+    const { skipped } = await runMapAttempt(options, { source: { batches }, sinks: new MemorySinks() });
+    expect(skipped?.first[0]).toContain("cannot read line 7, at row 8 of a.parquet");
   });
 
   test("without the option the first bad record fails the attempt", async () => {

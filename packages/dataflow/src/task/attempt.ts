@@ -3,7 +3,13 @@
  * metrics, and calls `setup` and `teardown`. Map, reduce and sample tasks share this code. They differ only
  * in their feed, which delivers the input to the program's code.
  */
-import { collectWarnings, type FanfoldError, type JobWarning, type MapContext } from "@fanfold/job";
+import {
+  collectWarnings,
+  type FanfoldError,
+  type JobWarning,
+  type MapContext,
+  readerFacts,
+} from "@fanfold/job";
 import type {
   AttemptMetrics,
   AttemptOptions,
@@ -125,7 +131,9 @@ export class Attempt implements RunningTask {
     else this.sample = new KeySample({ shuffle: program.exchanges[0] ?? {}, sampleRecordsMax });
     const own = this.sample === undefined ? this.outputs : undefined;
     const parts = { outputs: own ?? discarded, counters: this.#counters, guard };
-    this.skips = max === 0 ? undefined : new Skips({ max, stage, task }, own);
+    const reader = program.kind === "map" ? program.reader.kind : "source";
+    const countsRows = reader !== "source" && readerFacts[reader].place === "row";
+    this.skips = max === 0 ? undefined : new Skips({ max, stage, task, countsRows }, own);
     const trial = max === 0 ? undefined : new Trial(parts);
     this.trial = trial;
     const targets = this.exchanges?.targets ?? [this.sample ?? new MainOutput(this.outputs, program.kind)];

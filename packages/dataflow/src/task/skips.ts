@@ -19,6 +19,8 @@ export interface SkipOptions {
   readonly max: number;
   readonly stage: "sample" | "map" | "reduce";
   readonly task: number;
+  /** Whether offsets count rows instead of bytes, as in Parquet. */
+  readonly countsRows?: boolean;
 }
 
 interface FilePlace {
@@ -60,7 +62,7 @@ export class Skips {
   add(place: SkipPlace, error: FanfoldError, stage: string = this.#options.stage): void {
     if (this.#outputs === undefined) return;
     this.#count += 1;
-    const message = error.message.slice(0, skipMessageMax);
+    const message = this.#messageOf(place, error).slice(0, skipMessageMax);
     if (this.#first.length < skipsNamedMax) this.#first.push(`${error.code}: ${message}`);
     const { max, task } = this.#options;
     if (this.#count > max) throw this.#tooMany(stage);
@@ -83,6 +85,12 @@ export class Skips {
       const place = line === undefined ? { path, offset } : { path, offset, line };
       this.#outputs!.writeSkipped({ stage, task, ...place, ...reason });
     }
+  }
+
+  #messageOf(place: SkipPlace, { message }: FanfoldError): string {
+    if (this.#options.countsRows !== true || !("path" in place)) return message;
+    const { path, offset } = place;
+    return message.replace(`record ${path} byte ${offset}`, () => `row ${offset + 1} of ${path}`);
   }
 
   /** Returns the stack frame of user code that threw. */
