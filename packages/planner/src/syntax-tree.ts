@@ -175,8 +175,14 @@ export class TopFunctions {
     const { engine, users } = this.#parts;
     const value = this.#valuesIn(users).get(name);
     const word = `${name.replaceAll("$", "\\$")}(?![\\w$])`;
-    const inEngine = value === undefined ? `^(?:var|(?:async )?function\\*?) ${word}` : `(?<![\\w$])${word}`;
-    return new RegExp(inEngine, "m").test(engine) ? this.#valuesIn(this.#source).get(name) : value;
+    if (value === undefined) {
+      const isEngines = new RegExp(`^(?:var|(?:async )?function\\*?) ${word}`, "m").test(engine);
+      return isEngines ? this.#valuesIn(this.#source).get(name) : undefined;
+    }
+    // Only the statements that mention the name can give it another meaning.
+    const mention = new RegExp(`(?<![\\w$])${word}`);
+    const others = engine.split(/\n(?=(?:var|function) )/).filter((text) => mention.test(text));
+    return this.#valuesIn([`var ${name} = 0;`, ...others].join("\n")).has(name) ? value : undefined;
   }
 
   /** Returns how often a text occurs in the bundle. */

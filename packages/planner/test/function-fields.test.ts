@@ -110,3 +110,14 @@ it.each([
 it("does not follow a function from outside the bundle", () => {
   expect(fieldsReadBy(made("(row) => net(row)"), new TopFunctions(net))).toBeUndefined();
 });
+
+it.each([
+  ['function other() {\n  return "a net";\n}', true],
+  ["function other(net) {\n  return net;\n}", false],
+  ["var a = 1;\nvar other = () => {\n  const net = 1;\n};\nvar b = 2;", false],
+])("follows a helper only if Fanfold's own code binds no such name: %j", (engine, isFound) => {
+  const top = new TopFunctions(
+    `\n// dist/job-entry.js\n${engine}\n// job.ts\nfunction net(row) { return row.a; }`,
+  );
+  expect(top.named("net") !== undefined).toBe(isFound);
+});
