@@ -9,7 +9,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type BuildOptions, build, buildSync } from "esbuild";
+import { type BuildOptions, build, buildSync, type Plugin } from "esbuild";
 import { build as buildPage } from "vite";
 import { bundleLibrary } from "./bundle-library.js";
 import { directImports } from "./direct-imports.js";
@@ -18,6 +18,7 @@ import { lazyPackages } from "./lazy-packages.js";
 import { resolverFrom } from "./published-files.js";
 import { withStableShapes } from "./stable-shapes.js";
 import { ThirdPartyNotices } from "./third-party-notices.js";
+import { unwatchedFiles } from "./unwatched-files.js";
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -52,6 +53,7 @@ interface Program {
   readonly dir: string;
   /** What starts it, in `dir`. */
   readonly starter: string;
+  readonly plugins?: readonly Plugin[];
 }
 
 const programs: readonly Program[] = [
@@ -60,6 +62,7 @@ const programs: readonly Program[] = [
     entry: "packages/worker/dist/executor/executor-main.js",
     dir: "packages/worker/dist/bundle",
     starter: "executor.bundle.cjs",
+    plugins: [unwatchedFiles],
   },
   { name: "main", entry: "packages/cli/dist/main.js", dir: "packages/cli/dist/bundle", starter: "main.cjs" },
 ];
@@ -123,10 +126,10 @@ async function bundleEarlyExecutor(dir: string): Promise<void> {
 }
 
 /** Makes a program one file, named by its content, and a starter for it. */
-async function bundleProgram({ name, entry, dir, starter }: Program): Promise<void> {
+async function bundleProgram({ name, entry, dir, starter, plugins = [] }: Program): Promise<void> {
   const { outputFiles } = await build({
     ...common,
-    plugins: [lazyPackages(dir), lazyBuiltins, directImports, thirdParty.plugin],
+    plugins: [lazyPackages(dir), lazyBuiltins, ...plugins, directImports, thirdParty.plugin],
     entryPoints: [entry],
     outdir: join(root, dir),
     write: false,

@@ -11,7 +11,7 @@ import { FanfoldError } from "@fanfold/job";
  * The maximum size of one partition of a segment that counts as tiny. Up to this size, the system calls cost
  * more than reading the bytes.
  */
-export const smallPartBytesMax = 4_096;
+export const smallPartBytesMax = 16_384;
 export const segmentCacheBytesMax: number = 64 * 1024 * 1024;
 /** Whole segments may take this fraction of the cache. The rest is left to indexes, which save more per byte. */
 const wholeShare = 0.75;
