@@ -77,25 +77,25 @@ class Bench {
     rmSync(this.at(name), { recursive: true, force: true });
   }
 
-  start(...flags: readonly string[]) {
+  start(flag: string, input = "in") {
     const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
     const command = [
       join(repositoryRoot, "packages/cli/bin/fanfold.js"),
       "run",
       "job.ts",
-      "in",
+      input,
       "--out",
       "out",
       "--json",
     ];
-    const args = [...command, "--workers", String(this.#workers), "--temp-dir", this.#dir, ...flags];
+    const args = [...command, "--workers", String(this.#workers), "--temp-dir", this.#dir, flag];
     return spawn(process.execPath, args, { cwd: this.#dir, env, stdio: ["ignore", "pipe", "inherit"] });
   }
 
   /** @throws Error if the run fails */
-  async run(flag: "--force" | "--incremental"): Promise<Measured> {
+  async run(flag: "--force" | "--incremental", input?: string): Promise<Measured> {
     const startMs = performance.now();
-    const child = this.start(flag);
+    const child = this.start(flag, input);
     const [chunks, [code]] = await Promise.all([child.stdout.toArray(), once(child, "exit")]);
     const seconds = (performance.now() - startMs) / 1000;
     if (code !== 0) throw new Error(`the run has failed: ${chunks.join("")}`);
@@ -144,8 +144,8 @@ async function measureGrouping(
   { repeats, progress }: { readonly repeats: number; readonly progress: (text: string) => void },
 ): Promise<string> {
   const runs = new Map<string, Measured[]>();
-  const measure = async (name: string, expected?: Measured): Promise<Measured> => {
-    const run = await bench.run(name === "plain run" ? "--force" : "--incremental");
+  const measure = async (name: string, expected?: Measured, input?: string): Promise<Measured> => {
+    const run = await bench.run(name.startsWith("plain run") ? "--force" : "--incremental", input);
     progress(`${name}: ${run.seconds.toFixed(2)} s`);
     if (expected !== undefined && run.digest !== expected.digest)
       throw new Error(`${name}: the output is wrong`);
@@ -157,6 +157,8 @@ async function measureGrouping(
   for (let repeat = 0; repeat < repeats; repeat += 1) {
     bench.remove(".fanfold-cache");
     writeFileSync(bench.at("job.ts"), jobWith(fields, "-requests"));
+    // A run after a change does at least this much work.
+    await measure("plain run of one file", undefined, "in/100.log");
     plain = await measure("plain run");
     await measure("empty cache", plain);
     await measure("nothing changed", plain);
