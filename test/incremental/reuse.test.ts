@@ -1,5 +1,5 @@
 /** Tests which tasks an incremental run reuses, and the reasons that it reports for the others. */
-import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { explainJob } from "fanfold";
@@ -160,6 +160,22 @@ describe("a function that reads by itself", () => {
       expect((await project.run()).tasks).toEqual({ words: { [reason]: 3 }, "by word": { reused: 2 } });
     },
   );
+
+  it.each([
+    "const f = () => fs.realpathSync.native(path).at(-1);",
+    "const held = new Proxy(await new fs.ReadStream(path).toArray(), {}); const f = () => held.join();",
+  ])("follows a link that changes: %s", async (code) => {
+    const project = projectOf(
+      "words.map((word) => word + f())",
+      `const path = import.meta.dirname + "/link"; ${code}`,
+    );
+    project.write({ a: "first", b: "second" });
+    symlinkSync("a", project.at("link"));
+    const { bytes } = await project.run();
+    rmSync(project.at("link"));
+    symlinkSync("b", project.at("link"));
+    expect((await project.runAndCompare()).bytes).not.toEqual(bytes);
+  });
 
   it("is cached until the version of its rows changes", async () => {
     const plan = `words.map((word) => ({ word: word + fs.readFileSync(import.meta.dirname + "/data") })).groupBy("word", { n: count() }).versioned("1").total("top", topK(2, ({ n }) => n))`;

@@ -44,11 +44,15 @@ export interface AccessObserver {
 type Entry = (...given: never) => unknown;
 type Around = (call: () => unknown, given: unknown[], entry: Entry) => unknown;
 
-const fileMethods =
-  "readFile open readdir opendir stat lstat statfs exists access readlink realpath glob copyFile cp"
-    .split(" ")
-    .flatMap((name) => [name, `${name}Sync`])
-    .concat("createReadStream", "openAsBlob", "watch", "watchFile");
+/**
+ * The members of `node:fs` that cannot read a path: they write, use an open file, or describe results. All others
+ * count as reads, including those that later versions of Node add.
+ */
+const nonReading = [
+  /^(?:write|append|mk|rm|un|rename|truncate|(?:sym)?link|l?ch(?:mod|own)|l?utimes)|(?:Write|Utf8)Stream$/,
+  /^(?:readv?|close|f(?:stat|(?:data)?sync|truncate|chmod|chown|utimes))(?:Sync)?$/,
+  /^(?:Dir|Dirent|Stats|promises)$|_/,
+];
 const randomMethods = /^(?:random|pseudoRandom|getRandom|generate|createECDH|createDiffie)/;
 
 /** Node modules in which a call of any function counts as an access, with the kind of that access. */
@@ -195,8 +199,9 @@ function replace(holder: object, key: string, around: Around): void {
 }
 
 function wrapFiles(holder: object): void {
-  for (const method of fileMethods) {
-    replace(holder, method, (call, given, entry) => {
+  for (const method of Object.keys(holder)) {
+    if (nonReading.some((pattern) => pattern.test(method))) continue;
+    const around: Around = (call, given, entry) => {
       const isWriteOnly = /^open(?:Sync)?$/.test(method) && /^[wa][xs]?$/.test(String(given[1]));
       if (isWriteOnly || !isUsers("reads a file", entry)) return call();
       let result: unknown;
@@ -211,7 +216,9 @@ function wrapFiles(holder: object): void {
         observer?.saw("reads a file", { method, given, result });
         isInside = false;
       }
-    });
+    };
+    replace(holder, method, around);
+    replace(Object(Reflect.get(holder, method)), "native", around);
   }
 }
 
