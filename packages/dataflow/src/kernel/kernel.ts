@@ -311,8 +311,8 @@ const keptBytesMax = 1024 * 1024 * 1024;
  */
 export function takeKernel(): Kernel | undefined {
   if (!areKernelsOn()) return undefined;
-  // Most processes need two or three kernels. If they are created together, V8 collects garbage only once.
-  if (isFirstKernel) kept.push(new Kernel(), new Kernel(), new Kernel());
+  // Nearly every process needs a second kernel. If both are created together, V8 collects garbage only once.
+  if (isFirstKernel) kept.push(new Kernel(), new Kernel());
   isFirstKernel = false;
   return kept.pop() ?? new Kernel();
 }
@@ -321,9 +321,7 @@ export function takeKernel(): Kernel | undefined {
 export function returnKernel(kernel: Kernel): void {
   kernel.reset();
   const usedBytes = usedBytesOf([...kept, kernel]);
-  const usedKernels = kept.filter((each) => each.usedBytes > 0).length;
-  const hasRoom =
-    kept.length < smallPool.kernelsMax && (usedBytes <= smallPool.usedBytesMax || usedKernels < keptMax);
+  const hasRoom = kept.length < (usedBytes <= smallPool.usedBytesMax ? smallPool.kernelsMax : keptMax);
   if (hasRoom && kernel.bytes.length <= keptBytesMax) kept.push(kernel);
 }
 
