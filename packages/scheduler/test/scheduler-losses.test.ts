@@ -129,6 +129,22 @@ describe("losing workers", () => {
     expect(driver.job().state).toBe("succeeded");
   });
 
+  it("tells a worker the address of a holder that reached the new leader after it", () => {
+    const driver = new Driver();
+    for (const id of ["w1", "w2"]) driver.join(id, 1);
+    driver.submit(spec(2, 6));
+    for (const map of driver.running()) driver.finish(map);
+    driver.changeLeader();
+    for (const id of ["w1", "w2"]) driver.join(id, 1);
+    driver.tick(4_000);
+    for (let i = 0; i < 2; i++) driver.finish(driver.running("w1")[0]!);
+    const addresses = driver
+      .effectsOf("sendMapOutputs")
+      .filter(({ workerId }) => workerId === "w1")
+      .map(({ holders }) => holders.find(({ workerId }) => workerId === "w2")?.shuffleUrl);
+    expect(addresses.slice(-2)).toEqual([undefined, expect.any(String)]);
+  });
+
   it("starts no reader of an output that is about to be made again", () => {
     const driver = new Driver({ isLogManual: true });
     driver.join("w1", 1);

@@ -40,6 +40,12 @@ export interface KnownLocations {
   readonly since: Map<number, OutputLocations>;
 }
 
+export interface SentLocations {
+  readonly version: number;
+  /** Set if a holder had no address, as before it reaches a new leader: the pool's version at that time. */
+  readonly lackedAddressAt: number | undefined;
+}
+
 /**
  * Returns the locations that a worker does not know yet; `undefined` if it knows all.
  *
@@ -52,20 +58,27 @@ export function outputsFor(
   pool: WorkerPool,
   isPrefetching = false,
 ): SendMapOutputs | undefined {
-  const sent = worker.outputsSent.get(stage);
+  const before = worker.outputsSent.get(stage);
+  // All locations are sent again if a missing holder may have joined since.
+  const valid = (before?.lackedAddressAt ?? pool.version) === pool.version ? before : undefined;
+  const sent = valid?.version;
   if (sent === stage.made.length || (sent !== undefined && isPrefetching)) return undefined;
   const { version, holders, entries } =
     sent === undefined
       ? allLocations(job, stage, pool, isPrefetching)
       : locationsSince(sent, job, stage, pool);
-  worker.outputsSent.set(stage, version);
+  const lacksAddress = holders.some(({ shuffleUrl }) => shuffleUrl === undefined);
+  worker.outputsSent.set(stage, {
+    version,
+    lackedAddressAt: lacksAddress ? pool.version : valid?.lackedAddressAt,
+  });
   return {
     type: "sendMapOutputs",
     workerId: worker.workerId,
     jobId: job.id,
     stage: stage.table.stage.id,
     version,
-    isComplete: sent === undefined,
+    isComplete: before === undefined,
     holders,
     entries,
   };

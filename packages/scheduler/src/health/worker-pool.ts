@@ -1,7 +1,9 @@
 /** The connected workers, with their slots, their ranges of the hash ring, and their load. */
+
 import { HashRing } from "@fanfold/placement";
 import { formatAttemptId } from "../attempt-id.js";
 import type { AttemptRun, StageRun } from "../attempts/job-run.js";
+import type { SentLocations } from "../attempts/output-locations.js";
 import type { HashRange, Taker } from "../attempts/pending-tasks.js";
 import type { Reach, WorkerInfo } from "../messages/scheduler-input.js";
 
@@ -35,8 +37,8 @@ export class PoolWorker implements Taker {
    * has received the reports of the attempts that have ended.
    */
   readonly running: Map<string, AttemptRun> = new Map();
-  /** For each stage, the version of the output locations that was last sent to this worker. */
-  readonly outputsSent: Map<StageRun, number> = new Map();
+  /** For each stage, the output locations that were last sent to this worker. */
+  readonly outputsSent: Map<StageRun, SentLocations> = new Map();
   /** The map stages whose range boundaries were sent to this worker. */
   readonly boundariesSent: Set<StageRun> = new Set();
   readonly #pool: WorkerPool;
