@@ -4,7 +4,7 @@
  * path separators. Symbolic links that job code may have created are never followed out of the data folder.
  */
 import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { rm, rmdir, unlink } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { type AttemptId, formatAttemptId, parseAttemptId } from "@fanfold/scheduler";
 import { confined, isConfined, removeTree } from "@fanfold/storage";
@@ -172,13 +172,5 @@ export class JobFolders {
 
 /** Removes a folder in the background. If that fails, the worker tries again at its next start. */
 function removeSoon(dir: string): void {
-  removeUsual(dir)
-    .catch(() => rm(dir, { recursive: true, force: true }))
-    .catch(() => undefined);
-}
-
-/** Removes a folder that holds only a segment, with a third of the calls of `rm`. Rejects for any other. */
-async function removeUsual(dir: string): Promise<void> {
-  if (lstatSync(dir).isDirectory()) await unlink(join(dir, segmentFileName));
-  await rmdir(dir);
+  rm(dir, { recursive: true, force: true }).catch(() => undefined);
 }

@@ -33,16 +33,13 @@ import type { UserAnswer } from "./user-process.js";
  */
 const interruptBudgetBytes = 250_000;
 
-let isTuned = false;
-
 /**
- * Makes V8 optimise functions later than by default. Call it as late as possible, because V8
- * refuses the precompiled code of Node's modules once a flag has changed.
+ * Makes V8 optimise functions later than by default. Call it after Node's own modules are loaded, because V8
+ * refuses their precompiled code once a flag has changed.
  */
 function optimiseLater(): void {
   // Since Node 22, V8 counts calls instead, and would complain about an unknown flag.
-  if (isTuned || Number.parseInt(process.versions.node, 10) >= 22) return;
-  isTuned = true;
+  if (Number.parseInt(process.versions.node, 10) >= 22) return;
   setFlagsFromString(`--interrupt-budget=${interruptBudgetBytes}`);
   // Compiling takes a quarter of a short query's time. These flags limit inlining and loop peeling, so that
   // less code is compiled.
@@ -168,13 +165,9 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
   const own = ca === undefined ? {} : { tls: { ca, isSameHost: true } };
   const link = await network.dial<DaemonToExecutor, ExecutorToDaemon>(
     { url, path, token, frameBytesMax, ...own },
-    // The daemon has started this process, and has validated what it passes on.
-    { ...executorCodec, decode: executorCodec.decodeOwn! },
+    executorCodec,
     {
-      onMessage: (message) => {
-        if (message.type === "run") optimiseLater();
-        executor?.take(message);
-      },
+      onMessage: (message) => executor?.take(message),
       onClose: (reason) => {
         console.error(`The connection to the worker was closed: ${reason}`);
         process.exit(1);
@@ -205,6 +198,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
   });
   link.send({ type: "ready", executorId: handshake.executorId });
   if (handshake.profilerFd !== undefined) startProfiler(handshake.profilerFd);
+  optimiseLater();
   // Start the watcher thread after asking for the first task, because starting a thread is slow.
   if (handshake.isGuarded !== true) setImmediate(watchParent);
 }
