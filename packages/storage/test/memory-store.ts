@@ -15,7 +15,7 @@ interface Content {
   readonly owner?: string;
 }
 
-/** Takes ASCII text, in uploads of one part. As on S3, equal objects have equal versions. */
+/** Takes uploads of one part. As on S3, equal objects have equal versions. */
 export class MemoryStore implements ObjectStore {
   readonly #objects = new Map<string, Content>();
   readonly #uploads = new Map<string, Content>();
@@ -40,6 +40,13 @@ export class MemoryStore implements ObjectStore {
     return { frozen, thaw };
   }
 
+  /** Holds back every answer for a number of turns of the event loop. */
+  delayBy(turns: () => number): void {
+    this.#hold = async () => {
+      for (let left = turns(); left > 0; left--) await setImmediate();
+    };
+  }
+
   published(): Record<string, Content> {
     return Object.fromEntries([...this.#objects].filter(([key]) => !key.includes("/.")));
   }
@@ -57,11 +64,11 @@ export class MemoryStore implements ObjectStore {
     const found = await this.#answer(this.#objects.get(key));
     if (found === undefined) throw new ObjectMissing(key);
     if (found.text !== range.version) throw new ObjectReplaced(key);
-    return Buffer.from(found.text.slice(range.start, range.end));
+    return Buffer.from(found.text.slice(range.start, range.end), "latin1");
   }
 
   async write(key: string, bytes: Uint8Array): Promise<void> {
-    await this.#answer(this.#objects.set(key, { text: Buffer.from(bytes).toString() }));
+    await this.#answer(this.#objects.set(key, { text: Buffer.from(bytes).toString("latin1") }));
   }
 
   async remove(key: string): Promise<void> {
@@ -75,7 +82,7 @@ export class MemoryStore implements ObjectStore {
   }
 
   uploadPart({ id }: Upload, number: number, bytes: Uint8Array): Promise<UploadedPart> {
-    this.#uploads.set(id, { ...this.#uploads.get(id), text: Buffer.from(bytes).toString() });
+    this.#uploads.set(id, { ...this.#uploads.get(id), text: Buffer.from(bytes).toString("latin1") });
     return this.#answer({ number, version: "", bytes: bytes.length });
   }
 
@@ -94,6 +101,10 @@ export class MemoryStore implements ObjectStore {
     await this.#answer(this.#uploads.delete(id));
   }
 
+  protected versionOf(key: string): string | undefined {
+    return this.#objects.get(key)?.text;
+  }
+
   #objectAt(key: string): StoredObject {
     const { text, ...owner } = this.#objects.get(key)!;
     return { key, bytes: text.length, version: text, modifiedMs: 0, ...owner };
@@ -102,5 +113,15 @@ export class MemoryStore implements ObjectStore {
   async #answer<T>(value: T): Promise<T> {
     await this.#hold?.();
     return value;
+  }
+}
+
+export class ConditionalStore extends MemoryStore {
+  async obeysConditions(): Promise<boolean> {
+    return true;
+  }
+
+  async writeIf(key: string, bytes: Uint8Array, version: string | undefined): Promise<void> {
+    if (this.versionOf(key) === version) await this.write(key, bytes);
   }
 }

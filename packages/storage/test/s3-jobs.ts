@@ -1,7 +1,14 @@
 /** Jobs whose attempts have uploaded their output to S3, for tests of its publication. */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type PublishRequest, uploadOutputs, type WinningFile, type WinningTask } from "../src/index.js";
+import { parquet, type WriterSpec } from "@fanfold/job";
+import {
+  createSinkFactory,
+  type PublishRequest,
+  uploadOutputs,
+  type WinningFile,
+  type WinningTask,
+} from "../src/index.js";
 import { prepareDestination } from "../src/output/destination.js";
 import { askS3 } from "../src/stores/s3-requests.js";
 import { temporaryFolder } from "./files.js";
@@ -67,6 +74,38 @@ export async function uploadedJob(
     recordsDir: join(dataDir, "records", jobId),
     ...options,
   };
+}
+
+/** A job with a task for each value of the column "note". */
+export async function jobWithNotes(
+  out: string,
+  notes: readonly unknown[],
+  format: { readonly writer: WriterSpec } = parquet(),
+): Promise<PublishRequest> {
+  const request = await uploadedJob(out);
+  const sinks = createSinkFactory();
+  const writer = { ...format.writer, notesSchema: true };
+  await sinks.load?.([writer]);
+  const tasks: WinningTask[] = [];
+  for (const [index, note] of notes.entries()) {
+    const sink = sinks.open(writer, join(folder, `${request.jobId}-${index}`));
+    sink.writeValue(note === undefined ? { id: index } : { id: index, note });
+    const task = { stage: "map", index } as const;
+    const attempt = {
+      ...request,
+      attempt: `a${index}`,
+      task,
+      inFolders: false,
+      isShared: false,
+      onProgress() {},
+    };
+    tasks.push({
+      ...task,
+      attempt: 1,
+      outputs: await uploadOutputs(attempt, [{ ...sink.close(), name: "part" }]),
+    });
+  }
+  return { ...request, tasks };
 }
 
 /** Applies the policy of `docs/s3.md`, which opens `team/a` to the stranger, and denies `team/a/_denied`. */

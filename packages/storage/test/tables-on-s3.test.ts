@@ -2,13 +2,12 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { arrow, csv, inFolders, parquet, type ReaderSpec, textLines, type WriterSpec } from "@fanfold/job";
+import { arrow, csv, inFolders, parquet, type ReaderSpec, textLines } from "@fanfold/job";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   createSinkFactory,
   discardDestination,
   firstRows,
-  type PublishRequest,
   planSplits,
   prepareDestination,
   preparePublication,
@@ -16,7 +15,6 @@ import {
   surveyInput,
   uploadOutputs,
   useS3Access,
-  type WinningTask,
 } from "../src/index.js";
 import { writeText } from "../src/output/objects/object-manifest.js";
 import { stagingPrefix } from "../src/output/objects/object-staging.js";
@@ -24,7 +22,7 @@ import { askS3 } from "../src/stores/s3-requests.js";
 import { S3Store } from "../src/stores/s3-store.js";
 import { recordsOf, takeListed, temporaryFolder } from "./files.js";
 import { outputInFolders } from "./finished-job.js";
-import { uploadedJob } from "./s3-jobs.js";
+import { jobWithNotes, uploadedJob } from "./s3-jobs.js";
 import { keys, type S3Server, s3Problem, startS3 } from "./s3-server.js";
 
 const folder = temporaryFolder();
@@ -143,41 +141,9 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
     await expect(rowsOf(parquet().reader, "none/seals")).rejects.toMatchObject({ code: "INPUT_NOT_FOUND" });
   });
 
-  /** A job with a task for each value of the column "note". */
-  async function jobWithNotes(
-    name: string,
-    notes: readonly unknown[],
-    format: { readonly writer: WriterSpec } = parquet(),
-  ): Promise<PublishRequest> {
-    const request = await uploadedJob(`s3://${bucket}/${name}`);
-    const sinks = createSinkFactory();
-    const writer = { ...format.writer, notesSchema: true };
-    await sinks.load?.([writer]);
-    const tasks: WinningTask[] = [];
-    for (const [index, note] of notes.entries()) {
-      const sink = sinks.open(writer, join(folder, `${name}-${index}`));
-      sink.writeValue(note === undefined ? { id: index } : { id: index, note });
-      const task = { stage: "map", index } as const;
-      const attempt = {
-        ...request,
-        attempt: `a${index}`,
-        task,
-        inFolders: false,
-        isShared: false,
-        onProgress() {},
-      };
-      tasks.push({
-        ...task,
-        attempt: 1,
-        outputs: await uploadOutputs(attempt, [{ ...sink.close(), name: "part" }]),
-      });
-    }
-    return { ...request, tasks };
-  }
-
   test("gets one schema, also if two workers prepare it and a file has several parts", async () => {
     const long = randomBytes(9_000_000).toString("base64");
-    const request = await jobWithNotes("sparse", [{ long }, { short: true }]);
+    const request = await jobWithNotes(`s3://${bucket}/sparse`, [{ long }, { short: true }]);
     await Promise.all([preparePublication(request), preparePublication(request)]);
     await publish({ ...request, warn: (text) => expect.fail(text) });
     const rows = [
@@ -190,13 +156,16 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
 
   test("gets a warning if no schema fits the files of all tasks", async () => {
     const warnings: string[] = [];
-    await publish({ ...(await jobWithNotes("mixed", [1, "gift"])), warn: (text) => warnings.push(text) });
+    await publish({
+      ...(await jobWithNotes(`s3://${bucket}/mixed`, [1, "gift"])),
+      warn: (text) => warnings.push(text),
+    });
     expect(warnings).toEqual([expect.stringMatching(/different schemas.*"note"/)]);
   });
 
   test("gets a warning if its CSV files have different headers", async () => {
     const warnings: string[] = [];
-    const request = await jobWithNotes("headers", [undefined, "gift"], csv());
+    const request = await jobWithNotes(`s3://${bucket}/headers`, [undefined, "gift"], csv());
     await publish({ ...request, warn: (text) => warnings.push(text) });
     expect(warnings).toEqual([expect.stringContaining('header ["id"] and another ["id","note"]')]);
   });

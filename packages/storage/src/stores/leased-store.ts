@@ -28,9 +28,10 @@ export async function whileTrue(
   store: ObjectStore,
   holds: () => Promise<boolean>,
   act: (leased: ObjectStore) => Promise<void>,
+  write: ObjectStore["write"] = (...request) => store.write(...request),
 ): Promise<boolean> {
   try {
-    await act(checkedStore(store, leaseCheck(holds)));
+    await act(checkedStore(store, leaseCheck(holds), write));
     return true;
   } catch (error) {
     if (error instanceof LeaseLost) return false;
@@ -72,7 +73,11 @@ function leaseCheck(holds: () => Promise<boolean>): () => Promise<void> {
   };
 }
 
-function checkedStore(store: ObjectStore, check: () => Promise<void>): ObjectStore {
+function checkedStore(
+  store: ObjectStore,
+  check: () => Promise<void>,
+  write: ObjectStore["write"],
+): ObjectStore {
   return {
     list: (prefix) => store.list(prefix),
     find: (key) => store.find(key),
@@ -81,7 +86,7 @@ function checkedStore(store: ObjectStore, check: () => Promise<void>): ObjectSto
     uploadPart: (upload, number, bytes) => store.uploadPart(upload, number, bytes),
     partsOf: (upload) => store.partsOf(upload),
     dropUpload: (upload) => store.dropUpload(upload),
-    write: (key, bytes) => check().then(() => store.write(key, bytes, check)),
+    write: (key, bytes) => check().then(() => write(key, bytes, check)),
     remove: (key) => check().then(() => store.remove(key, check)),
     // Retries of this request need no lease, because a job's uploads are dropped when it ends and can then no
     // longer be completed.

@@ -87,7 +87,12 @@ export class S3Store implements ObjectStore {
     await askS3(this.#bucket, { method: "PUT", key, body: bytes, beforeRetry });
   }
 
-  async writeIf(key: string, body: Buffer, version: string | undefined): Promise<void> {
+  async writeIf(
+    key: string,
+    body: Buffer,
+    version: string | undefined,
+    beforeRetry?: () => Promise<void>,
+  ): Promise<void> {
     // Also try the ETag without its quotes, because some versions of Ceph match it only in that form.
     const conditions =
       version === undefined
@@ -95,7 +100,7 @@ export class S3Store implements ObjectStore {
         : [version, version.replaceAll('"', "")].map((etag) => ({ "If-Match": etag }));
     for (const headers of conditions) {
       try {
-        return void (await askS3(this.#bucket, { method: "PUT", key, body, headers }));
+        return void (await askS3(this.#bucket, { method: "PUT", key, body, headers, beforeRetry }));
       } catch (error) {
         if (!(error instanceof S3Error)) throw error;
         if (error.status !== 412 && error.status !== 409 && error.code !== "NoSuchKey") throw error;

@@ -1,9 +1,13 @@
 /** Checks a destination and publishes to it, through the committer for its kind of table. */
-import type { Destination } from "../output/committer.js";
+import type { Committer, Destination } from "../output/committer.js";
 import { publicationError } from "../output/destination.js";
 import type { AfterStep, PublishRequest } from "../output/publish-request.js";
 import type { ShortManifest } from "../output/short-manifest.js";
+import { isMissing, isReplaced } from "../stores/object-store.js";
 import { committerOf } from "./known-tables.js";
+
+/** Another worker can interrupt a phase once at each of its own steps. An object that is really lost fails every try. */
+const triesMax = 6;
 
 /**
  * Runs before any task: cleans up after killed jobs, and fails if the job could not publish to `out`.
@@ -40,27 +44,40 @@ export async function publish(
  *
  * @throws the same errors as `publish`.
  */
-export async function preparePublication(
+export function preparePublication(
   request: PublishRequest,
   afterStep: AfterStep = () => {},
 ): Promise<ShortManifest> {
-  try {
-    return await (await committerOf(request)).prepare(request, afterStep);
-  } catch (error) {
-    throw publicationError(request.out, error);
-  }
+  return runPhase(request, (committer) => committer.prepare(request, afterStep));
 }
 
 /** Makes the prepared files visible. Idempotent. @throws the same errors as `publish` */
-export async function commitPublication(
+export function commitPublication(
   request: PublishRequest,
   afterStep: AfterStep = () => {},
 ): Promise<ShortManifest> {
-  try {
-    return await (await committerOf(request)).commit(request, afterStep);
-  } catch (error) {
-    throw publicationError(request.out, error);
+  return runPhase(request, (committer) => committer.commit(request, afterStep));
+}
+
+/**
+ * A store has no open files: an object that another worker replaces or removes is gone in the middle of a read.
+ * Phases are idempotent, so the slower worker starts over, and finds how far the other one has come.
+ */
+async function runPhase(
+  request: PublishRequest,
+  phase: (committer: Committer) => Promise<ShortManifest>,
+): Promise<ShortManifest> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await phase(await committerOf(request));
+    } catch (error) {
+      if (tries === triesMax || !isChangedObject(error)) throw publicationError(request.out, error);
+    }
   }
+}
+
+function isChangedObject(error: unknown): boolean {
+  return isMissing(error) || isReplaced(error) || (error instanceof Error && isChangedObject(error.cause));
 }
 
 /** Removes what a job has prepared. Idempotent. @throws `OUTPUT_UNWRITABLE` */

@@ -36,11 +36,34 @@ export interface ConditionalWrite {
 /** A store that must be probed, because only some services with its protocol support conditional writes. */
 interface ProbedStore extends ObjectStore {
   obeysConditions?(key: string): Promise<boolean>;
+  writeIf?(
+    key: string,
+    bytes: Uint8Array,
+    version: string | undefined,
+    beforeRetry?: () => Promise<void>,
+  ): Promise<void>;
 }
 
 /** Whether `writeIf` works. It may write a temporary object at `scratchKey`. */
 export async function obeysConditions(store: ProbedStore, scratchKey: string): Promise<boolean> {
   return store.writeIf !== undefined && (await store.obeysConditions?.(scratchKey)) !== false;
+}
+
+/**
+ * Returns a `write` for `key` that does nothing if the object has changed since this call. Only a probed store has
+ * one, because the public `writeIf` has no `beforeRetry`, which a lease needs.
+ */
+export async function writeUnlessChanged(
+  store: ProbedStore,
+  key: string,
+  scratchPrefix: string,
+): Promise<ObjectStore["write"] | undefined> {
+  if ((await store.obeysConditions?.(scratchPrefix + randomUUID())) !== true) return undefined;
+  const version = (await store.find(key))?.version;
+  return (target, bytes, beforeRetry) =>
+    target === key
+      ? store.writeIf!(key, bytes, version, beforeRetry)
+      : store.write(target, bytes, beforeRetry);
 }
 
 /** Writes an object, unless its current version differs from the expected one. */

@@ -18,7 +18,7 @@ import { type ManifestPart, manifestText } from "../../manifest-text.js";
 import { eachInParallel, inParallel, mapInParallel } from "../../stores/in-parallel.js";
 import { whileTrue } from "../../stores/leased-store.js";
 import { isManifestOf, manifestHeadAt, manifestPartsAt } from "../../stores/manifest-head.js";
-import { isMissing, type ObjectStore } from "../../stores/object-store.js";
+import { isMissing, ObjectMissing, type ObjectStore } from "../../stores/object-store.js";
 import { confined } from "../disk/confined-path.js";
 import { moveFile } from "../disk/moved-file.js";
 import type { NewFiles } from "../output-site.js";
@@ -65,10 +65,20 @@ export class ObjectPublication {
   async prepare(): Promise<ShortManifest> {
     // If the commit has begun, return its manifest. Preparing again is impossible, because completed uploads
     // no longer exist.
-    const begun = (await this.#ownManifest(manifestName)) ?? (await this.#ownManifest(pendingName));
+    const begun = await this.#begunManifest();
     if (begun !== undefined) return begun;
-    await checkReplaceableObjects(this.#store, this.#key, this.#request);
-    return this.#writePlan();
+    try {
+      await checkReplaceableObjects(this.#store, this.#key, this.#request);
+      return await this.#writePlan();
+    } catch (error) {
+      // Another worker may have begun the commit meanwhile.
+      return (await this.#begunManifest()) ?? Promise.reject(error);
+    }
+  }
+
+  /** Looks at `_PENDING` first, because it is removed only after `_SUCCESS` is written. */
+  async #begunManifest(): Promise<ShortManifest | undefined> {
+    return (await this.#ownManifest(pendingName)) ?? this.#ownManifest(manifestName);
   }
 
   /** Returns the job's files for an update of an existing table. */
@@ -272,7 +282,10 @@ export class ObjectPublication {
 
   #lost(path: string, what: string): FanfoldError {
     const message = `the output file ${path} of a finished attempt ${what}`;
-    return new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path } });
+    return new FanfoldError("OUTPUT_UNWRITABLE", message, {
+      details: { path },
+      cause: new ObjectMissing(path),
+    });
   }
 }
 

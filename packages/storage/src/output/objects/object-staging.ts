@@ -22,6 +22,7 @@ import {
   bufferOf,
   chunksOf,
   isMissing,
+  ObjectMissing,
   type ObjectStore,
   type StoredObject,
   type Upload,
@@ -114,7 +115,9 @@ export interface UploadTarget extends Pick<FinishedAttempt, "out" | "jobId" | "o
 /** @throws `OUTPUT_UNWRITABLE` if the job has ended, because anything written now would never be removed */
 export async function checkJobOpen({ store, key, out, jobId, signal }: UploadTarget): Promise<void> {
   if ((await store.find(`${stagingPrefix(key, jobId)}${markName}`)) === undefined)
-    throw new FanfoldError("OUTPUT_UNWRITABLE", `the job that writes ${out} has ended`);
+    throw new FanfoldError("OUTPUT_UNWRITABLE", `the job that writes ${out} has ended`, {
+      cause: new ObjectMissing(markName),
+    });
   signal?.throwIfAborted();
 }
 
@@ -212,7 +215,10 @@ async function* stagedBytes(
   file: WinningFile,
 ): AsyncGenerator<Uint8Array> {
   const found = await store.find(uploadOf(staging.slice(0, -1), file).key);
-  if (found === undefined) throw new Error(`the data that a task staged for "${file.name}" is missing`);
+  if (found === undefined)
+    throw new Error(`the data that a task staged for "${file.name}" is missing`, {
+      cause: new ObjectMissing(file.path),
+    });
   yield* chunksOf(store, found, isFileList(file) ? mebibyte : partBytesLeast);
 }
 

@@ -17,7 +17,7 @@ import {
   schemaNotePath,
 } from "../../formats/columns/table-schema.js";
 import { FileList, isFileList, listedFiles } from "../../formats/folders/file-list.js";
-import { bufferOf, chunksOf, type StoredObject } from "../../stores/object-store.js";
+import { bufferOf, chunksOf, ObjectMissing, type StoredObject } from "../../stores/object-store.js";
 import { unlessGone } from "../disk/raced-files.js";
 import { makeTemporaryFolder } from "../disk/temporary-folder.js";
 import type { WinningFile } from "../publish-request.js";
@@ -94,7 +94,9 @@ export async function uploadedTables(place: Place): Promise<StagedTables> {
     async rewrite(file, schema) {
       const copy = await store.find(copyKey(place, (await copyOf(file))!.name));
       if (copy?.bytes !== file.bytes)
-        throw new Error(`the copy that a task staged for "${file.name}" is missing or incomplete`);
+        throw new Error(`the copy that a task staged for "${file.name}" is missing or incomplete`, {
+          cause: new ObjectMissing(file.path),
+        });
       const folder = makeTemporaryFolder("fanfold-schema-");
       try {
         await writeFile(join(folder, "copy"), chunksOf(store, copy, partBytesLeast));

@@ -1,12 +1,13 @@
 /** An output in an object store. Every change needs a lease (`leased-store.ts`). */
 import { isPortableName } from "@fanfold/job";
+import { manifestName } from "../../manifest.js";
 import { inParallel } from "../../stores/in-parallel.js";
 import { whileTrue } from "../../stores/leased-store.js";
 import { manifestHeadAt, manifestPartsAt } from "../../stores/manifest-head.js";
 import { bufferOf, isMissing, isReplaced, type ObjectStore } from "../../stores/object-store.js";
 import { insidePrefix, lockName } from "../disk/earlier-output.js";
 import type { Note, OutputSite, SiteStaging } from "../output-site.js";
-import { writeConditionally } from "./conditional-write.js";
+import { writeConditionally, writeUnlessChanged } from "./conditional-write.js";
 import { checkObjects } from "./earlier-objects.js";
 import { writeText } from "./object-manifest.js";
 import { discardObjects, ObjectPublication } from "./object-publication.js";
@@ -29,7 +30,12 @@ export function storeSite(out: string, store: ObjectStore, key: string): OutputS
       parts: (name) => manifestPartsAt(store, below(key, name)),
       async write(jobId, name, text, holds) {
         const place = { key: below(key, name), staging: stagingPrefix(key, jobId), jobId };
-        await whileTrue(store, holds, (leased) => writeText(leased, place, text));
+        // Another job may commit while this worker's lease lasts, and its manifest must stay.
+        const write =
+          name === manifestName
+            ? await writeUnlessChanged(store, place.key, place.staging + valuesFolder)
+            : undefined;
+        await whileTrue(store, holds, (leased) => writeText(leased, place, text), write);
       },
       async remove(names, holds) {
         await whileTrue(store, holds, async (leased) => {

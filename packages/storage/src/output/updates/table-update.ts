@@ -16,6 +16,8 @@ import { type Holder, OutputLock } from "./output-lock.js";
 import { discardAt, isPending, removeUncounted } from "./pending-update.js";
 import { TableChange } from "./table-change.js";
 
+const lockTriesMax = 3;
+
 export class TableUpdate {
   readonly #site: OutputSite;
   readonly #request: PublishRequest;
@@ -51,7 +53,8 @@ export class TableUpdate {
 
   async commit(): Promise<ShortManifest> {
     const { out, jobId } = this.#request;
-    if (!(await this.#isCommitted())) {
+    // A delayed worker of the previous holder may remove the lock, which stops the change. It is then repeated.
+    for (let tries = 0; tries < lockTriesMax && !(await this.#isCommitted()); tries += 1) {
       await this.#lock
         .during((holder) => this.#change(holder))
         .catch(async (error: unknown) => {
