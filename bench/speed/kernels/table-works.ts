@@ -153,7 +153,6 @@ function foldSingly(texts: Iterable<readonly string[]>, table: Table): void {
 }
 
 function addOne(text: string, value: number, table: Table, encoder: InstanceType<typeof KeyEncoder>): void {
-  if (table.addKnown(text, value)) return;
   encoder.encode(text);
   table.add(text, encoder, value);
 }

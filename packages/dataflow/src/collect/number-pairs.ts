@@ -109,12 +109,16 @@ export class NumberPairs implements Strategy {
     const numbered = this.#numbered;
     const short = this.#shortKeys;
     if (numbered !== undefined && !numbered.accepts(value)) numbered.stop();
-    if (short === undefined) {
-      if (typeof key === "string" && this.#table.addKnown(key, value)) return;
-    } else if (typeof key === "string" ? short.add(key, value) : short.addTuple(key, value)) {
-      if (short.isFull) this.#flushShortKeys();
-      return;
-    }
+    if (
+      short === undefined ||
+      !(typeof key === "string" ? short.add(key, value) : short.addTuple(key, value))
+    )
+      this.#addEncoded(key, value);
+    else if (short.isFull) this.#flushShortKeys();
+  }
+
+  #addEncoded(key: unknown, value: number): void {
+    const short = this.#shortKeys;
     const { keys } = this.#single;
     const keyLength = keys.encode(key);
     if (short?.addEncoded(keys.bytes, keyLength, value)) {
@@ -188,7 +192,6 @@ export class NumberPairs implements Strategy {
 
   #addText(key: string, value: number): void {
     const { keys } = this.#single;
-    if (this.#table.addKnown(key, value)) return;
     keys.encode(key);
     if (!this.#table.add(key, keys, value)) this.#addToEmptied(key, value);
   }

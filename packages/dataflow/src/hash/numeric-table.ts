@@ -25,7 +25,6 @@
 import { keyHash } from "@fanfold/placement";
 import { copyBytes, equalBytes } from "../codec/compare-bytes.js";
 import type { KeyEncoder } from "../codec/key-encoder.js";
-import { tagString } from "../codec/key-tags.js";
 import type { ValueEncoder } from "../codec/value-encoder.js";
 import type { PartitionChooser } from "../group/partition-chooser.js";
 import type { GrowingMemory, Kernel } from "../kernel/kernel.js";
@@ -218,44 +217,6 @@ export class NumericTable {
     return (
       this.#accumulate(entry, value) || (this.#sums.makeRoom(this.count) && this.#accumulate(entry, value))
     );
-  }
-
-  /**
-   * A fast path of `add` for the usual case: the key is a short ASCII string that is already in the table. It
-   * needs no key buffer. For any other key, it returns false and does nothing; then call `add`.
-   */
-  addKnown(key: string, value: number): boolean {
-    const length = key.length;
-    if (length >= inlineBytesMax) return false;
-    let k0 = tagString;
-    let k1 = 0;
-    let k2 = 0;
-    let k3 = 0;
-    let units = 0;
-    let i = 0;
-    for (; i < length && i < 3; i++) {
-      const unit = key.charCodeAt(i);
-      units |= unit;
-      k0 |= unit << (8 * i + 8);
-    }
-    for (; i < length && i < 7; i++) {
-      const unit = key.charCodeAt(i);
-      units |= unit;
-      k1 |= unit << (8 * i - 24);
-    }
-    for (; i < length && i < 11; i++) {
-      const unit = key.charCodeAt(i);
-      units |= unit;
-      k2 |= unit << (8 * i - 56);
-    }
-    for (; i < length; i++) {
-      const unit = key.charCodeAt(i);
-      units |= unit;
-      k3 |= unit << (8 * i - 88);
-    }
-    if (units > 0x7f) return false;
-    const entry = this.#find(k0, k1, k2, k3, length + 1);
-    return entry !== 0 && this.#accumulate(entry, value);
   }
 
   /**
