@@ -22,7 +22,7 @@ const folders: Readonly<Record<string, string>> = { dataflow: "kernel", storage:
 
 for (const [name, folder] of Object.entries(folders)) {
   const target = `${root}packages/${name}/src/${folder}/kernel-binary.ts`;
-  const text = moduleText(await compiled(`${root}packages/${name}/assembly`));
+  const text = moduleText(await compiled(`${root}packages/${name}/assembly`, name === "dataflow"));
   if (!process.argv.includes("--check")) {
     writeFileSync(target, text);
     console.log(`${target}: ${text.length} characters`);
@@ -35,7 +35,7 @@ for (const [name, folder] of Object.entries(folders)) {
 }
 
 /** @throws Error with the compiler's complaints. */
-async function compiled(sources: string): Promise<Uint8Array> {
+async function compiled(sources: string, isShared: boolean): Promise<Uint8Array> {
   let binary: Uint8Array | undefined;
   const { error, stderr } = await compile(
     [
@@ -53,6 +53,7 @@ async function compiled(sources: string): Promise<Uint8Array> {
       "--importMemory",
       "--initialMemory",
       "1",
+      ...(isShared ? ["--enable", "threads", "--sharedMemory", "--maximumMemory", "65536"] : []),
     ],
     {
       writeFile: (_name: string, contents: Uint8Array | string) => {

@@ -32,10 +32,14 @@ const codeFile = `${programFile}.${process.version}-${process.arch}${variant}.co
 const recorder = (globalThis as { fanfoldRecordCode?: Recorder }).fanfoldRecordCode;
 const require = modules.createRequire(programFile);
 
+forgetHeapSizes();
 const codeSize = statSync(codeFile, { throwIfNoEntry: false })?.size;
 if (codeSize === undefined && recorder === undefined) {
-  (modules as { enableCompileCache?: () => void }).enableCompileCache?.();
+  const cache = modules as { enableCompileCache?: () => void; flushCompileCache?: () => void };
+  cache.enableCompileCache?.();
   require(programFile);
+  // Node would write the cache at the exit, but executors are killed.
+  cache.flushCompileCache?.();
 } else {
   const [head, tail] = modules.wrap("|").split("|") as [string, string];
   const size = head.length + statSync(programFile).size + tail.length;
@@ -49,6 +53,17 @@ if (codeSize === undefined && recorder === undefined) {
   const module = { exports: {} };
   (script.runInThisContext() as Program)(module.exports, require, module, programFile, __dirname);
   recorder?.(script, codeFile);
+}
+
+/**
+ * Resets the flags for an executor's initial heap. V8 has read them by now, and would refuse all precompiled code while
+ * they are set, Node's own too. The user's threads and processes do not inherit them either.
+ */
+function forgetHeapSizes(): void {
+  const flags = process.execArgv.filter((flag) => /^--(?:initial-old|min-semi)-space-size=/.test(flag));
+  for (const flag of flags)
+    (require("node:v8") as typeof import("node:v8")).setFlagsFromString(flag.replace(/=.*/, "=0"));
+  if (flags.length > 0) process.execArgv = process.execArgv.filter((flag) => !flags.includes(flag));
 }
 
 /** The program as a function of what a CommonJS module gets. Put together here, since V8 would copy joined strings. */

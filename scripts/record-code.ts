@@ -24,7 +24,8 @@ function keepUnusedCode(isKept: boolean): void {
 }
 
 // V8 takes code only with the flags that it was made by, and a program is loaded before it can set its own.
-Object.assign(v8, { setFlagsFromString: () => undefined });
+// Only the loader's resets go through.
+Object.assign(v8, { setFlagsFromString: (flag: string) => flag.endsWith("=0") && setFlagsFromString(flag) });
 
 // For the code of a daemon's executors, those of `fanfold run` get their flag. Node does not take it from `NODE_OPTIONS`.
 const executorFlag = process.env["RECORD_EXECUTOR_FLAG"];

@@ -166,11 +166,7 @@ export interface KernelCalls {
 
 /** The initial size of a kernel's memory. It is enough for a task with the default `--memory`. */
 const bytesAtFirst = 384 * 1024 * 1024;
-/**
- * Memory grows by this many pages, of which the system provides only those that are used. V8 counts each
- * growth as a large new buffer, so growing by a few megabytes at a time would cause one garbage collection
- * after the other.
- */
+/** Memory grows by this many pages, of which the system provides only those that are used. */
 const growthPages = 4096;
 /**
  * The first address that is allocated. The memory below it holds the module's own variables, and lets
@@ -207,7 +203,9 @@ export class Kernel implements GrowingMemory {
   #listeners: (() => void)[] = [];
 
   constructor() {
-    this.calls = instantiate(kernelBinary, bytesAtFirst) as KernelCalls;
+    // No other thread uses the memory. It is declared as shared because V8 counts all reserved pages of any other
+    // as allocated, and runs a full garbage collection for each new kernel.
+    this.calls = instantiate(kernelBinary, bytesAtFirst, true) as KernelCalls;
     this.bytes = Buffer.from(this.calls.memory.buffer);
   }
 
@@ -295,12 +293,11 @@ export class PlainMemory implements GrowingMemory {
 
 /** The pool of kernels. New memory would cost a page fault for every page. */
 const kept: Kernel[] = [];
-let isFirstKernel = true;
+let createdKernels = 0;
 const keptMax = 2;
 /**
  * The pool may hold up to `kernelsMax` kernels, instead of `keptMax`, if together they have used at most
- * `usedBytesMax`. Creating a kernel is costly: V8 counts its reserved memory, and runs a full garbage
- * collection.
+ * `usedBytesMax`.
  */
 const smallPool = { kernelsMax: 8, usedBytesMax: 32 * 1024 * 1024 } as const;
 /** Memory never shrinks, so a kernel with more memory than this is not pooled. */
@@ -311,9 +308,8 @@ const keptBytesMax = 1024 * 1024 * 1024;
  */
 export function takeKernel(): Kernel | undefined {
   if (!areKernelsOn()) return undefined;
-  // Nearly every process needs a second kernel. If both are created together, V8 collects garbage only once.
-  if (isFirstKernel) kept.push(new Kernel(), new Kernel());
-  isFirstKernel = false;
+  // More kernels than the pool holds suggest that some were never returned.
+  if (kept.length === 0 && ++createdKernels > smallPool.kernelsMax) requestCollection();
   return kept.pop() ?? new Kernel();
 }
 
@@ -323,6 +319,7 @@ export function returnKernel(kernel: Kernel): void {
   const usedBytes = usedBytesOf([...kept, kernel]);
   const hasRoom = kept.length < (usedBytes <= smallPool.usedBytesMax ? smallPool.kernelsMax : keptMax);
   if (hasRoom && kernel.bytes.length <= keptBytesMax) kept.push(kernel);
+  else requestCollection();
 }
 
 /**
@@ -331,7 +328,17 @@ export function returnKernel(kernel: Kernel): void {
  */
 export function dropKernel(kernel: Kernel): void {
   returnKernel(kernel);
-  if (usedBytesOf(kept) > smallPool.usedBytesMax) kept.length = 0;
+  if (usedBytesOf(kept) <= smallPool.usedBytesMax) return;
+  kept.length = 0;
+  requestCollection();
+}
+
+/**
+ * Makes V8 collect dropped kernels soon, although it does not count their memory. It starts a collection after 64 MiB of
+ * new buffers, and the pages of this one are never touched.
+ */
+function requestCollection(): void {
+  Buffer.allocUnsafeSlow(80 * 1024 * 1024);
 }
 
 function usedBytesOf(kernels: readonly Kernel[]): number {

@@ -16,6 +16,8 @@ const timeShareMost = 0.005;
 export interface Heap {
   /** The size of the old generation in bytes, including garbage, without large objects. */
   oldBytes(): number;
+  /** An old generation below this size is not worth the optimized code that a collection discards. */
+  readonly smallBytes?: number;
   collect(): void;
 }
 
@@ -39,6 +41,7 @@ export class HeapCollector {
   tidy(): void {
     const bytes = this.#heap.oldBytes();
     this.#leastBytes = Math.min(this.#leastBytes, bytes);
+    if (bytes < (this.#heap.smallBytes ?? 0)) return;
     const grown = bytes - this.#leastBytes;
     if (grown < Math.max(grownBytesLeast, this.#leastBytes * grownShareLeast)) return;
     const startMs = this.#clock.elapsedMs();
@@ -54,6 +57,7 @@ function ownHeap(): Heap {
   return {
     oldBytes: () =>
       getHeapSpaceStatistics().find((space) => space.space_name === "old_space")?.space_used_size ?? 0,
+    smallBytes: 24 * 1024 * 1024,
     collect: collectGarbage,
   };
 }

@@ -33,11 +33,24 @@ function engineFlags(hasProfiler: boolean): readonly string[] {
   return Number.parseInt(node, 10) < 22 ? [...flags, "--no-concurrent-recompilation"] : flags;
 }
 
+/**
+ * Returns the flags that let a short job end before V8 first collects its old generation. Such a collection frees
+ * little, because most of the heap is the program, and it discards optimized code. The program's loader resets them.
+ */
+function initialHeapFlags(): readonly string[] {
+  const { node, bun, deno } = process.versions;
+  // Node refuses to start with a flag that it does not know.
+  if (bun !== undefined || deno !== undefined || Number.parseInt(node, 10) > 24) return [];
+  return ["--initial-old-space-size=48", "--min-semi-space-size=4"];
+}
+
 export function launch(
   { nodeFlags, bytesMax, cwd, env }: Launch,
   hasProfiler = false,
 ): ChildProcessWithoutNullStreams {
-  const flags = bytesMax === undefined ? [] : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
+  const hasOwnSizes = /(?:space|heap).size/.test(`${nodeFlags} ${env["NODE_OPTIONS"]}`);
+  const initial = hasOwnSizes ? [] : initialHeapFlags();
+  const flags = bytesMax === undefined ? initial : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
   return spawn(process.execPath, [...engineFlags(hasProfiler), ...nodeFlags, ...flags, executorMain], {
     cwd,
     env,
