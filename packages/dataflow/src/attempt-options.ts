@@ -54,8 +54,6 @@ export interface AttemptOptions<P extends Program = Program> extends AttemptSett
 /** Limits that tests lower, so that small inputs take the code paths of large ones. */
 export interface AttemptLimits {
   readonly memoryBytesMin?: number | undefined;
-  /** The number of records that are sampled to decide whether keys repeat often enough to group them. */
-  readonly trialRecords?: number | undefined;
   /** The table size above which a hash join divides its partition. */
   readonly joinPartBytes?: number | undefined;
 }

@@ -40,9 +40,7 @@ export type Shuffle = {
 } & {
   /** Set if the shuffle carries the saved states of the aggregator `reduce` instead of its input values. */
   readonly merges?: boolean;
-  /** Set if the writing tasks encode records directly, so that equal keys are not stored together. */
-  readonly isUngrouped?: boolean;
-  /** Set if the records of each partition stay in the order in which they were emitted. Requires `isUngrouped`. */
+  /** Set if the records of each partition stay in the order in which they were emitted. */
   readonly isUnsorted?: boolean;
   /**
    * If set, each writing task keeps only this many pairs: its first ones, or with `isTop` those with the

@@ -120,14 +120,12 @@ export interface RunSettings {
   readonly memoryBytes?: number;
   readonly boundaries?: readonly Uint8Array[];
   readonly skipBadRecords?: number;
-  readonly trialRecords?: number;
 }
 
 /** Runs a job with a map attempt a split and a reduce attempt a partition. */
 export async function runJob(job: AnyJob, root: string, settings: RunSettings): Promise<JobRun> {
-  const { memoryBytes, skipBadRecords, trialRecords } = settings;
-  const limited =
-    memoryBytes === undefined ? {} : { memoryBytes, limits: { memoryBytesMin: 0, trialRecords } };
+  const { memoryBytes, skipBadRecords } = settings;
+  const limited = memoryBytes === undefined ? {} : { memoryBytes, limits: { memoryBytesMin: 0 } };
   const memory = { ...limited, ...(skipBadRecords === undefined ? {} : { skipBadRecords }) };
   const maps: MapAttemptResult[] = [];
   for (const [index, records] of settings.splits.entries()) {

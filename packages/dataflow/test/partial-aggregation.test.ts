@@ -153,13 +153,11 @@ describe.each(sampled(ways, 3))("with kernels %s and %d bytes", (kernels, memory
 
   test("of values of which the first is wanted, the others do not travel where keys repeat", async () => {
     const pairs = Array.from({ length: 9000 }, (_, i): Pair => [`k${i % 10}`, i % 7 === 0 ? { i } : `t${i}`]);
-    const run = await runPairs(first(), [pairs, pairs.slice(5)], { memoryBytes, trialRecords: 100 });
-    // The smaller memory does not hold ten keys.
-    const records = memoryBytes < 2 ** 20 ? [9000, 8995] : [10, 10];
-    expect(run.maps.map(({ segment }) => segment?.records)).toEqual(records);
+    const run = await runPairs(first(), [pairs, pairs.slice(5)], { memoryBytes });
+    expect(run.maps.map(({ segment }) => segment?.records)).toEqual([10, 10]);
     expect(run.partitions[0]).toEqual(pairs.slice(0, 10));
     const unique = pairs.map(([, value], i): Pair => [`k${i - (i % 10 === 9 ? 1 : 0)}`, value]);
-    const other = await runPairs(first(), [unique, pairs], { memoryBytes, trialRecords: 100 });
+    const other = await runPairs(first(), [unique, pairs], { memoryBytes });
     const expected = unique.filter(([key], i) => unique[i - 1]?.[0] !== key);
     const found = new Map(other.partitions[0]!.map(([key, value]) => [key, value]));
     expect(found).toEqual(new Map(expected as [Key, unknown][]).set("k9", pairs[9]![1]));

@@ -35,16 +35,12 @@ function rowsOf(random: Random, name: string): Row[] {
   return rows.sort(([a], [b]) => a - b);
 }
 
-function write(rows: readonly Row[], order: number, isGrouped: boolean): SegmentSlice {
-  const path = join(
-    folder.path,
-    `segment-${order}-${isGrouped}-${rows[0]?.[1].slice(0, 5).replaceAll("/", "-")}`,
-  );
+function write(rows: readonly Row[], order: number): SegmentSlice {
+  const path = join(folder.path, `segment-${order}-${rows[0]?.[1].slice(0, 5).replaceAll("/", "-")}`);
   const writer = new SegmentWriter(path, {
     partitions: partition + 2,
     compression: order % 2 === 0 ? "auto" : "none",
     isDigested: false,
-    isGrouped,
   });
   for (const at of [partition - 1, partition, partition + 1])
     for (const [key, text] of rows) {
@@ -80,9 +76,7 @@ describe("pieces of a partition", () => {
     async (seed) => {
       const random = randomOf(seed);
       const [left, right] = ["l", "r"].map((side) =>
-        Array.from({ length: 1 + random(5) }, (_, order) =>
-          write(rowsOf(random, `${side}${order}`), order, random(2) === 0),
-        ),
+        Array.from({ length: 1 + random(5) }, (_, order) => write(rowsOf(random, `${side}${order}`), order)),
       ) as [SegmentSlice[], SegmentSlice[]];
       const of = 2 + random(6);
       for (const by of ["rows", "keys"] as const) {
@@ -105,7 +99,6 @@ describe("pieces of a partition", () => {
       write(
         Array.from({ length: 400 }, (_, i): Row => [i < 40 ? 1 : 7, `s${order}/${i}/${filler}`]),
         order,
-        false,
       ),
     );
     const pieces = await piecesOf([slices], 4, "rows");

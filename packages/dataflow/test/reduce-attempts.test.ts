@@ -15,7 +15,6 @@ import {
 import { unpackKeys } from "@fanfold/placement";
 import { describe, expect, test } from "vitest";
 import { decodeKey, runMapAttempt, runReduceAttempt, runSampleAttempt } from "../src/index.js";
-import { areKernelsOn, returnKernel, takeKernel } from "../src/kernel/kernel.js";
 import { base, folder, lines, mapOptions } from "./attempt-harness.js";
 import { attemptOptions, MemorySinks, memorySource, runJob, slicesOf } from "./memory-ports.js";
 
@@ -50,23 +49,6 @@ describe("a reduce attempt", () => {
       ["a", [1, 3, 5]],
       ["b", [2, 4]],
     ]);
-  });
-
-  test.runIf(areKernelsOn())("gives up the kernels' memory where it merges without them", async () => {
-    const grown = [takeKernel()!, takeKernel()!];
-    for (const kernel of grown) kernel.allocate(64 * 1024 * 1024);
-    for (const kernel of grown) returnKernel(kernel);
-    const atReduce = new Set<unknown>();
-    const reduce = (): void => {
-      const kernel = takeKernel()!;
-      atReduce.add(kernel);
-      returnKernel(kernel);
-    };
-    const job = defineJob({ ...base, map: emitWords, reduce }) as AnyJob;
-    const lines = Array.from({ length: 30_000 }, (_, i) => `word${i % 100} ${i}`);
-    await runJob(job, mkdtempSync(join(folder.path, "run-")), { splits: [lines], partitions: 1 });
-    expect(atReduce.size).toBe(1);
-    expect(grown.filter((kernel) => atReduce.has(kernel))).toHaveLength(0);
   });
 
   test("skips the values that reduce does not read", async () => {

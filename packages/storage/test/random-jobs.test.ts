@@ -37,7 +37,6 @@ const anyHow: fc.Arbitrary<How> = fc
     boundaries: fc.option(anyBoundaries, { nil: undefined }),
     partitions: fc.oneof(fc.integer({ min: 1, max: 5 }), fc.constantFrom(16, 17, 33)),
     memoryBytes: fc.constantFrom(2 ** 23, 2 ** 13, 2 ** 11, 2 ** 10),
-    trialRecords: fc.constantFrom(undefined, 10, 10),
   })
   .map((how) => ({ ...how, partitions: Math.max(how.partitions, 1 + (how.boundaries?.length ?? 0)) }));
 

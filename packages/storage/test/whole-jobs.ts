@@ -36,7 +36,6 @@ export interface How {
   readonly kernels?: "on" | "off";
   /** As little as one likes. */
   readonly memoryBytes?: number;
-  readonly trialRecords?: number | undefined;
   readonly blockBytes?: number;
   readonly splits?: number;
   /** The contents of further files, which each split has behind its own range. */
@@ -159,7 +158,7 @@ function options<K extends "map" | "reduce">(
     attempt: 1,
     params: {},
     memoryBytes: how.memoryBytes ?? 8 * 1024 * 1024,
-    limits: { memoryBytesMin: 0, trialRecords: how.trialRecords },
+    limits: { memoryBytesMin: 0 },
     workDir: workDir!,
     outputDir: outputDir!,
     collectRecords: how.collectRecords ?? false,

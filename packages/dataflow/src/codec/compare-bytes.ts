@@ -3,7 +3,8 @@
 /** From this length on, Node's native comparison is faster than a loop. */
 const nativeFrom = 64;
 const loopedCopyMax = 24;
-const wordCopyMax = 256;
+/** A native copy is slow to start, and moves a kernel's shared memory byte by byte unless both ends are aligned. */
+const wordCopyMax = 1024;
 
 /** Returns a negative number, zero or a positive number if `a[aStart, aEnd)` sorts before, equal to or after `b[bStart, bEnd)`. */
 export function compareBytes(

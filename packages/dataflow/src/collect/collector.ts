@@ -2,8 +2,8 @@
  * The map side of the shuffle: takes emitted pairs, keeps them within a memory limit, and writes one sorted
  * segment file.
  *
- * Pairs are encoded at once and buffered as bytes, unless a `Strategy` can store them more cheaply, for
- * example by summing them. When the buffer is full, it is spilled to disk as a sorted run. At the end the
+ * Pairs are encoded at once and buffered as bytes, unless `NumberPairs` aggregates them in a hash
+ * table. When the buffer is full, it is spilled to disk as a sorted run. At the end the
  * runs are merged, partition by partition, and combined again. For a hash join, records are only partitioned,
  * and the runs are concatenated.
  */
@@ -20,12 +20,10 @@ import type { Shuffle } from "../program.js";
 import { BlockGatherer } from "../segment/block-gatherer.js";
 import { type Compression, type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js";
 import type { RecordPosition } from "../task-context.js";
-import { GroupedPairs } from "./grouped-pairs.js";
 import { type KernelTable, NumberPairs } from "./number-pairs.js";
-import { RecordBuffer } from "./record-buffer.js";
+import type { RecordBuffer } from "./record-buffer.js";
 import { SinglePairs } from "./single-pairs.js";
 import { SpilledRuns } from "./spilled-runs.js";
-import type { Strategy } from "./strategy.js";
 import type { Numbers } from "./text-numberer.js";
 
 export interface CollectorOptions {
@@ -35,19 +33,15 @@ export interface CollectorOptions {
   readonly memoryBytes: number;
   readonly workDir: string;
   readonly compression: Compression;
-  /**
-   * Overrides for tests: the maximum number of buffered records, and the number of records that are sampled
-   * to decide whether to group them by key.
-   */
+  /** For tests: the maximum number of buffered records. */
   readonly recordsMax?: number | undefined;
-  readonly trialRecords?: number | undefined;
 }
 
 export class Collector {
   readonly #options: CollectorOptions;
   readonly #segmentPath: string;
   readonly #single: SinglePairs;
-  #strategy: Strategy | undefined;
+  #numberPairs: NumberPairs | undefined;
   #kernel: Kernel | undefined;
   /**
    * Builds segment blocks in a kernel; set only if kernels are available. The writers of the spills and of
@@ -66,30 +60,15 @@ export class Collector {
     this.#kernel = takeKernel();
     const memory = this.#kernel ?? new PlainMemory();
     const own = { partitions, recordsMax, bytesMax, chooser, memory, isUnsorted: shuffle.isUnsorted };
-    // Allocate the buffer now if a combiner's table may be emptied into it. Allocating it later could move
-    // the memory while the table's entries are being copied.
-    const buffer = combine !== undefined || shuffle.isUngrouped === true ? new RecordBuffer(own) : undefined;
     if (this.#kernel !== undefined) this.#gatherer = new BlockGatherer(this.#kernel);
     const runs = new SpilledRuns({ ...options, isUnsorted: shuffle.isUnsorted, gatherer: this.#gatherer });
-    this.#single = new SinglePairs(own, combine, runs, buffer);
+    this.#single = new SinglePairs(own, combine, runs);
     const handOver = (key: unknown, value: unknown): void => {
-      this.#strategy?.release();
-      this.#strategy = this.#groupingIfUncombined();
+      this.#numberPairs?.release();
+      this.#numberPairs = undefined;
       this.emit(key, value);
     };
-    this.#strategy =
-      fold === undefined
-        ? this.#groupingIfUncombined()
-        : new NumberPairs(this.#single, fold, this.#kernel, handOver);
-  }
-
-  #groupingIfUncombined(): Strategy | undefined {
-    const { shuffle, trialRecords } = this.#options;
-    if (this.#single.combine !== undefined || shuffle.isUngrouped === true) return undefined;
-    const keepsFirst = (shuffle.reduce as { readonly kind?: unknown } | undefined)?.kind === "first";
-    return new GroupedPairs(this.#single, { keepsFirst, trialRecords }, () => {
-      this.#strategy = undefined;
-    });
+    if (fold !== undefined) this.#numberPairs = new NumberPairs(this.#single, fold, this.#kernel, handOver);
   }
 
   /** The number of `undefined` values emitted. They are counted only where values are aggregated. */
@@ -113,9 +92,9 @@ export class Collector {
    * spilling also `DISK_FULL`, `OUTPUT_UNWRITABLE`, and `USER_CODE_FAILED` of the combiner
    */
   emit(key: unknown, value: unknown): void {
-    const strategy = this.#strategy;
-    if (strategy === undefined) this.#single.emit(key, value);
-    else strategy.emit(key, value);
+    const numberPairs = this.#numberPairs;
+    if (numberPairs === undefined) this.#single.emit(key, value);
+    else numberPairs.emit(key, value);
   }
 
   /** Validates a key as `emit` does, but stores nothing. @throws the same errors as `emit` */
@@ -131,7 +110,7 @@ export class Collector {
    * look-up.
    */
   expectTexts(numbers: Numbers, position: RecordPosition): void {
-    this.#strategy?.expectTexts(numbers, position);
+    this.#numberPairs?.expectTexts(numbers, position);
   }
 
   /**
@@ -139,7 +118,7 @@ export class Collector {
    * `expectTexts`). Omit the argument for a record without a number.
    */
   expectRecord(number = -1): void {
-    this.#strategy?.expectRecord(number);
+    this.#numberPairs?.expectRecord(number);
   }
 
   /**
@@ -147,7 +126,7 @@ export class Collector {
    * `undefined` if there is no such table, or if the collector has stopped using it.
    */
   kernelTable(): KernelTable | undefined {
-    return this.#strategy instanceof NumberPairs ? this.#strategy.kernelTable() : undefined;
+    return this.#numberPairs?.kernelTable();
   }
 
   /**
@@ -155,7 +134,7 @@ export class Collector {
    * long to be stored inside an entry.
    */
   makeRoom(keyBytes: number): void {
-    (this.#strategy as NumberPairs).makeRoom(keyBytes);
+    this.#numberPairs!.makeRoom(keyBytes);
   }
 
   /**
@@ -169,12 +148,12 @@ export class Collector {
 
   /** The buffer, for generated code that encodes records itself. */
   get buffer(): RecordBuffer {
-    return this.#ungrouped().buffer;
+    return this.#single.buffer;
   }
 
   /** Appends a pair that is already encoded. Its value is the one that `values` encoded last. */
   append(partition: number, keys: Buffer, keyStart: number, keyEnd: number, values: ValueEncoder): void {
-    this.#ungrouped().append(partition, keys, keyStart, keyEnd, values);
+    this.#single.append(partition, keys, keyStart, keyEnd, values);
   }
 
   /**
@@ -182,7 +161,7 @@ export class Collector {
    * buffers them. Returns the number of records that it appended.
    */
   appendColumns(count: number): number {
-    return this.#ungrouped().appendColumns(this.#kernel!, count);
+    return this.#single.appendColumns(this.#kernel!, count);
   }
 
   /**
@@ -190,29 +169,19 @@ export class Collector {
    * key, and the rest is its value.
    */
   appendFixed(block: FixedBlock): void {
-    this.#ungrouped().appendFixed(block);
-  }
-
-  /**
-   * Stops grouping pairs by key, and returns the ungrouped buffer. Pairs that arrive already encoded are
-   * never grouped, so the earlier pairs must move to that buffer first to keep their order.
-   */
-  #ungrouped(): SinglePairs {
-    if (this.#strategy instanceof GroupedPairs) this.#strategy.leave();
-    return this.#single;
+    this.#single.appendFixed(block);
   }
 
   /** Writes the segment file `segment` in the work folder. The collector is empty afterwards. */
   async finish(pace: Pick<Pace, "restWhenDue">): Promise<SegmentSummary> {
     const single = this.#single;
-    const whole = this.#strategy?.finish();
+    const whole = this.#numberPairs?.finish();
     if (single.runs.count > 0 && single.count > 0) single.spill();
     const writer = new SegmentWriter(this.#segmentPath, {
       partitions: this.#options.partitions,
       compression: this.#options.compression,
       isDigested: true,
       gatherer: this.#gatherer,
-      isGrouped: this.#strategy?.isGrouped,
     });
     try {
       if (single.runs.count === 0) (whole ?? single).writeTo(writer);
@@ -234,8 +203,8 @@ export class Collector {
 
   #release(): void {
     this.#single.runs.remove();
-    this.#strategy?.release();
-    this.#strategy = undefined;
+    this.#numberPairs?.release();
+    this.#numberPairs = undefined;
     if (this.#kernel !== undefined) returnKernel(this.#kernel);
     this.#kernel = undefined;
   }

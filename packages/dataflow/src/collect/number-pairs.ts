@@ -1,5 +1,5 @@
 /**
- * The collector's strategy for a numeric combiner, such as a sum. It aggregates numbers in a hash table as
+ * The collector's table for a numeric combiner, such as a sum. It aggregates numbers in a hash table as
  * they are emitted. Kernels may also add to that table directly.
  */
 import { isMissing } from "@fanfold/job";
@@ -11,7 +11,6 @@ import type { RecordPosition } from "../task-context.js";
 import { NumberedSums } from "./numbered-sums.js";
 import { ShortKeys, shortKeyBytesMax } from "./short-keys.js";
 import type { SinglePairs } from "./single-pairs.js";
-import { isRecord, type Strategy } from "./strategy.js";
 import { type Numbers, sumsAtOnce, type TextNumberer } from "./text-numberer.js";
 
 /** The combiner's table, and the kernel in whose memory it lies. */
@@ -20,11 +19,10 @@ export interface KernelTable {
   readonly table: NumericTable;
 }
 
-/** Makes the collector switch to another strategy, which then takes the given pair. */
+/** Makes the collector stop using this table, and buffer the given pair. */
 type HandOver = (key: unknown, value: unknown) => void;
 
-export class NumberPairs implements Strategy {
-  readonly isGrouped = false;
+export class NumberPairs {
   readonly #single: SinglePairs;
   readonly #kernel: Kernel | undefined;
   readonly #table: NumericTable;
@@ -90,6 +88,7 @@ export class NumberPairs implements Strategy {
     else this.#addOther(key, value);
   }
 
+  /** Returns the whole segment if the table holds all pairs. Otherwise it moves its entries to `SinglePairs`. */
   finish(): SortedEntries | undefined {
     this.#flushShortKeys();
     const sorted = this.#sortedSums() ?? this.#sortedTable();
@@ -238,4 +237,13 @@ export class NumberPairs implements Strategy {
     const { partitions, chooser } = this.#single.options;
     return new SortedEntries(kernel, table, { partitions, chooser });
   }
+}
+
+/**
+ * Returns whether `key` is the current input record, which is the string `texts[number]`. `Object.is`
+ * compares references first, and does not read the string if they are equal. `===` would read the string's
+ * type, which is a CPU cache miss for most strings.
+ */
+function isRecord(key: unknown, texts: readonly string[], number: number): boolean {
+  return number >= 0 && Object.is(key, texts[number]);
 }

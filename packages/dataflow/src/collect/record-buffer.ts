@@ -182,6 +182,24 @@ export class RecordBuffer {
   }
 
   /**
+   * Appends the pair that was just encoded, if its key has at most 16 bytes and there is room. The key is copied as four
+   * words, because the processor mispredicts the end of a loop over its bytes.
+   */
+  appendShort(partition: number, { words, length }: KeyEncoder, values: ValueEncoder): boolean {
+    const at = this.reserve(16 + values.length);
+    if (length > 16 || at < 0) return false;
+    const { view } = this;
+    view.setInt32(at, words[0]!, true);
+    view.setInt32(at + 4, words[1]!, true);
+    view.setInt32(at + 8, words[2]!, true);
+    view.setInt32(at + 12, words[3]!, true);
+    copyBytes(this.bytes, at + length, values.bytes, 0, values.length);
+    this.#addRow(at, length, values.length, partition);
+    this.#used = at + length + values.length;
+    return true;
+  }
+
+  /**
    * Appends a record whose value is a long string, encoding it in place. Returns false for other values, or
    * if the buffer is full.
    */

@@ -1,6 +1,5 @@
 /**
  * Buffers each encoded pair as a separate record. A full buffer is sorted, combined, and spilled as a run.
- * The collector uses this class whenever no `Strategy` suits the data.
  */
 import { KeyEncoder } from "../codec/key-encoder.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
@@ -21,37 +20,18 @@ export class SinglePairs {
   readonly values: ValueEncoder = new ValueEncoder();
   readonly options: RecordBufferOptions;
   readonly runs: SpilledRuns;
-  #buffer: RecordBuffer | undefined;
+  readonly buffer: RecordBuffer;
 
-  /**
-   * @param buffer the record buffer. By default it is created on first use, because a strategy may need its
-   *   memory instead.
-   */
-  constructor(
-    options: RecordBufferOptions,
-    combine: Combine | undefined,
-    runs: SpilledRuns,
-    buffer?: RecordBuffer,
-  ) {
+  constructor(options: RecordBufferOptions, combine: Combine | undefined, runs: SpilledRuns) {
     this.options = options;
     this.combine = combine;
     this.runs = runs;
-    this.#buffer = buffer;
-  }
-
-  get buffer(): RecordBuffer {
-    return this.#buffer ?? this.open();
-  }
-
-  /** Creates the buffer, which may move the memory. */
-  open(): RecordBuffer {
-    this.#buffer ??= new RecordBuffer(this.options);
-    return this.#buffer;
+    this.buffer = new RecordBuffer(options);
   }
 
   /** The number of pairs in the buffer. */
   get count(): number {
-    return this.#buffer?.count ?? 0;
+    return this.buffer.count;
   }
 
   /** Whether no pair is in the buffer or in a run. */
@@ -68,8 +48,9 @@ export class SinglePairs {
     // If the partition depends only on the key's bytes, 0 is a placeholder: the buffer later computes the
     // partitions of all its records at once.
     const partition = chooser.looksAtBytes ? 0 : chooser.choose(key, keys.bytes, keyLength);
-    if (this.buffer.appendString(partition, keys, value, values)) return;
+    if (typeof value === "string" && this.buffer.appendString(partition, keys, value, values)) return;
     values.encode(value);
+    if (this.buffer.appendShort(partition, keys, values)) return;
     this.append(partition, keys.bytes, 0, keyLength, values);
   }
 
@@ -114,7 +95,7 @@ export class SinglePairs {
   }
 
   spill(): void {
-    this.runs.add((writer) => this.writeTo(writer), false);
+    this.runs.add((writer) => this.writeTo(writer));
   }
 
   /** Writes the buffer, and empties it. */

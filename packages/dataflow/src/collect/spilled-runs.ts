@@ -42,11 +42,12 @@ export class SpilledRuns {
   }
 
   /** Adds a run, which `write` fills. @throws `DISK_FULL`, `OUTPUT_UNWRITABLE`, and the errors of `write` */
-  add(write: (writer: SegmentWriter) => void, isGrouped: boolean): void {
+  add(write: (writer: SegmentWriter) => void): void {
     const { workDir, partitions, gatherer } = this.#options;
     const path = join(workDir, `spill-${this.#runs.length}.run`);
     const writer = new SegmentWriter(path, {
-      ...{ partitions, gatherer, isGrouped },
+      partitions,
+      gatherer,
       compression: "none",
       isDigested: false,
     });

@@ -283,11 +283,6 @@ export class TextNumberer {
 const kept: TextNumberer[] = [];
 const keptMax = 1;
 
-/** Releases the pooled numberers and their kernels, for a process that will read no more texts. */
-export function dropNumberers(): void {
-  kept.length = 0;
-}
-
 /** A numberer with more readers is not pooled, because each reader has its own columns in memory. */
 const readersMax = 4;
 const anyPartition: PartitionChooser = new PartitionChooser({}, 1, undefined);

@@ -29,7 +29,9 @@ export type Combine = Aggregator<unknown, unknown> | CombineFunction;
  * of its reducer.
  */
 export function combineOf(shuffle: Shuffle): Combine | undefined {
-  return (shuffle.combine as Combine | undefined) ?? partialAggregatorOf(shuffle);
+  const { combine, reduce, merges } = shuffle as { combine?: Combine; reduce?: Combine; merges?: boolean };
+  const keepsFirst = merges !== true && typeof reduce === "object" && reduce.kind === "first";
+  return combine ?? (keepsFirst ? reduce : partialAggregatorOf(shuffle));
 }
 
 /**
@@ -59,8 +61,6 @@ export function keepsNumbers(shuffle: Shuffle): boolean {
 
 /** How many records are processed before other work gets a turn. */
 const stepRecords = 4096;
-/** How many numbers of a key are written at once. */
-const numberRunMax = 1024;
 
 /** Writes all records of one partition to `writer`. A combiner reduces them to one per key. */
 export function writeStream(
@@ -85,12 +85,9 @@ export class StreamWriter {
   readonly #options: StreamWriterOptions;
   readonly #groups: GroupStream | undefined;
   readonly #encoder: ValueEncoder | undefined;
-  /** A buffer for the numbers of a key; only for a writer that takes several at once. */
-  readonly #numbers: Float64Array | undefined;
 
   constructor(options: StreamWriterOptions) {
     this.#options = options;
-    if (options.writer.isGrouped) this.#numbers = new Float64Array(numberRunMax);
     if (options.combine === undefined) return;
     this.#groups = new GroupStream(options.stream);
     this.#encoder = new ValueEncoder();
@@ -114,12 +111,6 @@ export class StreamWriter {
     const view = stream.view;
     for (let left = stepRecords; left > 0; left--) {
       if (!stream.next()) return true;
-      const count = this.#numbers === undefined ? 0 : (stream.takeNumbers?.(this.#numbers) ?? 0);
-      if (count > 0) {
-        writer.appendNumbers(partition, view.bytes, view.keyStart, view.keyEnd, this.#numbers!, 0, count);
-        left -= count - 1;
-        continue;
-      }
       writer.append(
         partition,
         view.bytes,

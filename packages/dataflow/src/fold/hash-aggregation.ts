@@ -134,8 +134,7 @@ export class HashAggregation {
     returnKernel(this.#kernel);
   }
 
-  #take({ bytes, at: start, end, records, isGrouped }: Block): boolean {
-    if (isGrouped) return false;
+  #take({ bytes, at: start, end, records }: Block): boolean {
     const kernel = this.#kernel;
     const length = end - start;
     if (length > this.#blockRoom) this.#makeBlockRoom(Math.max(length, 2 * this.#blockRoom));

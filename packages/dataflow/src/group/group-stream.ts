@@ -71,16 +71,6 @@ export class GroupStream {
     }
   }
 
-  /**
-   * Reads several integer values of the current key at once; see `RecordStream.takeNumbers`. The last of them
-   * remains the current record.
-   */
-  takeNumbers(into: Float64Array): number {
-    const count = this.#stream.takeNumbers?.(into) ?? 0;
-    if (count > 0) this.records += count - 1;
-    return count;
-  }
-
   /** Returns the key that `reduce` gets: a new object each time, unless it comes from `groupBy`. */
   keyOfGroup(): unknown {
     return this.#groupBy === undefined ? decodeKeyAt(this.#key, 0, this.#keyLength) : this.#groupKey;

@@ -323,17 +323,6 @@ export function returnKernel(kernel: Kernel): void {
 }
 
 /**
- * Releases a kernel like `returnKernel`, and then empties the pool unless it holds little memory. This gives
- * the memory back to the system. Use it before work that needs no kernels.
- */
-export function dropKernel(kernel: Kernel): void {
-  returnKernel(kernel);
-  if (usedBytesOf(kept) <= smallPool.usedBytesMax) return;
-  kept.length = 0;
-  requestCollection();
-}
-
-/**
  * Makes V8 collect dropped kernels soon, although it does not count their memory. It starts a collection after 64 MiB of
  * new buffers, and the pages of this one are never touched.
  */

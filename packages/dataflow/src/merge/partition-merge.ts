@@ -54,8 +54,6 @@ export interface MergeOptions {
 /** A slice, with the properties of its first block, which apply to all blocks. */
 interface ProbedSlice {
   readonly slice: SegmentSlice;
-  /** Whether each key is stored once, with all its values. */
-  readonly isGrouped: boolean;
   /** The uncompressed size of a block. It is unusually large if values are large. */
   readonly rawBytes: number;
 }
@@ -76,7 +74,7 @@ export class PartitionMerge {
   /** The number of temporary files that intermediate merge passes wrote, and their total size. */
   spills = 0;
   spilledBytes = 0;
-  #options: MergeOptions;
+  readonly #options: MergeOptions;
   readonly #ownPaths: Set<string> = new Set();
   #opened: Opened = { sources: [], stream: new MergedStream([]), keys: () => 0 };
 
@@ -106,14 +104,6 @@ export class PartitionMerge {
     return this.#opened.keys();
   }
 
-  /**
-   * Whether the merge uses the kernel that it was given. If not, the caller may return the kernel to the
-   * pool.
-   */
-  get usesKernel(): boolean {
-    return this.#options.kernel !== undefined;
-  }
-
   /** The number of records that the stream has left out so far, because it combined them with others. */
   get combinedRecords(): number {
     return this.#opened.combined?.removed ?? 0;
@@ -127,9 +117,6 @@ export class PartitionMerge {
   async #open(slices: readonly SegmentSlice[]): Promise<void> {
     const { partition } = this.#options;
     let sources = slices.filter((slice) => slice.end > slice.start).map((slice) => probe(slice, partition));
-    // Merge in JavaScript if any source is grouped. Kernels cannot read grouped blocks, and such blocks store
-    // each key only once, so there is little to merge.
-    if (sources.some((source) => source.isGrouped)) this.#options = { ...this.#options, kernel: undefined };
     for (;;) {
       const groups = groupsWithin(sources, this.#options);
       if (groups.length <= 1) break;
@@ -155,7 +142,6 @@ export class PartitionMerge {
       partitions: partition + 1,
       compression: "none",
       isDigested: false,
-      isGrouped: group.every((source) => source.isGrouped),
       gatherer: kernel === undefined ? undefined : new BlockGatherer(kernel),
     });
     this.#ownPaths.add(path);
@@ -185,8 +171,8 @@ export class PartitionMerge {
 }
 
 function probe(slice: SegmentSlice, partition: number): ProbedSlice {
-  const { isGrouped, rawBytes } = cachedHeaderOf(slice) ?? firstHeaderOf(slice, partition);
-  return { slice, isGrouped, rawBytes };
+  const { rawBytes } = cachedHeaderOf(slice) ?? firstHeaderOf(slice, partition);
+  return { slice, rawBytes };
 }
 
 /**

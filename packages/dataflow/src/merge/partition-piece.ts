@@ -116,7 +116,6 @@ export interface PlacedBlock {
   readonly end: number;
   readonly records: number;
   readonly rawBytes: number;
-  readonly isGrouped: boolean;
 }
 
 /** One segment's part of the partition, in which keys can be looked up. */
@@ -194,8 +193,8 @@ export function blocksOf(slice: SegmentSlice, partition: number): readonly Place
   const blocks: PlacedBlock[] = [];
   try {
     for (let start = slice.start; start < slice.end; start = blocks.at(-1)!.end) {
-      const { records, rawBytes, isGrouped } = reader.skip();
-      blocks.push({ start, end: slice.start + reader.bytesRead, records, rawBytes, isGrouped });
+      const { records, rawBytes } = reader.skip();
+      blocks.push({ start, end: slice.start + reader.bytesRead, records, rawBytes });
     }
     return blocks;
   } finally {
@@ -248,7 +247,6 @@ class Runs {
       partitions: partition + 1,
       compression: "none",
       isDigested: false,
-      isGrouped: segment.blocks[block]!.isGrouped,
     });
     const reader = segment.read(block);
     const { view } = reader;

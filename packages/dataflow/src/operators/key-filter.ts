@@ -5,7 +5,6 @@ import { decodeValueAt } from "../codec/value-decoder.js";
 import { keyHash } from "../hash/key-hash.js";
 import type { KeyHashes, Shuffle } from "../program.js";
 import { recordsIn } from "../segment/read-pairs.js";
-import { carriedAt } from "./joined-rows.js";
 import type { Given, Place, RunningPlace } from "./operator.js";
 import { sharedTable } from "./shared-tables.js";
 
@@ -27,11 +26,11 @@ const rowsPerPause = 2 ** 18;
  * Describes one shuffle of a join: either the rows of a side, or the hashes of its keys for a Bloom filter.
  * Tasks differ in their number of keys, so each may send twice its share of hashes.
  */
-export function shuffleOfJoin({ id, stage, tasks }: Place, exchange: StepExchange | undefined): Shuffle {
+export function shuffleOfJoin({ tasks }: Place, exchange: StepExchange | undefined): Shuffle {
   if (exchange === undefined) return {};
   if (exchange.isKeys) return { hashesMax: Math.ceil((2 * hashesMax) / tasks) };
-  if (exchange.isUnsorted) return { reduce: identity(), isUngrouped: true, isUnsorted: true };
-  return { reduce: identity(), isUngrouped: carriedAt({ id, stage }) !== undefined };
+  if (exchange.isUnsorted) return { reduce: identity(), isUnsorted: true };
+  return { reduce: identity() };
 }
 
 /** Returns the filter of the join at this place; `undefined` if this stage has none, or the other side has too many keys. */

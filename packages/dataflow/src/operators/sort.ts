@@ -30,7 +30,7 @@ export const sortBy: OperatorKind<StepOf<"sortBy">> = {
 };
 
 export const orderBy: OperatorKind<StepOf<"orderBy">> = {
-  shuffle: () => ({ reduce: identity(), isUngrouped: true }),
+  shuffle: () => ({ reduce: identity() }),
   write({ name, of, fields, descending }, emit, at, exchange) {
     const step = `"${name}"`;
     const keys = new KeyCheck(at.task.observer, step, "sort");

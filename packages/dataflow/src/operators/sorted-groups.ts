@@ -20,7 +20,6 @@ export function shuffleOfGroups(by: readonly string[]): Shuffle {
   };
   return {
     reduce: identity(),
-    isUngrouped: true,
     ...(by.length > 0 && { partitioner: partitioner as never }),
   };
 }

@@ -103,7 +103,7 @@ export function isStateless(pipeline: PipelineSteps, stage: StageSteps): boolean
 
 function shuffleOf(exchange: StepExchange, place: Place): Shuffle {
   const { by, isStored } = exchange;
-  if (isStored) return { ...inTaskOrder(place), isUngrouped: true };
+  if (isStored) return inTaskOrder(place);
   const step = by === undefined ? undefined : place.pipeline.steps[by]!;
   return (
     (step && operatorOf(step).shuffle?.(step, { ...place, id: by! }, exchange)) ?? { reduce: identity() }

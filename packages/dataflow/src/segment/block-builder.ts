@@ -114,7 +114,7 @@ function grow(buffer: Buffer, used: number, more: number): Buffer {
  * Returns the largest length (`most`), and the bytes needed to store each length (`width`), which is 0 if all
  * lengths are equal.
  */
-export function spread(lengths: Uint32Array, count: number): { width: number; most: number } {
+function spread(lengths: Uint32Array, count: number): { width: number; most: number } {
   let least = lengths[0]!;
   let most = least;
   for (let i = 1; i < count; i++) {
@@ -126,7 +126,7 @@ export function spread(lengths: Uint32Array, count: number): { width: number; mo
 }
 
 /** Writes a column of lengths at `at` and returns where it ends. */
-export function writeLengths(
+function writeLengths(
   target: Buffer,
   at: number,
   lengths: Uint32Array,

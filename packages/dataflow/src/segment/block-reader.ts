@@ -11,6 +11,7 @@ import { looseBytes } from "./block-gatherer.js";
 import { returnBytes, takeBuffer } from "./buffer-pool.js";
 import { checksumOf } from "./checksum.js";
 import { corruptSegment, readError } from "./disk-error.js";
+import { type Payload, ungrouped } from "./grouped-payload.js";
 import { lz4 } from "./lz4.js";
 import {
   type BlockHeader,
@@ -76,8 +77,6 @@ export interface Block {
   readonly at: number;
   readonly end: number;
   readonly records: number;
-  /** Whether each key is stored once for all its records. */
-  readonly isGrouped: boolean;
 }
 
 export class BlockReader {
@@ -93,6 +92,8 @@ export class BlockReader {
   #offset: number;
   #sequence: number;
   #hasEnded: boolean;
+  /** The remaining parts of a block in the grouped layout. */
+  #parts: Iterator<Payload, undefined> | undefined;
 
   constructor(slice: SegmentSlice, options: BlockReaderOptions) {
     this.#slice = slice;
@@ -121,6 +122,8 @@ export class BlockReader {
 
   /** Returns the next block; `undefined` after the last. @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
   next(): Block | undefined {
+    const part = this.#parts?.next().value;
+    if (part !== undefined) return this.#placed(part);
     if (this.#hasEnded) {
       if (this.#offset !== this.#slice.end) throw this.#corrupt("bytes after the last block");
       this.close();
@@ -131,7 +134,10 @@ export class BlockReader {
     if (payloadAt + header.storedBytes > this.#slice.end) throw this.#corrupt("the slice ends early");
     const block = this.#openPayload(header, payloadAt);
     this.#passed(header);
-    return block;
+    if (header.isGrouped !== true) return block;
+    // Copy the payload, because its parts may take its place.
+    this.#parts = ungrouped({ ...block, bytes: Buffer.from(block.bytes.subarray(block.at, block.end)) });
+    return this.next();
   }
 
   /**
@@ -171,7 +177,7 @@ export class BlockReader {
   }
 
   #openPayload(header: BlockHeader, payloadAt: number): Block {
-    const { records, rawBytes, storedBytes, isGrouped } = header;
+    const { records, rawBytes, storedBytes } = header;
     const { compressed } = this.#options;
     const room = compressed !== undefined && header.codec === codecLz4 ? compressed : this.#window;
     const at =
@@ -184,10 +190,10 @@ export class BlockReader {
     if (header.codec === codecLz4) return this.#unpack(room.bytes.subarray(at, end), header);
     if (header.codec !== codecStored) throw this.#corrupt(`unknown codec ${header.codec}`);
     if (storedBytes !== rawBytes || records === 0) throw this.#corrupt("a block of the wrong size");
-    return { bytes: this.#window.bytes, at, end, records, isGrouped };
+    return { bytes: this.#window.bytes, at, end, records };
   }
 
-  #unpack(stored: Buffer, { rawBytes, records, isGrouped }: BlockHeader): Block {
+  #unpack(stored: Buffer, { rawBytes, records }: BlockHeader): Block {
     const { uncompressSync } = lz4();
     let raw: Buffer;
     try {
@@ -196,10 +202,14 @@ export class BlockReader {
       throw this.#corrupt("a block does not decompress");
     }
     if (raw.length !== rawBytes || records === 0) throw this.#corrupt("a block of the wrong size");
-    if (this.#options.memory === undefined) return { bytes: raw, at: 0, end: rawBytes, records, isGrouped };
-    const at = this.#raw.reserve(rawBytes);
-    raw.copy(this.#raw.bytes, at);
-    return { bytes: this.#raw.bytes, at, end: at + rawBytes, records, isGrouped };
+    return this.#placed({ bytes: raw, records });
+  }
+
+  #placed({ bytes, records }: Payload): Block {
+    if (this.#options.memory === undefined) return { bytes, at: 0, end: bytes.length, records };
+    const at = this.#raw.reserve(bytes.length);
+    bytes.copy(this.#raw.bytes, at);
+    return { bytes: this.#raw.bytes, at, end: at + bytes.length, records };
   }
 
   /** Loads the file bytes `[from, from + length)` and returns their position in the window's memory. */

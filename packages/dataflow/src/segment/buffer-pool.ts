@@ -11,7 +11,7 @@ const spares: ArrayBuffer[] = [];
 let bytesKept = 0;
 
 /** Returns a buffer of exactly this size, with undefined content. */
-export function takeBytes(bytes: number): ArrayBuffer {
+function takeBytes(bytes: number): ArrayBuffer {
   const found = spares.findLastIndex((spare) => spare.byteLength === bytes);
   if (found < 0) return Buffer.allocUnsafeSlow(bytes).buffer as ArrayBuffer;
   bytesKept -= bytes;

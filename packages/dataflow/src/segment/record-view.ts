@@ -18,10 +18,4 @@ export interface RecordStream {
   readonly view: RecordView;
   /** Advances to the next record. Returns false at the end, where the view is invalid. */
   next(): boolean;
-  /**
-   * Copies the integer values of the current record and of following records with its key to `into`, as many
-   * as fit. The last one becomes the current record. Returns their number; 0 if the values are not stored as
-   * numbers.
-   */
-  takeNumbers?(into: Float64Array): number;
 }

@@ -4,10 +4,8 @@
  *     partition 0: block block …   partition 1: block …   …   index   trailer
  *
  * A *block* is a header of 36 bytes and a payload, which may be compressed. The payload is columnar: key
- * lengths, value lengths, key bytes, value bytes. Lengths that are all equal are written once. A *grouped*
- * payload has each key once: key lengths, record counts, value lengths, key bytes, value bytes. If all its
- * values are integers, it has no value lengths, and each value is the zigzag varint of its difference from
- * the previous value of the same key. A CRC-32 covers every byte: the header has its own and the payload's,
+ * lengths, value lengths, key bytes, value bytes. Lengths that are all equal are written once.
+ * A CRC-32 covers every byte: the header has its own and the payload's,
  * and the trailer has the index's. A block records its partition, its number within it, and whether it is the
  * last. This detects a slice that was truncated, repeated or mixed up at a block boundary. All numbers are
  * little-endian.
@@ -30,20 +28,6 @@ export const digestBytes = 32;
  * each, 0 if all are equal), 2 unused bytes, and the common key length and value length.
  */
 export const payloadHeadBytes = 12;
-/**
- * The header size of a grouped payload, which stores each key once. The 2 bytes that the ordinary header
- * leaves unused hold the layout and the width of the record counts. The number of groups and the common
- * record count follow that header.
- */
-export const groupedHeadBytes = 20;
-/**
- * The padding at the end of a block with delta-encoded values. It is written as zeros, and the reader uses it
- * as scratch space to encode the current value.
- */
-export const valueScratchBytes = 16;
-
-export const layoutGrouped = 1;
-export const layoutNumbers = 2;
 
 export const codecStored = 0;
 export const codecLz4 = 1;
@@ -59,8 +43,8 @@ export interface BlockHeader {
   readonly storedBytes: number;
   readonly codec: number;
   readonly isLast: boolean;
-  /** Whether the payload stores each key once for all its records. */
-  readonly isGrouped: boolean;
+  /** Set only by earlier releases; see `grouped-payload.ts`. */
+  readonly isGrouped?: boolean;
   readonly payloadCrc: number;
 }
 
@@ -71,10 +55,7 @@ export function writeBlockHeader(target: Buffer, at: number, header: BlockHeader
   target.writeUInt32LE(header.records, at + 12);
   target.writeUInt32LE(header.rawBytes, at + 16);
   target.writeUInt32LE(header.storedBytes, at + 20);
-  target.writeUInt32LE(
-    header.codec | (header.isLast ? flagLast : 0) | (header.isGrouped ? flagGrouped : 0),
-    at + 24,
-  );
+  target.writeUInt32LE(header.codec | (header.isLast ? flagLast : 0), at + 24);
   target.writeUInt32LE(header.payloadCrc, at + 28);
   target.writeUInt32LE(checksumOf(target, at, at + 32), at + 32);
 }

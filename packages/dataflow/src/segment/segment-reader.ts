@@ -1,6 +1,5 @@
 /** Streams the records of one partition of one segment. */
 import { BlockReader, type BlockReaderOptions, type SegmentSlice } from "./block-reader.js";
-import { GroupedPayload } from "./grouped-payload.js";
 import type { RecordStream } from "./record-view.js";
 import { RecordView } from "./record-view.js";
 import { payloadHeadBytes, readLength } from "./segment-format.js";
@@ -19,8 +18,6 @@ export class SegmentReader implements RecordStream {
   #valueLength = 0;
   #keyLengthAt = 0;
   #valueLengthAt = 0;
-  /** Set while the current block is grouped. */
-  #groupedPayload: GroupedPayload | undefined;
 
   constructor(slice: SegmentSlice, options: BlockReaderOptions) {
     this.#blocks = new BlockReader(slice, options);
@@ -33,17 +30,13 @@ export class SegmentReader implements RecordStream {
 
   /** Whether the current record stays valid after the next call of `next`. */
   get staysValid(): boolean {
-    return this.#left > 0 && this.#groupedPayload === undefined;
+    return this.#left > 0;
   }
 
   /** @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
   next(): boolean {
     if (this.#left === 0 && !this.#nextBlock()) return false;
     this.#left -= 1;
-    if (this.#groupedPayload !== undefined) {
-      this.#groupedPayload.next();
-      return true;
-    }
     const view = this.view;
     const bytes = view.bytes;
     view.keyStart = view.keyEnd;
@@ -63,12 +56,6 @@ export class SegmentReader implements RecordStream {
     return true;
   }
 
-  takeNumbers(into: Float64Array): number {
-    const count = this.#groupedPayload?.takeNumbers(into) ?? 0;
-    if (count > 0) this.#left -= count - 1;
-    return count;
-  }
-
   /** Closes the file. Safe to call twice. */
   close(): void {
     this.#blocks.close();
@@ -77,10 +64,8 @@ export class SegmentReader implements RecordStream {
   #nextBlock(): boolean {
     const block = this.#blocks.next();
     if (block === undefined) return false;
-    const { bytes, at, records, isGrouped } = block;
+    const { bytes, at, records } = block;
     this.#left = records;
-    this.#groupedPayload = isGrouped ? new GroupedPayload(block, this.view) : undefined;
-    if (isGrouped) return true;
     this.#keyWidth = bytes[at]!;
     this.#valueWidth = bytes[at + 1]!;
     this.#keyLength = bytes.readUInt32LE(at + 4);
@@ -96,7 +81,6 @@ export class SegmentReader implements RecordStream {
     view.bytes = bytes;
     view.keyEnd = keysAt;
     view.valueEnd = keysAt + keyBytes;
-    view.repeats = 0;
     return true;
   }
 }

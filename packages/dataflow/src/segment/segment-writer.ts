@@ -11,7 +11,6 @@ import { BlockBuilder } from "./block-builder.js";
 import type { BlockGatherer } from "./block-gatherer.js";
 import { checksumOf } from "./checksum.js";
 import { FileOutput } from "./file-output.js";
-import { GroupedBlockBuilder } from "./grouped-block.js";
 import { lz4 } from "./lz4.js";
 import { placeWords } from "./places-stream.js";
 import { blockHeaderBytes, codecLz4, codecStored, writeBlockHeader } from "./segment-format.js";
@@ -39,12 +38,7 @@ export interface SegmentWriterOptions {
   readonly partitions: number;
   readonly compression: Compression;
   readonly isDigested: boolean;
-  /** Whether many records share a key, so that the key is written once for all of them. */
-  readonly isGrouped?: boolean | undefined;
-  /**
-   * Builds the blocks for `appendPlaces`, from records in its kernel's memory. It is not used for grouped
-   * records.
-   */
+  /** Builds the blocks for `appendPlaces`, from records in its kernel's memory. */
   readonly gatherer?: BlockGatherer | undefined;
 }
 
@@ -56,9 +50,7 @@ export class SegmentWriter {
   readonly #ends: Float64Array;
   readonly #recordCounts: Float64Array;
   readonly #output: FileOutput;
-  readonly #builder: BlockBuilder | GroupedBlockBuilder;
-  /** The same object as `#builder`, if records are grouped. */
-  readonly #groupedBuilder: GroupedBlockBuilder | undefined;
+  readonly #builder = new BlockBuilder();
   readonly #hash: ReturnType<typeof createHash> | undefined;
   /**
    * The sizes and checksums of blocks that are not yet added to the digest. They are added many at once,
@@ -78,13 +70,11 @@ export class SegmentWriter {
 
   /** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
   constructor(path: string, options: SegmentWriterOptions) {
-    this.#gatherer = options.isGrouped === true ? undefined : options.gatherer;
+    this.#gatherer = options.gatherer;
     this.#ends = new Float64Array(options.partitions);
     this.#recordCounts = new Float64Array(options.partitions);
     this.#storeFor = options.compression === "none" ? Number.POSITIVE_INFINITY : 0;
     this.#hash = options.isDigested ? createHash("sha256") : undefined;
-    this.#groupedBuilder = options.isGrouped === true ? new GroupedBlockBuilder() : undefined;
-    this.#builder = this.#groupedBuilder ?? new BlockBuilder();
     this.#output = new FileOutput(path);
   }
 
@@ -102,33 +92,6 @@ export class SegmentWriter {
     if (this.#builder.append(keys, keyStart, keyEnd, values, valueStart, valueEnd)) return;
     this.#flush(false);
     this.#builder.append(keys, keyStart, keyEnd, values, valueStart, valueEnd);
-  }
-
-  /**
-   * Appends records of one key with the whole numbers `numbers[from, to)` as values. Only for grouped
-   * records.
-   */
-  appendNumbers(
-    partition: number,
-    keys: Buffer,
-    keyStart: number,
-    keyEnd: number,
-    numbers: Float64Array,
-    from: number,
-    to: number,
-  ): void {
-    if (partition !== this.#partition) this.#turnTo(partition);
-    const builder = this.#groupedBuilder!;
-    for (let at = from; ; ) {
-      at = builder.appendNumbers(keys, keyStart, keyEnd, numbers, at, to);
-      if (at === to) return;
-      this.#flush(false);
-    }
-  }
-
-  /** Whether `appendNumbers` may be used. */
-  get isGrouped(): boolean {
-    return this.#groupedBuilder !== undefined;
   }
 
   /**
@@ -232,7 +195,6 @@ export class SegmentWriter {
       storedBytes: stored.length,
       codec: compressed === undefined ? codecStored : codecLz4,
       isLast,
-      isGrouped: this.isGrouped,
       payloadCrc,
     });
     if (this.#hash !== undefined) {

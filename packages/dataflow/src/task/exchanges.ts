@@ -47,7 +47,7 @@ export class Exchanges {
   readonly #workDir: string;
 
   constructor(options: ExchangesOptions, observer: Observer, memoryBytes: number) {
-    const { partitions = 0, boundaries, compression = "auto", workDir, limits } = options;
+    const { partitions = 0, boundaries, compression = "auto", workDir } = options;
     const { exchanges } = options.program;
     const ownBytes = Math.floor(memoryBytes / exchanges.length);
     this.#shuffles = exchanges;
@@ -63,7 +63,6 @@ export class Exchanges {
         compression,
         memoryBytes: exchange.merges === true ? Math.floor(ownBytes / 2) : ownBytes,
         workDir: dir,
-        trialRecords: limits?.trialRecords,
       });
     });
     this.targets = this.#collectors.map((collector, index) =>
@@ -93,7 +92,7 @@ export class Exchanges {
   directOf(index: number): PartialGroups | RecordBuffer | undefined {
     const target = this.targets[index];
     if (target instanceof PartialGroups) return target;
-    return target instanceof Collector && this.#shuffles[index]!.isUngrouped === true
+    return target instanceof Collector && combineOf(this.#shuffles[index]!) === undefined
       ? target.buffer
       : undefined;
   }

@@ -9,7 +9,7 @@ import { decodeValueAt } from "../codec/value-decoder.js";
 import { HashAggregation } from "../fold/hash-aggregation.js";
 import { SummedStream } from "../fold/summed-stream.js";
 import { type GroupBy, GroupStream } from "../group/group-stream.js";
-import { GroupValues, NumberWindow } from "../group/group-values.js";
+import { GroupValues } from "../group/group-values.js";
 import { isThenable } from "../pace.js";
 import type { ReduceChain } from "../program.js";
 import { PlacesStream } from "../segment/places-stream.js";
@@ -209,9 +209,8 @@ export class ShuffleFeed extends PartitionFeed {
   ): () => PromiseLike<unknown> | undefined {
     const { context, guard, returned: values } = this.attempt;
     const emit = this.chain.take!;
-    const window = new NumberWindow();
     return () => {
-      const given = new GroupValues(groups, guard, window);
+      const given = new GroupValues(groups, guard);
       const returned = reduce(groups.keyOfGroup(), given, emit, context);
       if (isThenable(returned)) return this.#settled(returned, given, groups.group - 1);
       given.end();

@@ -1,10 +1,9 @@
 /** The merged segments of one shuffle that a task reads, and the kernel that merges them. */
 
 import type { Aggregator } from "@fanfold/job";
-import { dropNumberers } from "../collect/text-numberer.js";
 import { Accumulators } from "../fold/accumulators.js";
 import { combineOf } from "../fold/combine-groups.js";
-import { dropKernel, type Kernel, returnKernel, takeKernel } from "../kernel/kernel.js";
+import { type Kernel, returnKernel, takeKernel } from "../kernel/kernel.js";
 import { PartitionMerge } from "../merge/partition-merge.js";
 import type { Pace } from "../pace.js";
 import type { Shuffle } from "../program.js";
@@ -42,11 +41,7 @@ export class ShuffledSide {
         stateKinds,
         combine: combineOf(options.shuffle),
       });
-      if (merge.usesKernel) return new ShuffledSide(merge, kernel);
-      // Release the pooled kernels, because a merge in JavaScript may need the memory that they hold.
-      if (kernel !== undefined) dropKernel(kernel);
-      dropNumberers();
-      return new ShuffledSide(merge, undefined);
+      return new ShuffledSide(merge, kernel);
     } catch (thrown) {
       if (kernel !== undefined) returnKernel(kernel);
       throw thrown;

@@ -7,11 +7,9 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { decodeValueAt } from "../src/codec/value-decoder.js";
 import { Collector } from "../src/collect/collector.js";
 import { GroupStream } from "../src/group/group-stream.js";
-import { GroupValues, NumberWindow } from "../src/group/group-values.js";
+import { GroupValues } from "../src/group/group-values.js";
 import { decodeKey, encodeKey, readSegmentIndex } from "../src/index.js";
-import { blockBytes } from "../src/limits.js";
 import { PartitionMerge } from "../src/merge/partition-merge.js";
-import { SegmentReader } from "../src/segment/segment-reader.js";
 import { anyKey, compareKeys } from "./key-oracle.js";
 import { makeFolder } from "./memory-ports.js";
 
@@ -28,7 +26,6 @@ interface Setting {
   readonly partitions: number;
   readonly memoryBytes: number;
   readonly recordsMax?: number | undefined;
-  readonly trialRecords?: number | undefined;
 }
 
 /** Of a job that combines nothing. */
@@ -48,17 +45,6 @@ async function segmentOf(
   for (const [key, value] of pairs) collector.emit(key, value);
   const { path, digest } = await collector.finish(pace);
   return { path, digest, spills: collector.spills };
-}
-
-/** Whether a block of the segment holds its keys once each. */
-function isGrouped(path: string, partitions: number): boolean {
-  for (let partition = 0; partition < partitions; partition++) {
-    const { offset, bytes } = readSegmentIndex(path).partition(partition);
-    const slice = { path, start: offset, end: offset + bytes, order: 0 };
-    const reader = new SegmentReader(slice, { partition, windowBytes: blockBytes, keepsFileOpen: false });
-    if (reader.next() && reader.view.repeats > 0) return true;
-  }
-  return false;
 }
 
 async function mergeOf(
@@ -99,10 +85,9 @@ async function groupsOf(
 ): Promise<[Key, unknown[]][]> {
   const merge = await mergeOf(paths, partition, 1 << 20);
   const stream = new GroupStream(merge.stream);
-  const window = new NumberWindow();
   const groups: [Key, unknown[]][] = [];
   while (stream.nextGroup()) {
-    const values = new GroupValues(stream, undefined, window);
+    const values = new GroupValues(stream);
     const seen: unknown[] = [];
     if (valuesMax > 0) {
       for (const value of values) {
@@ -158,7 +143,6 @@ const anySetting = fc.record({
   partitions: fc.constantFrom(1, 3),
   memoryBytes: fc.constantFrom(3000, 20_000, 1 << 22),
   recordsMax: fc.constantFrom(undefined, 7, 64),
-  trialRecords: fc.constantFrom(undefined, 4, 20),
 });
 
 describe("pairs whose keys repeat, of a job that combines nothing", () => {
@@ -181,11 +165,10 @@ describe("pairs whose keys repeat, of a job that combines nothing", () => {
   test("leave a segment that depends on them alone, whatever the memory", async () => {
     for (const valueAt of [(i: number) => i * 37, (i: number) => (i % 900 < 850 ? i : `text ${i}`)]) {
       const pairs = Array.from({ length: 30_000 }, (_, i): Pair => [`key ${(i * 7919) % 1009}`, valueAt(i)]);
-      const setting = { partitions: 3, trialRecords: 2000 };
+      const setting = { partitions: 3 };
       const large = await segmentOf(pairs, { ...setting, memoryBytes: 1 << 24 });
       const small = await segmentOf(pairs, { ...setting, memoryBytes: 1 << 19 });
       expect([large.spills, small.spills > 2]).toEqual([0, true]);
-      expect([isGrouped(large.path, 3), isGrouped(small.path, 3)]).toEqual([true, true]);
       expect(small.digest).toBe(large.digest);
     }
   });
@@ -195,7 +178,6 @@ describe("pairs whose keys repeat, of a job that combines nothing", () => {
       return [i % 5 === 0 ? "rare" : "often", ((i * 7919) % 1009) * 3e7];
     });
     const { path } = await segmentOf(pairs, { partitions: 1, memoryBytes: 1 << 26 });
-    expect(isGrouped(path, 1)).toBe(true);
     const sorted = oracle([...pairs, ...pairs], 1)[0]!;
     for (const valuesMax of [1, 1024, 1025, 200_000]) {
       const groups = await groupsOf([path, path], 0, valuesMax);
@@ -213,7 +195,7 @@ describe("pairs whose keys repeat, of a job that combines nothing", () => {
       number: i % 3,
     }));
     const pairs: Pair[] = [];
-    const collector = collectorOf({ partitions: 2, memoryBytes: 8000, trialRecords: 20 });
+    const collector = collectorOf({ partitions: 2, memoryBytes: 8000 });
     for (const [i, record] of numbered.entries()) {
       const key = record.texts[record.number]!;
       collector.expectTexts(
@@ -233,46 +215,42 @@ describe("pairs whose keys repeat, of a job that combines nothing", () => {
     for (let p = 0; p < 2; p++) expect(await recordsOf([path], p, 1 << 20)).toEqual(expected[p]);
   });
 
-  test("stay grouped when there are so many segments that they are merged in several passes", async () => {
+  test("come out in order when there are so many segments that they are merged in several passes", async () => {
     const pairs = Array.from({ length: 30_000 }, (_, i): Pair => {
       return [`the key number ${i % 100}`, Math.floor(Math.sin(i) * 2 ** 31)];
     });
     const { path } = await segmentOf(pairs, { partitions: 1, memoryBytes: 1 << 24 });
     const paths = Array.from({ length: 9 }, () => path);
-    const segmentBytes = readSegmentIndex(path).partition(0).bytes;
-    const merge = await mergeOf(paths, 0, 4 * segmentBytes);
+    const merge = await mergeOf(paths, 0, 2 ** 19);
     expect(merge.spills).toBeGreaterThan(1);
-    expect(merge.spilledBytes).toBeLessThan(4 * paths.length * segmentBytes);
     merge.close();
     const all = Array.from({ length: 9 }, () => pairs).flat();
-    expect(await recordsOf(paths, 0, 4 * segmentBytes)).toEqual(oracle(all, 1)[0]);
+    expect(await recordsOf(paths, 0, 2 ** 19)).toEqual(oracle(all, 1)[0]);
   });
 
   test("are sorted one by one where keys are nearly all different", async () => {
     const pairs = Array.from({ length: 20_000 }, (_, i): Pair => [`key ${i}`, i]);
     const { path } = await segmentOf(pairs, { partitions: 1, memoryBytes: 1 << 24 });
-    expect(isGrouped(path, 1)).toBe(false);
     expect(await recordsOf([path], 0, 1 << 20)).toEqual(oracle(pairs, 1)[0]);
   });
 });
 
-describe("values read as numbers", () => {
+describe("the values of a key", () => {
   test("cannot be read on by an iterator whose key is done", async () => {
     const { path } = await segmentOf(
       ["a", "b", "a", "b", "a", "b"].map((key, i): Pair => [key, i]),
-      { partitions: 1, memoryBytes: 1 << 24, trialRecords: 4 },
+      { partitions: 1, memoryBytes: 1 << 24 },
     );
     const merge = await mergeOf([path], 0, 1 << 20);
     const stream = new GroupStream(merge.stream);
-    const window = new NumberWindow();
     stream.nextGroup();
-    const first = new GroupValues(stream, undefined, window);
+    const first = new GroupValues(stream);
     const kept = first[Symbol.iterator]();
     expect(kept.next()).toEqual({ value: 0, done: false });
     first.end();
     expect(() => kept.next()).toThrow("only be read while");
     stream.nextGroup();
-    const second = new GroupValues(stream, undefined, window);
+    const second = new GroupValues(stream);
     expect(second[Symbol.iterator]().next()).toEqual({ value: 1, done: false });
     expect(() => kept.next()).toThrow("only be read while");
     merge.close();
