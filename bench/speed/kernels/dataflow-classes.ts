@@ -5,6 +5,7 @@ import type * as ValueEncoders from "../../../packages/dataflow/dist/codec/value
 import type * as RecordBuffers from "../../../packages/dataflow/dist/collect/record-buffer.js";
 import type * as ShortKeyLists from "../../../packages/dataflow/dist/collect/short-keys.js";
 import type * as TextNumberers from "../../../packages/dataflow/dist/collect/text-numberer.js";
+import type * as Accumulating from "../../../packages/dataflow/dist/fold/accumulators.js";
 import type * as Combining from "../../../packages/dataflow/dist/fold/combine-groups.js";
 import type * as Folding from "../../../packages/dataflow/dist/fold/fold-group.js";
 import type * as HashAggregations from "../../../packages/dataflow/dist/fold/hash-aggregation.js";
@@ -19,6 +20,7 @@ import type * as BlockGatherers from "../../../packages/dataflow/dist/segment/bl
 import type * as SegmentWriters from "../../../packages/dataflow/dist/segment/segment-writer.js";
 
 export type Dataflow = typeof Barrel &
+  typeof Accumulating &
   typeof BlockGatherers &
   typeof Combining &
   typeof Folding &
@@ -39,6 +41,7 @@ export type Dataflow = typeof Barrel &
 const files = [
   "index",
   "segment/block-gatherer",
+  "fold/accumulators",
   "fold/combine-groups",
   "fold/fold-group",
   "fold/hash-aggregation",

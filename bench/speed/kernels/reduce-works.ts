@@ -1,12 +1,16 @@
 /** Kernels that merge, reduce and write output: on the segments of eight maps. */
+import { join } from "node:path";
 import {
   type Aggregator,
   type AnyJob,
+  all,
+  count,
   defineJob,
   type Emit,
   fixedRecords,
   identity,
   keyBy,
+  mean,
   pick,
   sum,
   textLines,
@@ -32,6 +36,8 @@ const countWords = defineJob({
   reduce: sum(),
   output: tsv(),
 });
+const totals = all({ rows: count(), sum: sum(), mean: mean() }) as Aggregator<unknown, unknown>;
+const stateKeys = 100_000;
 const sortRecords = defineJob({
   name: "sort",
   input: fixedRecords({ bytes: 100, keyBytes: 10 }),
@@ -56,6 +62,14 @@ export const reduceWorks: readonly KernelWork[] = [
     prepare: async ({ words: path, dir }, isWith) => {
       const segments = await segmentsOf(countWords, path, dir, maps);
       return () => (isWith ? foldRound(segments) : mergedSumsRound(segments, dir));
+    },
+  },
+  {
+    name: "combineStates",
+    about: "a count, a sum and a mean per key combined as they are merged, or by accumulators",
+    prepare({ dir }, isWith) {
+      const segments = Array.from({ length: maps }, (_, order) => statesSegment(dir, order));
+      return () => statesRound(segments, dir, isWith);
     },
   },
   reduceWork("writeLines", "a whole reduce of word counts with lines of TSV made from the table", {
@@ -125,8 +139,9 @@ function openMerge(
   segments: Segments,
   workDir: string,
   kernel: InstanceType<typeof dataflow.Kernel> | undefined,
+  stateKinds?: InstanceType<typeof dataflow.Accumulators>["kinds"],
 ): ReturnType<typeof dataflow.PartitionMerge.open> {
-  const options = { partition: 0, memoryBytes, workDir, combine: undefined, pace, kernel };
+  const options = { partition: 0, memoryBytes, workDir, combine: undefined, pace, kernel, stateKinds };
   return dataflow.PartitionMerge.open(segments, options);
 }
 
@@ -177,6 +192,49 @@ function mergedSumsRound(segments: Segments, dir: string): Round {
       for (let index = 0; groups.nextGroup(); index += 1) {
         const value = dataflow.foldGroup(groups, aggregator) as number;
         total = (total + index * value * (groups.keyOfGroup() as string).length) % 2 ** 40;
+      }
+      merge.close();
+    },
+    answer() {
+      dataflow.returnKernel(kernel);
+      return total;
+    },
+  };
+}
+
+function statesSegment(dir: string, order: number): Dataflow.SegmentSlice {
+  const path = join(dir, `states-${order}`);
+  const writer = new dataflow.SegmentWriter(path, { partitions: 1, compression: "none", isDigested: false });
+  const [states, keys, values] = [
+    new dataflow.Accumulators(totals),
+    new dataflow.KeyEncoder(),
+    new dataflow.ValueEncoder(),
+  ];
+  states.growTo(stateKeys);
+  for (let key = 0; key < stateKeys; key += 1) {
+    for (const part of states.parts) part.add(key, (key + order) / 4);
+    states.write(key, values);
+    keys.encode(key);
+    writer.append(0, keys.bytes, 0, keys.length, values.bytes, 0, values.length);
+  }
+  writer.finish();
+  return { path, start: 0, end: writer.ends[0]!, order };
+}
+
+function statesRound(segments: Segments, dir: string, isWith: boolean): Round {
+  const [kernel, states] = [dataflow.takeKernel()!, new dataflow.Accumulators(totals)];
+  let total = 0;
+  return {
+    async run() {
+      const merge = await openMerge(segments, dir, kernel, isWith ? states.kinds : undefined);
+      const groups = new dataflow.GroupStream(merge.stream);
+      const { view } = groups;
+      while (groups.nextGroup()) {
+        states.size = 0;
+        states.growTo(1);
+        for (; groups.isInGroup; groups.advance())
+          states.merge(0, view.bytes, view.valueStart, view.valueEnd);
+        for (const part of states.parts) total += part.finish(0) as number;
       }
       merge.close();
     },
