@@ -34,7 +34,7 @@ process.on("warning", (warning) => {
   else tellAny?.(warning);
 });
 
-createProgram()
+createProgram(process.argv[2])
   .parseAsync(process.argv)
   .catch((error: unknown) => {
     tell(error);

@@ -42,7 +42,8 @@ async function applyLogin(command: Command): Promise<void> {
     command.setOptionValueWithSource(name, value, "config");
 }
 
-export function createProgram(): Command {
+/** @param first the first word of the command line. For `run`, whose start-up matters most, the other subcommands are left out. */
+export function createProgram(first?: string): Command {
   const program = new Command("fanfold")
     .description("MapReduce for TypeScript, on every core of this machine or on a cluster.")
     .version(version)
@@ -51,7 +52,7 @@ export function createProgram(): Command {
     .configureHelp({ optionDescription: descriptionOf })
     .configureOutput({ outputError: (text, write) => write(usageErrorText(text, "")) })
     .exitOverride();
-  for (const verb of verbs) addVerb(program, verb);
+  for (const verb of verbs) if (first !== "run" || verb.name === first) addVerb(program, verb);
   // For every subcommand, options that are not on the command line may come from the environment or a file.
   program.hook("preAction", async (_program, command) => {
     const { applySettings } = await import("./settings/apply-settings.js");
