@@ -3,8 +3,9 @@
 /** From this length on, Node's native comparison is faster than a loop. */
 const nativeFrom = 64;
 const loopedCopyMax = 24;
-/** A native copy is slow to start, and moves a kernel's shared memory byte by byte unless both ends are aligned. */
-const wordCopyMax = 1024;
+const wordCopyMax = 512;
+/** Node's `fill` calls `memcpy`, while `set` and `copy` move a kernel's shared memory by words at best. */
+const hasNativeFill = !("deno" in process.versions || "bun" in process.versions);
 
 /** Returns a negative number, zero or a positive number if `a[aStart, aEnd)` sorts before, equal to or after `b[bStart, bEnd)`. */
 export function compareBytes(
@@ -63,7 +64,7 @@ function viewOf(bytes: Buffer): DataView {
 
 /**
  * Copies `source[start, end)` to `target` at `at`. Except for long ranges, a loop is faster than the native
- * call and allocates nothing.
+ * call and allocates nothing. The ranges must not overlap.
  */
 export function copyBytes(target: Buffer, at: number, source: Buffer, start: number, end: number): void {
   const length = end - start;
@@ -72,8 +73,9 @@ export function copyBytes(target: Buffer, at: number, source: Buffer, start: num
   } else if (length <= wordCopyMax) {
     copyWords(target, at, source, start, end);
   } else {
-    // A plain `Uint8Array` view is cheaper than `source.subarray`, which makes a `Buffer`.
-    target.set(new Uint8Array(source.buffer, source.byteOffset + start, length), at);
+    const part = new Uint8Array(source.buffer, source.byteOffset + start, length);
+    if (hasNativeFill) target.fill(part, at, at + length);
+    else target.set(part, at);
   }
 }
 

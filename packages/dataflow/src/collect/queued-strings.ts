@@ -8,6 +8,7 @@
  * Until it is copied, a slice keeps its whole original string alive, and nothing shows how large that is. But
  * large strings take time to make, so strings are joined only while they arrive in quick succession.
  */
+import { copyBytes } from "../codec/compare-bytes.js";
 import { ucs2Write } from "../codec/native-text.js";
 import type { Kernel } from "../kernel/kernel.js";
 
@@ -63,7 +64,7 @@ export class QueuedStrings {
   /** Writes the keys and their one-byte lengths to these addresses, and empties the queue. */
   encodeTo(keysAt: number, lengthsAt: number): void {
     this.#copy();
-    this.#units.copy(this.#kernel.bytes, this.#unitsAt, 0, this.#copiedBytes);
+    copyBytes(this.#kernel.bytes, this.#unitsAt, this.#units, 0, this.#copiedBytes);
     this.#kernel.bytes.set(this.#lengths.subarray(0, this.count), lengthsAt);
     this.#kernel.calls.encodeStrings(this.#unitsAt, lengthsAt, this.count, keysAt);
     this.count = this.#copiedBytes = 0;

@@ -272,7 +272,7 @@ export class RecordBuffer {
     this.#inputAt ??= kernel.allocate(inputBytesMax + looseBytes + headBytesMax);
     const headAt = this.#inputAt + inputBytesMax + looseBytes;
     head.copy(kernel.bytes, headAt);
-    bytes.copy(kernel.bytes, this.#inputAt, first * size, (first + taken) * size);
+    copyBytes(kernel.bytes, this.#inputAt, bytes, first * size, (first + taken) * size);
     const { calls } = kernel;
     calls.useRows(this.#arenaAt, this.#rowsAt);
     calls.appendFixed(

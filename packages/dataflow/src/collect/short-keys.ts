@@ -132,7 +132,7 @@ export class ShortKeys {
     const { bytes } = this.#kernel;
     const encoded = count - strings.count;
     const numbers = new Float64Array(bytes.buffer, bytes.byteOffset + this.#numbersAt, count);
-    this.#keys.copy(bytes, this.#keysAt, 0, this.#used);
+    copyBytes(bytes, this.#keysAt, this.#keys, 0, this.#used);
     this.#lengths.copy(bytes, this.#lengthsAt, 0, encoded);
     numbers.set(this.#numbers.subarray(0, encoded));
     numbers.set(strings.numbers.subarray(0, strings.count), encoded);

@@ -10,6 +10,7 @@
  * look-up has just loaded the entry into the CPU cache.
  */
 
+import { copyBytes } from "../codec/compare-bytes.js";
 import { textAt } from "../codec/native-text.js";
 import { PartitionChooser } from "../group/partition-chooser.js";
 import { NumericTable } from "../hash/numeric-table.js";
@@ -211,7 +212,7 @@ export class TextNumberer {
    */
   load(bytes: Buffer, start: number, end: number, padding: number = space): number {
     const memory = this.kernel.bytes;
-    bytes.copy(memory, this.#inputAt, start, end);
+    copyBytes(memory, this.#inputAt, bytes, start, end);
     const behind = this.#inputAt + end - start;
     memory[behind] = padding;
     memory.fill(space, behind + 1, behind + paddingBytes);

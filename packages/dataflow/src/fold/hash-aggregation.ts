@@ -5,7 +5,9 @@
  * The table holds a limited number of keys, and only numeric values. If the data exceeds that, the task falls
  * back to merging the segments as for any other reducer, which is slower but gives the same result.
  */
+
 import type { Aggregator } from "@fanfold/job";
+import { copyBytes } from "../codec/compare-bytes.js";
 import { decodeKeyAt } from "../codec/key-decoder.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { PartitionChooser } from "../group/partition-chooser.js";
@@ -139,7 +141,7 @@ export class HashAggregation {
     const length = end - start;
     if (length > this.#blockRoom) this.#makeBlockRoom(Math.max(length, 2 * this.#blockRoom));
     const at = this.#blockAt;
-    bytes.copy(kernel.bytes, at, start, end);
+    copyBytes(kernel.bytes, at, bytes, start, end);
     // Grow the table for the whole block first, because the kernel cannot restart a block that it has begun.
     this.#table.expect(records);
     let said = isDone;

@@ -5,7 +5,9 @@
  * If a kernel will process the blocks, both buffers lie in its memory. In a merge of hundreds of segments,
  * each reader holds only one block, and does not keep its file open.
  */
+
 import { closeSync, openSync, readSync } from "node:fs";
+import { copyBytes } from "../codec/compare-bytes.js";
 import type { GrowingMemory } from "../kernel/kernel.js";
 import { looseBytes } from "./block-gatherer.js";
 import { returnBytes, takeBuffer } from "./buffer-pool.js";
@@ -208,7 +210,7 @@ export class BlockReader {
   #placed({ bytes, records }: Payload): Block {
     if (this.#options.memory === undefined) return { bytes, at: 0, end: bytes.length, records };
     const at = this.#raw.reserve(bytes.length);
-    bytes.copy(this.#raw.bytes, at);
+    copyBytes(this.#raw.bytes, at, bytes, 0, bytes.length);
     return { bytes: this.#raw.bytes, at, end: at + bytes.length, records };
   }
 

@@ -5,6 +5,7 @@
  * of declared fields, using `sum`, `min` or `max` in the combiner's table. Or it emits pairs of declared
  * fields without aggregating them. The JavaScript path handles lines that a kernel cannot.
  */
+import { copyBytes } from "../codec/compare-bytes.js";
 import type { Collector } from "../collect/collector.js";
 import type { KernelTable } from "../collect/number-pairs.js";
 import { paddingBytes } from "../collect/text-numberer.js";
@@ -162,7 +163,7 @@ export class BlockMapper {
   /** Copies the block's bytes from `start` into the kernel's memory, so that they end at address `to`. */
   #load(block: RecordBlock, start: number, to: number): void {
     const { bytes } = this.#borrowed.kernel;
-    block.bytes.copy(bytes, to + start - block.end, start, block.end);
+    copyBytes(bytes, to + start - block.end, block.bytes, start, block.end);
     bytes[to] = this.#scanner === undefined ? space : lineFeed;
     bytes.fill(this.#scanner === undefined ? space : 0, to + 1, to + paddingBytes);
     this.#loaded = block;
