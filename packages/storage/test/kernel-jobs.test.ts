@@ -189,6 +189,8 @@ describe("keys and values of declared fields in a kernel", () => {
     await fc.assert(
       fc.asyncProperty(fc.array(line, { maxLength: 40 }), shape, async (lines, how) => {
         await sameEitherWay(job, lines.join(""), how);
+        const reduce = (key: Key, values: Iterable<unknown>, emit: AnyEmit) => emit(key, [...values]);
+        if (combine === undefined) await sameEitherWay({ ...job, reduce } as AnyJob, lines.join(""), how);
       }),
       fewerRuns,
     );

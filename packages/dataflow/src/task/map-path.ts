@@ -84,11 +84,7 @@ function specOfFunction({ map, reader }: MapProgram): MapperSpec | undefined {
   return map !== undefined && typeof declaredFields(reader) === "object" ? builtInEqualTo(map) : undefined;
 }
 
-/**
- * Returns how a kernel can map records if the shuffle has no numeric combiner. A kernel builds pairs from
- * fields only for the reducer `identity()`. For other reducers, it is better to let the collector store each
- * repeated key only once.
- */
+/** Returns how a kernel can map records if the shuffle has no numeric combiner. */
 function pairsPathOf(
   program: MapProgram,
   spec: MapperSpec,
@@ -96,7 +92,7 @@ function pairsPathOf(
 ): KernelPath | Obstacle | undefined {
   if (combineOf(shuffle) !== undefined) return undefined;
   if (emitsFixed(program) && program.reader.kind === "fixedRecords") return { kind: "fixedRecords" };
-  if (!isIdentity(shuffle.reduce)) return undefined;
+  if (!isIdentity(shuffle.reduce) && typeof shuffle.reduce !== "function") return undefined;
   const plan = keyPlanOf(program, spec, ["string", "int32", "number", "boolean"]);
   return typeof plan === "object" ? { kind: "pairs", plan } : plan;
 }
