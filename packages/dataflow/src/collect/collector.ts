@@ -20,6 +20,7 @@ import type { Shuffle } from "../program.js";
 import { BlockGatherer } from "../segment/block-gatherer.js";
 import { type Compression, type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js";
 import type { RecordPosition } from "../task-context.js";
+import { KnownPartitions } from "./known-partitions.js";
 import { type KernelTable, NumberPairs } from "./number-pairs.js";
 import type { RecordBuffer } from "./record-buffer.js";
 import { SinglePairs } from "./single-pairs.js";
@@ -63,6 +64,8 @@ export class Collector {
     if (this.#kernel !== undefined) this.#gatherer = new BlockGatherer(this.#kernel);
     const runs = new SpilledRuns({ ...options, isUnsorted: shuffle.isUnsorted, gatherer: this.#gatherer });
     this.#single = new SinglePairs(own, combine, runs);
+    if (typeof shuffle.partitioner === "function" && shuffle.combine === undefined)
+      this.#single.known = new KnownPartitions(chooser);
     const handOver = (key: unknown, value: unknown): void => {
       this.#numberPairs?.release();
       this.#numberPairs = undefined;

@@ -7,6 +7,7 @@ import { type Combine, writeStream } from "../fold/combine-groups.js";
 import type { Kernel } from "../kernel/kernel.js";
 import type { FixedBlock } from "../ports.js";
 import type { SegmentWriter } from "../segment/segment-writer.js";
+import type { KnownPartitions } from "./known-partitions.js";
 import { RecordBuffer, type RecordBufferOptions } from "./record-buffer.js";
 import type { SpilledRuns } from "./spilled-runs.js";
 
@@ -16,6 +17,7 @@ export class SinglePairs {
   combine: Combine | undefined;
   /** Whether the buffer may have a key twice, so that combining can make it smaller. */
   hasRepeats = false;
+  known: KnownPartitions | undefined;
   readonly keys: KeyEncoder = new KeyEncoder();
   readonly values: ValueEncoder = new ValueEncoder();
   readonly options: RecordBufferOptions;
@@ -44,6 +46,10 @@ export class SinglePairs {
     const keyLength = keys.encode(key);
     this.hasRepeats = true;
     if (value === undefined) this.undefinedValues += 1;
+    if (this.known !== undefined) {
+      this.#emitKnown(this.known, key, value);
+      return;
+    }
     const { chooser } = this.options;
     // If the partition depends only on the key's bytes, 0 is a placeholder: the buffer later computes the
     // partitions of all its records at once.
@@ -52,6 +58,13 @@ export class SinglePairs {
     values.encode(value);
     if (this.buffer.appendShort(partition, keys, values)) return;
     this.append(partition, keys.bytes, 0, keyLength, values);
+  }
+
+  #emitKnown(known: KnownPartitions, key: unknown, value: unknown): void {
+    const { keys, values } = this;
+    const partition = known.choose(key, keys);
+    if (!known.count(values.encode(value))) this.known = undefined;
+    this.append(partition, keys.bytes, 0, keys.length, values);
   }
 
   /**
