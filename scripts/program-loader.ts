@@ -24,6 +24,10 @@ type Program = (
 /** Given by `record-code.ts` in a build. */
 type Recorder = (script: Script, codeFile: string) => void;
 
+/** The flags with which `executor-launch.ts` starts an executor. */
+const heapFlag = /^--(?:initial-old|min-semi|max-semi)-space-size=/;
+const compilerFlag = /^--no-(?:concurrent-recompilation|flush-bytecode)$/;
+
 const programFile = join(__dirname, fanfoldProgram);
 // The executors of a worker daemon have this flag, and so need code of their own.
 const variant = process.execArgv.includes("--no-flush-bytecode") ? ".no-flush" : "";
@@ -33,6 +37,7 @@ const recorder = (globalThis as { fanfoldRecordCode?: Recorder }).fanfoldRecordC
 const require = modules.createRequire(programFile);
 
 forgetHeapSizes();
+hideEngineFlags();
 const codeSize = statSync(codeFile, { throwIfNoEntry: false })?.size;
 if (codeSize === undefined && recorder === undefined) {
   const cache = modules as { enableCompileCache?: () => void; flushCompileCache?: () => void };
@@ -56,14 +61,17 @@ if (codeSize === undefined && recorder === undefined) {
 }
 
 /**
- * Resets the flags for an executor's initial heap. V8 has read them by now, and would refuse all precompiled code while
- * they are set, Node's own too. The user's threads and processes do not inherit them either.
+ * Resets the flags for the sizes of an executor's heap. V8 has read them by now, and would refuse all precompiled code
+ * while they are set, Node's own too.
  */
 function forgetHeapSizes(): void {
-  const flags = process.execArgv.filter((flag) => /^--(?:initial-old|min-semi)-space-size=/.test(flag));
-  for (const flag of flags)
+  for (const flag of process.execArgv.filter((each) => heapFlag.test(each)))
     (require("node:v8") as typeof import("node:v8")).setFlagsFromString(flag.replace(/=.*/, "=0"));
-  if (flags.length > 0) process.execArgv = process.execArgv.filter((flag) => !flags.includes(flag));
+}
+
+/** User code may pass `process.execArgv` to a thread, and Node refuses V8's flags there. */
+function hideEngineFlags(): void {
+  process.execArgv = process.execArgv.filter((flag) => !heapFlag.test(flag) && !compilerFlag.test(flag));
 }
 
 /** The program as a function of what a CommonJS module gets. Put together here, since V8 would copy joined strings. */

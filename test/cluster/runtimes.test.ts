@@ -43,3 +43,40 @@ describe.each([
     expect(stdout, stderr).toBe("be,1\nto,2\n");
   });
 });
+
+const threaded = `
+import { once } from "node:events";
+import { getHeapSpaceStatistics } from "node:v8";
+import { Worker } from "node:worker_threads";
+import { defineJob, textLines, tsv } from "fanfold";
+export default defineJob({
+  name: "threaded",
+  input: textLines(),
+  async map(_line, emit) {
+    const source = "require('node:worker_threads').parentPort.postMessage(6 * 7)";
+    const [answer] = await once(new Worker(source, { eval: true, execArgv: process.execArgv }), "message");
+    // V8 enlarges the young generation while many new objects survive.
+    const kept = [];
+    for (let n = 0; n < 8e6; n++) kept[n % 1e6] = { n };
+    emit(answer, getHeapSpaceStatistics().find((space) => space.space_name === "new_space").space_size);
+  },
+  output: tsv(),
+});`;
+
+const node24 = join(process.env["FANFOLD_RUNTIMES"] ?? "/none", "node24/bin/node");
+
+it.each([process.execPath, node24].filter(existsSync))(
+  "bounds an executor's young generation, with flags that its threads do not get: %s",
+  (program) => {
+    const dir = tempFolder();
+    writeFileSync(join(dir, "job.ts"), threaded);
+    writeFileSync(join(dir, "in.txt"), "line\n");
+    const ran = spawnSync(program, [command, "run", "job.ts", "in.txt", "--out", "-"], {
+      cwd: dir,
+      encoding: "utf8",
+    });
+    const [answer, youngBytes] = ran.stdout.split("\t").map(Number);
+    expect(answer, ran.stderr).toBe(42);
+    expect(youngBytes).toBeLessThanOrEqual(2 * 16 * 2 ** 20);
+  },
+);

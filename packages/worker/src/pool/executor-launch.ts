@@ -33,15 +33,17 @@ function engineFlags(hasProfiler: boolean): readonly string[] {
   return Number.parseInt(node, 10) < 22 ? [...flags, "--no-concurrent-recompilation"] : flags;
 }
 
-/**
- * Returns the flags that let a short job end before V8 first collects its old generation. Such a collection frees
- * little, because most of the heap is the program, and it discards optimized code. The program's loader resets them.
- */
-function initialHeapFlags(): readonly string[] {
+/** Returns the flags for the sizes of the heap. The program's loader resets them. */
+function heapFlags(): readonly string[] {
   const { node, bun, deno } = process.versions;
+  if (bun !== undefined || deno !== undefined) return [];
+  // This is the default of Node 20. With that of Node 24, an executor takes 100 MiB more.
+  const young = "--max-semi-space-size=16";
   // Node refuses to start with a flag that it does not know.
-  if (bun !== undefined || deno !== undefined || Number.parseInt(node, 10) > 24) return [];
-  return ["--initial-old-space-size=48", "--min-semi-space-size=4"];
+  if (Number.parseInt(node, 10) > 24) return [young];
+  // A short job ends before V8 first collects its old generation. Such a collection frees little, because most of
+  // the heap is the program, and it discards optimized code.
+  return [young, "--initial-old-space-size=48", "--min-semi-space-size=4"];
 }
 
 export function launch(
@@ -49,8 +51,8 @@ export function launch(
   hasProfiler = false,
 ): ChildProcessWithoutNullStreams {
   const hasOwnSizes = /(?:space|heap).size/.test(`${nodeFlags} ${env["NODE_OPTIONS"]}`);
-  const initial = hasOwnSizes ? [] : initialHeapFlags();
-  const flags = bytesMax === undefined ? initial : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
+  const sizes = hasOwnSizes ? [] : heapFlags();
+  const flags = bytesMax === undefined ? sizes : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
   return spawn(process.execPath, [...engineFlags(hasProfiler), ...nodeFlags, ...flags, executorMain], {
     cwd,
     env,
