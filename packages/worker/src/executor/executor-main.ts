@@ -4,7 +4,6 @@
  */
 import { writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { noteOwnResources } from "@fanfold/dataflow";
 import {
@@ -18,6 +17,7 @@ import { noteGlobals } from "../incremental/built-ins.js";
 import type { ExecutorHandshake } from "../pool/executor-process.js";
 import type { PrintedBytes } from "../printed-lines.js";
 import { type InspectionOrder, performInspection } from "./code-inspection.js";
+import { tuneCompiler } from "./compiler-flags.js";
 import { Executor, ownMeans, reportOf } from "./executor.js";
 import { HeapCollector } from "./heap-collector.js";
 import { type OpeningOrder, performOpening } from "./job-opening.js";
@@ -25,27 +25,6 @@ import { Leftovers } from "./leftovers.js";
 import type { ProfilerData } from "./profiler-thread.js";
 import { performSinkStep, type SinkStepOrder } from "./sink-step.js";
 import type { UserAnswer } from "./user-process.js";
-
-/**
- * How much bytecode a function runs, in bytes, before V8 considers optimising it; the default is 66 KB. Since all
- * cores run tasks, the compiler takes their time. With a later decision, functions are not optimised again and
- * again as new types of values appear.
- */
-const interruptBudgetBytes = 250_000;
-
-/**
- * Makes V8 optimise functions later than by default. Call it after Node's own modules are loaded, because V8
- * refuses their precompiled code once a flag has changed.
- */
-function optimiseLater(): void {
-  // Since Node 22, V8 counts calls instead, and would complain about an unknown flag.
-  if (Number.parseInt(process.versions.node, 10) >= 22) return;
-  setFlagsFromString(`--interrupt-budget=${interruptBudgetBytes}`);
-  // Compiling takes a quarter of a short query's time. These flags limit inlining and loop peeling, so that
-  // less code is compiled.
-  setFlagsFromString("--max-inlined-bytecode-size-cumulative=400");
-  setFlagsFromString("--no-turbo-loop-peeling");
-}
 
 // Enable source maps, so that errors in user code name the user's own file and line.
 process.setSourceMapsEnabled(true);
@@ -167,7 +146,11 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     { url, path, token, frameBytesMax, ...own },
     executorCodec,
     {
-      onMessage: (message) => executor?.take(message),
+      onMessage: (message) => {
+        if (message.type === "run")
+          tuneCompiler(message.assignment.pipeline === undefined ? "job" : "pipeline");
+        executor?.take(message);
+      },
       onClose: (reason) => {
         console.error(`The connection to the worker was closed: ${reason}`);
         process.exit(1);
@@ -198,7 +181,6 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
   });
   link.send({ type: "ready", executorId: handshake.executorId });
   if (handshake.profilerFd !== undefined) startProfiler(handshake.profilerFd);
-  optimiseLater();
   // Start the watcher thread after asking for the first task, because starting a thread is slow.
   if (handshake.isGuarded !== true) setImmediate(watchParent);
 }
