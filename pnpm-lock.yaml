@@ -620,6 +620,9 @@ importers:
       '@fanfold/monitor':
         specifier: workspace:^
         version: link:../packages/monitor
+      '@fanfold/planner':
+        specifier: workspace:^
+        version: link:../packages/planner
       assemblyscript:
         specifier: ^0.28.20
         version: 0.28.20

@@ -5,10 +5,11 @@
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { outerNamesIn } from "@fanfold/planner";
 import { type BuildOptions, build, buildSync, type Plugin } from "esbuild";
 import { build as buildPage } from "vite";
 import { bundleLibrary } from "./bundle-library.js";
@@ -105,6 +106,10 @@ await build({
   entryPoints: ["packages/worker/dist/executor/profiler-thread.js"],
   outfile: join(root, "packages/worker/dist/bundle/profiler.cjs"),
 });
+writeFileSync(
+  join(root, "packages/worker/dist/bundle/outer-names.json"),
+  JSON.stringify(outerNamesIn(readFileSync(join(root, "dist/job-entry.js"), "utf8"))),
+);
 // The kernels are compiled with parts of its standard library.
 thirdParty.add(fileURLToPath(import.meta.resolve("assemblyscript")));
 writeFileSync(join(root, "dist/THIRD-PARTY-NOTICES.txt"), thirdParty.text());

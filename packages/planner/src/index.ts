@@ -9,7 +9,7 @@ export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerpr
 export { isHarmless } from "./function-effects.js";
 export { type Fields, fieldsCopiedBy, fieldsOfAggregators, fieldsReadBy } from "./function-fields.js";
 export { canonicalSource, sortsFirst, usesIdentity, usesParameter } from "./function-source.js";
-export { type OuterNames, outerNamesOf } from "./outer-names.js";
+export { type OuterNames, outerNamesIn, outerNamesOf } from "./outer-names.js";
 export { nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
 export { planOf } from "./plan-of.js";
 export { knownRules } from "./rules/known-rules.js";

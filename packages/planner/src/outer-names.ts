@@ -2,7 +2,7 @@
  * Finds the variables that a function or a class captures from enclosing scopes. The result may include extra
  * names, but never misses one.
  */
-import { parseExpressionAt } from "acorn";
+import { parse, parseExpressionAt } from "acorn";
 import { type AnyNode, declarationsOf, type FunctionNode, forEachChild, nodesOf } from "./syntax-tree.js";
 
 export interface OuterNames {
@@ -39,6 +39,21 @@ export function outerNamesOf(text: string): OuterNames | undefined {
   return used.includes("eval")
     ? undefined
     : { used, assigned: outerIn(nodes.flatMap(assignedBy)), usesSuper };
+}
+
+/** Returns the text of each function, method and class of a module, with its result of `outerNamesOf` if it has one. */
+export function outerNamesIn(source: string): readonly (readonly [text: string, names: OuterNames])[] {
+  const isMethod = (node: AnyNode): boolean =>
+    node.type === "MethodDefinition" || (node.type === "Property" && (node.method || node.kind !== "init"));
+  const texts = nodesOf(parse(source, { ecmaVersion: "latest", sourceType: "module" }))
+    .filter(
+      (node) => /^(?:Arrow)?(?:Function|Class)(?:Declaration|Expression)$/.test(node.type) || isMethod(node),
+    )
+    .map(({ start, end }) => source.slice(start, end));
+  return [...new Set(texts)].flatMap((text) => {
+    const names = outerNamesOf(text);
+    return names === undefined ? [] : [[text, names] as const];
+  });
 }
 
 function parsed(text: string): AnyNode | undefined {

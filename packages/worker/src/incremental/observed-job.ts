@@ -5,14 +5,13 @@
  * has put into them. If that hash cannot be computed, the hash covers the whole bundle, with the files and
  * environment variables that were read during loading. If those are unknown too, the stage cannot be cached.
  */
-import { readdirSync } from "node:fs";
-import { basename } from "node:path";
 import { bundleParts, type Compiled, type StageCode, StageCodes, type StageOfTask } from "@fanfold/dataflow";
 import { type AnyJob, type AnyPipeline, isSwitchedOff } from "@fanfold/job";
 import { codeOf, importsPackages } from "../bundle-text.js";
-import { observeWith, valueOfVariable, watchAccess } from "./access-watch.js";
+import { observeWith, watchAccess } from "./access-watch.js";
 import { isWrapper, noteGlobals, type Patch, patches } from "./built-ins.js";
 import { Observations } from "./observations.js";
+import { runtimeOf } from "./runtime.js";
 import { digestOf, ValueGraph } from "./value-graph.js";
 
 export interface LoadedCode {
@@ -125,26 +124,4 @@ export class ObservedJob {
 
 function engineNamesIn(text: string): ReadonlySet<string> {
   return new Set(Array.from(bundleParts(text).engine.matchAll(/^var ([\w$]+)/gm), ([, name]) => name!));
-}
-
-function runtimeOf(packages: readonly string[]): string {
-  const { timeZone, locale } = new Intl.DateTimeFormat().resolvedOptions();
-  const settings = ["TZ", "NODE_OPTIONS", "FANFOLD_KERNELS", "FANFOLD_ANALYSIS"].map(valueOfVariable);
-  const { versions, platform, arch } = process;
-  return digestOf(
-    JSON.stringify([engineBuild(), versions, platform, arch, timeZone, locale, settings, packages]),
-  );
-}
-
-/**
- * Returns the file name of the executor's bundle. It contains a hash of the content, so it distinguishes
- * builds with the same version number.
- */
-function engineBuild(): string | undefined {
-  const isProgram = (name: string): boolean => /^executor-[\da-f]+\.cjs$/.test(name);
-  const own = basename(import.meta.url);
-  // Prefer the name of the running file, because the folder may hold a newer build.
-  return isProgram(own)
-    ? own
-    : readdirSync(new URL(".", import.meta.resolve("@fanfold/worker/executor"))).find(isProgram);
 }

@@ -7,8 +7,9 @@
  */
 import { createHash } from "node:crypto";
 import { types } from "node:util";
-import { type OuterNames, outerNamesOf } from "@fanfold/dataflow";
+import type { OuterNames } from "@fanfold/dataflow";
 import { builtInName, isObject } from "./built-ins.js";
+import { namesOf } from "./function-names.js";
 import { HiddenState, scopesIn } from "./hidden-state.js";
 
 interface Node {
@@ -38,9 +39,6 @@ const readablePrototype =
   /^(?:Object|Array|Function|Map|Set|WeakMap|WeakSet|Date|RegExp|URL|Buffer|\w*Array|ArrayBuffer|DataView|\w*Error|(?:Async)?Generator)\.prototype$/;
 
 class Unreadable extends Error {}
-
-const namesByText = new Map<string, OuterNames | undefined>();
-const textsMax = 10_000;
 
 export class ValueGraph {
   readonly #nodes = new Map<object | symbol, Node | undefined>();
@@ -266,12 +264,6 @@ function lacksClass(functions: readonly NonNullable<Node["shared"]>[]): boolean 
   return functions.some(
     ({ usesSuper, text }) => usesSuper && !classes.some((each) => each.text.includes(text)),
   );
-}
-
-function namesOf(text: string): OuterNames | undefined {
-  if (namesByText.size >= textsMax) namesByText.clear();
-  if (!namesByText.has(text)) namesByText.set(text, outerNamesOf(text));
-  return namesByText.get(text);
 }
 
 export function digestOf(...parts: readonly (string | Uint8Array)[]): string {
