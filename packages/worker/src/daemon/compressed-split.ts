@@ -4,19 +4,24 @@
  */
 
 import { promisify } from "node:util";
-import { deflate, inflateSync } from "node:zlib";
+import { deflate, deflateSync, inflateSync } from "node:zlib";
 import type { InputRange, Split } from "@fanfold/job";
 import { decodePlain, encodePlain, frameBytesMax } from "@fanfold/protocol";
 
 /** Splits with fewer ranges are not worth compressing. */
 const rangesMin = 4;
+/** Compressing this many bytes takes less time than handing them to another thread. */
+const promptBytesMax = 8_192;
 
 export async function compressedSplit(split: Split): Promise<Split> {
   if (split.ranges.length < rangesMin) return split;
   const rest = split.ranges.slice(1);
   const inputBytes = rest.reduce((sum, { start, end }) => sum + end - start, 0);
+  const plain = encodePlain(rest);
   // Copy the result, because a short one is a view of a much larger buffer.
-  const ranges = new Uint8Array(await promisify(deflate)(encodePlain(rest)));
+  const ranges = new Uint8Array(
+    plain.length <= promptBytesMax ? deflateSync(plain) : await promisify(deflate)(plain),
+  );
   return { ...split, ranges: split.ranges.slice(0, 1), compressed: { ranges, inputBytes } };
 }
 
