@@ -23,7 +23,7 @@ import { markdownTable } from "./table.js";
 
 const fileCount = 100;
 
-/** The partial groups of all files are merged after any change to one, so their number decides the gain. */
+/** All groups are merged and sorted again after a change to any file, so their number decides the gain. */
 const groupings: readonly (readonly string[])[] = [["route", "status", "browser"], ["route"]];
 
 /** It is written out, because the benchmark edits it. */
@@ -112,9 +112,15 @@ class Bench {
 
   /** Kills a run when half of the files are in the cache. Returns how many are there afterwards. */
   async killHalfway(): Promise<number> {
-    const entries = this.at(".fanfold-cache/tasks/bench-incremental/entries");
-    mkdirSync(entries, { recursive: true });
-    const finished = (): number => readdirSync(entries).filter((name) => !name.includes(".")).length;
+    const cache = this.at(".fanfold-cache/tasks/bench-incremental");
+    const entries = join(cache, "entries");
+    for (const folder of [entries, join(cache, "runs")]) mkdirSync(folder, { recursive: true });
+    const finished = (): number => {
+      const stored = readdirSync(entries).filter((name) => !name.includes("."));
+      // The merged results of several files have entries too.
+      const notes = readdirSync(join(cache, "runs"), { recursive: true }).join();
+      return stored.filter((key) => !notes.includes(`${key}.combined`)).length;
+    };
     const child = this.start("--incremental");
     const watcher = watch(entries, () => finished() >= fileCount / 2 && child.kill("SIGKILL"));
     await once(child, "close");
@@ -189,7 +195,11 @@ function tableOf(runs: ReadonlyMap<string, readonly Measured[]>): string {
   const rows = [...runs].map(([name, all]) => {
     const { stages } = all[0]!;
     const reused = stages.reduce((sum, { incremental }) => sum + (incremental?.reused ?? 0), 0);
-    const ran = stages.reduce((sum, { tasks }) => sum + tasks, -reused);
+    const ran = stages
+      .flatMap(({ tasks, incremental }) =>
+        incremental === undefined ? tasks : Object.values(incremental.ran),
+      )
+      .reduce((sum, tasks) => sum + tasks, 0);
     const ratio = medianOf(all) / medianOf(runs.get("plain run")!);
     return [name, medianOf(all).toFixed(2), ratio.toFixed(3), String(ran), String(reused)];
   });

@@ -64,6 +64,7 @@ export { readSegmentIndex, type SegmentIndex } from "./segment/segment-index.js"
 export type { Compression, SegmentSummary } from "./segment/segment-writer.js";
 export { type StageCode, StageCodes } from "./stage-code.js";
 export { placeholderOf, skippedOutputName, twinOf } from "./task/attempt-outputs.js";
+export { canCombineParts, combineParts } from "./task/combined-parts.js";
 export { FallbackLines } from "./task/fallback-lines.js";
 export type { Obstacle } from "./task/map-path.js";
 export { type PlannedJob, PlanRun, plannedTaskOf, sliceOf } from "./task/plan-run.js";
@@ -82,4 +83,4 @@ export {
   type TaskOutcome,
 } from "./task/run-task.js";
 export { type TaskInputs, taskOptionsOf } from "./task/task-options.js";
-export { printKey } from "./user-error.js";
+export { nameAttempt, printKey } from "./user-error.js";

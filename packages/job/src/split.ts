@@ -34,6 +34,11 @@ export interface Split {
    * expands it before it runs the task.
    */
   readonly compressed?: { readonly ranges: Uint8Array; readonly inputBytes: number };
+  /**
+   * Set if the split combines splits of an incremental run, its *parts*: the index of the first one in its input, and
+   * the number of ranges of each.
+   */
+  readonly parts?: { readonly first: number; readonly ranges: readonly number[] };
   /** The encoded split value of a custom source, or the schema of a table with a log. */
   readonly data?: Uint8Array;
   /** The index of its source, if the pipeline has several. The splits of one source are consecutive. */

@@ -10,6 +10,7 @@ export {
   wholeRecordsIn,
 } from "./formats/record-source.js";
 export { createSinkFactory } from "./formats/sink-factory.js";
+export { combinedAsBefore, partsOfSplit } from "./input/combined-splits.js";
 export { listInputFiles } from "./input/input-files.js";
 export { planSplits } from "./input/plan-splits.js";
 export { type Manifest, manifestName, readManifest } from "./manifest.js";

@@ -18,8 +18,8 @@ type UserFunction = (...given: readonly unknown[]) => unknown;
  * Wraps the task's `map` or `reduce` so that it notes each record or key before the call. Runs in the
  * executor.
  */
-export function traced<Task extends Pick<AttemptOptions, "program" | "workDir">>(task: Task): Task {
-  const { program, workDir } = task;
+export function traced<Task extends Pick<AttemptOptions, "program">>(task: Task, workDir: string): Task {
+  const { program } = task;
   const note = notesIn(join(workDir, fileName));
   if (program.kind === "map") {
     const open: typeof program.open = (running) => {

@@ -47,13 +47,13 @@ describe("the trace of records", () => {
     } as unknown as AnyJob;
     const running = { emits: [] } as never;
     type Call = (...all: unknown[]) => void;
-    const map = traced({ program: programOfJob(job, "map"), workDir: dir }).program.open(running).map as Call;
+    const map = traced({ program: programOfJob(job, "map") }, dir).program.open(running).map as Call;
     expect(readRecordTrace(dir)).toBeUndefined();
     map("long record", () => undefined, context(1_000_000));
     map("short", () => undefined, context(7));
     expect(readRecordTrace(dir)).toEqual({ function: "map", path: "/in/ä", offset: 7 });
     expect(recordText(readRecordTrace(dir))).toBe(", at record /in/ä byte 7");
-    const { reduce } = traced({ program: programOfJob(job, "reduce"), workDir: dir }).program.open(running);
+    const { reduce } = traced({ program: programOfJob(job, "reduce") }, dir).program.open(running);
     (reduce as Call)("k", [], () => undefined, {});
     expect(recordText(readRecordTrace(dir))).toBe(', at key "k"');
     expect(given).toEqual(["long record", "short", "k"]);

@@ -1,12 +1,13 @@
 /** The sorted runs that a map attempt has spilled, and their merge into its segment. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Combine, StreamWriter } from "../fold/combine-groups.js";
+import { type RunCombiner, StreamWriter } from "../fold/combine-groups.js";
 import type { Kernel } from "../kernel/kernel.js";
 import { PartitionMerge } from "../merge/partition-merge.js";
 import type { Pace } from "../pace.js";
 import type { BlockGatherer } from "../segment/block-gatherer.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
+import { readSegmentIndex } from "../segment/segment-index.js";
 import { SegmentWriter } from "../segment/segment-writer.js";
 
 export interface SpilledRunsOptions {
@@ -62,10 +63,17 @@ export class SpilledRuns {
     this.spills += 1;
   }
 
+  /** Adds an existing segment file as a run. @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
+  adopt(path: string): void {
+    const { partitions, partition } = readSegmentIndex(path);
+    const ends = new Float64Array(partitions).map((_, at) => partition(at).offset + partition(at).bytes);
+    this.#runs.push({ path, ends });
+  }
+
   /** Merges the runs by partition and key. The values of a key are combined in the order of the runs. */
   async mergeTo(
     writer: SegmentWriter,
-    combine: Combine | undefined,
+    combine: RunCombiner | undefined,
     kernel: Kernel | undefined,
     pace: Pick<Pace, "restWhenDue">,
   ): Promise<void> {

@@ -12,7 +12,8 @@ import { PlacesStream } from "../segment/places-stream.js";
 import type { RecordStream } from "../segment/record-view.js";
 import type { SegmentWriter } from "../segment/segment-writer.js";
 import { thrownByUser } from "../user-error.js";
-import { addUp, foldGroup } from "./fold-group.js";
+import { Accumulators } from "./accumulators.js";
+import { addUp, foldGroup, mergeStates } from "./fold-group.js";
 import {
   aggregatePartially,
   CountedSum,
@@ -23,6 +24,8 @@ import {
 
 export type CombineFunction = (key: unknown, values: Iterable<unknown>) => unknown;
 export type Combine = Aggregator<unknown, unknown> | CombineFunction;
+/** Combines the values of a key when sorted runs are merged. Accumulators do so for the states of their aggregator. */
+export type RunCombiner = Combine | Accumulators;
 
 /**
  * Returns the function that combines values before the shuffle: the job's combiner, or else the partial aggregation
@@ -77,7 +80,7 @@ export interface StreamWriterOptions {
   readonly stream: RecordStream;
   readonly partition: number;
   readonly writer: SegmentWriter;
-  readonly combine: Combine | undefined;
+  readonly combine: RunCombiner | undefined;
 }
 
 /** Does the work of `writeStream` in steps, for streams that are too long for one turn of the event loop. */
@@ -135,7 +138,8 @@ export class StreamWriter {
         continue;
       }
       try {
-        if (typeof combine === "function") encoder.encode(callCombine(groups, combine));
+        if (combine instanceof Accumulators) mergeStates(groups, combine).write(0, encoder);
+        else if (typeof combine === "function") encoder.encode(callCombine(groups, combine));
         else if (combine.kind === "sum") this.#encodeSum(groups, encoder, combine);
         else encoder.encode(foldGroup(groups, combine));
       } catch (thrown) {

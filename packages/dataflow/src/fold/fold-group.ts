@@ -22,13 +22,16 @@ export type GroupFold = (groups: GroupStream) => unknown;
 /** Returns the fold of groups whose values are the saved states of an aggregator. */
 export function foldOfStates(by: AnyAggregator, room: AggregatorRoom): GroupFold {
   const states = new Accumulators(by, room);
-  return (groups) => {
-    const { view } = groups;
-    states.size = 0;
-    states.growTo(1);
-    for (; groups.isInGroup; groups.advance()) states.merge(0, view.bytes, view.valueStart, view.valueEnd);
-    return states.finish(0);
-  };
+  return (groups) => mergeStates(groups, states).finish(0);
+}
+
+/** Consumes the rest of the group, and returns `states` with its merged states as the group 0. */
+export function mergeStates(groups: GroupStream, states: Accumulators): Accumulators {
+  const { view } = groups;
+  states.size = 0;
+  states.growTo(1);
+  for (; groups.isInGroup; groups.advance()) states.merge(0, view.bytes, view.valueStart, view.valueEnd);
+  return states;
 }
 
 /** Consumes the rest of the group and returns the aggregator's result. The values may be partially aggregated. */

@@ -8,7 +8,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { CellKind } from "../fold/accumulator.js";
-import type { Combine } from "../fold/combine-groups.js";
+import type { RunCombiner } from "../fold/combine-groups.js";
 import { StreamWriter } from "../fold/combine-groups.js";
 import type { Kernel } from "../kernel/kernel.js";
 import {
@@ -43,7 +43,7 @@ export interface MergeOptions {
    */
   readonly runName?: string;
   /** The combiner for the temporary files of intermediate passes. It is not applied in the final pass. */
-  readonly combine: Combine | undefined;
+  readonly combine: RunCombiner | undefined;
   /** Set if the values are aggregator states with these numbers. The final pass may then combine those of a key. */
   readonly stateKinds?: readonly CellKind[] | undefined;
   readonly pace: Pick<Pace, "restWhenDue">;

@@ -32,6 +32,7 @@ import { cacheDirOf, isWithin, outputError, resolveLocation } from "@fanfold/sto
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
+import { withCombinedInputs } from "./combined-inputs.js";
 import { fileList, type GivenInputs, refuseFiles } from "./given-inputs.js";
 import { withMappedStacks } from "./mapped-stacks.js";
 import { outputTablesOf } from "./output-tables.js";
@@ -128,7 +129,8 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   };
   if (code.job !== undefined) {
     const { job } = code;
-    return { bundle, job, spec: { ...common, ...jobPart(job, options), ...toldPart(warningsOf(job)) } };
+    const spec = { ...common, ...jobPart(job, options), ...toldPart(warningsOf(job)) };
+    return { bundle, job, spec: withCombinedInputs(spec, code) };
   }
   if (Object.keys(options.folders ?? {}).length > 0)
     throw new FanfoldError(
@@ -148,7 +150,8 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   );
   const sinks = sinkPart(code.sinks);
   if (sinks.sinks !== undefined) checkHasOut(options);
-  return { bundle, pipeline, steps, spec: { ...common, ...spec, ...sinks, ...toldPart(steps.warnings) } };
+  const whole = { ...common, ...spec, ...sinks, ...toldPart(steps.warnings) };
+  return { bundle, pipeline, steps, spec: withCombinedInputs(whole, code) };
 }
 
 /** @throws `USAGE` */

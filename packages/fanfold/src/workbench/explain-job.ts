@@ -129,8 +129,10 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
     const definition = prepared.steps === undefined ? prepared.job : prepared.pipeline;
     const params = await resolveParams(definition, options.params ?? {});
     const code = compile(definition, params);
+    const slots = options.workers ?? availableCores();
     const splits = await splitsOfInputs(code, spec, {
       params,
+      slots,
       excludes: cache && out ? [resolveLocation(out)] : [],
     });
     const looked = await Promise.all(
@@ -138,7 +140,6 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
         inputOf(source, splits[index]!, spec.options.skipBadRecords ? {} : scanOfInput(spec.plan, index)),
       ),
     );
-    const slots = options.workers ?? availableCores();
     const asked = spec.options.reducers;
     const { partitions, reuse } = await tasksOf(prepared, { splits, slots, dir });
     const parts =

@@ -4,16 +4,24 @@ import type { Split } from "@fanfold/job";
 import type { JobSpec } from "@fanfold/scheduler";
 import { listSplits } from "@fanfold/storage";
 
-/** @throws the same errors as `listSplits` */
+/**
+ * With `slots`, the splits of an incremental job are combined as for that many slots.
+ *
+ * @throws the same errors as `listSplits`
+ */
 export function splitsOfInputs(
   code: Compiled,
   { inputs, reader, sources = [{ inputs, reader }], options }: JobSpec,
-  given: { readonly params: unknown; readonly excludes?: readonly string[] },
+  {
+    slots,
+    ...given
+  }: { readonly params: unknown; readonly excludes?: readonly string[]; readonly slots?: number },
 ): Promise<readonly (readonly Split[])[]> {
-  const { splitBytes, keepsNumbers, incremental } = options;
+  const { splitBytes, keepsNumbers, incremental, combinedInputs = [] } = options;
+  const combining = slots === undefined ? undefined : { combinedInputs, slots };
   // Take sources from the compiled code, because those in the spec lack their functions.
   const withCode = sources.map((source, index) =>
     source.reader.kind === "source" ? { ...source, reader: code.sources[index]!.reader } : source,
   );
-  return listSplits(withCode, { ...given, splitBytes, keepsNumbers, isStable: incremental });
+  return listSplits(withCode, { ...given, splitBytes, keepsNumbers, isStable: incremental, combining });
 }

@@ -14,7 +14,7 @@ import {
 } from "@fanfold/dataflow";
 import { FanfoldError, type JobLog, type Split, type Stage } from "@fanfold/job";
 import { stageLabel } from "@fanfold/scheduler";
-import { journalsAt, taskPorts } from "@fanfold/storage";
+import { combinedAsBefore, journalsAt, taskPorts } from "@fanfold/storage";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import type { ReplayedJob } from "../client/fetch-job.js";
 import { splitsOfInputs } from "./input-splits.js";
@@ -84,15 +84,20 @@ async function splitsOf(
   params: unknown,
 ): Promise<readonly Split[]> {
   const excludes = spec.out === null ? [] : [spec.out];
-  const own = await splitsOfInputs(code, spec, { params, excludes });
-  const splits = own.flatMap((some, source) => some.map((split) => ({ ...split, source })));
-  const before = own.reduce((sum, { length }, source) => {
+  const listed = await splitsOfInputs(code, spec, { params, excludes });
+  const tasks = listed.map(({ length }, source) => {
     const reader = spec.plan.stages.find(
       ({ input }) => input.type === "splits" && (input.source ?? 0) === source,
     );
     // An input that no step reads has splits too, so they must be counted.
-    return sum + (reader === undefined ? length : (summary.stages[reader.id]?.tasks ?? 0));
-  }, 0);
+    return reader === undefined ? length : (summary.stages[reader.id]?.tasks ?? 0);
+  });
+  const splits = listed.flatMap((some, source) =>
+    (spec.options.combinedInputs?.includes(source) ? combinedAsBefore(some, tasks[source]!) : some).map(
+      (split) => ({ ...split, source }),
+    ),
+  );
+  const before = tasks.reduce((sum, count) => sum + count, 0);
   const submittedMs = summary.times.plannedMs ?? summary.times.submittedMs;
   const changed = splits.flatMap(({ ranges }) => ranges).find(({ modifiedMs }) => modifiedMs > submittedMs);
   if (splits.length === before && changed === undefined) return splits;

@@ -389,7 +389,12 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     mark: s.optional(s.name),
     ...s.outputOptions,
     cache: s.optional(
-      s.record<NonNullable<FromCoordinator<"listInputs">["cache"]>>({ dir: s.path, jobName: s.name }),
+      s.record<NonNullable<FromCoordinator<"listInputs">["cache"]>>({
+        dir: s.path,
+        jobName: s.name,
+        combinedInputs: s.list(s.whole),
+        slots: s.whole,
+      }),
     ),
     code: s.optional(
       s.record<NonNullable<FromCoordinator<"listInputs">["code"]>>({

@@ -155,6 +155,7 @@ const inputRange: SchemaOf<Split["ranges"][number]> = record<Split["ranges"][num
 export const split: SchemaOf<Split> = record<Split>({
   ranges: list(inputRange),
   compressed: optional(record<NonNullable<Split["compressed"]>>({ ranges: bytes, inputBytes: whole })),
+  parts: optional(record<NonNullable<Split["parts"]>>({ first: whole, ranges: list(whole) })),
   data: optional(bytes),
   source: optional(whole),
 });
@@ -301,6 +302,7 @@ const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
   ...howToRun,
   memoryBytes: whole,
   keepsNumbers: optional(flag),
+  combinedInputs: optional(list(whole, readsMax)),
   ...outputOptions,
   collectRecords: flag,
   holdsOutput: optional(literalTrue),

@@ -215,13 +215,13 @@ export class BackgroundWork {
     const places = placesOf(job);
     const { name: jobName, bundle, params, options, checksSinks = false } = job.spec;
     const needsCode = checksSinks || places.sources.some((source) => source.reader.kind === "source");
-    const dir = taskCacheOf(options);
+    const [dir, { combinedInputs = [] }] = [taskCacheOf(options), options];
     this.#outbox.add({
       type: "listInputs",
       workerId: worker.workerId,
       ...places,
       ...outputOptionsOf(options),
-      ...(dir === undefined ? {} : { cache: { dir, jobName } }),
+      ...(dir === undefined ? {} : { cache: { dir, jobName, combinedInputs, slots: this.#pool.slots } }),
       mark,
       ...(needsCode ? { code: { bundle, jobName, params } } : {}),
     });

@@ -188,8 +188,13 @@ export interface ListInputs extends OutputOptions {
   readonly out: string | null;
   /** Further folders for named outputs. */
   readonly folders: readonly string[];
-  /** Set for an incremental job. */
-  readonly cache?: { readonly dir: string; readonly jobName: string };
+  /** Set for an incremental job. The splits of `combinedInputs` are combined, to a degree that suits `slots`. */
+  readonly cache?: {
+    readonly dir: string;
+    readonly jobName: string;
+    readonly combinedInputs: readonly number[];
+    readonly slots: number;
+  };
   /** Set if the worker must load the job's code, to list the splits of a source or to check a sink. */
   readonly code?: { readonly bundle: string; readonly jobName: string; readonly params: unknown };
   /**

@@ -68,6 +68,8 @@ export interface SpecOptions extends JobOptions, OutputOptions {
    * Set if map tasks keep only one or two numbers per key, so their output does not grow with their splits.
    */
   readonly keepsNumbers?: boolean;
+  /** In an incremental job: the indexes of the inputs whose splits may be combined, because they are only aggregated. */
+  readonly combinedInputs?: readonly number[];
   /**
    * Whether the pairs of the main output are also kept as typed records, so that a program that runs the job
    * can read them.

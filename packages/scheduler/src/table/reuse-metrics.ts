@@ -1,4 +1,7 @@
-/** Each task of an incremental run reports one metric: that it was reused, or why it ran. A stage adds them up by name. */
+/**
+ * Each task of an incremental run reports that it was reused, or why it ran. A task that reads a combined split reports
+ * that for each part. A stage adds these metrics up by name.
+ */
 
 export interface TaskReuse {
   /** The number of tasks whose results came from the cache. */

@@ -101,8 +101,8 @@ export interface StageSummary {
   /** Set for an async step: the counts of its calls so far. */
   readonly calls?: CallCounts;
   /**
-   * How many tasks came from the cache, and why the others ran. Set in an incremental run, once a task has
-   * finished.
+   * How many tasks came from the cache, and why the others ran. A task that reads several splits in turn counts once
+   * for each. Set in an incremental run, once a task has finished.
    */
   readonly incremental?: TaskReuse;
   /** Set if the stage's `map` is async and spends most of its time waiting, for one record at a time. */

@@ -75,6 +75,6 @@ function meanFilesPerPack(fileCount: number): number {
 }
 
 /** Hashes a path to a number from 0 to 1. */
-function drawOf(path: string): number {
+export function drawOf(path: string): number {
   return createHash("sha1").update(path).digest().readUInt32LE() / 2 ** 32;
 }

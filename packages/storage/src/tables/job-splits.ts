@@ -1,5 +1,6 @@
 /** Lists the inputs of a job. */
 import type { Split } from "@fanfold/job";
+import { combinedSplits } from "../input/combined-splits.js";
 import { tableOf } from "./known-tables.js";
 import type { SplitOptions, TableInput } from "./table.js";
 
@@ -9,6 +10,11 @@ import type { SplitOptions, TableInput } from "./table.js";
  */
 export type KnownSplits = readonly (readonly Split[] | null)[];
 
+interface ListingOptions extends SplitOptions {
+  /** In an incremental run: the indexes of the inputs whose splits may be combined, and the slots that will read them. */
+  readonly combining?: { readonly combinedInputs: readonly number[]; readonly slots: number } | undefined;
+}
+
 /**
  * Yields the splits of each input in turn. If there are several inputs, each split carries the index of its
  * input.
@@ -17,11 +23,12 @@ export type KnownSplits = readonly (readonly Split[] | null)[];
  */
 export async function* splitsByInput(
   sources: readonly TableInput[],
-  options: SplitOptions,
+  { combining, ...options }: ListingOptions,
   known: KnownSplits = [],
 ): AsyncGenerator<readonly Split[]> {
   for (const [source, input] of sources.entries()) {
-    const splits = known[source] ?? (await tableOf(input).splits(options));
+    const own = known[source] ?? (await tableOf(input).splits(options));
+    const splits = combining?.combinedInputs.includes(source) ? combinedSplits(own, combining.slots) : own;
     yield sources.length === 1 ? splits : splits.map((split) => ({ ...split, source }));
   }
 }
@@ -29,7 +36,7 @@ export async function* splitsByInput(
 /** Returns the splits of each input. @throws the same errors as `splitsByInput` */
 export async function listSplits(
   sources: readonly TableInput[],
-  options: SplitOptions,
+  options: ListingOptions,
   known?: KnownSplits,
 ): Promise<(readonly Split[])[]> {
   const all: (readonly Split[])[] = [];

@@ -50,7 +50,7 @@ export async function listInputs(
     const list = new SplitList();
     for await (const splits of splitsByInput(
       sources,
-      { splitBytes, keepsNumbers, isStable: cache !== undefined, excludes: outs, warn },
+      { splitBytes, keepsNumbers, isStable: cache !== undefined, combining: cache, excludes: outs, warn },
       known,
     )) {
       for (const split of splits) {

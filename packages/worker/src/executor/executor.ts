@@ -3,6 +3,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import {
   type AttemptSettings,
+  combineParts,
   type SegmentSummary as DataflowSegment,
   decodeValue,
   LateCall,
@@ -33,7 +34,7 @@ import {
 } from "@fanfold/scheduler";
 import { acceptS3Access, holdFiles, isAttached, taskPorts, useAttachedFiles } from "@fanfold/storage";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
-import type { IncrementalJob, TaskWatch } from "../incremental/incremental-job.js";
+import type { IncrementalJob, TaskPlace, TaskWatch } from "../incremental/incremental-job.js";
 import { jobStartOf } from "../job-start.js";
 import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
@@ -289,27 +290,32 @@ export class Executor {
       const waited = awaitWatchOf(
         assignment.kind === "map" && this.#means.startWatch ? code.job?.map : undefined,
       );
-      const compute = (watch?: TaskWatch): Promise<TaskOutcome> => {
-        const settings = this.#settingsOf(run, params, signal, waited);
-        const task = taskOptionsOf(code, { ...settings, onContextRead: watch?.onContextRead }, inputs);
+      const { attempt, options } = assignment;
+      const settings = this.#settingsOf(run, params, signal, waited);
+      const own = { inputs, index: attempt.task, workDir: run.workDir, onProgress: settings.onProgress };
+      const compute = (
+        { inputs, index, workDir, onProgress }: TaskPlace,
+        watch?: TaskWatch,
+      ): Promise<TaskOutcome> => {
+        const told = { taskIndex: index, workDir, onProgress, onContextRead: watch?.onContextRead };
+        const task = taskOptionsOf(code, { ...settings, ...told }, inputs);
         const ports = { ...taskPorts(task), calls: this.#calls.portsOf(run) };
         return this.#means.runTask(
-          tracesRecords === true ? traced(task) : task,
+          tracesRecords ? traced(task, run.workDir) : task,
           watch?.begin(ports) ?? ports,
         );
       };
-      const { attempt, options } = assignment;
       const pace = { signal, endOfTurn: this.#means.endOfTurn, showLife: () => this.#showLife(assignment) };
       const outcome = await (job?.run({
         ...run,
         ...pace,
-        inputs,
+        ...own,
         options,
         params: encoded,
-        index: attempt.task,
         attempt: attempt.attempt,
         compute,
-      }) ?? compute());
+        combine: (paths, progress) => combineParts(paths, taskOptionsOf(code, settings, inputs), progress),
+      }) ?? compute(own));
       const written = { outputs: outcome.outputs, sinks: Object.keys(code.sinks) };
       const delivered = await uploadedOutputs(assignment, written, () => this.#showLife(assignment), signal);
       const which = assignment.options.collectRecords ? "twins" : "all";

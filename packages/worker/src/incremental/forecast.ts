@@ -21,6 +21,7 @@ import {
 import type { JobSpec, TaskReuse } from "@fanfold/scheduler";
 import type { IncrementalJob, IncrementalTask } from "./incremental-job.js";
 import { keyOf, slotOf, sourceOf, stageOf } from "./task-key.js";
+import { keyOfParts, partsOf } from "./task-parts.js";
 import { lookUp } from "./task-results.js";
 
 export interface PlannedRun {
@@ -31,6 +32,14 @@ export interface PlannedRun {
    * A temporary folder for the segments of reused tasks. The cache keys of later tasks depend on their bytes.
    */
   readonly dir: string;
+}
+
+/** The forecast for one task. If it reads a combined split, each part counts as reused or has a reason to run. */
+interface Prospect {
+  /** Set if the task's result is in the cache. */
+  readonly outcome?: TaskOutcome;
+  readonly reused: number;
+  readonly reasons: readonly string[];
 }
 
 /**
@@ -64,17 +73,16 @@ class Forecast {
     const stages: TaskReuse[] = [];
     for (const stage of this.#run.spec.plan.stages) {
       const results = await this.#resultsOf(stage);
-      const outcomes = results.filter((result) => typeof result !== "string");
+      const outcomes = results.flatMap(({ outcome }) => outcome ?? []);
       if (outcomes.length === results.length) this.#known.set(stage.id, outcomes);
       const ran: Record<string, number> = {};
-      for (const result of results) if (typeof result === "string") ran[result] = (ran[result] ?? 0) + 1;
-      stages.push({ reused: outcomes.length, ran });
+      for (const reason of results.flatMap(({ reasons }) => reasons)) ran[reason] = (ran[reason] ?? 0) + 1;
+      stages.push({ reused: results.reduce((sum, { reused }) => sum + reused, 0), ran });
     }
     return stages;
   }
 
-  /** Returns, for each task of a stage, its cached outcome or the reason why it would run. */
-  async #resultsOf(stage: Stage): Promise<readonly (TaskOutcome | string)[]> {
+  async #resultsOf(stage: Stage): Promise<readonly Prospect[]> {
     const { unless = -1, id, after } = stage;
     if (this.#skipped.has(unless) || this.#known.get(unless)?.some(({ endsLoop }) => endsLoop)) {
       this.#skipped.add(id);
@@ -94,21 +102,41 @@ class Forecast {
     }
     for (const [index, [at, piece]] of places.entries())
       tasks.push(this.#taskOf(stage, { index, tasks: places.length, at, piece }, isDecided));
-    const results: (TaskOutcome | string)[] = [];
+    const results: Prospect[] = [];
     for (const task of tasks) {
-      // The task reads the result of a query that has not run, so its input is unknown.
-      if (sourceOf(this.#job.observed, task)?.file !== undefined) {
-        results.push(undecided);
-        continue;
-      }
-      const key = await keyOf(this.#job.observed, task);
-      const found =
-        isDecided && key.whyUncached === undefined ? await lookUp(this.#job.placeOf(task, key)) : {};
-      const reason = (): string => earlier.reasonFor(key, "fault" in found ? found.fault : undefined);
-      const isOfInput = (): boolean => ["input changed", "key ranges changed"].includes(reason());
-      results.push(found.outcome ?? key.whyUncached ?? (!isDecided && isOfInput() ? undecided : reason()));
+      const parts = partsOf(this.#job.observed, task);
+      results.push(
+        await (parts.length === 0 ? this.#ofTask(task, isDecided) : this.#ofParts(task, parts, isDecided)),
+      );
     }
     return results;
+  }
+
+  /** @param isDecided whether the results of all stages that the task reads are known */
+  async #ofTask(task: IncrementalTask, isDecided: boolean): Promise<Prospect> {
+    // The task reads the result of a query that has not run, so its input is unknown.
+    if (sourceOf(this.#job.observed, task)?.file !== undefined) return { reused: 0, reasons: [undecided] };
+    const key = await keyOf(this.#job.observed, task);
+    if (key.whyUncached !== undefined) return { reused: 0, reasons: [key.whyUncached] };
+    const found = isDecided ? await lookUp(this.#job.placeOf(task, key.key)) : {};
+    if (found.outcome !== undefined) return { outcome: found.outcome, reused: 1, reasons: [] };
+    const reason = (await this.#job.earlier()).reasonFor(key, found.fault);
+    const isOfInput = ["input changed", "key ranges changed"].includes(reason);
+    return { reused: 0, reasons: [!isDecided && isOfInput ? undecided : reason] };
+  }
+
+  async #ofParts(
+    task: IncrementalTask,
+    parts: readonly IncrementalTask[],
+    isDecided: boolean,
+  ): Promise<Prospect> {
+    if (parts.length === 1) return await this.#ofTask(parts[0]!, isDecided);
+    const key = keyOfParts(await this.#job.keysOf(parts));
+    const { outcome } = isDecided && key !== undefined ? await lookUp(this.#job.placeOf(task, key)) : {};
+    if (outcome !== undefined) return { outcome, reused: parts.length, reasons: [] };
+    const reasons: string[] = [];
+    for (const part of parts) reasons.push(...(await this.#ofTask(part, isDecided)).reasons);
+    return { reused: parts.length - reasons.length, reasons };
   }
 
   #taskOf(

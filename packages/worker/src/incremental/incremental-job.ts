@@ -1,13 +1,22 @@
 /** Runs the tasks of an incremental job in one process: it takes a result from the cache, or has the task run and stores the result. */
-import type { AttemptPorts, ContextField, RecordSource, TaskOutcome } from "@fanfold/dataflow";
+import { mkdirSync } from "node:fs";
+import type {
+  AttemptPorts,
+  AttemptProgress,
+  ContextField,
+  RecordSource,
+  SegmentSummary,
+  TaskOutcome,
+} from "@fanfold/dataflow";
 import { type JobWarning, warningsMax } from "@fanfold/job";
 import { ranMetric, reusedMetric } from "@fanfold/scheduler";
 import { TaskCache } from "@fanfold/storage";
 import { observeWith, valueOfVariable } from "./access-watch.js";
-import { EarlierRuns, noteOf, type TaskKey } from "./miss-reasons.js";
+import { combinedNote, EarlierRuns, noteOf, type TaskKey } from "./miss-reasons.js";
 import type { Observations } from "./observations.js";
 import type { ObservedJob } from "./observed-job.js";
 import { type KeyedTask, keyOf, sourceOf, stateOfSplit } from "./task-key.js";
+import { errorOfTask, keyOfParts, outcomeOfParts, partsOf, progressAfter, totalsOf } from "./task-parts.js";
 import { type EntryPlace, lookUp, store, type TaskFolders } from "./task-results.js";
 
 export interface IncrementalTask extends KeyedTask, TaskFolders {
@@ -20,7 +29,24 @@ export interface RunnableTask extends Omit<IncrementalTask, "onChunk"> {
   readonly signal: AbortSignal;
   readonly endOfTurn: () => Promise<void>;
   readonly showLife: () => void;
-  compute(watch: TaskWatch): Promise<TaskOutcome>;
+  readonly onProgress: (progress: AttemptProgress) => void;
+  /** Runs the task, or one of its parts. */
+  compute(task: TaskPlace, watch: TaskWatch): Promise<TaskOutcome>;
+  /** Merges the segments of the task's parts into its own. */
+  combine(paths: readonly string[], progress: AttemptProgress): Promise<SegmentSummary>;
+}
+
+/** The fields in which a part differs from its task. */
+export type TaskPlace = Pick<RunnableTask, "inputs" | "index" | "workDir" | "onProgress">;
+
+type PacedTask = RunnableTask & IncrementalTask;
+
+interface Result {
+  readonly outcome: TaskOutcome;
+  /** The metrics that count the task as reused, or say why it ran. */
+  readonly reuse: Readonly<Record<string, number>>;
+  /** The values that the outcome depends on besides its key; `undefined` if it must not be cached. */
+  readonly conditions?: readonly string[];
 }
 
 export interface TaskWatch {
@@ -73,39 +99,100 @@ export class IncrementalJob {
 
   async run(given: RunnableTask): Promise<TaskOutcome> {
     const task = { ...given, onChunk: paceOf(given) };
-    const key = await keyOf(this.observed, task);
-    const place = { ...this.placeOf(task, key), outputDir: task.outputDir };
     this.#started ??= this.#write(() => this.#cache.noteStart(this.#identity.jobId, task.inputs.partitions));
+    const parts = partsOf(this.observed, task);
+    const { outcome, reuse } =
+      parts.length === 0
+        ? await this.#resultOf(task, await keyOf(this.observed, task))
+        : await this.#resultOfParts(task, parts).catch((error: unknown) => {
+            throw errorOfTask(error, task);
+          });
+    const metrics = { ...outcome.metrics, ...reuse };
+    if (this.#warning === undefined) return { ...outcome, metrics };
+    return {
+      ...outcome,
+      metrics,
+      warnings: [this.#warning, ...(outcome.warnings ?? [])].slice(0, warningsMax),
+    };
+  }
+
+  async #resultOf(task: PacedTask, key: TaskKey): Promise<Result> {
+    const place = { ...this.placeOf(task, key.key), outputDir: task.outputDir };
     const [found] = await Promise.all([
       key.whyUncached === undefined ? lookUp(place) : undefined,
       this.#started,
     ]);
     if (found?.outcome !== undefined) {
       await this.#note(key);
-      return this.#reported(found.outcome, reusedMetric);
+      return { ...found, reuse: { [reusedMetric]: 1 } };
     }
     const reason = key.whyUncached ?? (await this.earlier()).reasonFor(key, found?.fault);
     const read = new Set<string>();
-    const outcome = await task.compute(this.#watchOf(task, read));
+    const outcome = await task.compute(task, this.#watchOf(task, read));
     // Wait for the end of the event loop's turn, when unhandled rejections are reported. Such a rejection
     // makes the result incomplete.
     await task.endOfTurn();
     task.signal.throwIfAborted();
     const whyUncached = key.whyUncached ?? (await this.#whyUncachedAfter(task, key));
     await this.#note(key, whyUncached);
+    const reuse = { [ranMetric(whyUncached ?? reason)]: 1 };
+    if (whyUncached !== undefined) return { outcome, reuse };
     // If records were skipped, the result also depends on the task's index and on the bundle, because each
     // skipped record is saved with its task's number and the line that threw.
     const ofSkips = (outcome.skipped?.count ?? 0) > 0 ? ["task.index", "bundle"] : [];
     const variables = [...this.observed.seen.variables].map((name) => `$${name}`);
-    if (whyUncached === undefined)
-      await this.#write(() => store(place, outcome, [...read, ...ofSkips, ...variables]), task.signal);
-    return this.#reported(outcome, ranMetric(whyUncached ?? reason));
+    const conditions = [...read, ...ofSkips, ...variables];
+    await this.#write(() => store(place, outcome, conditions), task.signal);
+    return { outcome, reuse, conditions };
   }
 
-  placeOf({ workDir, outputDir, onChunk, index, attempt }: IncrementalTask, { key }: TaskKey): EntryPlace {
+  /** Returns the result of a task that reads a combined split. Each part counts as reused or run. */
+  async #resultOfParts(task: PacedTask, parts: readonly PacedTask[]): Promise<Result> {
+    const keys = await this.keysOf(parts);
+    if (parts.length === 1) return await this.#resultOf(parts[0]!, keys[0]!);
+    const key = keyOfParts(keys);
+    const place = key === undefined ? undefined : { ...this.placeOf(task, key), outputDir: task.outputDir };
+    const [found] = await Promise.all([place && lookUp(place), this.#started]);
+    const note = (): Promise<void> =>
+      this.#write(() => this.#cache.noteTask(this.#identity.jobId, key!, combinedNote));
+    if (found?.outcome !== undefined) {
+      // The parts' entries must stay too, for the run after a change to one of them.
+      await Promise.all([note(), ...keys.map((each) => this.#note(each))]);
+      return { ...found, reuse: { [reusedMetric]: parts.length } };
+    }
+    const [results, outcomes]: [Result[], TaskOutcome[]] = [[], []];
+    for (const [at, part] of parts.entries()) {
+      this.beginAttempt();
+      mkdirSync(part.workDir);
+      const onProgress: PacedTask["onProgress"] = (own) =>
+        task.onProgress(progressAfter(task, outcomes, own));
+      results.push(await this.#resultOf({ ...part, onProgress }, keys[at]!));
+      outcomes.push(results[at]!.outcome);
+    }
+    this.beginAttempt();
+    const paths = outcomes.map(({ segment }) => segment!.path);
+    const outcome = outcomeOfParts(outcomes, await task.combine(paths, progressAfter(task, outcomes)));
+    if (place !== undefined && results.every(({ conditions }) => conditions !== undefined)) {
+      const conditions = new Set(results.flatMap((result) => result.conditions!));
+      await note();
+      await this.#write(() => store(place, outcome, [...conditions]), task.signal);
+    }
+    return { outcome, reuse: totalsOf(results.map(({ reuse }) => reuse)) };
+  }
+
+  /** Returns the cache keys of several tasks. */
+  async keysOf(tasks: readonly KeyedTask[]): Promise<readonly TaskKey[]> {
+    const keys: TaskKey[] = [];
+    for (const task of tasks) keys.push(await keyOf(this.observed, task));
+    return keys;
+  }
+
+  placeOf({ workDir, outputDir, onChunk, index, attempt, inputs }: IncrementalTask, key: string): EntryPlace {
     const { jobId, bundle } = this.#identity;
+    // The functions see the indexes of the parts, which follow from that of the first.
+    const seenIndex = inputs.split?.parts === undefined ? index : [index, inputs.split.parts.first];
     const values = new Map(
-      Object.entries({ "job.id": jobId, "task.index": index, "task.attempt": attempt, bundle }),
+      Object.entries({ "job.id": jobId, "task.index": seenIndex, "task.attempt": attempt, bundle }),
     );
     const presentValue = (name: string): unknown => values.get(name) ?? valueOfVariable(name.slice(1));
     return { cache: this.#cache, key, workDir, outputDir, onChunk, presentValue };
@@ -154,16 +241,6 @@ export class IncrementalJob {
       const text = `Results cannot be stored in ${this.#identity.cacheDir}: ${(error as Error).message}. The output is not affected, but the next run repeats these tasks. Free space with fanfold cache --prune, or choose another --cache-dir.`;
       this.#warning = { topic: "task cache", text };
     }
-  }
-
-  #reported(outcome: TaskOutcome, metric: string): TaskOutcome {
-    const metrics = { ...outcome.metrics, [metric]: 1 };
-    if (this.#warning === undefined) return { ...outcome, metrics };
-    return {
-      ...outcome,
-      metrics,
-      warnings: [this.#warning, ...(outcome.warnings ?? [])].slice(0, warningsMax),
-    };
   }
 }
 

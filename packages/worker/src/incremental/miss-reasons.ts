@@ -73,6 +73,9 @@ export function noteOf({ stage, slot, pieces, parts }: TaskKey, whyUncached = ""
   ].join(".");
 }
 
+/** The note for the entry of a combined split. It needs no reasons, because its parts have their own. */
+export const combinedNote = "combined";
+
 export class EarlierRuns {
   readonly #runs: readonly RunRecord[];
   readonly #stages = new Set<string>();

@@ -34,7 +34,7 @@ interface StoredOutcome {
 }
 
 export type Lookup =
-  | { readonly outcome: TaskOutcome }
+  | { readonly outcome: TaskOutcome; readonly conditions: readonly string[] }
   | { readonly outcome?: undefined; readonly fault?: string };
 
 const segmentName = "segment";
@@ -66,7 +66,10 @@ export async function lookUp(place: EntryPlace): Promise<Lookup> {
       const [changed] = conditions.find(([name, digest]) => digest !== digestAt(place, name)) ?? [];
       if (changed !== undefined) return { fault: conditionReasons[changed] ?? "environment changed" };
       await entry.restore(pathOf, place.onChunk);
-      return { outcome: withPaths(outcome, (name) => pathOf(name) ?? name) };
+      return {
+        outcome: withPaths(outcome, (name) => pathOf(name) ?? name),
+        conditions: conditions.map(([name]) => name),
+      };
     } finally {
       await entry.close();
     }

@@ -1,0 +1,95 @@
+/**
+ * Merges the segments of several map tasks into one, in which each key has one partial result. Incremental runs
+ * cache such segments, so that a change to one file does not merge the groups of all files again.
+ */
+import { join } from "node:path";
+import { type Aggregator, type AnyJob, partitionsOf } from "@fanfold/job";
+import { usesParameter } from "@fanfold/planner";
+import {
+  type AttemptOptions,
+  type AttemptProgress,
+  budgetOf,
+  type Partitioning,
+} from "../attempt-options.js";
+import { SpilledRuns } from "../collect/spilled-runs.js";
+import type { Compiled, StageOfTask } from "../compile.js";
+import { Accumulators } from "../fold/accumulators.js";
+import { combineOf, numericFoldOf, type RunCombiner } from "../fold/combine-groups.js";
+import { returnKernel, takeKernel } from "../kernel/kernel.js";
+import { Pace } from "../pace.js";
+import type { Program } from "../program.js";
+import { BlockGatherer } from "../segment/block-gatherer.js";
+import { type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js";
+
+/**
+ * Whether the segments of a stage's tasks can be merged without any effect on the job's result. The tasks must write
+ * one shuffle and no files, and the shuffle must hold counts, sums, means, minima or maxima, which are exact.
+ */
+export function canCombineParts(compiled: Compiled, stage: StageOfTask): boolean {
+  if (stage.kind !== "map" || jobsOf(compiled, stage).some(mayWriteFiles)) return false;
+  const program = compiled.programOf(stage);
+  return program.outputs.rows.length === 0 && combinerOf(program) !== undefined;
+}
+
+/** Returns the jobs whose `map` a stage calls. */
+function jobsOf({ job, pipeline }: Compiled, { steps }: StageOfTask): readonly AnyJob[] {
+  if (job !== undefined) return [job];
+  return steps!.exchanges.flatMap(({ by = -1 }) => {
+    const step = pipeline!.steps[by];
+    return step?.type === "through" ? [step.job] : [];
+  });
+}
+
+/** A job's functions can open named outputs through their context, also undeclared ones. */
+function mayWriteFiles({ map, setup, teardown }: AnyJob): boolean {
+  return (setup ?? teardown) !== undefined || usesParameter(map, 2);
+}
+
+function combinerOf({ exchanges: [shuffle, ...others] }: Program): RunCombiner | undefined {
+  if (shuffle === undefined || others.length > 0 || shuffle.limit !== undefined) return undefined;
+  if (shuffle.merges === true) {
+    const states = new Accumulators(shuffle.reduce as Aggregator<unknown, unknown>);
+    return states.kinds && states;
+  }
+  const combine = combineOf(shuffle);
+  // A job's own `reduce` can see how often any other combiner has run.
+  const isHidden = shuffle.combine === undefined || (typeof combine === "object" && combine.kind === "sum");
+  return numericFoldOf(combine) !== undefined && isHidden ? combine : undefined;
+}
+
+/**
+ * Writes the file `segment` in the work folder, and removes the given segments. The stage must pass
+ * `canCombineParts`.
+ *
+ * @param progress is reported meanwhile, to show that the attempt is alive
+ * @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`, `DISK_FULL`, `OUTPUT_UNWRITABLE`
+ */
+export async function combineParts(
+  paths: readonly string[],
+  options: AttemptOptions & Partial<Partitioning>,
+  progress: AttemptProgress,
+): Promise<SegmentSummary> {
+  const { program, workDir, compression = "auto" } = options;
+  const partitions = partitionsOf(program.exchanges[0]!, options.partitions!);
+  const kernel = takeKernel();
+  const gatherer = kernel && new BlockGatherer(kernel);
+  const runs = new SpilledRuns({ partitions, memoryBytes: budgetOf(options), workDir, gatherer });
+  let writer: SegmentWriter | undefined;
+  try {
+    for (const path of paths) runs.adopt(path);
+    writer = new SegmentWriter(join(workDir, "segment"), {
+      partitions,
+      compression,
+      isDigested: true,
+      gatherer,
+    });
+    await runs.mergeTo(writer, combinerOf(program), kernel, new Pace(options, () => progress));
+    return writer.finish();
+  } catch (thrown) {
+    writer?.abort();
+    throw thrown;
+  } finally {
+    runs.remove();
+    if (kernel !== undefined) returnKernel(kernel);
+  }
+}
