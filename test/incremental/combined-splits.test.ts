@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { FanfoldProcess, fanfold, startCoordinator, startWorker } from "../cluster/fanfold-process.js";
 import { sweep } from "../sweeps.js";
-import { Project, sharedCluster, tasksOf } from "./project.js";
+import { bytesOf, Project, sharedCluster, tasksOf } from "./project.js";
 
 const cluster = sharedCluster();
 const fileCount = 50;
@@ -144,7 +144,12 @@ it("keeps the parts through runs that need only their merged results, and explai
   for (let run = 0; run < 4; run += 1) expect((await project.run()).reasons).toEqual([]);
   project.write({ "in/7": textOf(7, 1), "in/77": textOf(77) });
   const given = { inputs: project.at("in"), out: project.at("out"), reducers: 2, collectRecords: false };
-  const { stages } = await explainJob(project.at("job.ts"), { ...given, workers: 2, incremental: true });
+  const { stages, input } = await explainJob(project.at("job.ts"), {
+    ...given,
+    workers: 2,
+    incremental: true,
+  });
+  expect(input.splits).toBe(fileCount + 1);
   const lines = { "file changed": 1, "new file": 1, reused: fileCount - 1 };
   expect(tasksOf(stages)).toEqual({ lines, "by key": { "input may change": 2 } });
   project.takeRan();
@@ -229,7 +234,7 @@ it("repeats no finished part after a kill", async () => {
   expect([...finished, ...project.takeRan()].sort()).toEqual(readdirSync(project.at("in")).sort());
 });
 
-it("names the file and the task of a failed part, which a replay then finds", async () => {
+it("names the file and the task of a failed part, which a replay finds and a resumed job can skip", async () => {
   const project = new Files(
     summed.replace("  return { file", '  if (file === "44") throw new Error("bad");\n  return { file'),
   );
@@ -251,4 +256,10 @@ it("names the file and the task of a failed part, which a replay then finds", as
   project.takeRan();
   expect((await ask(...replay.replaceAll('"', "").split(" "))).stderr).toMatch(/bad.*in\/44/s);
   expect(project.takeRan().length).toBeLessThan(10);
+
+  const id = replay.split(" ")[1]!;
+  expect((await ask("resume", id, "--skip-bad-records", "12")).exitCode).toBe(0);
+  await ask("wait", id);
+  rmSync(project.at("in/44"));
+  expect(linesOf(bytesOf(project.at("out/rows")))).toEqual(project.expected((rows) => [exactSum(rows)]));
 });

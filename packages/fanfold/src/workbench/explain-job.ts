@@ -20,6 +20,7 @@ import {
   cacheDirOf,
   cachedResults,
   makeTemporaryFolder,
+  partsOfSplit,
   resolveLocation,
   TaskCache,
   tableOf,
@@ -283,7 +284,8 @@ async function inputOf(
   };
 }
 
-function sizesOf(splits: readonly Split[]): Omit<JobExplanation["input"], "reader"> {
+function sizesOf(given: readonly Split[]): Omit<JobExplanation["input"], "reader"> {
+  const splits = given.flatMap((each) => (each.parts ? partsOfSplit(each).map(({ split }) => split) : each));
   const sizes = splits.map(inputBytesOf);
   const files = new Set(splits.flatMap(({ ranges }) => ranges.map(({ path }) => path)));
   return {

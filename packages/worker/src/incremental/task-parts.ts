@@ -17,11 +17,13 @@ import { digestOf } from "./value-graph.js";
 
 /**
  * Returns the tasks that would read the parts of a task's split, if it were not combined. Returns none for an
- * ordinary split, and for a stage that cannot merge its results, which a resumed job may have.
+ * ordinary split. It also does if the results cannot be merged, because the job was resumed with other code or may now
+ * skip records.
  */
 export function partsOf<T extends IncrementalTask>(job: ObservedJob, task: T): readonly T[] {
-  const { inputs, workDir } = task;
-  if (inputs.split?.parts === undefined || !canCombineParts(job.code.compiled, inputs.stage)) return [];
+  const { inputs, workDir, options } = task;
+  if (inputs.split?.parts === undefined || options.skipBadRecords) return [];
+  if (!canCombineParts(job.code.compiled, inputs.stage)) return [];
   const parts = partsOfSplit(inputs.split);
   return parts.map(({ index, split }) => ({
     ...task,
