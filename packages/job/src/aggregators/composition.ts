@@ -244,6 +244,8 @@ function addTo({ field, of, by }: AggregatorPart, state: unknown, value: unknown
 
 /** Adds the field's name to an aggregator's error message. */
 export function thrownInField(thrown: unknown, field: string | undefined): unknown {
-  if (!(thrown instanceof FanfoldError) || field === undefined) return thrown;
-  return new FanfoldError(thrown.code, `${thrown.message}, in the field ${JSON.stringify(field)}`);
+  // An executor gets the errors of the job's bundle, which has its own copy of the class.
+  if (!(thrown instanceof Error) || thrown.name !== "FanfoldError" || field === undefined) return thrown;
+  const { code, message, constructor: own } = thrown as FanfoldError;
+  return new (own as typeof FanfoldError)(code, `${message}, in the field ${JSON.stringify(field)}`);
 }
