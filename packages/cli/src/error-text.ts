@@ -49,7 +49,7 @@ function withNextStep(error: FanfoldError, frames: readonly string[] = []): stri
   const head = next === undefined ? `error ${code}: ${message}` : `error ${code}: ${ended(message)} ${next}`;
   const text = [head, ...frames].join("\n");
   if (details["resumable"] !== false) return text;
-  return `${text}\nFinished work was not kept. To be able to resume after a failure, use a persistent cluster: fanfold cluster up, then fanfold submit`;
+  return `${text}\nFinished work was not kept. To be able to continue after a failure, add --incremental, or use a persistent cluster: fanfold cluster up, then fanfold submit`;
 }
 
 /** Whether user code failed because a database or another service failed. A debugger would not help with such an error. */

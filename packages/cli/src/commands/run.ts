@@ -215,7 +215,7 @@ async function runToEnd(
     });
     if (!options.inline) deferEngineWork();
     return await followRun(started, display).catch((error: unknown) => {
-      throw isPipelineRun(started) ? withoutResults(error) : error;
+      throw isPipelineRun(started) && !options.incremental ? withoutResults(error) : error;
     });
   } catch (error) {
     display.end();
