@@ -22,6 +22,7 @@ import { Executor, ownMeans, reportOf } from "./executor.js";
 import { HeapCollector } from "./heap-collector.js";
 import { type OpeningOrder, performOpening } from "./job-opening.js";
 import { Leftovers } from "./leftovers.js";
+import { MemoryGuard } from "./memory-guard.js";
 import type { ProfilerData } from "./profiler-thread.js";
 import { performSinkStep, type SinkStepOrder } from "./sink-step.js";
 import type { UserAnswer } from "./user-process.js";
@@ -165,6 +166,9 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     void link.drained(0).then(() => process.exit(1));
   };
   const heap = new HeapCollector(systemSurroundings.clock);
+  // The guard measures and collects V8's heap with Node's functions.
+  const isNode = !("bun" in process.versions || "deno" in process.versions);
+  const memory = isNode ? new MemoryGuard(systemSurroundings.clock) : undefined;
   // Bun and Deno do not count written bytes.
   const printedBytes = (): PrintedBytes => ({
     stdout: process.stdout.bytesWritten ?? 0,
@@ -176,6 +180,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     ...ownMeans,
     network,
     tidy: () => heap.tidy(),
+    limitMemory: (memoryBytes) => memory?.check(memoryBytes),
     isSpent: (jobStart) => leftovers.areThere(jobStart),
     exitsWhenTainted: true,
   });

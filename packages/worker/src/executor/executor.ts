@@ -93,6 +93,8 @@ export interface ExecutorMeans {
   partitionSizes?(segment: DataflowSegment): PartitionSizes | undefined;
   /** Called between two attempts, to collect garbage. */
   tidy?(): void;
+  /** Called as an attempt makes progress, with the memory that its job allows. */
+  limitMemory?(memoryBytes: number): void;
   /** Returns metrics on the key that makes a partition of a segment too large, if there is one. */
   skewMetrics?(path: string): Readonly<Record<string, number>>;
 }
@@ -451,8 +453,10 @@ export class Executor {
       outputDir: run.outputDir,
       log: attemptLog(this.#link, attempt),
       signal,
-      onProgress: (metrics) =>
-        this.#link.send({ type: "progress", attempt, metrics: { ...metrics, ...waited() } }),
+      onProgress: (metrics) => {
+        this.#means.limitMemory?.(assignment.options.memoryBytes);
+        this.#link.send({ type: "progress", attempt, metrics: { ...metrics, ...waited() } });
+      },
     };
   }
 }

@@ -1,0 +1,61 @@
+/**
+ * Runs the garbage collector during a task if the process nears its documented size: `--memory` plus 200 MiB. V8 lets
+ * dead buffers and old objects pile up to a size of its own choice, which can be half of that allowance.
+ */
+import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
+import { collectGarbage } from "@fanfold/dataflow";
+import type { Clock } from "@fanfold/transport";
+
+const mebibyte: number = 1024 * 1024;
+/** The size beyond `--memory` from which garbage is collected. It leaves room for what is allocated between two checks. */
+const slackBytes: number = 140 * mebibyte;
+/** The growth since the last collection that makes another one worthwhile. */
+const grownBytesLeast: number = 12 * mebibyte;
+/** With more live objects than this, user code decides the size of the process, and collections are slow. */
+const liveBytesMost: number = 96 * mebibyte;
+/** The largest fraction of the time for collections. */
+const timeShareMost = 0.1;
+
+export interface ProcessMemory {
+  residentBytes(): number;
+  /** The sizes of the objects and the buffers that only a full collection frees, including garbage. */
+  held(): { readonly objects: number; readonly buffers: number };
+  collect(): void;
+}
+
+export class MemoryGuard {
+  readonly #clock: Pick<Clock, "elapsedMs">;
+  readonly #memory: ProcessMemory;
+  #leastBytes = 0;
+  #restsUntilMs = 0;
+
+  constructor(clock: Pick<Clock, "elapsedMs">, memory: ProcessMemory = ownMemory) {
+    this.#clock = clock;
+    this.#memory = memory;
+  }
+
+  /** Call it periodically during a task that may use `memoryBytes` for its buffers. */
+  check(memoryBytes: number): void {
+    const startMs = this.#clock.elapsedMs();
+    if (startMs < this.#restsUntilMs || this.#memory.residentBytes() < memoryBytes + slackBytes) return;
+    const { objects, buffers } = this.#memory.held();
+    this.#leastBytes = Math.min(this.#leastBytes, objects + buffers);
+    if (objects > liveBytesMost || objects + buffers < this.#leastBytes + grownBytesLeast) return;
+    this.#memory.collect();
+    const endMs = this.#clock.elapsedMs();
+    this.#restsUntilMs = startMs + (endMs - startMs) / timeShareMost;
+    // V8 frees buffers after the collection, so the next check finds the new size.
+    this.#leastBytes = objects + buffers;
+  }
+}
+
+const ownMemory: ProcessMemory = {
+  residentBytes: () => process.memoryUsage.rss(),
+  held: () => ({
+    objects: getHeapSpaceStatistics()
+      .filter(({ space_name }) => space_name !== "new_space")
+      .reduce((bytes, { space_used_size }) => bytes + space_used_size, 0),
+    buffers: getHeapStatistics().external_memory,
+  }),
+  collect: collectGarbage,
+};
