@@ -135,6 +135,31 @@ describe.skipIf(s3Problem !== undefined)("a job with its data on S3", () => {
     expect(await namesBelow("again/.fanfold-cache/tasks/long/entries/")).toHaveLength(4);
   });
 
+  it("keeps the merged groups of many files there, and reads only a changed file again", async () => {
+    const dir = tempFolder();
+    const job = `
+      import { defineJob, sum, textLines, tsv } from "fanfold";
+      export default defineJob({ name: "total", input: textLines(), reduce: sum(), output: tsv(),
+        map(line, emit) { emit("total", Number(line)); } });`;
+    writeFileSync(join(dir, "job.ts"), job);
+    for (let n = 1; n <= 30; n += 1) await store.write(`many/in/${n}`, Buffer.from(`${n}\n`));
+    const places = [
+      `s3://${bucket}/many/in`,
+      "--out",
+      `s3://${bucket}/many/out`,
+      "--s3-endpoint",
+      server.url,
+    ];
+    const run = async (): Promise<unknown> => {
+      const args = ["run", "job.ts", ...places, "--workers", "1", "--incremental", "--json"];
+      const [{ tasks, incremental }] = JSON.parse((await fanfold(args, { cwd: dir, env })).stdout).stages;
+      return [tasks < 30, incremental, await textBelow("many/out/part-")];
+    };
+    expect(await run()).toEqual([true, { reused: 0, ran: { "first run": 30 } }, "total\t465\n"]);
+    await store.write("many/in/7", Buffer.from("1007\n"));
+    expect(await run()).toEqual([true, { reused: 29, ran: { "file changed": 1 } }, "total\t1465\n"]);
+  });
+
   it.skipIf(isSample)("replaces its own Delta table there, and reads only the new files of one", async () => {
     const dir = tempFolder();
     const table = 'delta({ fields: { text: "string" } })';
