@@ -69,7 +69,7 @@ function forgetHeapSizes(): void {
     (require("node:v8") as typeof import("node:v8")).setFlagsFromString(flag.replace(/=.*/, "=0"));
 }
 
-/** User code may pass `process.execArgv` to a thread, and Node refuses V8's flags there. */
+/** Removes the executor's V8 flags from `process.execArgv`, because `new Worker()` rejects them in its `execArgv` option. */
 function hideEngineFlags(): void {
   process.execArgv = process.execArgv.filter((flag) => !heapFlag.test(flag) && !compilerFlag.test(flag));
 }

@@ -1,7 +1,7 @@
 /**
  * Combines neighbouring splits of an incremental run, so that one task reads them and merges their partial groups.
- * The cache holds both that task's result and that of each part. After a change to one file, only its part runs and
- * only its combined split is merged again.
+ * The cache holds both that task's result and that of each part. After a change to one file, only its part runs, and
+ * only a few combined splits are merged again.
  *
  * A combined split ends at a part that is chosen by the hash of its path, so a new or deleted file affects only its
  * neighbours. The part with the newest file stays alone: it is the most likely to run, and another slot can merge the

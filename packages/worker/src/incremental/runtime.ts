@@ -5,7 +5,7 @@ import { valueOfVariable } from "./access-watch.js";
 import { digestOf } from "./value-graph.js";
 
 export function runtimeOf(packages: readonly string[]): string {
-  // Of the classes that tell the default locale, this one loads the least data.
+  // `PluralRules` reports the default locale too, and loads much less data than `DateTimeFormat`.
   const { locale } = new Intl.PluralRules().resolvedOptions();
   const settings = ["TZ", "NODE_OPTIONS", "FANFOLD_KERNELS", "FANFOLD_ANALYSIS"].map(valueOfVariable);
   const { versions, platform, arch } = process;
@@ -15,8 +15,8 @@ export function runtimeOf(packages: readonly string[]): string {
 }
 
 /**
- * The process keeps the zone that it has first used, also if the system's is changed later. So the offsets are
- * included: that of 1800 is local mean time, which differs among zones.
+ * Returns the time zone's name and two of its offsets. The name alone is not enough, because a process keeps its zone
+ * when the system's changes. The offset in 1800 is local mean time, which differs between zones.
  */
 function timeZone(): readonly unknown[] {
   const name = nameOfZone() ?? new Intl.DateTimeFormat().resolvedOptions().timeZone;

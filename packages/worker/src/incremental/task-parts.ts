@@ -16,9 +16,8 @@ import type { ObservedJob } from "./observed-job.js";
 import { digestOf } from "./value-graph.js";
 
 /**
- * Returns the tasks that would read the parts of a task's split, if it were not combined. Returns none for an
- * ordinary split. It also does if the results cannot be merged, because the job was resumed with other code or may now
- * skip records.
+ * Returns one task for each part of a combined split. The list is empty for an ordinary split. It is also empty if a
+ * resumed job has other code or skips records, so that the parts' results can no longer be merged.
  */
 export function partsOf<T extends IncrementalTask>(job: ObservedJob, task: T): readonly T[] {
   const { inputs, workDir, options } = task;
