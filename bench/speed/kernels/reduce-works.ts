@@ -21,6 +21,7 @@ import type * as Dataflow from "../../../packages/dataflow/dist/index.js";
 import { reduceRounds, segmentsOf } from "./attempts.js";
 import { dataflow } from "./dataflow-classes.js";
 import type { KernelInput, KernelWork, Round } from "./kernel-work.js";
+import { segmentRound } from "./segment-round.js";
 
 type Segments = readonly Dataflow.SegmentSlice[];
 
@@ -70,6 +71,14 @@ export const reduceWorks: readonly KernelWork[] = [
     prepare({ dir }, isWith) {
       const segments = Array.from({ length: maps }, (_, order) => statesSegment(dir, order));
       return () => statesRound(segments, dir, isWith);
+    },
+  },
+  {
+    name: "mergeStates",
+    about: "the same merged into a segment, as the parts of a combined split are",
+    prepare({ dir }, isWith) {
+      const segments = Array.from({ length: maps }, (_, order) => statesSegment(dir, order));
+      return () => mergedStatesRound(segments, dir, isWith);
     },
   },
   reduceWork("writeLines", "a whole reduce of word counts with lines of TSV made from the table", {
@@ -241,6 +250,36 @@ function statesRound(segments: Segments, dir: string, isWith: boolean): Round {
     answer() {
       dataflow.returnKernel(kernel);
       return total;
+    },
+  };
+}
+
+function mergedStatesRound(segments: Segments, dir: string, isWith: boolean): Round {
+  const [kernel, states] = [dataflow.takeKernel()!, new dataflow.Accumulators(totals)];
+  const options = { partition: 0, memoryBytes, workDir: dir, pace, kernel };
+  let merge: Awaited<ReturnType<typeof openMerge>>;
+  const round = segmentRound({
+    dir,
+    partitions: 1,
+    gatherer: new dataflow.BlockGatherer(kernel),
+    write(writer) {
+      const combine = isWith ? merge.combine : states;
+      const steps = new dataflow.StreamWriter({ stream: merge.stream, partition: 0, writer, combine });
+      while (!steps.writeSome());
+    },
+  });
+  return {
+    async run() {
+      merge = await dataflow.PartitionMerge.open(segments, {
+        ...options,
+        combine: isWith ? states : undefined,
+      });
+      await round.run();
+      merge.close();
+    },
+    answer() {
+      dataflow.returnKernel(kernel);
+      return round.answer();
     },
   };
 }

@@ -1,9 +1,9 @@
 /**
  * Combines neighbouring records of a merge that have the same key, if their values are aggregator states made
- * of numbers (`src/fold/number-accumulators.ts`). Any other record stays as it is, and in its place.
+ * of numbers (`src/fold/number-accumulators.ts`).
  */
 import { numberRead, readNumber } from "./fold";
-import { placeShift, sameKey, valueLengthOf, valueOf } from "./places";
+import { keyLengthOf, keyOf, placeShift, putPlace, sameKey, valueLengthOf, valueOf } from "./places";
 
 /** The indices in `cellKinds`. The low part of a sum follows its high part. */
 const kindCount: u32 = 0;
@@ -12,7 +12,10 @@ const kindMin: u32 = 3;
 
 const statesMark: u8 = 0x1f;
 const valueUndefined: u8 = 0;
+const valueInt: u8 = 4;
+const valueNegativeInt: u8 = 5;
 const valueDouble: u8 = 6;
+const valueSmallInt: u32 = 0x80;
 
 /** Two arrays of `stateCellsMax` doubles. */
 const cellsA: usize = memory.data(512, 64);
@@ -20,7 +23,8 @@ const cellsB: usize = memory.data(512, 64);
 
 /**
  * Combines `count` places in place, and returns how many are left. `kinds` has a byte for each of the `width`
- * numbers of a state. The new values are written to `target`, and take `1 + 9 * width` bytes each.
+ * numbers of a state. The new values are written to `target`, and take up to `1 + 9 * width` bytes each. A
+ * record that cannot be combined stays as it is.
  */
 export function combineStates(places: usize, count: u32, kinds: usize, width: u32, target: usize): u32 {
   const placeBytes: usize = 1 << placeShift;
@@ -33,22 +37,54 @@ export function combineStates(places: usize, count: u32, kinds: usize, width: u3
     place += placeBytes;
     if (!continuesKey(place, end) || !readCells(kept, total, width)) continue;
     const second = place;
-    while (continuesKey(place, end) && readCells(place, other, width) && addEarlier(other, total, kinds, width)) {
+    while (continuesKey(place, end) && readCells(place, other, width) && addCells(other, total, kinds, width, true)) {
       const spare = total;
       total = other;
       other = spare;
       place += placeBytes;
     }
     if (place == second) continue;
+    const valueEnd = putCells(target, total, width);
     store<u32>(kept, target as u32, 8);
-    store<u32>(kept, 1 + 9 * width, 12);
-    store<u8>(target++, statesMark);
-    for (let cell: usize = 0; cell < width; cell++, target += 9) {
-      store<u8>(target, valueDouble);
-      store<f64>(target, load<f64>(total + (cell << 3)), 1);
-    }
+    store<u32>(kept, (valueEnd - target) as u32, 12);
+    target = valueEnd;
   }
   return ((kept - places) >> placeShift) as u32;
+}
+
+let placesTaken: u32 = 0;
+
+/**
+ * Writes one place per key to `merged`, with the bytes that JavaScript would give it, and returns their number.
+ * Stops before a key that it cannot merge, and before the last key, which may continue in the next batch.
+ */
+export function mergeStates(places: usize, count: u32, kinds: usize, width: u32, target: usize, merged: usize): u32 {
+  const placeBytes: usize = 1 << placeShift;
+  const end = places + ((count as usize) << placeShift);
+  let first = places;
+  let keys: u32 = 0;
+  for (; first < end; keys++) {
+    for (let cell: usize = 0; cell < width; cell++)
+      store<f64>(cellsA + (cell << 3), (load<u8>(kinds + cell) as u32) >= kindMin ? NaN : 0);
+    let place = first;
+    let isExact = true;
+    do {
+      isExact = readCells(place, cellsB, width) && addCells(cellsA, cellsB, kinds, width, false);
+      place += placeBytes;
+    } while (isExact && continuesKey(place, end));
+    if (!isExact || place == end) break;
+    const valueEnd = putCells(target, cellsA, width);
+    putPlace(merged + ((keys as usize) << placeShift), keyOf(first), keyLengthOf(first), target, (valueEnd - target) as u32);
+    target = valueEnd;
+    first = place;
+  }
+  placesTaken = ((first - places) >> placeShift) as u32;
+  return keys;
+}
+
+/** Returns how many places the last `mergeStates` has merged. */
+export function mergedStates(): u32 {
+  return placesTaken;
 }
 
 // @ts-ignore: decorator
@@ -71,18 +107,46 @@ function readCells(place: usize, cells: usize, width: u32): bool {
   return at == end;
 }
 
-/** Merges the state `earlier` into `later`. Returns false, with `later` spoiled, if a sum would not be exact. */
-function addEarlier(later: usize, earlier: usize, kinds: usize, width: u32): bool {
+/** Encodes a state as `appendNumbers` of `src/codec/value-encoder.ts` does, and returns where it ends. */
+function putCells(target: usize, cells: usize, width: u32): usize {
+  let at = target;
+  store<u8>(at++, statesMark);
   for (let cell: usize = 0; cell < width; cell++) {
-    const at = later + (cell << 3);
+    const value = load<f64>(cells + (cell << 3));
+    const whole = value as i32;
+    if (value != value) store<u8>(at++, valueUndefined);
+    // Compare the bits, because -0 is not an integer here.
+    else if (reinterpret<u64>(whole as f64) != reinterpret<u64>(value)) {
+      store<u8>(at, valueDouble);
+      store<f64>(at, value, 1);
+      at += 9;
+    } else if ((whole as u32) < 0x80) store<u8>(at++, whole | valueSmallInt);
+    else {
+      store<u8>(at++, whole < 0 ? valueNegativeInt : valueInt);
+      let rest = whole < 0 ? ~whole : whole;
+      for (; rest > 0x7f; rest >>= 7) store<u8>(at++, rest | 0x80);
+      store<u8>(at++, rest);
+    }
+  }
+  return at;
+}
+
+/**
+ * Merges the state `other` into `cells`. Of equal extremes, such as 0 and -0, the earlier one stays. Returns
+ * false, with `cells` spoiled, if a sum would not be exact.
+ */
+function addCells(cells: usize, other: usize, kinds: usize, width: u32, isOtherEarlier: bool): bool {
+  for (let cell: usize = 0; cell < width; cell++) {
+    const at = cells + (cell << 3);
     const kind = load<u8>(kinds + cell) as u32;
-    const old = load<f64>(earlier + (cell << 3));
-    const value = load<f64>(at);
-    if (kind == kindCount) store<f64>(at, old + value);
+    const given = load<f64>(other + (cell << 3));
+    const own = load<f64>(at);
+    if (kind == kindCount) store<f64>(at, given + own);
     else if (kind == kindHigh) {
       cell += 1;
-      if (!addExactly(at, old) || !addExactly(at, load<f64>(earlier + (cell << 3)))) return false;
-    } else if (old == old && !(kind == kindMin ? value < old : value > old)) store<f64>(at, old);
+      if (!addExactly(at, given) || !addExactly(at, load<f64>(other + (cell << 3)))) return false;
+    } else if (own != own || (kind == kindMin ? given < own : given > own) || (given == own && isOtherEarlier))
+      store<f64>(at, given);
   }
   return true;
 }

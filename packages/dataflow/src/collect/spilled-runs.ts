@@ -85,7 +85,7 @@ export class SpilledRuns {
       const options = { partition, memoryBytes, workDir, runName: "spills", combine, pace, kernel };
       const merge = await PartitionMerge.open(slices, options);
       try {
-        const steps = new StreamWriter({ stream: merge.stream, partition, writer, combine });
+        const steps = new StreamWriter({ stream: merge.stream, partition, writer, combine: merge.combine });
         while (!steps.writeSome()) await pace.restWhenDue();
         await pace.restWhenDue();
         this.spills += merge.spills;

@@ -161,6 +161,15 @@ export interface KernelCalls {
   mergeSome(places: number, most: number): number;
   mergeWaiting(): number;
   combineStates(places: number, count: number, kinds: number, width: number, target: number): number;
+  mergeStates(
+    places: number,
+    count: number,
+    kinds: number,
+    width: number,
+    target: number,
+    merged: number,
+  ): number;
+  mergedStates(): number;
   mergeKeys(): number;
 }
 

@@ -10,6 +10,17 @@ import { type PlaceSource, placesMax } from "../segment/places-stream.js";
 export const stateCellsMax = 64;
 const doubleBytes = 9;
 
+/** Copies the kinds of a state's numbers to the kernel's memory, and returns their address. */
+export function allocateKinds(kernel: Kernel, kinds: readonly CellKind[]): number {
+  const at = kernel.allocate(kinds.length);
+  for (const [n, kind] of kinds.entries()) kernel.bytes[at + n] = cellKinds.indexOf(kind);
+  return at;
+}
+
+export function stateBytesMax(kinds: readonly CellKind[]): number {
+  return 1 + doubleBytes * kinds.length;
+}
+
 export class CombinedStates implements PlaceSource {
   readonly kernel: Kernel;
   readonly placesAt: number;
@@ -26,13 +37,9 @@ export class CombinedStates implements PlaceSource {
     this.placesAt = placesAt;
     this.#source = source;
     this.#width = kinds.length;
-    this.#kindsAt = kernel.allocate(kinds.length);
+    this.#kindsAt = allocateKinds(kernel, kinds);
     // Each new value replaces at least two records.
-    this.#valuesAt = kernel.allocate((placesMax / 2) * (1 + doubleBytes * kinds.length));
-    kernel.bytes.set(
-      kinds.map((kind) => cellKinds.indexOf(kind)),
-      this.#kindsAt,
-    );
+    this.#valuesAt = kernel.allocate((placesMax / 2) * stateBytesMax(kinds));
   }
 
   nextPlaces(): number {

@@ -8,6 +8,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { CellKind } from "../fold/accumulator.js";
+import { Accumulators } from "../fold/accumulators.js";
 import type { RunCombiner } from "../fold/combine-groups.js";
 import { StreamWriter } from "../fold/combine-groups.js";
 import type { Kernel } from "../kernel/kernel.js";
@@ -30,6 +31,7 @@ import { SegmentReader } from "../segment/segment-reader.js";
 import { SegmentWriter } from "../segment/segment-writer.js";
 import { CombinedStates, stateCellsMax } from "./combined-states.js";
 import { MergedPlaces } from "./merged-places.js";
+import { MergedStates } from "./merged-states.js";
 import { MergedStream } from "./merged-stream.js";
 
 export interface MergeOptions {
@@ -42,7 +44,7 @@ export interface MergeOptions {
    * Default: `merge`.
    */
   readonly runName?: string;
-  /** The combiner for the temporary files of intermediate passes. It is not applied in the final pass. */
+  /** The combiner for the temporary files of intermediate passes. The final pass may apply `Accumulators` too. */
   readonly combine: RunCombiner | undefined;
   /** Set if the values are aggregator states with these numbers. The final pass may then combine those of a key. */
   readonly stateKinds?: readonly CellKind[] | undefined;
@@ -67,6 +69,8 @@ interface Opened {
   readonly sources: readonly Source[];
   readonly stream: RecordStream;
   readonly combined?: CombinedStates | undefined;
+  /** The combiner that a writer of the stream must still apply. */
+  readonly combine: RunCombiner | undefined;
   keys(): number;
 }
 
@@ -76,7 +80,7 @@ export class PartitionMerge {
   spilledBytes = 0;
   readonly #options: MergeOptions;
   readonly #ownPaths: Set<string> = new Set();
-  #opened: Opened = { sources: [], stream: new MergedStream([]), keys: () => 0 };
+  #opened: Opened = { sources: [], stream: new MergedStream([]), combine: undefined, keys: () => 0 };
 
   private constructor(options: MergeOptions) {
     this.#options = options;
@@ -97,6 +101,11 @@ export class PartitionMerge {
   /** All records, sorted by key. Equal keys keep the order of the slices. */
   get stream(): RecordStream {
     return this.#opened.stream;
+  }
+
+  /** The combiner that a writer of the stream must apply; `undefined` also if the stream has applied it. */
+  get combine(): RunCombiner | undefined {
+    return this.#opened.combine;
   }
 
   /** The number of distinct keys merged so far. It is counted only if a kernel does the merge. */
@@ -135,7 +144,7 @@ export class PartitionMerge {
   }
 
   async #mergeToRun(group: readonly ProbedSlice[]): Promise<ProbedSlice> {
-    const { partition, workDir, combine, pace, kernel } = this.#options;
+    const { partition, workDir, pace, kernel } = this.#options;
     const mark = kernel?.mark;
     const path = join(workDir, `${this.#options.runName ?? "merge"}-${partition}-${this.spills}.run`);
     const writer = new SegmentWriter(path, {
@@ -145,7 +154,7 @@ export class PartitionMerge {
       gatherer: kernel === undefined ? undefined : new BlockGatherer(kernel),
     });
     this.#ownPaths.add(path);
-    const { sources, stream } = openAll(group, { ...this.#options, stateKinds: undefined });
+    const { sources, stream, combine } = openAll(group, { ...this.#options, stateKinds: undefined });
     try {
       const steps = new StreamWriter({ stream, partition, writer, combine });
       while (!steps.writeSome()) await pace.restWhenDue();
@@ -233,7 +242,7 @@ function groupsWithin(
 }
 
 function openAll(slices: readonly ProbedSlice[], options: MergeOptions): Opened {
-  const { partition, memoryBytes, kernel, stateKinds } = options;
+  const { partition, memoryBytes, kernel, stateKinds, combine } = options;
   const share = Math.floor(Math.min(mergeWindowsBytesMax, memoryBytes) / Math.max(1, slices.length));
   // Read block by block if the read-ahead buffer would be hardly larger than a block, because it would mostly
   // read the same bytes twice.
@@ -250,11 +259,17 @@ function openAll(slices: readonly ProbedSlice[], options: MergeOptions): Opened 
   };
   if (kernel === undefined) {
     const sources = slices.map(({ slice }, index) => new SegmentReader(slice, readerOptions(slice, index)));
-    return { sources, stream: new MergedStream(sources), keys: () => 0 };
+    return { sources, stream: new MergedStream(sources), combine, keys: () => 0 };
   }
   const sources = slices.map(({ slice }, index) => new BlockReader(slice, readerOptions(slice, index)));
   const places = new MergedPlaces(kernel, sources);
-  const combined =
-    stateKinds && stateKinds.length <= stateCellsMax ? new CombinedStates(places, stateKinds) : undefined;
-  return { sources, combined, stream: new PlacesStream(combined ?? places), keys: () => places.keys };
+  const keys = (): number => places.keys;
+  if (combine instanceof Accumulators && fitsKernel(combine.kinds))
+    return { sources, stream: new PlacesStream(new MergedStates(places, combine)), combine: undefined, keys };
+  const combined = fitsKernel(stateKinds) ? new CombinedStates(places, stateKinds) : undefined;
+  return { sources, combined, stream: new PlacesStream(combined ?? places), combine, keys };
+}
+
+function fitsKernel(kinds: readonly CellKind[] | undefined): kinds is readonly CellKind[] {
+  return kinds !== undefined && kinds.length <= stateCellsMax;
 }

@@ -14,7 +14,8 @@ export const placeWords = 4;
  * The number of record positions in a batch: few enough to stay in the CPU cache together with their records.
  */
 export const placesMax = 1024;
-const lengthMask = 0x7fffffff;
+/** The bits of a place's second word that hold the key's length. */
+export const lengthMask = 0x7fffffff;
 
 /** Produces the positions (*places*) of records in a kernel's memory, in sorted order. */
 export interface PlaceSource {
