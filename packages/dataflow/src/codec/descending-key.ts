@@ -2,7 +2,7 @@
 import type { Key } from "@fanfold/job";
 import { decodeKey } from "./codec.js";
 import { KeyEncoder, writeFlatTuple, writeNumber } from "./key-encoder.js";
-import { tagEnd, tagTuple } from "./key-tags.js";
+import { escapedZero, tagBytes, tagEnd, tagTuple } from "./key-tags.js";
 
 const encoder: KeyEncoder = new KeyEncoder();
 /**
@@ -35,6 +35,21 @@ export function descendingNumbers(): (number: number) => Uint8Array {
     for (let i = start; i < end; i++) bytes[i] = ~bytes[i]!;
     return bytes;
   };
+}
+
+const ascending: Buffer = Buffer.from(descendingKey([0]).map((byte) => ~byte));
+
+/** Writes `descendingKey([number])` as an element of a tuple, and returns the position after it. */
+export function writeDescendingNumber(bytes: Buffer, start: number, number: number): number {
+  writeNumber(ascending, 2, number);
+  let at = start;
+  bytes[at++] = tagBytes;
+  for (let i = 0; i < ascending.length; i++) {
+    bytes[at++] = ~ascending[i]!;
+    if (ascending[i] === 0xff) bytes[at++] = escapedZero;
+  }
+  bytes[at] = tagEnd;
+  return at + 1;
 }
 
 /** Encodes `[key]` if `key` is a flat tuple, as those of `orderBy` are. The encoder is slow for nested tuples. */

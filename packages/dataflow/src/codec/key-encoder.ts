@@ -93,7 +93,9 @@ export class KeyEncoder {
   }
 
   #encodeAny(key: unknown): number {
-    this.length = Array.isArray(key) ? writeFlatTuple(this.bytes, 0, key, scratchBytes) : 0;
+    this.length = Array.isArray(key)
+      ? writeFlatTuple(this.bytes, 0, key, scratchBytes)
+      : writeOther(this.bytes, 0, key);
     if (this.length > 0) return this.length;
     this.words.fill(0, 0, 4);
     this.#write(key, 0, []);

@@ -15,10 +15,12 @@ export interface RowKey {
   /** The fields that `keyOf` reads; `undefined` for all. */
   readonly fields: readonly string[] | undefined;
   keyOf(row: FieldValues): unknown;
+  /** A faster way to write the encoded key, for shuffles that partition by its bytes. -1 means that it cannot. */
+  readonly encodeKey?: (bytes: Buffer, at: number, row: FieldValues) => number;
 }
 
 export function keyedRows(
-  { step, check, fields, keyOf }: RowKey,
+  { step, check, fields, keyOf, encodeKey }: RowKey,
   emit: EmitFunction,
   at: RunningPlace,
   exchange: StepExchange,
@@ -32,8 +34,10 @@ export function keyedRows(
     },
     generate(row, code) {
       code.flat(row, step, check);
-      const key = code.compute(`${code.bind(keyOf)}(${code.part(row, fields && new Set(fields))})`);
-      write(key, row, code);
+      const part = code.part(row, fields && new Set(fields));
+      const key = `${code.bind(keyOf)}(${part})`;
+      if (encodeKey === undefined) write(code.compute(key), row, code);
+      else write(key, row, code, (place) => `${code.bind(encodeKey)}(${place}, ${part})`);
     },
   };
 }
@@ -49,15 +53,17 @@ function rowWriter(
   emit: EmitFunction,
   { task, stage }: RunningPlace,
   exchange: StepExchange,
-): (key: string, row: RowCode, code: Code) => void {
+): (key: string, row: RowCode, code: Code, encodedKey?: (place: string) => string) => void {
   const target = task.direct[stage.exchanges.indexOf(exchange)];
-  return (key, row, code) => {
+  return (key, row, code, encodedKey) => {
     const [fallback, { cells }] = [`${code.bind(emit)}(${key}, ${row.code});`, row];
     const hasShortNames =
       cells !== undefined && [...cells.keys()].every(({ length }) => length <= nameCharsMax);
     if (!hasShortNames || !(target instanceof RecordBuffer)) return code.line(fallback);
     EncodingCode.write(code, { target, cells: 2 * cells.size + 1, fallback }, (encoding) => {
-      encoding.advance(`${code.bind(target)}.putKey(${key}, ${partBytesMax})`);
+      const general = `${code.bind(target)}.putKey(${key}, ${partBytesMax})`;
+      const end = encodedKey && code.compute(encodedKey(`${code.bind(target)}.bytes, ${encoding.at}`));
+      encoding.advance(end === undefined ? general : `${end} >= 0 ? ${end} : ${general}`);
       const keyEnd = code.compute(encoding.at);
       encoding.fields(cells);
       code.line(`${code.bind(target)}.commit(${keyEnd}, ${encoding.at});`);

@@ -1,7 +1,10 @@
 /** Turns the values of some fields into parts of a key, whose bytes sort as `orderBy` promises. */
 import { compareKeys, isMissing, type Key } from "@fanfold/job";
 import type { KeyCheck } from "../checks/key-check.js";
-import { descendingKey, descendingNumbers } from "../codec/descending-key.js";
+import { descendingKey, descendingNumbers, writeDescendingNumber } from "../codec/descending-key.js";
+import { writeNumber } from "../codec/key-encoder.js";
+import { tagEnd, tagFalse, tagTuple } from "../codec/key-tags.js";
+import { partBytesMax, putKeyPart } from "../codec/short-parts.js";
 import { checkKeyField } from "./named-fields.js";
 import { type FieldValues, getterOf } from "./row-literal.js";
 
@@ -37,6 +40,36 @@ export function orderAppender(
       else if (descending[i]) key.push(Number.isNaN(value) ? [] : descendingKey(partsOf(value)));
       else key.push(...partsOf(value));
     }
+  };
+}
+
+/** The most bytes that `orderEncoder` writes for one field. */
+const fieldBytesMax = 72;
+
+/**
+ * Returns a function that writes the encoded key of `orderAppender`, up to `partBytesMax` bytes, and returns its
+ * end. It returns -1 unless the fields are numbers, or short strings in ascending order.
+ */
+export function orderEncoder(
+  { fields, descending }: RowOrder,
+  keys: KeyCheck,
+): (bytes: Buffer, start: number, row: FieldValues) => number {
+  const getters = fields.map(getterOf);
+  return (bytes, start, row) => {
+    let at = start;
+    bytes[at++] = tagTuple;
+    for (let i = 0; i < getters.length; i++) {
+      const value = getters[i]!(row);
+      if (at + fieldBytesMax > start + partBytesMax) return -1;
+      bytes[at++] = tagFalse;
+      if (typeof value === "number" && Math.abs(value) <= Number.MAX_SAFE_INTEGER)
+        at = descending[i] ? writeDescendingNumber(bytes, at, value) : writeNumber(bytes, at, value);
+      else at = typeof value === "string" && !descending[i] ? putKeyPart(bytes, at, value, true) : -1;
+      if (at < 0) return -1;
+      keys.seePart(value, getters.length === 1 ? -1 : i);
+    }
+    bytes[at] = tagEnd;
+    return at + 1;
   };
 }
 

@@ -10,7 +10,7 @@ import { keyedRows } from "./keyed-rows.js";
 import { checkOfFields } from "./named-fields.js";
 import { ObjectColumns } from "./object-columns.js";
 import { type Operator, type OperatorKind, withoutKey } from "./operator.js";
-import { orderAppender } from "./order-key.js";
+import { orderAppender, orderEncoder } from "./order-key.js";
 import type { FieldValues } from "./row-literal.js";
 
 export const sortBy: OperatorKind<StepOf<"sortBy">> = {
@@ -41,7 +41,8 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
       appendOrder(key, row);
       return key;
     };
-    return keyedRows({ step, check, fields, keyOf }, emit, at, exchange);
+    const encodeKey = orderEncoder({ fields, descending }, keys);
+    return keyedRows({ step, check, fields, keyOf, encodeKey }, emit, at, exchange);
   },
   read: (_step, next) => wholeRows(next),
 };
