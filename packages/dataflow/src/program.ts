@@ -282,6 +282,8 @@ export interface ReduceProgram extends ProgramParts<ReduceChain> {
   readonly join?: JoinSpec | undefined;
   /** Set if the stage calls the function of an async step. */
   readonly makesCalls?: true | undefined;
+  /** Set if the stage reads rows that an earlier stage has stored. */
+  readonly isStored?: boolean | undefined;
 }
 
 export type Program = MapProgram | ReduceProgram;

@@ -84,6 +84,7 @@ export function programOfStage(
     shuffle,
     join: kind.join?.(head, place),
     makesCalls,
+    isStored: stage.isStored,
     open: (task) => new StageChain(place, work, values, task).ofShuffle(),
   };
 }

@@ -15,12 +15,20 @@ export interface KeySampleOptions {
   readonly shuffle: Shuffle;
   /** About how many records to sample. */
   readonly sampleRecordsMax: number;
+  /** The number of ranges that are chosen from the sample. */
+  readonly partitions: number;
 }
+
+/**
+ * The most keys per range that a task samples from a whole partition. The sizes of the ranges then differ by a few
+ * percent. A split needs more, because only parts of it are read.
+ */
+const keysPerRange = 250;
 
 export class KeySample {
   readonly #options: KeySampleOptions;
   readonly #encoder: KeyEncoder = new KeyEncoder();
-  readonly #keysMax: number;
+  #keysMax: number;
   /**
    * The sampled keys, encoded, as strings with one character per byte. Such strings have the same order as
    * the bytes, and are much faster to sort.
@@ -29,6 +37,9 @@ export class KeySample {
   /** One in this many keys is kept. The interval doubles whenever the sample grows too large. */
   #interval = 1;
   #seen = 0;
+  /** The part of `#interval` that the task achieves by skipping its input. */
+  #skipInterval = 1;
+  #offered = 0;
 
   constructor(options: KeySampleOptions) {
     this.#options = options;
@@ -40,9 +51,19 @@ export class KeySample {
     for (let i = 0; i < count; i += stride) this.emit(bytes.subarray(i * size, i * size + keyBytes));
   }
 
+  /**
+   * Whether the task may skip its next group or stored row, which spares the steps up to the sort. That depends on the
+   * keys of the earlier ones, so those must not wait in a batch.
+   */
+  skipsNext(): boolean {
+    this.#keysMax = Math.min(this.#keysMax, keysPerRange * this.#options.partitions);
+    this.#skipInterval = this.#interval;
+    return this.#offered++ % this.#interval !== 0;
+  }
+
   emit(key: unknown): void {
     this.#encoder.encode(key);
-    if (this.#seen++ % this.#interval !== 0) return;
+    if (this.#seen++ % (this.#interval / this.#skipInterval) !== 0) return;
     const groupBy = this.#options.shuffle.groupBy as GroupBy | undefined;
     if (groupBy !== undefined) this.#encoder.encode(groupBy(key as never));
     this.#keys.push(latin1Slice(this.#encoder.bytes, 0, this.#encoder.length));

@@ -120,6 +120,7 @@ export class ShuffleFeed extends PartitionFeed {
   }
 
   #takeAggregated(aggregation: HashAggregation, index: number): void {
+    if (this.attempt.sample?.skipsNext()) return;
     const { key, value } = aggregation.at(index);
     try {
       this.chain.take!(key, value);
@@ -135,12 +136,14 @@ export class ShuffleFeed extends PartitionFeed {
   async #pushAll(groups: GroupStream, push: (row: unknown) => void): Promise<void> {
     const { pace } = this.attempt;
     const { view } = groups;
-    const waiting = this.tried === undefined ? this.chain.pendingObjects : undefined;
+    // Other rows cannot be skipped, because a step such as `limit` counts them.
+    const sample = this.options.program.isStored ? this.attempt.sample : undefined;
+    const waiting = this.tried === undefined && sample === undefined ? this.chain.pendingObjects : undefined;
     this.waiting = waiting;
     const isTaken = (): boolean => waiting!.add(view);
     let clockMask = clockInterval - 1;
     for (let count = 0; groups.isInGroup || groups.nextGroup(); count++) {
-      if (waiting === undefined || !this.inGroup(isTaken))
+      if (waiting === undefined ? !sample?.skipsNext() : !this.inGroup(isTaken))
         this.#pushRow(push, decodeValueAt(view.bytes, view.valueStart, view.valueEnd));
       groups.advance();
       if (waiting?.isFull === true && !(await this.deliver(waiting))) return;
@@ -232,9 +235,11 @@ export class ShuffleFeed extends PartitionFeed {
   #foldStep(groups: GroupStream): () => undefined {
     const fold = this.foldFor(this.options.program.shuffle);
     const take = this.chain.take!;
-    const waiting = this.tried === undefined ? this.chain.pendingGroups : undefined;
+    const { sample } = this.attempt;
+    const waiting = this.tried === undefined && sample === undefined ? this.chain.pendingGroups : undefined;
     this.waiting = waiting;
     return () => {
+      if (sample?.skipsNext()) return;
       const result = fold(groups);
       if (waiting?.add(groups, result) !== true) take(groups.keyOfGroup(), result);
     };
