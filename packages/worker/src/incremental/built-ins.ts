@@ -116,6 +116,7 @@ const unsteady =
 export function patches(isUsers: (text: string) => boolean): readonly Patch[] {
   const found: Patch[] = [];
   for (const [holder, { name, members: before }] of holders) {
+    if (isUnchanged(holder, before)) continue;
     const now = membersOf(holder);
     for (const key of new Set([...before.keys(), ...now.keys()])) {
       const [old, value] = [before.get(key), now.get(key)];
@@ -129,6 +130,22 @@ export function patches(isUsers: (text: string) => boolean): readonly Patch[] {
     }
   }
   return found;
+}
+
+/** A quick check that spares nearly all objects the full comparison. */
+function isUnchanged(holder: object, before: Holder["members"]): boolean {
+  const keys = Reflect.ownKeys(holder);
+  if (keys.length !== before.size) return false;
+  for (const key of keys) {
+    const [{ value, get }, old] = [Object.getOwnPropertyDescriptor(holder, key)!, before.get(key)];
+    if (
+      get === undefined
+        ? !Object.is(old, value) || !before.has(key)
+        : !(old instanceof Getter) || old.get !== get
+    )
+      return false;
+  }
+  return true;
 }
 
 export function isObject(value: unknown): value is object {

@@ -1,5 +1,5 @@
 /** Identifies what a task reads: its split by the state of the files, and its shuffles by their bytes. */
-import { createHash } from "node:crypto";
+import { createHash, type Hash } from "node:crypto";
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { decodeValue, type SegmentSlice } from "@fanfold/dataflow";
@@ -123,7 +123,7 @@ export async function stateOfShuffles(
   reads: readonly (readonly SegmentSlice[])[],
   onChunk: () => Promise<void>,
 ): Promise<InputState> {
-  const hash = createHash("sha256");
+  const hash = createBulkHash();
   let chunk: Buffer | undefined;
   for (const slices of reads) {
     hash.update("read ");
@@ -145,6 +145,15 @@ export async function stateOfShuffles(
     }
   }
   return { hash: hash.digest("hex") };
+}
+
+/** Without the CPU's SHA instructions, BLAKE2 is more than twice as fast as SHA-256. Some builds of Node lack it. */
+function createBulkHash(): Hash {
+  try {
+    return createHash("blake2b512");
+  } catch {
+    return createHash("sha256");
+  }
 }
 
 function readFully(path: string, at: number, target: Buffer): boolean {
