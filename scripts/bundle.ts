@@ -203,17 +203,27 @@ function recordCode(): void {
       writeFileSync(inputOf(name), content);
       record(name, inputOf(name), { dir, recorder });
     }
-    const sales = join(dir, "table-write", "sales");
-    record("table-query", sales, { dir, recorder });
-    // The first run fills the cache, and the second reads it.
+    record("table-query", join(dir, "table-write", "sales"), { dir, recorder });
+    // The first run fills the cache with enough files for combined splits, and the second finds one changed.
     const options = ["--incremental", "--cache-dir", join(dir, "cache")];
-    for (let run = 0; run < 2; run += 1) record("table-query", sales, { dir, recorder, options });
+    mkdirSync(inputOf("logs"));
+    for (const files of [32, 1]) {
+      for (let file = 0; file < files; file += 1)
+        writeFileSync(join(inputOf("logs"), `${file}.log`), logLines(file + files));
+      record("logs-report", inputOf("logs"), { dir, recorder, options });
+    }
     // One job is enough for the executors of a daemon: most of their code is for starting.
     record("words", inputOf("words"), { dir, recorder, flag: "--no-flush-bytecode" });
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
   for (const program of programs) removeUnfinished(join(root, program.dir));
+}
+
+function logLines(count: number): string {
+  const lineOf = (n: number): string =>
+    `::1 - - [today] "GET /page-${n} HTTP/1.1" 200 ${n * 99} "-" "curl"\n`;
+  return Array.from({ length: count }, (_, n) => lineOf(n)).join("");
 }
 
 function record(

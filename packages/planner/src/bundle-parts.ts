@@ -1,6 +1,8 @@
 /** Separates Fanfold's own modules in a bundle from the others. The bundler puts a comment with its path before each module. */
 export function bundleParts(source: string): { readonly engine: string; readonly users: string } {
-  const modules = source.split(/(?=\n\/\/ )/);
+  // The inline source map is about as long as the code, and would only slow down a parser.
+  const mapAt = source.lastIndexOf("\n//# sourceMappingURL=");
+  const modules = (mapAt < 0 ? source : source.slice(0, mapAt)).split(/(?=\n\/\/ )/);
   const isEngine = (text: string): boolean =>
     /^\n\/\/ .*(?:dist\/job-entry|packages\/job\/dist\/.*)\.js\n/.test(text);
   return {
