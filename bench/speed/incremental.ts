@@ -1,5 +1,5 @@
 /** Incremental runs of a pipeline that parses, groups and sorts 100 log files, against a plain run. */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import {
@@ -94,6 +94,8 @@ class Bench {
 
   /** @throws Error if the run fails */
   async run(flag: "--force" | "--incremental", input?: string): Promise<Measured> {
+    // Otherwise a short run would pay for writing the files of the run before it to the disk.
+    spawnSync("sync");
     const startMs = performance.now();
     const child = this.start(flag, input);
     const [chunks, [code]] = await Promise.all([child.stdout.toArray(), once(child, "exit")]);
