@@ -118,14 +118,7 @@ export class Attempt implements RunningTask {
   #feed: Feed | undefined;
 
   constructor(options: Options, ports: AttemptPorts, late: LateCalls) {
-    const {
-      program,
-      sampleRecordsMax,
-      partitions = 1,
-      skipBadRecords: max = 0,
-      stage,
-      taskIndex: task,
-    } = options;
+    const { program, sampleRecordsMax, skipBadRecords: max = 0, stage, taskIndex: task } = options;
     const guard = new Guard(late);
     this.#options = options;
     this.guard = guard;
@@ -135,7 +128,7 @@ export class Attempt implements RunningTask {
     // A task that reads a shuffle needs half of its memory to merge.
     if (sampleRecordsMax === undefined)
       this.exchanges = exchangesOf(options, this.observer, program.kind === "map" ? 1 : 1 / 2);
-    else this.sample = new KeySample({ shuffle: program.exchanges[0] ?? {}, sampleRecordsMax, partitions });
+    else this.sample = new KeySample({ shuffle: program.exchanges[0] ?? {}, sampleRecordsMax });
     const own = this.sample === undefined ? this.outputs : undefined;
     const parts = { outputs: own ?? discarded, counters: this.#counters, guard };
     const reader = program.kind === "map" ? program.reader.kind : "source";
