@@ -284,6 +284,8 @@ export interface ReduceProgram extends ProgramParts<ReduceChain> {
   readonly makesCalls?: true | undefined;
   /** Set if the stage reads rows that an earlier stage has stored. */
   readonly isStored?: boolean | undefined;
+  /** Set if the stage begins with the groups of an aggregation, stored or not. */
+  readonly readsGroups?: boolean | undefined;
 }
 
 export type Program = MapProgram | ReduceProgram;

@@ -1,6 +1,7 @@
 /** The key ranges of a sort that follows an aggregation, which are chosen from some of its groups. */
 import { count, max, type Rows, sum } from "@fanfold/job";
 import { afterEach, expect, it, vi } from "vitest";
+import type { TaskOutcome } from "../src/index.js";
 import { range, run } from "./small-runs.js";
 
 afterEach(() => vi.unstubAllEnvs());
@@ -9,8 +10,11 @@ type Row = { id: number };
 const [groups, partitions] = [24_000, 3];
 const records = range(groups).map((id): Row => ({ id }));
 
+const sizesOf = (outcomes: readonly TaskOutcome[]): number[] =>
+  outcomes.slice(-partitions).map(({ metrics }) => metrics.recordsIn!);
+
 /** Returns the rows of each sorted file, and how many groups reached the step after the aggregation. */
-async function sorted(aggregators: object, after: (rows: Rows<Row>) => Rows<Row>, splitRecords = 8_000) {
+async function sorted(aggregators: object, after: (rows: Rows<Row>) => Rows<Row>, options = {}) {
   let calls = 0;
   const counted = (): boolean => ++calls > 0;
   const { outcomes } = await run(
@@ -22,13 +26,14 @@ async function sorted(aggregators: object, after: (rows: Rows<Row>) => Rows<Row>
     }),
     {
       partitions,
-      splitRecords,
+      splitRecords: 8_000,
+      ...options,
       async *batchesOf(rows) {
         yield { path: "/in/a", records: rows.map(([, row]) => row), offsetOf: () => 0, inputBytes: 10 };
       },
     },
   );
-  return { sizes: outcomes.slice(-partitions).map(({ metrics }) => metrics.recordsIn!), calls };
+  return { sizes: sizesOf(outcomes), calls, tasks: outcomes.length };
 }
 
 function expectEven(sizes: readonly number[], rows: number): void {
@@ -45,16 +50,23 @@ it.each([
   // Without skipping, the sample would take two of the three partitions.
   expect(calls - groups).toBeLessThan(groups / 4);
   vi.stubEnv("FANFOLD_KERNELS", "off");
-  expect((await sorted(aggregators, (rows) => rows, 5_000)).sizes).toEqual(sizes);
+  expect((await sorted(aggregators, (rows) => rows, { splitRecords: 5_000 })).sizes).toEqual(sizes);
 });
 
 it("are the same if the groups are stored first, as in an incremental run", async () => {
   const aggregators = { n: count(), most: max("id") };
-  let calls = 0;
-  const counted = (): boolean => ++calls > 0;
-  const { sizes } = await sorted(aggregators, (rows) => rows.persist().filter(counted));
-  expect(calls - groups).toBeLessThan(groups / 4);
-  expect(sizes).toEqual((await sorted(aggregators, (rows) => rows)).sizes);
+  const { sizes, calls, tasks } = await sorted(aggregators, (rows) => rows, { isIncremental: true });
+  const plain = await sorted(aggregators, (rows) => rows);
+  expect(tasks).toBe(plain.tasks + partitions);
+  expect([sizes, calls]).toEqual([plain.sizes, plain.calls]);
+});
+
+it("are even for persisted rows that are in order already", async () => {
+  const { outcomes } = await run(records.slice(0, 3_000), (rows) => ({ all: rows.persist().orderBy("id") }), {
+    partitions,
+    splitRecords: 100,
+  });
+  expectEven(sizesOf(outcomes), 3_000);
 });
 
 it("are even if a filter keeps few groups", async () => {

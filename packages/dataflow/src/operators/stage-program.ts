@@ -85,6 +85,7 @@ export function programOfStage(
     join: kind.join?.(head, place),
     makesCalls,
     isStored: stage.isStored,
+    readsGroups: head.type === "groupBy" || head.type === "reduce",
     open: (task) => new StageChain(place, work, values, task).ofShuffle(),
   };
 }

@@ -128,7 +128,10 @@ export class Attempt implements RunningTask {
     // A task that reads a shuffle needs half of its memory to merge.
     if (sampleRecordsMax === undefined)
       this.exchanges = exchangesOf(options, this.observer, program.kind === "map" ? 1 : 1 / 2);
-    else this.sample = new KeySample({ shuffle: program.exchanges[0] ?? {}, sampleRecordsMax });
+    else {
+      const ranges = program.kind === "reduce" && program.readsGroups ? options.partitions : undefined;
+      this.sample = new KeySample({ shuffle: program.exchanges[0] ?? {}, sampleRecordsMax, ranges });
+    }
     const own = this.sample === undefined ? this.outputs : undefined;
     const parts = { outputs: own ?? discarded, counters: this.#counters, guard };
     const reader = program.kind === "map" ? program.reader.kind : "source";

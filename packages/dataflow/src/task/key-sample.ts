@@ -15,20 +15,20 @@ export interface KeySampleOptions {
   readonly shuffle: Shuffle;
   /** About how many records to sample. */
   readonly sampleRecordsMax: number;
-  /** The number of ranges that are chosen from the sample. */
-  readonly partitions: number;
+  /** The number of ranges that are chosen from the sample. Set only if the task reads the groups of an aggregation. */
+  readonly ranges?: number | undefined;
 }
 
 /**
- * The most keys per range that a task samples from a whole partition. The sizes of the ranges then differ by a few
- * percent. A split needs more, because only parts of it are read.
+ * The most keys per range that a task samples from groups. The sizes of the ranges then differ by a few percent.
+ * Other inputs need more, because their tasks differ in size, and those that thin out their keys lose weight.
  */
 const keysPerRange = 250;
 
 export class KeySample {
   readonly #options: KeySampleOptions;
   readonly #encoder: KeyEncoder = new KeyEncoder();
-  #keysMax: number;
+  readonly #keysMax: number;
   /**
    * The sampled keys, encoded, as strings with one character per byte. Such strings have the same order as
    * the bytes, and are much faster to sort.
@@ -43,7 +43,8 @@ export class KeySample {
 
   constructor(options: KeySampleOptions) {
     this.#options = options;
-    this.#keysMax = options.sampleRecordsMax * sampleKeysPerRecord;
+    const { sampleRecordsMax, ranges = Number.POSITIVE_INFINITY } = options;
+    this.#keysMax = Math.min(sampleRecordsMax * sampleKeysPerRecord, keysPerRange * ranges);
   }
 
   /** Adds the key of every `stride`-th record of a block to the sample. */
@@ -56,7 +57,6 @@ export class KeySample {
    * keys of the earlier ones, so those must not wait in a batch.
    */
   skipsNext(): boolean {
-    this.#keysMax = Math.min(this.#keysMax, keysPerRange * this.#options.partitions);
     this.#skipInterval = this.#interval;
     return this.#offered++ % this.#interval !== 0;
   }

@@ -8,7 +8,7 @@ import {
   type StageSteps,
   sampleTasksMax,
 } from "@fanfold/job";
-import { nameIn, nameOf } from "../pipeline-steps.js";
+import { nameIn, nameOf, type Step } from "../pipeline-steps.js";
 import type { Decisions } from "../rules/rule.js";
 import type { StepGraph } from "../step-graph.js";
 import type { UserFunction, Wanted } from "../step-kind.js";
@@ -51,7 +51,7 @@ class StageList {
     this.#roundHeads = this.#headsOfRounds();
     for (const [index, draft] of this.#layout.drafts.entries()) {
       const stage = this.#stageOf(draft, decided.split.has(index));
-      if (draft.isSampled) this.stages.push(sampleOf(stage));
+      if (draft.isSampled) this.stages.push(sampleOf(stage, graph.steps[draft.head]!));
       const id = this.stages.length;
       this.stages.push(draft.isSampled ? { ...stage, id, after: [...stage.after, id - 1] } : stage);
       if (!this.#stageOfHead.has(draft.head)) this.#stageOfHead.set(draft.head, id);
@@ -210,13 +210,15 @@ class StageList {
 }
 
 /** Returns a stage that runs the same steps on a sample of the input, to choose key ranges. */
-function sampleOf({ cut: _cut, ...stage }: Stage): Stage {
+function sampleOf({ cut: _cut, ...stage }: Stage, head: Step): Stage {
   const { id, input } = stage;
   const { compares: _compares, ...steps } = stage.steps!;
+  // Stored rows keep the order of their tasks, so their first partitions are no random sample, unless they are groups.
+  const readsAll = steps.isStored === true && head.type !== "groupBy" && head.type !== "reduce";
   const sampled: StageInput =
     input.type === "splits"
       ? { ...input, type: "splitSample", tasksMax: sampleTasksMax }
-      : ({ ...input, tasksMax: samplePartitionsMax } as StageInput);
+      : ({ ...input, ...(!readsAll && { tasksMax: samplePartitionsMax }) } as StageInput);
   return {
     ...stage,
     kind: "sample",
