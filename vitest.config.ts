@@ -35,6 +35,7 @@ const slowUnitTests = Object.entries({
     "pipeline",
     "random-pipelines",
     "repeated-keys",
+    "typed-rows",
   ],
   "packages/fanfold": ["bundle-job", "contracts", "laws", "pipeline-laws"],
   "packages/placement": ["hash-ring"],

@@ -22,3 +22,5 @@ export { appendFixed, placeByHash, placeByRange, useRows } from "./rows";
 export { partitionRows, placesOf, sortRows } from "./sort";
 export { gather, gatheredEnd, gatherFixed, gatherLines, putGathered } from "./gather";
 export { endSource, mergeKeys, mergeSome, mergeWaiting, openSource, useMerge } from "./merge";
+export { decodedBytes, decodedKeyChanges, decodeGroups, decodeObjects } from "./decode-rows";
+export { encodeRows } from "./encode-rows";

@@ -10,7 +10,7 @@ const kindCount: u32 = 0;
 const kindHigh: u32 = 1;
 const kindMin: u32 = 3;
 
-const statesMark: u8 = 0x1f;
+export const statesMark: u8 = 0x1f;
 const valueUndefined: u8 = 0;
 const valueInt: u8 = 4;
 const valueNegativeInt: u8 = 5;
@@ -113,20 +113,35 @@ function putCells(target: usize, cells: usize, width: u32): usize {
   store<u8>(at++, statesMark);
   for (let cell: usize = 0; cell < width; cell++) {
     const value = load<f64>(cells + (cell << 3));
-    const whole = value as i32;
     if (value != value) store<u8>(at++, valueUndefined);
-    // Compare the bits, because -0 is not an integer here.
-    else if (reinterpret<u64>(whole as f64) != reinterpret<u64>(value)) {
-      store<u8>(at, valueDouble);
-      store<f64>(at, value, 1);
-      at += 9;
-    } else if ((whole as u32) < 0x80) store<u8>(at++, whole | valueSmallInt);
-    else {
-      store<u8>(at++, whole < 0 ? valueNegativeInt : valueInt);
-      let rest = whole < 0 ? ~whole : whole;
-      for (; rest > 0x7f; rest >>= 7) store<u8>(at++, rest | 0x80);
-      store<u8>(at++, rest);
-    }
+    else at = putNumber(at, value);
+  }
+  return at;
+}
+
+/** Whether a number is encoded as a 32-bit integer. The bits are compared, because -0 is not. */
+// @ts-ignore: decorator
+@inline
+export function isInteger(value: f64): bool {
+  return reinterpret<u64>(value as i32 as f64) == reinterpret<u64>(value);
+}
+
+/** Encodes a number other than `NaN` as a value, and returns where it ends. */
+// @ts-ignore: decorator
+@inline
+export function putNumber(target: usize, value: f64): usize {
+  let at = target;
+  const whole = value as i32;
+  if (!isInteger(value)) {
+    store<u8>(at, valueDouble);
+    store<f64>(at, value, 1);
+    at += 9;
+  } else if ((whole as u32) < 0x80) store<u8>(at++, whole | valueSmallInt);
+  else {
+    store<u8>(at++, whole < 0 ? valueNegativeInt : valueInt);
+    let rest = whole < 0 ? ~whole : whole;
+    for (; rest > 0x7f; rest >>= 7) store<u8>(at++, rest | 0x80);
+    store<u8>(at++, rest);
   }
   return at;
 }

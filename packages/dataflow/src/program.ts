@@ -177,7 +177,15 @@ export interface PendingRows {
   deliver(rows: number): boolean;
 }
 
-export interface PendingGroups extends PendingRows {
+interface PendingRecords extends PendingRows {
+  /**
+   * Lets a kernel buffer the current record and some after it, and moves to the last of them. Returns false if it has
+   * buffered none; the caller then uses `add`.
+   */
+  addMany(groups: GroupStream): boolean;
+}
+
+export interface PendingGroups extends PendingRecords {
   /**
    * Buffers the current key with its aggregate. Returns false if it cannot; the buffer is then empty, and the
    * caller must pass both to `take`.
@@ -185,7 +193,7 @@ export interface PendingGroups extends PendingRows {
   add(groups: GroupStream, aggregate: unknown): boolean;
 }
 
-export interface PendingObjects extends PendingRows {
+export interface PendingObjects extends PendingRecords {
   /**
    * Buffers the value of a record. Returns false if it cannot; the buffer is then empty, and the caller must
    * pass the value to `push`.

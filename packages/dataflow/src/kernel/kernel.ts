@@ -171,6 +171,20 @@ export interface KernelCalls {
   ): number;
   mergedStates(): number;
   mergeKeys(): number;
+  decodeObjects(places: number, count: number, columns: number, width: number): number;
+  decodeGroups(places: number, count: number, columns: number, width: number): number;
+  decodedKeyChanges(): number;
+  decodedBytes(): number;
+  encodeRows(
+    columns: number,
+    width: number,
+    order: number,
+    keyWidth: number,
+    count: number,
+    index: number,
+    used: number,
+    partition: number,
+  ): number;
 }
 
 /** The initial size of a kernel's memory. It is enough for a task with the default `--memory`. */

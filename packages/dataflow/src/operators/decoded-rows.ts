@@ -13,6 +13,8 @@ import type { Operator } from "./operator.js";
 import { columnLoops } from "./row-code.js";
 
 export const decodedRowsMax = 4096;
+/** The rows of a full batch. It leaves room for the rows of one more key. */
+export const batchRows: number = decodedRowsMax - 256;
 const batchBytes = 2 ** 20;
 
 export abstract class DecodedRows implements PendingRows {
@@ -38,18 +40,16 @@ export abstract class DecodedRows implements PendingRows {
   protected abstract columns(): readonly Column[];
   protected abstract clear(): void;
 
-  /** Whether the batch should be delivered. The limit leaves room for the rows of one more key. */
+  /** Whether the batch should be delivered. */
   get isFull(): boolean {
-    return this.count >= decodedRowsMax - 256 || this.bytes > batchBytes;
+    return this.count >= batchRows || this.bytes > batchBytes;
   }
 
   deliver(rows: number): boolean {
     if (this.count > 0) {
       this.#batch ??= { count: this.count, columns: this.columns() };
-      const to = Math.min(this.count, this.#delivered + rows);
-      this.#run(this.#batch, this.#delivered, to);
-      this.#delivered = to;
-      if (to < this.count) return false;
+      this.#delivered = this.pass(this.#batch, this.#delivered, Math.min(this.count, this.#delivered + rows));
+      if (this.#delivered < this.count) return false;
     }
     this.#batch = undefined;
     this.count = this.#delivered = this.bytes = 0;
@@ -81,7 +81,8 @@ export abstract class DecodedRows implements PendingRows {
     this.bytes += end - start;
   }
 
-  #run(batch: ColumnBatch, from: number, to: number): void {
+  /** Passes on at least the rows `[from, to)`, and returns the end of those that it has passed on. */
+  protected pass(batch: ColumnBatch, from: number, to: number): number {
     const [loop, position] = [this.#loopFor(batch), this.#position];
     try {
       if (loop !== undefined) loop(batch, from, to, position);
@@ -90,12 +91,17 @@ export abstract class DecodedRows implements PendingRows {
         for (position.index = from; position.index < to; position.index++)
           this.#next.push(rows[position.index]);
       }
+      return to;
     } catch (thrown) {
-      const [start, end] = this.#keyEnds.subarray(position.index);
-      this.failed =
-        end === 0 ? { row: rowsOf(batch)[position.index] } : { key: decodeKeyAt(this.#keys, start!, end!) };
+      this.failed = this.placeOf(batch, position.index);
       throw thrown;
     }
+  }
+
+  /** Returns how an error names a row. */
+  protected placeOf(batch: ColumnBatch, row: number): PendingRows["failed"] {
+    const [start, end] = this.#keyEnds.subarray(row);
+    return end === 0 ? { row: rowsOf(batch)[row] } : { key: decodeKeyAt(this.#keys, start!, end!) };
   }
 }
 

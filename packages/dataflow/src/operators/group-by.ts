@@ -16,6 +16,7 @@ import {
 import { fieldsOfAggregators, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { PartialGroups } from "../collect/partial-groups.js";
+import { Accumulators } from "../fold/accumulators.js";
 import { compiledAggregator } from "../fold/compiled-aggregator.js";
 import { areKernelsOn } from "../kernel/kernel.js";
 import { encodedCellsMax } from "./encoding-code.js";
@@ -112,7 +113,8 @@ export const groupBy: OperatorKind<Step> = {
   },
   read(step, next, at) {
     const { fields, results } = step;
-    const { by, hasMissingKeys } = aggregationOf(step, at);
+    const { by, hasMissingKeys, merges, project } = aggregationOf(step, at);
+    const cells = merges && project === undefined ? cellsOf(step.aggregators) : undefined;
     const isList = by.kind === "all";
     const sources = [
       ...fields.map((name, index) => ({
@@ -132,7 +134,7 @@ export const groupBy: OperatorKind<Step> = {
     const isDecoded = sources.length <= encodedCellsMax && areKernelsOn();
     return {
       pendingGroups: isDecoded
-        ? new GroupedColumns({ fields, results, isList, keys, restored }, next)
+        ? new GroupedColumns({ fields, results, isList, cells, keys, restored }, next)
         : undefined,
       take(key, result) {
         keys.see(key);
@@ -196,8 +198,6 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
     }
     return own;
   };
-  const isOwnResult = (by: AnyAggregator): boolean =>
-    !isComposition(by) || (by.parts.length === 1 && by.resultOf([0]) === 0);
   const by = composed(parts, all.every(isOwnResult) ? (results) => results : resultOf);
   if (prefersNumbers && aggregatesNumbers(by)) return { by, hasMissingKeys };
   if (canMerge) return { by, hasMissingKeys, merges: true };
@@ -213,6 +213,19 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
   }));
   const listed = { ...composed(projected, by.resultOf), takesRows: true };
   return { by: listed, hasMissingKeys, project, merges: true };
+}
+
+/** Whether an aggregator has one part, whose result it returns unchanged. */
+function isOwnResult(by: AnyAggregator): boolean {
+  return !isComposition(by) || (by.parts.length === 1 && by.resultOf([0]) === 0);
+}
+
+/** Returns how many numbers the state of each aggregator has; `undefined` unless all give a count, sum, mean or extreme. */
+function cellsOf(aggregators: readonly AnyAggregator[]): readonly number[] | undefined {
+  const cells = aggregators.map((by) =>
+    isOwnResult(by) && partsOf(by)[0]!.by.kind !== "topK" ? new Accumulators(by).kinds?.length : undefined,
+  );
+  return cells.every((count) => count !== undefined) ? cells : undefined;
 }
 
 function withoutMerge({ merge: _merge, ...by }: AnyAggregator): AnyAggregator {

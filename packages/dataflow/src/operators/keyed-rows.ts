@@ -3,8 +3,10 @@ import type { StepExchange } from "@fanfold/job";
 import { partBytesMax } from "../codec/short-parts.js";
 import { RecordBuffer } from "../collect/record-buffer.js";
 import type { EmitFunction } from "../task/emitter.js";
+import { rowsEncoder } from "./encoded-rows.js";
 import { EncodingCode, nameCharsMax } from "./encoding-code.js";
 import type { Operator, RunningPlace } from "./operator.js";
+import type { RowOrder } from "./order-key.js";
 import type { Code, RowCode } from "./row-code.js";
 import { type FieldValues, flatRow } from "./row-literal.js";
 
@@ -45,7 +47,21 @@ export function keyedRows(
 /** Sends whole rows to a shuffle that keeps their order. They all have the key `null`. */
 export function unkeyedRows(emit: EmitFunction, at: RunningPlace, exchange: StepExchange): Operator {
   const write = rowWriter(emit, at, exchange);
-  return { push: (row) => emit(null, row), generate: (row, code) => write("null", row, code) };
+  return {
+    push: (row) => emit(null, row),
+    generate: (row, code) => write("null", row, code),
+    takerOf: encoderOf({ fields: [], descending: [] }, at, exchange),
+  };
+}
+
+/** Returns the `takerOf` of an operator that sends whole rows to a shuffle in this order. */
+export function encoderOf(
+  order: RowOrder,
+  { task, stage }: RunningPlace,
+  exchange: StepExchange,
+): Operator["takerOf"] {
+  const target = task.direct[stage.exchanges.indexOf(exchange)];
+  return target instanceof RecordBuffer ? (columns) => rowsEncoder(target, order, columns) : undefined;
 }
 
 /** Returns a function that generates the code to shuffle a row. That code encodes it from its fields where it can. */

@@ -3,21 +3,19 @@ import { encodeValue } from "../codec/codec.js";
 import { DecodedColumn } from "../codec/decoded-column.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
 import { valueObject } from "../codec/value-tags.js";
-import type { Column } from "../columns.js";
 import type { PendingObjects } from "../program.js";
 import type { RecordView } from "../segment/record-view.js";
-import { DecodedRows, decodedRowsMax, ViewCache } from "./decoded-rows.js";
+import { decodedRowsMax, ViewCache } from "./decoded-rows.js";
 import { encodedCellsMax } from "./encoding-code.js";
+import type { Operator } from "./operator.js";
+import { TypedRows } from "./typed-rows.js";
 
-interface Field {
-  readonly name: string;
-  readonly encodedName: Uint8Array;
-  readonly column: DecodedColumn;
-}
-
-export class ObjectColumns extends DecodedRows implements PendingObjects {
-  #fields: readonly Field[] | undefined;
+export class ObjectColumns extends TypedRows implements PendingObjects {
   readonly #views = new ViewCache();
+
+  constructor(next: Operator) {
+    super(next, "decodeObjects");
+  }
 
   add(record: RecordView): boolean {
     if (!this.isOn) return false;
@@ -28,25 +26,18 @@ export class ObjectColumns extends DecodedRows implements PendingObjects {
     return this.isOn;
   }
 
-  protected columns(): readonly Column[] {
-    return this.#fields!.map(({ name, column }) => column.column(name, this.count, undefined));
-  }
-
-  protected clear(): void {
-    for (const { column } of this.#fields ?? []) column.clear();
-  }
-
   #read({ bytes, valueStart, valueEnd }: RecordView): boolean {
     if (bytes[valueStart] !== valueObject || bytes[valueStart + 1]! > encodedCellsMax) return false;
-    this.#fields ??= Object.keys(decodeValueAt(bytes, valueStart, valueEnd) as object).map((name) => ({
+    this.fields ??= Object.keys(decodeValueAt(bytes, valueStart, valueEnd) as object).map((name) => ({
       name,
       encodedName: encodeValue(name),
       column: new DecodedColumn(decodedRowsMax),
     }));
-    const [fields, view] = [this.#fields, this.#views.of(bytes)];
+    const [fields, view] = [this.fields, this.#views.of(bytes)];
     let at = bytes[valueStart + 1] === fields.length ? valueStart + 2 : -1;
     for (let n = 0; n < fields.length && at >= 0; n++) {
-      const { encodedName, column } = fields[n]!;
+      const { column } = fields[n]!;
+      const encodedName = fields[n]!.encodedName!;
       for (let i = 0; i < encodedName.length; i++) if (bytes[at + i] !== encodedName[i]) return false;
       at = column.read(this.count, bytes, view, at + encodedName.length);
     }

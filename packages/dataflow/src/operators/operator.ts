@@ -4,6 +4,7 @@
  */
 import type { AnyJob, StageSteps, StepExchange } from "@fanfold/job";
 import type { PipelineSteps, SideSteps, SideValues } from "@fanfold/planner";
+import type { DecodedColumn } from "../codec/decoded-column.js";
 import type { JoinSpec, ReduceChain, RunningTask, Shuffle } from "../program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { EmitFunction } from "../task/emitter.js";
@@ -16,9 +17,17 @@ export interface Operator {
   readonly pushPair?: EmitFunction | undefined;
   /** Generates code that does the same as `push`. */
   readonly generate?: ((row: RowCode, code: Code) => void) | undefined;
+  /** Returns a function that does the same as `push` for many rows of these columns, without calling user code. */
+  readonly takerOf?: ((columns: ReadonlyMap<string, DecodedColumn>) => ColumnsTaker | undefined) | undefined;
   /** Passes on the rows that the operator has held back. Called after the last row of the task. */
   readonly end?: (() => void) | undefined;
 }
+
+/**
+ * Takes rows from `from` on, and returns the first one before `to` that it has not taken, or `to`. It checks neither fields
+ * nor types, so an earlier row of the batch must have been pushed.
+ */
+export type ColumnsTaker = (from: number, to: number) => number;
 
 export type Pairs = readonly (readonly [key: unknown, value: unknown])[];
 

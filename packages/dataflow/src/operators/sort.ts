@@ -6,7 +6,7 @@ import { withNumericOrder } from "../checks/numeric-order.js";
 import { descendingKey } from "../codec/descending-key.js";
 import { areKernelsOn } from "../kernel/kernel.js";
 import type { ReduceChain } from "../program.js";
-import { keyedRows } from "./keyed-rows.js";
+import { encoderOf, keyedRows } from "./keyed-rows.js";
 import { checkOfFields } from "./named-fields.js";
 import { ObjectColumns } from "./object-columns.js";
 import { type Operator, type OperatorKind, withoutKey } from "./operator.js";
@@ -42,7 +42,8 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
       return key;
     };
     const encodeKey = orderEncoder({ fields, descending }, keys);
-    return keyedRows({ step, check, fields, keyOf, encodeKey }, emit, at, exchange);
+    const takerOf = encoderOf({ fields, descending }, at, exchange);
+    return { ...keyedRows({ step, check, fields, keyOf, encodeKey }, emit, at, exchange), takerOf };
   },
   read: (_step, next) => wholeRows(next),
 };

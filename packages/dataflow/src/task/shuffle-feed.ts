@@ -140,7 +140,7 @@ export class ShuffleFeed extends PartitionFeed {
     const sample = this.options.program.isStored ? this.attempt.sample : undefined;
     const waiting = this.tried === undefined && sample === undefined ? this.chain.pendingObjects : undefined;
     this.waiting = waiting;
-    const isTaken = (): boolean => waiting!.add(view);
+    const isTaken = (): boolean => waiting!.addMany(groups) || waiting!.add(view);
     let clockMask = clockInterval - 1;
     for (let count = 0; groups.isInGroup || groups.nextGroup(); count++) {
       if (waiting === undefined ? !sample?.skipsNext() : !this.inGroup(isTaken))
@@ -239,7 +239,7 @@ export class ShuffleFeed extends PartitionFeed {
     const waiting = this.tried === undefined && sample === undefined ? this.chain.pendingGroups : undefined;
     this.waiting = waiting;
     return () => {
-      if (sample?.skipsNext()) return;
+      if (sample?.skipsNext() || waiting?.addMany(groups)) return;
       const result = fold(groups);
       if (waiting?.add(groups, result) !== true) take(groups.keyOfGroup(), result);
     };
