@@ -24,7 +24,8 @@ const grouped = (rows: Rows<Row>, fields: readonly string[], by: object): Rows<R
   rows.groupBy(fields as never, by as never) as never;
 
 function resultOf(records: readonly object[], plan: (rows: Rows<Row>) => Rows<Row>, options = {}) {
-  return run(records as Row[], (rows) => ({ all: plan(rows) }), {
+  // Without a step after the sort, its rows would go to the in-memory writer one by one.
+  return run(records as Row[], (rows) => ({ all: plan(rows).filter(() => true) }), {
     ...options,
     async *batchesOf(rows) {
       yield { path: "/in/a", records: rows.map(([, row]) => row), offsetOf: () => 0, inputBytes: 10 };
