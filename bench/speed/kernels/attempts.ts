@@ -10,6 +10,7 @@ import { dataflow } from "./dataflow-classes.js";
 import type { Round, RoundMaker } from "./kernel-work.js";
 
 type Source = Dataflow.RecordSource;
+type KernelCalls = InstanceType<typeof dataflow.Kernel>["calls"];
 type Batch = Dataflow.RecordBatch;
 
 const partitions = 4;
@@ -86,19 +87,22 @@ export function withoutKernels(source: Source): Source {
 
 /** A source as it is, for attempts with kernels that know no text again. */
 export function withoutRecall(source: Source): Source {
-  const kernels = [dataflow.takeKernel()!, dataflow.takeKernel()!];
-  for (const kernel of kernels) {
-    const { calls } = kernel;
+  replaceKernelCalls((calls) => ({
     // Reporting no hits makes the reader bypass the dictionary for most batches.
-    const recallTexts: typeof calls.recallTexts = (...given) => {
+    recallTexts(...given) {
       calls.recallTexts(...given);
       return 0;
-    };
-    Object.defineProperty(kernel, "calls", { value: { ...kernel.calls, recallTexts } });
-    // The attempts of this process take them again.
+    },
+  }));
+  return source;
+}
+
+/** Replaces some calls of the pooled kernels, which the attempts of this process take again. */
+export function replaceKernelCalls(replaced: (calls: KernelCalls) => Partial<KernelCalls>): void {
+  for (const kernel of [dataflow.takeKernel()!, dataflow.takeKernel()!]) {
+    Object.defineProperty(kernel, "calls", { value: { ...kernel.calls, ...replaced(kernel.calls) } });
     dataflow.returnKernel(kernel);
   }
-  return source;
 }
 
 /** What a job's maps leave for one partition, of a file in so many splits. */
@@ -153,19 +157,26 @@ export function reduceRounds(
   };
 }
 
-/** Of an attempt with the folder `dir`, which is emptied. */
 function attemptOptions<K extends "map" | "reduce">(
   job: AnyJob,
   stage: K,
   dir: string,
 ): Dataflow.AttemptOptions<JobProgram<K>> {
+  return { ...attemptSettings(stage, 0, dir), program: programOfJob(job, stage) };
+}
+
+/** Of an attempt with the folder `dir`, which is emptied. */
+export function attemptSettings(
+  stage: Dataflow.AttemptSettings["stage"],
+  taskIndex: number,
+  dir: string,
+): Dataflow.AttemptSettings {
   rmSync(dir, { recursive: true, force: true });
   mkdirSync(dir, { recursive: true });
   return {
-    program: programOfJob(job, stage),
     jobId: "bench",
     stage,
-    taskIndex: 0,
+    taskIndex,
     attempt: 1,
     params: {},
     memoryBytes: dataflow.memoryBytesDefault,

@@ -1,3 +1,4 @@
+import { columnWorks } from "./column-works.js";
 import { jobWorks } from "./job-works.js";
 import type { KernelWork } from "./kernel-work.js";
 import { mapWorks } from "./map-works.js";
@@ -11,5 +12,6 @@ export const kernelWorks: readonly KernelWork[] = [
   ...tableWorks,
   ...sortWorks,
   ...reduceWorks,
+  ...columnWorks,
   ...jobWorks,
 ];
