@@ -274,7 +274,10 @@ describe("the cache", () => {
     await project.run();
     project.write({ "in/5000-new": "new\n" });
     const { stages, bytes } = await project.run();
-    expect(stages[0]!.tasks - stages[0]!.incremental!.reused).toBeOneOf([1, 2]);
+    // These are counts of splits, of which a task may read several.
+    const { ran, reused } = stages[0]!.incremental!;
+    expect(reused).toBeGreaterThan(10);
+    expect(Object.values(ran).reduce((a, b) => a + b, 0)).toBeOneOf([1, 2]);
     expect(Object.values(bytes).join()).toContain('{"word":"new","n":1}');
     rmSync(project.at("in"), { recursive: true });
   });
