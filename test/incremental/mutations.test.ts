@@ -123,6 +123,13 @@ const hidden: Readonly<Record<string, string>> = {
   "a map": 'const m = new Map([["k", new Set([VALUE])]]); const f = (w) => w + [...m.get("k")];',
   "a weak map": "const k = {}; const m = new WeakMap([[k, VALUE]]); const f = (w) => w + m.get(k);",
   "a typed array": "const t = Float64Array.of(VALUE); const f = (w) => w + t[0];",
+  "a field of a typed array":
+    "class Grid extends Int32Array { constructor(width) { super([1, 2, 3, 4]); this.width = width; } } const g = new Grid(VALUE); const f = (w) => w + g[g.width];",
+  "the memory around a Buffer":
+    "const b = Buffer.from([0, VALUE]).subarray(0, 1); const f = (w) => w + new Uint8Array(b.buffer)[b.byteOffset + 1];",
+  "a property of process": "process.suffix = VALUE; const f = (w) => w + process.suffix;",
+  "an environment variable that is set at the start":
+    "process.env.WORD_SUFFIX = VALUE; const f = (w) => w + process.env.WORD_SUFFIX;",
   "a regular expression": 'const r = new RegExp("^.{" + VALUE + "}"); const f = (w) => w.replace(r, "");',
   "a date": "const d = new Date(VALUE); const f = (w) => w + d.getTime();",
   "a proxy":

@@ -12,6 +12,8 @@ interface Holder {
 }
 
 const holders = new Map<object, Holder>();
+/** Node and Fanfold keep changing the members of these objects, so only added members count as patches. */
+const changing = new Set<object>([process, console]);
 const originals = new WeakMap<object, object>();
 let names: Map<unknown, string> | undefined;
 
@@ -23,6 +25,8 @@ export function noteGlobals(): void {
     if (typeof key === "string" && key !== "console") noteWithPrototype(key, value);
   // Record some built-ins that the loop above misses. Other globals with getters are left out, because
   // reading them would load their modules.
+  noteHolder("process", process);
+  noteHolder("console", console);
   noteWithPrototype("Buffer", Buffer);
   noteWithPrototype("TypedArray", Object.getPrototypeOf(Uint8Array));
   noteWithPrototype(
@@ -92,10 +96,9 @@ function originalOf(value: unknown): unknown {
 export function builtInName(value: object): string | undefined {
   if (names === undefined) {
     names = new Map([...holders].map(([holder, { name }]) => [holder, name]));
-    for (const [name, each] of Object.entries({ console, process, env: process.env }))
-      names.set(originalOf(each), name);
-    for (const { name, members } of holders.values())
-      for (const [key, member] of members)
+    names.set(originalOf(process.env), "env");
+    for (const [holder, { name, members }] of holders)
+      for (const [key, member] of changing.has(holder) ? [] : members)
         if (isObject(member) && !names.has(member)) names.set(member, `${name}.${String(key)}`);
   }
   return names.get(originalOf(value));
@@ -119,6 +122,7 @@ export function patches(isUsers: (text: string) => boolean): readonly Patch[] {
     if (isUnchanged(holder, before)) continue;
     const now = membersOf(holder);
     for (const key of new Set([...before.keys(), ...now.keys()])) {
+      if (changing.has(holder) && before.has(key)) continue;
       const [old, value] = [before.get(key), now.get(key)];
       if (unsteady.test(`${name}.${String(key)}`) || Object.is(old, value)) continue;
       // Node replaces many of its getters by their values when they are first used.

@@ -11,6 +11,10 @@ export interface Scope {
   readonly object: Readonly<Record<string, unknown>>;
 }
 
+interface Properties extends Runtime.GetPropertiesReturnType {
+  readonly privateProperties?: readonly Runtime.InternalPropertyDescriptor[];
+}
+
 const boxName = "fanfold.inspected";
 const wanted = /^(?:#|\[\[(?:Scopes|TargetFunction|BoundThis|BoundArgs|Entries)\]\])/;
 
@@ -50,11 +54,7 @@ export class HiddenState {
 
   /** Returns internal slots such as `[[Scopes]]`, and private fields such as `#size`. @throws if the inspector fails */
   of(value: object): readonly (readonly [name: string, value: unknown])[] {
-    this.#box.value = value;
-    const { objectId } = this.#call("function () { return this.value; }", []);
-    const { internalProperties = [], privateProperties = [] } = this.#post<
-      Record<string, readonly Runtime.InternalPropertyDescriptor[] | undefined>
-    >("Runtime.getProperties", { objectId, ownProperties: true });
+    const { internalProperties = [], privateProperties = [] } = this.#propertiesOf(value);
     return [...internalProperties, ...privateProperties].flatMap(({ name, value: remote }) => {
       // Skip private getters: they have no value, and their code is part of their class's source text.
       if (remote === undefined || !wanted.test(name)) return [];
@@ -64,8 +64,24 @@ export class HiddenState {
     });
   }
 
+  /** Returns the own keys of an object other than its indexes. @throws if the inspector fails */
+  nonIndexKeysOf(value: object): readonly (string | symbol)[] {
+    const named = this.#propertiesOf(value).result.filter(({ symbol }) => symbol === undefined);
+    return [...named.map(({ name }) => name), ...Object.getOwnPropertySymbols(value)];
+  }
+
   close(): void {
     this.#session.disconnect();
+  }
+
+  #propertiesOf(value: object): Properties {
+    this.#box.value = value;
+    const { objectId } = this.#call("function () { return this.value; }", []);
+    return this.#post("Runtime.getProperties", {
+      objectId,
+      ownProperties: true,
+      nonIndexedPropertiesOnly: true,
+    });
   }
 
   #call(functionDeclaration: string, given: readonly Runtime.CallArgument[]): Runtime.RemoteObject {

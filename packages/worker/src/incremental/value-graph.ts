@@ -8,6 +8,7 @@
 import { createHash } from "node:crypto";
 import { types } from "node:util";
 import type { OuterNames } from "@fanfold/dataflow";
+import { hasOnlyElements, memoryOf } from "./array-views.js";
 import { builtInName, isObject } from "./built-ins.js";
 import { namesOf } from "./function-names.js";
 import { HiddenState, scopesIn } from "./hidden-state.js";
@@ -23,6 +24,11 @@ interface Node {
   readonly usersChildren: (object | symbol)[];
   /** Set for a function: its source text, and the captured variables that it uses and assigns. */
   shared?: OuterNames & { readonly text: string };
+  /**
+   * Set for a `Buffer` that is only a part of its memory. The rest is not hashed, because Node keeps unrelated
+   * or uninitialized data there.
+   */
+  isSlice?: boolean;
 }
 
 /** Limits on the objects that are visited and on inspector calls. Beyond them, hashing would take seconds. */
@@ -80,15 +86,18 @@ export class ValueGraph {
       // Number the objects, so that the hash reflects cycles and which references point to the same object.
       const numbers = new Map<object | symbol, number>([[root, 0]]);
       const functions: NonNullable<Node["shared"]>[] = [];
+      let hasSlices = false;
       for (const value of numbers.keys()) {
         const node = this.#nodeOf(value);
         if (node === undefined) return undefined;
         if (node.shared !== undefined) functions.push(node.shared);
+        if (node.isSlice) hasSlices = true;
         const children = node[which].map(
           (child) => numbers.get(child) ?? numbers.set(child, numbers.size).get(child),
         );
         hash.update(`${node.label.length} ${node.label} ${children.join()}\n`);
       }
+      if (hasSlices && functions.some(({ text }) => /\bbuffer\b/.test(text))) return undefined;
       return mayShareVariable(functions) || lacksClass(functions) ? undefined : hash.digest("hex");
     });
   }
@@ -129,47 +138,56 @@ export class ValueGraph {
       throw new Unreadable();
     add(node, typeof value, Object.getPrototypeOf(value), Object.isExtensible(value));
     if (typeof value === "function") this.#readFunction(value, node);
-    else if (this.#readBuiltIn(value, node)) return;
+    else this.#readBuiltIn(value, node);
     if (mayHavePrivateFields(value))
-      for (const [slot, held] of this.#hiddenOf(value)) if (slot.startsWith("#")) add(node, slot, held);
-    for (const key of Reflect.ownKeys(value)) {
-      const { value: held, get, set, writable, enumerable } = Object.getOwnPropertyDescriptor(value, key)!;
-      if (writable && enumerable) add(node, key, held);
-      else add(node, key, held, get, set, writable, enumerable);
+      for (const [slot, held] of this.#inspector().of(value)) if (slot.startsWith("#")) add(node, slot, held);
+    for (const key of this.#keysOf(value)) {
+      const {
+        value: held,
+        get,
+        set,
+        writable,
+        enumerable,
+        configurable,
+      } = Object.getOwnPropertyDescriptor(value, key)!;
+      if (writable && enumerable && configurable) add(node, key, held);
+      else add(node, key, held, get, set, writable, enumerable, configurable);
     }
   }
 
   /**
-   * Adds the internal content of a built-in object, such as a `Map` or a `Date`, to `node`. Returns true if
-   * the object's properties need not be added.
+   * Adds the internal content of a built-in object, such as a `Map` or a `Date`, to `node`. It bypasses the
+   * object's own methods and getters, because a subclass may override them.
    */
-  #readBuiltIn(value: object, node: Node): boolean {
+  #readBuiltIn(value: object, node: Node): void {
     checkPrototypes(value);
     if (types.isMap(value)) Map.prototype.forEach.call(value, (held, key) => add(node, key, held));
     else if (types.isSet(value)) Set.prototype.forEach.call(value, (held) => add(node, held));
     else if (types.isDate(value)) add(node, Date.prototype.getTime.call(value));
-    else if (types.isRegExp(value)) add(node, RegExp.prototype.toString.call(value));
+    else if (types.isRegExp(value)) add(node, String(new RegExp(value)));
     else if (types.isArrayBuffer(value)) add(node, digestOf(new Uint8Array(value)));
     else if (types.isWeakMap(value) || types.isWeakSet(value)) {
-      const entries = new Map(this.#hiddenOf(value)).get("[[Entries]]") as ArrayLike<unknown>;
+      const entries = new Map(this.#inspector().of(value)).get("[[Entries]]") as ArrayLike<unknown>;
       if (entries.length > 0) throw new Unreadable();
-    } else if (value instanceof URL) {
-      add(node, value.href);
-      return true;
-    } else if (ArrayBuffer.isView(value)) {
-      const { buffer, byteOffset, byteLength } = value;
-      // Hash only a Buffer's own bytes, because a small one shares its memory with unrelated Buffers.
-      if (Buffer.isBuffer(value)) add(node, digestOf(value));
-      else add(node, buffer, byteOffset, byteLength);
-      return true;
+    } else if (value instanceof URL) add(node, Reflect.get(URL.prototype, "href", value));
+    else if (ArrayBuffer.isView(value)) {
+      const memory = memoryOf(value);
+      node.isSlice = Buffer.isBuffer(value) && memory.length < memory.buffer.byteLength;
+      if (node.isSlice) add(node, digestOf(memory));
+      else add(node, memory.buffer, memory.byteOffset, memory.length);
     }
-    return false;
+  }
+
+  /** Returns an object's own keys, except the indexes of a typed array, whose bytes are hashed instead. */
+  #keysOf(value: object): readonly (string | symbol)[] {
+    if (!types.isTypedArray(value)) return Reflect.ownKeys(value);
+    return hasOnlyElements(value) ? [] : this.#inspector().nonIndexKeysOf(value);
   }
 
   #readFunction(value: object, node: Node): void {
     const text = Function.prototype.toString.call(value);
     if (/\{\s*\[native code\]\s*\}$/.test(text)) {
-      const slots = new Map(this.#hiddenOf(value));
+      const slots = new Map(this.#inspector().of(value));
       if (!slots.has("[[TargetFunction]]")) throw new Unreadable();
       const given = Array.from(slots.get("[[BoundArgs]]") as ArrayLike<unknown>);
       add(node, "bound", slots.get("[[TargetFunction]]"), slots.get("[[BoundThis]]"), ...given);
@@ -181,7 +199,9 @@ export class ValueGraph {
     add(node, text);
     node.shared = { ...names, text };
     if (names.used.length === 0) return;
-    const scopes = scopesIn(this.#hiddenOf(value)).filter(({ description }) => description !== "Global");
+    const scopes = scopesIn(this.#inspector().of(value)).filter(
+      ({ description }) => description !== "Global",
+    );
     const used: string[] = [];
     for (const name of names.used) {
       const depth = scopes.findIndex(({ object }) => Object.hasOwn(object, name));
@@ -201,11 +221,11 @@ export class ValueGraph {
     node.shared = { ...names, text, used, assigned: names.assigned.filter((name) => used.includes(name)) };
   }
 
-  #hiddenOf(value: object): ReturnType<HiddenState["of"]> {
+  #inspector(): HiddenState {
     this.#inspections += 1;
     if (this.#inspections > inspectionsMax) throw new Unreadable();
     this.#hidden ??= HiddenState.open();
-    if (this.#hidden !== undefined) return this.#hidden.of(value);
+    if (this.#hidden !== undefined) return this.#hidden;
     this.#inspections = inspectionsMax;
     throw new Unreadable();
   }
