@@ -97,12 +97,17 @@ export function withoutRecall(source: Source): Source {
   return source;
 }
 
-/** Replaces some calls of the pooled kernels, which the attempts of this process take again. */
+/** Replaces some calls of all kernels that this process creates from now on. */
 export function replaceKernelCalls(replaced: (calls: KernelCalls) => Partial<KernelCalls>): void {
-  for (const kernel of [dataflow.takeKernel()!, dataflow.takeKernel()!]) {
-    Object.defineProperty(kernel, "calls", { value: { ...kernel.calls, ...replaced(kernel.calls) } });
-    dataflow.returnKernel(kernel);
-  }
+  const webAssembly = Reflect.get(globalThis, "WebAssembly") as {
+    Instance: new (...given: never[]) => object;
+  };
+  webAssembly.Instance = new Proxy(webAssembly.Instance, {
+    construct(instance, given): object {
+      const { exports: calls } = Reflect.construct(instance, given);
+      return { exports: { ...calls, ...replaced(calls) } };
+    },
+  });
 }
 
 /** What a job's maps leave for one partition, of a file in so many splits. */

@@ -14,6 +14,8 @@ const pipeline = definePipeline({
   inputs: { logs },
   plan: (inputs) => ({
     totals: inputs.logs
+      // Without a function, the reader's kernel would aggregate, and shuffle states of another form.
+      .map(({ path, status, bytes }) => ({ path: path.toUpperCase(), status, bytes }))
       .groupBy(["path", "status", "bytes"], { requests: count(), total: sum("bytes") })
       .persist()
       .orderBy("-total"),
@@ -36,10 +38,19 @@ function columnWork(
   return {
     name,
     about,
-    prepare(files, isWith) {
-      // A kernel that takes no rows leaves them to JavaScript.
-      if (!isWith) replaceKernelCalls(() => ({ [name]: () => 0 }));
-      return taskRounds(files, position);
+    async prepare(files, isWith) {
+      let rows = 0;
+      replaceKernelCalls((calls) => ({
+        [name](...given: number[]): number {
+          // A kernel that takes no rows leaves them to JavaScript.
+          const taken: number = isWith ? Reflect.apply(calls[name], calls, given) : 0;
+          rows += taken;
+          return taken;
+        },
+      }));
+      const rounds = await taskRounds(files, position);
+      if (isWith && rows === 0) throw new Error(`the measured pipeline does not use ${name}`);
+      return rounds;
     },
   };
 }
