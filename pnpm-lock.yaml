@@ -52,18 +52,27 @@ importers:
       '@fanfold/dataflow':
         specifier: workspace:^
         version: link:../packages/dataflow
+      '@fanfold/formats':
+        specifier: workspace:^
+        version: link:../packages/formats
       '@fanfold/job':
         specifier: workspace:^
         version: link:../packages/job
+      '@fanfold/records':
+        specifier: workspace:^
+        version: link:../packages/records
       '@fanfold/scheduler':
         specifier: workspace:^
         version: link:../packages/scheduler
       '@fanfold/scripts':
         specifier: workspace:^
         version: link:../scripts
-      '@fanfold/storage':
+      '@fanfold/stores':
         specifier: workspace:^
-        version: link:../packages/storage
+        version: link:../packages/stores
+      '@fanfold/tables':
+        specifier: workspace:^
+        version: link:../packages/tables
       '@fanfold/worker':
         specifier: workspace:^
         version: link:../packages/worker
@@ -166,6 +175,9 @@ importers:
       '@fanfold/dashboard':
         specifier: workspace:^
         version: link:../dashboard
+      '@fanfold/formats':
+        specifier: workspace:^
+        version: link:../formats
       '@fanfold/history':
         specifier: workspace:^
         version: link:../history
@@ -178,6 +190,9 @@ importers:
       '@fanfold/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@fanfold/reuse':
+        specifier: workspace:^
+        version: link:../reuse
       '@fanfold/runners':
         specifier: workspace:^
         version: link:../runners
@@ -187,9 +202,12 @@ importers:
       '@fanfold/simulation':
         specifier: workspace:^
         version: link:../simulation
-      '@fanfold/storage':
+      '@fanfold/stores':
         specifier: workspace:^
-        version: link:../storage
+        version: link:../stores
+      '@fanfold/tables':
+        specifier: workspace:^
+        version: link:../tables
       '@fanfold/transport':
         specifier: workspace:^
         version: link:../transport
@@ -247,9 +265,9 @@ importers:
       '@fanfold/snapshot':
         specifier: workspace:^
         version: link:../snapshot
-      '@fanfold/storage':
+      '@fanfold/stores':
         specifier: workspace:^
-        version: link:../storage
+        version: link:../stores
       '@fanfold/transport':
         specifier: workspace:^
         version: link:../transport
@@ -295,6 +313,9 @@ importers:
       '@fanfold/planner':
         specifier: workspace:^
         version: link:../planner
+      '@fanfold/records':
+        specifier: workspace:^
+        version: link:../records
       lz4-napi:
         specifier: ^2.10.0
         version: 2.10.0
@@ -307,6 +328,9 @@ importers:
       '@fanfold/dataflow':
         specifier: workspace:^
         version: link:../dataflow
+      '@fanfold/formats':
+        specifier: workspace:^
+        version: link:../formats
       '@fanfold/job':
         specifier: workspace:^
         version: link:../job
@@ -319,12 +343,21 @@ importers:
       '@fanfold/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@fanfold/records':
+        specifier: workspace:^
+        version: link:../records
+      '@fanfold/reuse':
+        specifier: workspace:^
+        version: link:../reuse
       '@fanfold/scheduler':
         specifier: workspace:^
         version: link:../scheduler
-      '@fanfold/storage':
+      '@fanfold/stores':
         specifier: workspace:^
-        version: link:../storage
+        version: link:../stores
+      '@fanfold/tables':
+        specifier: workspace:^
+        version: link:../tables
       '@fanfold/transport':
         specifier: workspace:^
         version: link:../transport
@@ -344,6 +377,40 @@ importers:
       fanfold:
         specifier: workspace:@fanfold/api@^
         version: 'link:'
+
+  packages/formats:
+    dependencies:
+      '@fanfold/job':
+        specifier: workspace:^
+        version: link:../job
+      '@fanfold/records':
+        specifier: workspace:^
+        version: link:../records
+      '@fanfold/stores':
+        specifier: workspace:^
+        version: link:../stores
+      '@hpcc-js/wasm-zstd':
+        specifier: 1.12.5
+        version: 1.12.5
+      '@uwdata/flechette':
+        specifier: 2.8.1
+        version: 2.8.1
+      hyparquet:
+        specifier: 1.35.0
+        version: 1.35.0(patch_hash=209c1148710852e431291889ce6130f2c4e9f3e63f63b3811632d66a962a33fa)
+      hyparquet-compressors:
+        specifier: ^1.1.2
+        version: 1.1.2
+      hyparquet-writer:
+        specifier: 0.17.0
+        version: 0.17.0
+      lz4-napi:
+        specifier: ^2.10.0
+        version: 2.10.0
+    devDependencies:
+      csv-parse:
+        specifier: ^7.0.3
+        version: 7.0.3
 
   packages/history:
     dependencies:
@@ -437,6 +504,42 @@ importers:
         specifier: ^1.5.0
         version: 1.5.0(typescript@7.0.2)
 
+  packages/records:
+    dependencies:
+      '@fanfold/job':
+        specifier: workspace:^
+        version: link:../job
+      '@fanfold/placement':
+        specifier: workspace:^
+        version: link:../placement
+
+  packages/reuse:
+    dependencies:
+      '@fanfold/dataflow':
+        specifier: workspace:^
+        version: link:../dataflow
+      '@fanfold/job':
+        specifier: workspace:^
+        version: link:../job
+      '@fanfold/placement':
+        specifier: workspace:^
+        version: link:../placement
+      '@fanfold/planner':
+        specifier: workspace:^
+        version: link:../planner
+      '@fanfold/records':
+        specifier: workspace:^
+        version: link:../records
+      '@fanfold/scheduler':
+        specifier: workspace:^
+        version: link:../scheduler
+      '@fanfold/stores':
+        specifier: workspace:^
+        version: link:../stores
+      '@fanfold/tables':
+        specifier: workspace:^
+        version: link:../tables
+
   packages/runners:
     dependencies:
       '@fanfold/dataflow':
@@ -448,12 +551,21 @@ importers:
       '@fanfold/placement':
         specifier: workspace:^
         version: link:../placement
+      '@fanfold/records':
+        specifier: workspace:^
+        version: link:../records
+      '@fanfold/reuse':
+        specifier: workspace:^
+        version: link:../reuse
       '@fanfold/scheduler':
         specifier: workspace:^
         version: link:../scheduler
-      '@fanfold/storage':
+      '@fanfold/stores':
         specifier: workspace:^
-        version: link:../storage
+        version: link:../stores
+      '@fanfold/tables':
+        specifier: workspace:^
+        version: link:../tables
       '@fanfold/worker':
         specifier: workspace:^
         version: link:../worker
@@ -484,12 +596,21 @@ importers:
       '@fanfold/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@fanfold/records':
+        specifier: workspace:^
+        version: link:../records
+      '@fanfold/reuse':
+        specifier: workspace:^
+        version: link:../reuse
       '@fanfold/scheduler':
         specifier: workspace:^
         version: link:../scheduler
-      '@fanfold/storage':
+      '@fanfold/stores':
         specifier: workspace:^
-        version: link:../storage
+        version: link:../stores
+      '@fanfold/tables':
+        specifier: workspace:^
+        version: link:../tables
       '@fanfold/transport':
         specifier: workspace:^
         version: link:../transport
@@ -505,44 +626,20 @@ importers:
 
   packages/snapshot: {}
 
-  packages/storage:
+  packages/stores:
     dependencies:
-      '@fanfold/dataflow':
-        specifier: workspace:^
-        version: link:../dataflow
       '@fanfold/job':
         specifier: workspace:^
         version: link:../job
-      '@hpcc-js/wasm-zstd':
-        specifier: 1.12.5
-        version: 1.12.5
-      '@uwdata/flechette':
-        specifier: 2.8.1
-        version: 2.8.1
+      '@fanfold/records':
+        specifier: workspace:^
+        version: link:../records
       aws4:
         specifier: ^1.13.2
         version: 1.13.2
-      hyparquet:
-        specifier: 1.35.0
-        version: 1.35.0(patch_hash=209c1148710852e431291889ce6130f2c4e9f3e63f63b3811632d66a962a33fa)
-      hyparquet-compressors:
-        specifier: ^1.1.2
-        version: 1.1.2
-      hyparquet-writer:
-        specifier: 0.17.0
-        version: 0.17.0
-      lz4-napi:
-        specifier: ^2.10.0
-        version: 2.10.0
-      picomatch:
-        specifier: ^4.0.3
-        version: 4.0.7
       seek-bzip:
         specifier: 2.0.0
         version: 2.0.0
-      tinyglobby:
-        specifier: ^0.2.17
-        version: 0.2.17
       zstddec:
         specifier: 0.3.4
         version: 0.3.4
@@ -550,12 +647,37 @@ importers:
       '@types/aws4':
         specifier: ^1.11.6
         version: 1.11.6
+
+  packages/tables:
+    dependencies:
+      '@fanfold/formats':
+        specifier: workspace:^
+        version: link:../formats
+      '@fanfold/job':
+        specifier: workspace:^
+        version: link:../job
+      '@fanfold/records':
+        specifier: workspace:^
+        version: link:../records
+      '@fanfold/stores':
+        specifier: workspace:^
+        version: link:../stores
+      hyparquet:
+        specifier: 1.35.0
+        version: 1.35.0(patch_hash=209c1148710852e431291889ce6130f2c4e9f3e63f63b3811632d66a962a33fa)
+      hyparquet-writer:
+        specifier: 0.17.0
+        version: 0.17.0
+      picomatch:
+        specifier: ^4.0.3
+        version: 4.0.7
+      tinyglobby:
+        specifier: ^0.2.17
+        version: 0.2.17
+    devDependencies:
       '@types/picomatch':
         specifier: ^4.0.2
         version: 4.0.3
-      csv-parse:
-        specifier: ^7.0.3
-        version: 7.0.3
 
   packages/transport:
     dependencies:
@@ -584,6 +706,9 @@ importers:
       '@fanfold/dataflow':
         specifier: workspace:^
         version: link:../dataflow
+      '@fanfold/formats':
+        specifier: workspace:^
+        version: link:../formats
       '@fanfold/history':
         specifier: workspace:^
         version: link:../history
@@ -596,15 +721,24 @@ importers:
       '@fanfold/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@fanfold/records':
+        specifier: workspace:^
+        version: link:../records
+      '@fanfold/reuse':
+        specifier: workspace:^
+        version: link:../reuse
       '@fanfold/scheduler':
         specifier: workspace:^
         version: link:../scheduler
       '@fanfold/snapshot':
         specifier: workspace:^
         version: link:../snapshot
-      '@fanfold/storage':
+      '@fanfold/stores':
         specifier: workspace:^
-        version: link:../storage
+        version: link:../stores
+      '@fanfold/tables':
+        specifier: workspace:^
+        version: link:../tables
       '@fanfold/transport':
         specifier: workspace:^
         version: link:../transport
@@ -653,12 +787,18 @@ importers:
       '@fanfold/dataflow':
         specifier: workspace:^
         version: link:../packages/dataflow
+      '@fanfold/formats':
+        specifier: workspace:^
+        version: link:../packages/formats
       '@fanfold/protocol':
         specifier: workspace:^
         version: link:../packages/protocol
-      '@fanfold/storage':
+      '@fanfold/records':
         specifier: workspace:^
-        version: link:../packages/storage
+        version: link:../packages/records
+      '@fanfold/tables':
+        specifier: workspace:^
+        version: link:../packages/tables
       '@fanfold/transport':
         specifier: workspace:^
         version: link:../packages/transport

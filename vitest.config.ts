@@ -27,7 +27,7 @@ const smokeTests = ["test/cluster/run.test.ts", "test/cluster/failover.test.ts"]
 
 /**
  * Unit tests that are in the slow set, because they start a server or need more than five seconds of CPU time. Those of
- * `storage` work on real files and take a quarter of the time of all unit tests.
+ * `stores`, `formats` and `tables` work on real files and take a quarter of the time of all unit tests.
  */
 const slowUnitTests = Object.entries({
   "examples/{databases,graphs,own-store,sales-lake,tpch}": ["*"],
@@ -49,7 +49,8 @@ const slowUnitTests = Object.entries({
   "packages/runners": ["run-on-engine"],
   "packages/scheduler": ["elastic-placement", "random-faults"],
   "packages/simulation": ["planted-bugs", "simulation"],
-  "packages/storage": ["*"],
+  "packages/{formats,stores,tables}": ["*"],
+  "packages/reuse": ["journals"],
   "packages/transport": ["door", "folder-lock"],
   "packages/worker": ["coordinator-link"],
 }).flatMap(([folder, names]) => names.map((name) => `${folder}/test/**/${name}.test.ts`));

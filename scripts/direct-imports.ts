@@ -21,17 +21,17 @@ export const directImports: Plugin = {
     build.onLoad({ filter: /\/packages\/[a-z]+\/dist\/[^/]+(\/[^/]+)*\.js$/ }, async ({ path }) => {
       // See `import.cjs` in the bundle.
       const code = readFileSync(path, "utf8").replaceAll(/\bimport\((?=[(\w`])/g, "fanfoldImport(");
-      const pattern = /^import \{([^}]*)\} from "((?:@fanfold\/[a-z]+)|fanfold)";$/gm;
+      const pattern = /^(import|export) \{([^}]*)\} from "((?:@fanfold\/[a-z]+)|fanfold)";$/gm;
       const parts: string[] = [];
       let end = 0;
       for (const match of code.matchAll(pattern)) {
-        const [whole, list = "", from = ""] = match;
+        const [whole, verb = "", list = "", from = ""] = match;
         const { path: index } = await build.resolve(from, {
           resolveDir: dirname(path),
           kind: "import-statement",
           importer: path,
         });
-        parts.push(code.slice(end, match.index), direct(list, from, barrelAt(index)));
+        parts.push(code.slice(end, match.index), direct(verb, list, from, barrelAt(index)));
         end = match.index + whole.length;
       }
       return { contents: parts.join("") + code.slice(end), loader: "js" };
@@ -39,7 +39,7 @@ export const directImports: Plugin = {
   },
 };
 
-function direct(list: string, from: string, barrel: Barrel): string {
+function direct(verb: string, list: string, from: string, barrel: Barrel): string {
   const statements = list
     .split(",")
     .map((item) => item.trim())
@@ -47,8 +47,8 @@ function direct(list: string, from: string, barrel: Barrel): string {
     .map((item) => {
       const [name = "", local = name] = item.split(/\s+as\s+/);
       const target = barrel.names.get(name);
-      if (target === undefined) return `import { ${name} as ${local} } from ${JSON.stringify(from)};`;
-      return `import { ${target.name} as ${local} } from ${JSON.stringify(target.file)};`;
+      if (target === undefined) return `${verb} { ${name} as ${local} } from ${JSON.stringify(from)};`;
+      return `${verb} { ${target.name} as ${local} } from ${JSON.stringify(target.file)};`;
     });
   // On one line: source maps of stacks count lines.
   return statements.join(" ");

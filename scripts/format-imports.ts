@@ -1,7 +1,7 @@
-/** Keeps the formats of `storage` apart, so that each can be changed, added or removed as one folder. */
+/** Keeps the formats apart, so that each can be changed, added or removed as one folder. */
 import { dirname, join } from "node:path";
 
-const root = "packages/storage/src/formats/";
+const root = "packages/formats/src/";
 /** All formats may import these folders. */
 const sharedFolders: readonly string[] = ["text", "columns"];
 /** A format that imported the table would import all others. */

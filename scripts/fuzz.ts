@@ -20,6 +20,6 @@ const env = {
   FANFOLD_FUZZ_SEED: String(seed),
   FANFOLD_FUZZ_READER: reader,
 };
-const tests = reader === "" ? ["test/fuzz", "packages/storage/test/random-jobs"] : ["test/fuzz/readers"];
+const tests = reader === "" ? ["test/fuzz", "packages/tables/test/random-jobs"] : ["test/fuzz/readers"];
 const ended = spawnSync("npx", ["vitest", "run", ...tests], { stdio: "inherit", env });
 process.exitCode = ended.status ?? 1;

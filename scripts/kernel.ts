@@ -1,5 +1,5 @@
 /**
- * `pnpm kernel`: compiles the kernels of the record path (`assembly/` in `dataflow` and in `storage`) to WebAssembly, and writes each binary
+ * `pnpm kernel`: compiles the kernels of the record path (`assembly/` in `records` and in `formats`) to WebAssembly, and writes each binary
  * into a `kernel-binary.ts`, where a test compares it with its source. `--check` only compares.
  */
 import { readFileSync, writeFileSync } from "node:fs";
@@ -18,11 +18,11 @@ interface Compiler {
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
 /** By package: the folder of its binary. */
-const folders: Readonly<Record<string, string>> = { dataflow: "kernel", storage: "formats/parquet" };
+const folders: Readonly<Record<string, string>> = { records: "kernel", formats: "parquet" };
 
 for (const [name, folder] of Object.entries(folders)) {
   const target = `${root}packages/${name}/src/${folder}/kernel-binary.ts`;
-  const text = moduleText(await compiled(`${root}packages/${name}/assembly`, name === "dataflow"));
+  const text = moduleText(await compiled(`${root}packages/${name}/assembly`, name === "records"));
   if (!process.argv.includes("--check")) {
     writeFileSync(target, text);
     console.log(`${target}: ${text.length} characters`);

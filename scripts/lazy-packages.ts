@@ -6,10 +6,10 @@ import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
 
-/** Name of the file → package, what the sources use of it (the rest stays out), and who depends on it if not `storage`. */
+/** Name of the file → package, what the sources use of it (the rest stays out), and who depends on it if not `formats`. */
 const packages: Readonly<Record<string, readonly [name: string, exports: string, user?: string]>> = {
-  zstd: ["zstddec/stream", "ZSTDDecoder"],
-  bzip2: ["seek-bzip", "default"],
+  zstd: ["zstddec/stream", "ZSTDDecoder", "stores"],
+  bzip2: ["seek-bzip", "default", "stores"],
   parquet: ["hyparquet", "parquetMetadataAsync, parquetSchema"],
   "parquet-lists": ["hyparquet/src/assemble.js", "assembleColumn"],
   "parquet-headers": ["hyparquet/src/column.js", "parquetHeader, readPage"],
@@ -70,7 +70,7 @@ function chosenExports(root: string): Plugin {
         kind === "entry-point" ? { path, namespace: "chosen" } : undefined,
       );
       building.onLoad({ filter: /./, namespace: "chosen" }, ({ path }) => {
-        const [name, exports, user = "storage"] = packages[path]!;
+        const [name, exports, user = "formats"] = packages[path]!;
         return {
           contents: `export { ${exports} } from ${JSON.stringify(name)};`,
           resolveDir: join(root, "packages", user),

@@ -21,6 +21,7 @@ const bannedNames: ReadonlySet<string> = new Set([
   "manager",
 ]);
 
+const engine: readonly string[] = ["records", "stores", "formats", "tables", "dataflow", "reuse"];
 /** The layer table of ARCHITECTURE.md: a package may import those listed, and nothing else of ours. */
 const arrows: Readonly<Record<string, readonly string[]>> = {
   job: [],
@@ -33,20 +34,14 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   monitor: ["job", "scheduler", "protocol", "history", "transport", "coordinator", "worker"],
   protocol: ["job", "scheduler", "snapshot"],
   transport: ["job", "protocol", "snapshot"],
-  dataflow: ["job", "planner", "placement"],
-  storage: ["job", "dataflow"],
-  coordinator: ["job", "paxos", "placement", "snapshot", "scheduler", "protocol", "transport", "storage"],
-  worker: [
-    "job",
-    "placement",
-    "snapshot",
-    "scheduler",
-    "protocol",
-    "history",
-    "transport",
-    "dataflow",
-    "storage",
-  ],
+  records: ["job", "placement"],
+  stores: ["job", "records"],
+  formats: ["job", "records", "stores"],
+  tables: ["job", "records", "stores", "formats"],
+  dataflow: ["job", "planner", "placement", "records"],
+  reuse: ["job", "planner", "placement", "scheduler", "records", "stores", "tables", "dataflow"],
+  coordinator: ["job", "paxos", "placement", "snapshot", "scheduler", "protocol", "transport", "stores"],
+  worker: ["job", "placement", "snapshot", "scheduler", "protocol", "history", "transport", ...engine],
   postgres: ["job"],
   fanfold: [
     "job",
@@ -54,24 +49,13 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     "scheduler",
     "protocol",
     "transport",
-    "dataflow",
-    "storage",
+    ...engine,
     "coordinator",
     "worker",
     "postgres",
   ],
-  simulation: [
-    "job",
-    "scheduler",
-    "protocol",
-    "transport",
-    "dataflow",
-    "storage",
-    "coordinator",
-    "worker",
-    "fanfold",
-  ],
-  runners: ["job", "placement", "scheduler", "dataflow", "storage", "worker", "fanfold"],
+  simulation: ["job", "scheduler", "protocol", "transport", ...engine, "coordinator", "worker", "fanfold"],
+  runners: ["job", "placement", "scheduler", ...engine, "worker", "fanfold"],
   dashboard: ["job", "scheduler", "protocol", "history"],
   cli: [
     "job",
@@ -79,7 +63,10 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     "protocol",
     "history",
     "transport",
-    "storage",
+    "stores",
+    "formats",
+    "tables",
+    "reuse",
     "coordinator",
     "monitor",
     "worker",
@@ -110,28 +97,32 @@ const floors: Readonly<Record<string, readonly string[]>> = {
     "files",
   ],
   planner: ["builder", "rules", "stages", "steps"],
+  records: ["scan", "hash", "kernel", "codec"],
+  stores: ["objects", "bytes", "disk"],
+  tables: ["survey", "kinds", "output", "input"],
   dataflow: [
     "task",
-    "operators",
+    "stage",
+    "join",
+    "steps",
+    "codegen",
+    "program",
     "calls",
-    "collect",
-    "merge",
+    "shuffle",
+    "aggregate",
+    "sharing",
     "checks",
-    "fold",
     "group",
-    "hash",
     "segment",
-    "kernel",
-    "codec",
   ],
-  storage: ["survey", "cache", "tables", "output", "input", "formats", "stores", "bytes"],
+  reuse: ["tasks", "tracking", "journals", "cache"],
   scheduler: ["leader", "health", "view", "attempts", "table", "messages"],
   coordinator: ["admin", "clients", "view", "workers", "bundles", "log", "peers", "disk"],
   paxos: ["leadership", "recovery", "log", "protocol"],
   transport: ["links", "access"],
   monitor: ["http", "metrics"],
   postgres: ["sink", "source", "values", "server"],
-  worker: ["daemon", "pool", "executor", "incremental", "shuffle"],
+  worker: ["daemon", "pool", "executor", "shuffle"],
   fanfold: ["workbench", "client", "submission", "testing", "laws"],
 };
 /** Packages whose code decides and does nothing else. */
@@ -156,6 +147,8 @@ const impure: readonly (readonly [RegExp, string])[] = [
   [/from "node:/, "Node"],
 ];
 
+const knowsStores: ReadonlySet<string> = new Set(["stores", "formats", "tables", "reuse"]);
+
 /** Shells that a simulation runs whole: they have the time and the network from their surroundings. */
 const simulated: ReadonlySet<string> = new Set(["coordinator", "worker"]);
 /** Real processes, and what an executor has around it when it is one. */
@@ -165,8 +158,8 @@ const outsideSimulation: ReadonlySet<string> = new Set([
   "packages/worker/src/executor/executor.ts",
   "packages/worker/src/executor/profiler-thread.ts",
   "packages/worker/src/executor/task-measures.ts",
-  "packages/worker/src/incremental/task-input.ts",
-  "packages/worker/src/incremental/watcher-proof.ts",
+  "packages/reuse/src/tasks/task-input.ts",
+  "packages/reuse/src/tracking/watcher-proof.ts",
 ]);
 const around: readonly (readonly [RegExp, string])[] = [
   [/\bDate\.now\b|\bnew Date\(\)|\bperformance\.now\b/, "the time"],
@@ -186,13 +179,14 @@ for (const file of trackedFiles()) {
   checkArrows(file, text, packageName);
   checkFloors(file, text, packageName);
   breaches.push(...formatBreaches(file, withoutComments(text)));
-  if (
-    (packageName !== "storage" || file.endsWith("/src/index.ts")) &&
-    /\bisInStore\b/.test(withoutComments(text))
-  )
-    breaches.push(`${file}: only storage may know whether a path is on a disk or in a store`);
+  if (!knowsStores.has(packageName) && /\bisInStore\b/.test(withoutComments(text)))
+    breaches.push(`${file}: ${packageName} may not know whether a path is on a disk or in a store`);
   if (pure.has(packageName)) checkPurity(file, text);
-  if (simulated.has(packageName) && !outsideSimulation.has(file)) checkSurroundings(file, text);
+  if (
+    (simulated.has(packageName) || /^packages\/reuse\/src\/(tasks|tracking)\//.test(file)) &&
+    !outsideSimulation.has(file)
+  )
+    checkSurroundings(file, text);
   if (/\bprocess\.exit\(/.test(withoutComments(text)) && !/(^|-)main\.ts$/.test(basename(file))) {
     breaches.push(`${file}: only a main file may exit the process`);
   }

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
-import { removeTree } from "@fanfold/storage";
+import { removeTree } from "@fanfold/stores";
 import { runCommand } from "./run-command.js";
 
 const flags = flagsOf("pnpm bench:folders [--folders 100000,1100000]; needs 20 kB per folder in TMPDIR", {

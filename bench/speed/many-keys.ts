@@ -2,11 +2,13 @@
  * More different keys in one partition than a V8 `Map` can hold (2^24), through one map attempt with a combiner, one
  * without, and their reduce: what is too much for the buffer is spilled, and every key comes out once.
  */
+
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import * as dataflow from "@fanfold/dataflow";
 import { type JobProgram, programOfJob } from "@fanfold/dataflow";
+import type { RecordSink, RecordSource } from "@fanfold/records";
 import { type AnyJob, defineJob, type Emit, sum, textLines } from "fanfold";
-import type * as Dataflow from "../../packages/dataflow/dist/index.js";
 
 const mapEntriesMax = 2 ** 24;
 const keysDefault: number = mapEntriesMax + 100_000;
@@ -32,12 +34,11 @@ export async function measureManyKeys(dir: string, keys: number = keysDefault): 
 }
 
 async function runOnce(workDir: string, keys: number, isCombined: boolean): Promise<string> {
-  const dataflow = await loadDataflow();
   const job = jobOf(isCombined);
   const started = performance.now();
   let pairs = 0;
   let last = -1;
-  const sink: Dataflow.RecordSink = {
+  const sink: RecordSink = {
     writePair: (key, value) => {
       if ((key as number) <= last || value !== 1)
         throw new Error(`key ${String(key)} after ${last}: not once each, in order`);
@@ -74,7 +75,7 @@ function jobOf(isCombined: boolean): AnyJob {
   return isCombined ? defineJob({ ...job, combine: sum() }) : defineJob(job);
 }
 
-function sourceOf(keys: number): Dataflow.RecordSource {
+function sourceOf(keys: number): RecordSource {
   return {
     async *batches() {
       for (let from = 0; from < keys; from += batchRecords) {
@@ -90,7 +91,7 @@ function optionsOf<K extends "map" | "reduce">(
   job: AnyJob,
   root: string,
   stage: K,
-): Dataflow.AttemptOptions<JobProgram<K>> {
+): dataflow.AttemptOptions<JobProgram<K>> {
   const [workDir = "", outputDir = ""] = ["work", "out"].map((name) => join(root, `${stage}-${name}`));
   for (const folder of [workDir, outputDir]) mkdirSync(folder, { recursive: true });
   return {
@@ -111,10 +112,3 @@ function optionsOf<K extends "map" | "reduce">(
 }
 
 function ignore(): void {}
-
-/** As compiled: the package is not a dependency of these scripts' own. */
-async function loadDataflow(): Promise<typeof Dataflow> {
-  return (await import(
-    new URL("../../../packages/dataflow/dist/index.js", import.meta.url).href
-  )) as typeof Dataflow;
-}

@@ -3,16 +3,18 @@
  * one attempt after the other in this process. What the framework adds to it is the difference to `fanfold run`; and
  * unlike an executor, this process can be profiled.
  */
+
 import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import * as dataflow from "@fanfold/dataflow";
 import { type JobProgram, programOfJob } from "@fanfold/dataflow";
+import { createSinkFactory } from "@fanfold/formats";
 import { fileReaderOf } from "@fanfold/job";
-import { createRecordSource, createSinkFactory, planSplits } from "@fanfold/storage";
+import { memoryBytesDefault } from "@fanfold/records";
+import { createRecordSource, planSplits } from "@fanfold/tables";
 import type { AnyJob } from "fanfold";
-import type * as Dataflow from "../../packages/dataflow/dist/index.js";
-import { jobFile, repositoryRoot } from "./contender.js";
+import { jobFile } from "./contender.js";
 
 export interface RecordPathRequest {
   /** Name of a job in `jobs/`. */
@@ -40,9 +42,8 @@ export type PhaseRunner = <T>(name: "sample" | "map" | "reduce", phase: () => Pr
 type Split = Awaited<ReturnType<typeof planSplits>>[number];
 
 interface Attempts {
-  readonly dataflow: typeof Dataflow;
   readonly job: AnyJob;
-  readonly ports: Dataflow.AttemptPorts;
+  readonly ports: dataflow.AttemptPorts;
   readonly request: RecordPathRequest;
   readonly workDir: string;
   readonly team: Team;
@@ -63,12 +64,12 @@ export async function runRecordPath(
     const bundle = await team.meet(team.index === 0 ? await bundled(request.job, workDir) : undefined);
     const { default: job } = (await import(pathToFileURL(bundle!).href)) as { readonly default: AnyJob };
     const ports = { source: createRecordSource(job.input.reader), sinks: createSinkFactory() };
-    const attempts: Attempts = { dataflow: await loadDataflow(), job, ports, request, workDir, team };
+    const attempts: Attempts = { job, ports, request, workDir, team };
     const splits = await planSplits({
       inputs: [request.input],
       reader: fileReaderOf(job.input.reader),
       splitBytes: undefined,
-      keepsNumbers: attempts.dataflow.keepsNumbers(job),
+      keepsNumbers: dataflow.keepsNumbers(job),
     });
     const sample = team.index === 0 ? await sampled(attempts, splits, runPhase) : undefined;
     const boundaries = await team.meet(sample);
@@ -93,12 +94,6 @@ function* ownTasks({ size, index }: Team, tasks: number): Generator<number> {
   for (let task = index; task < tasks; task += size) yield task;
 }
 
-/** `dataflow` is no dependency of the workspace's root: it is found where the worker finds it. */
-async function loadDataflow(): Promise<typeof Dataflow> {
-  const require = createRequire(join(repositoryRoot, "packages/worker/package.json"));
-  return (await import(pathToFileURL(require.resolve("@fanfold/dataflow")).href)) as typeof Dataflow;
-}
-
 /** The job as one module, by its path. */
 async function bundled(job: string, dir: string): Promise<string> {
   // Only who bundles pays for the bundler.
@@ -113,7 +108,7 @@ async function sampled(
   splits: readonly Split[],
   runPhase: PhaseRunner,
 ): Promise<readonly Uint8Array[] | undefined> {
-  const { job, dataflow, request } = attempts;
+  const { job, request } = attempts;
   if (typeof job.partitioner !== "object") return undefined;
   const { sampleRecordsMax: recordsMax } = job.partitioner;
   const stride = Math.max(1, Math.floor(splits.length / sampleSplitsMax));
@@ -144,7 +139,7 @@ async function mapAll(
     const { partitions } = attempts.request;
     // As on one host, where segments are read as files.
     const mapOptions = { ...options, partitions, compression: "none" } as const;
-    const { segment } = await attempts.dataflow.runMapAttempt(mapOptions, attempts.ports);
+    const { segment } = await dataflow.runMapAttempt(mapOptions, attempts.ports);
     if (segment === undefined) throw new Error(`map task ${task} left no segment`);
     renameSync(segment.path, segmentPath(attempts, task));
   }
@@ -157,15 +152,15 @@ function segmentPath({ workDir }: Attempts, task: number): string {
 async function reduceAll(attempts: Attempts, maps: number): Promise<void> {
   const indexes = Array.from({ length: maps }, (_, task) => {
     const path = segmentPath(attempts, task);
-    return { path, index: attempts.dataflow.readSegmentIndex(path) };
+    return { path, index: dataflow.readSegmentIndex(path) };
   });
   for (const partition of ownTasks(attempts.team, attempts.request.partitions)) {
-    const slices = indexes.map(({ path, index }, order): Dataflow.SegmentSlice => {
+    const slices = indexes.map(({ path, index }, order): dataflow.SegmentSlice => {
       const range = index.partition(partition);
       return { path, start: range.offset, end: range.offset + range.bytes, order };
     });
     const options = { ...optionsFor(attempts, "reduce", partition), partition, segments: slices };
-    const { outputs } = await attempts.dataflow.runReduceAttempt(options, attempts.ports);
+    const { outputs } = await dataflow.runReduceAttempt(options, attempts.ports);
     for (const { path } of outputs) {
       const part = basename(path).replace("part", `part-${String(partition).padStart(5, "0")}`);
       renameSync(path, join(attempts.request.output, part));
@@ -177,7 +172,7 @@ function optionsFor<K extends "sample" | "map" | "reduce">(
   attempts: Attempts,
   stage: K,
   taskIndex: number,
-): Dataflow.AttemptOptions<JobProgram<K>> {
+): dataflow.AttemptOptions<JobProgram<K>> {
   const workDir = join(attempts.workDir, `${stage}-${taskIndex}`);
   mkdirSync(workDir);
   return {
@@ -187,7 +182,7 @@ function optionsFor<K extends "sample" | "map" | "reduce">(
     taskIndex,
     attempt: 1,
     params: {},
-    memoryBytes: attempts.dataflow.memoryBytesDefault,
+    memoryBytes: memoryBytesDefault,
     workDir,
     outputDir: workDir,
     collectRecords: false,

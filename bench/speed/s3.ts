@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { cephProblem, keys, startS3 } from "@fanfold/scripts/ceph";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
-import { readManifest } from "@fanfold/storage";
+import { readManifest } from "@fanfold/stores";
 import aws4 from "aws4";
 import { dataFile } from "./data/data-file.js";
 import { runCommand } from "./run-command.js";

@@ -33,9 +33,9 @@ describe("the benchmark of kernels", () => {
   });
 
   it("has a place in the list of kernels for each call of the binary", () => {
-    const exported = readFileSync(join(root, "packages/dataflow/assembly/kernel.ts"), "utf8");
+    const exported = readFileSync(join(root, "packages/records/assembly/kernel.ts"), "utf8");
     const calls = [...exported.matchAll(/export \{([^}]*)\}/g)].flatMap(([, list = ""]) => list.split(","));
-    const text = readFileSync(join(root, "packages/dataflow/kernels.md"), "utf8");
+    const text = readFileSync(join(root, "packages/records/kernels.md"), "utf8");
     const missing = calls.map((call) => call.trim()).filter((call) => !text.includes(`\`${call}\``));
     expect(calls.length).toBeGreaterThan(40);
     expect(missing).toEqual([]);

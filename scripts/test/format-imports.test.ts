@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { formatBreaches } from "../format-imports.js";
 
-const breaches = (file: string, code: string) => formatBreaches(`packages/storage/src/formats/${file}`, code);
+const breaches = (file: string, code: string) => formatBreaches(`packages/formats/src/${file}`, code);
 
 it.each([
   ["parquet/a.ts", 'import { a } from "../csv/csv-sink.js";', "parquet may not import csv"],

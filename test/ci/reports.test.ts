@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { type AnyJob, runJob } from "fanfold";
 import { expect, it } from "vitest";
-import { hasPython } from "../../packages/storage/test/python.js";
+import { hasPython } from "../../packages/formats/test/python.js";
 import { tempFolder } from "../cluster/fanfold-process.js";
 import { runSeed } from "../run-seed.js";
 import { leftOutOf } from "../tiers.js";

@@ -2,9 +2,9 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inFolders, parquet } from "fanfold";
 import { expect, it } from "vitest";
-import { planSplits } from "../../packages/storage/src/index.js";
-import { recordsOf } from "../../packages/storage/test/files.js";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { recordsOf } from "../../packages/formats/test/files.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
+import { planSplits } from "../../packages/tables/src/index.js";
 import { fanfold, jobs, tempFolder } from "./fanfold-process.js";
 
 const columnsOf = pythonAnswers<string, string[]>(`

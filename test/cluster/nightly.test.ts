@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { fanfold, jobs, tempFolder } from "./fanfold-process.js";
 
 const job = join(jobs, "../../../examples/pipelines/nightly-sales.ts");

@@ -1,7 +1,7 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { fanfold, jobs, tempFolder } from "./fanfold-process.js";
 
 const tablesIn = pythonAnswers<string, unknown>(`

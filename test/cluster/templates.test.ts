@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { fanfold, tempFolder } from "./fanfold-process.js";
 
 const query = pythonAnswers<string, unknown[][]>(`

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createRecordSource } from "@fanfold/storage";
+import { createRecordSource } from "@fanfold/tables";
 import { csv, type Reader, splitFields } from "fanfold";
 import { afterAll, expect, it } from "vitest";
 

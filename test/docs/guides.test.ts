@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { freePorts } from "../../scripts/free-ports.js";
 import { outputLines } from "../cluster/fanfold-process.js";
 import { GuideReader } from "./guide-reader.js";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import * as fanfold from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { recipeCode, recipes } from "./recipe-code.js";
 
 const dir = fileURLToPath(new URL(`../../.fanfold/recipes-${process.pid}`, import.meta.url));

@@ -2,10 +2,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { useS3Access } from "../../packages/storage/src/index.js";
-import { askS3 } from "../../packages/storage/src/stores/s3-requests.js";
-import { S3Store } from "../../packages/storage/src/stores/s3-store.js";
-import { keys, startS3 } from "../../packages/storage/test/s3-server.js";
+import { useS3Access } from "../../packages/stores/src/index.js";
+import { askS3 } from "../../packages/stores/src/objects/s3-requests.js";
+import { S3Store } from "../../packages/stores/src/objects/s3-store.js";
+import { keys, startS3 } from "../../packages/stores/test/s3-server.js";
 import { type FanfoldProcess, tempFolder } from "../cluster/fanfold-process.js";
 import type { TestJob } from "./engine-jobs.js";
 import { type EngineCommand, JobPlace, ownWorkers, resultOf } from "./engine-runs.js";

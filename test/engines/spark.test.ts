@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { s3Problem } from "../../packages/storage/test/s3-server.js";
+import { s3Problem } from "../../packages/stores/test/s3-server.js";
 import { parentOf, processesWith } from "../cluster/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { expectDeltaUpdate } from "../tables/delta-runs.js";

@@ -3,11 +3,12 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { arrow, csv, definePipeline, inFolders, jsonLines, parquet, type Writer } from "fanfold";
 import { afterEach, describe, expect, expectTypeOf, it, vi } from "vitest";
+import { createSinkFactory } from "../../packages/formats/src/index.js";
+import { fileOf, rowsIn, takeListed, temporaryFolder } from "../../packages/formats/test/files.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { decimalOf } from "../../packages/job/src/index.js";
-import { createSinkFactory, surveyInput } from "../../packages/storage/src/index.js";
-import { rewriteFile } from "../../packages/storage/src/output/shared-schema.js";
-import { fileOf, rowsIn, takeListed, temporaryFolder } from "../../packages/storage/test/files.js";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { surveyInput } from "../../packages/tables/src/index.js";
+import { rewriteFile } from "../../packages/tables/src/output/shared-schema.js";
 
 const folder = temporaryFolder();
 let files = 0;

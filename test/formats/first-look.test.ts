@@ -9,9 +9,9 @@ import * as library from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";
 import { rowTable } from "../../packages/cli/src/display/row-table.js";
 import { readerLines, readerNotes } from "../../packages/cli/src/scaffold/reader-code.js";
-import { surveyInput } from "../../packages/storage/src/index.js";
-import { rowsIn } from "../../packages/storage/test/files.js";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { rowsIn } from "../../packages/formats/test/files.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
+import { surveyInput } from "../../packages/tables/src/index.js";
 import { fanfold, outputLines } from "../cluster/fanfold-process.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));

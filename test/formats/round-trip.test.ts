@@ -3,12 +3,13 @@
  * the number of tables, and `FANFOLD_FUZZ_SEED` the first seed.
  */
 import { join } from "node:path";
-import { createSinkFactory, planSplits } from "@fanfold/storage";
+import { createSinkFactory } from "@fanfold/formats";
+import { planSplits } from "@fanfold/tables";
 import { arrow, csv, definePipeline, jsonLines, parquet } from "fanfold";
 import { testJob } from "fanfold/testing";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { recordsOf, temporaryFolder } from "../../packages/storage/test/files.js";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { recordsOf, temporaryFolder } from "../../packages/formats/test/files.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { Chance } from "../fuzz/mutation.js";
 
 const firstSeed = Number(process.env["FANFOLD_FUZZ_SEED"] ?? 1);

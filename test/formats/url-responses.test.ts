@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from "node:zlib";
 import { textLines } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { createRecordSource, planSplits } from "../../packages/storage/dist/index.js";
-import { rowsIn } from "../../packages/storage/test/files.js";
+import { rowsIn } from "../../packages/formats/test/files.js";
+import { createRecordSource, planSplits } from "../../packages/tables/dist/index.js";
 import { fanfold, tempFolder } from "../cluster/fanfold-process.js";
 
 interface Reply {

@@ -7,13 +7,10 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { parquet, textLines } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import {
-  checkDestination,
-  createSinkFactory,
-  planSplits,
-  resolveLocation,
-} from "../../packages/storage/dist/index.js";
-import { recordsOf, rowsIn, temporaryFolder } from "../../packages/storage/test/files.js";
+import { createSinkFactory } from "../../packages/formats/dist/index.js";
+import { recordsOf, rowsIn, temporaryFolder } from "../../packages/formats/test/files.js";
+import { resolveLocation } from "../../packages/stores/dist/index.js";
+import { checkDestination, planSplits } from "../../packages/tables/dist/index.js";
 import {
   FanfoldProcess,
   fanfold,

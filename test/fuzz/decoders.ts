@@ -2,7 +2,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { decodeKey, decodeValue, encodeKey, encodeValue, readSegmentIndex } from "@fanfold/dataflow";
+import { readSegmentIndex } from "@fanfold/dataflow";
+import { readRecords } from "@fanfold/formats";
 import {
   clientCodec,
   clientServiceCodec,
@@ -17,7 +18,7 @@ import {
   shapeProblem,
   workerCodec,
 } from "@fanfold/protocol";
-import { readRecords } from "@fanfold/storage";
+import { decodeKey, decodeValue, encodeKey, encodeValue } from "@fanfold/records";
 import {
   encodeNewSegment,
   encodeRecords,
@@ -26,7 +27,7 @@ import {
 import { noFacts } from "../../packages/coordinator/src/disk/stored-record.js";
 import { SegmentReader } from "../../packages/dataflow/src/segment/segment-reader.js";
 import { SegmentWriter } from "../../packages/dataflow/src/segment/segment-writer.js";
-import { RecordFileSink } from "../../packages/storage/src/formats/binary/record-file.js";
+import { RecordFileSink } from "../../packages/formats/src/binary/record-file.js";
 import { Authenticator, TokenSigner } from "../../packages/transport/src/index.js";
 
 export interface Decoder {

@@ -1,5 +1,5 @@
 /** Reads the files that its parent names. It is a process of its own, so that the parent survives an endless loop or a lack of memory. */
-import { createRecordSource, planSplits } from "../../packages/storage/dist/index.js";
+import { createRecordSource, planSplits } from "../../packages/tables/dist/index.js";
 
 console.warn = () => {};
 

@@ -3,9 +3,9 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { createSinkFactory } from "@fanfold/storage";
+import { createSinkFactory } from "@fanfold/formats";
 import { arrow, csv, jsonLines, parquet } from "fanfold";
-import { hasPython } from "../../packages/storage/test/python.js";
+import { hasPython } from "../../packages/formats/test/python.js";
 import type { Chance } from "./mutation.js";
 
 export interface FuzzedReader {

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { fileURLToPath } from "node:url";
 import { explainJob, type RunOptions, runJob } from "fanfold";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { fanfold } from "../cluster/fanfold-process.js";
 import { sweep } from "../sweeps.js";
 import { bytesOf, Project, sharedCluster, tasksOf } from "./project.js";

@@ -7,7 +7,7 @@ import {
   knownGlobals,
   knownModules,
   knownOfProcess,
-} from "../../packages/worker/src/incremental/known-built-ins.js";
+} from "../../packages/reuse/src/tracking/known-built-ins.js";
 import { command } from "../cluster/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { sampled } from "../sweeps.js";

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { pythonAnswers } from "../../packages/storage/test/python.js";
+import { pythonAnswers } from "../../packages/formats/test/python.js";
 import { fanfold, tempFolder } from "../cluster/fanfold-process.js";
 import type { EngineCommand } from "../engines/engine-runs.js";
 import { hasNginx, startNginx } from "../formats/nginx.js";

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { hasPython } from "../../packages/storage/test/python.js";
+import { hasPython } from "../../packages/formats/test/python.js";
 import { fanfold, startCoordinator, startWorker, tempFolder } from "../cluster/fanfold-process.js";
 import { expectDeltaUpdate } from "./delta-runs.js";
 

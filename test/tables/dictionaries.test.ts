@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { fanfold } from "../cluster/fanfold-process.js";
 
 const ask = pythonAnswers<string, unknown[][]>(`

@@ -13,16 +13,16 @@ import { fileURLToPath } from "node:url";
 import type { ColumnDeclaration } from "fanfold";
 import { type DuckdbOptions, duckdb } from "fanfold/duckdb";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { useS3Access } from "../../packages/stores/dist/index.js";
+import { askS3 } from "../../packages/stores/dist/objects/s3-requests.js";
+import { keys, s3Problem, startS3 } from "../../packages/stores/test/s3-server.js";
 import {
   createRecordSource,
   discardDestination,
   listSplits,
-  useS3Access,
   withStagedSources,
   writeSourceFile,
-} from "../../packages/storage/dist/index.js";
-import { askS3 } from "../../packages/storage/dist/stores/s3-requests.js";
-import { keys, s3Problem, startS3 } from "../../packages/storage/test/s3-server.js";
+} from "../../packages/tables/dist/index.js";
 import {
   FanfoldProcess,
   fanfold,

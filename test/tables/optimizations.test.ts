@@ -16,8 +16,8 @@ import {
 } from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";
 import { compile, taskPathOf } from "../../packages/dataflow/dist/index.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { knownRules } from "../../packages/planner/dist/index.js";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
 import { type FileRunOptions, runOnFiles } from "./run-on-files.js";
 
 const dir = mkdtempSync(join(tmpdir(), "fanfold-rules-"));

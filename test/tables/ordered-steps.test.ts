@@ -28,7 +28,7 @@ import {
 } from "fanfold";
 import { testJob } from "fanfold/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import type { Rows } from "./random-queries.js";
 import type { Row } from "./random-tables.js";
 import { runOnFiles } from "./run-on-files.js";

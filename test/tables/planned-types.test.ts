@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AnyPipeline, LocalCluster, runJob } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 
 const dir = fileURLToPath(new URL(`../../.fanfold/planned-types-${process.pid}`, import.meta.url));
 

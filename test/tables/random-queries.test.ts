@@ -14,8 +14,8 @@ import {
 } from "fanfold";
 import { testJob } from "fanfold/testing";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { knownRules } from "../../packages/planner/dist/index.js";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
 import { seeds } from "../sweeps.js";
 import { Draws } from "./draws.js";
 import pipeline from "./jobs/random-queries.js";

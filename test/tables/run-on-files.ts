@@ -5,7 +5,7 @@ import type { AnyPipeline } from "fanfold";
 import { type Compiled, compile, PlanRun, type TaskOutcome } from "../../packages/dataflow/dist/index.js";
 import { attemptSettings, MemorySinks } from "../../packages/dataflow/test/memory-ports.js";
 import { planOf, type Rule } from "../../packages/planner/dist/index.js";
-import { planSplits, taskPorts } from "../../packages/storage/dist/index.js";
+import { planSplits, taskPorts } from "../../packages/tables/dist/index.js";
 
 export interface FileRunOptions {
   readonly rules?: readonly Rule[];

@@ -14,10 +14,10 @@ import { type AnyPipeline, csv, definePipeline, inFolders, parquet } from "fanfo
 import * as fc from "fast-check";
 import { beforeAll, describe, expect, it } from "vitest";
 import { compile } from "../../packages/dataflow/dist/index.js";
+import { temporaryFolder } from "../../packages/formats/test/files.js";
+import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { conditionsText } from "../../packages/job/dist/index.js";
 import { knownRules, planOf } from "../../packages/planner/dist/index.js";
-import { temporaryFolder } from "../../packages/storage/test/files.js";
-import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
 import { sweep } from "../sweeps.js";
 import { type FileRunOptions, runOnFiles } from "./run-on-files.js";
 

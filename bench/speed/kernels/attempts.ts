@@ -1,17 +1,20 @@
 /** Attempts of jobs whose reader or writer is kept from using a kernel, where that is what decides. */
+
 import { mkdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { type JobProgram, programOfJob } from "@fanfold/dataflow";
+import { createSinkFactory } from "@fanfold/formats";
 import { fileReaderOf } from "@fanfold/job";
-import { createRecordSource, createSinkFactory, planSplits } from "@fanfold/storage";
+import type { RecordBatch, RecordSource, SinkFactory } from "@fanfold/records";
+import { createRecordSource, planSplits } from "@fanfold/tables";
 import type { AnyJob } from "fanfold";
 import type * as Dataflow from "../../../packages/dataflow/dist/index.js";
 import { dataflow } from "./dataflow-classes.js";
 import type { Round, RoundMaker } from "./kernel-work.js";
 
-type Source = Dataflow.RecordSource;
+type Source = RecordSource;
 type KernelCalls = InstanceType<typeof dataflow.Kernel>["calls"];
-type Batch = Dataflow.RecordBatch;
+type Batch = RecordBatch;
 
 const partitions = 4;
 
@@ -142,7 +145,7 @@ export function reduceRounds(
   hidden: SinkTrait | undefined,
 ): RoundMaker {
   const files = createSinkFactory();
-  const sinks: Dataflow.SinkFactory = {
+  const sinks: SinkFactory = {
     open(writer, fileStem) {
       const sink = files.open(writer, fileStem);
       return hidden === undefined ? sink : Object.defineProperty(sink, hidden, { value: undefined });

@@ -1,8 +1,9 @@
 /** Kernels that decode a shuffle into columns and encode those again. Each is measured on a whole reduce task of a pipeline. */
 import { statSync } from "node:fs";
 import { join } from "node:path";
+import { createSinkFactory } from "@fanfold/formats";
 import { fileReaderOf } from "@fanfold/job";
-import { createRecordSource, createSinkFactory, planSplits } from "@fanfold/storage";
+import { createRecordSource, planSplits } from "@fanfold/tables";
 import { count, definePipeline, jsonLines, sum } from "fanfold";
 import { attemptSettings, replaceKernelCalls } from "./attempts.js";
 import { dataflow } from "./dataflow-classes.js";

@@ -1,25 +1,27 @@
-/** The classes of `dataflow` that kernels serve, as they are compiled: its barrel keeps most of them to itself. */
+/** The classes of `dataflow` and `records` that kernels serve, as they are compiled: the barrels omit many of them. */
 
-import type * as KeyEncoders from "../../../packages/dataflow/dist/codec/key-encoder.js";
-import type * as ValueEncoders from "../../../packages/dataflow/dist/codec/value-encoder.js";
-import type * as RecordBuffers from "../../../packages/dataflow/dist/collect/record-buffer.js";
-import type * as ShortKeyLists from "../../../packages/dataflow/dist/collect/short-keys.js";
-import type * as TextNumberers from "../../../packages/dataflow/dist/collect/text-numberer.js";
-import type * as Accumulating from "../../../packages/dataflow/dist/fold/accumulators.js";
-import type * as Combining from "../../../packages/dataflow/dist/fold/combine-groups.js";
-import type * as Folding from "../../../packages/dataflow/dist/fold/fold-group.js";
-import type * as HashAggregations from "../../../packages/dataflow/dist/fold/hash-aggregation.js";
+import type * as Accumulating from "../../../packages/dataflow/dist/aggregate/accumulators.js";
+import type * as Combining from "../../../packages/dataflow/dist/aggregate/combine-groups.js";
+import type * as Folding from "../../../packages/dataflow/dist/aggregate/fold-group.js";
+import type * as HashAggregations from "../../../packages/dataflow/dist/aggregate/hash-aggregation.js";
+import type * as ShortKeyLists from "../../../packages/dataflow/dist/aggregate/short-keys.js";
 import type * as GroupStreams from "../../../packages/dataflow/dist/group/group-stream.js";
 import type * as PartitionChoosers from "../../../packages/dataflow/dist/group/partition-chooser.js";
-import type * as NumericTables from "../../../packages/dataflow/dist/hash/numeric-table.js";
-import type * as SortedTables from "../../../packages/dataflow/dist/hash/sorted-entries.js";
 import type * as Barrel from "../../../packages/dataflow/dist/index.js";
-import type * as Kernels from "../../../packages/dataflow/dist/kernel/kernel.js";
-import type * as PartitionMerges from "../../../packages/dataflow/dist/merge/partition-merge.js";
 import type * as BlockGatherers from "../../../packages/dataflow/dist/segment/block-gatherer.js";
 import type * as SegmentWriters from "../../../packages/dataflow/dist/segment/segment-writer.js";
+import type * as PartitionMerges from "../../../packages/dataflow/dist/shuffle/partition-merge.js";
+import type * as RecordBuffers from "../../../packages/dataflow/dist/shuffle/record-buffer.js";
+import type * as KeyEncoders from "../../../packages/records/dist/codec/key-encoder.js";
+import type * as ValueEncoders from "../../../packages/records/dist/codec/value-encoder.js";
+import type * as NumericTables from "../../../packages/records/dist/hash/numeric-table.js";
+import type * as SortedTables from "../../../packages/records/dist/hash/sorted-entries.js";
+import type * as Records from "../../../packages/records/dist/index.js";
+import type * as Kernels from "../../../packages/records/dist/kernel/kernel.js";
+import type * as TextNumberers from "../../../packages/records/dist/scan/text-numberer.js";
 
 export type Dataflow = typeof Barrel &
+  typeof Records &
   typeof Accumulating &
   typeof BlockGatherers &
   typeof Combining &
@@ -39,27 +41,28 @@ export type Dataflow = typeof Barrel &
   typeof ValueEncoders;
 
 const files = [
-  "index",
-  "segment/block-gatherer",
-  "fold/accumulators",
-  "fold/combine-groups",
-  "fold/fold-group",
-  "fold/hash-aggregation",
-  "group/group-stream",
-  "kernel/kernel",
-  "codec/key-encoder",
-  "hash/numeric-table",
-  "group/partition-chooser",
-  "merge/partition-merge",
-  "collect/record-buffer",
-  "segment/segment-writer",
-  "collect/short-keys",
-  "hash/sorted-entries",
-  "collect/text-numberer",
-  "codec/value-encoder",
+  "records/dist/index",
+  "dataflow/dist/index",
+  "dataflow/dist/segment/block-gatherer",
+  "dataflow/dist/aggregate/accumulators",
+  "dataflow/dist/aggregate/combine-groups",
+  "dataflow/dist/aggregate/fold-group",
+  "dataflow/dist/aggregate/hash-aggregation",
+  "dataflow/dist/group/group-stream",
+  "records/dist/kernel/kernel",
+  "records/dist/codec/key-encoder",
+  "records/dist/hash/numeric-table",
+  "dataflow/dist/group/partition-chooser",
+  "dataflow/dist/shuffle/partition-merge",
+  "dataflow/dist/shuffle/record-buffer",
+  "dataflow/dist/segment/segment-writer",
+  "dataflow/dist/aggregate/short-keys",
+  "records/dist/hash/sorted-entries",
+  "records/dist/scan/text-numberer",
+  "records/dist/codec/value-encoder",
 ];
 
-const folder = new URL("../../../../packages/dataflow/dist/", import.meta.url);
+const folder = new URL("../../../../packages/", import.meta.url);
 const modules = await Promise.all(files.map((file) => import(new URL(`${file}.js`, folder).href)));
 
 export const dataflow: Dataflow = Object.assign({}, ...modules);

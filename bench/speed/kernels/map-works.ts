@@ -1,4 +1,5 @@
 /** Kernels that read and map: measured in map attempts, which end with a segment. */
+import type { RecordSource } from "@fanfold/records";
 import {
   type AnyJob,
   countEach,
@@ -13,11 +14,10 @@ import {
   sum,
   words,
 } from "fanfold";
-import type * as Dataflow from "../../../packages/dataflow/dist/index.js";
 import { mapRounds, withoutBlocks, withoutKernels, withoutNumbers, withoutRecall } from "./attempts.js";
 import type { KernelInput, KernelWork } from "./kernel-work.js";
 
-type Source = Dataflow.RecordSource;
+type Source = RecordSource;
 type WordEmit = Emit<string, number>;
 interface Access {
   readonly path: string;

@@ -1,6 +1,7 @@
 /** Kernels that work on the combiner's table. */
+
 import { readFileSync } from "node:fs";
-import type * as Dataflow from "../../../packages/dataflow/dist/index.js";
+import type { TextNumberer as Numberer } from "@fanfold/records";
 import { dataflow } from "./dataflow-classes.js";
 import type { KernelWork } from "./kernel-work.js";
 import { segmentRound } from "./segment-round.js";
@@ -20,7 +21,6 @@ const {
 type Kernel = InstanceType<typeof dataflow.Kernel>;
 type Writer = InstanceType<typeof dataflow.SegmentWriter>;
 type Table = InstanceType<typeof NumericTable>;
-type Numberer = Dataflow.TextNumberer;
 
 const partitions = 4;
 const chooser = new PartitionChooser({}, partitions, undefined);

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { submitJob } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { askS3 } from "../../../packages/storage/src/stores/s3-requests.js";
-import { keys, type S3Server, s3Problem, startS3 } from "../../../packages/storage/test/s3-server.js";
+import { askS3 } from "../../../packages/stores/src/objects/s3-requests.js";
+import { keys, type S3Server, s3Problem, startS3 } from "../../../packages/stores/test/s3-server.js";
 import {
   fanfold,
   startCoordinator,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type AnyPipeline, LocalCluster, runJob } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasPython, pythonAnswers } from "../../../packages/storage/test/python.js";
+import { hasPython, pythonAnswers } from "../../../packages/formats/test/python.js";
 import { notTested } from "../../../test/oracles.js";
 import { programPath } from "../../../test/programs.js";
 

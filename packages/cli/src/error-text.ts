@@ -1,7 +1,7 @@
 /** Formats an error for the user: a stable code, the message, and the user's own stack frames. */
 import { bytesText, replayCommand } from "@fanfold/history";
 import { type ErrorCode, FanfoldError, isTransientError, userStack } from "@fanfold/job";
-import { isRefusedByStore } from "@fanfold/storage";
+import { isRefusedByStore } from "@fanfold/stores";
 import { CommanderError } from "commander";
 import type { JobRun } from "fanfold";
 import { terminalSafe } from "./display/terminal-safe.js";

@@ -2,8 +2,9 @@
  * Keeps user code from blocking the process. An attempt periodically yields to the event loop, reports its
  * progress, and stops if it was aborted.
  */
-import type { AttemptProgress } from "./attempt-options.js";
-import { progressIntervalMs, yieldIntervalMs } from "./limits.js";
+
+import { progressIntervalMs, yieldIntervalMs } from "@fanfold/records";
+import type { AttemptProgress } from "./task/attempt-options.js";
 
 /** A check counts as overdue after this many times `yieldIntervalMs`. */
 const overdueFactor = 2;

@@ -1,9 +1,9 @@
 /** The context through which user functions reach the attempt that runs them. */
 import { FanfoldError, type MapContext, type TaskContext } from "@fanfold/job";
-import type { AttemptOptions, ContextField } from "./attempt-options.js";
+import type { RecordBatch } from "@fanfold/records";
+import { counterNameMax, countersMax } from "@fanfold/records";
 import type { LateCalls } from "./late-calls.js";
-import { counterNameMax, countersMax } from "./limits.js";
-import type { RecordBatch } from "./ports.js";
+import type { AttemptOptions, ContextField } from "./task/attempt-options.js";
 import type { AttemptOutputs } from "./task/attempt-outputs.js";
 
 /**

@@ -13,16 +13,24 @@ import {
   textLines,
 } from "@fanfold/job";
 import { keyHash, partitionOfHash } from "@fanfold/placement";
+import {
+  decodeKey,
+  decodeKeyAt,
+  decodeNumberAt,
+  decodeValueAt,
+  encodeKey,
+  isNumberHead,
+  numberEndAt,
+  returnKernel,
+  takeKernel,
+} from "@fanfold/records";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { decodeKeyAt } from "../src/codec/key-decoder.js";
-import { decodeNumberAt, decodeValueAt, isNumberHead, numberEndAt } from "../src/codec/value-decoder.js";
-import { Collector } from "../src/collect/collector.js";
-import { decodeKey, encodeKey, readSegmentIndex } from "../src/index.js";
-import { returnKernel, takeKernel } from "../src/kernel/kernel.js";
-import { PartitionMerge } from "../src/merge/partition-merge.js";
+import { anyKey, compareKeys } from "../../records/test/key-oracle.js";
+import { readSegmentIndex } from "../src/index.js";
 import { PlacesStream } from "../src/segment/places-stream.js";
-import { anyKey, compareKeys } from "./key-oracle.js";
+import { Collector } from "../src/shuffle/collector.js";
+import { PartitionMerge } from "../src/shuffle/partition-merge.js";
 import { makeFolder } from "./memory-ports.js";
 
 /** By default no array has more than some ten elements, whatever is allowed. */

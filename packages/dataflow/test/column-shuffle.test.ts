@@ -4,9 +4,9 @@
  */
 import { deepStrictEqual } from "node:assert";
 import { collect, count, defineAggregator, type Input, max, min, rowNumber, sum, topK } from "@fanfold/job";
+import { AsciiTexts, type Column, type RecordBatch } from "@fanfold/records";
 import { afterEach, expect, it, vi } from "vitest";
 import { seeds } from "../../../test/sweeps.js";
-import { AsciiTexts, type Column, type RecordBatch } from "../src/index.js";
 import { textOf } from "./plain-interpreter.js";
 import { randomOf } from "./random-numbers.js";
 import { range, run } from "./small-runs.js";

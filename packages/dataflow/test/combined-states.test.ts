@@ -1,7 +1,7 @@
 /** Partial results that a kernel combines during the merge, against the aggregators on plain arrays. */
 import { type Aggregator, count, max, mean, min, sum } from "@fanfold/job";
 import { afterEach, expect, it, vi } from "vitest";
-import { CombinedStates } from "../src/merge/combined-states.js";
+import { CombinedStates } from "../src/aggregate/combined-states.js";
 import { randomOf } from "./random-numbers.js";
 import { range, run } from "./small-runs.js";
 

@@ -8,7 +8,7 @@ import { env } from "node:process";
 import { type AnyJob, checkJob, type Emit, type Key, mean, sum, textLines } from "@fanfold/job";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { Collector } from "../src/collect/collector.js";
+import { Collector } from "../src/shuffle/collector.js";
 import { makeFolder, runJob } from "./memory-ports.js";
 
 let folder: { path: string; remove: () => void };

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AnyJob, checkJob, type Emit, first, type Key, max, sum, textLines } from "@fanfold/job";
+import { encodeKey } from "@fanfold/records";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { encodeKey } from "../src/index.js";
 import { FileOutput } from "../src/segment/file-output.js";
 import { makeFolder, runJob } from "./memory-ports.js";
 

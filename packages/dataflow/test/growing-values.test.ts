@@ -1,9 +1,10 @@
 /** A kernel's memory takes nothing back, so what grows by a little each time must not ask for all of it anew each time. */
+
+import { Kernel } from "@fanfold/records";
 import { expect, test } from "vitest";
-import { RecordBuffer } from "../src/collect/record-buffer.js";
 import { PartitionChooser } from "../src/group/partition-chooser.js";
-import { Kernel } from "../src/kernel/kernel.js";
 import { Room } from "../src/segment/block-reader.js";
+import { RecordBuffer } from "../src/shuffle/record-buffer.js";
 
 const megabyte = 1024 * 1024;
 /** Up to four times the first. */

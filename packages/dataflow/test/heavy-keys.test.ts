@@ -1,8 +1,7 @@
 import { join } from "node:path";
+import { descendingKey, encodeKey, encodeValue } from "@fanfold/records";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { descendingKey } from "../src/codec/descending-key.js";
 import { heavyKeyOf } from "../src/group/heavy-keys.js";
-import { encodeKey, encodeValue } from "../src/index.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
 import { makeFolder } from "./memory-ports.js";
 

@@ -1,11 +1,8 @@
 /** Kernels of attempts with gigabytes of memory: addresses that are negative where they are taken for signed numbers. */
+
+import { ColumnReader, Kernel, KeyEncoder, NumericTable, SortedEntries } from "@fanfold/records";
 import { expect, test } from "vitest";
-import { KeyEncoder } from "../src/codec/key-encoder.js";
 import { PartitionChooser } from "../src/group/partition-chooser.js";
-import { NumericTable } from "../src/hash/numeric-table.js";
-import { SortedEntries } from "../src/hash/sorted-entries.js";
-import { ColumnReader } from "../src/kernel/column-reader.js";
-import { Kernel } from "../src/kernel/kernel.js";
 
 /** What is allocated next lies beyond 2 GiB; what is before is never touched, and so costs nothing. */
 function crowdedKernel(): Kernel {

@@ -2,15 +2,11 @@
 import { join } from "node:path";
 import type { Key } from "@fanfold/job";
 import { keyHash, partitionOfHash } from "@fanfold/placement";
+import { encodeKey, encodeValue, Kernel, KeyEncoder, NumericTable, SortedEntries } from "@fanfold/records";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { KeyEncoder } from "../src/codec/key-encoder.js";
-import { ShortKeys } from "../src/collect/short-keys.js";
+import { ShortKeys } from "../src/aggregate/short-keys.js";
 import { PartitionChooser } from "../src/group/partition-chooser.js";
-import { NumericTable } from "../src/hash/numeric-table.js";
-import { SortedEntries } from "../src/hash/sorted-entries.js";
-import { encodeKey, encodeValue } from "../src/index.js";
-import { Kernel } from "../src/kernel/kernel.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
 import { anyKeyBytes, exactNumber } from "./key-bytes.js";
 import { makeFolder } from "./memory-ports.js";

@@ -3,15 +3,20 @@ import { join } from "node:path";
 import { env } from "node:process";
 import { count, max, min, sum } from "@fanfold/job";
 import { keyHash } from "@fanfold/placement";
+import {
+  encodeKey,
+  encodeValue,
+  entryBytes,
+  Kernel,
+  KeyEncoder,
+  type NumericFold,
+  NumericTable,
+} from "@fanfold/records";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { KeyEncoder } from "../src/codec/key-encoder.js";
-import { ShortKeys, shortKeyBytesMax } from "../src/collect/short-keys.js";
-import { HashAggregation } from "../src/fold/hash-aggregation.js";
+import { HashAggregation } from "../src/aggregate/hash-aggregation.js";
+import { ShortKeys, shortKeyBytesMax } from "../src/aggregate/short-keys.js";
 import { PartitionChooser } from "../src/group/partition-chooser.js";
-import { entryBytes, type NumericFold, NumericTable } from "../src/hash/numeric-table.js";
-import { encodeKey, encodeValue } from "../src/index.js";
-import { Kernel } from "../src/kernel/kernel.js";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
 import { anyKeyBytes, eachEntry, exactNumber, FoldOracle, type Folds } from "./key-bytes.js";

@@ -2,20 +2,17 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { keyHash, partitionOfHash } from "@fanfold/placement";
+import { blockBytes, encodeKey, Kernel, ValueEncoder } from "@fanfold/records";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { ValueEncoder } from "../src/codec/value-encoder.js";
-import { RecordBuffer } from "../src/collect/record-buffer.js";
-import { writeStream } from "../src/fold/combine-groups.js";
+import { writeStream } from "../src/aggregate/combine-groups.js";
 import { PartitionChooser } from "../src/group/partition-chooser.js";
-import { encodeKey } from "../src/index.js";
-import { Kernel } from "../src/kernel/kernel.js";
-import { blockBytes } from "../src/limits.js";
-import { PartitionMerge } from "../src/merge/partition-merge.js";
 import { BlockGatherer } from "../src/segment/block-gatherer.js";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
 import type { RecordStream } from "../src/segment/record-view.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
+import { PartitionMerge } from "../src/shuffle/partition-merge.js";
+import { RecordBuffer } from "../src/shuffle/record-buffer.js";
 import { anyKeyBytes } from "./key-bytes.js";
 import { makeFolder } from "./memory-ports.js";
 

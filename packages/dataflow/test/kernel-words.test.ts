@@ -1,12 +1,9 @@
 /** Kernels that find, count and number words, held against plain JavaScript. */
 import { env } from "node:process";
+import { Kernel, NumericTable, sumsAtOnce, TextNumberer, WordClass } from "@fanfold/records";
 import * as fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";
-import { sumsAtOnce, TextNumberer } from "../src/collect/text-numberer.js";
 import { PartitionChooser } from "../src/group/partition-chooser.js";
-import { NumericTable } from "../src/hash/numeric-table.js";
-import { Kernel } from "../src/kernel/kernel.js";
-import { WordClass } from "../src/kernel/word-class.js";
 import { eachEntry } from "./key-bytes.js";
 
 /** By default no array has more than some ten elements, whatever is allowed. */

@@ -1,11 +1,9 @@
 /** Keys as kernels see them, and what a map makes of numbers by key. */
 
+import type { NumericFold, NumericTable } from "@fanfold/records";
+import { decodeValueAt, encodeKey, ValueEncoder } from "@fanfold/records";
 import * as fc from "fast-check";
-import { decodeValueAt } from "../src/codec/value-decoder.js";
-import { ValueEncoder } from "../src/codec/value-encoder.js";
-import type { NumericFold, NumericTable } from "../src/hash/numeric-table.js";
-import { encodeKey } from "../src/index.js";
-import { anyKey } from "./key-oracle.js";
+import { anyKey } from "../../records/test/key-oracle.js";
 
 const tagString = 8;
 /** Around the sixteen bytes that an entry holds, and those that are looked at at once. */

@@ -3,21 +3,19 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import type { AnyJob, Split } from "@fanfold/job";
+import type { InternalWriterSpec, RecordBatch, RecordSink } from "@fanfold/records";
 import {
   type AttemptOptions,
   type AttemptPorts,
   type AttemptResult,
   type AttemptSettings,
-  type InternalWriterSpec,
   type MapAttemptResult,
-  type RecordBatch,
-  type RecordSink,
   readSegmentIndex,
   runMapAttempt,
   runReduceAttempt,
   type SegmentSlice,
 } from "../src/index.js";
-import { type JobProgram, programOfJob } from "../src/program.js";
+import { type JobProgram, programOfJob } from "../src/program/program.js";
 
 export const silentLog = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 

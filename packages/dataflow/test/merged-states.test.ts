@@ -2,15 +2,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Aggregator, all, count, max, mean, min, sum } from "@fanfold/job";
+import { encodeKey, Kernel, ValueEncoder } from "@fanfold/records";
 import { afterAll, expect, it, vi } from "vitest";
-import { ValueEncoder } from "../src/codec/value-encoder.js";
-import { SpilledRuns } from "../src/collect/spilled-runs.js";
-import { Accumulators } from "../src/fold/accumulators.js";
-import { encodeKey } from "../src/index.js";
-import { Kernel } from "../src/kernel/kernel.js";
+import { Accumulators } from "../src/aggregate/accumulators.js";
 import { BlockGatherer } from "../src/segment/block-gatherer.js";
 import { SegmentReader } from "../src/segment/segment-reader.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
+import { SpilledRuns } from "../src/shuffle/spilled-runs.js";
 import { makeFolder } from "./memory-ports.js";
 import { randomOf } from "./random-numbers.js";
 import { range } from "./small-runs.js";

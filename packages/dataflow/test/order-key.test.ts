@@ -1,12 +1,12 @@
 /** The direct encoding of `orderBy`'s keys, against the general encoder. */
+
+import { encodeKey, partBytesMax } from "@fanfold/records";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { nastyStrings } from "../../records/test/key-oracle.js";
 import { KeyCheck } from "../src/checks/key-check.js";
 import { Observer } from "../src/checks/observer.js";
-import { partBytesMax } from "../src/codec/short-parts.js";
-import { encodeKey } from "../src/index.js";
-import { orderAppender, orderEncoder } from "../src/operators/order-key.js";
-import { nastyStrings } from "./key-oracle.js";
+import { orderAppender, orderEncoder } from "../src/codegen/order-key.js";
 
 /** The bytes of these numbers need escapes in a descending key. */
 const escaped = [0, -0, -1, 255, 2 ** 53 - 1, 1 - 2 ** 53, -Number.MIN_VALUE];

@@ -21,8 +21,8 @@ import {
 } from "@fanfold/job";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { sampled } from "../../../test/sweeps.js";
-import { keepsNumbers } from "../src/fold/combine-groups.js";
-import { partialAggregatorOf } from "../src/fold/partial-aggregation.js";
+import { keepsNumbers } from "../src/aggregate/combine-groups.js";
+import { partialAggregatorOf } from "../src/aggregate/partial-aggregation.js";
 import { type JobRun, makeFolder, type RunSettings, runJob } from "./memory-ports.js";
 
 let folder: { path: string; remove: () => void };

@@ -1,13 +1,18 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import {
+  decodeValueAt,
+  encodeKey,
+  encodeValue,
+  Kernel,
+  mergeFilesMax,
+  mergeSourcesMax,
+  tinySourceWeight,
+} from "@fanfold/records";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { decodeValueAt } from "../src/codec/value-decoder.js";
-import { encodeKey, encodeValue } from "../src/index.js";
-import { Kernel } from "../src/kernel/kernel.js";
-import { mergeFilesMax, mergeSourcesMax, tinySourceWeight } from "../src/limits.js";
-import { PartitionMerge } from "../src/merge/partition-merge.js";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
+import { PartitionMerge } from "../src/shuffle/partition-merge.js";
 import { makeFolder } from "./memory-ports.js";
 import { randomOf } from "./random-numbers.js";
 

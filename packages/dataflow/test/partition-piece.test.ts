@@ -1,14 +1,12 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import type { PartitionPiece } from "@fanfold/job";
+import { decodeKeyAt, decodeValueAt, encodeKey, encodeValue } from "@fanfold/records";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { decodeKeyAt } from "../src/codec/key-decoder.js";
-import { decodeValueAt } from "../src/codec/value-decoder.js";
-import { encodeKey, encodeValue } from "../src/index.js";
-import { PartitionMerge } from "../src/merge/partition-merge.js";
-import { slicesOfPiece } from "../src/merge/partition-piece.js";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
+import { PartitionMerge } from "../src/shuffle/partition-merge.js";
+import { slicesOfPiece } from "../src/shuffle/partition-piece.js";
 import { makeFolder } from "./memory-ports.js";
 import { type Random, randomOf } from "./random-numbers.js";
 

@@ -1,7 +1,8 @@
 /** Runs a pipeline's stages one after the other, with inputs and outputs in memory. */
 import type { AnyPipeline, Split } from "@fanfold/job";
 import { planOf, type Rule } from "@fanfold/planner";
-import { compile, PlanRun, type RecordBatch, type TaskOutcome } from "../src/index.js";
+import type { RecordBatch } from "@fanfold/records";
+import { compile, PlanRun, type TaskOutcome } from "../src/index.js";
 import { attemptSettings, MemorySinks } from "./memory-ports.js";
 import type { ModelInputs } from "./plain-interpreter.js";
 

@@ -3,7 +3,7 @@
  * it can disagree with them.
  */
 import type { AnyJob, AnyPipeline, Key } from "@fanfold/job";
-import { compareKeys } from "./key-oracle.js";
+import { compareKeys } from "../../records/test/key-oracle.js";
 
 /** Records of an input, each with the path of its file. */
 export type ModelInputs = Readonly<Record<string, readonly (readonly [path: string, record: unknown])[]>>;

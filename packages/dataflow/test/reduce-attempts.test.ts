@@ -13,8 +13,9 @@ import {
   topK,
 } from "@fanfold/job";
 import { unpackKeys } from "@fanfold/placement";
+import { decodeKey } from "@fanfold/records";
 import { describe, expect, test } from "vitest";
-import { decodeKey, runMapAttempt, runReduceAttempt, runSampleAttempt } from "../src/index.js";
+import { runMapAttempt, runReduceAttempt, runSampleAttempt } from "../src/index.js";
 import { base, folder, lines, mapOptions } from "./attempt-harness.js";
 import { attemptOptions, MemorySinks, memorySource, runJob, slicesOf } from "./memory-ports.js";
 

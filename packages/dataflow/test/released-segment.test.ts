@@ -1,13 +1,11 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { decodeKeyAt, decodeValueAt, takeKernel } from "@fanfold/records";
 import { expect, onTestFinished, test } from "vitest";
-import { decodeKeyAt } from "../src/codec/key-decoder.js";
-import { decodeValueAt } from "../src/codec/value-decoder.js";
 import { readSegmentIndex } from "../src/index.js";
-import { takeKernel } from "../src/kernel/kernel.js";
-import { PartitionMerge } from "../src/merge/partition-merge.js";
-import { slicesOfPiece } from "../src/merge/partition-piece.js";
 import { readBlockHeader } from "../src/segment/segment-format.js";
+import { PartitionMerge } from "../src/shuffle/partition-merge.js";
+import { slicesOfPiece } from "../src/shuffle/partition-piece.js";
 import { makeFolder } from "./memory-ports.js";
 
 const path = fileURLToPath(new URL("../../../test/released/1a45e431/grouped.segment", import.meta.url));

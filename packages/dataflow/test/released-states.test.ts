@@ -11,10 +11,9 @@ import {
   sum,
   topK,
 } from "@fanfold/job";
+import { encodeValue, ValueEncoder } from "@fanfold/records";
 import { expect, it } from "vitest";
-import { encodeValue } from "../src/codec/codec.js";
-import { ValueEncoder } from "../src/codec/value-encoder.js";
-import { Accumulators } from "../src/fold/accumulators.js";
+import { Accumulators } from "../src/aggregate/accumulators.js";
 
 const room = { set: () => new Set() } as never;
 

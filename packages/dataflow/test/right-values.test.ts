@@ -1,9 +1,9 @@
 /** Values, orders and messages that went wrong in a release. */
 import { count, definePipeline, jsonLines, max, mean, sum } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
+import { encodeForHash, encodeValue } from "@fanfold/records";
 import { describe, expect, it } from "vitest";
 import { digestOf, digestOfCode } from "../src/calls/call-keys.js";
-import { encodeForHash, encodeValue } from "../src/codec/codec.js";
 import { compile } from "../src/index.js";
 import { runPipeline } from "./pipeline-runs.js";
 import { folder, type Plan, pipelineOf, range, run } from "./small-runs.js";

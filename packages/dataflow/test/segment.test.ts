@@ -1,7 +1,8 @@
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { encodeKey, encodeValue } from "@fanfold/records";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { encodeKey, encodeValue, readSegmentIndex } from "../src/index.js";
+import { readSegmentIndex } from "../src/index.js";
 import { readError, writeError } from "../src/segment/disk-error.js";
 import { SegmentReader } from "../src/segment/segment-reader.js";
 import { type Compression, type SegmentSummary, SegmentWriter } from "../src/segment/segment-writer.js";

@@ -1,7 +1,7 @@
+import { Kernel } from "@fanfold/records";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { cpuMsOf } from "../../../test/cpu-time.js";
-import { Kernel } from "../src/kernel/kernel.js";
 import { indexMask, rowWords, sortRecords } from "../src/segment/sort-records.js";
 import { sortHistogramBytes } from "../src/segment/sorted-places.js";
 

@@ -7,8 +7,8 @@ import { DuckDBInstance } from "@duckdb/node-api";
 import { count, max, mean, min, type Rows, sum } from "@fanfold/job";
 import { afterEach, expect, it, vi } from "vitest";
 import { seeds } from "../../../test/sweeps.js";
-import { RecordBuffer } from "../src/collect/record-buffer.js";
 import { GroupStream } from "../src/group/group-stream.js";
+import { RecordBuffer } from "../src/shuffle/record-buffer.js";
 import { randomOf } from "./random-numbers.js";
 import { range, run } from "./small-runs.js";
 

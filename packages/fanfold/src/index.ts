@@ -22,7 +22,7 @@ export {
   type StoredObject,
   type Upload,
   type UploadedPart,
-} from "@fanfold/storage";
+} from "@fanfold/stores";
 export { securedBy } from "@fanfold/transport";
 export {
   type ClientHandlers,

@@ -2,15 +2,11 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import {
-  type AttemptSettings,
-  compile,
-  memoryBytesDefault,
-  PlanRun,
-  type SinkFactory,
-} from "@fanfold/dataflow";
+import { type AttemptSettings, compile, PlanRun } from "@fanfold/dataflow";
+import { createSinkFactory } from "@fanfold/formats";
 import { type AnyJob, compilePlan, fileReaderOf, mapperSpecOf } from "@fanfold/job";
-import { createRecordSource, createSinkFactory, planSplits } from "@fanfold/storage";
+import { memoryBytesDefault, type SinkFactory } from "@fanfold/records";
+import { createRecordSource, planSplits } from "@fanfold/tables";
 import {
   countEach,
   csv,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { encodeValue } from "../../dataflow/src/index.js";
+import { encodeValue } from "../../records/src/index.js";
 import { paramsView } from "../src/http/job-params.js";
 
 const shown = (params: unknown) =>

@@ -6,10 +6,10 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { decodeValue, encodeValue } from "@fanfold/dataflow";
 import type { Plan, Split } from "@fanfold/job";
+import { decodeValue, encodeValue } from "@fanfold/records";
 import type { JobSpec } from "@fanfold/scheduler";
-import type { S3Access } from "@fanfold/storage";
+import type { S3Access } from "@fanfold/stores";
 import type { EngineStage } from "./engine-plan.js";
 
 export interface EngineJob {

@@ -17,7 +17,7 @@ import {
   type PublishedFile,
   participantsOf,
 } from "@fanfold/scheduler";
-import { localValues } from "@fanfold/storage";
+import { localValues } from "@fanfold/tables";
 import { performSinkStep, publishOutput } from "@fanfold/worker";
 
 export interface Publication {

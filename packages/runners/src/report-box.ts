@@ -1,8 +1,10 @@
 /** Stores the reports of attempts, for the client and for later tasks. */
 import { randomUUID } from "node:crypto";
-import { decodeValue, encodeValue, type TaskOutcome } from "@fanfold/dataflow";
+import type { TaskOutcome } from "@fanfold/dataflow";
 import type { ErrorReport } from "@fanfold/job";
-import { inParallel, objectOutputError, type ReportFiles, reportFilesOf } from "@fanfold/storage";
+import { decodeValue, encodeValue } from "@fanfold/records";
+import { inParallel, objectOutputError } from "@fanfold/stores";
+import { type ReportFiles, reportFilesOf } from "@fanfold/tables";
 
 /** How an attempt ended. */
 export interface AttemptReport {

@@ -6,19 +6,15 @@ import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { FanfoldError, type Split, splitsPerSource } from "@fanfold/job";
 import { foldersOf, type JobSpec, type JobSummary } from "@fanfold/scheduler";
+import { hdfsUser, isOnHdfs, isOnS3, type S3Access, s3Access } from "@fanfold/stores";
 import {
   checkDestination,
   discardDestination,
-  hdfsUser,
-  isOnHdfs,
-  isOnS3,
   listSplits,
   makeTemporaryFolder,
   prepareDestination,
-  type S3Access,
-  s3Access,
   withStagedSources,
-} from "@fanfold/storage";
+} from "@fanfold/tables";
 import { openedSplits } from "@fanfold/worker";
 import { bundleJob, type JobResult, prepareRun, type SubmitOptions } from "fanfold";
 import type { Engine, EngineEnd } from "./engine.js";

@@ -1,7 +1,7 @@
 /** Describes the first difference between two outputs. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { manifestName } from "@fanfold/storage";
+import { manifestName } from "@fanfold/stores";
 
 /** The maximum length of a line in the description. */
 const shownCharsMax = 120;

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
 import { isFinalState, type JobSpec, type JobSummary } from "@fanfold/scheduler";
-import { readManifest } from "@fanfold/storage";
+import { readManifest } from "@fanfold/stores";
 import { pause } from "@fanfold/transport";
 import { CoordinatorClient, isPassing } from "fanfold";
 import { Nemesis } from "./actors/nemesis.js";

@@ -4,14 +4,7 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import {
-  type AttemptSettings,
-  type CallPorts,
-  compile,
-  decodeValue,
-  PlanRun,
-  type TaskOutcome,
-} from "@fanfold/dataflow";
+import { type AttemptSettings, type CallPorts, compile, PlanRun, type TaskOutcome } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -23,8 +16,9 @@ import {
   type Split,
   type Stage,
 } from "@fanfold/job";
+import { decodeValue } from "@fanfold/records";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
-import { listSplits, publish, splitsOfSource, taskPorts, type WinningTask } from "@fanfold/storage";
+import { listSplits, publish, splitsOfSource, taskPorts, type WinningTask } from "@fanfold/tables";
 import { resolveParams } from "@fanfold/worker";
 
 export interface SequentialRun {

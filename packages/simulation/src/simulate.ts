@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import type { JobSpec } from "@fanfold/scheduler";
-import { makeTemporaryFolder } from "@fanfold/storage";
+import { makeTemporaryFolder } from "@fanfold/tables";
 import { recordText } from "@fanfold/worker";
 import { bundleJob, prepareRun, type SubmitOptions } from "fanfold";
 import { allFaults, type Faults } from "./faults.js";

@@ -151,12 +151,12 @@ export const plantedBugs: readonly PlantedBug[] = [
     mistake: "a publication that is repeated does not look whether it has been done",
     edits: [
       {
-        file: "storage/dist/output/disk/publication.js",
+        file: "tables/dist/output/disk/publication.js",
         find: "return manifestIfAny(this.#request.out)?.jobId === this.#request.jobId;",
         replace: "return this.isRenamed === true;",
       },
       {
-        file: "storage/dist/output/disk/publication.js",
+        file: "tables/dist/output/disk/publication.js",
         find: 'this.#afterStep("rename");',
         replace: 'this.isRenamed = true; this.#afterStep("rename");',
       },

@@ -1,4 +1,4 @@
-export { decodeValue as decodeParams } from "@fanfold/dataflow";
+export { decodeValue as decodeParams } from "@fanfold/records";
 export { WorkerDaemon } from "./daemon/daemon.js";
 export { DiskWatch } from "./daemon/disk-watch.js";
 export { listInputs } from "./daemon/list-inputs.js";

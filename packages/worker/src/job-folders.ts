@@ -6,11 +6,10 @@
 import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { segmentFileName } from "@fanfold/dataflow";
 import { type AttemptId, formatAttemptId, parseAttemptId } from "@fanfold/scheduler";
-import { confined, isConfined, removeTree } from "@fanfold/storage";
-
-/** The segment file of a map attempt, in its work folder. */
-export const segmentFileName = "segment";
+import { removeTree } from "@fanfold/stores";
+import { confined, isConfined } from "@fanfold/tables";
 
 /** The name prefix of work folders that were moved to the data folder and are being deleted. */
 const discardedPrefix = "discarded-";

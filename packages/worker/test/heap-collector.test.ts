@@ -1,7 +1,8 @@
 import { getHeapSpaceStatistics } from "node:v8";
-import { collectGarbage, encodeValue } from "@fanfold/dataflow";
+import { collectGarbage } from "@fanfold/dataflow";
 import { defineJob, textLines, tsv } from "@fanfold/job";
 import type { DaemonToExecutor, ExecutorToDaemon } from "@fanfold/protocol";
+import { encodeValue } from "@fanfold/records";
 import { type Link, systemSurroundings } from "@fanfold/transport";
 import { describe, expect, it } from "vitest";
 import { Executor, ownMeans } from "../src/executor/executor.js";

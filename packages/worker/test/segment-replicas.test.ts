@@ -12,7 +12,8 @@ import {
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { encodeValue, programOfJob, runMapAttempt } from "@fanfold/dataflow";
+import { programOfJob, runMapAttempt } from "@fanfold/dataflow";
+import { createSinkFactory } from "@fanfold/formats";
 import { type AnyJob, defineJob, type Emit, sum, textLines } from "@fanfold/job";
 import {
   type ExecutorToDaemon,
@@ -22,8 +23,9 @@ import {
   type ShuffleReply,
   type ShuffleRequest,
 } from "@fanfold/protocol";
+import { encodeValue } from "@fanfold/records";
 import type { AttemptId, MapOutputEntry } from "@fanfold/scheduler";
-import { createRecordSource, createSinkFactory } from "@fanfold/storage";
+import { createRecordSource } from "@fanfold/tables";
 import {
   type Cancel,
   type Clock,

@@ -1,8 +1,8 @@
 /** Runs the store contract on the HDFS at the given address. It is a program, since HDFS has a network of its own in the tests. */
 import { deepEqual, rejects } from "node:assert/strict";
 import { storeContract } from "../../../packages/fanfold/src/testing/store-contract.js";
-import { webhdfs } from "../../../packages/storage/src/stores/hdfs-store.js";
-import type { ObjectStore } from "../../../packages/storage/src/stores/object-store.js";
+import { webhdfs } from "../../../packages/stores/src/objects/hdfs-store.js";
+import type { ObjectStore } from "../../../packages/stores/src/objects/object-store.js";
 
 const bucket = process.argv[2]!;
 const store = webhdfs.open(bucket) as ObjectStore;

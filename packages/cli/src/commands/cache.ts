@@ -7,9 +7,9 @@ import {
   cachedJobs,
   cachedSteps,
   removeCachedStep,
-  resolveLocation,
   TaskCache,
-} from "@fanfold/storage";
+} from "@fanfold/reuse";
+import { resolveLocation } from "@fanfold/stores";
 import { FanfoldError } from "fanfold";
 import { columns } from "../display/columns.js";
 import { counted, countText } from "../display/figures.js";

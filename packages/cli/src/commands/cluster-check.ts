@@ -1,7 +1,7 @@
 /** `fanfold cluster check`: tests that all workers share a path, agree on the time and reach each other. */
 import { FanfoldError } from "@fanfold/job";
 import type { CheckedWorker } from "@fanfold/protocol";
-import { resolveLocation } from "@fanfold/storage";
+import { resolveLocation } from "@fanfold/stores";
 import { ask } from "../connection/ask-leader.js";
 import { columns } from "../display/columns.js";
 import { printJson } from "../display/json-answer.js";

@@ -12,7 +12,7 @@ import {
 } from "@fanfold/coordinator";
 import { FanfoldError } from "@fanfold/job";
 import type { JobTable } from "@fanfold/scheduler";
-import { shellWord } from "@fanfold/storage";
+import { shellWord } from "@fanfold/stores";
 import { isWildcardUrl, lockFolder } from "@fanfold/transport";
 import { type ClusterSummary, CoordinatorClient } from "fanfold";
 import { targetOf } from "../connection/target.js";

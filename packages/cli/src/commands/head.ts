@@ -1,5 +1,8 @@
 /** `fanfold head`: prints the first rows of an input. */
-import { firstRows, jsonTextOf, resolveLocation, surveyInput } from "@fanfold/storage";
+
+import { jsonTextOf } from "@fanfold/formats";
+import { resolveLocation } from "@fanfold/stores";
+import { firstRows, surveyInput } from "@fanfold/tables";
 import { rowTable } from "../display/row-table.js";
 import { visibleText } from "../display/terminal-safe.js";
 

@@ -5,7 +5,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { locationFrom, resolveLocation, shellWord, surveyInput } from "@fanfold/storage";
+import { locationFrom, resolveLocation, shellWord } from "@fanfold/stores";
+import { surveyInput } from "@fanfold/tables";
 import { FanfoldError } from "fanfold";
 import { printJson } from "../display/json-answer.js";
 import { firstPipeline } from "../scaffold/first-pipeline.js";

@@ -1,6 +1,6 @@
 /** `fanfold cluster up`, `down` and `status`: manages a real multi-process cluster on this machine. */
 import { join, resolve } from "node:path";
-import { shellWord } from "@fanfold/storage";
+import { shellWord } from "@fanfold/stores";
 import { FanfoldError } from "fanfold";
 import { untilSignalled } from "../daemon-process.js";
 import { columns } from "../display/columns.js";

@@ -4,7 +4,9 @@
  */
 import { rmSync } from "node:fs";
 import { basename } from "node:path";
-import { jsonTextOf, makeTemporaryFolder, spoolStandardInput } from "@fanfold/storage";
+import { jsonTextOf } from "@fanfold/formats";
+import { spoolStandardInput } from "@fanfold/stores";
+import { makeTemporaryFolder } from "@fanfold/tables";
 import { runMapStep, runReduceStep, type StepOptions } from "fanfold";
 import { LineSink, parsePairLine } from "../display/record-lines.js";
 import { stderrLog } from "../display/stderr-log.js";

@@ -1,6 +1,6 @@
 /** `fanfold replay`: reruns one task of a job in this process. */
 import { rmSync } from "node:fs";
-import { makeTemporaryFolder } from "@fanfold/storage";
+import { makeTemporaryFolder } from "@fanfold/tables";
 import { FanfoldError, fetchJob, replayTask } from "fanfold";
 import { targetOf } from "../connection/target.js";
 import { printJson } from "../display/json-answer.js";

@@ -1,5 +1,7 @@
 /** `fanfold schema`: prints the code of a reader for an input, ready to paste. */
-import { optionsOf, resolveLocation, surveyInput } from "@fanfold/storage";
+
+import { resolveLocation } from "@fanfold/stores";
+import { optionsOf, surveyInput } from "@fanfold/tables";
 import { visibleText } from "../display/terminal-safe.js";
 import { readerLines, readerNotes } from "../scaffold/reader-code.js";
 

@@ -1,7 +1,7 @@
 /** `fanfold submit`: submits a job to a running cluster. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { heldPrefix, makeTemporaryFolder } from "@fanfold/storage";
+import { heldPrefix, makeTemporaryFolder } from "@fanfold/tables";
 import { CoordinatorClient, FanfoldError, HeldOutput, type JobRun, submitJob } from "fanfold";
 import { type ClusterOptions, targetOf } from "../connection/target.js";
 import { printJobError, printJson } from "../display/json-answer.js";

@@ -1,6 +1,6 @@
 /** Formats the result of a finished job as JSON or as a short summary. */
 import { bytesText, inputTotals } from "@fanfold/history";
-import { isRelativeLocation } from "@fanfold/storage";
+import { isRelativeLocation } from "@fanfold/stores";
 import type { JobResult } from "fanfold";
 import { counted, countText, durationText } from "./figures.js";
 import { reuseLines } from "./reuse-text.js";

@@ -1,5 +1,5 @@
 /** Formats rows of user data as an aligned table. */
-import { jsonTextOf } from "@fanfold/storage";
+import { jsonTextOf } from "@fanfold/formats";
 import { visibleText } from "./terminal-safe.js";
 
 const cellWidthMax = 40;

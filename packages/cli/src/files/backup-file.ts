@@ -7,7 +7,7 @@ import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import { frameBytesMax } from "@fanfold/protocol";
-import { outputError, syncFolder } from "@fanfold/storage";
+import { outputError, syncFolder } from "@fanfold/stores";
 
 export interface BackupHeader {
   readonly clusterId: string | null;

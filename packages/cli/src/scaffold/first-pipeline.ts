@@ -1,5 +1,7 @@
 /** The files of a project that `fanfold init --from` writes for a user's own data. */
-import { type FieldGuess, firstRows, jsonTextOf, type Survey } from "@fanfold/storage";
+
+import { jsonTextOf } from "@fanfold/formats";
+import { type FieldGuess, firstRows, type Survey } from "@fanfold/tables";
 import { keyOf, literal, readerLines, readerNotes } from "./reader-code.js";
 
 const rowsSeen = 1000;

@@ -3,7 +3,7 @@
  */
 import { readFileSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
-import { shellWord } from "@fanfold/storage";
+import { shellWord } from "@fanfold/stores";
 import { type ProjectTemplate, runArguments } from "./project-templates.js";
 
 /** The packages needed to run TypeScript programs and tests under Node 20, and to check their types. */

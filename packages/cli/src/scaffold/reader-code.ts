@@ -2,7 +2,7 @@
  * Generates the TypeScript code of the reader for an inspected input. Names and values from the files appear in it
  * only as string literals.
  */
-import { optionsOf, type Survey } from "@fanfold/storage";
+import { optionsOf, type Survey } from "@fanfold/tables";
 import { counted } from "../display/figures.js";
 import { visibleText } from "../display/terminal-safe.js";
 

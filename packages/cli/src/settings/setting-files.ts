@@ -7,7 +7,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { FanfoldError, nearestName } from "@fanfold/job";
-import { makeTemporaryFolder } from "@fanfold/storage";
+import { makeTemporaryFolder } from "@fanfold/tables";
 import { defaultExportOf } from "@fanfold/worker";
 import { userFolder } from "../files/user-folders.js";
 

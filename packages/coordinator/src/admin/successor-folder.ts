@@ -10,7 +10,7 @@ import { FanfoldError } from "@fanfold/job";
 import { type DurableRecord, type DurableState, zeroBallot } from "@fanfold/paxos";
 import { decodeCommand, decodePlain, encodePlain } from "@fanfold/protocol";
 import { JobTable, type Member, successorTable, type TableSnapshot } from "@fanfold/scheduler";
-import { syncFolder } from "@fanfold/storage";
+import { syncFolder } from "@fanfold/stores";
 import { type Surroundings, systemSurroundings } from "@fanfold/transport";
 import { newClusterId } from "../cluster-id.js";
 import { type MemberFile, memberFileName, readMemberFile, writeMemberFile } from "../disk/member-file.js";

@@ -1,7 +1,7 @@
 /** The log's files on a real disk. */
 import { type FileHandle, mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { syncFolder } from "@fanfold/storage";
+import { syncFolder } from "@fanfold/stores";
 import type { LogFile, LogFiles } from "./log-files.js";
 
 export class NodeLogFiles implements LogFiles {

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { inspect } from "node:util";
 import { FanfoldError } from "@fanfold/job";
 import { canonicalSource, type SideValues, type StepOf } from "@fanfold/planner";
-import { encodeForHash } from "../codec/codec.js";
+import { encodeForHash } from "@fanfold/records";
 import { targetOf } from "./bound-function.js";
 
 export const keyBytes = 16;

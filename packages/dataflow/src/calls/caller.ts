@@ -2,7 +2,7 @@
 import { inspect } from "node:util";
 import { describeThrown, FanfoldError, isTransientError, missingModuleAdvice } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
-import { decodeValue, encodeValue } from "../codec/codec.js";
+import { decodeValue, encodeValue } from "@fanfold/records";
 import { inOrderOfRows } from "./batch-order.js";
 import { type StepFacts, TryContext } from "./call-context.js";
 import { CallGate } from "./call-gate.js";

@@ -7,7 +7,7 @@
  */
 import { crc32 } from "node:zlib";
 import type { ErrorReport } from "@fanfold/job";
-import { valueBytesMax } from "../limits.js";
+import { valueBytesMax } from "@fanfold/records";
 import { type KeyRange, keyBytes } from "./call-keys.js";
 
 /** The outcome of one row. */

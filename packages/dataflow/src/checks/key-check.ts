@@ -3,8 +3,7 @@
  * `"1"` neither match nor sort together.
  */
 import { type KeyType, keyTypeOf, type Observation } from "@fanfold/job";
-import { decodeKeyAt } from "../codec/key-decoder.js";
-import { tagBigint, tagTuple } from "../codec/key-tags.js";
+import { decodeKeyAt, tagBigint, tagTuple } from "@fanfold/records";
 import type { Observer } from "./observer.js";
 
 type Use = Extract<Observation, { type: "keys" }>["use"];

@@ -5,9 +5,7 @@
  * distinct key.
  */
 import { FanfoldError, type Key } from "@fanfold/job";
-import { compareBytes, copyBytes, equalBytes } from "../codec/compare-bytes.js";
-import { decodeKeyAt } from "../codec/key-decoder.js";
-import { KeyEncoder } from "../codec/key-encoder.js";
+import { compareBytes, copyBytes, decodeKeyAt, equalBytes, KeyEncoder } from "@fanfold/records";
 import { PlacesStream } from "../segment/places-stream.js";
 import type { RecordStream, RecordView } from "../segment/record-view.js";
 import { thrownByUser } from "../user-error.js";

@@ -3,7 +3,7 @@
  * ten million values needs no extra memory. Unread values are skipped.
  */
 import { FanfoldError } from "@fanfold/job";
-import { decodeValueAt } from "../codec/value-decoder.js";
+import { decodeValueAt } from "@fanfold/records";
 import type { Guard } from "../task-context.js";
 import type { GroupStream } from "./group-stream.js";
 

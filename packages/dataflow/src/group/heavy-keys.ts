@@ -3,9 +3,7 @@
  * counts its records by hash. A second one counts the keys of the most frequent hash exactly. If the
  * partitions are even, nothing is read.
  */
-import { decodeKey } from "../codec/codec.js";
-import { keyOfDescending } from "../codec/descending-key.js";
-import { bytesHash } from "../hash/key-hash.js";
+import { bytesHash, decodeKey, keyOfDescending } from "@fanfold/records";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { RecordView } from "../segment/record-view.js";
 import { readSegmentIndex } from "../segment/segment-index.js";

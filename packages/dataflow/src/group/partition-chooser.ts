@@ -5,14 +5,13 @@
  */
 import { FanfoldError, type Key, type PartitionFunction } from "@fanfold/job";
 import { keyHash, partitionOfHash } from "@fanfold/placement";
-import { asBuffer, compareBytes } from "../codec/compare-bytes.js";
-import { KeyEncoder } from "../codec/key-encoder.js";
-import type { Kernel } from "../kernel/kernel.js";
-import type { Shuffle } from "../program.js";
+import type { Kernel, Partitioner } from "@fanfold/records";
+import { asBuffer, compareBytes, KeyEncoder } from "@fanfold/records";
+import type { Shuffle } from "../program/program.js";
 import { thrownWithinEmit } from "../user-error.js";
 import type { GroupBy } from "./group-stream.js";
 
-export class PartitionChooser {
+export class PartitionChooser implements Partitioner {
   readonly #partitions: number;
   readonly #partitioner: PartitionFunction<unknown> | undefined;
   readonly #boundaries: readonly Buffer[] | undefined;
@@ -28,17 +27,14 @@ export class PartitionChooser {
     this.#groupBy = shuffle.groupBy as GroupBy | undefined;
   }
 
-  /** Whether the partition depends only on the encoded key, without calling a user's function. */
   get looksAtBytes(): boolean {
     return this.#partitioner === undefined && this.#groupBy === undefined;
   }
 
-  /** Whether the partition is chosen by the hash of the encoded key. */
   get isByHash(): boolean {
     return this.looksAtBytes && this.#boundaries === undefined;
   }
 
-  /** Returns the partition of the key in `bytes[start, end)`. It requires `looksAtBytes`. */
   place(bytes: Buffer, start: number, end: number): number {
     if (this.#partitions === 1) return 0;
     if (this.#boundaries === undefined) return partitionOfHash(keyHash(bytes, start, end), this.#partitions);
@@ -64,11 +60,7 @@ export class PartitionChooser {
     calls.placeByRange(from, to, at, at + 8 * this.#boundaries.length, this.#boundaries.length);
   }
 
-  /**
-   * The partition of `key`, which is also in `bytes[0, length)`, encoded.
-   *
-   * @throws `PARTITION_OUT_OF_RANGE` unless the user's function returns an integer from 0 to partitions - 1.
-   */
+  /** @throws `PARTITION_OUT_OF_RANGE` unless the user's function returns an integer from 0 to partitions - 1. */
   choose(key: unknown, bytes: Buffer, length: number): number {
     if (this.#partitioner !== undefined) return this.#ask(this.#partitioner, key);
     if (this.#partitions === 1) return 0;

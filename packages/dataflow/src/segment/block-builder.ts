@@ -1,6 +1,5 @@
 /** Gathers records into the columns of one block's payload. Its buffers are reused from block to block. */
-import { copyBytes } from "../codec/compare-bytes.js";
-import { blockBytes } from "../limits.js";
+import { blockBytes, copyBytes } from "@fanfold/records";
 import { payloadHeadBytes, widthOf } from "./segment-format.js";
 
 const recordsAtFirst = 4096;

@@ -2,8 +2,8 @@
  * The kernel's version of `BlockBuilder`: gathers records in a kernel's memory into the payload of one block.
  * Both produce the same payload.
  */
-import type { Kernel } from "../kernel/kernel.js";
-import { blockBytes, keyBytesMax } from "../limits.js";
+import type { Kernel } from "@fanfold/records";
+import { blockBytes, keyBytesMax } from "@fanfold/records";
 import { payloadHeadBytes } from "./segment-format.js";
 
 /** The maximum number of records in a block. Each record adds at least two bytes to the block's size. */

@@ -7,10 +7,9 @@
  */
 
 import { closeSync, openSync, readSync } from "node:fs";
-import { copyBytes } from "../codec/compare-bytes.js";
-import type { GrowingMemory } from "../kernel/kernel.js";
+import type { GrowingMemory } from "@fanfold/records";
+import { copyBytes, returnBytes, takeBuffer } from "@fanfold/records";
 import { looseBytes } from "./block-gatherer.js";
-import { returnBytes, takeBuffer } from "./buffer-pool.js";
 import { checksumOf } from "./checksum.js";
 import { corruptSegment, readError } from "./disk-error.js";
 import { type Payload, ungrouped } from "./grouped-payload.js";

@@ -1,6 +1,6 @@
 /** Converts the operating system's errors to codes that callers can branch on. */
 import { FanfoldError } from "@fanfold/job";
-import { diskFullError, isDiskFull } from "./full-disk.js";
+import { diskFullError, isDiskFull } from "@fanfold/records";
 
 function reasonOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);

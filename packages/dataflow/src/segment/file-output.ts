@@ -1,7 +1,6 @@
 /** Appends to a new file through one large buffer, with few large synchronous writes. */
 import { closeSync, openSync, rmSync, writeSync, writevSync } from "node:fs";
-import { copyBytes } from "../codec/compare-bytes.js";
-import { returnBytes, takeBuffer } from "./buffer-pool.js";
+import { copyBytes, returnBytes, takeBuffer } from "@fanfold/records";
 import { writeError } from "./disk-error.js";
 
 const bufferBytes = 512 * 1024;

@@ -6,7 +6,7 @@
  * with the number of keys and their common record count. If all values are integers, there are no value lengths, and
  * each value is the zigzag varint of its difference from the key's previous value.
  */
-import { ValueEncoder } from "../codec/value-encoder.js";
+import { ValueEncoder } from "@fanfold/records";
 import { BlockBuilder } from "./block-builder.js";
 import { readLength } from "./segment-format.js";
 

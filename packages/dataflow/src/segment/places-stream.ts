@@ -6,7 +6,7 @@
  * length, and the value's address and length. The highest bit of the key's length is set if the key equals
  * the previous one.
  */
-import type { Kernel } from "../kernel/kernel.js";
+import type { Kernel } from "@fanfold/records";
 import { type RecordStream, RecordView } from "./record-view.js";
 
 export const placeWords = 4;

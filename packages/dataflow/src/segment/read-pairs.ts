@@ -1,8 +1,6 @@
 /** Reads a small shuffled result completely into memory. Pipeline tasks load their side values this way. */
 import { FanfoldError } from "@fanfold/job";
-import { decodeKeyAt } from "../codec/key-decoder.js";
-import { decodeValueAt } from "../codec/value-decoder.js";
-import { blockBytes } from "../limits.js";
+import { blockBytes, decodeKeyAt, decodeValueAt } from "@fanfold/records";
 import type { SegmentSlice } from "./block-reader.js";
 import type { RecordView } from "./record-view.js";
 import { SegmentReader } from "./segment-reader.js";

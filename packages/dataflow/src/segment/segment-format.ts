@@ -93,3 +93,6 @@ export function readLength(bytes: Buffer, at: number, width: number): number {
   if (width === 2) return bytes[at]! | (bytes[at + 1]! << 8);
   return bytes.readUInt32LE(at);
 }
+
+/** The name of a segment in the work folder of the attempt that wrote it. */
+export const segmentFileName = "segment";

@@ -6,7 +6,7 @@
  * not deterministic.
  */
 import { createHash } from "node:crypto";
-import { blockBytes, compressionRatioMin, compressionRetryBlocks } from "../limits.js";
+import { blockBytes, compressionRatioMin, compressionRetryBlocks } from "@fanfold/records";
 import { BlockBuilder } from "./block-builder.js";
 import type { BlockGatherer } from "./block-gatherer.js";
 import { checksumOf } from "./checksum.js";

@@ -8,7 +8,7 @@
  * one linear pass. This is an MSD radix sort with common-prefix skipping (Kärkkäinen & Rantala, "Engineering
  * Radix Sort for Strings", 2008).
  */
-import { compareBytes } from "../codec/compare-bytes.js";
+import { compareBytes } from "@fanfold/records";
 
 /** Records whose keys lie in `bytes`. */
 export interface Sortable {

@@ -1,5 +1,5 @@
 /** Produces the addresses of the records that a kernel has sorted, in order. */
-import type { Kernel } from "../kernel/kernel.js";
+import type { Kernel } from "@fanfold/records";
 import { type PlaceSource, placesMax, placeWords } from "./places-stream.js";
 
 /** The size of the radix sort's histograms: 256 counters for each of five bytes. */

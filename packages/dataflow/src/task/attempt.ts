@@ -12,18 +12,11 @@ import {
   type Split,
   withoutQuery,
 } from "@fanfold/job";
-import type {
-  AttemptMetrics,
-  AttemptOptions,
-  AttemptPorts,
-  AttemptProgress,
-  Partitioning,
-  ReduceAttemptResult,
-} from "../attempt-options.js";
 import { Observer } from "../checks/observer.js";
 import { type LateCalls, untilNothingIsLate } from "../late-calls.js";
 import { isThenable, Pace } from "../pace.js";
-import type { RowOutput, RunningTask } from "../program.js";
+import { createEmitter, type EmitFunction, type Emitter } from "../program/emitter.js";
+import type { RowOutput, RunningTask } from "../program/program.js";
 import {
   Counters,
   createMapContext,
@@ -32,8 +25,15 @@ import {
   type RecordPosition,
 } from "../task-context.js";
 import { nameAttempt, thrownByUser, type UserPlace } from "../user-error.js";
+import type {
+  AttemptMetrics,
+  AttemptOptions,
+  AttemptPorts,
+  AttemptProgress,
+  Partitioning,
+  ReduceAttemptResult,
+} from "./attempt-options.js";
 import { AttemptOutputs } from "./attempt-outputs.js";
-import { createEmitter, type EmitFunction, type Emitter } from "./emitter.js";
 import { type Exchanges, exchangesOf } from "./exchanges.js";
 import { KeySample } from "./key-sample.js";
 import { MainOutput } from "./main-output.js";

@@ -5,17 +5,21 @@
  * of declared fields, using `sum`, `min` or `max` in the combiner's table. Or it emits pairs of declared
  * fields without aggregating them. The JavaScript path handles lines that a kernel cannot.
  */
-import { copyBytes } from "../codec/compare-bytes.js";
-import type { Collector } from "../collect/collector.js";
-import type { KernelTable } from "../collect/number-pairs.js";
-import { paddingBytes } from "../collect/text-numberer.js";
-import { numericFolds } from "../hash/numeric-table.js";
-import { ColumnReader } from "../kernel/column-reader.js";
-import { type FieldLayout, FieldScanner } from "../kernel/field-scanner.js";
-import type { Kernel } from "../kernel/kernel.js";
-import { type WordClass, WordMarker } from "../kernel/word-class.js";
-import type { BlockLayout, RecordBlock } from "../ports.js";
-import type { Selection } from "../program.js";
+
+import type { BlockLayout, Kernel, RecordBlock } from "@fanfold/records";
+import {
+  ColumnReader,
+  copyBytes,
+  type FieldLayout,
+  FieldScanner,
+  numericFolds,
+  paddingBytes,
+  type WordClass,
+  WordMarker,
+} from "@fanfold/records";
+import type { KernelTable } from "../aggregate/number-pairs.js";
+import type { Selection } from "../program/program.js";
+import type { Collector } from "../shuffle/collector.js";
 import type { KeyPlan } from "./map-path.js";
 import type { MapPath } from "./record-path.js";
 

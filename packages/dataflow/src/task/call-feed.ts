@@ -6,7 +6,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type CallCounts, FanfoldError, warnJob } from "@fanfold/job";
-import { budgetOf, type ReduceAttemptOptions } from "../attempt-options.js";
+import { decodeValue, decodeValueAt, progressIntervalMs } from "@fanfold/records";
 import { Alarm } from "../calls/alarm.js";
 import { ownLedger } from "../calls/call-gate.js";
 import { digestOfCode, digestOfSides, prefixOf } from "../calls/call-keys.js";
@@ -15,13 +15,11 @@ import { Caller, type CallRow, rowText, sortedBatches } from "../calls/caller.js
 import type { Entry } from "../calls/journal-format.js";
 import { Resources } from "../calls/resources.js";
 import { type Origin, TaskJournal } from "../calls/task-journal.js";
-import { decodeValue } from "../codec/codec.js";
-import { decodeValueAt } from "../codec/value-decoder.js";
 import { GroupStream } from "../group/group-stream.js";
-import { progressIntervalMs } from "../limits.js";
-import type { CallChain } from "../program.js";
+import type { CallChain } from "../program/program.js";
 import { thrownByUser } from "../user-error.js";
 import type { Attempt, Feed } from "./attempt.js";
+import { budgetOf, type ReduceAttemptOptions } from "./attempt-options.js";
 import { PartitionFeed } from "./partition-feed.js";
 import { StoredResults } from "./stored-results.js";
 

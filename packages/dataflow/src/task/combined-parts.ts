@@ -2,24 +2,21 @@
  * Merges the segments of several map tasks into one, in which each key has one partial result. Incremental runs
  * cache such segments, so that a change to one file does not merge the groups of all files again.
  */
+
 import { join } from "node:path";
 import { type Aggregator, type AnyJob, partitionsOf } from "@fanfold/job";
 import { usesParameter } from "@fanfold/planner";
-import {
-  type AttemptOptions,
-  type AttemptProgress,
-  budgetOf,
-  type Partitioning,
-} from "../attempt-options.js";
-import { SpilledRuns } from "../collect/spilled-runs.js";
-import type { Compiled, StageOfTask } from "../compile.js";
-import { Accumulators } from "../fold/accumulators.js";
-import { combineOf, numericFoldOf, type RunCombiner } from "../fold/combine-groups.js";
-import { returnKernel, takeKernel } from "../kernel/kernel.js";
+import { returnKernel, takeKernel } from "@fanfold/records";
+import { Accumulators } from "../aggregate/accumulators.js";
+import { combineOf, numericFoldOf, type RunCombiner } from "../aggregate/combine-groups.js";
 import { Pace } from "../pace.js";
-import type { Program } from "../program.js";
+import type { Program } from "../program/program.js";
 import { BlockGatherer } from "../segment/block-gatherer.js";
+import { segmentFileName } from "../segment/segment-format.js";
 import { type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js";
+import { SpilledRuns } from "../shuffle/spilled-runs.js";
+import type { Compiled, StageOfTask } from "../stage/compile.js";
+import { type AttemptOptions, type AttemptProgress, budgetOf, type Partitioning } from "./attempt-options.js";
 
 /**
  * Whether the segments of a stage's tasks can be merged without any effect on the job's result. The tasks must write
@@ -77,7 +74,7 @@ export async function combineParts(
   let writer: SegmentWriter | undefined;
   try {
     for (const path of paths) runs.adopt(path);
-    writer = new SegmentWriter(join(workDir, "segment"), {
+    writer = new SegmentWriter(join(workDir, segmentFileName), {
       partitions,
       compression,
       isDigested: true,

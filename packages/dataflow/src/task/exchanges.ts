@@ -1,22 +1,23 @@
 /** A task's shuffle output: one collector per exchange, and one segment for all of them. */
+
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Aggregator, aggregatorName, fieldCode, generated, partitionsOf, takenOf } from "@fanfold/job";
-import { type AttemptOptions, budgetOf, type Partitioning } from "../attempt-options.js";
+import { isPlainScalar, ValueEncoder } from "@fanfold/records";
+import { combineOf, numericFoldOf } from "../aggregate/combine-groups.js";
+import { partialAggregatorOf } from "../aggregate/partial-aggregation.js";
+import { PartialGroups } from "../aggregate/partial-groups.js";
 import { checkOfShuffle } from "../checks/field-check.js";
 import type { Observer } from "../checks/observer.js";
-import { ValueEncoder } from "../codec/value-encoder.js";
-import { isPlainScalar } from "../codec/value-tags.js";
-import { Collector } from "../collect/collector.js";
-import { PartialGroups } from "../collect/partial-groups.js";
-import type { RecordBuffer } from "../collect/record-buffer.js";
-import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
-import { partialAggregatorOf } from "../fold/partial-aggregation.js";
 import type { Pace } from "../pace.js";
-import type { Shuffle } from "../program.js";
+import type { EmitTarget } from "../program/emitter.js";
+import type { Shuffle } from "../program/program.js";
 import { joinSegments } from "../segment/joined-segment.js";
+import { segmentFileName } from "../segment/segment-format.js";
 import type { SegmentSummary } from "../segment/segment-writer.js";
-import type { EmitTarget } from "./emitter.js";
+import { Collector } from "../shuffle/collector.js";
+import type { RecordBuffer } from "../shuffle/record-buffer.js";
+import { type AttemptOptions, budgetOf, type Partitioning } from "./attempt-options.js";
 import { HashedKeys } from "./hashed-keys.js";
 import { LimitedTarget } from "./limited-target.js";
 
@@ -134,7 +135,7 @@ export class Exchanges {
   async finish(pace: Pick<Pace, "restWhenDue">): Promise<SegmentSummary> {
     const parts: SegmentSummary[] = [];
     for (const collector of this.#collectors) parts.push(await collector.finish(pace));
-    return parts.length === 1 ? parts[0]! : joinSegments(parts, join(this.#workDir, "segment"));
+    return parts.length === 1 ? parts[0]! : joinSegments(parts, join(this.#workDir, segmentFileName));
   }
 
   abort(): void {

@@ -3,7 +3,7 @@
  * chunks for the writer. Records that it cannot write from their bytes take the JavaScript path.
  */
 
-import type { GatheredLayout } from "../ports.js";
+import type { GatheredLayout } from "@fanfold/records";
 import { looseBytes } from "../segment/block-gatherer.js";
 import type { PlacesStream } from "../segment/places-stream.js";
 import { placeWords } from "../segment/places-stream.js";

@@ -3,9 +3,9 @@
  * filter for the other side of the join is built from them.
  */
 import { copyOf } from "@fanfold/job";
-import { keyHash } from "../hash/key-hash.js";
-import type { KeyHashes } from "../program.js";
-import type { EmitTarget } from "./emitter.js";
+import { keyHash } from "@fanfold/records";
+import type { EmitTarget } from "../program/emitter.js";
+import type { KeyHashes } from "../program/program.js";
 
 const examplesMax = 16;
 /**

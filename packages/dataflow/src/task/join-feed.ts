@@ -1,8 +1,9 @@
 /** Delivers the joined pairs of one partition of two shuffles. */
-import { budgetOf } from "../attempt-options.js";
+
 import { KeyCheck } from "../checks/key-check.js";
 import { GroupStream } from "../group/group-stream.js";
-import { JoinedGroups, type JoinSide, type TakeJoined } from "../merge/joined-groups.js";
+import { JoinedGroups, type JoinSide, type TakeJoined } from "../join/joined-groups.js";
+import { budgetOf } from "./attempt-options.js";
 import { PartitionFeed } from "./partition-feed.js";
 
 /** The fraction of a task's memory in which a join may buffer one key's values, measured in encoded bytes. */

@@ -4,12 +4,10 @@
  */
 
 import { packKeys } from "@fanfold/placement";
-import { KeyEncoder } from "../codec/key-encoder.js";
-import { latin1Slice } from "../codec/native-text.js";
+import type { FixedBlock } from "@fanfold/records";
+import { KeyEncoder, latin1Slice, sampleKeysPerRecord } from "@fanfold/records";
 import type { GroupBy } from "../group/group-stream.js";
-import { sampleKeysPerRecord } from "../limits.js";
-import type { FixedBlock } from "../ports.js";
-import type { Shuffle } from "../program.js";
+import type { Shuffle } from "../program/program.js";
 
 export interface KeySampleOptions {
   readonly shuffle: Shuffle;

@@ -3,10 +3,9 @@
  * receives a record's pairs only after the record has succeeded, so a skipped record does not count toward
  * the limit.
  */
-import { KeyEncoder } from "../codec/key-encoder.js";
-import { latin1Slice } from "../codec/native-text.js";
-import type { Shuffle } from "../program.js";
-import type { EmitTarget } from "./emitter.js";
+import { KeyEncoder, latin1Slice } from "@fanfold/records";
+import type { EmitTarget } from "../program/emitter.js";
+import type { Shuffle } from "../program/program.js";
 
 export class LimitedTarget implements EmitTarget {
   readonly #target: EmitTarget;

@@ -1,9 +1,7 @@
 /** Validates the pairs that a job emits, and writes them to its main output. */
-import { KeyEncoder } from "../codec/key-encoder.js";
-import { ValueEncoder } from "../codec/value-encoder.js";
-import { isPlainScalar } from "../codec/value-tags.js";
+import { isPlainScalar, KeyEncoder, ValueEncoder } from "@fanfold/records";
+import type { EmitTarget } from "../program/emitter.js";
 import type { AttemptOutputs } from "./attempt-outputs.js";
-import type { EmitTarget } from "./emitter.js";
 
 export class MainOutput implements EmitTarget {
   readonly #outputs: AttemptOutputs;

@@ -15,11 +15,11 @@ import {
   mapperSpecOf,
 } from "@fanfold/job";
 import { builtInEqualTo } from "@fanfold/planner";
-import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
-import { partialAggregatorOf } from "../fold/partial-aggregation.js";
-import type { NumericFold } from "../hash/numeric-table.js";
-import { WordClass } from "../kernel/word-class.js";
-import type { MapProgram, Shuffle } from "../program.js";
+import type { NumericFold } from "@fanfold/records";
+import { WordClass } from "@fanfold/records";
+import { combineOf, numericFoldOf } from "../aggregate/combine-groups.js";
+import { partialAggregatorOf } from "../aggregate/partial-aggregation.js";
+import type { MapProgram, Shuffle } from "../program/program.js";
 
 /** The indices of the input fields from which a kernel builds a pair's key and value. */
 export interface KeyPlan {

@@ -5,15 +5,14 @@
  * few records, so that a slow `map` cannot block the executor's messages.
  */
 import { copyOf, type FanfoldError, type MapContext } from "@fanfold/job";
-import type { Collector } from "../collect/collector.js";
-import { type Numbers, touchTexts } from "../collect/text-numberer.js";
-import { type ColumnBatch, type RowReader, rowReader } from "../columns.js";
+import type { RecordBatch } from "@fanfold/records";
+import { type ColumnBatch, type Numbers, type RowReader, rowReader, touchTexts } from "@fanfold/records";
 import { isThenable, type Pace } from "../pace.js";
-import type { RecordBatch } from "../ports.js";
-import type { ColumnLoop, MapChain } from "../program.js";
+import type { EmitFunction } from "../program/emitter.js";
+import type { ColumnLoop, MapChain } from "../program/program.js";
+import type { Collector } from "../shuffle/collector.js";
 import type { Guard, RecordPosition } from "../task-context.js";
 import type { UserPlace } from "../user-error.js";
-import type { EmitFunction } from "./emitter.js";
 import { RecordRetries } from "./record-retries.js";
 import type { ReturnedValues } from "./returned-values.js";
 import type { Skips } from "./skips.js";

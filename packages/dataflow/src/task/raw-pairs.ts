@@ -3,18 +3,21 @@
  * their pairs unchanged. If the encoded bytes might differ from that text or those bytes, the caller must
  * decode the pair.
  */
-import { tagBytes, tagNull, tagString } from "../codec/key-tags.js";
+
+import type { RawKind, RawPair } from "@fanfold/records";
 import {
   bufferClass,
   shortStringMax,
+  tagBytes,
+  tagNull,
+  tagString,
   valueAscii,
   valueNull,
   valueShortString,
   valueUndefined,
   valueUtf8,
   valueView,
-} from "../codec/value-tags.js";
-import type { RawKind, RawPair } from "../ports.js";
+} from "@fanfold/records";
 import type { RecordView } from "../segment/record-view.js";
 
 /** The first byte of every lone surrogate in WTF-8, and of some valid characters. */

@@ -5,11 +5,11 @@
  * path.
  */
 import { type Aggregator, type AnyJob, isIdentity } from "@fanfold/job";
-import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
-import { compiledAggregator } from "../fold/compiled-aggregator.js";
-import { foldOf } from "../fold/hash-aggregation.js";
-import { partialAggregatorOf } from "../fold/partial-aggregation.js";
-import { type Program, programOfJob, type ReduceProgram, type Shuffle } from "../program.js";
+import { combineOf, numericFoldOf } from "../aggregate/combine-groups.js";
+import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
+import { foldOf } from "../aggregate/hash-aggregation.js";
+import { partialAggregatorOf } from "../aggregate/partial-aggregation.js";
+import { type Program, programOfJob, type ReduceProgram, type Shuffle } from "../program/program.js";
 import { type KernelPath, kernelPathOf, type Obstacle } from "./map-path.js";
 
 export type MapPath =

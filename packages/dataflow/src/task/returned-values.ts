@@ -18,8 +18,8 @@
  * For other values, a task that has emitted nothing logs a warning.
  */
 import { usesParameter } from "@fanfold/planner";
-import type { AttemptOptions } from "../attempt-options.js";
 import { Mistake, thrownByUser } from "../user-error.js";
+import type { AttemptOptions } from "./attempt-options.js";
 
 export interface ReturnedValuesParts {
   readonly name: "map" | "reduce";

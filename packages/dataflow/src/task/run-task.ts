@@ -1,5 +1,7 @@
 /** Runs one attempt of a task, for executors, replays, law checks and the simulation. */
 import { FanfoldError } from "@fanfold/job";
+import { slicesOfPiece } from "../shuffle/partition-piece.js";
+import { runAttempt } from "./attempt.js";
 import type {
   AttemptPorts,
   MapAttemptOptions,
@@ -8,9 +10,7 @@ import type {
   ReduceAttemptResult,
   SampleAttemptOptions,
   SampleAttemptResult,
-} from "../attempt-options.js";
-import { slicesOfPiece } from "../merge/partition-piece.js";
-import { runAttempt } from "./attempt.js";
+} from "./attempt-options.js";
 import { CallFeed } from "./call-feed.js";
 import { JoinFeed } from "./join-feed.js";
 import { glimpsesOf } from "./sampled-split.js";

@@ -3,18 +3,17 @@
  * single rows. If pairs are output unchanged, it can also copy them to the writer without decoding them.
  */
 import type { Aggregator } from "@fanfold/job";
-import { budgetOf } from "../attempt-options.js";
-import { decodeKeyAt } from "../codec/key-decoder.js";
-import { decodeValueAt } from "../codec/value-decoder.js";
-import { HashAggregation } from "../fold/hash-aggregation.js";
-import { SummedStream } from "../fold/summed-stream.js";
+import { decodeKeyAt, decodeValueAt } from "@fanfold/records";
+import { HashAggregation } from "../aggregate/hash-aggregation.js";
+import { SummedStream } from "../aggregate/summed-stream.js";
 import { type GroupBy, GroupStream } from "../group/group-stream.js";
 import { GroupValues } from "../group/group-values.js";
 import { isThenable } from "../pace.js";
-import type { ReduceChain } from "../program.js";
+import type { ReduceChain } from "../program/program.js";
 import { PlacesStream } from "../segment/places-stream.js";
 import type { RecordStream } from "../segment/record-view.js";
 import type { Feed } from "./attempt.js";
+import { budgetOf } from "./attempt-options.js";
 import { GatheredOutput } from "./gathered-output.js";
 import { clockInterval, PartitionFeed } from "./partition-feed.js";
 import { RawPairView } from "./raw-pairs.js";

@@ -1,14 +1,14 @@
 /** The merged segments of one shuffle that a task reads, and the kernel that merges them. */
 
 import type { Aggregator } from "@fanfold/job";
-import { Accumulators } from "../fold/accumulators.js";
-import { combineOf } from "../fold/combine-groups.js";
-import { type Kernel, returnKernel, takeKernel } from "../kernel/kernel.js";
-import { PartitionMerge } from "../merge/partition-merge.js";
+import { type Kernel, returnKernel, takeKernel } from "@fanfold/records";
+import { Accumulators } from "../aggregate/accumulators.js";
+import { combineOf } from "../aggregate/combine-groups.js";
 import type { Pace } from "../pace.js";
-import type { Shuffle } from "../program.js";
+import type { Shuffle } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { RecordStream } from "../segment/record-view.js";
+import { PartitionMerge } from "../shuffle/partition-merge.js";
 
 export interface ShuffledSideOptions {
   readonly shuffle: Shuffle;

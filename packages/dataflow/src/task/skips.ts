@@ -3,8 +3,8 @@
  * winning attempt count.
  */
 import { FanfoldError, userStack, withoutQuery } from "@fanfold/job";
-import { skipMessageMax, skipsNamedMax } from "../limits.js";
-import type { LineNumbers } from "../ports.js";
+import type { LineNumbers } from "@fanfold/records";
+import { skipMessageMax, skipsNamedMax } from "@fanfold/records";
 import type { AttemptOutputs } from "./attempt-outputs.js";
 
 /** Summary of a task's skipped records. */

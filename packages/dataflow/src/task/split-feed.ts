@@ -1,12 +1,13 @@
 /**
  * Delivers the records of a split to a kernel if one can replace the mapper, or else to the program's code.
  */
-import type { MapAttemptOptions, SampleAttemptOptions } from "../attempt-options.js";
-import type { RecordBatch, RecordBlock, RecordSource } from "../ports.js";
-import type { MapChain } from "../program.js";
+
+import type { RecordBatch, RecordBlock, RecordSource } from "@fanfold/records";
+import { FallbackLines } from "@fanfold/records";
+import type { MapChain } from "../program/program.js";
 import type { Attempt, Feed } from "./attempt.js";
+import type { MapAttemptOptions, SampleAttemptOptions } from "./attempt-options.js";
 import { type BlockMapper, blockMapperOf } from "./block-mapper.js";
-import { FallbackLines } from "./fallback-lines.js";
 import { emitsFixed } from "./map-path.js";
 import { Mapper } from "./mapper.js";
 import { type MapPath, taskPathOf } from "./record-path.js";

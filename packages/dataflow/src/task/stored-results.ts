@@ -4,12 +4,12 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { decodeValueAt } from "@fanfold/records";
 import type { Entry, Note } from "../calls/journal-format.js";
 import type { Origin, TaskJournal } from "../calls/task-journal.js";
-import { decodeValueAt } from "../codec/value-decoder.js";
-import { Collector } from "../collect/collector.js";
 import { GroupStream } from "../group/group-stream.js";
 import { readSegmentIndex } from "../segment/segment-index.js";
+import { Collector } from "../shuffle/collector.js";
 import { ShuffledSide, type ShuffledSideOptions } from "./shuffled-side.js";
 
 type Sorted = readonly [isOwnJob: boolean, isOwnCode: boolean, result: Uint8Array, note: Note | undefined];

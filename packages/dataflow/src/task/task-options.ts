@@ -1,8 +1,8 @@
 /** Builds the options of one task from its program and its inputs. */
 import { memoryBytesMin, type PartitionPiece, type Split } from "@fanfold/job";
-import type { AttemptSettings, Partitioning } from "../attempt-options.js";
-import type { Compiled, StageOfTask } from "../compile.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
+import type { Compiled, StageOfTask } from "../stage/compile.js";
+import type { AttemptSettings, Partitioning } from "./attempt-options.js";
 import type { TaskOptions } from "./run-task.js";
 
 /** A task's inputs from the plan and from earlier stages. */

@@ -8,12 +8,9 @@
  */
 
 import { FanfoldError } from "@fanfold/job";
-import { decodeValueAt } from "../codec/value-decoder.js";
-import { ValueEncoder } from "../codec/value-encoder.js";
-import { isPlainScalar } from "../codec/value-tags.js";
-import { trialBytesMax } from "../limits.js";
+import { decodeValueAt, isPlainScalar, trialBytesMax, ValueEncoder } from "@fanfold/records";
+import type { EmitFunction } from "../program/emitter.js";
 import { Counters, type Guard } from "../task-context.js";
-import type { EmitFunction } from "./emitter.js";
 
 export interface TrialParts {
   readonly outputs: { named(name: string): { write(value: unknown): void } };

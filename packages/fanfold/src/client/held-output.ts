@@ -5,7 +5,7 @@ import { pipeline } from "node:stream/promises";
 import { setTimeout as pause } from "node:timers/promises";
 import { FanfoldError } from "@fanfold/job";
 import type { PublishedFile } from "@fanfold/scheduler";
-import { heldPrefix } from "@fanfold/storage";
+import { heldPrefix } from "@fanfold/tables";
 import { WorkerAsker } from "./ask-workers.js";
 import type { ClientOptions } from "./coordinator-client.js";
 

@@ -1,10 +1,12 @@
 /** `JobRun`: the client's handle to a submitted job, with its events, result and output. */
 import { existsSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
+import { readRecords } from "@fanfold/formats";
 import { type AnyJob, type AnyPipeline, FanfoldError, type OutputOf, type OutputPair } from "@fanfold/job";
 import { type JobLogEntry, JobLogRing } from "@fanfold/protocol";
 import { isFinalState, type JobSpec, type JobSummary, type PublishedFile } from "@fanfold/scheduler";
-import { heldPrefix, makeTemporaryFolder, mountedLocations, readRecords } from "@fanfold/storage";
+import { mountedLocations } from "@fanfold/stores";
+import { heldPrefix, makeTemporaryFolder } from "@fanfold/tables";
 import { systemSurroundings } from "@fanfold/transport";
 import { warnOnce, wasWarned } from "../call-options.js";
 import { type ClientOptions, isPassing, whileLeadersChange } from "./coordinator-client.js";

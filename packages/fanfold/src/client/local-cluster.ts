@@ -4,7 +4,7 @@
  */
 import { rmSync } from "node:fs";
 import { Coordinator, type NodeLog } from "@fanfold/coordinator";
-import { discardStaging, makeTemporaryFolder } from "@fanfold/storage";
+import { discardStaging, makeTemporaryFolder } from "@fanfold/tables";
 import { createToken, nearNetwork, type Surroundings, systemSurroundings } from "@fanfold/transport";
 import { availableCores, ExecutorsAhead, loadInlineExecutor, WorkerDaemon } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";

@@ -9,7 +9,8 @@ import {
   type JobOptions,
 } from "@fanfold/job";
 import { type JobChange, stepAfterFailure } from "@fanfold/scheduler";
-import { makeTemporaryFolder, resolveLocation } from "@fanfold/storage";
+import { resolveLocation } from "@fanfold/stores";
+import { makeTemporaryFolder } from "@fanfold/tables";
 import { checkCall } from "../call-options.js";
 import { type BundleOptions, bundleJob, pathOf } from "../submission/bundle-job.js";
 import { changeOf, submittedAgain } from "../submission/job-change.js";

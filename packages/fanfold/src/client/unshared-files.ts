@@ -4,13 +4,8 @@ import { existsSync, opendirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { FanfoldError, inputBytesOf, type Split } from "@fanfold/job";
 import type { JobSource } from "@fanfold/scheduler";
-import {
-  attachedReader,
-  isRelativeLocation,
-  mountedLocations,
-  tableOf,
-  withAttachedFiles,
-} from "@fanfold/storage";
+import { attachedReader, isRelativeLocation, mountedLocations, withAttachedFiles } from "@fanfold/stores";
+import { tableOf } from "@fanfold/tables";
 import type { Prepared, SubmitOptions } from "../submission/submission.js";
 import { WorkerAsker } from "./ask-workers.js";
 import type { ClientOptions } from "./coordinator-client.js";

@@ -1,5 +1,5 @@
 /** Collects a job's output by key, ignoring order, and finds the differences between two outputs. */
-import { decodeKey, encodeKey } from "@fanfold/dataflow";
+import { decodeKey, encodeKey } from "@fanfold/records";
 
 export interface Answer {
   /** The values by hex-encoded key. Each named output counts as one more key. */

@@ -4,15 +4,7 @@
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
-import {
-  type AttemptPorts,
-  type AttemptSettings,
-  type Compiled,
-  compile,
-  PlanRun,
-  type RecordBatch,
-  type RecordSink,
-} from "@fanfold/dataflow";
+import { type AttemptPorts, type AttemptSettings, type Compiled, compile, PlanRun } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -21,7 +13,8 @@ import {
   type JobLog,
   type Split,
 } from "@fanfold/job";
-import { makeTemporaryFolder } from "@fanfold/storage";
+import type { RecordBatch, RecordSink } from "@fanfold/records";
+import { makeTemporaryFolder } from "@fanfold/tables";
 import { type Answer, AnswerBuilder } from "./answer.js";
 import type { Arrangement } from "./arrangement.js";
 

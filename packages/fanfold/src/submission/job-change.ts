@@ -1,5 +1,5 @@
 /** Decides which results of a failed job can be kept when it is resumed with changed code or options. */
-import { compile, decodeValue } from "@fanfold/dataflow";
+import { compile } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -12,6 +12,7 @@ import {
   type Stage,
 } from "@fanfold/job";
 import { type PipelineSteps, plainText, sameStages, stagesWithOtherShuffles } from "@fanfold/planner";
+import { decodeValue } from "@fanfold/records";
 import { type JobChange, type JobSpec, type JobSummary, stageLabel } from "@fanfold/scheduler";
 import { resolveParams, stageHashesOf } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";

@@ -12,7 +12,8 @@ import {
   scanOf,
 } from "@fanfold/job";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
-import { resolveLocation, tableOf } from "@fanfold/storage";
+import { resolveLocation } from "@fanfold/stores";
+import { tableOf } from "@fanfold/tables";
 import { fileList, type GivenFiles, type GivenInputs, refuseFiles } from "./given-inputs.js";
 
 interface PipelineGiven {

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Compiled, compile, encodeValue, keepsNumbers, memoryBytesDefault } from "@fanfold/dataflow";
+import { type Compiled, compile, keepsNumbers } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -28,8 +28,10 @@ import {
   warningsOfPart,
 } from "@fanfold/job";
 import type { PipelineSteps } from "@fanfold/planner";
+import { encodeValue, memoryBytesDefault } from "@fanfold/records";
+import { cacheDirOf } from "@fanfold/reuse";
 import type { JobSpec } from "@fanfold/scheduler";
-import { cacheDirOf, isWithin, outputError, resolveLocation } from "@fanfold/storage";
+import { isWithin, outputError, resolveLocation } from "@fanfold/stores";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";

@@ -3,8 +3,9 @@
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { createSinkFactory } from "@fanfold/formats";
 import { loggedReader, type Reader, readerFacts, type Split, type Writer } from "@fanfold/job";
-import { createRecordSource, createSinkFactory, makeTemporaryFolder, planSplits } from "@fanfold/storage";
+import { createRecordSource, makeTemporaryFolder, planSplits } from "@fanfold/tables";
 import { broken, type ContractCase, expectEqual } from "./contract.js";
 
 export interface FormatContractOptions<T> {

@@ -1,7 +1,7 @@
 /** The contract that every source must satisfy, whether built-in or custom. */
 import { isDeepStrictEqual } from "node:util";
 import type { Source, SourceSpec, Split } from "@fanfold/job";
-import { createRecordSource, splitsOfSource } from "@fanfold/storage";
+import { createRecordSource, splitsOfSource } from "@fanfold/tables";
 import { broken, type ContractCase, expectEqual } from "./contract.js";
 
 export interface SourceContractOptions<T> {

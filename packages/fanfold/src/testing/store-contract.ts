@@ -1,6 +1,6 @@
 /** The contract that every object store must satisfy, whether built-in or custom. */
 import { randomUUID } from "node:crypto";
-import type { InputStore, ObjectStore, StoreDefinition, Upload } from "@fanfold/storage";
+import type { InputStore, ObjectStore, StoreDefinition, Upload } from "@fanfold/stores";
 import { broken, type ContractCase, expectEqual } from "./contract.js";
 
 export interface StoreContractOptions {

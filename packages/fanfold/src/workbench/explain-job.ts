@@ -15,16 +15,10 @@ import {
   taskCount,
 } from "@fanfold/job";
 import { adviceOn, type PipelineSteps, planOf } from "@fanfold/planner";
+import { cacheDirOf, cachedResults, TaskCache } from "@fanfold/reuse";
 import { type JobSource, partitionsFor, type TaskReuse, taskCacheOf } from "@fanfold/scheduler";
-import {
-  cacheDirOf,
-  cachedResults,
-  makeTemporaryFolder,
-  partsOfSplit,
-  resolveLocation,
-  TaskCache,
-  tableOf,
-} from "@fanfold/storage";
+import { resolveLocation } from "@fanfold/stores";
+import { makeTemporaryFolder, partsOfSplit, tableOf } from "@fanfold/tables";
 import { availableCores, forecastOf, resolveParams } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { bundleJob } from "../submission/bundle-job.js";

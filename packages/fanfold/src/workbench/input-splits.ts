@@ -2,7 +2,7 @@
 import type { Compiled } from "@fanfold/dataflow";
 import type { Split } from "@fanfold/job";
 import type { JobSpec } from "@fanfold/scheduler";
-import { listSplits } from "@fanfold/storage";
+import { listSplits } from "@fanfold/tables";
 
 /**
  * With `slots`, the splits of an incremental job are combined as for that many slots.

@@ -1,15 +1,7 @@
 /** Runs only the `map` or the `reduce` of a job in this process, for `fanfold map` and `fanfold reduce`. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  type AttemptSettings,
-  type Compiled,
-  compile,
-  memoryBytesDefault,
-  type PlannedJob,
-  PlanRun,
-  type SinkFactory,
-} from "@fanfold/dataflow";
+import { type AttemptSettings, type Compiled, compile, type PlannedJob, PlanRun } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -21,7 +13,8 @@ import {
   type Plan,
   textLines,
 } from "@fanfold/job";
-import { taskPorts, wholeSplitOf } from "@fanfold/storage";
+import { memoryBytesDefault, type SinkFactory } from "@fanfold/records";
+import { taskPorts, wholeSplitOf } from "@fanfold/tables";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { type BundleOptions, bundleJob } from "../submission/bundle-job.js";
 

@@ -2,7 +2,8 @@
 import type { Compiled, PlannedJob } from "@fanfold/dataflow";
 import { FanfoldError, fileReaderOf, type Plan, type Split } from "@fanfold/job";
 import { nameOf, type PipelineSteps } from "@fanfold/planner";
-import { resolveLocation, wholeSplitOf } from "@fanfold/storage";
+import { resolveLocation } from "@fanfold/stores";
+import { wholeSplitOf } from "@fanfold/tables";
 import type { StepOptions } from "./one-step.js";
 
 /** The maximum number of step names in a message. */

@@ -4,17 +4,12 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  type AttemptSettings,
-  type Compiled,
-  compile,
-  decodeValue,
-  PlanRun,
-  type SinkFactory,
-} from "@fanfold/dataflow";
+import { type AttemptSettings, type Compiled, compile, PlanRun } from "@fanfold/dataflow";
 import { FanfoldError, type JobLog, type Split, type Stage } from "@fanfold/job";
+import { decodeValue, type SinkFactory } from "@fanfold/records";
+import { journalsAt } from "@fanfold/reuse";
 import { stageLabel } from "@fanfold/scheduler";
-import { combinedAsBefore, journalsAt, taskPorts } from "@fanfold/storage";
+import { combinedAsBefore, taskPorts } from "@fanfold/tables";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import type { ReplayedJob } from "../client/fetch-job.js";
 import { splitsOfInputs } from "./input-splits.js";

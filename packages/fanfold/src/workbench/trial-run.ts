@@ -1,8 +1,9 @@
 /** Runs a job on the beginning of its inputs for `fanfold dev`, without any effect on its outputs. */
 import { basename, join, resolve } from "node:path";
+import { readRecords } from "@fanfold/formats";
 import { isInProgram } from "@fanfold/job";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
-import { readRecords, tableOf } from "@fanfold/storage";
+import { tableOf } from "@fanfold/tables";
 import type { JobRun } from "../client/job-run.js";
 import { type RunOptions, runChanged } from "../client/run-job.js";
 

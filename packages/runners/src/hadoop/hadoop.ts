@@ -2,7 +2,7 @@
 
 import { pathToFileURL } from "node:url";
 import { FanfoldError } from "@fanfold/job";
-import { isOnHdfs } from "@fanfold/storage";
+import { isOnHdfs } from "@fanfold/stores";
 import type { Engine } from "../engine.js";
 import { findProgram } from "../find-program.js";
 import { type EngineJob, JobFolder } from "../job-folder.js";

@@ -1,7 +1,7 @@
 /** Builds the arguments of `mapred streaming` for each Hadoop job. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { memoryBytesDefault } from "@fanfold/dataflow";
+import { memoryBytesDefault } from "@fanfold/records";
 import type { EngineJob, JobFolder } from "../job-folder.js";
 import { type StreamingJob, streamingJobs } from "./streaming-jobs.js";
 

@@ -11,7 +11,6 @@ import {
   type AttemptProgress,
   type AttemptSettings,
   compile,
-  decodeValue,
   ownLedger,
   type PlannedJob,
   plannedTaskOf,
@@ -29,14 +28,15 @@ import {
   segmentPartitions,
 } from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
+import { decodeValue } from "@fanfold/records";
+import { journalsAt } from "@fanfold/reuse";
 import {
   deliverOutputs,
-  journalsAt,
   prepareAttemptOutputDir,
   sharedStagingOf,
   taskPorts,
   withEarlierDays,
-} from "@fanfold/storage";
+} from "@fanfold/tables";
 import { loadDefinition, reportOf, resolveParams, strayError } from "@fanfold/worker";
 import { type Block, blockBytesMax, loopEndRoute, type WrittenBlock } from "../blocks.js";
 import { type EngineJob, JobFolder } from "../job-folder.js";

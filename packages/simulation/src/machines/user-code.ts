@@ -18,7 +18,7 @@ import {
   FanfoldError,
   isPipeline,
 } from "@fanfold/job";
-import { journalsAt } from "@fanfold/storage";
+import { journalsAt } from "@fanfold/reuse";
 import type { Clock } from "@fanfold/transport";
 import { defaultExportOf } from "@fanfold/worker";
 import type { Bundle } from "fanfold";

@@ -4,7 +4,8 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { formatAttemptId, type TaskAssignment } from "@fanfold/scheduler";
-import { outputError, removeTree, sharedStagingOf } from "@fanfold/storage";
+import { outputError, removeTree } from "@fanfold/stores";
+import { sharedStagingOf } from "@fanfold/tables";
 import type { JobFolders } from "../job-folders.js";
 
 export class AttemptFiles {

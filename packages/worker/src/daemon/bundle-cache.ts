@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { lstatSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import { outputError } from "@fanfold/storage";
+import { outputError } from "@fanfold/stores";
 
 export class BundleCache {
   readonly #dir: string;

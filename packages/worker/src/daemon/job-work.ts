@@ -5,7 +5,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
-import { type SourceFiles, TaskCache } from "@fanfold/storage";
+import { TaskCache } from "@fanfold/reuse";
+import type { SourceFiles } from "@fanfold/tables";
 import { JobOpenings, type OpeningOptions } from "../executor/job-opening.js";
 import { SinkSteps, type SinkStepsOptions } from "../executor/sink-step.js";
 import type { JobFolders } from "../job-folders.js";

@@ -3,7 +3,7 @@
  * S3 credentials if the job uses S3.
  */
 import type { TaskAssignment } from "@fanfold/scheduler";
-import { isOnS3, lentS3Access } from "@fanfold/storage";
+import { isOnS3, lentS3Access } from "@fanfold/stores";
 import type { ExecutorPool, RunOrder } from "../pool/executor-pool.js";
 import { expandedSplit } from "./compressed-split.js";
 

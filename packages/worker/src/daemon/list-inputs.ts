@@ -2,17 +2,17 @@
 
 import { FanfoldError, outputOptionsOf, type Split } from "@fanfold/job";
 import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
+import { TaskCache } from "@fanfold/reuse";
+import { mountedLocations } from "@fanfold/stores";
 import {
   checkDestination,
   type KnownSplits,
   markStaging,
-  mountedLocations,
   prepareDestination,
   type SourceFiles,
   splitsByInput,
-  TaskCache,
   withStagedSources,
-} from "@fanfold/storage";
+} from "@fanfold/tables";
 import { compressedSplit } from "./compressed-split.js";
 import { hasLocalFiles, outsOf, ViewOfFiles, viewOfError } from "./storage-view.js";
 

@@ -2,9 +2,9 @@
  * Lists a job's inputs and publishes its outputs. Workers do this because they have access to the storage.
  */
 import { join } from "node:path";
-import { placeholderOf, skippedOutputName, twinOf } from "@fanfold/dataflow";
 import { FanfoldError, outputOptionsOf } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
+import { placeholderOf, skippedOutputName, twinOf } from "@fanfold/records";
 import type { ManifestSummary, PublicationWinner } from "@fanfold/scheduler";
 import {
   type AfterStep,
@@ -16,7 +16,7 @@ import {
   type PublishRequest,
   preparePublication,
   recordsFileOf,
-} from "@fanfold/storage";
+} from "@fanfold/tables";
 import { listInputs } from "./list-inputs.js";
 import { checkStorage } from "./storage-view.js";
 

@@ -2,7 +2,7 @@
 import { FanfoldError } from "@fanfold/job";
 import { fetcherCodec, frameBytesMax, type Probe, type Probed } from "@fanfold/protocol";
 import type { StorageView } from "@fanfold/scheduler";
-import { listInputFiles, probeMarksAt } from "@fanfold/storage";
+import { listInputFiles, probeMarksAt } from "@fanfold/tables";
 import { dialReason, type Surroundings } from "@fanfold/transport";
 import { shufflePath } from "../shuffle/shuffle-holder.js";
 import { ViewOfFiles, viewOfError } from "./storage-view.js";

@@ -3,7 +3,8 @@ import { createHash } from "node:crypto";
 import { FanfoldError, type InputRange, type Split } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { StorageView } from "@fanfold/scheduler";
-import { excludesFor, hasStagingMark, mountedLocations, tableOf } from "@fanfold/storage";
+import { mountedLocations } from "@fanfold/stores";
+import { excludesFor, hasStagingMark, tableOf } from "@fanfold/tables";
 
 type CheckOrder = Extract<WorkerOrder, { type: "checkStorage" }>;
 type Places = Pick<CheckOrder, "sources" | "out" | "folders">;

@@ -3,13 +3,14 @@
  * executor, because the hashes depend on the process's globals and environment variables, and observing the
  * code changes them.
  */
-import { decodeValue, encodeValue } from "@fanfold/dataflow";
+
 import { type ErrorReport, FanfoldError, isPipelinePlan } from "@fanfold/job";
+import { decodeValue, encodeValue } from "@fanfold/records";
+import type { PlannedRun } from "@fanfold/reuse";
+import { useTempFolder } from "@fanfold/reuse";
 import type { JobSpec, TaskReuse } from "@fanfold/scheduler";
-import { acceptS3Access, isOnS3, lentS3Access } from "@fanfold/storage";
+import { acceptS3Access, isOnS3, lentS3Access } from "@fanfold/stores";
 import { systemSurroundings } from "@fanfold/transport";
-import type { PlannedRun } from "../incremental/forecast.js";
-import { useTempFolder } from "../temp-folder.js";
 import { inUserProcess } from "./user-process.js";
 
 /** The message that the inspecting process reads from its standard input, as one line of JSON. */
@@ -73,7 +74,7 @@ export async function performInspection({ inspects }: InspectionOrder): Promise<
   if (s3Access !== undefined) acceptS3Access(s3Access);
   // Give the job the variables that an executor has, which a copy of `process.env` would show.
   if (run !== undefined) useTempFolder(run.dir);
-  const { observedJobOf } = await import("./incremental-code.js");
+  const { forecast, IncrementalJob, observedJobOf } = await import("./incremental-code.js");
   const observed = await observedJobOf(bundlePath, spec.name, spec.params as Uint8Array);
   if (run === undefined) {
     const stages = spec.plan.stages.map((stage) =>
@@ -88,10 +89,6 @@ export async function performInspection({ inspects }: InspectionOrder): Promise<
       })),
     };
   }
-  const [{ forecast }, { IncrementalJob }] = await Promise.all([
-    import("../incremental/forecast.js"),
-    import("../incremental/incremental-job.js"),
-  ]);
   const job = new IncrementalJob(observed, {
     jobId: "",
     bundle: spec.bundle,

@@ -6,8 +6,8 @@ import { dirname } from "node:path";
 import { type CallPorts, Resources } from "@fanfold/dataflow";
 import type { CallLease } from "@fanfold/job";
 import type { DaemonToExecutor, ExecutorToDaemon } from "@fanfold/protocol";
+import { journalsAt } from "@fanfold/reuse";
 import { type AttemptId, formatAttemptId, isSameAttempt } from "@fanfold/scheduler";
-import { journalsAt } from "@fanfold/storage";
 
 type Order<T> = Extract<DaemonToExecutor, { readonly type: T }>;
 

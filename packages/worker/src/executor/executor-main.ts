@@ -12,11 +12,10 @@ import {
   executorCodec,
   frameBytesMax,
 } from "@fanfold/protocol";
+import { noteGlobals, useTempFolder } from "@fanfold/reuse";
 import { securedBy, systemSurroundings } from "@fanfold/transport";
-import { noteGlobals } from "../incremental/built-ins.js";
 import type { ExecutorHandshake } from "../pool/executor-process.js";
 import type { PrintedBytes } from "../printed-lines.js";
-import { useTempFolder } from "../temp-folder.js";
 import { type InspectionOrder, performInspection } from "./code-inspection.js";
 import { tuneCompiler } from "./compiler-flags.js";
 import { reportOf } from "./error-report.js";

@@ -5,7 +5,6 @@ import {
   type AttemptSettings,
   combineParts,
   type SegmentSummary as DataflowSegment,
-  decodeValue,
   LateCall,
   runTask,
   type SegmentSlice,
@@ -14,6 +13,8 @@ import {
 } from "@fanfold/dataflow";
 import { type AnyJob, type AnyPipeline, describeThrown, FanfoldError, isTransientError } from "@fanfold/job";
 import type { DaemonToExecutor, ExecutorToDaemon } from "@fanfold/protocol";
+import { decodeValue } from "@fanfold/records";
+import type { IncrementalJob, TaskPlace, TaskWatch } from "@fanfold/reuse";
 import {
   type AssignedRead,
   type AttemptId,
@@ -24,16 +25,9 @@ import {
   type TaskResult,
   taskCacheOf,
 } from "@fanfold/scheduler";
-import {
-  acceptS3Access,
-  holdFiles,
-  isAttached,
-  taskPorts,
-  useAttachedFiles,
-  withEarlierDays,
-} from "@fanfold/storage";
+import { acceptS3Access, isAttached, useAttachedFiles } from "@fanfold/stores";
+import { holdFiles, taskPorts, withEarlierDays } from "@fanfold/tables";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
-import type { IncrementalJob, TaskPlace, TaskWatch } from "../incremental/incremental-job.js";
 import { jobStartOf } from "../job-start.js";
 import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";

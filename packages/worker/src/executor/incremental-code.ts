@@ -1,11 +1,12 @@
 /** Loads jobs for incremental runs. Plain runs never load this file. */
-import { decodeValue } from "@fanfold/dataflow";
+import { decodeValue } from "@fanfold/records";
+import { IncrementalJob, ObservedJob } from "@fanfold/reuse";
 import type { TaskAssignment } from "@fanfold/scheduler";
-import { IncrementalJob } from "../incremental/incremental-job.js";
-import { ObservedJob } from "../incremental/observed-job.js";
 import { jobStartOf } from "../job-start.js";
 import { compiledHere } from "./compiled-here.js";
 import { loadDefinition, packagesOf, resolveParams } from "./load-job.js";
+
+export { forecast, IncrementalJob } from "@fanfold/reuse";
 
 /** How many loaded jobs are kept. An executor alternates between a few at most. */
 const jobsMax = 8;

@@ -3,7 +3,7 @@
  * output, and sources list their splits. This is called opening the job.
  */
 import { isDeepStrictEqual } from "node:util";
-import { compile, decodeValue } from "@fanfold/dataflow";
+import { compile } from "@fanfold/dataflow";
 import {
   describeThrown,
   type ErrorReport,
@@ -13,13 +13,9 @@ import {
   type Split,
 } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
-import {
-  attachedReader,
-  attachmentOf,
-  type SourceFiles,
-  splitsOfSource,
-  writeSourceFile,
-} from "@fanfold/storage";
+import { decodeValue } from "@fanfold/records";
+import { attachedReader, attachmentOf } from "@fanfold/stores";
+import { type SourceFiles, splitsOfSource, writeSourceFile } from "@fanfold/tables";
 import { loadDefinition, resolveParams } from "./load-job.js";
 import { inUserProcess, type UserProcessOptions } from "./user-process.js";
 

@@ -1,6 +1,6 @@
 /** Finds what jobs have left in this process that loading a bundle anew does not reset. */
 import { createRequire } from "node:module";
-import { patches } from "../incremental/built-ins.js";
+import { patches } from "@fanfold/reuse";
 import { hasLastingLoads } from "./load-job.js";
 
 const { cache } = createRequire(import.meta.url);

@@ -13,7 +13,7 @@ import {
   type SchemaIssue,
 } from "@fanfold/job";
 
-import { codeOf, importsPackages } from "../bundle-text.js";
+import { codeOf, importsPackages } from "@fanfold/reuse";
 import { type LocatedBundle, withOwnPackages } from "./worker-packages.js";
 
 const locatedBundles = new Map<string, LocatedBundle>();

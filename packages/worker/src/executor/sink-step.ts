@@ -3,7 +3,8 @@
  * The process ends with the step, so a sink that leaks or hangs affects nothing else.
  */
 import { rm } from "node:fs/promises";
-import { compile, decodeValue } from "@fanfold/dataflow";
+import { compile } from "@fanfold/dataflow";
+import { readRecords } from "@fanfold/formats";
 import {
   describeThrown,
   type ErrorReport,
@@ -13,8 +14,9 @@ import {
   type TransactionalSink,
 } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
+import { decodeValue } from "@fanfold/records";
 import type { PublicationStep } from "@fanfold/scheduler";
-import { localValues, readRecords } from "@fanfold/storage";
+import { localValues } from "@fanfold/tables";
 import { pause, systemSurroundings } from "@fanfold/transport";
 import type { JobFolders } from "../job-folders.js";
 import { loadDefinition, resolveParams } from "./load-job.js";

@@ -2,7 +2,7 @@
 
 import { isUpdate } from "@fanfold/job";
 import { formatAttemptId, type OutputFile, type TaskAssignment } from "@fanfold/scheduler";
-import { deliverOutputs } from "@fanfold/storage";
+import { deliverOutputs } from "@fanfold/tables";
 
 /** @throws `OUTPUT_UNWRITABLE` */
 export async function uploadedOutputs<F extends OutputFile>(

@@ -1,0 +1,88 @@
+/** Sends whole rows to a shuffle, each with a key that is computed from some of its fields. */
+import type { StepExchange } from "@fanfold/job";
+import { partBytesMax } from "@fanfold/records";
+import type { EmitFunction } from "../program/emitter.js";
+import { RecordBuffer } from "../shuffle/record-buffer.js";
+import { rowsEncoder } from "./encoded-rows.js";
+import { EncodingCode, nameCharsMax } from "./encoding-code.js";
+import type { Operator, RunningPlace } from "./operator.js";
+import type { RowOrder } from "./order-key.js";
+import type { Code, RowCode } from "./row-code.js";
+import { type FieldValues, flatRow } from "./row-literal.js";
+
+export interface RowKey {
+  /** The step's name in messages. */
+  readonly step: string;
+  readonly check: { readonly isOpen: boolean; see(row: unknown): void };
+  /** The fields that `keyOf` reads; `undefined` for all. */
+  readonly fields: readonly string[] | undefined;
+  keyOf(row: FieldValues): unknown;
+  /** A faster way to write the encoded key, for shuffles that partition by its bytes. -1 means that it cannot. */
+  readonly encodeKey?: (bytes: Buffer, at: number, row: FieldValues) => number;
+}
+
+export function keyedRows(
+  { step, check, fields, keyOf, encodeKey }: RowKey,
+  emit: EmitFunction,
+  at: RunningPlace,
+  exchange: StepExchange,
+): Operator {
+  const write = rowWriter(emit, at, exchange);
+  return {
+    push(given) {
+      const row = flatRow(given, step);
+      if (check.isOpen) check.see(row);
+      emit(keyOf(row), row);
+    },
+    generate(row, code) {
+      code.flat(row, step, check);
+      const part = code.part(row, fields && new Set(fields));
+      const key = `${code.bind(keyOf)}(${part})`;
+      if (encodeKey === undefined) write(code.compute(key), row, code);
+      else write(key, row, code, (place) => `${code.bind(encodeKey)}(${place}, ${part})`);
+    },
+  };
+}
+
+/** Sends whole rows to a shuffle that keeps their order. They all have the key `null`. */
+export function unkeyedRows(emit: EmitFunction, at: RunningPlace, exchange: StepExchange): Operator {
+  const write = rowWriter(emit, at, exchange);
+  return {
+    push: (row) => emit(null, row),
+    generate: (row, code) => write("null", row, code),
+    takerOf: encoderOf({ fields: [], descending: [] }, at, exchange),
+  };
+}
+
+/** Returns the `takerOf` of an operator that sends whole rows to a shuffle in this order. */
+export function encoderOf(
+  order: RowOrder,
+  { task, stage }: RunningPlace,
+  exchange: StepExchange,
+): Operator["takerOf"] {
+  const target = task.direct[stage.exchanges.indexOf(exchange)];
+  return target instanceof RecordBuffer ? (columns) => rowsEncoder(target, order, columns) : undefined;
+}
+
+/** Returns a function that generates the code to shuffle a row. That code encodes it from its fields where it can. */
+function rowWriter(
+  emit: EmitFunction,
+  { task, stage }: RunningPlace,
+  exchange: StepExchange,
+): (key: string, row: RowCode, code: Code, encodedKey?: (place: string) => string) => void {
+  const target = task.direct[stage.exchanges.indexOf(exchange)];
+  return (key, row, code, encodedKey) => {
+    const [fallback, { cells }] = [`${code.bind(emit)}(${key}, ${row.code});`, row];
+    const hasShortNames =
+      cells !== undefined && [...cells.keys()].every(({ length }) => length <= nameCharsMax);
+    if (!hasShortNames || !(target instanceof RecordBuffer)) return code.line(fallback);
+    EncodingCode.write(code, { target, cells: 2 * cells.size + 1, fallback }, (encoding) => {
+      const general = `${code.bind(target)}.putKey(${key}, ${partBytesMax})`;
+      const end = encodedKey && code.compute(encodedKey(`${code.bind(target)}.bytes, ${encoding.at}`));
+      encoding.advance(end === undefined ? general : `${end} >= 0 ? ${end} : ${general}`);
+      const keyEnd = code.compute(encoding.at);
+      encoding.fields(cells);
+      code.line(`${code.bind(target)}.commit(${keyEnd}, ${encoding.at});`);
+    });
+  };
+}

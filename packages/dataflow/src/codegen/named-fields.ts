@@ -1,0 +1,38 @@
+import { FanfoldError } from "@fanfold/job";
+import { KeyEncoder } from "@fanfold/records";
+import { FieldCheck } from "../checks/field-check.js";
+import type { RunningPlace } from "./operator.js";
+
+/**
+ * Returns a check that the rows of step `of` have these fields. Fields that the plan already knows are not
+ * checked.
+ */
+export function checkOfFields(
+  at: RunningPlace,
+  step: string,
+  of: number,
+  fields: readonly string[],
+): FieldCheck {
+  const { schema, isSparse = false } = at.pipeline.steps[of]!;
+  const probes = [...new Set(fields)]
+    .filter((field) => schema?.has(field) !== true)
+    .map((field) => ({ field, isError: !isSparse }));
+  return new FieldCheck(at.task.observer, step, probes);
+}
+
+const encoder = new KeyEncoder();
+
+/** Returns the value of a field that a step uses as a key. @throws `KEY_UNSUPPORTED` with the names of the step and the field */
+export function checkKeyField<T>(value: T, step: string, field: string): T {
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof Date && !Number.isNaN(value.getTime())) return value;
+  try {
+    encoder.encode(value);
+    return value;
+  } catch (thrown) {
+    const { code, message, details } = FanfoldError.from(thrown, "KEY_UNSUPPORTED");
+    throw new FanfoldError(code, `${step} cannot use the field ${JSON.stringify(field)}: ${message}`, {
+      details: { ...details, field },
+    });
+  }
+}

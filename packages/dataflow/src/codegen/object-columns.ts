@@ -1,0 +1,43 @@
+/** Buffers the rows of a sort as columns, as long as they are objects with the same fields as the first row. */
+import { DecodedColumn, decodeValueAt, encodeValue, valueObject } from "@fanfold/records";
+import type { PendingObjects } from "../program/program.js";
+import type { RecordView } from "../segment/record-view.js";
+import { decodedRowsMax, ViewCache } from "./decoded-rows.js";
+import { encodedCellsMax } from "./encoding-code.js";
+import type { Operator } from "./operator.js";
+import { TypedRows } from "./typed-rows.js";
+
+export class ObjectColumns extends TypedRows implements PendingObjects {
+  readonly #views = new ViewCache();
+
+  constructor(next: Operator) {
+    super(next, "decodeObjects");
+  }
+
+  add(record: RecordView): boolean {
+    if (!this.isOn) return false;
+    this.isOn = this.#read(record);
+    this.bytes += record.valueEnd - record.valueStart;
+    if (this.isOn) this.endRow(undefined);
+    else this.flush();
+    return this.isOn;
+  }
+
+  #read({ bytes, valueStart, valueEnd }: RecordView): boolean {
+    if (bytes[valueStart] !== valueObject || bytes[valueStart + 1]! > encodedCellsMax) return false;
+    this.fields ??= Object.keys(decodeValueAt(bytes, valueStart, valueEnd) as object).map((name) => ({
+      name,
+      encodedName: encodeValue(name),
+      column: new DecodedColumn(decodedRowsMax),
+    }));
+    const [fields, view] = [this.fields, this.#views.of(bytes)];
+    let at = bytes[valueStart + 1] === fields.length ? valueStart + 2 : -1;
+    for (let n = 0; n < fields.length && at >= 0; n++) {
+      const { column } = fields[n]!;
+      const encodedName = fields[n]!.encodedName!;
+      for (let i = 0; i < encodedName.length; i++) if (bytes[at + i] !== encodedName[i]) return false;
+      at = column.read(this.count, bytes, view, at + encodedName.length);
+    }
+    return at >= 0;
+  }
+}

@@ -1,0 +1,67 @@
+import { foldedChain, type StepOf } from "@fanfold/planner";
+import { contextAt, type OperatorKind, ofPairs, type Place, pairsTo } from "../codegen/operator.js";
+import type { JoinSpec } from "../program/program.js";
+import { sharedAmong } from "../sharing/shared-rows.js";
+import { settled } from "../steps/map.js";
+import { shuffleOfAggregator } from "../steps/reduce.js";
+import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
+
+export const join: OperatorKind<StepOf<"join">> = {
+  join: ({ name, of, other, kind }, at) => ({
+    kind,
+    step: `"${name}"`,
+    folds: [foldOf(of, at), foldOf(other, at)],
+  }),
+  shuffle: (_step, at, exchange) => shuffleOfJoin(at, exchange),
+  write({ name }, emit, at, { isKeys }) {
+    if (isKeys) return ofPairs(emit);
+    const filter = keyFilterAt(at, `"${name}"`);
+    if (filter === undefined) return ofPairs(emit);
+    const pairs = ofPairs((key, value) => {
+      if (filter.passes(key)) emit(key, value);
+    });
+    return {
+      ...pairs,
+      // The generated code builds a pair's value only if its key passes the filter.
+      generate: ({ pair, code: row }, code) =>
+        code.line(
+          pair === undefined
+            ? `${code.bind(pairs.push)}(${row});`
+            : `if (${code.bind(filter)}.passes(${pair[0]})) ${code.bind(emit)}(${pair[0]}, ${pair[1].code});`,
+        ),
+    };
+  },
+  read(_step, next, { id, pipeline, mayBeModified }) {
+    const shared = sharedAmong("matches", pipeline.steps[id]!.isPlain);
+    return {
+      take: pairsTo(next),
+      takeShared: mayBeModified ? (key, pair) => shared.pass([key, pair], next.push) : undefined,
+    };
+  },
+};
+
+/**
+ * Returns the aggregation that the join itself does for one side: a `reduce` and the `mapValues` steps after
+ * it. Returns `undefined` if there is none.
+ */
+function foldOf(side: number, at: Place): JoinSpec["folds"][number] {
+  const { steps } = at.pipeline;
+  const [id, ...later] = foldedChain(at.pipeline, side, at.stage.folds ?? []);
+  if (id === undefined) return undefined;
+  const reducer = steps[id] as StepOf<"reduce">;
+  const { combine: _inMaps, ...shuffle } = shuffleOfAggregator(reducer, reducer.by, { ...at, id });
+  const runs = later.map((each) => (steps[each] as StepOf<"mapValues">).run);
+  return {
+    shuffle,
+    open(task) {
+      const context = contextAt(at, task);
+      return (aggregate) => {
+        let value = aggregate;
+        for (const run of runs) value = settled(run(value, noSides, context), "mapValues");
+        return value;
+      };
+    },
+  };
+}
+
+const noSides = {};

@@ -1,0 +1,161 @@
+/**
+ * A sort-merge join: advances two sorted streams together, key by key.
+ *
+ * Keys are compared as bytes, and decoded only if they produce rows. The left side's values are streamed. The
+ * right side's are buffered, unless the left side has only one value.
+ */
+import { join } from "node:path";
+import type { JoinOnKind } from "@fanfold/job";
+import { compareBytes, decodeValueAt } from "@fanfold/records";
+import type { KeyCheck } from "../checks/key-check.js";
+import type { GroupStream } from "../group/group-stream.js";
+import type { JoinFold } from "../program/program.js";
+import type { RecordView } from "../segment/record-view.js";
+import { RepeatedValues } from "./repeated-values.js";
+
+/** One side of the join, with an optional fold of all values of a key into one. */
+export interface JoinSide {
+  readonly groups: GroupStream;
+  readonly fold: JoinFold | undefined;
+  /**
+   * If set, it decodes this side's values instead of the default decoder, and `give` passes `undefined` as
+   * the key.
+   */
+  readonly decode?: ((record: RecordView) => unknown) | undefined;
+}
+
+export interface JoinOptions {
+  readonly kind: JoinOnKind;
+  readonly keys: KeyCheck;
+  /** The folder for values that do not fit in memory. */
+  readonly workDir: string;
+  /** The limit for buffered values, in encoded bytes. */
+  readonly heldBytesMax: number;
+}
+
+export type TakeJoined = (key: unknown, pair: readonly [unknown, unknown]) => void;
+
+export class JoinedGroups {
+  /** Number of the current key, from 1. */
+  group = 0;
+  readonly #left: JoinSide;
+  readonly #right: JoinSide;
+  readonly #options: JoinOptions;
+  #hasLeft: boolean;
+  #hasRight: boolean;
+  /** Negative if only the left side has the current key, positive if only the right side has it. */
+  #order = 0;
+
+  constructor(left: JoinSide, right: JoinSide, options: JoinOptions) {
+    this.#left = left;
+    this.#right = right;
+    this.#options = options;
+    this.#hasLeft = left.groups.nextGroup();
+    this.#hasRight = right.groups.nextGroup();
+  }
+
+  /** Records read from both sides. */
+  get records(): number {
+    return this.#left.groups.records + this.#right.groups.records;
+  }
+
+  /** Advances to the next key of either side. Returns false at the end. */
+  nextGroup(): boolean {
+    const left = this.#left.groups;
+    const right = this.#right.groups;
+    if (this.group > 0) {
+      if (this.#order <= 0) this.#hasLeft = left.nextGroup();
+      if (this.#order >= 0) this.#hasRight = right.nextGroup();
+    }
+    if (!this.#hasLeft && !this.#hasRight) return false;
+    this.group += 1;
+    if (this.#order <= 0 && this.#hasLeft) this.#options.keys.seeEncoded(left.keyBytes, 0, left.keyLength, 0);
+    if (this.#order >= 0 && this.#hasRight)
+      this.#options.keys.seeEncoded(right.keyBytes, 0, right.keyLength, 1);
+    if (!this.#hasLeft) this.#order = 1;
+    else if (!this.#hasRight) this.#order = -1;
+    else this.#order = compareBytes(left.keyBytes, 0, left.keyLength, right.keyBytes, 0, right.keyLength);
+    return true;
+  }
+
+  /** The stream of a side that has the current key. */
+  get current(): GroupStream {
+    return (this.#order <= 0 ? this.#left : this.#right).groups;
+  }
+
+  keyOfGroup(): unknown {
+    return this.current.keyOfGroup();
+  }
+
+  #givenKey(): unknown {
+    return this.#left.decode === undefined ? this.keyOfGroup() : undefined;
+  }
+
+  /**
+   * Passes each joined pair of the current key to `take`. If the key has several matching pairs, they go to
+   * `takeShared` instead, because they share the key and some values with each other.
+   */
+  give(take: TakeJoined, takeShared: TakeJoined): void {
+    const { kind } = this.#options;
+    const left = this.#left;
+    const right = this.#right;
+    if (this.#order < 0 || kind === "semi" || kind === "anti") {
+      const isKept =
+        this.#order < 0
+          ? kind === "left" || kind === "full" || kind === "anti"
+          : kind === "semi" && this.#order === 0;
+      while (isKept && left.groups.isInGroup) take(this.#givenKey(), [nextValue(left), undefined]);
+      return;
+    }
+    if (this.#order > 0) {
+      if (kind !== "right" && kind !== "full") return;
+      while (right.groups.isInGroup) take(this.#givenKey(), [undefined, nextValue(right)]);
+      return;
+    }
+    const key = this.#givenKey();
+    if (typeof key === "object") this.#options.keys.seeMatch(key);
+    const first = nextValue(left);
+    const other = nextValue(right);
+    if (!left.groups.isInGroup && !right.groups.isInGroup) take(key, [first, other]);
+    else if (!left.groups.isInGroup) {
+      takeShared(key, [first, other]);
+      while (right.groups.isInGroup) takeShared(key, [first, nextValue(right)]);
+    } else if (!right.groups.isInGroup) {
+      takeShared(key, [first, other]);
+      while (left.groups.isInGroup) takeShared(key, [nextValue(left), other]);
+    } else this.#giveProduct(first, other, (pair) => takeShared(key, pair));
+  }
+
+  /**
+   * Emits the cross product of both sides. `first` and `other` are their first values, which have been read
+   * already.
+   */
+  #giveProduct(first: unknown, other: unknown, take: (pair: readonly [unknown, unknown]) => void): void {
+    const { workDir, heldBytesMax: bytesMax } = this.#options;
+    const pathOf = (): string => join(workDir, `join-${this.group}.values`);
+    const rights = new RepeatedValues(other, this.#right.groups, { pathOf, bytesMax });
+    try {
+      for (const right of rights) take([first, right]);
+      while (this.#left.groups.isInGroup) {
+        const left = nextValue(this.#left);
+        for (const right of rights) take([left, right]);
+      }
+    } finally {
+      rights.close();
+    }
+  }
+}
+
+/** Returns the next value of the group, which must have one. With a fold, returns the fold of all values. */
+function nextValue({ groups, fold, decode }: JoinSide): unknown {
+  if (fold !== undefined) {
+    const value = fold.fold(groups);
+    // Skip the remaining values, because an aggregator such as `first()` does not consume them.
+    while (groups.isInGroup) groups.advance();
+    return fold.finish(value);
+  }
+  const { view } = groups;
+  const value = decode ? decode(view) : decodeValueAt(view.bytes, view.valueStart, view.valueEnd);
+  groups.advance();
+  return value;
+}

@@ -1,0 +1,23 @@
+/** Lets a stage's tasks in one process share the tables that they build from the same segments. */
+import { statSync } from "node:fs";
+import type { Given } from "../codegen/operator.js";
+
+/** The built tables. The references are weak, so that a table takes no memory from later stages. */
+const built = new Map<string, WeakRef<object>>();
+
+/** Returns the result of `build`, or the one that it gave an earlier task. Tasks must not modify it. */
+export function sharedTable<T extends object>(
+  { slices, bytesMax }: Given,
+  build: () => T | undefined,
+): T | undefined {
+  const places = slices.map(({ path, start, end, order }) => {
+    const file = start === end ? undefined : statSync(path, { throwIfNoEntry: false });
+    return [path, start, end, order, file?.ino, file?.ctimeMs];
+  });
+  const key = JSON.stringify([bytesMax, places]);
+  const known = places.length === 0 ? undefined : (built.get(key)?.deref() as T | undefined);
+  const table = known ?? build();
+  for (const [other, each] of built) if (each.deref() === undefined) built.delete(other);
+  if (table !== undefined) built.set(key, new WeakRef(table));
+  return table;
+}

@@ -1,0 +1,354 @@
+/**
+ * The program of one task: the source of its records, the code that processes them, and its outputs.
+ *
+ * Jobs and pipelines both compile to programs, so the code that runs an attempt need not tell them apart. A program
+ * contains functions, so it is built where the task runs,
+ * and is never stored or sent.
+ */
+import {
+  type AnyJob,
+  type Exchange,
+  type InputSpec,
+  type JoinOnKind,
+  jsonLines,
+  type MapContext,
+  mergesStates,
+  type ScanRequest,
+  type Stage,
+  type Writer,
+  type WriterSpec,
+} from "@fanfold/job";
+import type { SideValues, StepOf } from "@fanfold/planner";
+import type { ColumnBatch } from "@fanfold/records";
+import type { GroupFold } from "../aggregate/fold-group.js";
+import type { PartialGroups } from "../aggregate/partial-groups.js";
+import type { KeyRange } from "../calls/call-keys.js";
+import type { Observer } from "../checks/observer.js";
+import type { GroupStream } from "../group/group-stream.js";
+import type { RecordView } from "../segment/record-view.js";
+import type { RecordBuffer } from "../shuffle/record-buffer.js";
+import type { EmitFunction } from "./emitter.js";
+
+/**
+ * How the pairs of one shuffle are combined, partitioned, grouped and reduced. The tasks that write the
+ * shuffle and those that read it use the same description.
+ */
+export type Shuffle = {
+  readonly [Name in "combine" | "partitioner" | "groupBy" | "reduce"]?: AnyJob[Name] | undefined;
+} & {
+  /** Set if the shuffle carries the saved states of the aggregator `reduce` instead of its input values. */
+  readonly merges?: boolean;
+  /**
+   * If set, each writing task keeps only this many pairs: its first ones, or with `isTop` those with the
+   * smallest keys.
+   */
+  readonly limit?: { readonly rows: number; readonly isTop: boolean };
+  /**
+   * If set, each writing task sends one `KeyHashes` instead of its pairs. It omits the hashes if it has more
+   * keys than this.
+   */
+  readonly hashesMax?: number;
+  /** How to check the fields that `reduce` takes. If absent, they are not checked. */
+  readonly checks?: {
+    readonly step: string;
+    readonly isSparse?: boolean | undefined;
+    readonly knowsFields?: boolean;
+  };
+};
+
+/** The hashes of one task's join keys, from which a Bloom filter for the other side of the join is built. */
+export interface KeyHashes {
+  readonly hashes: Int32Array | undefined;
+  /** A few sample keys of different types, for checking that both sides use the same key types. */
+  readonly examples: readonly unknown[];
+}
+
+/** The files that a task writes. */
+export interface ProgramOutputs {
+  /** The format of the main output, which takes the pairs if the task writes no shuffle. */
+  readonly main?: WriterSpec;
+  /** The declared outputs for `context.output(name)`. If none are declared, any name may be used. */
+  readonly named?: Readonly<Record<string, Writer>> | undefined;
+  /** The outputs of a pipeline's stage. Each task writes one file per output, even if it is empty. */
+  readonly rows: readonly {
+    readonly name: string;
+    readonly writer: WriterSpec;
+    /** The fields of the output's rows, if the plan knows them. */
+    readonly fields?: readonly string[];
+  }[];
+  /** Names of the outputs that go to sinks. */
+  readonly sinks: readonly string[];
+}
+
+/** An output of a pipeline. Its functions do not use `this`. */
+export interface RowOutput {
+  readonly write: (value: unknown) => void;
+  /** Appends a batch of rows that is given as columns; see `RecordSink.writeColumns`. */
+  readonly writeColumns?: (batch: ColumnBatch) => boolean;
+}
+
+/** The parts of a running attempt that a program's code uses. */
+export interface RunningTask {
+  /**
+   * The `emit` function of each shuffle that the task writes or, if there is none, that of the main output.
+   */
+  readonly emits: readonly EmitFunction[];
+  /** For each exchange, the buffer behind its `emit`, if generated code may add to it directly. */
+  readonly direct: readonly (PartialGroups | RecordBuffer | undefined)[];
+  readonly context: MapContext<unknown>;
+  readonly observer: Observer;
+  /** The folder for temporary files. */
+  readonly workDir: string;
+  readonly skipsBadRecords: boolean;
+  /**
+   * Set if the task reads a shuffle and may skip bad records. `row` calls `take` to process one row, and
+   * undoes its effects if it fails.
+   */
+  readonly tried?: { row(take: () => void): void } | undefined;
+  /** Calls `release` when the attempt has ended in any way. */
+  atClose(release: () => void): void;
+  output(name: string): RowOutput;
+  /** Whether every exchange has as many pairs as its limit allows. */
+  isFull(): boolean;
+  /** Wraps `emit` for user code, so that an error in it fails the attempt even if user code catches it. */
+  guarded(emit: EmitFunction): EmitFunction;
+}
+
+interface ChainParts {
+  /**
+   * Whether further input would change nothing. It is checked periodically, so that the task can stop reading
+   * early.
+   */
+  isDone?(): boolean;
+  /** Called after the last record. Returns true if the stage's loop has ended. */
+  end?(): boolean;
+}
+
+/** Does the work of `map` for the rows `[from, to)` of some columns, and keeps `position` at the current row. */
+export type ColumnLoop = (batch: ColumnBatch, from: number, to: number, position: { index: number }) => void;
+
+/**
+ * Runs the filters that precede a built-in mapper on batches of columns. All batches must have the same
+ * column layout.
+ */
+export interface Selection {
+  /** The fields that the filters read. */
+  readonly fields: ReadonlySet<string>;
+  /**
+   * Returns the indexes of the rows before `end` that pass the filters. The row at `end`, if there is one,
+   * must be processed by the JavaScript path.
+   */
+  select(batch: ColumnBatch): { readonly rows: Int32Array; readonly end: number };
+}
+
+/** The chain of operators that receives the records of a split. */
+export interface MapChain extends ChainParts {
+  readonly map: AnyJob["map"];
+  /**
+   * The `this` with which `map` is called if bad records are skipped. Jobs written for earlier releases may
+   * rely on it.
+   */
+  readonly receiver?: unknown;
+  /**
+   * The filters that must run before the program's `map`, if there are any. Only the rows that pass them are
+   * mapped.
+   */
+  readonly selection?: Selection;
+  /**
+   * Returns a generated loop over the batch's columns; `undefined` if the batch must be converted to row
+   * objects.
+   */
+  loopFor?(batch: ColumnBatch): ColumnLoop | undefined;
+}
+
+/**
+ * Rows from a shuffle that are buffered as columns. The task passes them on when the buffer is full, and at
+ * the end of its input.
+ */
+export interface PendingRows {
+  readonly isFull: boolean;
+  /** The key or row for which user code has thrown an error; `undefined` if there was no error. */
+  readonly failed: { readonly key: unknown } | { readonly row: unknown } | undefined;
+  /** Passes on at most `rows` buffered rows. Returns true if none is left; until then, none may be added. */
+  deliver(rows: number): boolean;
+}
+
+interface PendingRecords extends PendingRows {
+  /**
+   * Lets a kernel buffer the current record and some after it, and moves to the last of them. Returns false if it has
+   * buffered none; the caller then uses `add`.
+   */
+  addMany(groups: GroupStream): boolean;
+}
+
+export interface PendingGroups extends PendingRecords {
+  /**
+   * Buffers the current key with its aggregate. Returns false if it cannot; the buffer is then empty, and the
+   * caller must pass both to `take`.
+   */
+  add(groups: GroupStream, aggregate: unknown): boolean;
+}
+
+export interface PendingObjects extends PendingRecords {
+  /**
+   * Buffers the value of a record. Returns false if it cannot; the buffer is then empty, and the caller must
+   * pass the value to `push`.
+   */
+  add(record: RecordView): boolean;
+}
+
+export interface PendingJoined extends PendingRows {
+  /**
+   * Decodes the value of a record of one side. It may return a placeholder, which is valid until the next
+   * record of that side.
+   */
+  decode(side: number, record: RecordView): unknown;
+  /**
+   * Buffers a pair of results of `decode`, with the current key of `groups`. If it cannot, it returns the two
+   * values; the buffer is then empty, and the caller must pass them to `take`.
+   */
+  add(groups: GroupStream, left: unknown, right: unknown): readonly [unknown, unknown] | undefined;
+}
+
+/** The chain of operators that receives the records of a shuffle. */
+export interface ReduceChain extends ChainParts {
+  /** Takes each key with its aggregate or joined pair, or each pair that `reduce` emits. */
+  readonly take?: EmitFunction;
+  /**
+   * Like `take`, for joined pairs whose left or right value also occurs in other pairs, because a key has
+   * several matches. Default: `take`.
+   */
+  readonly takeShared?: EmitFunction | undefined;
+  /** Column buffers that the task may use as faster alternatives to `take` and `push`. */
+  readonly pendingObjects?: PendingObjects | undefined;
+  readonly pendingGroups?: PendingGroups | undefined;
+  readonly pendingJoined?: PendingJoined | undefined;
+  /** Takes each key with all its values, if the shuffle has no aggregator. */
+  readonly reduce?:
+    | ((key: unknown, values: Iterable<unknown>, emit: EmitFunction, context: unknown) => unknown)
+    | undefined;
+  /** Takes each value by itself, if keys do not matter. */
+  readonly push?: (row: unknown) => void;
+  /** Set if the shuffle's keys are internal, so that errors name the row instead of the key. */
+  readonly hidesKeys?: true;
+  readonly calls?: CallChain;
+}
+
+/** The chain of operators that receives the results of an async step. */
+export interface CallChain {
+  readonly step: StepOf<"mapAsync">;
+  /** The range of the row hashes that belong to this task. */
+  readonly range: KeyRange;
+  sides(): SideValues;
+  /**
+   * Takes an encoded result with the original position of its row: the relative position of the task that
+   * sent the row, and the row's index in that task.
+   */
+  take(place: number, index: number, result: Uint8Array): void;
+}
+
+interface ProgramParts<Chain> {
+  readonly jobName: string;
+  /** The shuffles that the task writes. */
+  readonly exchanges: readonly (Exchange & Shuffle)[];
+  readonly outputs: ProgramOutputs;
+  readonly setup?: AnyJob["setup"] | undefined;
+  readonly teardown?: AnyJob["teardown"] | undefined;
+  /** How errors name the user's code. Default: `map` or `reduce`. */
+  readonly subject?: string;
+  /** Connects the user's code to an attempt. */
+  open(task: RunningTask): Chain;
+}
+
+/** The program of a task that reads a split. */
+export interface MapProgram extends ProgramParts<MapChain> {
+  readonly kind: "map";
+  readonly reader: InputSpec;
+  readonly scan?: ScanRequest;
+  /**
+   * Set if a single `map` function does all of the task's work, apart from the filters in `selection`. If it is a
+   * built-in mapper, a WebAssembly kernel can run in its place.
+   */
+  readonly map: AnyJob["map"] | undefined;
+}
+
+/** The program of a task that reads a partition of one shuffle, or of two that are joined. */
+export interface ReduceProgram extends ProgramParts<ReduceChain> {
+  readonly kind: "reduce";
+  readonly shuffle: Shuffle;
+  readonly join?: JoinSpec | undefined;
+  /** Set if the stage calls the function of an async step. */
+  readonly makesCalls?: true | undefined;
+  /** Set if the stage reads rows that an earlier stage has stored. */
+  readonly isStored?: boolean | undefined;
+  /** Set if the stage begins with the groups of an aggregation, stored or not. */
+  readonly readsGroups?: boolean | undefined;
+}
+
+export type Program = MapProgram | ReduceProgram;
+
+/** Aggregates all values of a key to one value, on one side of a join. */
+export interface JoinFold {
+  readonly fold: GroupFold;
+  /** Transforms the aggregate before it is joined. */
+  readonly finish: (value: unknown) => unknown;
+}
+
+/** Describes the join of two shuffles. */
+export interface JoinSpec {
+  readonly kind: JoinOnKind;
+  /** Names the join in warnings. */
+  readonly step: string;
+  /**
+   * For each side that is aggregated before the join: its shuffle, and the function that transforms each
+   * aggregate.
+   */
+  readonly folds: readonly (
+    | { readonly shuffle: Shuffle; open(task: RunningTask): JoinFold["finish"] }
+    | undefined
+  )[];
+}
+
+export function shuffleOfJob({ combine, partitioner, groupBy, reduce }: AnyJob, step: string): Shuffle {
+  const isPlain = combine === undefined && groupBy === undefined && typeof partitioner !== "function";
+  const merges = isPlain && typeof reduce === "object" && mergesStates(reduce);
+  return { combine, partitioner, groupBy, reduce, merges, checks: { step } };
+}
+
+/**
+ * The type of the program for a job's stage of kind `K`. A sample stage uses the same program as the map
+ * stage.
+ */
+export type JobProgram<K extends Stage["kind"]> = K extends "reduce" ? ReduceProgram : MapProgram;
+
+export function programOfJob<K extends Stage["kind"]>(job: AnyJob, kind: K): JobProgram<K>;
+export function programOfJob(job: AnyJob, kind: Stage["kind"]): Program {
+  const { map, reduce, output = jsonLines(), sinks = {} } = job;
+  const shuffle = shuffleOfJob(job, "reduce");
+  const parts = {
+    jobName: job.name,
+    outputs: { main: output.writer, named: job.outputs, rows: [], sinks: Object.keys(sinks) },
+    // Hooks that are written as methods may use `this`.
+    setup: job.setup?.bind(job),
+    teardown: job.teardown?.bind(job),
+  };
+  if (kind === "reduce") {
+    const called = typeof reduce === "function" ? (reduce as ReduceChain["reduce"]) : undefined;
+    return {
+      ...parts,
+      kind,
+      shuffle,
+      exchanges: [],
+      open: ({ emits }) => ({ take: emits[0]!, reduce: called }),
+    };
+  }
+  const exchanges = reduce === undefined ? [] : [{ ...shuffle, partitions: "all" } as const];
+  return {
+    ...parts,
+    kind: "map",
+    reader: job.input.reader,
+    map,
+    exchanges,
+    open: () => ({ map, receiver: job }),
+  };
+}

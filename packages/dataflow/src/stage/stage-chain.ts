@@ -1,0 +1,273 @@
+/** Connects the operators of a stage's steps for one attempt, from the last to the first. */
+import { FanfoldError, hashOf, type StepExchange } from "@fanfold/job";
+import { functionsOf, kindOf, nameOf, type StageWork, type Step, usesIdentity } from "@fanfold/planner";
+import { ValueEncoder } from "@fanfold/records";
+import { columnOutput } from "../codegen/column-output.js";
+import { unkeyedRows } from "../codegen/keyed-rows.js";
+import {
+  contextAt,
+  type Given,
+  type Operator,
+  ofPairs,
+  type Pairs,
+  type Place,
+  pairsTo,
+  type RunningPlace,
+  withoutKey,
+} from "../codegen/operator.js";
+import { columnLoops, compiled } from "../codegen/row-code.js";
+import type { EmitFunction } from "../program/emitter.js";
+import type { MapChain, ReduceChain, RunningTask } from "../program/program.js";
+import { sharedAmong } from "../sharing/shared-rows.js";
+import { wholeRows } from "../steps/sort.js";
+import { operatorOf } from "./known-operators.js";
+import { selectionOf } from "./selection.js";
+import { StageValues } from "./stage-values.js";
+
+/** The results of earlier stages that a task reads whole, by step. */
+export interface GivenValues {
+  readonly pairs: ReadonlyMap<number, Pairs>;
+  readonly tables: ReadonlyMap<number, Given>;
+  /**
+   * Whether the job can switch to a fallback plan, which recomputes rows instead of storing them unless the
+   * user has called `persist()`.
+   */
+  readonly canFallBack?: boolean | undefined;
+}
+
+/** A consumer of a step's rows. */
+interface Consumer {
+  readonly operator: Operator;
+  readonly mayModify: boolean;
+  readonly usesIdentity?: boolean;
+}
+
+/**
+ * A step's digest covers this many rows at the start of each task, and after them only one in every
+ * `hashedInterval` rows. That interval must be a power of two.
+ */
+const hashedFirst = 1024;
+const hashedInterval = 64;
+
+export class StageChain {
+  readonly #place: Place;
+  readonly #work: StageWork;
+  readonly #tables: GivenValues["tables"];
+  readonly #task: RunningTask;
+  readonly #values: StageValues;
+  /** The consumers of each step's rows, in the order of delivery. */
+  readonly #consumers = new Map<number, Consumer[]>();
+  /** The operators' `end` functions, in the order of the steps. */
+  readonly #ends: (() => void)[] = [];
+
+  constructor(place: Place, work: StageWork, { pairs, tables, canFallBack }: GivenValues, task: RunningTask) {
+    this.#place = place;
+    this.#work = work;
+    this.#tables = tables;
+    this.#task = task;
+    const { pipeline, stage } = place;
+    const ids = [...work.heads, ...work.parents.keys()];
+    this.#values = new StageValues(pipeline, ids, pairs, (id) => this.#at(id));
+    for (const id of ids) this.#consumers.set(id, []);
+    for (const [index, exchange] of stage.exchanges.entries()) {
+      const [step, emit] = [pipeline.steps[exchange.of]!, task.emits[index]!];
+      const isTentative = exchange.isStored && canFallBack && step.type !== "hint" && !step.isPlain;
+      const writer = this.#writerOf(exchange, isTentative ? storingIfPlain(emit) : emit);
+      this.#consumers.get(exchange.of)!.push(writer);
+    }
+    for (const { name, of } of work.outputs)
+      this.#consumers.get(of)!.push({ operator: this.#outputOf(name), mayModify: false });
+    for (const [id, parent] of [...work.parents].reverse()) {
+      const [step, at] = [pipeline.steps[id]!, this.#at(id)];
+      const operator = operatorOf(step).run!(step, this.#nextOf(id), at);
+      if (operator.end !== undefined) this.#ends.unshift(operator.end);
+      this.#consumers.get(parent)!.unshift({
+        operator,
+        mayModify: at.mayBeModified || !step.isHarmless,
+        usesIdentity:
+          at.usesIdentity ||
+          stage.lends?.includes(id) === true ||
+          functionsOf(step).some((f) => usesIdentity(f)),
+      });
+    }
+  }
+
+  /**
+   * Returns the chain of operators for a task that reads a split.
+   * @param filters the steps that filter the rows before a built-in mapper
+   */
+  ofSplit(filters: readonly number[]): MapChain {
+    const { steps } = this.#place.pipeline;
+    const { context } = this.#task;
+    const consumers = this.#work.heads.map((id): Consumer => {
+      const next = this.#nextOf(id);
+      const { withPath } = steps[id] as Extract<Step, { type: "input" }>;
+      return {
+        operator: withPath ? { push: (record) => next.push([context.split.path, record]) } : next,
+        mayModify: this.#mayBeModified(id),
+      };
+    });
+    const operator = toAll(consumers, steps[this.#work.heads[0]!]!);
+    const { push } = operator;
+    return {
+      map: (record) => void push(record),
+      loopFor: columnLoops(operator),
+      ...(filters.length > 0 && { selection: selectionOf(filters.map((id) => this.#at(id))) }),
+      isDone: () => this.#isFull(),
+    };
+  }
+
+  ofShuffle(): ReduceChain {
+    const { id, pipeline, stage } = this.#place;
+    const [head, next] = [pipeline.steps[id]!, this.#nextOf(id)];
+    const chain: ReduceChain = stage.isStored
+      ? wholeRows(next)
+      : operatorOf(head).read!(head, next, this.#at(id));
+    const end = (): boolean => {
+      const endsLoop = chain.end?.() ?? false;
+      for (const each of this.#ends) each();
+      return endsLoop;
+    };
+    return { ...chain, end, isDone: () => chain.isDone?.() === true || this.#isFull() };
+  }
+
+  /**
+   * Returns whether the task may stop reading, because all its shuffles have reached their row limit. A stage
+   * that writes outputs or reports a digest of its rows must read everything.
+   */
+  #isFull(): boolean {
+    return this.#work.outputs.length === 0 && this.#place.stage.compares === undefined && this.#task.isFull();
+  }
+
+  #at(id: number): RunningPlace {
+    const value = (of: number): unknown => this.#values.valueFor(id, of);
+    return {
+      ...this.#place,
+      id,
+      task: this.#task,
+      context: contextAt({ ...this.#place, id }, this.#task),
+      value,
+      sides: (side) => Object.fromEntries(Object.entries(side).map(([name, of]) => [name, value(of)])),
+      table: () => this.#tables.get(id),
+      mayBeModified: this.#mayBeModified(id),
+      usesIdentity: this.#consumers.get(id)?.some((consumer) => consumer.usesIdentity) ?? false,
+    };
+  }
+
+  #mayBeModified(id: number): boolean {
+    return this.#consumers.get(id)?.some(({ mayModify }) => mayModify) ?? false;
+  }
+
+  /** Returns the operator that passes the rows of a step to all of its consumers. */
+  #nextOf(id: number): Operator {
+    const next = toAll(this.#consumers.get(id)!, this.#place.pipeline.steps[id]!);
+    return compiled(this.#place.stage.compares?.includes(id) === true ? this.#digesting(id, next) : next);
+  }
+
+  #writerOf(exchange: StepExchange, emit: EmitFunction): Consumer {
+    const { steps } = this.#place.pipeline;
+    const { of, by, isStored } = exchange;
+    if (isStored) return { operator: unkeyedRows(emit, this.#at(of), exchange), mayModify: false };
+    if (kindOf(steps[of]!).gives === "value") return { operator: withoutKey(emit), mayModify: false };
+    const step = by === undefined ? undefined : steps[by]!;
+    const operator = (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
+    return { operator, mayModify: step !== undefined && !step.isHarmless };
+  }
+
+  #outputOf(name: string): Operator {
+    const output = this.#task.output(name);
+    let left = this.#place.stage.shows;
+    if (left === undefined) return columnOutput(output);
+    return {
+      push(row) {
+        left! -= 1;
+        if (left! >= 0) output.write(row);
+      },
+    };
+  }
+
+  /** Reports the number of a step's rows and a sum of their hashes, to be compared with those of other stages. */
+  #digesting(id: number, next: Operator): Operator {
+    const { observer } = this.#task;
+    let [rows, hashes] = [0, 0];
+    observer.atEnd(() => {
+      const step = this.#labelOf(id);
+      observer.add({ type: "rows", step, id }, rows);
+      observer.add({ type: "hashes", step, id }, hashes >>> 0);
+    });
+    const isHashed = (): boolean => rows++ < hashedFirst || (rows & (hashedInterval - 1)) === 0;
+    const hash = (row: unknown): void => {
+      hashes = (hashes + hashOf(row, 0)) | 0;
+    };
+    const { push } = compiled(next);
+    return {
+      push(row) {
+        if (isHashed()) hash(row);
+        push(row);
+      },
+      generate(row, code) {
+        code.line(`if (${code.bind(isHashed)}()) ${code.bind(hash)}(${row.code});`);
+        code.pass(next, row);
+      },
+    };
+  }
+
+  /** Returns a step's name for a message. An unnamed step is described by the step that its rows come from. */
+  #labelOf(id: number): string {
+    const { pipeline, stage } = this.#place;
+    const [step, head] = [pipeline.steps[id]!, pipeline.steps[stage.head]!];
+    const origin = `"${head.type === "input" ? pipeline.sources[head.source]!.name : (nameOf(head) ?? "stored rows")}"`;
+    return this.#work.parents.has(id) ? `${step.type}() after ${origin}, or a step before it,` : origin;
+  }
+}
+
+/**
+ * Wraps `emit` for rows that are stored for later stages. If a row cannot be encoded, it makes the job switch
+ * to a plan that recomputes the rows instead.
+ */
+function storingIfPlain(emit: EmitFunction): EmitFunction {
+  const encoder = new ValueEncoder();
+  return (key, row) => {
+    try {
+      encoder.encode(row);
+    } catch (thrown) {
+      const { code, details } = FanfoldError.from(thrown, "VALUE_UNSUPPORTED");
+      if (code !== "VALUE_UNSUPPORTED") throw thrown;
+      const message = `A function uses random numbers or the time, but its rows cannot be stored because they hold ${details["what"]}. Each stage that needs them computes them again.`;
+      // Setting `function` keeps the error from being wrapped as a failure of the user's code.
+      throw new FanfoldError(code, message, { details: { fallsBack: true, function: "setup" } });
+    }
+    emit(key, row);
+  };
+}
+
+/**
+ * Returns an operator that passes each row to all consumers. Each consumer that may modify or keep a row gets
+ * its own copy.
+ */
+function toAll(consumers: readonly Consumer[], { isPlain }: Step): Operator {
+  if (consumers.length === 1) return consumers[0]!.operator;
+  const operators = consumers.map(({ operator }) => operator);
+  const shared = consumers.some(({ mayModify }) => mayModify) ? sharedAmong("branches", isPlain) : undefined;
+  const takers = consumers.map(({ operator: { push }, ...traits }) => ({ push, ...traits }));
+  const push = (row: unknown): void => {
+    if (shared === undefined) for (const taker of takers) taker.push(row);
+    else shared.passToAll(row, takers);
+  };
+  const generate: Operator["generate"] = (row, code) => {
+    // If all fields are primitives, no copying is needed, because each consumer's code builds its own row
+    // from them.
+    if (shared !== undefined && !row.isScalar) code.line(`${code.bind(push)}(${row.code});`);
+    else for (const { operator } of consumers) code.block("", () => code.pass(operator, row.copy()));
+  };
+  if (shared !== undefined || operators.some((operator) => !("pushPair" in operator)))
+    return { push, generate };
+  const pairs = operators.map(pairsTo);
+  return {
+    push,
+    generate,
+    pushPair(key, value) {
+      for (const each of pairs) each(key, value);
+    },
+  };
+}

@@ -1,0 +1,180 @@
+/** Makes the program of a pipeline's stage: its shuffles, and the chain of its operators. */
+import { type AnyJob, identity, type Stage, type StageSteps, type StepExchange, scanOf } from "@fanfold/job";
+import { columnsOfStep, nameOf, type PipelineSteps, type StageWork, usedBy, workOf } from "@fanfold/planner";
+import { inTaskOrder, type Place } from "../codegen/operator.js";
+import type { MapChain, Program, Shuffle } from "../program/program.js";
+import type { SegmentSlice } from "../segment/block-reader.js";
+import { readPairs } from "../segment/read-pairs.js";
+import { operatorOf } from "./known-operators.js";
+import { canSelect } from "./selection.js";
+import { type GivenValues, StageChain } from "./stage-chain.js";
+import { withComputed } from "./stage-values.js";
+import { typedWriter } from "./typed-writer.js";
+
+/** The inputs of one task of a stage. */
+export interface TaskGiven {
+  /** The segments of each side value, in the order of `Stage.values`. */
+  readonly values: readonly (readonly SegmentSlice[])[];
+  readonly valueBytesMax: number;
+  readonly canFallBack?: boolean | undefined;
+  readonly task: number;
+  readonly tasks: number;
+}
+
+/** @throws `VALUE_TOO_LARGE`, `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
+export function programOfStage(
+  pipeline: PipelineSteps,
+  { steps, output, makesCalls }: Stage,
+  given: TaskGiven | undefined,
+): Program {
+  const stage = steps!;
+  const work = workOf(pipeline, stage);
+  const place: Place = {
+    id: stage.head,
+    pipeline,
+    stage,
+    taskIndex: given?.task ?? 0,
+    tasks: given?.tasks ?? 1,
+    valueBytesMax: given?.valueBytesMax ?? Number.POSITIVE_INFINITY,
+  };
+  const planned = output.type === "shuffle" ? output.exchanges : undefined;
+  const parts = {
+    jobName: pipeline.name,
+    exchanges: stage.exchanges.map((exchange, index) => ({
+      ...shuffleOf(exchange, place),
+      partitions: planned?.[index]?.partitions ?? "all",
+    })),
+    outputs: {
+      rows: work.outputs.map((output) => {
+        const schema = pipeline.steps[output.of]?.schema;
+        const writer = typedWriter(output.writer, columnsOfStep(pipeline, output.of));
+        return { ...output, writer, ...(schema && { fields: [...schema.keys()] }) };
+      }),
+      sinks: work.outputs.filter(({ sink }) => sink !== undefined).map(({ name }) => name),
+    },
+    // Error messages name no particular function, because the stack shows which one failed.
+    subject: "a function",
+  };
+  const values =
+    given === undefined ? { pairs: new Map(), tables: new Map() } : valuesOf(pipeline, stage, given);
+  const head = pipeline.steps[stage.head]!;
+  if (head.type === "input" && stage.isStored !== true) {
+    const filters = filtersOf(work, place);
+    const map = onlyMapperOf(work, place, filters.length);
+    const { reader } = pipeline.sources[head.source]!;
+    const open = (task: Parameters<Program["open"]>[0]): MapChain => ({
+      ...new StageChain(place, work, values, task).ofSplit(map === undefined ? [] : filters),
+      ...(map && filters.length === 0 && { map }),
+    });
+    return {
+      ...parts,
+      kind: "map",
+      reader,
+      scan: scanOf(stage),
+      map,
+      open,
+    };
+  }
+  const kind = stage.isStored ? {} : operatorOf(head);
+  // Drop the partitioner and the limit, which only the tasks that write the shuffle need.
+  const { partitioner: _own, limit: _limit, ...shuffle } = kind.shuffle?.(head, place) ?? {};
+  return {
+    ...parts,
+    kind: "reduce",
+    shuffle,
+    join: kind.join?.(head, place),
+    makesCalls,
+    isStored: stage.isStored,
+    readsGroups: head.type === "groupBy" || head.type === "reduce",
+    open: (task) => new StageChain(place, work, values, task).ofShuffle(),
+  };
+}
+
+/** Whether no function of the stage can change a variable of its closure. */
+export function isStateless(pipeline: PipelineSteps, stage: StageSteps): boolean {
+  const { heads, absorbed, parents } = workOf(pipeline, stage);
+  // Include the steps that read this stage's shuffles, and the steps that those use. This stage may run a
+  // part of them, such as the key function of a sort.
+  const served = stage.exchanges.flatMap(({ by }) =>
+    by === undefined ? [] : [by, ...usedBy(pipeline.steps[by]!)],
+  );
+  return withComputed(pipeline, [...heads, ...absorbed, ...parents.keys(), ...served]).every(
+    (id) => pipeline.steps[id]!.isPure,
+  );
+}
+
+function shuffleOf(exchange: StepExchange, place: Place): Shuffle {
+  const { by, isStored } = exchange;
+  if (isStored) return inTaskOrder(place);
+  const step = by === undefined ? undefined : place.pipeline.steps[by]!;
+  return (
+    (step && operatorOf(step).shuffle?.(step, { ...place, id: by! }, exchange)) ?? { reduce: identity() }
+  );
+}
+
+/**
+ * Reads the side values of a stage. The tables of broadcast joins are not read here, because joins read them
+ * themselves.
+ */
+function valuesOf(
+  { steps }: PipelineSteps,
+  stage: StageSteps,
+  { values, valueBytesMax, canFallBack }: TaskGiven,
+): GivenValues {
+  const given = stage.values.map(
+    (id, index) =>
+      [
+        id,
+        {
+          slices: values[index]!,
+          bytesMax: valueBytesMax,
+          canFallBack: canFallBack && stage.shows === undefined,
+        },
+      ] as const,
+  );
+  const pairs = given.flatMap(([id, { slices }]) => {
+    const about = { name: nameOf(steps[id]!) ?? "a value", advice: "use join() in place of toMap()" };
+    return operatorOf(steps[id]!).join ? [] : [[id, readPairs(slices, valueBytesMax, about)] as const];
+  });
+  return { pairs: new Map(pairs), tables: new Map(given), canFallBack };
+}
+
+/** The maximum number of filters, because generated code does not nest deeper. */
+const filtersMax = 16;
+
+/**
+ * Returns the filter steps at the start of a stage that can run on columns. That requires a CSV or JSON Lines
+ * input with declared fields, which a kernel can extract.
+ */
+function filtersOf({ parents }: StageWork, { pipeline, stage }: Place): readonly number[] {
+  const { reader } = pipeline.sources[stage.head]!;
+  if ((reader.kind !== "csv" && reader.kind !== "jsonLines") || reader.fields === undefined) return [];
+  const ids = [...parents.keys()];
+  const end = ids.findIndex((id) => !canSelect(pipeline.steps[id]!));
+  return ids.slice(0, Math.min(filtersMax, end < 0 ? ids.length : end));
+}
+
+/** Returns the mapper that does all the work of a stage, from the input's records to its only exchange; `undefined` if there is none. */
+function onlyMapperOf(
+  { heads, parents, outputs }: StageWork,
+  place: Place,
+  filters: number,
+): AnyJob["map"] | undefined {
+  const steps = parents.size - filters;
+  const { pipeline, stage } = place;
+  const [exchange, ...others] = stage.exchanges;
+  const isPlain = heads.length === 1 && heads[0] === stage.head && stage.compares === undefined;
+  if (
+    !isPlain ||
+    exchange === undefined ||
+    exchange.isStored ||
+    others.length + outputs.length > 0 ||
+    steps > 1
+  )
+    return undefined;
+  const id = steps === 1 ? exchange.of : exchange.by;
+  if (id === undefined) return undefined;
+  const served = exchange.by === undefined ? undefined : pipeline.steps[exchange.by]!;
+  if (steps === 1 && served !== undefined && operatorOf(served).write !== undefined) return undefined;
+  return operatorOf(pipeline.steps[id]!).mapper?.(pipeline.steps[id]!, { ...place, id });
+}

@@ -1,0 +1,50 @@
+/** The operators of `select` and `withFields`. */
+import type { StepOf } from "@fanfold/planner";
+import { checkOfFields } from "../codegen/named-fields.js";
+import type { OperatorKind } from "../codegen/operator.js";
+import { RowCode } from "../codegen/row-code.js";
+import { copied, extenderOf, flatRow, rowMaker } from "../codegen/row-literal.js";
+import { settled } from "./map.js";
+
+export const select: OperatorKind<StepOf<"select">> = {
+  run({ of, fields }, next, at) {
+    const make = rowMaker(copied(fields, 0));
+    const check = checkOfFields(at, "select()", of, fields);
+    return {
+      push(row) {
+        if (check.isOpen) check.see(row);
+        next.push(make(flatRow(row, "select()")));
+      },
+      generate(row, code) {
+        code.flat(row, "select()", check);
+        code.pass(next, new RowCode({ cells: new Map(fields.map((field) => [field, row.cell(field)])) }));
+      },
+    };
+  },
+};
+
+export const withFields: OperatorKind<StepOf<"withFields">> = {
+  run({ fields, runs, side }, next, at) {
+    const [sides, { context }] = [at.sides(side), at];
+    const makers = extenderOf("withFields()", fields);
+    const values: unknown[] = [];
+    const push = (row: unknown): void => {
+      const make = makers.of(row);
+      for (let i = 0; i < runs.length; i++) values[i] = settled(runs[i]!(row, sides, context), "withFields");
+      next.push(make(row, values));
+    };
+    return {
+      push,
+      generate(row, code) {
+        const names = row.cells?.keys();
+        if (names === undefined) return code.line(`${code.bind(push)}(${row.code});`);
+        const results = runs.map((run) =>
+          code.compute(`${code.bind(settled)}(${code.call(run, row, sides, context)}, "withFields")`),
+        );
+        const cells = new Map([...names].map((name) => [name, row.cell(name)]));
+        for (const [index, field] of fields.entries()) cells.set(field, { code: results[index]! });
+        code.pass(next, new RowCode({ cells }));
+      },
+    };
+  },
+};

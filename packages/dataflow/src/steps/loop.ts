@@ -1,0 +1,29 @@
+import { warnJob } from "@fanfold/job";
+import type { StepOf } from "@fanfold/planner";
+import { type OperatorKind, withoutKey } from "../codegen/operator.js";
+
+export const kept: OperatorKind<StepOf<"kept">> = {
+  read: ({ of, done, isLast }, { push }, at) => ({
+    push,
+    end() {
+      push(at.value(of));
+      const isDone = done !== undefined && Boolean(at.value(done));
+      const { round } = at.pipeline.steps[at.id]!;
+      if (isLast && !isDone)
+        warnJob(
+          `repeat("${round!.loop.replace(/#\d+/g, "")}") ended after ${round!.number} rounds, without any round returning done: the result may not be final`,
+        );
+      return isDone;
+    },
+  }),
+};
+
+export const lastRows: OperatorKind<StepOf<"lastRows">> = {
+  shuffle() {
+    let next = 0;
+    // Partition round-robin, because the rows have no key.
+    return { partitioner: (_key: unknown, partitions: number) => next++ % partitions };
+  },
+  write: (_step, emit) => withoutKey(emit),
+  read: (_step, { push }) => ({ push }),
+};

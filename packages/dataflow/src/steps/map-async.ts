@@ -1,0 +1,59 @@
+/** The shuffles before and after the calls of an async step. `task/call-feed.ts` makes the calls. */
+import type { StepOf } from "@fanfold/planner";
+import { bufferClass, decodeValue, encodeForHash, encodeValue } from "@fanfold/records";
+import { digestOf, digestOfKey, partitionOfKey, rangeOfPartition } from "../calls/call-keys.js";
+import type { OperatorKind } from "../codegen/operator.js";
+
+/**
+ * A small offset to a task's index. Without it, a floating-point error in `index / tasks` could send the
+ * task's rows to the previous partition.
+ */
+const nudge = 1 / 1024;
+
+/**
+ * Returns the bytes as a plain `Uint8Array`. A `Buffer`, as read from a journal, is encoded differently, and
+ * a segment must not depend on where its bytes came from.
+ */
+function plain({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
+  return new Uint8Array(buffer, byteOffset, byteLength);
+}
+
+export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
+  shuffle: () => ({
+    partitioner: (key: unknown, partitions: number) => partitionOfKey(key as string, partitions),
+  }),
+  write({ name, policy: { key } }, emit, { taskIndex, tasks }) {
+    const place = (taskIndex + nudge) / tasks;
+    let index = 0;
+    return {
+      push(row) {
+        const bytes = encodeValue(row);
+        const digest =
+          key === undefined
+            ? digestOf(bytes.includes(bufferClass) ? encodeForHash(row) : bytes)
+            : digestOfKey(key(row), name);
+        emit(digest, [place, index++, plain(bytes)]);
+      },
+    };
+  },
+  read(step, { push }, at) {
+    // If the stage writes no shuffle, it only previews the results, so they are decoded.
+    const isShown = at.stage.exchanges.length === 0;
+    return {
+      calls: {
+        step,
+        range: rangeOfPartition(at.taskIndex, at.tasks),
+        sides: () => at.sides(step.side),
+        take: (place, index, result) => push(isShown ? decodeValue(result) : [[place, index], plain(result)]),
+      },
+    };
+  },
+};
+
+export const results: OperatorKind<StepOf<"results">> = {
+  shuffle: () => ({
+    partitioner: (key: unknown, partitions: number) =>
+      Math.floor((key as readonly number[])[0]! * partitions),
+  }),
+  read: (_step, { push }) => ({ push: (result) => push(decodeValue(result as Uint8Array)) }),
+};

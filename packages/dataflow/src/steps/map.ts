@@ -1,0 +1,111 @@
+import { FanfoldError } from "@fanfold/job";
+import { fieldsCopiedBy, promiseRefused, type StepOf } from "@fanfold/planner";
+import {
+  type Operator,
+  type OperatorKind,
+  ofPairs,
+  pairsTo,
+  type RunningPlace,
+} from "../codegen/operator.js";
+import { RowCode } from "../codegen/row-code.js";
+import { isThenable } from "../pace.js";
+import { sharedInCall } from "../sharing/shared-rows.js";
+
+export const map: OperatorKind<StepOf<"map">> = {
+  run({ run, side }, next, at) {
+    const [sides, { context }, { push }] = [at.sides(side), at, next];
+    return {
+      push: (row) => push(settled(run(row, sides, context), "map")),
+      generate(row, code) {
+        const copies = row.cells && fieldsCopiedBy(run);
+        if (copies !== undefined) {
+          const cells = new Map([...copies].map(([name, field]) => [name, row.cell(field)]));
+          return code.pass(next, new RowCode({ cells }));
+        }
+        const variable = code.compute(`${code.bind(settled)}(${code.call(run, row, sides, context)}, "map")`);
+        code.pass(next, new RowCode({ variable }));
+      },
+    };
+  },
+};
+
+export const mapValues: OperatorKind<StepOf<"mapValues">> = {
+  run({ run, side }, next, at) {
+    const [sides, { context }, take] = [at.sides(side), at, pairsTo(next)];
+    return ofPairs((key, value) => take(key, settled(run(value, sides, context), "mapValues")));
+  },
+};
+
+export const filter: OperatorKind<StepOf<"filter">> = {
+  run({ run, side }, next, at) {
+    const [sides, { context }, { push }] = [at.sides(side), at, next];
+    return {
+      push(row) {
+        if (isKept(run(row, sides, context))) push(row);
+      },
+      generate(row, code) {
+        const result = code.compute(code.call(run, row, sides, context));
+        const test = `${result} === true || (${result} !== false && ${code.bind(isKept)}(${result}))`;
+        code.block(`if (${test})`, () => code.pass(next, row));
+      },
+    };
+  },
+};
+
+function isKept(result: unknown): boolean {
+  if (isThenable(result)) throw promiseRefused("filter");
+  return Boolean(result);
+}
+
+export const flatMap: OperatorKind<StepOf<"flatMap">> = {
+  run({ run, side }, next, at) {
+    const [sides, { context }] = [at.sides(side), at];
+    const pushAll = returnedRows("flatMap", next, at);
+    return {
+      push: (row) => pushAll(run(row, sides, context)),
+      generate(row, code) {
+        const call = code.call(run, row, sides, context);
+        if (at.mayBeModified) return code.line(`${code.bind(pushAll)}(${call});`);
+        code.block(`for (const each of ${code.bind(iterable)}(${call}, "flatMap"))`, () =>
+          code.pass(next, new RowCode({ variable: code.compute(`${code.bind(settled)}(each, "flatMap")`) })),
+        );
+      },
+    };
+  },
+};
+
+/**
+ * Returns the result of a user's function, after checking that it is not a promise.
+ * @throws `USER_CODE_FAILED` for a promise
+ */
+export function settled(result: unknown, step: string): unknown {
+  if (result instanceof Promise) throw promiseRefused(step);
+  return result;
+}
+
+/**
+ * Returns a function that takes the iterable result of one call of a step's function, as in `flatMap`, and
+ * passes each row to the next operator.
+ */
+export function returnedRows(step: string, { push }: Operator, at: RunningPlace): (rows: unknown) => void {
+  const { isPlain } = at.pipeline.steps[at.id]!;
+  const shared = sharedInCall(step, isPlain);
+  const pushSettled = (row: unknown): void => push(settled(row, step));
+  return (rows) => {
+    if (!at.mayBeModified) for (const row of iterable(rows, step)) pushSettled(row);
+    else if (Array.isArray(rows)) shared.passEach(rows, pushSettled);
+    else
+      for (const row of iterable(rows, step))
+        shared.passYielded(row, { push: pushSettled, mayModify: true, usesIdentity: at.usesIdentity });
+  };
+}
+
+/** @throws `USER_CODE_FAILED` */
+function iterable(rows: unknown, step: string): Iterable<unknown> {
+  if (typeof rows === "object" && rows !== null && Symbol.iterator in rows) return rows as Iterable<unknown>;
+  if (isThenable(rows)) throw promiseRefused(step);
+  throw new FanfoldError(
+    "USER_CODE_FAILED",
+    `the function of ${step} must return an array or another iterable of rows, not ${typeof rows}`,
+  );
+}

@@ -1,0 +1,61 @@
+import type { Aggregator } from "@fanfold/job";
+import type { StepOf } from "@fanfold/planner";
+import { KeyCheck } from "../checks/key-check.js";
+import {
+  type OperatorKind,
+  type Place,
+  pairsTo,
+  type RunningPlace,
+  withoutKey,
+} from "../codegen/operator.js";
+import type { EmitFunction } from "../program/emitter.js";
+import type { Shuffle } from "../program/program.js";
+
+/** Returns the shuffle of a step with an aggregator. */
+export function shuffleOfAggregator(
+  { name }: { readonly name: string },
+  by: Aggregator<unknown, unknown>,
+  at: Place,
+): Shuffle {
+  const checks = { step: `"${name}"`, isSparse: at.pipeline.steps[at.id]!.isSparse };
+  if (by.kind === "first") return { reduce: by, combine: by as never };
+  return { reduce: by, checks, merges: at.stage.merges?.includes(at.id) === true };
+}
+
+/** Wraps `take` so that it checks the types of the keys. */
+function checkingKeys(name: string, at: RunningPlace, take: EmitFunction): EmitFunction {
+  const keys = new KeyCheck(at.task.observer, `"${name}"`, "group");
+  return (key, value) => {
+    keys.see(key);
+    take(key, value);
+  };
+}
+
+export const reduce: OperatorKind<StepOf<"reduce">> = {
+  shuffle: (step, at) => shuffleOfAggregator(step, step.by, at),
+  read: ({ name }, next, at) => ({ take: checkingKeys(name, at, pairsTo(next)) }),
+};
+
+export const total: OperatorKind<StepOf<"total">> = {
+  shuffle: (step, at) => shuffleOfAggregator(step, step.by, at),
+  write: (_step, emit) => withoutKey(emit),
+  read: ({ by }, { push }) => onlyResult(by, push),
+};
+
+/** Returns the handlers that pass on the aggregate of all rows. They also give a result for an empty input, such as a count of 0. */
+export function onlyResult(
+  by: Aggregator<unknown, unknown>,
+  push: (result: unknown) => void,
+): { take: EmitFunction; end(): boolean } {
+  let hasRows = false;
+  return {
+    take(_key, result) {
+      hasRows = true;
+      push(result);
+    },
+    end() {
+      if (!hasRows) push(by.finish(by.initial() as never));
+      return false;
+    },
+  };
+}

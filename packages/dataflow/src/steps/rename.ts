@@ -1,0 +1,43 @@
+/** The operators of `rename` and `drop`. */
+import { FanfoldError } from "@fanfold/job";
+import { renamedFields, type StepOf } from "@fanfold/planner";
+import { checkOfFields } from "../codegen/named-fields.js";
+import type { OperatorKind } from "../codegen/operator.js";
+import { RowCode } from "../codegen/row-code.js";
+import { ByFields, rowMaker } from "../codegen/row-literal.js";
+
+export const rename: OperatorKind<StepOf<"rename" | "drop">> = {
+  run(step, next, at) {
+    const label = `${step.type}()`;
+    const check = checkOfFields(at, label, step.of, step.isPrefix ? [] : step.fields);
+    const sourcesOf = (names: Iterable<string>): readonly (readonly [name: string, field: string])[] => {
+      try {
+        return [...renamedFields(step, names)];
+      } catch (thrown) {
+        throw new FanfoldError("USER_CODE_FAILED", `${label}: ${(thrown as Error).message}`, {
+          details: { function: "map", retry: "never" },
+        });
+      }
+    };
+    const makers = new ByFields(label, (names) =>
+      rowMaker(sourcesOf(names).map(([name, field]) => ({ name, from: 0, field }))),
+    );
+    const push = (row: unknown): void => {
+      if (check.isOpen) check.see(row);
+      next.push(makers.of(row)(row));
+    };
+    return {
+      push,
+      generate(row, code) {
+        const { cells } = row;
+        // Use `push` if the fields are unknown or a new name clashes with one of them, so that the clash
+        // fails only when a row arrives.
+        if (cells === undefined || step.names.some((name) => cells.has(name) && !step.fields.includes(name)))
+          return code.line(`${code.bind(push)}(${row.code});`);
+        code.check(row, check);
+        const renamed = sourcesOf(cells.keys()).map(([name, field]) => [name, row.cell(field)] as const);
+        code.pass(next, new RowCode({ cells: new Map(renamed) }));
+      },
+    };
+  },
+};

@@ -1,0 +1,78 @@
+/** `sortBy`, `orderBy` and `limit`: steps whose rows come out of a shuffle in the order of its keys. */
+import { identity } from "@fanfold/job";
+import type { StepOf } from "@fanfold/planner";
+import { areKernelsOn, descendingKey } from "@fanfold/records";
+import { KeyCheck } from "../checks/key-check.js";
+import { withNumericOrder } from "../checks/numeric-order.js";
+import { encoderOf, keyedRows } from "../codegen/keyed-rows.js";
+import { checkOfFields } from "../codegen/named-fields.js";
+import { ObjectColumns } from "../codegen/object-columns.js";
+import { type Operator, type OperatorKind, withoutKey } from "../codegen/operator.js";
+import { orderAppender, orderEncoder } from "../codegen/order-key.js";
+import type { FieldValues } from "../codegen/row-literal.js";
+import type { ReduceChain } from "../program/program.js";
+
+export const sortBy: OperatorKind<StepOf<"sortBy">> = {
+  shuffle: () => ({ reduce: identity() }),
+  write({ name, key: given, isDescending }, emit, at) {
+    const keyOf = withNumericOrder(given, name);
+    const keys = new KeyCheck(at.task.observer, `"${name}"`, "sort");
+    return {
+      push(row) {
+        const key = keyOf(row);
+        keys.see(key);
+        emit(isDescending ? descendingKey(key) : key, row);
+      },
+    };
+  },
+  read: (_step, { push }) => ({ push }),
+};
+
+export const orderBy: OperatorKind<StepOf<"orderBy">> = {
+  shuffle: () => ({ reduce: identity() }),
+  write({ name, of, fields, descending }, emit, at, exchange) {
+    const step = `"${name}"`;
+    const keys = new KeyCheck(at.task.observer, step, "sort");
+    const check = checkOfFields(at, step, of, fields);
+    const appendOrder = orderAppender({ fields, descending }, step, keys);
+    const keyOf = (row: FieldValues): unknown => {
+      const key: unknown[] = [];
+      appendOrder(key, row);
+      return key;
+    };
+    const encodeKey = orderEncoder({ fields, descending }, keys);
+    const takerOf = encoderOf({ fields, descending }, at, exchange);
+    return { ...keyedRows({ step, check, fields, keyOf, encodeKey }, emit, at, exchange), takerOf };
+  },
+  read: (_step, next) => wholeRows(next),
+};
+
+/** Reads a shuffle whose values are the rows, and whose keys mean nothing to the user. */
+export function wholeRows(next: Operator): ReduceChain {
+  const pendingObjects = next.generate !== undefined && areKernelsOn() ? new ObjectColumns(next) : undefined;
+  return { push: next.push, hidesKeys: true, pendingObjects };
+}
+
+export const limit: OperatorKind<StepOf<"limit">> = {
+  shuffle: ({ of, rows }, { id, stage }) => ({
+    limit: { rows, isTop: stage.exchanges.some((exchange) => exchange.by === id && exchange.of !== of) },
+  }),
+  write(step, emit, at, exchange) {
+    if (exchange.of === step.of) return withoutKey(emit);
+    const sort = at.pipeline.steps[step.of] as StepOf<"sortBy" | "orderBy">;
+    return sort.type === "sortBy"
+      ? sortBy.write!(sort, emit, at, exchange)
+      : orderBy.write!(sort, emit, at, exchange);
+  },
+  read({ rows }, { push }) {
+    let left = rows;
+    return {
+      push(row) {
+        left -= 1;
+        if (left >= 0) push(row);
+      },
+      isDone: () => left <= 0,
+      hidesKeys: true,
+    };
+  },
+};

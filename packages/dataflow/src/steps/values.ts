@@ -1,0 +1,15 @@
+import { KeyMap } from "@fanfold/job";
+import type { StepOf } from "@fanfold/planner";
+import type { OperatorKind } from "../codegen/operator.js";
+import { settled } from "./map.js";
+
+export const constant: OperatorKind<StepOf<"constant">> = { compute: ({ value }) => value };
+
+export const mapped: OperatorKind<StepOf<"mapped">> = {
+  compute: ({ of, run, side }, at) => settled(run(at.value(of), at.sides(side), at.context), "map"),
+};
+
+export const toMap: OperatorKind<StepOf<"toMap">> = {
+  value: (pairs) =>
+    pairs.every(([key]) => key === null || typeof key !== "object") ? new Map(pairs) : new KeyMap(pairs),
+};

@@ -1,0 +1,161 @@
+import { copyOf, FanfoldError, fieldOf, isMissing } from "@fanfold/job";
+import { fieldsOfWindow, isInInputOrder, pathToSameGroups, type StepOf } from "@fanfold/planner";
+import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
+import { SpillingDeque } from "../aggregate/spilling-deque.js";
+import { keyedRows } from "../codegen/keyed-rows.js";
+import { checkOfFields } from "../codegen/named-fields.js";
+import type { OperatorKind } from "../codegen/operator.js";
+import { orderAppender } from "../codegen/order-key.js";
+import { extenderOf, type FieldValues } from "../codegen/row-literal.js";
+import {
+  checksOfGroups,
+  checkUnit,
+  eachAsRecord,
+  groupKeyOf,
+  sameIn,
+  shuffleOfGroups,
+  tieBreakOf,
+} from "./sorted-groups.js";
+import { type WindowColumn, windowColumn } from "./window-columns.js";
+
+/**
+ * The memory limit for window values that cannot spill, as a multiple of the limit for one side value. It
+ * comes to half of `--memory`.
+ */
+const heldShare = 4;
+
+export const window: OperatorKind<StepOf<"window">> = {
+  shuffle: ({ by }) => shuffleOfGroups(by),
+  run(step, next, at) {
+    const check = checkOfFields(at, `"${step.name}"`, step.of, fieldsOfWindow(step.computed));
+    const { push, end } = window.read!(step, next, at);
+    return {
+      push(row) {
+        if (check.isOpen) check.see(row);
+        push!(row);
+      },
+      end,
+    };
+  },
+  write({ name, of, by, order, descending, computed }, emit, at, exchange) {
+    const step = `"${name}"`;
+    const check = checkOfFields(at, step, of, [...by, ...order, ...fieldsOfWindow(computed)]);
+    const [groups, orders] = checksOfGroups(at, step);
+    const keyOf = groupKeyOf(by, step, groups);
+    const appendOrder = orderAppender({ fields: order, descending }, step, orders);
+    const { steps } = at.pipeline;
+    const breaksTies =
+      !isInInputOrder(at.pipeline, of) && pathToSameGroups(steps, steps[at.id]!) === undefined;
+    const sortKeyOf = (row: FieldValues): unknown => {
+      const key = keyOf(row);
+      appendOrder(key, row);
+      if (breaksTies) key.push(tieBreakOf(row));
+      return key;
+    };
+    const fields = breaksTies ? undefined : [...by, ...order];
+    return keyedRows({ step, check, fields, keyOf: sortKeyOf }, emit, at, exchange);
+  },
+  read(planned, next, at) {
+    const step = withCompiledAggregators(planned, at.pipeline.steps[at.id]!.isHarmless === true);
+    const deque = <T>(): SpillingDeque<T> => {
+      const made = new SpillingDeque<T>(at.task.workDir);
+      at.task.atClose(() => made.close());
+      return made;
+    };
+    const columns = step.computed.map((field) => windowColumn(field, step, deque));
+    const aheads = columns.flatMap(({ ahead }) => ahead ?? []);
+    const [isSameGroup, give, check] = [sameIn(step.by), eachAsRecord(next, at), checkerOf(step)];
+    const checkMemory = memoryCheckOf(step, columns, heldShare * at.valueBytesMax);
+    const makers = extenderOf(`"${step.name}"`, step.fields);
+    const values: unknown[] = [];
+    const finish = (row: FieldValues): void => {
+      for (let i = 0; i < columns.length; i++) values[i] = columns[i]!.next(row);
+      const made = makers.of(row)(row, values);
+      // Copy the row if a later step may modify it, because the window still uses its objects for
+      // neighbouring rows.
+      give(at.mayBeModified ? copyOf(made) : made);
+    };
+    const waiting = deque<FieldValues>();
+    let previous: FieldValues | undefined;
+    const endGroup = (): void => {
+      if (previous !== undefined) for (const ahead of aheads) ahead.end?.();
+      while (waiting.length > 0) finish(waiting.shift());
+    };
+    return {
+      push(given) {
+        const row = given as FieldValues;
+        check(row, at.task.tried !== undefined);
+        if (previous === undefined || !isSameGroup(previous, row)) {
+          endGroup();
+          for (const column of columns) column.start();
+        }
+        previous = row;
+        checkMemory();
+        if (aheads.length === 0) return finish(row);
+        waiting.push(row);
+        for (const ahead of aheads) ahead.see(row);
+        while (aheads.every((ahead) => ahead.isReady())) finish(waiting.shift());
+      },
+      end() {
+        endGroup();
+        return false;
+      },
+      hidesKeys: true,
+    };
+  },
+};
+
+/**
+ * Returns the step with its aggregators compiled. An aggregator that may modify a row gets a copy of each
+ * row, because the same rows also determine groups, ties and frames.
+ */
+function withCompiledAggregators(step: StepOf<"window">, isHarmless: boolean): StepOf<"window"> {
+  const computed = step.computed.map((field) => {
+    if (!("by" in field)) return field;
+    const by = compiledAggregator(field.by);
+    const add: typeof by.add = (state, row) => by.add(state, copyOf(row));
+    return { ...field, by: isHarmless ? by : { ...by, add } };
+  });
+  return { ...step, computed };
+}
+
+/** Returns a function that throws `VALUE_TOO_LARGE` once the columns hold too much of a group. */
+function memoryCheckOf(
+  { name, fields }: StepOf<"window">,
+  columns: readonly WindowColumn[],
+  bytesMax: number,
+): () => void {
+  const holders = columns.filter((column) => column.heldBytes !== undefined);
+  return () => {
+    let bytes = 0;
+    for (const column of holders) bytes += column.heldBytes!();
+    if (bytes <= bytesMax) return;
+    const sizes = columns.map((column) => column.heldBytes?.() ?? 0);
+    const field = fields[sizes.indexOf(Math.max(...sizes))]!;
+    const message = `"${name}": the values that the field ${JSON.stringify(field)} needs of one group do not fit in half of --memory. Increase --memory, or use smaller groups or ranges. In running(), approxDistinct() and quantiles() need little memory.`;
+    // Setting `function` keeps the error from being blamed on a record, which might then be skipped.
+    throw new FanfoldError("VALUE_TOO_LARGE", message, {
+      details: { field, function: "setup", retry: "never" },
+    });
+  };
+}
+
+/**
+ * Returns a function that validates a row before any window column sees it. If bad rows can be skipped, it
+ * also adds the row to an empty state of each aggregator, so that a failure leaves the real states unchanged.
+ */
+function checkerOf({
+  name,
+  order,
+  computed,
+}: StepOf<"window">): (row: FieldValues, canSkip: boolean) => void {
+  const ranges = computed.flatMap((field) => ("range" in field ? field.range : []));
+  const aggregators = computed.flatMap((field) => ("by" in field ? field.by : []));
+  return (row, canSkip) => {
+    for (const range of ranges) {
+      const value = fieldOf(row, order[0]!);
+      if (!isMissing(value)) checkUnit(range, value, `"${name}"`, order[0]!);
+    }
+    if (canSkip) for (const by of aggregators) by.add(by.initial() as never, row);
+  };
+}

@@ -1,0 +1,181 @@
+/** The options and results of an attempt, which are this package's interface to the worker. */
+import {
+  type JobLog,
+  type JobWarning,
+  memoryBytesMin,
+  type Observed,
+  type PartitionPiece,
+  type Split,
+} from "@fanfold/job";
+import type { RecordSource, SinkFactory, SinkSummary } from "@fanfold/records";
+import type { CallPorts } from "../calls/call-ports.js";
+import type { MapProgram, Program, ReduceProgram } from "../program/program.js";
+import type { SegmentSlice } from "../segment/block-reader.js";
+import type { Compression, SegmentSummary } from "../segment/segment-writer.js";
+import type { SkipSummary } from "./skips.js";
+
+/** The identity of an attempt, and the resources that it may use. */
+export interface AttemptSettings {
+  readonly jobId: string;
+  readonly stage: "sample" | "map" | "reduce";
+  readonly taskIndex: number;
+  readonly attempt: number;
+  /** The job's parameters, already validated. */
+  readonly params: unknown;
+  /** The memory for this attempt's buffers. It is raised to `memoryBytesMin` if it is lower. */
+  readonly memoryBytes: number;
+  /** An existing, empty folder for this attempt's spills and segment file. */
+  readonly workDir: string;
+  /** An existing folder for this attempt's output files. */
+  readonly outputDir: string;
+  /**
+   * Whether the pairs of the main output are also written to a `records` file, which preserves their types.
+   */
+  readonly collectRecords: boolean;
+  /** The number of bad records that the job may skip. Default 0. */
+  readonly skipBadRecords?: number | undefined;
+  /** The job's limit on the number of attempts per task, if it sets one. */
+  readonly maxAttempts?: number | undefined;
+  readonly log: JobLog;
+  readonly signal: AbortSignal;
+  /** Receives progress reports, at most about every 100 ms. */
+  readonly onProgress: (progress: AttemptProgress) => void;
+  readonly limits?: AttemptLimits | undefined;
+  /** Called when user code reads a field of its context that differs between runs of the same task. */
+  readonly onContextRead?: ((field: ContextField) => void) | undefined;
+}
+
+export type ContextField = "job.id" | "task.index" | "task.attempt";
+
+export interface AttemptOptions<P extends Program = Program> extends AttemptSettings {
+  readonly program: P;
+}
+
+/** Limits that tests lower, so that small inputs take the code paths of large ones. */
+export interface AttemptLimits {
+  readonly memoryBytesMin?: number | undefined;
+}
+
+/** Returns the memory that an attempt's buffers may use. */
+export function budgetOf({ memoryBytes, limits }: AttemptOptions): number {
+  return Math.max(memoryBytes, limits?.memoryBytesMin ?? memoryBytesMin);
+}
+
+/** How a task divides its shuffle output into partitions. */
+export interface Partitioning {
+  /** The number of partitions; 0 for a map-only job, whose pairs go to the main output. */
+  readonly partitions: number;
+  /**
+   * The encoded keys that separate the partitions, in ascending order; at most `partitions - 1`. Set only for
+   * range partitioning.
+   */
+  readonly boundaries: readonly Uint8Array[] | undefined;
+  /** The compression of the segment. Default `auto`; `none` when segments never leave this host. */
+  readonly compression?: Compression | undefined;
+}
+
+export interface MapAttemptOptions extends AttemptOptions<MapProgram>, Partitioning {
+  readonly split: Split;
+}
+
+export interface SampleAttemptOptions extends MapAttemptOptions {
+  /** The approximate number of records to sample from this split. */
+  readonly sampleRecordsMax: number;
+}
+
+export interface ReduceAttemptOptions extends AttemptOptions<ReduceProgram>, Partial<Partitioning> {
+  readonly partition: number;
+  /** The input segments: one per map task, in any order. */
+  readonly segments: readonly SegmentSlice[];
+  /** The segments of the other side of a join. */
+  readonly others?: readonly SegmentSlice[] | undefined;
+  /** Set if the partition is split among several tasks. */
+  readonly piece?: PartitionPiece | undefined;
+  /** If set, the task samples about this many keys instead of writing its exchange. */
+  readonly sampleRecordsMax?: number | undefined;
+}
+
+/** The input, outputs and call services of an attempt. Tasks that read a shuffle do not use `source`. */
+export interface AttemptPorts {
+  readonly source: RecordSource;
+  readonly sinks: SinkFactory;
+  /**
+   * The journals, leases and resources for the calls of an async step. Set only for the stage of such a step.
+   */
+  readonly calls?: CallPorts | undefined;
+}
+
+export interface AttemptProgress {
+  readonly recordsIn: number;
+  readonly bytesIn: number;
+  /** The value that `bytesIn` will have when the attempt has read all of its input. */
+  readonly bytesTotal: number;
+  readonly recordsOut: number;
+}
+
+export interface AttemptMetrics {
+  /** The number of records read: from the input for a map task, and from the shuffle for a reduce task. */
+  readonly recordsIn: number;
+  /** Bytes read from the input or from segments, as stored. */
+  readonly bytesIn: number;
+  /** The number of pairs that were emitted. */
+  readonly pairsEmitted: number;
+  /**
+   * The number of records written: those in the segment after combining, or the pairs and values in output
+   * files.
+   */
+  readonly recordsOut: number;
+  /** The part of `recordsOut` that goes to sinks. Set only if the task writes to one. */
+  readonly sinkRecords?: number;
+  /** Bytes of the segment and output files. */
+  readonly bytesOut: number;
+  /** The number of keys (groups) that a reduce task has processed. */
+  readonly groups: number;
+  /** The number of sorted runs that were written to disk, because a buffer was full or a merge had too many sources. */
+  readonly spills: number;
+  readonly spilledBytes: number;
+}
+
+export interface OutputFile extends SinkSummary {
+  /**
+   * `part` for the main output, `_records` for its typed records, `_skipped` for bad records, or the named
+   * output's name.
+   */
+  readonly name: string;
+  readonly kind: "part" | "records" | "skipped" | "named";
+}
+
+export interface AttemptResult {
+  readonly outputs: readonly OutputFile[];
+  readonly counters: Readonly<Record<string, number>>;
+  /** Set if any records were skipped. */
+  readonly skipped?: SkipSummary | undefined;
+  /**
+   * Counts that are checked when the whole stage is done, such as the types of keys; see `findings.ts` in
+   * `job`.
+   */
+  readonly observed?: Observed | undefined;
+  readonly warnings?: readonly JobWarning[] | undefined;
+  readonly metrics: AttemptMetrics;
+}
+
+export interface MapAttemptResult extends AttemptResult {
+  /** The segment that the attempt wrote; undefined for a map-only job. */
+  readonly segment: SegmentSummary | undefined;
+}
+
+export interface ReduceAttemptResult extends AttemptResult {
+  /** Set if the stage writes a shuffle. */
+  readonly segment?: SegmentSummary | undefined;
+  readonly keySample?: Uint8Array | undefined;
+  /** Set if the stage belongs to a loop, and has found that no further round is needed. */
+  readonly endsLoop?: true | undefined;
+}
+
+export interface SampleAttemptResult {
+  /**
+   * The sampled keys (group keys with `groupBy`), encoded and in ascending order, including duplicates. They are
+   * packed for `boundariesOf`.
+   */
+  readonly keySample: Uint8Array;
+}

@@ -1,0 +1,196 @@
+/**
+ * Writes flat rows as CSV or JSON lines directly into a byte buffer. Ordinary numbers and strings need no
+ * intermediate string; the format supplies the text of all other values.
+ */
+import { type Column, isPlainPrototype, storedAt } from "@fanfold/records";
+import type { OutputFile } from "@fanfold/stores";
+import { numberBytesMax, putNumber } from "./number-bytes.js";
+
+export interface LineFormat {
+  /** The fields of a row, in the order of its cells. */
+  readonly names: readonly string[];
+  /** The text before each cell, followed by the text after the last one. */
+  readonly frame: readonly string[];
+  /** The ASCII characters that need an escape or quotes, beside the control characters. */
+  readonly special: string;
+  /** Whether ordinary strings are written between double quotes. */
+  readonly quotesStrings: boolean;
+  /** Whether a row whose cells are all empty is refused, and so left to the sink's general code. */
+  readonly refusesEmpty: boolean;
+  /** Whether a string without special characters can be written as it is. */
+  isOrdinary(text: string): boolean;
+  /**
+   * Returns the text of a value that is not an ordinary number or string. Undefined leaves the whole row to
+   * the sink's general code.
+   */
+  textOf(value: unknown): string | undefined;
+}
+
+const flushedBytes = 128 * 1024;
+/** The largest batch. A batch is buffered whole, so that it can be undone. */
+const batchBytesMax = 16 * 1024 * 1024;
+/** Longer strings are checked and encoded faster by Node's own code. */
+const loopedCharsMax = 64;
+
+/**
+ * The fast path for writing rows. Each `write` method returns false and appends nothing if a row is unusual.
+ * The sink's general code then writes it or reports its error.
+ */
+export class LineWriter {
+  readonly #file: OutputFile;
+  readonly #format: LineFormat;
+  /**
+   * The field names as object keys, which are interned and so compared by address. Undefined if no object can
+   * have them in this order.
+   */
+  readonly #keys: readonly string[] | undefined;
+  readonly #frame: Uint8Array;
+  readonly #frameStarts: Int32Array;
+  readonly #isSpecial = new Uint8Array(0x80).fill(1, 0, 0x20);
+  #bytes: Buffer = Buffer.allocUnsafe(1024);
+  #end = 0;
+  #rows = 0;
+
+  constructor(file: OutputFile, format: LineFormat) {
+    this.#file = file;
+    this.#format = format;
+    const { names, frame, special } = format;
+    const keys = Object.keys(Object.fromEntries(names.map((name) => [name, true])));
+    this.#keys = names.every((name, n) => name === keys[n]) ? keys : undefined;
+    this.#frame = Buffer.from(frame.join(""));
+    this.#frameStarts = new Int32Array(frame.length + 1);
+    for (const [n, text] of frame.entries())
+      this.#frameStarts[n + 1] = this.#frameStarts[n]! + Buffer.byteLength(text);
+    for (const code of Buffer.from(special)) this.#isSpecial[code] = 1;
+  }
+
+  /** Writes a plain object that has exactly the format's fields, in the same order. */
+  writeObject(row: unknown): boolean {
+    const keys = this.#keys;
+    if (keys === undefined || typeof row !== "object" || row === null || Array.isArray(row)) return false;
+    if (!isPlainPrototype(Object.getPrototypeOf(row))) return false;
+    let at = this.#end;
+    let n = 0;
+    for (const key in row) {
+      if (key !== keys[n]) return false;
+      at = this.#putCell((row as Record<string, unknown>)[key], n++, at);
+      if (at < 0) return false;
+    }
+    return n === keys.length && this.#commit(this.#endLine(this.#end, at), 1);
+  }
+
+  writeCells(cells: readonly unknown[]): boolean {
+    let at = this.#end;
+    for (let n = 0; n < cells.length && at >= 0; n++) at = this.#putCell(cells[n], n, at);
+    return this.#commit(this.#endLine(this.#end, at), 1);
+  }
+
+  /** Writes a batch, given as one column for each of the format's fields. */
+  writeColumns(columns: readonly Column[], count: number): boolean {
+    let at = this.#end;
+    for (let row = 0; row < count; row++) {
+      const start = at;
+      for (let n = 0; n < columns.length && at >= 0; n++) {
+        const [value, { holds }] = [storedAt(columns[n]!, row), columns[n]!];
+        at = this.#putCell(
+          holds === "times" && value !== undefined ? new Date(value as number) : value,
+          n,
+          at,
+        );
+      }
+      at = this.#endLine(start, at);
+      if (at < 0 || at > batchBytesMax) return false;
+    }
+    return this.#commit(at, count);
+  }
+
+  /** Flushes buffered lines. Call it before anything else is written to the file. */
+  flush(): void {
+    if (this.#end === 0) return;
+    this.#file.writeRange(this.#bytes, 0, this.#end, this.#rows);
+    [this.#end, this.#rows] = [0, 0];
+  }
+
+  #commit(end: number, rows: number): boolean {
+    if (end < 0) return false;
+    this.#end = end;
+    this.#rows += rows;
+    if (end >= flushedBytes) this.flush();
+    return true;
+  }
+
+  /** Ends a line. Like the `put` methods, it returns the position after what it wrote, or -1. */
+  #endLine(start: number, at: number): number {
+    if (at < 0) return -1;
+    const end = this.#putFrame(this.#format.names.length, at);
+    return this.#format.refusesEmpty && end - start === this.#frame.length ? -1 : end;
+  }
+
+  /** Writes the text before cell `n`, and reserves room for a number or a short string after it. */
+  #putFrame(n: number, start: number): number {
+    const from = this.#frameStarts[n]!;
+    const length = this.#frameStarts[n + 1]! - from;
+    const bytes = this.#reserve(start + length + Math.max(numberBytesMax, 3 * loopedCharsMax + 2));
+    const frame = this.#frame;
+    for (let i = 0; i < length; i++) bytes[start + i] = frame[from + i]!;
+    return start + length;
+  }
+
+  #putCell(value: unknown, n: number, start: number): number {
+    const at = this.#putFrame(n, start);
+    let end = -1;
+    if (typeof value === "number") end = putNumber(this.#bytes, at, value);
+    else if (typeof value === "string" && value.length <= loopedCharsMax && this.#format.isOrdinary(value))
+      end = this.#putString(value, at);
+    return end < 0 ? this.#putOther(value, at) : end;
+  }
+
+  #putString(text: string, start: number): number {
+    const bytes = this.#bytes;
+    const isSpecial = this.#isSpecial;
+    const { quotesStrings } = this.#format;
+    let at = start;
+    if (quotesStrings) bytes[at++] = 0x22;
+    for (let i = 0; i < text.length; i++) {
+      const code = text.charCodeAt(i);
+      if (code < 0x80) {
+        if (isSpecial[code] === 1) return -1;
+        bytes[at++] = code;
+        continue;
+      }
+      if (code >= 0xd800 && code < 0xe000) return -1;
+      if (code < 0x800) bytes[at++] = 0xc0 | (code >> 6);
+      else {
+        bytes[at++] = 0xe0 | (code >> 12);
+        bytes[at++] = 0x80 | ((code >> 6) & 0x3f);
+      }
+      bytes[at++] = 0x80 | (code & 0x3f);
+    }
+    if (quotesStrings) bytes[at++] = 0x22;
+    return at;
+  }
+
+  #putOther(value: unknown, at: number): number {
+    if (typeof value === "string" && value.length > flushedBytes) return -1;
+    let text: string | undefined;
+    try {
+      text = this.#format.textOf(value);
+    } catch {
+      return -1;
+    }
+    if (text === undefined || text.length > batchBytesMax) return -1;
+    const bytes = this.#reserve(at + 3 * text.length);
+    for (let i = 0; i < text.length; i++) {
+      const code = text.charCodeAt(i);
+      if (code >= 0x80 || text.length > loopedCharsMax / 2) return at + bytes.write(text, at);
+      bytes[at + i] = code;
+    }
+    return at + text.length;
+  }
+
+  #reserve(end: number): Buffer {
+    if (end > this.#bytes.length)
+      this.#bytes = Buffer.concat([this.#bytes], Math.max(end, 2 * this.#bytes.length));
+    return this.#bytes;
+  }
+}

@@ -1,0 +1,258 @@
+/**
+ * One column of a typed table that is being written: its type, and its values in the current row group.
+ *
+ * A column without a declared type takes it from its first row group. Until then, its buffer is that of the first value's type. A value of
+ * another type moves all values to a general buffer, and `settle` finds their common type.
+ */
+
+import { type ColumnSpec, type ColumnValueType, digitsOf, isDecimalType, isExactTime } from "@fanfold/job";
+import { AsciiTexts, type Column, storedAt } from "@fanfold/records";
+import { BinaryBuffer } from "./binary-buffer.js";
+import { type ColumnBuffer, Int64Buffer, NumberBuffer, ValueBuffer } from "./column-buffers.js";
+import { type ColumnType, checkPresent, isList, storedValue, typeOfAll, unfit } from "./column-types.js";
+import { isWholeDay, msPerDay } from "./whole-days.js";
+
+type Test = (value: unknown) => boolean;
+
+/** The name of a value test. `integer` means a bigint or a safe integer. */
+export type TestName = Exclude<ColumnValueType, "any" | "float32"> | "integer" | "none";
+
+/** Tests for the values that a buffer accepts without conversion. All others go through `storedValue`. */
+const tests: Readonly<Record<TestName, Test>> = {
+  string: (value) => typeof value === "string" && value.isWellFormed(),
+  number: (value) => typeof value === "number",
+  boolean: (value) => typeof value === "boolean",
+  timestamp: (value) => value instanceof Date && !Number.isNaN(value.getTime()),
+  bytes: (value) => value instanceof Uint8Array,
+  bigint: (value) => typeof value === "bigint" && BigInt.asIntN(64, value) === value,
+  int32: (value) => typeof value === "number" && value === (value | 0),
+  date: isWholeDay,
+  integer: (value) => Number.isSafeInteger(value) || tests.bigint(value),
+  none: () => false,
+};
+
+const inferredKinds = ["string", "number", "boolean", "timestamp", "bytes", "bigint"] as const;
+
+/** The range of a `Date`, in milliseconds before and after 1970. */
+const timeMsMax = 8.64e15;
+/** The assumed size of a value in a row group, except for text, bytes and objects. */
+export const scalarBytes = 8;
+export const objectBytes = 32;
+
+/** Decimals of up to this many digits fit into 64 bits. */
+export const int64DigitsMax = 18;
+
+export function bufferFor({ kind }: ColumnType): ColumnBuffer {
+  if (kind === "string" || kind === "bytes") return new BinaryBuffer(kind);
+  if (kind === "list" || kind === "object" || kind === "nothing") return new ValueBuffer();
+  if (isDecimalType(kind))
+    return digitsOf(kind).precision > int64DigitsMax ? new ValueBuffer() : new Int64Buffer();
+  return kind === "bigint" || isExactTime(kind) ? new Int64Buffer() : new NumberBuffer(kind);
+}
+
+function testNameOf({ kind }: ColumnType): TestName {
+  if (kind === "list" || kind === "object" || kind === "nothing" || isDecimalType(kind)) return "none";
+  if (isExactTime(kind)) return "bigint";
+  return kind === "bigint" ? "integer" : kind === "float32" ? "number" : kind;
+}
+
+export class OutputColumn {
+  readonly spec: Omit<ColumnSpec, "type">;
+  /** The column's type; undefined while it is still being inferred from the first rows. */
+  type: ColumnType | undefined;
+  buffer: ColumnBuffer;
+  testName: TestName = "none";
+  /** Tests whether the buffer can store a value without conversion. */
+  takes: Test = tests.none;
+  /**
+   * Caches the checks of the most recent batch dictionary. `sizes` holds the size plus one of each entry that
+   * `takes` has accepted.
+   */
+  #checked: { readonly values: Column["values"]; readonly sizes: Int32Array } | undefined;
+
+  constructor(spec: Omit<ColumnSpec, "type">, type: ColumnType | undefined) {
+    this.spec = spec;
+    this.type = type;
+    this.buffer = bufferFor(type ?? { kind: "nothing" });
+    if (type !== undefined) this.#setTest(testNameOf(type));
+  }
+
+  /**
+   * Validates a value and returns it in the form to be stored. Mutable values are copied, because the caller
+   * may change them later.
+   * @throws `UnfitValue`
+   */
+  checked(value: unknown): unknown {
+    if (this.takes(value)) return value;
+    const { name, elements } = this.spec;
+    checkPresent(value, this.spec);
+    if (elements !== undefined && value !== null && value !== undefined) {
+      if (!isList(value)) throw unfit(name, "is a list, and takes only arrays");
+      if (!elements.areOptional && (value.includes(null) || value.includes(undefined)))
+        throw unfit(name, 'has a missing element, but its type has no "?" before the "[]"');
+    }
+    return this.type === undefined ? copyOf(value, name) : storedValue(value, this.type, name);
+  }
+
+  /** Appends a result of `checked`. */
+  add(value: unknown): void {
+    if (value === null || value === undefined) this.buffer.addMissing();
+    else {
+      if (this.type === undefined && !this.takes(value)) this.#adapt(value);
+      this.buffer.add(value);
+    }
+  }
+
+  /**
+   * Fixes the column's type from the values so far. Calls `onMix` if numbers have to become bigints.
+   * @throws `UnfitValue`
+   */
+  settle(onMix: () => void): void {
+    const inferred = inferredKinds.find((kind) => kind === this.testName);
+    if (inferred !== undefined) {
+      this.type = { kind: inferred };
+      this.#setTest(testNameOf(this.type));
+      return;
+    }
+    const { name } = this.spec;
+    const values = this.buffer.toArray();
+    const type = typeOfAll(values, name);
+    if (type.kind === "bigint" && values.some(Number.isInteger)) onMix();
+    const stored = values.map((value) => storedValue(value, type, name));
+    this.type = type;
+    this.#refill(bufferFor(type), testNameOf(type), stored);
+  }
+
+  /**
+   * Returns the size that these rows of a batch add to the row group; NaN if `buffer.addRows` cannot take
+   * them all.
+   */
+  sizeOfRows(column: Column, from: number, to: number): number {
+    const { values, indices, holds } = column;
+    const isNumeric = values instanceof Float64Array || values instanceof Int32Array;
+    const { testName, spec } = this;
+    if (holds === "times") return sizeOfEach(column, { from, to }, timeTestOf(testName), spec.isOptional);
+    if (testName === "string" && values instanceof AsciiTexts)
+      return sizeOfAscii(values, indices, { from, to }, spec.isOptional);
+    if (column.isDictionary === true && indices !== undefined && !isNumeric)
+      return this.#sizeOfEntries(column, indices, { from, to });
+    const takesAll =
+      values instanceof Int32Array
+        ? ["number", "int32", "integer"].includes(testName)
+        : testName === "number";
+    if (!isNumeric || !takesAll) return sizeOfEach(column, { from, to }, this.takes, spec.isOptional);
+    const isComplete =
+      indices === undefined
+        ? to <= values.length
+        : spec.isOptional || areBelow(indices, from, to, values.length);
+    return isComplete ? scalarBytes * (to - from) : Number.NaN;
+  }
+
+  /** Like `sizeOfRows`, for a column that is dictionary-encoded. Each dictionary entry is checked only once. */
+  #sizeOfEntries(column: Column, indices: Int32Array, { from, to }: Rows): number {
+    const { values } = column;
+    if (this.#checked?.values !== values)
+      this.#checked = { values, sizes: new Int32Array(values.length + 1) };
+    const { sizes } = this.#checked;
+    let bytes = from - to;
+    for (let row = from; row < to; row++) {
+      let size = sizes[indices[row]!]!;
+      if (size === 0) {
+        size = 1 + sizeOfEach(column, { from: row, to: row + 1 }, this.takes, this.spec.isOptional);
+        if (Number.isNaN(size)) return size;
+        sizes[indices[row]!] = size;
+      }
+      bytes += size;
+    }
+    return bytes;
+  }
+
+  #adapt(value: unknown): void {
+    const kind = this.buffer.count === 0 ? inferredKinds.find((each) => tests[each](value)) : undefined;
+    if (kind !== undefined) this.#refill(bufferFor({ kind }), kind, this.buffer.toArray());
+    else if (this.testName !== "none") this.#refill(new ValueBuffer(), "none", this.buffer.toArray());
+  }
+
+  #refill(buffer: ColumnBuffer, testName: TestName, values: readonly unknown[]): void {
+    buffer.addRows({ name: this.spec.name, values, holds: "any" }, 0, values.length);
+    this.buffer = buffer;
+    this.#setTest(testName);
+  }
+
+  #setTest(name: TestName): void {
+    this.testName = name;
+    this.takes = tests[name];
+    this.#checked = undefined;
+  }
+}
+
+function copyOf(value: unknown, name: string): unknown {
+  if (typeof value !== "object" || value === null) {
+    if (typeof value === "function" || typeof value === "symbol")
+      throw unfit(name, `cannot hold a ${typeof value}`);
+    return value;
+  }
+  typeOfAll([value], name);
+  try {
+    return structuredClone(value);
+  } catch {
+    throw unfit(name, "cannot hold an object that cannot be copied, such as a WeakMap or an iterator");
+  }
+}
+
+/** Returns the size that a value adds to its row group. */
+export function sizeOf(value: unknown): number {
+  if (typeof value === "string") return value.length;
+  if (typeof value !== "object" || value === null) return scalarBytes;
+  if (value instanceof Date) return objectBytes;
+  if (value instanceof Uint8Array) return value.length;
+  if (ArrayBuffer.isView(value)) return 2 * value.byteLength;
+  return Object.values(value).reduce((bytes: number, inner) => bytes + sizeOf(inner), objectBytes);
+}
+
+/** Returns the test for the milliseconds of a column that holds times. */
+function timeTestOf(name: TestName): Test {
+  if (name !== "date" && name !== "timestamp") return tests.none;
+  const unit = name === "date" ? msPerDay : 1;
+  return (ms) =>
+    typeof ms === "number" &&
+    Math.abs(ms) <= timeMsMax &&
+    Number.isInteger(ms) &&
+    (unit === 1 || ms % unit === 0);
+}
+
+type Rows = { readonly from: number; readonly to: number };
+
+function sizeOfEach(column: Column, { from, to }: Rows, takes: Test, isOptional: boolean): number {
+  const { holds } = column;
+  let bytes = 0;
+  for (let row = from; row < to; row++) {
+    const value = storedAt(column, row);
+    if (takes(value)) bytes += holds === "times" ? objectBytes : sizeOf(value);
+    else if (isOptional && (value === undefined || (value === null && holds !== "times")))
+      bytes += scalarBytes;
+    else return Number.NaN;
+  }
+  return bytes;
+}
+
+function sizeOfAscii(
+  { bounds, length }: AsciiTexts,
+  indices: Column["indices"],
+  { from, to }: Rows,
+  isOptional: boolean,
+): number {
+  let bytes = 0;
+  for (let row = from; row < to; row++) {
+    const index = indices === undefined ? row : indices[row]!;
+    if (index < length) bytes += bounds[2 * index + 1]! - bounds[2 * index]!;
+    else if (isOptional) bytes += scalarBytes;
+    else return Number.NaN;
+  }
+  return bytes;
+}
+
+function areBelow(indices: Int32Array, from: number, to: number, limit: number): boolean {
+  for (let row = from; row < to; row++) if (indices[row]! >>> 0 >= limit) return false;
+  return true;
+}

@@ -1,0 +1,214 @@
+/** Makes the records of typed tables (Parquet, Arrow): finds the declared columns in a file, and converts and checks their values. */
+
+import { type ColumnSpec, FanfoldError, isExactTime } from "@fanfold/job";
+import { type RecordBatch, rowsOf } from "@fanfold/records";
+import { inputName } from "@fanfold/stores";
+import type { Warn } from "../reader-warning.js";
+import { ColumnNames } from "./column-names.js";
+import type { Conversion } from "./stored-values.js";
+import { type BulkConversion, ColumnsBatch, type StoredCells, TableColumn } from "./table-columns.js";
+import type { TableSpec } from "./table-sink.js";
+
+/** The rows per batch. Larger batches would only keep garbage alive longer. */
+export const batchRows = 512;
+
+export interface StoredType {
+  /** The declared type that can read all its values, without a trailing `?`. */
+  readonly declared: string;
+  /** False only if the file's metadata proves that there are no nulls. */
+  readonly hasNulls: boolean;
+}
+
+/** A column as it is stored in a file. */
+export interface StoredColumn {
+  readonly name: string;
+  /** Whether the column, or a nested part of it, has decimals, which are read as strings. */
+  readonly hasDecimals: boolean;
+  /** Whether its values are numbers or bigints, depending on their size. */
+  readonly isInt64: boolean;
+  type(): StoredType;
+  /**
+   * Returns the conversion of the column's values. It is called only for columns that are read. `asText`
+   * keeps all digits of times.
+   */
+  conversion(asText: boolean, declared?: ColumnSpec["type"]): Conversion;
+  /**
+   * Returns a conversion for many values at once, if there is one. `field` is undefined for an undeclared
+   * column.
+   */
+  bulk?(field: ColumnSpec | undefined): BulkConversion | undefined;
+  /** Whether the file's metadata proves that every value of this column matches the field. */
+  isValid?(field: ColumnSpec | undefined): boolean;
+}
+
+export interface StoredTable {
+  readonly path: string;
+  readonly columns: readonly StoredColumn[];
+  readonly hasRows: boolean;
+  /** The fields that records need. Default: all. */
+  readonly reads?: readonly string[] | undefined;
+}
+
+interface BatchPlace {
+  readonly from: number;
+  readonly to: number;
+  /** Set if the batch contains only the rows with these numbers. */
+  readonly numbers?: readonly number[] | undefined;
+  readonly inputBytes: number;
+}
+
+export class TableRows {
+  /** All columns of the file. */
+  readonly names: ColumnNames;
+  readonly #stored: readonly StoredColumn[];
+  readonly #spec: TableSpec;
+  readonly #path: string;
+  readonly #columns: readonly TableColumn[];
+  readonly #isRead: (name: string) => boolean;
+
+  /** @throws `RECORD_MALFORMED` if the file lacks a required column */
+  constructor(spec: TableSpec, table: StoredTable, warn: Warn) {
+    this.#stored = table.columns;
+    this.#spec = spec;
+    this.#path = table.path;
+    this.names = new ColumnNames(table.columns.map(({ name }) => name));
+    const all = spec.fields === undefined ? this.#all(table, warn) : this.#declared(spec.fields, table, warn);
+    // If a requested field is not in the file, rows keep all fields, so that the error can list them.
+    const reads = table.reads?.every((name) => all.some((column) => column.name === name))
+      ? table.reads
+      : undefined;
+    this.#isRead = (name) => reads?.includes(name) ?? true;
+    // A column that no step uses is still read if one of its values could make a record malformed.
+    this.#columns = all.filter(
+      ({ name, index }, place) =>
+        this.#isRead(name) || table.columns[index]?.isValid?.(spec.fields?.[place]) !== true,
+    );
+  }
+
+  /** The columns of the file that must be read, by index. */
+  get wanted(): readonly number[] {
+    return this.#columns.flatMap(({ index }) => (index < 0 ? [] : index));
+  }
+
+  /** The types of all columns of the file. */
+  get types(): readonly StoredType[] {
+    return this.#stored.map((column) => column.type());
+  }
+
+  /** A text for the user that says how many columns are read. */
+  get description(): string {
+    const { fields } = this.#spec;
+    return `${fields === undefined ? "" : `${fields.length} of `}${this.names.names.length} columns`;
+  }
+
+  /**
+   * Returns the batch of the file's rows from `from` to `to`. `cellsOf` returns the values of those rows in
+   * one of the `wanted` columns.
+   *
+   * @throws `RECORD_MALFORMED`, unless `skipsMalformed` is set, in which case the batch lists the malformed rows
+   */
+  rows(
+    cellsOf: (index: number) => StoredCells,
+    { from, to, numbers, inputBytes }: BatchPlace,
+    skipsMalformed: boolean,
+  ): RecordBatch {
+    const [path, count] = [this.#path, numbers?.length ?? to - from];
+    const numberOf = (row: number): number => numbers?.[row] ?? from + row;
+    const malformed = new Map<number, FanfoldError>();
+    const all = this.#columns.map((column) =>
+      column.of(column.index < 0 ? { values: [] } : cellsOf(column.index), count, (row, error) => {
+        const problem = this.#malformed(column, numberOf(row), error);
+        if (!skipsMalformed) throw problem;
+        malformed.set(row, problem);
+      }),
+    );
+    const columns = { count, columns: all.filter(({ name }) => this.#isRead(name)) };
+    if (malformed.size === 0) return new ColumnsBatch({ path, inputBytes, offsetOf: numberOf }, columns);
+    const records = rowsOf(columns);
+    const rows = records.flatMap((_, row) => (malformed.has(row) ? [] : row));
+    return {
+      path,
+      inputBytes,
+      records: rows.map((row) => records[row]),
+      offsetOf: (index) => numberOf(rows[index]!),
+      malformed: [...malformed.values()],
+    };
+  }
+
+  #all({ columns }: StoredTable, warn: Warn): readonly TableColumn[] {
+    const { kind } = this.#spec;
+    const decimals = columns.filter(({ hasDecimals }) => hasDecimals).map(({ name }) => name);
+    if (decimals.length > 0) {
+      const advice = `declare them, as in ${kind}({ fields: { ${JSON.stringify(decimals[0])}: "number" } }), or as "string" to keep all digits`;
+      warn(
+        "decimals",
+        `the decimals of ${new ColumnNames(decimals)} are read as strings, so + joins them and "10" sorts before "9"; ${advice}`,
+      );
+    }
+    return columns.map((column, index) => {
+      const { name, isInt64 } = column;
+      const conversion = column.conversion(false);
+      const own = isInt64 ? withMixWarning(conversion!, { name, kind }, warn) : conversion;
+      return new TableColumn({ name, index }, own, column.bulk?.(undefined));
+    });
+  }
+
+  #declared(
+    fields: readonly ColumnSpec[],
+    { path, columns, hasRows }: StoredTable,
+    warn: Warn,
+  ): readonly TableColumn[] {
+    const { names } = this;
+    const absent = fields.filter(({ name }) => names.indexOf(name) < 0);
+    const needed = absent.find(({ isOptional }) => !isOptional);
+    if (needed !== undefined) {
+      const message = `${inputName(path)} has no column "${needed.name}", but ${names}; declare it with "?" if files may lack it`;
+      throw new FanfoldError("RECORD_MALFORMED", message, { details: { path, retry: "never" } });
+    }
+    if (absent.length > 0 && hasRows) {
+      const which = absent.map(({ name }) => `"${name}"`).join(" or ");
+      warn("fields", `undefined in all rows: there is no column ${which}; the columns are ${names}`);
+    }
+    return fields.map((field) => {
+      const index = names.indexOf(field.name);
+      const stored = columns[index];
+      const conversion = stored?.conversion(field.type === "string" || isExactTime(field.type), field.type);
+      return new TableColumn({ name: field.name, index, field }, conversion, stored?.bulk?.(field));
+    });
+  }
+
+  #malformed({ name }: TableColumn, row: number, error: unknown): FanfoldError {
+    const reason = error instanceof Error ? error.message : String(error);
+    const message = `row ${row + 1} of ${inputName(this.#path)}: the column "${name}" ${reason}`;
+    return new FanfoldError("RECORD_MALFORMED", message, { details: { path: this.#path, offset: row } });
+  }
+}
+
+export function tableBigintAdvice({ kind, fields }: TableSpec): string | undefined {
+  return fields === undefined
+    ? `declare the column as "bigint" in ${kind}({ fields }) to get one type in all rows`
+    : undefined;
+}
+
+/**
+ * Wraps a conversion so that it warns at the first bigint. The type is not changed, because other files of
+ * the table may have only numbers, and their keys must still match.
+ */
+function withMixWarning(
+  conversion: (raw: unknown) => unknown,
+  { name, kind }: { readonly name: string; readonly kind: string },
+  warn: Warn,
+): Conversion {
+  let hasWarned = false;
+  const column = JSON.stringify(name);
+  return (raw) => {
+    const value = conversion(raw);
+    if (hasWarned || typeof value !== "bigint") return value;
+    hasWarned = true;
+    warn(
+      "bigints",
+      `the column ${column} gives bigints from 2^53 on and numbers below, which cannot be added or sorted together; declare it: ${kind}({ fields: { ${column}: "bigint" } })`,
+    );
+    return value;
+  };
+}

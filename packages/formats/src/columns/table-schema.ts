@@ -1,0 +1,124 @@
+/**
+ * Finds a common schema for the files of one output whose columns are not all declared.
+ *
+ * Each task infers the types of its own rows, and records them in a note file beside its output. Publication
+ * compares the notes.
+ */
+import { writeFileSync } from "node:fs";
+import { outputError } from "@fanfold/stores";
+import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
+import type { TableSpec, TypedColumn } from "./table-sink.js";
+import { isExactInteger } from "./whole-numbers.js";
+
+export interface SchemaNote {
+  readonly writer: TableSpec;
+  readonly columns: readonly TypedColumn[];
+}
+
+export function schemaNotePath(output: string): string {
+  return `${output}.schema`;
+}
+
+/** Whether the writer infers any column's type from its rows. */
+export function infersTypes(writer: { readonly kind: string }): writer is TableSpec {
+  const { kind, fields } = writer as TableSpec;
+  return (kind === "parquet" || kind === "arrow") && (fields?.some(({ type }) => type === "any") ?? true);
+}
+
+export function plannedTypes({ planned = [] }: TableSpec): ReadonlyMap<string, ColumnType | undefined> {
+  return new Map(planned.map((column) => [column.name, declaredType(column)]));
+}
+
+/** Whether the writer takes its header from the first row of each file. */
+export function infersHeader(writer: { readonly kind: string; readonly columns?: unknown }): boolean {
+  return writer.kind === "csv" && writer.columns === undefined;
+}
+
+/** Records a CSV file's header in a schema note, if the writer keeps such notes. @throws the same errors as `noteSchema` */
+export function noteHeader(
+  output: string,
+  { kind, notesSchema }: Pick<TableSpec, "kind" | "notesSchema">,
+  names: readonly string[],
+): void {
+  if (notesSchema)
+    noteSchema(
+      output,
+      { kind },
+      names.map((name) => ({ name, type: { kind: "string" } })),
+    );
+}
+
+/** Returns the text of the warning about two files with different headers: the reason and the fix. */
+export function differingHeaders(...headers: readonly (readonly string[])[]): string {
+  const [one, other] = headers.map((names) => JSON.stringify(names));
+  return `one has the header ${one} and another ${other}; declare the columns with csv({ columns })`;
+}
+
+/** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
+export function noteSchema(output: string, spec: TableSpec, columns: readonly TypedColumn[]): void {
+  const { notesSchema: _, columnTypes: __, planned: ___, ...writer } = spec;
+  const text = JSON.stringify({ writer, columns }, (_, value) =>
+    value instanceof Map ? { entries: [...value] } : value,
+  );
+  try {
+    writeFileSync(schemaNotePath(output), text);
+  } catch (error) {
+    throw outputError(output, error);
+  }
+}
+
+export function schemaNoteIn(text: string): SchemaNote {
+  return JSON.parse(text, (name, value) =>
+    name === "fields" && !Array.isArray(value) ? new Map(value.entries) : value,
+  );
+}
+
+/** Merges column types into a schema that can hold all of them. */
+export class SchemaUnion {
+  readonly #types = new Map<string, ColumnType>();
+
+  /** @throws `UnfitValue` if a column would have two incompatible types */
+  add(name: string, type: ColumnType): void {
+    this.#types.set(name, commonType(this.#types.get(name) ?? type, type, name));
+  }
+
+  get columns(): TypedColumn[] {
+    return [...this.#types].map(([name, type]) => ({ name, type }));
+  }
+}
+
+/** Finds one schema for rows that go to several files. */
+export class RowSchema {
+  readonly #union = new SchemaUnion();
+  readonly #inferred: ReadonlySet<string> | undefined;
+  readonly #planned: ReadonlyMap<string, ColumnType | undefined>;
+  readonly #fractional = new Set<string>();
+  #hasFailed = false;
+
+  constructor(spec: TableSpec) {
+    const { fields } = spec;
+    this.#planned = plannedTypes(spec);
+    for (const field of fields ?? []) this.#union.add(field.name, declaredType(field) ?? { kind: "nothing" });
+    this.#inferred = fields && new Set(fields.filter(({ type }) => type === "any").map(({ name }) => name));
+  }
+
+  see(row: Readonly<Record<string, unknown>>): void {
+    if (this.#hasFailed) return;
+    try {
+      for (const name of this.#inferred ?? Object.keys(row)) {
+        const value = row[name];
+        this.#union.add(name, this.#planned.get(name) ?? typeOfAll([value], name));
+        if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
+      }
+    } catch {
+      this.#hasFailed = true;
+    }
+  }
+
+  /** The common schema; undefined if there is none. Each file may still have a valid schema of its own. */
+  get columns(): readonly TypedColumn[] | undefined {
+    const { columns } = this.#union;
+    const isLossy = columns.some(({ name, type }) => type.kind === "bigint" && this.#fractional.has(name));
+    return this.#hasFailed || isLossy ? undefined : columns;
+  }
+}

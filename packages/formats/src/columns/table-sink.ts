@@ -1,0 +1,204 @@
+/**
+ * Writes Parquet and Arrow files. Rows are checked and buffered by column, and the format encodes them one
+ * row group at a time. Pairs map to columns as for `csv()`; without declared columns, they become `key` and
+ * `value`.
+ */
+
+import type { ColumnSpec } from "@fanfold/job";
+import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
+import { OutputFile } from "@fanfold/stores";
+import { warnOnce } from "../reader-warning.js";
+import type { ColumnBuffer } from "./column-buffers.js";
+import { type ColumnType, declaredType, formatNameOf, lacksType, namingFormat } from "./column-types.js";
+import { isFields } from "./json-text.js";
+import { OutputColumn } from "./output-column.js";
+import { pairCells, valueCells } from "./row-cells.js";
+import { RowGroup } from "./row-group.js";
+import { noteSchema, plannedTypes } from "./table-schema.js";
+import { UnusedColumns } from "./unused-columns.js";
+
+/** The options that readers and writers of Parquet and Arrow share. */
+export interface TableSpec {
+  readonly kind: string;
+  readonly fields?: readonly ColumnSpec[];
+  /** Without `fields`: the types that a pipeline's plan knows. The rows still decide which columns there are. */
+  readonly planned?: readonly ColumnSpec[];
+  /** The types of all columns, if they were inferred from more rows than this file gets. */
+  readonly columnTypes?: readonly TypedColumn[] | undefined;
+  /**
+   * Whether to record the inferred types in a `.schema` file beside the output. These files are compared when
+   * the output is published, and any warnings are given then.
+   */
+  readonly notesSchema?: boolean;
+}
+
+export interface TypedColumn {
+  readonly name: string;
+  readonly type: ColumnType;
+}
+
+/** Turns groups of rows into the bytes of one file. */
+export interface TableEncoder {
+  /**
+   * Encodes one row group. It takes a buffer per column, of the kind that `bufferFor` creates for the
+   * column's type.
+   */
+  write(buffers: readonly ColumnBuffer[], rows: number): void;
+  finish(): void;
+}
+
+/** Creates a file's encoder. It is called once, when the column types are known. */
+export type BeginTable = (
+  columns: readonly TypedColumn[],
+  append: (bytes: Uint8Array) => void,
+) => TableEncoder;
+
+const pairNames: readonly string[] = ["key", "value"];
+
+/**
+ * Returns a pair's cells, one per declared column. An array value is spread over the columns after the key's,
+ * unless only a list column is left.
+ */
+export function declaredPairCells(
+  names: readonly string[],
+  endsInList: boolean,
+  key: unknown,
+  value: unknown,
+): unknown[] {
+  const keyColumns = Array.isArray(key) ? key.length : 1;
+  const isOneList = endsInList && Array.isArray(value) && keyColumns === names.length - 1;
+  return pairCells(names, key, isOneList ? [value] : value);
+}
+
+export class TableSink implements RecordSink {
+  readonly #spec: TableSpec;
+  readonly #file: OutputFile;
+  readonly #names: readonly string[] | undefined;
+  readonly #endsInList: boolean;
+  readonly #group: RowGroup;
+  readonly #unused: UnusedColumns;
+  readonly #begin: BeginTable;
+  #writer: TableEncoder | undefined;
+
+  constructor(path: string, spec: TableSpec, begin: BeginTable) {
+    this.#begin = begin;
+    const { fields } = spec;
+    this.#spec = spec;
+    this.#names = fields?.map(({ name }) => name);
+    this.#unused = new UnusedColumns(spec, this.#names);
+    this.#endsInList = fields?.at(-1)?.elements !== undefined;
+    const columns = new Map(
+      fields?.map((field) => [field.name, new OutputColumn(field, declaredType(field))]),
+    );
+    for (const { name, type } of spec.columnTypes ?? [])
+      columns.set(name, new OutputColumn(columns.get(name)?.spec ?? { name, isOptional: true }, type));
+    this.#group = new RowGroup([...columns.values()], this.#names, plannedTypes(spec));
+    this.#file = new OutputFile(path);
+  }
+
+  writePair(key: unknown, value: unknown): void {
+    if (this.#names === undefined) this.#add(pairNames, [key, value]);
+    else this.#addDeclared(declaredPairCells(this.#names, this.#endsInList, key, value), value);
+  }
+
+  #addDeclared(cells: readonly unknown[], value: unknown): void {
+    this.#add(this.#names!, cells);
+    this.#unused.see(cells, value);
+  }
+
+  writeValue(value: unknown): void {
+    if (this.#group.addObject(value)) {
+      this.#unused.seeObject(value as object);
+      if (this.#group.isFull) this.#writeGroup();
+    } else if (this.#names !== undefined) {
+      this.#addDeclared(valueCells(this.#names, value, false), value);
+      this.#group.learnShape(this.#names);
+    } else if (isFields(value)) {
+      const names = Object.keys(value);
+      this.#add(names, Object.values(value));
+      this.#group.learnShape(names);
+    } else this.#add(["value"], [value]);
+  }
+
+  writeColumns(batch: ColumnBatch): boolean {
+    if (!this.#group.addBatch(batch, () => this.#writeGroup())) return false;
+    this.#unused.seeBatch(batch);
+    return true;
+  }
+
+  settled(): Promise<void> {
+    return this.#file.settled();
+  }
+
+  /** Whether no columns are known, neither declared nor from rows, so that no file can be written. */
+  get hasNothing(): boolean {
+    return this.#group.columns.length === 0;
+  }
+
+  close(): SinkSummary {
+    this.#unused.warn();
+    this.#writeGroup().finish();
+    if (this.#spec.notesSchema) noteSchema(this.#file.path, this.#spec, this.#typedColumns());
+    return this.#file.close();
+  }
+
+  abort(): void {
+    this.#file.abort();
+  }
+
+  #add(names: readonly string[], values: readonly unknown[]): void {
+    try {
+      this.#group.addCells(names, values);
+    } catch (error) {
+      throw namingFormat(error, formatNameOf(this.#spec));
+    }
+    if (this.#group.isFull) this.#writeGroup();
+  }
+
+  #writeGroup(): TableEncoder {
+    const group = this.#group;
+    this.#writer ??= this.#beginFile();
+    if (group.rows > 0)
+      this.#writer.write(
+        group.columns.map(({ buffer }) => buffer),
+        group.rows,
+      );
+    this.#file.writeBytes(nothing, group.rows);
+    group.clear();
+    return this.#writer;
+  }
+
+  #beginFile(): TableEncoder {
+    const group = this.#group;
+    group.forgetShapes();
+    try {
+      for (const column of group.columns.filter(({ type }) => type === undefined)) {
+        column.settle(() => warnOfMix(this.#spec, column.spec.name));
+        if (group.rows > 0 && lacksType(column.type!)) warnOfNulls(this.#spec, column.spec.name);
+      }
+      const writer = this.#begin(this.#typedColumns(), (bytes) =>
+        this.#file.writeRange(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), 0, bytes.length, 0),
+      );
+      group.hasFixedColumns = true;
+      return writer;
+    } catch (error) {
+      throw namingFormat(error, formatNameOf(this.#spec));
+    }
+  }
+
+  #typedColumns(): readonly TypedColumn[] {
+    return this.#group.columns.map(({ spec, type }) => ({ name: spec.name, type: type! }));
+  }
+}
+
+function warnOfNulls(spec: TableSpec, name: string): void {
+  const message = `the column "${name}" has no value in a file, and so no type; pandas and DuckDB may refuse to read it with other files: declare it with ${spec.kind}({ fields })`;
+  if (!spec.notesSchema) warnOnce(spec, `nulls ${name}`, message);
+}
+
+function warnOfMix(spec: TableSpec, name: string): void {
+  const message = `the column "${name}" has numbers and bigints and is written as 64-bit integers, but a file with only numbers in it gets doubles; declare it as "bigint" with ${spec.kind}({ fields })`;
+  if (!spec.notesSchema) warnOnce(spec, `mix ${name}`, message);
+}
+
+const nothing: Buffer = Buffer.alloc(0);

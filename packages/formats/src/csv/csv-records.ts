@@ -1,0 +1,415 @@
+/**
+ * Converts CSV rows to records: objects that map column names to text, or objects with the declared fields.
+ */
+
+import { isUtf8 } from "node:buffer";
+import { type CsvReaderSpec, FanfoldError, type FieldSpec } from "@fanfold/job";
+import type { FieldLayout, RecordBatch } from "@fanfold/records";
+import { type LineBlock, recordTooLarge } from "@fanfold/stores";
+import type { CellOptions } from "../columns/cell-values.js";
+import { cellValue } from "../columns/cell-values.js";
+import { ColumnNames } from "../columns/column-names.js";
+import type { RecordMaker } from "../columns/record-makers.js";
+import { objectMaker } from "../columns/record-makers.js";
+import { quotedStart } from "../quoted-start.js";
+import type { Warn } from "../reader-warning.js";
+import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
+import { ColumnRecords } from "../text/column-records.js";
+import { invalidText } from "../text/encoding-error.js";
+import { byteOrderMarkBytes, TextBlock } from "../text/text-block.js";
+import type { BlockContext } from "../text/text-lines.js";
+import { totalsRow } from "../text/totals-row.js";
+import { cellOptionsOf, type TableReports } from "./cell-options.js";
+import { type CsvDialect, descriptionOf, dialectOf, oneColumn } from "./csv-dialect.js";
+import { commentMark, hasLetters, isBlank } from "./csv-header.js";
+import { CsvScanner, type CsvStyle } from "./csv-rows.js";
+import type { CsvSample } from "./csv-separator.js";
+import { RepeatedHeader } from "./repeated-header.js";
+import { type RowMaker, rowMaker } from "./row-maker.js";
+import { ShortenedIds, unitsRow } from "./spreadsheet-traces.js";
+
+type Problem = (at: number, reason: string) => FanfoldError;
+
+/** The state that is derived from the beginning of a file. */
+interface Table {
+  readonly dialect: CsvDialect;
+  readonly scanner: CsvScanner;
+  readonly header: RepeatedHeader;
+  readonly ids: ShortenedIds;
+  readonly warn: Warn;
+  /** Builds the record of a row if the job declares no fields. */
+  readonly makeRow: RowMaker | undefined;
+  /** The column of each declared field, or -1. */
+  readonly columnsOfFields: readonly number[];
+  /** How the file writes numbers and missing values in its cells. */
+  readonly cells: CellOptions;
+  /** The format for reading rows with the WebAssembly kernels; undefined if they cannot read this file. */
+  readonly quick: BlockFormat | undefined;
+}
+
+/** Reads the rows of one file. */
+export class CsvRecords {
+  readonly spansLines: boolean;
+  readonly #skipsMalformed: boolean;
+  readonly #spec: CsvReaderSpec;
+  readonly #session: ReadSession;
+  readonly #make: RecordMaker | undefined;
+  #table: Table | undefined;
+
+  /**
+   * If the session skips bad records, malformed rows are listed in the batch and reading continues.
+   *
+   * @throws `JOB_INVALID` for an ambiguous delimiter, or names that do not identify one column each
+   */
+  constructor(spec: CsvReaderSpec, session: ReadSession) {
+    checkSpec(spec);
+    this.#skipsMalformed = session.skipsMalformed;
+    this.spansLines = spec.isMultiline;
+    this.#spec = spec;
+    this.#session = session;
+    this.#make = spec.fields === undefined ? undefined : objectMaker(spec.fields);
+  }
+
+  /**
+   * Detects the dialect from the file's beginning, and returns the position of the first data row. Returns
+   * undefined if the header is longer than the given block.
+   *
+   * @throws `RECORD_MALFORMED`, `INPUT_ENCODING`.
+   */
+  begin(beginning: LineBlock, context: Omit<BlockContext, "inputBytes">): number | undefined {
+    const { path } = context;
+    const { bytes, length, isLast: isWhole } = beginning;
+    const mark = byteOrderMarkBytes(bytes, length);
+    const head = new TableHead(bytes.subarray(mark, length));
+    const problem: Problem = (at, reason) => malformedRow(path, mark + head.offsetOf(at), reason, "never");
+    const dialect = dialectOf({ text: head.text, isWhole }, this.#spec, problem);
+    if (dialect === undefined) return undefined;
+    const dataAt = mark + head.offsetOf(dialect.dataAt);
+    // Invalid bytes in the header are an error, as in any line. The `TextBlock` constructor throws that
+    // error.
+    if (!head.isValid) new TextBlock(path, { bytes, length: dataAt, offset: 0 }, context.decoding);
+    const data = { text: head.text.slice(dialect.dataAt), isWhole };
+    const warn = (kind: string, reason: string): void => context.warn?.(kind, `${path}: ${reason}`);
+    if (dialect.warning !== undefined && this.#spec.strict === true) throw problem(0, dialect.warning);
+    if (dialect.warning !== undefined) warn("dialect", dialect.warning);
+    this.#table = this.#tableOf(head.named(dialect), data, { problem, warn });
+    return dataAt;
+  }
+
+  /** A description of the dialect for the user. */
+  get description(): string {
+    return descriptionOf(this.#table!.dialect);
+  }
+
+  get columns(): ColumnNames {
+    return this.#table!.dialect.columns;
+  }
+
+  get style(): CsvStyle {
+    return this.#table!.dialect.style;
+  }
+
+  /** @throws `RECORD_MALFORMED`, `INPUT_ENCODING`, `RECORD_TOO_LARGE`. */
+  batch(block: LineBlock, context: BlockContext): RecordBatch {
+    const { quick, dialect, ids, warn } = this.#table!;
+    const shortened = ids.inBlock(block);
+    if (shortened !== undefined) warn("ids", shortened);
+    const totals = block.isLast ? totalsRow(block, dialect.style.comment) : undefined;
+    if (totals !== undefined) warn("totals", totals);
+    if (quick === undefined) return this.#rows(block, context);
+    return blockBatch(quick, block, context, this.#session);
+  }
+
+  #tableOf(dialect: CsvDialect, data: CsvSample, { problem, warn }: TableReports): Table {
+    const { columns, style, hasData } = dialect;
+    const fields = this.#spec.fields ?? [];
+    const columnsOfFields = fields.map(({ name }) => columns.indexOf(name));
+    const missing = fields.find(({ isOptional }, index) => !isOptional && columnsOfFields[index] === -1);
+    if (missing !== undefined && hasData) throw problem(0, missingColumn([missing], columns));
+    const absent = fields.filter((_, index) => columnsOfFields[index] === -1);
+    if (absent.length > 0 && hasData)
+      warn("fields", `undefined in all rows: ${missingColumn(absent, columns)}`);
+    const cells = cellOptionsOf(this.#spec, dialect, data, { problem, warn });
+    const ids = new ShortenedIds(data, dialect, this.#spec.fields);
+    const shortened = ids.inHead();
+    if (shortened !== undefined) warn("ids", shortened);
+    // A row of units needs a warning only if all fields are strings. Other types reject it as malformed.
+    const units = fields.every(({ type }) => type === "string") ? unitsRow(data, dialect) : undefined;
+    if (units !== undefined) warn("units", units);
+    const header = new RepeatedHeader(this.#spec, dialect, data);
+    return {
+      dialect,
+      cells,
+      ids,
+      warn,
+      header,
+      scanner: new CsvScanner(style, this.#spec.isMultiline),
+      makeRow: this.#spec.fields === undefined ? rowMaker(columns) : undefined,
+      columnsOfFields,
+      quick: this.#quickFormat(dialect, columnsOfFields, cells, header),
+    };
+  }
+
+  #quickFormat(
+    { style, columns, fills }: CsvDialect,
+    found: readonly number[],
+    { decimal = ".", isDecimalOpen = false, nulls = [], unsettled = [] }: CellOptions,
+    { names }: RepeatedHeader,
+  ): BlockFormat | undefined {
+    const { fields, isMultiline } = this.#spec;
+    const isOdd = style.hasUnquotedEscapes || style.hasDoubledReturns || this.#spec.emptyRows === "keep";
+    const isUsual = style.quote === '"' && !style.hasBackslashes && !style.hasBlanks && !isOdd;
+    // Kernels check for null texts only in cells that do not parse, so these must not look like values.
+    const mayBeValues = nulls.some((text) => /\d|^(?:true|false)$/i.test(text));
+    if (fields === undefined || !isUsual || mayBeValues) return undefined;
+    if (found.includes(-1) || new Set(found).size < found.length) return undefined;
+    if (style.delimiter.charCodeAt(0) > 0x7f) return undefined;
+    const width = columns.names.length;
+    const openFields = unsettled.map((field) => fields.indexOf(field));
+    // If a repeated header has a name where a number is expected, the kernel stops at that row anyway, and need not search for it.
+    const stops = fields.some(
+      ({ name, type }) => type !== "string" && hasLetters(name) && !/^(?:t|f|true|false)$/i.test(name),
+    );
+    const field = fields.findIndex(({ type }, index) => type === "string" && names[found[index]!] !== "");
+    const header =
+      stops || names.length === 0 ? undefined : { field, names: names.filter((name) => name !== "") };
+    if (header?.field === -1) return undefined;
+    const layout: FieldLayout = {
+      kind: "delimited",
+      fields,
+      delimiter: style.delimiter,
+      columns: columns.names.map((_, index) => found.indexOf(index)),
+      rowFields: width,
+      rowFieldsMin: fills ? 0 : width,
+      isMultiline,
+      cells: { decimal, isDecimalOpen, openFields, nulls, comment: style.comment, header },
+    };
+    const made = new ColumnRecords(layout, "object", this.#session.reads);
+    return {
+      layout,
+      fallback: (block, context) => this.#rows(block, context),
+      make: (block, numberer) => made.read(block, numberer),
+      parts: (block, numberer, path) => made.parts(block, numberer, path),
+    };
+  }
+
+  #rows(block: LineBlock, context: BlockContext): RecordBatch {
+    const { path, inputBytes, decoding } = context;
+    // When bad records are skipped, invalid bytes are replaced here and each row is checked separately.
+    const text = new TextBlock(
+      path,
+      block,
+      this.#skipsMalformed ? { ...decoding, invalid: "replace" } : decoding,
+    );
+    const checksBytes = text.hasReplacements && decoding.invalid === "error";
+    const problem: Problem = (at, reason) => malformedRow(path, text.offsetOfCharacter(at), reason);
+    const malformed: FanfoldError[] = [];
+    const skip = this.#skipsMalformed ? (error: FanfoldError) => void malformed.push(error) : undefined;
+    const isLast = block.isLast || !this.#spec.isMultiline;
+    const { scanner, header, warn } = this.#table!;
+    const { rows, starts, used } = scanner.scan(text.text, isLast, problem, skip);
+    if (used < text.text.length) block.putBack(text.offsetOfCharacter(used) - block.offset);
+    const limit = context.recordBytesMax;
+    for (let i = 0; block.length > limit && i < rows.length; i += 1) {
+      const bytes = text.offsetOfCharacter(starts[i + 1] ?? used) - text.offsetOfCharacter(starts[i]!);
+      if (bytes > limit) throw recordTooLarge(path, text.offsetOfCharacter(starts[i]!), limit);
+    }
+    const kept: number[] = [];
+    const records: unknown[] = [];
+    for (let index = 0; index < rows.length; index += 1) {
+      const row = rows[index]!;
+      const start = starts[index]!;
+      const end = starts[index + 1] ?? used;
+      if (isBlank(row[0]!) && this.#isBlankRow(row, text.text.slice(start, end))) continue;
+      const repeated = header.match(row);
+      if (repeated !== undefined && header.isSkipped(warn)) {
+        if (repeated === "same") continue;
+        // This must not be skipped as a bad record, because all later rows would be misread.
+        throw problem(
+          start,
+          "the header is repeated with its columns in a different order: pass the concatenated files separately",
+        );
+      }
+      const mayBeInvalid = checksBytes && row.some((cell) => cell.includes("\uFFFD"));
+      const error = mayBeInvalid ? invalidRow(text, block, [start, end], context) : undefined;
+      const isLastRow = block.isLast && end === text.text.length;
+      const made = error === undefined ? this.#made(row, start, isLastRow, problem) : { error };
+      if (made.error !== undefined) {
+        if (skip === undefined) throw made.error;
+        malformed.push(made.error);
+        continue;
+      }
+      kept.push(start);
+      records.push(made.record);
+    }
+    const offsetOf = (index: number): number => text.offsetOfCharacter(kept[index]!);
+    return { path, records, offsetOf, inputBytes, ...(malformed.length === 0 ? {} : { malformed }) };
+  }
+
+  /**
+   * Whether a row has only delimiters, as spreadsheets write an empty row. A single delimiter still counts as
+   * a row, because earlier releases of `csv()` wrote a pair of empty strings that way.
+   */
+  #isBlankRow(row: readonly string[], text: string): boolean {
+    const { columns, style } = this.#table!.dialect;
+    if (this.#spec.emptyRows === "keep") return false;
+    const mayBe = row.length === 1 ? columns.names.length > 1 : row.length > 2;
+    return mayBe && row.every(isBlank) && (style.quote === null || !text.includes(style.quote));
+  }
+
+  /** Returns the record of a row, or its error. */
+  #made(
+    row: string[],
+    at: number,
+    isLast: boolean,
+    problem: Problem,
+  ): { readonly record?: unknown; readonly error?: FanfoldError } {
+    const { dialect, makeRow } = this.#table!;
+    const width = dialect.columns.names.length;
+    if (row.length !== width && !isFilled(row, dialect)) return this.#madeOfOdd(row, at, isLast, problem);
+    const { fields } = this.#spec;
+    if (fields === undefined) return { record: makeRow!(row) };
+    try {
+      return { record: this.#declared(row, fields, (reason) => problem(at, reason)) };
+    } catch (error) {
+      if (error instanceof FanfoldError) return { error };
+      throw error;
+    }
+  }
+
+  /**
+   * Handles a row of the wrong width. A short row is padded with empty cells and a warning, unless the job
+   * sets `fill` or `strict`, or skips bad records.
+   */
+  #madeOfOdd(
+    row: string[],
+    at: number,
+    isLast: boolean,
+    problem: Problem,
+  ): { readonly record?: unknown; readonly error?: FanfoldError } {
+    const { dialect, warn } = this.#table!;
+    const { fill, strict } = this.#spec;
+    const reason = wrongWidth(row, dialect, this.#spec, isLast);
+    const lacking = dialect.columns.names.length - row.length;
+    const isRead = lacking > 0 && fill === undefined && strict !== true && !this.#skipsMalformed;
+    const made = isRead
+      ? this.#made(row.concat(new Array(lacking).fill("")), at, isLast, problem)
+      : undefined;
+    if (made === undefined || made.error !== undefined) return { error: problem(at, reason) };
+    const shown = quotedStart(row.join(dialect.style.delimiter));
+    warn(
+      "short",
+      `the row ${shown} is read with empty cells at its end: it has ${reason}; to reject such rows, use csv({ fill: false })`,
+    );
+    return made;
+  }
+
+  #declared(
+    row: readonly string[],
+    fields: readonly FieldSpec[],
+    problem: (reason: string) => FanfoldError,
+  ): unknown {
+    const { dialect, columnsOfFields, cells } = this.#table!;
+    const values = fields.map((field, index) => {
+      const text = row[columnsOfFields[index]!];
+      if (text !== undefined) return cellValue(text, field, cells, problem);
+      if (field.isOptional) return undefined;
+      throw problem(missingColumn([field], dialect.columns));
+    });
+    return this.#make!(values);
+  }
+}
+
+/** Returns an encoding error if the row's U+FFFD characters replaced invalid bytes, and were not in the file. */
+function invalidRow(
+  text: TextBlock,
+  { bytes, offset }: LineBlock,
+  [start, end]: readonly [number, number],
+  { path, decoding }: BlockContext,
+): FanfoldError | undefined {
+  const from = text.offsetOfCharacter(start);
+  const row = bytes.subarray(from - offset, text.offsetOfCharacter(end) - offset);
+  return isUtf8(row) ? undefined : invalidText(path, row, from, decoding);
+}
+
+/**
+ * Pads a short row if the dialect allows it, and returns whether the row now fits. Extra empty cells at the
+ * end are accepted.
+ */
+function isFilled(row: string[], { columns, fills }: CsvDialect): boolean {
+  const width = columns.names.length;
+  if (row.length > width) return row.slice(width).every(isBlank);
+  while (fills && row.length < width) row.push("");
+  return fills;
+}
+
+function wrongWidth(
+  row: readonly string[],
+  { columns }: CsvDialect,
+  { isMultiline }: CsvReaderSpec,
+  isLast: boolean,
+): string {
+  const width = columns.names.length;
+  const found = `${row.length} ${row.length === 1 ? "field" : "fields"} for ${width} ${width === 1 ? "column" : "columns"}`;
+  if (row.length > width && row.slice(0, -1).some((cell) => cell.endsWith("\\")))
+    return `${found}; if a backslash escapes the delimiter after it, use csv({ unquotedEscapes: true })`;
+  if (row.length > width) return width === 1 ? `${found}; ${oneColumn(row.join())}` : found;
+  const comment = commentMark.exec(row[0]!)?.[0];
+  if (comment !== undefined) return `${found}; to skip such lines, use csv({ comment: "${comment}" })`;
+  // Recognize a footer such as "(2 rows)" or "Total: 17". A single word may instead be the start of a
+  // truncated row.
+  if (isLast && row.length === 1 && /[\s(]/.test(row[0]!))
+    return `${found}; the last line seems to be a footer: remove it from the file, or use csv({ comment: ${JSON.stringify(row[0])} })`;
+  const broken = isMultiline ? "" : "; if a field has a line break, remove multiline: false";
+  return `${found}; if the missing ones are empty, use csv({ fill: true })${broken}`;
+}
+
+function missingColumn(fields: readonly FieldSpec[], columns: ColumnNames): string {
+  const names = fields.map(({ name }) => `"${name}"`).join(" or ");
+  return `there is no column ${names}; the columns are ${columns}${columns.advice}`;
+}
+
+/** The beginning of a file as text. If it is not valid UTF-8, each byte becomes one character. */
+class TableHead {
+  readonly text: string;
+  readonly isValid: boolean;
+
+  constructor(bytes: Buffer) {
+    this.isValid = isUtf8(bytes);
+    this.text = bytes.toString(this.isValid ? "utf8" : "latin1");
+  }
+
+  offsetOf(at: number): number {
+    return this.isValid ? Buffer.byteLength(this.text.slice(0, at)) : at;
+  }
+
+  /** Returns the dialect with its column names decoded as UTF-8, if the text was read byte by byte. */
+  named(dialect: CsvDialect): CsvDialect {
+    if (this.isValid || dialect.headerLine === 0) return dialect;
+    const decoded = (text: string): string => Buffer.from(text, "latin1").toString("utf8");
+    const columns = new ColumnNames(dialect.columns.names.map(decoded), dialect.columns.advice);
+    return { ...dialect, columns, headerText: decoded(dialect.headerText) };
+  }
+}
+
+function checkSpec({ delimiter, header }: CsvReaderSpec): void {
+  if (delimiter !== undefined && (delimiter.length !== 1 || '"\r\n'.includes(delimiter))) {
+    const message = `a CSV delimiter must be one character other than a quote or a line end, not ${JSON.stringify(delimiter)}`;
+    throw new FanfoldError("JOB_INVALID", message);
+  }
+  if (typeof header === "boolean") return;
+  const odd = header.find((name, index) => name === "" || header.indexOf(name) < index);
+  if (odd === undefined) return;
+  const reason = odd === "" ? "a column has no name" : `two columns are named "${odd}"`;
+  throw new FanfoldError("JOB_INVALID", `csv: header: ${reason}`);
+}
+
+/**
+ * Creates the error for a malformed row. Pass `retry: "never"` if the whole file is wrong, since a retry
+ * would fail the same way.
+ */
+function malformedRow(path: string, offset: number, reason: string, retry?: "never"): FanfoldError {
+  const message = `malformed CSV: the row at ${path} byte ${offset}: ${reason}`;
+  const details = retry === undefined ? { path, offset } : { path, offset, retry };
+  return new FanfoldError("RECORD_MALFORMED", message, { details });
+}

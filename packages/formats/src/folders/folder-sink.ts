@@ -1,0 +1,265 @@
+/**
+ * Writes rows to partition folders.
+ *
+ * Rows arrive in any order, and there may be more folders than the limit on open files. So rows are sorted by
+ * folder, and written one folder at a time at the end. The sink reports the list of its files
+ * (`file-list.ts`) as its summary.
+ */
+
+import { basename, dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import {
+  type ColumnSpec,
+  FanfoldError,
+  isDecimalType,
+  isExactTime,
+  isExactType,
+  type WriterSpec,
+  warnJob,
+} from "@fanfold/job";
+import type { RecordSink, SinkSummary } from "@fanfold/records";
+import { atOnce, DiskSort, ExactFolders, osCodeOf, outputError, valueFolderRemoval } from "@fanfold/stores";
+import { checkDeclared, formatNameOf } from "../columns/column-types.js";
+import { decimalValue, exactTimeText } from "../columns/exact-values.js";
+import { isFields } from "../columns/json-text.js";
+import {
+  differingHeaders,
+  infersHeader,
+  infersTypes,
+  noteHeader,
+  noteSchema,
+  RowSchema,
+} from "../columns/table-schema.js";
+import { declaredPairCells, type TableSpec } from "../columns/table-sink.js";
+import { warnOnce } from "../reader-warning.js";
+import { FileList } from "./file-list.js";
+import { fileWriter } from "./folder-columns.js";
+import { folderName, nullName } from "./folder-names.js";
+
+type OpenSink = (writer: WriterSpec, fileStem: string) => RecordSink;
+
+function typedColumnsOf(writer: WriterSpec): readonly ColumnSpec[] {
+  if ("fields" in writer) return writer.fields ?? [];
+  // Among the types in the pipeline's plan, only exact times and decimals affect folder names. For other
+  // types, the name can be derived from the value alone.
+  if ("planned" in writer) return (writer as TableSpec).planned!.filter(({ type }) => isExactType(type));
+  const dates = "dates" in writer ? (writer.dates?.columns ?? []) : [];
+  return dates.flatMap(({ name, type }) => (type === undefined ? [] : { name, type, isOptional: true }));
+}
+
+/**
+ * The row that is written if a CSV file would have no columns, since a header needs at least one. DuckDB
+ * gives this name to an unnamed column.
+ */
+const blankRow = { column0: "" } as const;
+
+export class FolderSink implements RecordSink {
+  readonly #open: OpenSink;
+  readonly #writer: WriterSpec;
+  /** Whether all declared columns of a CSV table are partition columns. */
+  readonly #hasNoColumns: boolean;
+  readonly #names: readonly string[];
+  /**
+   * The partition columns that have a declared type. They are checked here, because the files' sinks never
+   * see them.
+   */
+  readonly #declared: readonly ColumnSpec[];
+  /** All declared columns, if the table has a transaction log, as a Delta table does. */
+  readonly #tableFields: readonly ColumnSpec[] | undefined;
+  readonly #timestamps: ReadonlySet<string>;
+  readonly #schema: RowSchema | undefined;
+  /** The partition columns that no row has contained so far. */
+  readonly #unseen: Set<string>;
+  readonly #stem: string;
+  readonly #rows = new DiskSort<object>(() => dirname(this.#stemIn("")));
+  readonly #folders = new ExactFolders();
+  /** The folder of the most recent file, with a final slash. Its parent folders need not be created again. */
+  #latest = "";
+  #list: FileList | undefined;
+  #summary: SinkSummary | undefined;
+  #current: RecordSink | undefined;
+  /** The header of the first CSV file, if the columns are not declared. */
+  #header: readonly string[] | undefined;
+
+  constructor(fileStem: string, writer: WriterSpec, open: OpenSink) {
+    this.#stem = fileStem;
+    this.#names = writer.folders?.names ?? [];
+    const fields = typedColumnsOf(writer);
+    this.#declared = fields.filter(({ name }) => this.#names.includes(name));
+    this.#tableFields = writer.table === undefined ? undefined : fields;
+    this.#unseen = new Set(this.#names);
+    const own = fileWriter(writer);
+    this.#hasNoColumns = own.kind === "csv" && own.columns?.length === 0;
+    this.#writer = this.#hasNoColumns ? ({ ...own, columns: Object.keys(blankRow) } as WriterSpec) : own;
+    this.#timestamps = new Set(
+      this.#declared.filter(({ type }) => type === "timestamp").map(({ name }) => name),
+    );
+    this.#schema = infersTypes(this.#writer) ? new RowSchema(this.#writer) : undefined;
+    this.#open = open;
+  }
+
+  /**
+   * Writes a pair as a row with `key` and the value's fields, or with `key` and `value`. For a Delta table, the
+   * pair fills the declared columns, as it does in an unpartitioned table.
+   */
+  writePair(key: unknown, value: unknown): void {
+    const fields = this.#tableFields;
+    if (isFields(value)) this.writeValue({ key, ...value });
+    else if (fields === undefined) this.writeValue({ key, value });
+    else {
+      const names = fields.map(({ name }) => name);
+      const cells = declaredPairCells(names, fields.at(-1)?.elements !== undefined, key, value);
+      this.writeValue(Object.fromEntries(names.map((name, index) => [name, cells[index]])));
+    }
+  }
+
+  writeValue(value: unknown): void {
+    if (!isFields(value)) {
+      const message = `inFolders takes rows with the fields ${this.#names.join(", ")}, and got a value that is not an object`;
+      throw new FanfoldError("VALUE_UNSUPPORTED", message);
+    }
+    for (const column of this.#declared) this.#check(value[column.name], column);
+    for (const name of this.#unseen) if (name in value) this.#unseen.delete(name);
+    const rest: Record<string, unknown> = { ...value };
+    for (const name of this.#names) delete rest[name];
+    const folders = this.#names.map((name) =>
+      folderName(name, this.#folderValue(name, value[name]), this.#timestamps.has(name)),
+    );
+    this.#rows.add(folders.join("/"), rest);
+    this.#schema?.see(rest);
+  }
+
+  /**
+   * Checks a partition value against its column. The empty string is read back as null, and in a Delta table
+   * so is `nullName`. In a required column of a Delta table, a null would make the table unreadable.
+   */
+  #check(value: unknown, column: ColumnSpec): void {
+    const format = formatNameOf(this.#writer);
+    const isNull = value === "" || (value === nullName && format === "delta");
+    if (isNull && !column.isOptional && column.type === "string")
+      throw new FanfoldError(
+        "VALUE_UNSUPPORTED",
+        `${format}(): the partition column "${column.name}" has the text "${value}", which counts as a missing value, but its type has no "?"; declare it as "string?", or write another text`,
+      );
+    checkDeclared(value === "" ? null : value, column, format);
+  }
+
+  /**
+   * Normalizes an exact time or decimal, so that equal values get the same folder however they were written.
+   */
+  #folderValue(name: string, value: unknown): unknown {
+    const type = this.#declared.find((column) => column.name === name)?.type ?? "any";
+    if (isExactTime(type))
+      return exactTimeText(value, type)
+        ?.replace("T", " ")
+        .replace(/(?:\.000)?Z$/, "");
+    return isDecimalType(type) ? decimalValue(value, type, true) : value;
+  }
+
+  /** Writes the files. @throws as the sinks of the format do */
+  async settled(rest?: () => Promise<void> | undefined): Promise<void> {
+    const columnTypes = this.#schema?.columns;
+    const isInferred = this.#schema !== undefined || infersHeader(this.#writer);
+    const writer = isInferred ? { ...this.#writer, columnTypes, notesSchema: false } : this.#writer;
+    for (const [name, groups] of this.#rows.groups()) {
+      this.#list ??= new FileList(this.#stem);
+      const sink = this.#open(writer, this.#stemIn(name));
+      this.#current = sink;
+      let first: object | undefined;
+      for (const group of groups) {
+        for (const row of group.values()) {
+          first ??= this.#checkedFirst(row, columnTypes);
+          sink.writeValue(first === blankRow ? { ...blankRow, ...row } : row);
+        }
+        await rest?.();
+      }
+      if (infersHeader(this.#writer)) this.#seeHeader(Object.keys(first!));
+      await sink.settled?.();
+      const file = sink.close();
+      this.#current = undefined;
+      this.#list.add({ ...file, path: `${name}/${basename(file.path)}` });
+    }
+    this.#rows.close();
+    for (const name of this.hasNothing ? [] : this.#unseen)
+      warnJob(
+        `inFolders: no row of this task has a field "${name}", so all are in the folder ${folderName(name, null)}`,
+      );
+    this.#summary = await this.#list?.close();
+    if (this.#header !== undefined) noteHeader(this.#summary!.path, this.#writer, this.#header);
+    if (this.#summary === undefined || this.#schema === undefined) return;
+    const { kind, notesSchema } = this.#writer as TableSpec;
+    if (columnTypes === undefined)
+      warnJob(
+        `inFolders: a column has values of different types, so the files have different schemas, and other programs may refuse them; declare the columns with ${kind}({ fields })`,
+      );
+    else if (notesSchema) noteSchema(this.#summary.path, this.#writer as TableSpec, columnTypes);
+  }
+
+  get hasNothing(): boolean {
+    return this.#list === undefined;
+  }
+
+  close(): SinkSummary {
+    if (this.#summary === undefined) throw new FanfoldError("INTERNAL", "no folders were written");
+    return this.#summary;
+  }
+
+  abort(): void {
+    this.#current?.abort();
+    this.#list?.abort();
+    try {
+      this.#rows.close();
+      if (this.hasNothing) return;
+      // The attempt has failed, so the folders that it shares with its other outputs can be removed too.
+      atOnce(valueFolderRemoval(dirname(this.#stem)));
+    } catch {
+      // Leftovers are removed with the attempt's folder.
+    }
+  }
+
+  /** Returns the first row of a file, or `blankRow` in its place. @throws `VALUE_UNSUPPORTED` if the file would have no columns, and so could not hold rows */
+  #checkedFirst(row: object, inferred: readonly unknown[] | undefined): object {
+    const writer = this.#writer;
+    if (writer.kind !== "csv" && writer.kind !== "parquet" && writer.kind !== "arrow") return row;
+    const declared = writer.kind === "csv" ? writer.columns : writer.fields;
+    if (!this.#hasNoColumns && (declared ?? inferred ?? Object.keys(row)).length > 0) return row;
+    const message = (outcome: string): string =>
+      `inFolders: all columns are partition columns (${this.#names.join(", ")}), so the files of ${writer.kind}() ${outcome}; add a column, partition by fewer, or use jsonLines()`;
+    if (writer.kind !== "csv")
+      throw new FanfoldError("VALUE_UNSUPPORTED", message("would have none"), {
+        details: { retry: "never" },
+      });
+    warnJob(message('get an empty column "column0"'));
+    return blankRow;
+  }
+
+  #seeHeader(names: readonly string[]): void {
+    this.#header ??= names;
+    if (isDeepStrictEqual(names, this.#header)) return;
+    const message = `the files of inFolders have different columns, and other programs may refuse or misread them: ${differingHeaders(this.#header, names)}`;
+    warnOnce(this.#writer, "headers", message);
+  }
+
+  /**
+   * Creates the attempt's folder and the folder `name` in it, and returns the file stem there. It never
+   * creates the staging folder, which must stay gone once the job has ended.
+   */
+  #stemIn(name: string): string {
+    const parts = name.split("/").filter((part) => part !== "");
+    let path = "";
+    for (const part of [dirname(this.#stem), ...parts]) {
+      path = join(path, part);
+      try {
+        if (!this.#latest.startsWith(`${path}/`)) this.#folders.make(path);
+      } catch (error) {
+        if (osCodeOf(error) === "ENAMETOOLONG" && parts.includes(part)) {
+          const message = `inFolders: "${part.slice(0, 60)}…" is too long for the name of a folder; shorten the values, or partition by another column`;
+          throw new FanfoldError("VALUE_UNSUPPORTED", message);
+        }
+        throw outputError(path, error);
+      }
+    }
+    this.#latest = `${path}/`;
+    return join(path, basename(this.#stem));
+  }
+}

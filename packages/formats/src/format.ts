@@ -1,0 +1,54 @@
+/**
+ * The interfaces that a file format implements. `known-formats.ts` lists the implementations, and
+ * `format-facts.ts` in `@fanfold/job` lists their properties.
+ */
+
+import type { InputRange, ReaderSpec, ScanRequest, WriterSpec } from "@fanfold/job";
+import type { RecordBatch, RecordSink } from "@fanfold/records";
+import type { ColumnNames } from "./columns/column-names.js";
+import type { StoredType } from "./columns/table-rows.js";
+import type { OpenInput } from "./open-input.js";
+import type { Warn } from "./reader-warning.js";
+import type { ReadSession } from "./text/block-batch.js";
+
+export type ReaderOf<Kind> = Extract<ReaderSpec, { readonly kind: Kind }>;
+export type WriterOf<Kind> = Extract<WriterSpec, { readonly kind: Kind }>;
+
+export interface FormatReader<Spec> {
+  /** Yields the records that begin in the input's range. The caller closes the input. */
+  read(spec: Spec, input: OpenInput, context: ReadContext): AsyncIterable<RecordBatch>;
+  /** Inspects a file before any task runs. @throws if the file as a whole cannot be read */
+  look?(spec: Spec, input: OpenInput, request: ScanRequest): Promise<FileLook>;
+  /**
+   * Returns where to split a large file, at or after the wanted positions; empty if one task must read it.
+   * Default: the wanted positions.
+   */
+  cuts?(spec: Spec, file: InputRange, wanted: readonly number[]): Promise<readonly number[]>;
+  /** Says how to avoid unexpected bigints, if the reader chooses between number and bigint by the value. */
+  bigintAdvice?(spec: Spec): string | undefined;
+}
+
+export interface ReadContext extends Pick<ScanRequest, "where"> {
+  /** State that lasts for one split, including whether to continue after a malformed record. */
+  readonly session: ReadSession;
+  /** Bytes to read at once; undefined for the format's default. */
+  readonly blockBytes: number | undefined;
+  readonly recordBytesMax: number;
+  readonly warn: Warn;
+}
+
+/** The result of inspecting a file. */
+export interface FileLook {
+  /** A description of the file's layout, for the user. */
+  readonly written?: string;
+  readonly columns?: ColumnNames;
+  /** Set if the format stores types, in the order of the columns. */
+  readonly types?: readonly StoredType[];
+}
+
+export interface FormatWriter<Spec> {
+  /** Loads the format's libraries. Sinks write synchronously, so this is awaited before one is opened. */
+  load?(spec: Spec): Promise<void>;
+  /** Creates the file: the stem plus the format's extension. */
+  open(spec: Spec, fileStem: string): RecordSink;
+}

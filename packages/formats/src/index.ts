@@ -1,0 +1,43 @@
+export { readRecords } from "./binary/record-file.js";
+export { type CellOptions, currencyIn, nullText, numberTextOf } from "./columns/cell-values.js";
+export { ColumnNames } from "./columns/column-names.js";
+export { type ColumnType, lacksType, namingFormat } from "./columns/column-types.js";
+export { DatePattern, readIso } from "./columns/date-pattern.js";
+export { patternsFitting } from "./columns/date-values.js";
+export { isFields, jsonTextOf } from "./columns/json-text.js";
+export { openShape } from "./columns/open-numbers.js";
+export { uuidText } from "./columns/stored-values.js";
+export type { StoredType } from "./columns/table-rows.js";
+export {
+  differingHeaders,
+  infersHeader,
+  infersTypes,
+  type SchemaNote,
+  SchemaUnion,
+  schemaNoteIn,
+  schemaNotePath,
+} from "./columns/table-schema.js";
+export { declaredBounds, type FieldBounds, mayMatch, type StoredBounds } from "./columns/value-bounds.js";
+export { msPerDay } from "./columns/whole-days.js";
+export { isShortenedId, isWrittenAsDouble, wholeDigits } from "./columns/whole-numbers.js";
+export { commentAbove, findHeader, firstRowOf } from "./csv/csv-header.js";
+export { findSeparator, tryStyle } from "./csv/csv-separator.js";
+export { unsupported } from "./file-errors.js";
+export { FileHeaders } from "./file-headers.js";
+export { FileList, fileListExtension, isFileList, listEntries, listedFiles } from "./folders/file-list.js";
+export { declaredFields, fileReader, folderMayMatch, folderNulls } from "./folders/folder-columns.js";
+export { folderChoice, folderDate, foldersOf, folderValues } from "./folders/folder-names.js";
+export type { FileLook } from "./format.js";
+export { type Compression, checkIsText, compressionOf } from "./input-content.js";
+export { formatReader } from "./known-formats.js";
+export { beginningOf, type OpenInput, openRange } from "./open-input.js";
+export { SourceRecords, sourceFailed, withoutFunctions } from "./own/source-records.js";
+export type { Constant, FileView, ViewColumn } from "./parquet/file-view.js";
+export { storedBounds } from "./parquet/group-choice.js";
+export { openParquet, type ParquetFile, rowGroupsOf } from "./parquet/parquet-file.js";
+export { describeParquet, parquetBatches } from "./parquet/parquet-records.js";
+export { isFlat } from "./parquet/parquet-values.js";
+export { quotedStart } from "./quoted-start.js";
+export { beginWarnings, warnOnce } from "./reader-warning.js";
+export { fileRecords, lookIntoFile, type RecordSourceLimits } from "./record-source.js";
+export { createSinkFactory } from "./sink-factory.js";

@@ -1,0 +1,173 @@
+/**
+ * Reads JSON files that do not have one value per line: a top-level array of records, as most programs export
+ * a table, or pretty-printed values.
+ *
+ * The text is converted to JSON lines by replacing bytes one for one, so that all line-based code works and
+ * positions are preserved. The array's brackets and commas become spaces and line ends, and line ends within
+ * a value become spaces.
+ */
+
+import { FanfoldError } from "@fanfold/job";
+import type { Rewrite, TextEncoding, Units } from "@fanfold/stores";
+import { endOfString } from "../columns/json-values.js";
+
+/** How many leading bytes usually suffice to recognize a document. */
+const firstBytes = 4096;
+/** An array whose first line is longer than this is assumed to be the whole file. */
+const firstLineBytesMax = 16 * 1024 * 1024;
+
+/**
+ * Whether a file is a JSON document instead of JSON lines. `peek` returns its first bytes.
+ *
+ * @throws `INPUT_ENCODING` if the encoding makes brackets indistinguishable from parts of other characters
+ */
+export async function isDocument(
+  path: string,
+  peek: (bytes: number) => Buffer | Promise<Buffer>,
+  encoding: TextEncoding | undefined,
+): Promise<boolean> {
+  for (let count = firstBytes; ; count *= 16) {
+    const head = await peek(count);
+    const text = encoding === undefined ? head.toString() : encoding.textOf(head);
+    const found = isJsonDocument(text, head.length < count) ?? (count >= firstLineBytesMax || undefined);
+    if (found === true && encoding !== undefined && encoding.bytesPerCharacter === undefined) {
+      const message = `${path} is multi-line JSON, in ${encoding.name}; convert it to UTF-8 first`;
+      throw new FanfoldError("INPUT_ENCODING", message, { details: { path, retry: "never" } });
+    }
+    if (found !== undefined) return found;
+  }
+}
+
+/**
+ * Whether a file that begins with `text` is a JSON document; undefined if more text is needed.
+ *
+ * Lines that are arrays count as records. However, a file whose only line is an empty array or an array of
+ * objects is a document.
+ */
+export function isJsonDocument(text: string, isWhole: boolean): boolean | undefined {
+  const start = text.search(/[^\s\uFEFF]/);
+  const first = text[start];
+  if (first !== "[" && first !== "{") return start < 0 && !isWhole ? undefined : false;
+  const end = endOfValue(text, start);
+  if (end === "broken") return false;
+  if (end === "over lines") return first === "[" || !isObject(text.slice(start).split("\n")[1]!);
+  if (end === undefined) return isWhole || first === "{" ? false : undefined;
+  if (first === "{" || !/^\[\s*[{\]]/.test(text.slice(start, end))) return false;
+  if (text.slice(end).trim() !== "") return false;
+  return isWhole ? true : undefined;
+}
+
+/**
+ * Whether a line is a complete object. After a truncated first line, that shows that the file is JSON lines.
+ */
+function isObject(line: string): boolean {
+  try {
+    return line.trimStart().startsWith("{") && JSON.parse(line) !== null;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Returns the index after the array or object at `start` if it ends on the same line; undefined if the text
+ * ends first.
+ */
+function endOfValue(text: string, start: number): number | "over lines" | "broken" | undefined {
+  let depth = 0;
+  for (let at = start; at < text.length; at += 1) {
+    const character = text[at]!;
+    if (character === '"') {
+      at = endOfString(text, at);
+      if (at < 0) return undefined;
+      if (text[at] === "\n") return "broken";
+    } else if (character === "\n") return "over lines";
+    else if (character === "[" || character === "{") depth += 1;
+    else if ((character === "]" || character === "}") && --depth === 0) return at + 1;
+  }
+  return undefined;
+}
+
+const code = { lineFeed: 10, blank: 32, quote: 34, comma: 44, open: 91, backslash: 92, close: 93 } as const;
+const [openBrace, closeBrace] = [123, 125];
+
+/**
+ * Returns the rewrite that converts a document to lines. It throws `RECORD_MALFORMED` if the file ends inside
+ * a value.
+ */
+export function documentToLines(path: string, { bytes: width, low }: Units): Rewrite {
+  const scan = {
+    depth: 0,
+    isInArray: false,
+    hasValue: false,
+    hasComma: false,
+    isInString: false,
+    isEscaped: false,
+  };
+  return (bytes, isLast) => {
+    const end = bytes.length - (bytes.length % width);
+    for (let at = low; at < end; at += width) {
+      if (width === 1 || bytes[at + 1 - 2 * low] === 0) bytes[at] = lineByte(scan, bytes[at]!);
+    }
+    if (isLast && scan.depth > 0) throw cutOff(path);
+    return isLast ? bytes.length : end;
+  };
+}
+
+interface DocumentScan {
+  depth: number;
+  /** Whether the outermost value is an array, whose elements are records. */
+  isInArray: boolean;
+  /** Whether an element has begun since the last comma, or the start of the array. */
+  hasValue: boolean;
+  /** Whether a comma was seen, so that an element must follow. */
+  hasComma: boolean;
+  isInString: boolean;
+  isEscaped: boolean;
+}
+
+/**
+ * Returns the replacement for one byte of the document. Invalid characters are left for the line reader to
+ * reject.
+ */
+function lineByte(scan: DocumentScan, byte: number): number {
+  if (scan.isInString) {
+    if (scan.isEscaped) scan.isEscaped = false;
+    else if (byte === code.backslash) scan.isEscaped = true;
+    else if (byte === code.quote) scan.isInString = false;
+    return byte;
+  }
+  if (byte <= code.blank) return scan.depth > 0 ? code.blank : byte;
+  if (byte === code.quote) scan.isInString = true;
+  if (byte === code.open || byte === openBrace) return opened(scan, byte);
+  if (byte === code.close || byte === closeBrace) return closed(scan, byte);
+  if (byte === code.comma && scan.isInArray && scan.depth === 1 && scan.hasValue) {
+    scan.hasValue = false;
+    scan.hasComma = true;
+    return code.lineFeed;
+  }
+  scan.hasValue = true;
+  return byte;
+}
+
+function opened(scan: DocumentScan, byte: number): number {
+  scan.depth += 1;
+  const isOutermost = scan.depth === 1;
+  if (!isOutermost) scan.hasValue = true;
+  if (!isOutermost) return byte;
+  scan.isInArray = byte === code.open;
+  scan.hasValue = false;
+  scan.hasComma = false;
+  return scan.isInArray ? code.blank : byte;
+}
+
+function closed(scan: DocumentScan, byte: number): number {
+  if (scan.depth === 0) return byte;
+  scan.depth -= 1;
+  const endsArray = scan.depth === 0 && scan.isInArray && byte === code.close;
+  return endsArray && (scan.hasValue || !scan.hasComma) ? code.blank : byte;
+}
+
+function cutOff(path: string): FanfoldError {
+  const message = `${path} ends within a JSON value: it is truncated, or a bracket is missing`;
+  return new FanfoldError("RECORD_MALFORMED", message, { details: { path, retry: "never" } });
+}

@@ -1,0 +1,67 @@
+/** The reader and writer of `jsonLines()`. */
+
+import { RewrittenBytes } from "@fanfold/stores";
+import { hasPlainNumbers } from "../columns/json-values.js";
+import { isWrittenAsDouble } from "../columns/whole-numbers.js";
+import type { FormatReader, FormatWriter, ReaderOf, WriterOf } from "../format.js";
+import type { OpenInput } from "../open-input.js";
+import { openRange } from "../open-input.js";
+import type { ReadSession } from "../text/block-batch.js";
+import type { BlockRecords } from "../text/text-batches.js";
+import { lineRecords, textReader } from "../text/text-batches.js";
+import type { TextInput } from "../text/text-input.js";
+import { plainInputOf, unitsOf } from "../text/text-input.js";
+import { isEarlierOutput } from "./earlier-numbers.js";
+import { documentToLines, isDocument } from "./json-document.js";
+import { jsonFieldParser, jsonLineBatch, rounded } from "./json-lines.js";
+import { JsonLinesSink } from "./json-sink.js";
+
+type JsonSpec = ReaderOf<"jsonLines">;
+
+export const jsonReader: FormatReader<JsonSpec> = {
+  ...textReader<JsonSpec>({
+    open: valueLinesOf,
+    records: recordsOf,
+  }),
+  async cuts(spec, file, wanted) {
+    if (spec.lines) return wanted;
+    const input = await openRange(file);
+    try {
+      return (await valueLinesOf(input, spec)).isDocument === true ? [] : wanted;
+    } finally {
+      input.close();
+    }
+  },
+  bigintAdvice: ({ fields }) =>
+    fields === undefined ? 'jsonLines({ longNumbers: "round" }) gives rounded numbers instead' : undefined,
+};
+
+export const jsonWriter: FormatWriter<WriterOf<"jsonLines">> = {
+  open: ({ dates }, fileStem) => new JsonLinesSink(`${fileStem}.jsonl`, dates),
+};
+
+function recordsOf({ fields, longNumbers }: JsonSpec, session: ReadSession): BlockRecords {
+  const rounds = longNumbers === "round";
+  if (fields !== undefined) return lineRecords(jsonFieldParser(fields, session, rounds), session);
+  let project = rounds ? (value: unknown): unknown => rounded(value) : undefined;
+  let isDecided = rounds;
+  return {
+    ...lineRecords((block, context) => jsonLineBatch(block, context, project), session),
+    prepare({ bytes, length }, path) {
+      if (isDecided || hasPlainNumbers(bytes, length)) return undefined;
+      isDecided = true;
+      return isEarlierOutput(path).then((isEarlier) => {
+        if (isEarlier) project = (value) => rounded(value, isWrittenAsDouble);
+      });
+    },
+  };
+}
+
+/** Returns the text with one value per line, also if the file is a JSON document. */
+async function valueLinesOf(input: OpenInput, spec: JsonSpec): Promise<TextInput> {
+  const text = await plainInputOf(input, spec);
+  const { path } = input.file.range;
+  if (spec.lines || !(await isDocument(path, text.peek, text.form.encoding))) return text;
+  const bytes = new RewrittenBytes(text.bytes, documentToLines(path, unitsOf(text.form)));
+  return { ...text, bytes, isDocument: true };
+}

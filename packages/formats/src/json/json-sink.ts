@@ -1,0 +1,114 @@
+/** The writer of `jsonLines()`. */
+import { isDeepStrictEqual } from "node:util";
+import { type DateColumns, isSwitchedOff } from "@fanfold/job";
+import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
+import { OutputFile } from "@fanfold/stores";
+import { DateWriter } from "../columns/date-writer.js";
+import { isFields, jsonTextOf } from "../columns/json-text.js";
+import { type LineFormat, LineWriter } from "../columns/line-writer.js";
+
+/** Once per this many rows on the slow path, the current row's shape is used to set up the fast path. */
+const slowRowsPerShape = 64;
+
+/**
+ * Writes `{"key":…,"value":…}` or the bare value on each line. `json-text.ts` documents how values are
+ * written.
+ */
+export class JsonLinesSink implements RecordSink {
+  readonly kernelLines?: "jsonLines";
+  readonly #file: OutputFile;
+  readonly #dates: DateWriter | undefined;
+  /** The fast writer for flat objects, with the field names that it was created for. */
+  #lines: { readonly names: readonly string[]; readonly writer: LineWriter } | undefined;
+  #slowRows = 0;
+
+  constructor(path: string, dates?: DateColumns) {
+    if (dates === undefined) this.kernelLines = "jsonLines";
+    else this.#dates = new DateWriter("jsonLines", dates);
+    this.#file = new OutputFile(path);
+  }
+
+  writePair(key: unknown, value: unknown): void {
+    this.#lines?.writer.flush();
+    this.#file.writeRecord(`{"key":${this.#textOf(key, "key")},"value":${this.#textOf(value, "value")}}\n`);
+  }
+
+  writeLines(bytes: Buffer, start: number, end: number, lines: number): void {
+    this.#lines?.writer.flush();
+    this.#file.writeRange(bytes, start, end, lines);
+  }
+
+  writeValue(value: unknown): void {
+    if (this.#lines?.writer.writeObject(value) === true) return;
+    this.#lines?.writer.flush();
+    this.#file.writeRecord(`${this.#textOf(value, "value")}\n`);
+    this.#slowRows += 1;
+    if (this.#slowRows % slowRowsPerShape !== 0) return;
+    this.#lines = undefined;
+    if (isFields(value) && Object.values(value).every(isFlat)) this.#writerFor(Object.keys(value));
+  }
+
+  writeColumns({ columns, count }: ColumnBatch): boolean {
+    // Order the columns as an object would: each name once, and integer-like names first.
+    const ordered = Object.values(Object.fromEntries(columns.map((column) => [column.name, column])));
+    return this.#writerFor(ordered.map(({ name }) => name))?.writeColumns(ordered, count) ?? false;
+  }
+
+  #writerFor(names: readonly string[]): LineWriter | undefined {
+    if (this.#dates !== undefined || names.length === 0 || isSwitchedOff("FANFOLD_KERNELS")) return undefined;
+    if (!isDeepStrictEqual(this.#lines?.names, names)) {
+      this.#lines?.writer.flush();
+      this.#lines = { names, writer: new LineWriter(this.#file, lineFormat(names)) };
+    }
+    return this.#lines!.writer;
+  }
+
+  /**
+   * Returns a value's JSON, with declared dates formatted. As for reading, declarations apply only to
+   * top-level fields.
+   */
+  #textOf(value: unknown, name: string): string {
+    const dates = this.#dates;
+    if (dates === undefined) return jsonTextOf(value);
+    if (!isFields(value)) return jsonTextOf(dates.textOf(value, name) ?? value);
+    const fields = Object.entries(value).map(([field, inner]) => [
+      field,
+      dates.textOf(inner, field) ?? inner,
+    ]);
+    return jsonTextOf(Object.fromEntries(fields));
+  }
+
+  settled(): Promise<void> {
+    this.#lines?.writer.flush();
+    return this.#file.settled();
+  }
+
+  close(): SinkSummary {
+    this.#lines?.writer.flush();
+    return this.#file.close();
+  }
+
+  abort(): void {
+    this.#file.abort();
+  }
+}
+
+/**
+ * Whether a value has no nested lists or objects. Rows that have some are faster to write with one call of
+ * `JSON.stringify`.
+ */
+function isFlat(value: unknown): boolean {
+  return typeof value !== "object" || value === null || value instanceof Date || value instanceof Uint8Array;
+}
+
+function lineFormat(names: readonly string[]): LineFormat {
+  return {
+    names,
+    frame: [...names.map((name, n) => `${n === 0 ? "{" : ","}${JSON.stringify(name)}:`), "}\n"],
+    special: '"\\',
+    quotesStrings: true,
+    refusesEmpty: false,
+    isOrdinary: () => true,
+    textOf: (value) => (isFlat(value) ? jsonTextOf(value) : undefined),
+  };
+}

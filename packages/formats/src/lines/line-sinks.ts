@@ -1,0 +1,170 @@
+/** Writers of lines: `textLines()` and `tsv()`. */
+
+import { FanfoldError } from "@fanfold/job";
+import type { GatheredLayout, RawPair, RecordSink, SinkSummary } from "@fanfold/records";
+import { LineWriter, OutputFile } from "@fanfold/stores";
+import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
+import { quotedStart } from "../quoted-start.js";
+
+/**
+ * Writes the key, a tab and the value on each line, in the text format of PostgreSQL and MySQL.
+ *
+ * Each element of an array (a tuple) is a separate field. Numbers are written as JavaScript prints them,
+ * bigints as digits, null as `\N`, an `undefined` element as an empty field, dates in ISO 8601, and bytes in
+ * base64. Other objects and nested arrays are written as JSON, which has no raw tabs or line ends. In
+ * strings, tab, newline, carriage return and backslash are escaped as `\t \n \r \\`, and a lone surrogate as
+ * `\uD800`, so different strings always look different.
+ */
+export class TsvSink implements RecordSink {
+  readonly kernelLines = "tsv" as const;
+  readonly #file: OutputFile;
+  readonly #line: LineWriter;
+
+  constructor(path: string) {
+    this.#file = new OutputFile(path);
+    this.#line = new LineWriter(this.#file, "\t\n\r\\");
+  }
+
+  writePair(key: unknown, value: unknown): void {
+    const line = this.#line;
+    try {
+      writeField(line, key);
+      if (value !== undefined) {
+        line.byte(tab);
+        writeField(line, value);
+      }
+      line.end();
+    } catch (thrown) {
+      line.drop();
+      throw thrown;
+    }
+  }
+
+  writeLines(bytes: Buffer, start: number, end: number, lines: number): void {
+    this.#line.flush();
+    this.#file.writeRange(bytes, start, end, lines);
+  }
+
+  writeValue(value: unknown): void {
+    const done = Array.isArray(value) ? this.#line.simpleCells(value, tab) : 0;
+    if (done === 0) this.writePair(value, undefined);
+    else if (done < (value as unknown[]).length) this.writePair((value as unknown[]).slice(done), undefined);
+  }
+
+  settled(): Promise<void> {
+    return this.#file.settled();
+  }
+
+  close(): SinkSummary {
+    this.#line.flush();
+    return this.#file.close();
+  }
+
+  abort(): void {
+    this.#file.abort();
+  }
+}
+
+const tab = 9;
+
+/** Writes a field, or the elements of an array separated by tabs. */
+function writeField(line: LineWriter, value: unknown): void {
+  if (!Array.isArray(value)) {
+    writeElement(line, value);
+    return;
+  }
+  for (let i = 0; i < value.length; i += 1) {
+    if (i > 0) line.byte(tab);
+    writeElement(line, value[i]);
+  }
+}
+
+function writeElement(line: LineWriter, value: unknown): void {
+  if (typeof value === "number") line.number(value);
+  else if (typeof value !== "string" || !line.plain(value)) line.text(tsvElement(value));
+}
+
+function tsvElement(value: unknown): string {
+  if (typeof value === "string") return escapeTsv(value);
+  if (value === null) return "\\N";
+  if (value === undefined) return "";
+  if (typeof value !== "object") return scalarText(value);
+  return simpleTextOf(value) ?? jsonTextOf(value);
+}
+
+const tsvEscapes: Readonly<Record<string, string>> = { "\t": "\\t", "\n": "\\n", "\r": "\\r", "\\": "\\\\" };
+
+function escapeTsv(text: string): string {
+  const escaped = /[\t\n\r\\]/.test(text) ? text.replace(/[\t\n\r\\]/g, (found) => tsvEscapes[found]!) : text;
+  return escaped.isWellFormed() ? escaped : escaped.replace(loneSurrogate, escapeSurrogate);
+}
+
+const loneSurrogate = /\p{Surrogate}/gu;
+
+function escapeSurrogate(found: string): string {
+  return `\\u${found.charCodeAt(0).toString(16).toUpperCase()}`;
+}
+
+/**
+ * Writes each value as a line, or the key if the value is `undefined`. Strings are not escaped. A value that
+ * would not be read back as the same single line is an error.
+ */
+export class LinesSink implements RecordSink {
+  readonly gathers: GatheredLayout = { kind: "textLines" };
+  readonly #file: OutputFile;
+
+  constructor(path: string) {
+    this.#file = new OutputFile(path);
+  }
+
+  writePair(key: unknown, value: unknown): void {
+    this.writeValue(value === undefined ? key : value);
+  }
+
+  writeGathered(bytes: Buffer, start: number, end: number, records: number): void {
+    this.#file.writeRange(bytes, start, end, records);
+  }
+
+  /**
+   * Copies encoded text that has no line ends. Returns false for anything else, which must then be decoded.
+   */
+  writeRaw({ bytes, valueKind, valueStart, valueEnd }: RawPair): boolean {
+    if (valueKind !== "text" || isBroken(bytes, valueStart, valueEnd)) return false;
+    this.#file.writeRange(bytes, valueStart, valueEnd, 1);
+    this.#file.writeRange(newline, 0, 1, 0);
+    return true;
+  }
+
+  writeValue(value: unknown): void {
+    const text = typeof value === "string" ? value : tsvElement(value);
+    if (text.includes("\n") || text.endsWith("\r") || !text.isWellFormed()) throw notALine(text);
+    this.#file.writeRecord(`${text}\n`);
+  }
+
+  settled(): Promise<void> {
+    return this.#file.settled();
+  }
+
+  close(): SinkSummary {
+    return this.#file.close();
+  }
+
+  abort(): void {
+    this.#file.abort();
+  }
+}
+
+const newline: Buffer = Buffer.from("\n");
+
+function isBroken(bytes: Buffer, start: number, end: number): boolean {
+  if (start < end && bytes[end - 1] === 13) return true;
+  for (let i = start; i < end; i += 1) if (bytes[i] === 10) return true;
+  return false;
+}
+
+function notALine(text: string): FanfoldError {
+  const hasLineEnd = text.includes("\n") || text.endsWith("\r");
+  const why = hasLineEnd ? "it contains a line break" : "it has a lone surrogate, which UTF-8 cannot hold";
+  const message = `textLines() cannot write ${quotedStart(text)} as a line: ${why}; use jsonLines()`;
+  return new FanfoldError("VALUE_UNSUPPORTED", message);
+}

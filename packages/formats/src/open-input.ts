@@ -1,0 +1,68 @@
+/** Opens a range of an input file, which may be compressed. */
+import type { InputRange } from "@fanfold/job";
+import {
+  type ByteReader,
+  bytesAt,
+  DecompressingReader,
+  edgeBytes,
+  GzipReader,
+  type InputFile,
+  openFile,
+  PeekedBytes,
+} from "@fanfold/stores";
+import { type Compression, compressionOf } from "./input-content.js";
+
+/** An open input file and the reader of its decompressed bytes. */
+export interface OpenInput {
+  readonly file: InputFile;
+  readonly bytes: ByteReader;
+  readonly isCompressed: boolean;
+  readonly compression: Compression | undefined;
+  /** The file's first bytes, before any decompression. */
+  readonly head: Buffer;
+  close(): void;
+}
+
+/** @param isRaw Reads a compressed file without decompressing it. */
+export async function openRange(range: InputRange, isRaw = false): Promise<OpenInput> {
+  const file = await openFile(range);
+  try {
+    const head = await bytesAt(file, 0, Math.min(edgeBytes, range.fileBytes));
+    file.seek(range.start);
+    const compression = range.start === 0 && !isRaw ? compressionOf(range.path, head) : undefined;
+    const decompressed = compression === undefined ? undefined : await decompressedBytes(file, compression);
+    const close = (): void => {
+      decompressed?.close();
+      file.close();
+    };
+    return {
+      file,
+      bytes: decompressed ?? file,
+      isCompressed: compression !== undefined,
+      compression,
+      head,
+      close,
+    };
+  } catch (error) {
+    file.close();
+    throw error;
+  }
+}
+
+/** Opens a decompressing reader. The compression library is loaded on first use. */
+async function decompressedBytes(
+  file: InputFile,
+  compression: Compression,
+): Promise<GzipReader | DecompressingReader> {
+  return compression === "gzip" ? new GzipReader(file) : DecompressingReader.open(file, compression);
+}
+
+/** Returns the first bytes of a file, decompressed; fewer than `bytesMax` only if the file is shorter. */
+export async function beginningOf(range: InputRange, bytesMax: number): Promise<Buffer> {
+  const input = await openRange(range);
+  try {
+    return await new PeekedBytes(input.bytes).peek(bytesMax);
+  } finally {
+    input.close();
+  }
+}

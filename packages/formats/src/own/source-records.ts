@@ -1,0 +1,62 @@
+/** Reads a custom source by calling its `read` function. */
+
+import {
+  describeThrown,
+  FanfoldError,
+  isTransientError,
+  type SourceContext,
+  type SourceSpec,
+  type Split,
+} from "@fanfold/job";
+import { decodeValue, type RecordBatch, type RecordSource } from "@fanfold/records";
+
+/** The records per batch. Larger batches would only keep garbage alive longer. */
+const batchRecords = 256;
+
+/** The records of a source. Their path is the source's name, and their offset counts them from 0. */
+export class SourceRecords implements RecordSource {
+  readonly #source: SourceSpec;
+  readonly #context: SourceContext;
+
+  constructor(source: SourceSpec, context: SourceContext) {
+    this.#source = source;
+    this.#context = context;
+  }
+
+  async *batches({ data }: Split): AsyncGenerator<RecordBatch, void, undefined> {
+    const { name, read } = this.#source;
+    if (read === undefined || data === undefined) throw withoutFunctions(name);
+    let before = 0;
+    const batchOf = (records: readonly unknown[]): RecordBatch => {
+      const first = before;
+      before += records.length;
+      return { path: name, records, offsetOf: (index) => first + index, inputBytes: 0 };
+    };
+    let records: unknown[] = [];
+    try {
+      for await (const record of read(decodeValue(data), this.#context)) {
+        records.push(record);
+        if (records.length < batchRecords) continue;
+        yield batchOf(records);
+        records = [];
+      }
+    } catch (thrown) {
+      throw sourceFailed(`read of the source ${name}`, thrown);
+    }
+    yield batchOf(records);
+  }
+}
+
+export function withoutFunctions(name: string): FanfoldError {
+  return new FanfoldError("INTERNAL", `the source ${name} is missing its functions`);
+}
+
+/** Wraps an error that a source's function has thrown. */
+export function sourceFailed(what: string, thrown: unknown): FanfoldError {
+  if (thrown instanceof FanfoldError) return thrown;
+  const details = isTransientError(thrown) ? {} : { retry: "once" };
+  return new FanfoldError("USER_CODE_FAILED", `${what} threw ${describeThrown(thrown)}`, {
+    details,
+    cause: thrown,
+  });
+}

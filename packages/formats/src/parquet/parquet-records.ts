@@ -1,0 +1,226 @@
+/**
+ * Reads the rows of Parquet files. A row group belongs to the range that contains its first byte, so files
+ * can be split anywhere without opening them. Only declared columns are read and decompressed.
+ */
+
+import type { ColumnSpec, InputRange, ScanRequest } from "@fanfold/job";
+import type { RecordBatch } from "@fanfold/records";
+import type { InputFile } from "@fanfold/stores";
+import { inputName } from "@fanfold/stores";
+import type { SchemaTree } from "hyparquet";
+import { cutTimesWarning } from "../columns/cut-times.js";
+import { pandasIndexOf, rowNumbers } from "../columns/pandas-index.js";
+import type { StoredCells } from "../columns/table-columns.js";
+import type { StoredColumn } from "../columns/table-rows.js";
+import { TableRows } from "../columns/table-rows.js";
+import type { TableSpec } from "../columns/table-sink.js";
+import { corrupt } from "../file-errors.js";
+import type { FileLook } from "../format.js";
+import type { Warn } from "../reader-warning.js";
+import { cellsOfRows, type FileView, keptRows, type SourcedColumn, viewedColumns } from "./file-view.js";
+import { groupChoice } from "./group-choice.js";
+import { releaseRooms } from "./page-rooms.js";
+import { bulkConversionOf, isValidByFooter } from "./parquet-bulk.js";
+import {
+  checkNotEncrypted,
+  openParquet,
+  type ParquetFile,
+  type RowGroup,
+  rowGroupsOf,
+} from "./parquet-file.js";
+import { calendarOf, noteOf } from "./parquet-footer.js";
+import { groupColumnsOf } from "./parquet-group.js";
+import { storedTypeOf } from "./parquet-types.js";
+import { conversionOf, hasDecimals, isFlat, meaningOf } from "./parquet-values.js";
+
+/** The rows per batch of flat columns. The overhead of a batch equals the cost of about a thousand rows. */
+const flatBatchRows = 4096;
+
+export interface ParquetInput {
+  readonly file: InputFile;
+  readonly head: Buffer;
+  /** Whether to list malformed rows in the batch and continue. */
+  readonly skipsMalformed: boolean;
+  /** The fields that records need. Default: all. */
+  readonly reads?: readonly string[] | undefined;
+  /** Conditions on rows. A row group is skipped if none of its rows can meet them. */
+  readonly where?: ScanRequest["where"];
+  readonly warn?: Warn | undefined;
+  readonly view?: FileView | undefined;
+}
+
+/**
+ * The rows of the range's row groups. The offset of a record is the number of its row in the file.
+ *
+ * @throws `INPUT_UNSUPPORTED`, `INPUT_CORRUPT`, `RECORD_MALFORMED`
+ */
+export async function* parquetBatches(
+  spec: TableSpec,
+  input: ParquetInput,
+): AsyncGenerator<RecordBatch, void, undefined> {
+  const { file } = input;
+  const { path, start, end } = file.range;
+  const opened = await openParquet(file, input.head);
+  const warn: Warn = (kind, reason) => input.warn?.(kind, `${inputName(path)}: ${reason}`);
+  const { table, columns, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn, input);
+  const groups = rowGroups.filter((group) => group.start >= start && group.start < end);
+  file.willRead?.(groups.flatMap((group) => group.spansOf(wanted)));
+  let bytesLeft = end - start;
+  for (const group of groups) {
+    for await (const { data, from, to } of batchesOf(opened, group, wanted, file.range)) {
+      const numbers = input.view && keptRows(input.view, from, to);
+      if (numbers?.length === 0) continue;
+      const cellsOf = (index: number): StoredCells => {
+        const { tree, cells } = columns[index]!;
+        const all = tree === undefined ? cells!(from, to) : data.get(tree.element.name)!;
+        return numbers === undefined ? all : cellsOfRows(all, numbers, from);
+      };
+      const inputBytes = Math.min(bytesLeft, file.takeBytesRead());
+      bytesLeft -= inputBytes;
+      yield table.rows(cellsOf, { from, to, numbers, inputBytes }, input.skipsMalformed);
+    }
+  }
+  // Yield even if no row group begins in this range, so that the bytes of all ranges add up to the file's
+  // size.
+  yield { path, records: [], offsetOf: () => 0, inputBytes: bytesLeft };
+  releaseRooms(opened.rooms.values());
+}
+
+async function* batchesOf(
+  file: ParquetFile,
+  group: RowGroup,
+  wanted: ReadonlySet<string>,
+  range: InputRange,
+): AsyncGenerator<{
+  readonly data: ReadonlyMap<string, StoredCells>;
+  readonly from: number;
+  readonly to: number;
+}> {
+  try {
+    const columns = groupColumnsOf(file, group, wanted);
+    for (let from = group.rowStart; from < group.rowEnd; ) {
+      let to = Math.min(group.rowEnd, from + flatBatchRows);
+      for (const column of columns) {
+        while (column.rows === 0) await column.load();
+        to = Math.min(to, from + column.rows);
+      }
+      const data = new Map<string, StoredCells>();
+      for (const column of columns) {
+        const cells = column.take(to - from);
+        data.set(column.name, cells instanceof Promise ? await cells : cells);
+      }
+      yield { data, from, to };
+      from = to;
+    }
+  } catch (error) {
+    throw corrupt(range, error);
+  }
+}
+
+/** Describes a file's columns and row groups. @throws the same errors as `parquetBatches` does before the first row */
+export async function describeParquet(
+  spec: TableSpec,
+  input: Pick<ParquetInput, "file" | "head" | "where" | "view">,
+): Promise<FileLook> {
+  const opened = await openParquet(input.file, input.head);
+  const { table, rowGroups } = layoutOf(opened, spec, input.file.range, () => undefined, input);
+  const { length } = opened.metadata.row_groups;
+  const skipped = length - rowGroups.length;
+  const groups = `${length} row group${length === 1 ? "" : "s"}${skipped === 0 ? "" : `, ${skipped} of them skipped`}`;
+  return {
+    written: `${table.description}, ${opened.metadata.num_rows} rows in ${groups}`,
+    columns: table.names,
+    get types() {
+      return table.types;
+    },
+  };
+}
+
+interface Layout {
+  readonly table: TableRows;
+  readonly columns: readonly SourcedColumn[];
+  /** The columns that must be read. */
+  readonly wanted: ReadonlySet<string>;
+  /** The row groups that may contain a matching row. */
+  readonly rowGroups: readonly RowGroup[];
+}
+
+function layoutOf(
+  file: ParquetFile,
+  spec: TableSpec,
+  range: InputRange,
+  warn: Warn,
+  { reads, where = [], view }: Pick<ParquetInput, "reads" | "where" | "view">,
+): Layout {
+  try {
+    const hasRows = file.metadata.num_rows > 0n;
+    const columns = storedColumnsOf(file, warn, reads, view);
+    const table = new TableRows(spec, { path: range.path, columns, hasRows, reads }, warn);
+    const wanted = new Set(table.wanted.flatMap((index) => columns[index]!.tree?.element.name ?? []));
+    checkNotEncrypted(file, wanted, range.path);
+    const fields = (spec.fields ?? []).map((field) => ({
+      field,
+      tree: columns[table.names.indexOf(field.name)]?.tree,
+    }));
+    return { table, columns, wanted, rowGroups: rowGroupsOf(file).filter(groupChoice(file, fields, where)) };
+  } catch (error) {
+    throw corrupt(range, error);
+  }
+}
+
+function storedColumnsOf(
+  { columns: trees, metadata }: ParquetFile,
+  warn: Warn,
+  reads: readonly string[] | undefined,
+  view: FileView | undefined,
+): readonly SourcedColumn[] {
+  const calendar = calendarOf(metadata, (message) => warn("calendar", message));
+  const isPlain = (tree: SchemaTree, field: ColumnSpec | undefined): boolean =>
+    isFlat(tree) &&
+    field?.elements === undefined &&
+    !(calendar.isJulian && ["date", "timestamp"].includes(meaningOf(tree.element)));
+  const viewed = view?.columns(metadata.schema);
+  const nameOf = ({ element: { name } }: SchemaTree): string =>
+    viewed?.find((column) => "stored" in column && column.stored === name)?.name ?? name;
+  const columnOf = (tree: SchemaTree, onCut = cutTimesWarning(nameOf(tree), warn, reads)): StoredColumn => ({
+    name: tree.element.name,
+    type: () => storedTypeOf(tree, metadata),
+    hasDecimals: hasDecimals(tree),
+    isInt64: tree.element.type === "INT64" && meaningOf(tree.element) === "plain",
+    conversion: (asText: boolean) => conversionOf(tree, { ...calendar, onCut }, asText),
+    bulk: (field?: ColumnSpec) =>
+      isPlain(tree, field) ? bulkConversionOf(tree.element, field?.type, onCut) : undefined,
+    isValid: (field?: ColumnSpec) => isPlain(tree, field) && isAlwaysValid(metadata, tree, field),
+  });
+  const stored = trees.map((tree) => ({ ...columnOf(tree), tree }));
+  if (viewed !== undefined) return viewedColumns(viewed, stored, columnOf);
+  const index = pandasIndexOf(noteOf(metadata, "pandas"), stored);
+  const cells = (from: number, to: number): StoredCells => ({ values: rowNumbers(from, to) });
+  return index?.rows === Number(metadata.num_rows) ? [...stored, { ...index.column, cells }] : stored;
+}
+
+/** Every split of a file asks the same, and each answer takes a pass over all row groups. */
+const validColumns = new WeakMap<ParquetFile["metadata"], Map<string, boolean>>();
+
+/** Whether the footer proves that a flat column has no value that would make a record malformed. */
+function isAlwaysValid(
+  metadata: ParquetFile["metadata"],
+  { element }: SchemaTree,
+  field: ColumnSpec | undefined,
+): boolean {
+  const known = validColumns.get(metadata) ?? new Map<string, boolean>();
+  const question = JSON.stringify([element.name, field?.type, field?.isOptional]);
+  const isValid =
+    known.get(question) ??
+    metadata.row_groups.every(({ columns }) => {
+      const chunk = columns.find(({ meta_data }) => meta_data?.path_in_schema[0] === element.name)?.meta_data;
+      const mayBeNull = element.repetition_type !== "REQUIRED" && chunk?.statistics?.null_count !== 0n;
+      return (
+        chunk !== undefined &&
+        !(mayBeNull && field?.isOptional === false) &&
+        isValidByFooter(element, field?.type, chunk)
+      );
+    });
+  validColumns.set(metadata, known.set(question, isValid));
+  return isValid;
+}

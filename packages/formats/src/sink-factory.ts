@@ -1,0 +1,54 @@
+/** Opens the output files of tasks. */
+
+import type { WriterSpec } from "@fanfold/job";
+import type { InternalWriterSpec, RecordSink, SinkFactory, SinkSummary } from "@fanfold/records";
+import { FolderSink } from "./folders/folder-sink.js";
+import { formatWriter } from "./known-formats.js";
+
+/**
+ * Opens files as sinks: `open(writer, fileStem)` writes to the stem plus the extension of the format, such as `.csv`.
+ *
+ * @throws on opening and writing: `OUTPUT_UNWRITABLE`, `DISK_FULL`, both with `path`; `VALUE_UNSUPPORTED` for what the
+ * format cannot carry.
+ */
+export function createSinkFactory(): SinkFactory {
+  return { open: openSink, load, writeEmpty };
+}
+
+function load(writers: readonly InternalWriterSpec[]): Promise<void> | undefined {
+  const loading = writers.flatMap((writer) => formatWriter(writer).load?.(writer) ?? []);
+  return loading.length === 0 ? undefined : Promise.all(loading).then(() => undefined);
+}
+
+function openSink(writer: InternalWriterSpec, fileStem: string): RecordSink {
+  if ("folders" in writer && writer.folders !== undefined) return new FolderSink(fileStem, writer, openSink);
+  return formatWriter(writer).open(writer, fileStem);
+}
+
+function writeEmpty(
+  writer: InternalWriterSpec,
+  fileStem: string,
+  fields?: readonly string[],
+): SinkSummary | undefined {
+  const flat = writer.kind === "records" ? undefined : withColumns(writer, fields);
+  return flat && formatWriter(flat).open(flat, fileStem).close();
+}
+
+/**
+ * Returns the writer for a single file with all columns, including partition columns; undefined if the
+ * columns are unknown.
+ */
+function withColumns(
+  { folders: _, ...given }: WriterSpec,
+  names?: readonly string[],
+): WriterSpec | undefined {
+  const writer = given as WriterSpec;
+  if (writer.kind === "csv") {
+    const columns = writer.columns ?? names;
+    return columns?.length ? { ...writer, columns } : undefined;
+  }
+  if (writer.kind !== "parquet" && writer.kind !== "arrow")
+    return writer.kind === "jsonLines" ? writer : undefined;
+  const fields = writer.fields ?? names?.map((name) => ({ name, type: "any" as const, isOptional: true }));
+  return fields?.length ? { ...writer, fields } : undefined;
+}

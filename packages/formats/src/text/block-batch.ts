@@ -1,0 +1,235 @@
+/**
+ * A batch that parses its block of lines only when records are requested. WebAssembly functions (*kernels*)
+ * parse several lines at a time, and a JavaScript parser (the *fallback*) handles the lines that they skip. A
+ * mapper that works on blocks never requests records.
+ */
+import { isAscii, isUtf8 } from "node:buffer";
+import { isDecimalType } from "@fanfold/job";
+import {
+  areKernelsOn,
+  type BlockLayout,
+  type Numbers,
+  numberedBytesMax,
+  type RecordBatch,
+  type RecordBlock,
+  TextNumberer,
+} from "@fanfold/records";
+import type { LineBlock } from "@fanfold/stores";
+import { byteOrderMarkBytes } from "./text-block.js";
+import type { BlockContext } from "./text-lines.js";
+
+/** Records of a block, and the position in the block of each. */
+export interface MadeRecords {
+  /** The records, unless `numbered` is set. */
+  readonly records?: readonly unknown[];
+  readonly starts: ArrayLike<number> | ((index: number) => number);
+  /** The records as the ids of interned strings. */
+  readonly numbered?: Numbers;
+}
+
+/** A format that the WebAssembly kernels can read. */
+export interface BlockFormat {
+  readonly layout: BlockLayout;
+  /** Parses all records of a block in JavaScript. */
+  fallback(block: LineBlock, context: BlockContext): RecordBatch;
+  /** Parses all records of a block with the WebAssembly kernels. */
+  make(block: RecordBlock, numberer: TextNumberer): MadeRecords;
+  /** Parses the same records into batches of columns, if they are objects. */
+  parts?(block: RecordBlock, numberer: TextNumberer, path: string): Iterable<RecordBatch>;
+}
+
+/** State that lasts while one split is read. It borrows a `TextNumberer` on first use. */
+export class ReadSession {
+  /** Whether malformed records are listed and skipped, which only the JavaScript parser can do. */
+  readonly skipsMalformed: boolean;
+  /** The fields that records need. Default: all. */
+  readonly reads: readonly string[] | undefined;
+  /**
+   * Whether the WebAssembly kernels are enabled. This is cached, because reading the environment takes longer
+   * than a kernel needs for a thousand records.
+   */
+  readonly areKernelsOn: boolean = areKernelsOn();
+  #numberer: TextNumberer | undefined;
+
+  constructor(skipsMalformed: boolean, reads?: readonly string[]) {
+    this.reads = reads;
+    this.skipsMalformed = skipsMalformed;
+  }
+
+  get(): TextNumberer {
+    this.#numberer ??= TextNumberer.take()!;
+    return this.#numberer;
+  }
+
+  end(): void {
+    this.#numberer?.release();
+    this.#numberer = undefined;
+  }
+}
+
+/**
+ * Returns a block's batch: a lazy one if kernels can read it, otherwise one that the fallback parses
+ * immediately.
+ */
+export function blockBatch(
+  format: BlockFormat,
+  block: LineBlock,
+  context: BlockContext,
+  session: ReadSession,
+): RecordBatch {
+  return !session.skipsMalformed &&
+    session.areKernelsOn &&
+    fitsKernels(format.layout) &&
+    canBeRead(block, context)
+    ? new BlockBatch(format, block, context, session)
+    : format.fallback(block, context);
+}
+
+/**
+ * The most fields that each kernel supports. The JSON kernel tracks a line's fields in one 64-bit word, and
+ * the other needs 32 KiB of memory per field.
+ */
+const kernelFieldsMax = { json: 64, delimited: 512 } as const;
+
+function fitsKernels(layout: BlockLayout): boolean {
+  if (!("fields" in layout)) return true;
+  const { fields, kind } = layout;
+  return (
+    fields.length <= kernelFieldsMax[kind] &&
+    fields.every(({ type, path }) => path === undefined && !isDecimalType(type))
+  );
+}
+
+function canBeRead(block: LineBlock, context: BlockContext): boolean {
+  if (block.length > context.recordBytesMax) return false;
+  const bytes = block.bytes.subarray(0, block.length);
+  return isAscii(bytes) || isUtf8(bytes);
+}
+
+/**
+ * The size of a block that is processed entirely in WebAssembly, as a multiple of the usual size. Such blocks
+ * create no garbage, so they can be larger, which saves calls. This is the most that the kernels accept.
+ */
+const mappedBlocksFactor = 4;
+
+/** Returns the best size for the next block, based on how this batch was consumed. */
+export function nextBlockBytes(batch: RecordBatch, usualBytes: number): number {
+  if (!(batch instanceof BlockBatch) || batch.isMade) return usualBytes;
+  const larger = usualBytes * mappedBlocksFactor;
+  return batch.wasInColumns ? Math.min(larger, Math.max(usualBytes, numberedBytesMax)) : larger;
+}
+
+class BlockBatch implements RecordBatch {
+  readonly path: string;
+  readonly inputBytes: number;
+  readonly block: RecordBlock;
+  wasInColumns = false;
+  readonly #format: BlockFormat;
+  readonly #lines: LineBlock;
+  readonly #context: BlockContext;
+  readonly #session: ReadSession;
+  #made: MadeRecords | undefined;
+  /** The batch that the JavaScript parser made, for a block that is too long for the WebAssembly kernels. */
+  #fallback: RecordBatch | undefined;
+
+  constructor(format: BlockFormat, block: LineBlock, context: BlockContext, session: ReadSession) {
+    this.path = context.path;
+    this.inputBytes = context.inputBytes;
+    this.#format = format;
+    this.#lines = block;
+    this.#context = context;
+    this.#session = session;
+    const start = block.offset === 0 ? byteOrderMarkBytes(block.bytes, block.length) : 0;
+    const { bytes, length, offset } = block;
+    this.block = {
+      layout: format.layout,
+      bytes,
+      start,
+      end: length,
+      offset,
+      linesAt: (at, count) => this.#linesAt(at, count),
+    };
+  }
+
+  /**
+   * Parses `count` lines with the fallback, and more if a record spans several lines. An incomplete record at
+   * the end of the block is put back.
+   */
+  #linesAt(start: number, count: number): { readonly batch: RecordBatch; readonly end: number } {
+    const block = this.#lines;
+    for (let lines = count; ; lines *= 2) {
+      const end = endOfLines(block, start, lines);
+      const isEnd = end === block.length;
+      let next = end;
+      const part = {
+        bytes: block.bytes.subarray(start, end),
+        length: end - start,
+        offset: block.offset + start,
+        isLast: block.isLast && isEnd,
+        putBack: (at: number) => {
+          next = start + at;
+        },
+      };
+      const batch = this.#format.fallback(part, { ...this.#context, inputBytes: 0 });
+      if (next === start && !isEnd) continue;
+      if (next < end && isEnd) block.putBack(next);
+      return { batch, end: isEnd ? end : next };
+    }
+  }
+
+  /** Whether the records have been requested. */
+  get isMade(): boolean {
+    return this.#made !== undefined || this.#fallback !== undefined;
+  }
+
+  get inColumns(): RecordBatch["inColumns"] {
+    const { parts } = this.#format;
+    if (parts === undefined || this.#isLong) return undefined;
+    return () => {
+      this.wasInColumns = true;
+      return parts(this.block, this.#session.get(), this.path);
+    };
+  }
+
+  get records(): readonly unknown[] {
+    if (this.#isLong) return this.#makeFallback().records;
+    const { records, numbered } = this.#make();
+    return records ?? Array.from(numbered!.numbers, (number) => numbered!.texts[number]);
+  }
+
+  get numbered(): Numbers | undefined {
+    return this.#isLong ? undefined : this.#make().numbered;
+  }
+
+  offsetOf(index: number): number {
+    if (this.#isLong) return this.#makeFallback().offsetOf(index);
+    const { starts } = this.#make();
+    return this.#lines.offset + (typeof starts === "function" ? starts(index) : starts[index]!);
+  }
+
+  get #isLong(): boolean {
+    return this.#lines.length > numberedBytesMax;
+  }
+
+  #make(): MadeRecords {
+    this.#made ??= this.#format.make(this.block, this.#session.get());
+    return this.#made;
+  }
+
+  #makeFallback(): RecordBatch {
+    this.#fallback ??= this.#format.fallback(this.#lines, this.#context);
+    return this.#fallback;
+  }
+}
+
+/** Returns the position after `count` lines from `start`. */
+function endOfLines({ bytes, length }: LineBlock, start: number, count: number): number {
+  let end = start;
+  for (let i = 0; i < count && end < length; i++) {
+    const found = bytes.indexOf(lineFeed, end);
+    end = found < 0 || found >= length ? length : found + 1;
+  }
+  return end;
+}
+
+const lineFeed = 10;

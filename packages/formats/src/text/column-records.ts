@@ -1,0 +1,129 @@
+/**
+ * Makes batches of the columns that a WebAssembly kernel has read, and of the lines that it has left to the
+ * JavaScript parser.
+ */
+
+import { isDateType, isExactTime } from "@fanfold/job";
+import {
+  type Column,
+  type ColumnReader,
+  FallbackLines,
+  type FieldLayout,
+  type RecordBatch,
+  type RecordBlock,
+  rowsOf,
+  type TextNumberer,
+} from "@fanfold/records";
+import { dateValue } from "../columns/date-values.js";
+import { exactTime } from "../columns/exact-values.js";
+import { ColumnsBatch } from "../columns/table-columns.js";
+import type { MadeRecords } from "./block-batch.js";
+
+const lineFeed = 10;
+const timesMax = 10_000;
+
+/** Parses lines into columns with a kernel. */
+export class ColumnRecords {
+  readonly #layout: FieldLayout;
+  /** Whether records are arrays instead of objects. */
+  readonly #isTuple: boolean;
+  readonly #reads: readonly string[] | undefined;
+  readonly #fallbackLines: FallbackLines = new FallbackLines();
+  /** For each field, a cache of recently parsed times. */
+  readonly #times: Map<string, number>[];
+  #reader: { readonly of: TextNumberer; readonly reader: ColumnReader } | undefined;
+
+  /** @param reads the fields that records need; the others are only checked */
+  constructor(layout: FieldLayout, shape: "object" | "tuple", reads?: readonly string[]) {
+    this.#layout = layout;
+    this.#isTuple = shape === "tuple";
+    this.#reads = reads;
+    this.#times = layout.fields.map(() => new Map());
+  }
+
+  read(block: RecordBlock, numberer: TextNumberer): MadeRecords {
+    let records: readonly unknown[] = [];
+    const parts: { readonly first: number; readonly batch: RecordBatch }[] = [];
+    for (const batch of this.parts(block, numberer, "")) {
+      parts.push({ first: records.length, batch });
+      const more = batch.columns === undefined ? batch.records : rowsOf(batch.columns, this.#isTuple);
+      if (records.length === 0) records = batch.columns === undefined ? [...more] : more;
+      else for (const record of more) (records as unknown[]).push(record);
+    }
+    const starts = (index: number): number => {
+      const { first, batch } = parts.findLast((part) => part.first <= index)!;
+      return batch.offsetOf(index - first) - block.offset;
+    };
+    return { records, starts };
+  }
+
+  /**
+   * Yields the block's records as batches of columns. The columns of a batch are valid until the next one is
+   * requested.
+   */
+  *parts(block: RecordBlock, numberer: TextNumberer, path: string): Generator<RecordBatch, void, undefined> {
+    const reader = this.#readerOf(numberer);
+    const from = numberer.load(block.bytes, block.start, block.end, lineFeed);
+    const to = from + block.end - block.start;
+    for (let at = from; at < to; ) {
+      const scan = reader.scan(at, to);
+      const columns = this.#columns(reader, scan.records);
+      if (columns !== undefined) {
+        const starts = reader.starts(scan.records).slice();
+        const offsetOf = (index: number): number => block.offset + block.start + starts[index]! - from;
+        yield new ColumnsBatch({ path, offsetOf, inputBytes: 0 }, { count: scan.records, columns });
+        at = scan.end;
+        if (!scan.needsFallback) continue;
+      }
+      const lines = columns === undefined ? scan.records : this.#fallbackLines.next(scan.records);
+      const { batch, end } = block.linesAt(block.start + at - from, lines);
+      yield batch;
+      at = from + end - block.start;
+    }
+  }
+
+  #readerOf(numberer: TextNumberer): ColumnReader {
+    if (this.#reader?.of !== numberer) {
+      this.#reader = { of: numberer, reader: numberer.readerOf(this.#layout) };
+    }
+    return this.#reader.reader;
+  }
+
+  /**
+   * Returns the columns that were read; undefined if a text is not a date. The JavaScript parser then reads
+   * these lines again, and reports the record.
+   */
+  #columns(reader: ColumnReader, count: number): Column[] | undefined {
+    const columns: Column[] = [];
+    for (const [index, field] of this.#layout.fields.entries()) {
+      const { name, type } = field;
+      const isRead = this.#reads?.includes(name) ?? true;
+      if (isDateType(type)) {
+        const values = this.#timesOf(reader.texts(index, count), index);
+        if (values === undefined) return undefined;
+        if (isRead) columns.push({ name, values, holds: "times" });
+      } else if (isExactTime(type)) {
+        const texts = reader.texts(index, count);
+        const values = texts.map((text) => (text === undefined ? text : exactTime(text, field, type)));
+        if (values.some((value, row) => value === undefined && texts[row] !== undefined)) return undefined;
+        if (isRead) columns.push({ name, values, holds: "scalars" });
+      } else if (isRead) columns.push(reader.column(index, count));
+    }
+    return columns;
+  }
+
+  #timesOf(texts: readonly (string | undefined)[], index: number): (number | undefined)[] | undefined {
+    const known = this.#times[index]!;
+    const times: (number | undefined)[] = [];
+    for (const text of texts) {
+      let time = text === undefined ? undefined : known.get(text);
+      if (text !== undefined && time === undefined) {
+        time = dateValue(text, this.#layout.fields[index]!)?.getTime();
+        if (time === undefined) return undefined;
+        if (known.size < timesMax) known.set(text, time);
+      }
+      times.push(time);
+    }
+    return times;
+  }
+}

@@ -1,0 +1,194 @@
+/**
+ * Presents a text file to readers as bytes whose lines end in `\n`, with the encoding to convert them from.
+ */
+
+import { isAscii } from "node:buffer";
+import { FanfoldError, type InputRange, type ReaderSpec, readerFacts, type TextDecoding } from "@fanfold/job";
+import type { RecordBatch } from "@fanfold/records";
+import type { LineBlock } from "@fanfold/stores";
+import {
+  type ByteReader,
+  bytesAt,
+  converted,
+  edgeBytes,
+  encodingOf,
+  HeldBytes,
+  lastLineFeed,
+  PeekedBytes,
+  RewrittenBytes,
+  returnsToLineFeeds,
+  singleBytes,
+  type TextForm,
+  textFormOf,
+  textHeadBytes,
+  type Units,
+} from "@fanfold/stores";
+import { checkDecompressed } from "../input-content.js";
+import type { OpenInput } from "../open-input.js";
+import { convertedBatch } from "./converted-batch.js";
+import type { TextRules } from "./text-block.js";
+
+/** A file's bytes, with their encoding and line-end style. */
+export interface TextInput {
+  readonly form: TextForm;
+  readonly bytes: ByteReader;
+  /** Returns the first `count` bytes, or fewer if the file is shorter. Call it before any read. */
+  peek(count: number): Buffer | Promise<Buffer>;
+  /** Seeks to a position. In a compressed file, it must be within the bytes that were peeked. */
+  goTo(position: number): void;
+  /** Whether the file is one JSON document, so that the range at its start contains all records. */
+  readonly isDocument?: boolean;
+}
+
+/**
+ * Opens a file as plain text, without the conversion that a JSON document needs.
+ * @throws `INPUT_ENCODING` for text that cannot be read without an option
+ */
+export async function plainInputOf(
+  { file, bytes, compression, head }: OpenInput,
+  reader: ReaderSpec,
+): Promise<TextInput> {
+  const { path } = file.range;
+  const decoding = decodingOf(reader);
+  if (compression !== undefined) {
+    const peeked = new PeekedBytes(bytes);
+    const start = await peeked.peek(textHeadBytes);
+    if (readerFacts[reader.kind].isText) checkDecompressed(path, start, compression);
+    const form = textFormOf(path, start, decoding);
+    return {
+      form,
+      bytes: withLineFeeds(peeked, form),
+      peek: (count) => peeked.peek(count),
+      goTo: (position) => peeked.skip(position),
+    };
+  }
+  const { start, fileBytes } = file.range;
+  // If `head` already holds the whole file, do not read it again.
+  if (head.length === fileBytes && fileBytes > 0) return heldInput(head, textFormOf(path, head, decoding));
+  const peek = async (count: number): Promise<Buffer> => {
+    if (count <= head.length || head.length < edgeBytes) return head.subarray(0, count);
+    const bytes = await bytesAt(file, 0, Math.min(count, fileBytes));
+    file.seek(start);
+    return bytes;
+  };
+  const form = textFormOf(path, head.includes(lineFeed) ? head : await peek(textHeadBytes), decoding);
+  return {
+    form,
+    bytes: withLineFeeds(bytes, form),
+    peek,
+    goTo: (position) => file.seek(position),
+  };
+}
+
+function heldInput(bytes: Buffer, form: TextForm): TextInput {
+  const held = new HeldBytes(bytes);
+  return {
+    form,
+    bytes: withLineFeeds(held, form),
+    peek: (count) => bytes.subarray(0, count),
+    goTo: (position) => held.seek(position),
+  };
+}
+
+/** Returns the complete lines in a file's first bytes, converted as readers expect them. */
+export function beginningBlock(
+  bytes: Buffer,
+  isLast: boolean,
+  form: TextForm,
+): { readonly block: LineBlock; readonly sourceOf: (offset: number) => number } {
+  const units = unitsOf(form);
+  const lines = form.endsInReturns ? Buffer.from(bytes) : bytes;
+  if (form.endsInReturns) returnsToLineFeeds(units)(lines, isLast);
+  const last = lastLineFeed(lines, units);
+  const length = isLast ? lines.length : last < 0 ? 0 : last + units.bytes;
+  const block = { bytes: lines, length, offset: 0, isLast, putBack: () => undefined };
+  if (form.encoding === undefined) return { block, sourceOf: (offset) => offset };
+  const inUtf8 = converted(block, form.encoding);
+  return { block: inUtf8, sourceOf: (offset) => inUtf8.sourceOf(offset) };
+}
+
+const lineFeed = 10;
+
+function withLineFeeds(bytes: ByteReader, form: TextForm): ByteReader {
+  return form.endsInReturns ? new RewrittenBytes(bytes, returnsToLineFeeds(unitsOf(form))) : bytes;
+}
+
+export function unitsOf({ encoding }: TextForm): Units {
+  return encoding?.units ?? singleBytes;
+}
+
+/**
+ * Returns where to start reading a range: one character early, which shows whether the range starts at a new
+ * line.
+ */
+export function firstByteOf({ start }: InputRange, form: TextForm): number {
+  const { bytes } = unitsOf(form);
+  return Math.max(0, Math.ceil(start / bytes) - 1) * bytes;
+}
+
+/** Converts a block to UTF-8 if necessary, and parses it. */
+export function utf8Batch(
+  block: LineBlock,
+  { encoding }: TextForm,
+  parse: (block: LineBlock) => RecordBatch,
+): RecordBatch {
+  const isUtf8 =
+    encoding === undefined || (encoding.keepsAscii && isAscii(block.bytes.subarray(0, block.length)));
+  if (isUtf8) return parse(block);
+  return convertedBatch(converted(block, encoding), parse);
+}
+
+/**
+ * Parses a block. `parse` rejects a whole block that has invalid bytes, so the lines before them are parsed
+ * separately first. That way the earliest error is reported, whatever the block size.
+ */
+export function* batchesOf(
+  block: LineBlock,
+  parse: (block: LineBlock) => RecordBatch,
+): Generator<RecordBatch, void, undefined> {
+  let batch: RecordBatch;
+  try {
+    batch = parse(block);
+  } catch (error) {
+    const before = error instanceof FanfoldError ? linesBefore(block, error) : undefined;
+    if (before !== undefined) yield parse(before);
+    throw error;
+  }
+  yield batch;
+}
+
+function linesBefore(block: LineBlock, { code, details }: FanfoldError): LineBlock | undefined {
+  const length = Number(details["offset"]) - block.offset;
+  if (code !== "INPUT_ENCODING" || !(length > 0)) return undefined;
+  return { bytes: block.bytes, length, offset: block.offset, isLast: false, putBack: () => undefined };
+}
+
+/** Returns the job's decoding options. Jobs stored by earlier releases lack them for some readers. */
+function decodingOf(reader: ReaderSpec): Partial<TextDecoding> {
+  return "encoding" in reader || "invalid" in reader || "lineEnd" in reader ? reader : {};
+}
+
+export function rulesOf(reader: ReaderSpec, form?: TextForm): TextRules {
+  const { encoding, invalid = "error" } = decodingOf(reader);
+  const known = form === undefined ? encodingOf(encoding) : form.encoding;
+  return {
+    reader: reader.kind,
+    hasOptions: hasOptions(reader),
+    encoding: known?.name ?? "UTF-8",
+    told: encoding,
+    invalid,
+  };
+}
+
+/** Cached, because it is computed for every file although only messages need it. */
+const readersWithOptions = new WeakMap<ReaderSpec, boolean>();
+
+function hasOptions(reader: ReaderSpec): boolean {
+  const known = readersWithOptions.get(reader);
+  if (known !== undefined) return known;
+  const isOption = ([name, value]: readonly [string, unknown]): boolean =>
+    value !== true && !["kind", "encoding", "invalid"].includes(name);
+  const found = Object.entries(reader).some(isOption);
+  readersWithOptions.set(reader, found);
+  return found;
+}

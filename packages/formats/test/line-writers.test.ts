@@ -1,0 +1,113 @@
+/** The writers of CSV and JSON lines give the same file for objects and for column batches, and other parsers read the rows back. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { csv, jsonLines } from "@fanfold/job";
+import { type ColumnBatch, rowsOf } from "@fanfold/records";
+import { parse } from "csv-parse/sync";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { putNumber } from "../src/columns/number-bytes.js";
+import { temporaryFolder } from "./files.js";
+import { kinds, openedSink, randomTable, seeded, ways, writtenEachWay } from "./random-tables.js";
+
+const folder = temporaryFolder();
+
+function textOf(value: unknown): string {
+  if (value instanceof Date) return value.toISOString();
+  return value instanceof Uint8Array ? Buffer.from(value).toString("base64") : String(value);
+}
+
+async function writtenText(format: Parameters<typeof writtenEachWay>[0], batches: readonly ColumnBatch[]) {
+  const files = await writtenEachWay(format, batches, join(folder, "lines"));
+  const rows = batches.reduce((all, { count }) => all + count, 0);
+  expect(files.map(({ sha256, records }) => [sha256, records])).toEqual(
+    files.map(() => [files[0]!.sha256, rows]),
+  );
+  return readFileSync(files[0]!.path, "utf8");
+}
+
+describe.each([1, 2, 3, 4])("a random table (%i)", (seed) => {
+  const { fields, batches } = randomTable(seeded(seed), 1200, [...kinds, "string", "number"]);
+  const names = Object.keys(fields);
+  const rows = batches.flatMap((batch) => rowsOf(batch, true) as unknown[][]);
+
+  test.each([",", ";", "\t", "||", "."])("is read back from CSV with the delimiter %j", async (delimiter) => {
+    const cells = rows.map((row) => row.map((value) => textOf(value ?? "")));
+    const found = await writtenText(csv({ delimiter }), batches);
+    expect(JSON.stringify(parse(found, { delimiter }))).toBe(JSON.stringify([names, ...cells]));
+    const declared = await writtenText(csv({ delimiter, columns: names.toReversed() }), batches);
+    expect(JSON.stringify(parse(declared, { delimiter }))).toBe(
+      JSON.stringify([names, ...cells].map((row) => row.toReversed())),
+    );
+  });
+
+  test("is read back from JSON lines", async () => {
+    const lines = (await writtenText(jsonLines(), batches)).trimEnd().split("\n");
+    const isJson = (value: unknown) => typeof value === "boolean" || value === null || Number.isFinite(value);
+    expect(lines.map((line) => Object.entries(JSON.parse(line)))).toEqual(
+      rows.map((row) => row.map((value = null, n) => [names[n], isJson(value) ? value : textOf(value)])),
+    );
+  });
+});
+
+describe("a batch of text rows", () => {
+  const batchOf = (columns: Record<string, unknown[]>): ColumnBatch => ({
+    count: Object.values(columns)[0]!.length,
+    columns: Object.entries(columns).map(([name, values]) => ({ name, values, holds: "any" })),
+  });
+
+  test.each([
+    [csv(), batchOf({ a: [1, "\ud800"] }), "lone surrogate"],
+    [csv(), batchOf({ a: [1], b: [2] }), 'the field "b" has no column'],
+    [jsonLines(), batchOf({ a: [1, Symbol()] }), "a symbol cannot be written"],
+  ])("is refused as a whole if a row would fail (%#)", async (format, bad, message) => {
+    const sink = await openedSink(format, join(folder, "refused"));
+    sink.writeValue({ a: 0 });
+    expect(sink.writeColumns!(batchOf({ a: [1, 2] }))).toBe(true);
+    expect(sink.writeColumns!(bad)).toBe(false);
+    const { path, records } = sink.close();
+    expect([records, readFileSync(path, "utf8").match(/\d/g)]).toEqual([3, ["0", "1", "2"]]);
+    const other = await openedSink(format, join(folder, "failed"));
+    other.writeValue({ a: 0 });
+    expect(() => ways.objects(other, bad)).toThrow(message);
+    other.abort();
+  });
+
+  test("keeps its place among rows of other shapes, and empty rows stay rows", async () => {
+    const many = (value: unknown) => Array.from({ length: 100 }, () => value);
+    const batches = [
+      batchOf({ a: many(1) }),
+      batchOf({ a: [[2]] }),
+      batchOf({ a: [null] }),
+      batchOf({ a: many(3) }),
+    ];
+    expect(await writtenText(csv(), batches)).toBe(`a\n${"1\n".repeat(100)}[2]\n""\n${"3\n".repeat(100)}`);
+    const numbered = {
+      count: 100,
+      columns: ["b", "1"].map((name) => ({ name, values: many(name), holds: "any" as const })),
+    };
+    expect(await writtenText(jsonLines(), [...batches, numbered])).toBe(
+      `${'{"a":1}\n'.repeat(100)}{"a":[2]}\n{"a":null}\n${'{"a":3}\n'.repeat(100)}${'{"1":"1","b":"b"}\n'.repeat(100)}`,
+    );
+  });
+});
+
+test("a number is written as String() writes it, or left to String()", () => {
+  const decimals = fc
+    .tuple(fc.maxSafeInteger(), fc.nat(15), fc.nat(8))
+    .map(([n, cut, places]) => Math.trunc(n / 10 ** cut) / 10 ** places);
+  const bytes = Buffer.alloc(32);
+  let written = 0;
+  fc.assert(
+    fc.property(fc.oneof(decimals, fc.double(), fc.integer()), (value) => {
+      const end = putNumber(bytes, 0, value);
+      if (end >= 0) written += 1;
+      return end < 0 || bytes.toString("latin1", 0, end) === String(value);
+    }),
+    {
+      numRuns: 20_000,
+      examples: [[1e-6], [1e-7], [999_999_999.999999], [-(2 ** 31)], [2 ** 31 - 1], [0], [10.5]],
+    },
+  );
+  expect(written).toBeGreaterThan(8000);
+});

@@ -1,0 +1,142 @@
+export { returnBytes, takeBuffer } from "./buffer-pool.js";
+export { AsciiTexts, copyWords, isAsciiText, textSlackBytes } from "./codec/ascii-texts.js";
+export { decodeKey, decodeValue, encodeForHash, encodeKey, encodeValue } from "./codec/codec.js";
+export { asBuffer, compareBytes, copyBytes, equalBytes } from "./codec/compare-bytes.js";
+export { DecodedColumn, readRow } from "./codec/decoded-column.js";
+export {
+  descendingKey,
+  descendingNumbers,
+  keyOfDescending,
+  writeDescendingNumber,
+} from "./codec/descending-key.js";
+export { decodeKeyAt } from "./codec/key-decoder.js";
+export { KeyEncoder, writeFlatTuple, writeNumber } from "./codec/key-encoder.js";
+export {
+  tagBigint,
+  tagBytes,
+  tagEnd,
+  tagFalse,
+  tagNull,
+  tagNumber,
+  tagString,
+  tagTuple,
+} from "./codec/key-tags.js";
+export { latin1Slice, ucs2Write, utf8Slice } from "./codec/native-text.js";
+export { addPlainPrototype, isPlainPrototype } from "./codec/plain-prototypes.js";
+export { partBytesMax, putKeyPart, putKeyText, putText, putValue } from "./codec/short-parts.js";
+export {
+  decodeNumberAt,
+  decodeValueAt,
+  isNumberHead,
+  nextArrayLength,
+  nextNumbers,
+  nextValue,
+  numberEndAt,
+  seekValue,
+} from "./codec/value-decoder.js";
+export { putInteger, ValueEncoder } from "./codec/value-encoder.js";
+export {
+  bufferClass,
+  isPlainScalar,
+  shortStringMax,
+  statesMark,
+  valueArray,
+  valueAscii,
+  valueDouble,
+  valueNull,
+  valueObject,
+  valueShortString,
+  valueUndefined,
+  valueUtf8,
+  valueView,
+} from "./codec/value-tags.js";
+export {
+  type Column,
+  type ColumnBatch,
+  columnsCode,
+  layoutOf,
+  type RowReader,
+  rowReader,
+  rowsOf,
+  storedAt,
+  valueCode,
+} from "./columns.js";
+export { type DiskUse, diskFullError, isDiskFull } from "./full-disk.js";
+export { grown } from "./hash/hash-slots.js";
+export { bytesHash, keyHash } from "./hash/key-hash.js";
+export { KeyTable, stagedKeysMax } from "./hash/key-table.js";
+export { entryBytes, type NumericFold, NumericTable, numericFolds } from "./hash/numeric-table.js";
+export type { Partitioner } from "./hash/partitioner.js";
+export { type KernelLines, SortedEntries } from "./hash/sorted-entries.js";
+export { hasRoomForWasm } from "./kernel/address-space.js";
+export { instantiate, wasmPageBytes } from "./kernel/instantiate.js";
+export {
+  areKernelsOn,
+  type GrowingMemory,
+  Kernel,
+  PlainMemory,
+  returnKernel,
+  takeKernel,
+} from "./kernel/kernel.js";
+export { TypedColumns, type TypedField, typedRowsMax, typedTextBytesMax } from "./kernel/typed-columns.js";
+export {
+  blockBytes,
+  bufferBytesMax,
+  bufferRecordsMax,
+  compressionRatioMin,
+  compressionRetryBlocks,
+  counterNameMax,
+  countersMax,
+  keyBytesMax,
+  memoryBytesDefault,
+  mergeFilesMax,
+  mergeSourcesMax,
+  mergeWindowBytesMax,
+  mergeWindowsBytesMax,
+  namedOutputsMax,
+  progressIntervalMs,
+  sampleKeysPerRecord,
+  skipMessageMax,
+  skipsNamedMax,
+  tinySourceBytesMax,
+  tinySourceWeight,
+  trialBytesMax,
+  valueBytesMax,
+  yieldIntervalMs,
+} from "./limits.js";
+export {
+  placeholderOf,
+  placeholderPrefix,
+  recordsName,
+  recordsOf,
+  skippedOutputName,
+  twinOf,
+} from "./output-names.js";
+export type {
+  BlockLayout,
+  FixedBlock,
+  GatheredLayout,
+  InternalWriterSpec,
+  LineNumbers,
+  RawKind,
+  RawPair,
+  RecordBatch,
+  RecordBlock,
+  RecordSink,
+  RecordSource,
+  SinkFactory,
+  SinkSummary,
+} from "./ports.js";
+export { ColumnReader } from "./scan/column-reader.js";
+export { FallbackLines } from "./scan/fallback-lines.js";
+export { type FieldLayout, FieldScanner } from "./scan/field-scanner.js";
+export {
+  type NumberedWords,
+  type Numbers,
+  numberedBytesMax,
+  paddingBytes,
+  sumsAtOnce,
+  TextNumberer,
+  touchTexts,
+} from "./scan/text-numberer.js";
+export { WordClass, WordMarker } from "./scan/word-class.js";

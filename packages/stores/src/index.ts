@@ -1,0 +1,103 @@
+export { ConvertedBlock, converted, utf8Of } from "./bytes/converted-lines.js";
+export { DecompressingReader } from "./bytes/decompressing-reader.js";
+export { featherOne, insideCompressed, notText, signatureOf } from "./bytes/file-signature.js";
+export { GzipReader } from "./bytes/gzip-reader.js";
+export { HeldBytes } from "./bytes/held-bytes.js";
+export { edgeBytes, edgesCrcOf, headOf, inputChanged } from "./bytes/input-change.js";
+export { type ByteReader, type ByteSpan, bytesAt, fillFrom, type InputFile } from "./bytes/input-file.js";
+export {
+  blockBytesDefault,
+  type LineBlock,
+  LineBlocks,
+  recordBytesMax,
+  recordTooLarge,
+} from "./bytes/line-blocks.js";
+export { LineCounter } from "./bytes/line-counter.js";
+export { lastLineFeed } from "./bytes/line-feeds.js";
+export { LineWriter } from "./bytes/line-writer.js";
+export { openInput, statOf, unsupportedInput } from "./bytes/local-file.js";
+export { OutputFile } from "./bytes/output-file.js";
+export { PeekedBytes } from "./bytes/peeked-bytes.js";
+export { type Rewrite, RewrittenBytes, returnsToLineFeeds } from "./bytes/rewritten-bytes.js";
+export { inputName, spoolStandardInput } from "./bytes/standard-input.js";
+export { encodingOf, singleBytes, type TextEncoding, type Units } from "./bytes/text-encoding.js";
+export {
+  encodingWarning,
+  type TextForm,
+  textEncodingOf,
+  textFormOf,
+  textHeadBytes,
+} from "./bytes/text-form.js";
+export { noAddressSpace, zstdBufferDecompressor } from "./bytes/zstd-library.js";
+export { DiskSort } from "./disk/disk-sort.js";
+export { ExactFolders } from "./disk/exact-folders.js";
+export { entriesIn, entriesToTake, isValueFolder } from "./disk/folder-entries.js";
+export { removeTree, treeRemoval, valueFolderRemoval, wholeTree } from "./disk/removed-tree.js";
+export { syncFolder, syncFolderIfAny } from "./disk/sync-folder.js";
+export {
+  includesJob,
+  type Manifest,
+  type ManifestFile,
+  type ManifestHead,
+  manifestHead,
+  manifestIfAny,
+  manifestName,
+  manifestParts,
+  namesOf,
+  pendingName,
+  readManifest,
+  uncountedNames,
+} from "./manifest.js";
+export { type ManifestPart, manifestChunkBytes, manifestText } from "./manifest-text.js";
+export {
+  attachedBytes,
+  attachedReader,
+  attachmentOf,
+  isAttached,
+  useAttachedFiles,
+  withAttachedFiles,
+} from "./objects/attached-files.js";
+export { defineStore, type StoreDefinition } from "./objects/define-store.js";
+export { hdfsUser, isOnHdfs } from "./objects/hdfs-location.js";
+export { eachInParallel, inParallel, mapInParallel } from "./objects/in-parallel.js";
+export { outputStoreOf, storeOf } from "./objects/known-stores.js";
+export { whileTrue } from "./objects/leased-store.js";
+export { isManifestOf, manifestHeadAt, manifestPartsAt } from "./objects/manifest-head.js";
+export {
+  isInStore,
+  isOnS3,
+  isRelativeLocation,
+  isWithin,
+  locationFrom,
+  mountedLocations,
+  objectLocation,
+  objectPlaceOf,
+  resolveLocation,
+} from "./objects/object-place.js";
+export {
+  bufferOf,
+  chunksOf,
+  type InputStore,
+  isMissing,
+  isReplaced,
+  ObjectMissing,
+  ObjectReplaced,
+  type ObjectStore,
+  type StoredObject,
+  type Upload,
+  type UploadedPart,
+} from "./objects/object-store.js";
+export { openFile } from "./objects/open-file.js";
+export { acceptS3Access, lentS3Access, type S3Access, s3Access, useS3Access } from "./objects/s3-access.js";
+export { S3Error } from "./objects/s3-error.js";
+export {
+  isRefusedByStore,
+  listedObjectError,
+  objectInputError,
+  objectOutputError,
+} from "./objects/store-errors.js";
+export type { WebFile } from "./objects/web-store.js";
+export { bytesOf, type FolderFiles, filesIn, visibleFilesBelow, wholeFile } from "./objects/whole-files.js";
+export { inputError, osCodeOf, outputError } from "./os-error.js";
+export { shellWord } from "./shell-words.js";
+export { atOnce, atOnceIfFew, inTurns, paced, type Steps } from "./steps.js";

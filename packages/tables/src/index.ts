@@ -1,0 +1,49 @@
+export { combinedAsBefore, partsOfSplit } from "./input/combined-splits.js";
+export { listInputFiles } from "./input/input-files.js";
+export { planSplits } from "./input/plan-splits.js";
+export {
+  excludesFor,
+  type KnownSplits,
+  listSplits,
+  splitsByInput,
+  wholeSplitOf,
+} from "./kinds/job-splits.js";
+export { createRecordSource, tableOf } from "./kinds/known-tables.js";
+export {
+  abortPublication,
+  checkDestination,
+  commitPublication,
+  preparePublication,
+  publish,
+} from "./kinds/publish.js";
+export { splitsOfSource } from "./kinds/source-table.js";
+export { type SourceFiles, withStagedSources, writeSourceFile } from "./kinds/staged-source.js";
+export { taskPorts } from "./kinds/task-ports.js";
+export { deliverOutputs } from "./output/delivered-outputs.js";
+export { discardDestination, prepareDestination, sharedStagingOf } from "./output/destination.js";
+export { confined, isConfined } from "./output/disk/confined-path.js";
+export { heldFilesOf, heldPrefix, holdFiles, isHeld } from "./output/disk/held-files.js";
+export {
+  discardStaging,
+  prepareAttemptOutputDir,
+  prepareStaging,
+  stagingDirOf,
+} from "./output/disk/staging.js";
+export { hasStagingMark, markStaging, probeMarksAt } from "./output/disk/staging-mark.js";
+export { makeTemporaryFolder } from "./output/disk/temporary-folder.js";
+export { accessProblem, checkDeliverable, checkReadable } from "./output/host-access.js";
+export {
+  below,
+  localValues,
+  requestsAtATime,
+  stagingPrefix,
+  valuesFolder,
+} from "./output/objects/object-staging.js";
+export { uploadOutputs } from "./output/objects/uploaded-attempt.js";
+export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";
+export { recordsFileOf } from "./output/published-names.js";
+export { type ReportFiles, reportFilesOf } from "./output/report-files.js";
+export { withEarlierDays } from "./output/updates/earlier-days.js";
+export { firstRows } from "./survey/first-rows.js";
+export { type FieldGuess, optionsOf, type Survey } from "./survey/survey.js";
+export { surveyInput } from "./survey/survey-input.js";

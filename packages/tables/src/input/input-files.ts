@@ -1,0 +1,66 @@
+/**
+ * Turns a job's inputs, which are files, folders and globs on a disk or in a store, into one list of files.
+ *
+ * Every machine makes the same list: inputs in the given order, and the files of one input by path in byte order. A file that several
+ * inputs or links lead to is read once, at its first position. Inside folders, entries that begin with `.` or `_` are left out, as in
+ * Hadoop, so that a job's output with its `_SUCCESS` can be the input of the next job. A warning names those that are not such markers.
+ */
+
+import { checkIsText, compressionOf } from "@fanfold/formats";
+import { FanfoldError } from "@fanfold/job";
+import { isInStore, mapInParallel, paced } from "@fanfold/stores";
+import { sortByBytes } from "./byte-order.js";
+import { DiskFiles } from "./disk-files.js";
+import { checkFileCount, type ListOptions, type PlannedFile } from "./file-finder.js";
+import { IgnoredNames } from "./ignored-names.js";
+import { mixedOutputWarning } from "./mixed-outputs.js";
+
+/**
+ * Lists the files of `inputs`. A path that exists is taken literally, even if it looks like a glob.
+ *
+ * @throws `INPUT_NOT_FOUND` naming the input that matches nothing, `INPUT_UNREADABLE`, `INPUT_UNSUPPORTED`,
+ * `INPUT_CORRUPT`, `LIMIT_EXCEEDED`; `USAGE` for an input at or below one of `excludes`, because the job's
+ * output would replace it.
+ */
+export async function listInputFiles(
+  inputs: readonly string[],
+  options: ListOptions = {},
+): Promise<PlannedFile[]> {
+  const ignored = new IgnoredNames();
+  const disk = new DiskFiles(options, ignored);
+  const files: PlannedFile[] = [];
+  const seen = new Set<string>();
+  for (const input of inputs) {
+    const found = await (isInStore(input)
+      ? (await import("./object-files.js")).findObjects(input, options, ignored)
+      : disk.find(input)
+    ).catch((error: unknown) => Promise.reject(withHint(error, ignored.warning(files))));
+    const added: string[] = [];
+    // Each file is opened now, so that an unreadable one is reported before any task runs.
+    const plan = async (path: string): Promise<PlannedFile | undefined> => {
+      const real = found.realPathOf(path);
+      if (real === undefined || seen.has(real)) return undefined;
+      seen.add(real);
+      added.push(real);
+      const opened = await found.open(path);
+      if (opened === undefined) return undefined;
+      const { head, ...state } = opened;
+      if (options.isText) checkIsText(path, head);
+      return { ...state, compression: compressionOf(path, head) };
+    };
+    for await (const file of mapInParallel(paced(sortByBytes(found.paths, String)), found.opensAtATime, plan))
+      if (file !== undefined) checkFileCount(files.push(file));
+    const mixed = mixedOutputWarning(input, added, found.outputs);
+    if (mixed !== undefined) options.warn?.(mixed);
+  }
+  const unread = ignored.warning(files);
+  if (unread !== undefined) options.warn?.(unread);
+  return disk.withoutUncounted(files);
+}
+
+/** An input may match nothing only because all its names are ignored. */
+function withHint(error: unknown, hint: string | undefined): unknown {
+  if (hint === undefined || !(error instanceof FanfoldError) || error.code !== "INPUT_NOT_FOUND")
+    return error;
+  return new FanfoldError(error.code, `${error.message} ${hint}`, { details: error.details });
+}

@@ -1,0 +1,269 @@
+/**
+ * Finds the objects of an input in a store. A key is read like a path: it names one object, everything below
+ * it as in a folder, or the matches of a glob. Names that begin with `.` or `_` are left out, as on a disk.
+ */
+
+import type { WebFile } from "@fanfold/stores";
+import {
+  bufferOf,
+  edgeBytes,
+  type InputStore,
+  isMissing,
+  isReplaced,
+  isWithin,
+  listedObjectError,
+  manifestHeadAt,
+  manifestName,
+  manifestPartsAt,
+  objectInputError,
+  objectLocation,
+  objectPlaceOf,
+  type StoredObject,
+  storeOf,
+} from "@fanfold/stores";
+import picomatch from "picomatch";
+import {
+  checkFileCount,
+  type FoundFiles,
+  type ListOptions,
+  nothingMatches,
+  possibleRoots,
+  refuseExcluded,
+  specialCharacters,
+} from "./file-finder.js";
+import { globReach } from "./glob-reach.js";
+import type { IgnoredNames } from "./ignored-names.js";
+import { beingPublished, ignoreRefusal, isManifestName, OutputWatch } from "./pending-input.js";
+
+/** @throws the same errors as `listInputFiles` */
+export async function findObjects(
+  input: string,
+  options: ListOptions,
+  ignored: IgnoredNames,
+): Promise<FoundFiles> {
+  const { excludes = [], isChosen = () => true } = options;
+  refuseExcluded(input, input, excludes);
+  const { store, key } = await storeOf(input);
+  const bucket = objectLocation({ ...objectPlaceOf(input), key: "" });
+  const outputs = new Set<string>();
+  const objects = await objectsOf(store, key, {
+    outputs,
+    ignored,
+    locationOf: (key) => bucket + key,
+    isChosen: (path) => isChosen(path) && !excludes.some((excluded) => isWithin(path, excluded)),
+  }).catch((error: unknown) => Promise.reject(objectInputError(input, error)));
+  if (objects === undefined) throw nothingMatches(input);
+  const byPath = new Map(objects.map((object) => [bucket + object.key, object]));
+  return {
+    paths: [...byPath.keys()],
+    outputs,
+    opensAtATime: 32,
+    realPathOf: (path) => path,
+    async open(path) {
+      const { key, bytes, version, modifiedMs, doubt }: WebFile = byPath.get(path)!;
+      const end = Math.min(bytes, edgeBytes);
+      try {
+        const head =
+          end === 0 ? Buffer.alloc(0) : bufferOf(await store.read(key, { start: 0, end, version }));
+        if (doubt !== undefined && /^\s*</.test(head.toString())) options.warn?.(doubt);
+        return { path, bytes, modifiedMs, version, head };
+      } catch (error) {
+        throw listedObjectError(path, error);
+      }
+    },
+  };
+}
+
+interface Choice {
+  /** Collects the locations of the outputs that the listing finds. */
+  readonly outputs: Set<string>;
+  readonly ignored: IgnoredNames;
+  locationOf(key: string): string;
+  isChosen(location: string): boolean;
+}
+
+/**
+ * Returns the objects that a key names and `choice` accepts; `undefined` if the key matches no object at all.
+ */
+async function objectsOf(
+  store: InputStore,
+  key: string,
+  choice: Choice,
+): Promise<StoredObject[] | undefined> {
+  // A web server cannot list folders, and `?` in its keys is not a wildcard.
+  const hasFolders = !("hasNoFolders" in store);
+  const single = key === "" && hasFolders ? undefined : await store.find(key);
+  const alone = single && [single].filter(() => choice.isChosen(choice.locationOf(key)));
+  // Some programs mark a folder with an empty object of the same name.
+  if (!hasFolders || (single !== undefined && single.bytes > 0)) return alone;
+  const folder = key === "" ? "" : `${key}/`;
+  const below = await shownBelow(
+    store,
+    { folder, prefix: folder, isWanted: () => true, reaches: () => true },
+    choice,
+  );
+  if (below !== undefined || alone !== undefined) return below ?? alone;
+  const special = key.search(specialCharacters);
+  if (special < 0) return (await isEmptyOutput(store, key)) ? [] : undefined;
+  const root = await globRoot(store, key);
+  const pattern = key.slice(root.length);
+  const literal = pattern.search(specialCharacters);
+  if (literal < 0) return undefined;
+  const showsHidden = /(^|[/{,(])[._]/.test(pattern);
+  const matches = picomatch([pattern, `${pattern}/**`], { dot: true });
+  return shownBelow(
+    store,
+    {
+      folder: root,
+      prefix: root + pattern.slice(0, literal),
+      isWanted: matches,
+      reaches: globReach(pattern, true),
+      showsHidden,
+    },
+    choice,
+  );
+}
+
+/**
+ * Returns whether the key is a job's output that has no files, and so consists only of its manifest. For a
+ * pipeline's output, the manifest is one folder higher.
+ */
+async function isEmptyOutput(store: InputStore, key: string): Promise<boolean> {
+  if ((await store.find(key === "" ? manifestName : `${key}/${manifestName}`)) !== undefined) return true;
+  const nameAt = key.lastIndexOf("/") + 1;
+  const above = await manifestHeadAt(store, key.slice(0, nameAt) + manifestName).catch(ignoreRefusal);
+  return above?.outputs?.includes(key.slice(nameAt)) === true;
+}
+
+/**
+ * Returns the prefix at which a glob's search starts. Leading folders are taken literally as far as they
+ * exist. Names with `*` or `?` are not looked up, because they are almost always patterns.
+ */
+async function globRoot(store: InputStore, key: string): Promise<string> {
+  const [first = "", ...others] = possibleRoots(key);
+  let root = first;
+  for (const next of others) {
+    if (/[*?]/.test(next) || !(await hasObjects(store, next))) break;
+    root = next;
+  }
+  return root;
+}
+
+async function hasObjects(store: InputStore, prefix: string): Promise<boolean> {
+  for await (const page of store.list(prefix, (folder) => !/(^|\/)[._]/.test(folder.slice(prefix.length))))
+    if (page.length > 0) return true;
+  return false;
+}
+
+/** Like `objectsOf`, for one folder. @throws `INPUT_UNREADABLE` if a job is about to publish files there */
+async function shownBelow(
+  store: InputStore,
+  wanted: {
+    readonly folder: string;
+    readonly prefix: string;
+    readonly isWanted: (name: string) => boolean;
+    readonly reaches: (folder: string) => boolean;
+    readonly showsHidden?: boolean;
+  },
+  { locationOf, isChosen, ignored, outputs: published }: Choice,
+): Promise<StoredObject[] | undefined> {
+  const isVisible = (name: string): boolean => wanted.showsHidden === true || !/(^|\/)[._]/.test(name);
+  const ignore = (name: string): void => ignored.add(locationOf(wanted.folder), name, isChosen);
+  const isShown = ({ key }: StoredObject): boolean => {
+    const name = key.slice(wanted.folder.length);
+    // Keys that end in a slash stand for empty folders.
+    if (name === "" || name.endsWith("/")) return false;
+    if (!wanted.isWanted(name)) return false;
+    if (!isVisible(name)) ignore(name);
+    return isVisible(name);
+  };
+  const chosen: StoredObject[] = [];
+  let hasShown = false;
+  // Hidden folders may belong to other users, and listing them may be forbidden.
+  const mayMatch = (folder: string): boolean => {
+    const name = folder.slice(wanted.folder.length, -1);
+    if (!wanted.reaches(name)) return false;
+    if (!isVisible(name)) ignore(`${name}/`);
+    return isVisible(name);
+  };
+  const watch = await watchOutputs(store, wanted.folder, locationOf);
+  /** For each folder with a manifest, whether the listing showed only `_PENDING` and no `_SUCCESS`. */
+  const arePending = new Map<string, boolean>();
+  /** For each rejected folder with a manifest, whether it holds chosen files all the same, in deeper folders. */
+  const rejected = new Map<string, boolean>();
+  for (let mustList = true; mustList; ) {
+    mustList = false;
+    chosen.length = 0;
+    let previousKey: string | undefined;
+    for await (const page of store.list(wanted.prefix, mayMatch)) {
+      for (const { key, bytes, version } of page) {
+        const name = key.slice(key.lastIndexOf("/") + 1);
+        if (!isManifestName(name)) continue;
+        const [folder, isOwn] = [key.slice(0, -name.length), name === manifestName && bytes > 0];
+        if (isOwn && folder !== "") published.add(locationOf(folder.slice(0, -1)));
+        if (arePending.get(folder) === false || !mayMatch(folder)) continue;
+        if (rejected.get(folder) !== true && !isChosen(locationOf(folder))) {
+          rejected.set(folder, false);
+          continue;
+        }
+        arePending.set(folder, name !== manifestName);
+        const isUnchanged = async (): Promise<boolean> =>
+          name === manifestName && (await store.find(key).catch(ignoreRefusal))?.version === version;
+        watch.addListed(locationOf(folder), { isOwn, isUnchanged });
+        // List again if the output's files began on an earlier page than its manifest, because a job may have
+        // replaced the output between the two pages.
+        mustList ||= isOwn && previousKey?.startsWith(folder) === true;
+      }
+      previousKey = page.at(-1)?.key ?? previousKey;
+      const shown = page.filter(isShown);
+      hasShown ||= shown.length > 0;
+      for (const object of shown) if (isChosen(locationOf(object.key))) chosen.push(object);
+      checkFileCount(chosen.length);
+    }
+    mustList = markHolders(rejected, chosen) || mustList;
+  }
+  const uncounted = await watch.check();
+  // A `_PENDING` that is not a valid manifest matters only if there are files next to it. List the folder
+  // again to find out, because the first listing kept only the files that the job reads.
+  for (const [folder, isPending] of arePending) {
+    if (!isPending) continue;
+    for await (const page of store.list(folder, mayMatch)) {
+      if (page.some(isShown)) throw beingPublished(locationOf(folder), "a job");
+    }
+  }
+  return hasShown ? chosen.filter(({ key }) => !uncounted.has(locationOf(key))) : undefined;
+}
+
+/** Marks the unmarked folders that hold one of the objects. Returns whether there were any. */
+function markHolders(folders: Map<string, boolean>, objects: readonly StoredObject[]): boolean {
+  let hasMarked = false;
+  for (const { key } of folders.size === 0 ? [] : objects) {
+    for (let end = key.indexOf("/") + 1; end > 0; end = key.indexOf("/", end) + 1) {
+      if (folders.get(key.slice(0, end)) !== false) continue;
+      folders.set(key.slice(0, end), true);
+      hasMarked = true;
+    }
+  }
+  return hasMarked;
+}
+
+/**
+ * Starts watching a folder and its ancestors for jobs that publish there during the listing. The folder's key
+ * is empty or ends in a slash. @throws `INPUT_UNREADABLE`
+ */
+export async function watchOutputs(
+  store: InputStore,
+  folder: string,
+  locationOf: (key: string) => string,
+): Promise<OutputWatch> {
+  const keyOf = (location: string, name: string): string => location.slice(locationOf("").length) + name;
+  const watch = new OutputWatch({
+    pathOf: (location, name) => location + name,
+    head: (location, name) => manifestHeadAt(store, keyOf(location, name)),
+    parts: (location, name) => manifestPartsAt(store, keyOf(location, name)),
+    isChange: (error) => isMissing(error) || isReplaced(error),
+  });
+  const folders = ["", ...Array.from(folder.matchAll(/\//g), ({ index }) => folder.slice(0, index + 1))];
+  await Promise.all(folders.map((each) => watch.add(locationOf(each))));
+  return watch;
+}

@@ -1,0 +1,218 @@
+/**
+ * Divides a job's input into splits, one for each map task.
+ *
+ * The splits depend on the input and the job, never on the number of workers. Floating-point sums depend on
+ * the splits, and a result must not change because a machine joined. So the default size aims for enough
+ * tasks to keep a few dozen slots busy until the end, within two bounds. A task under 4 MiB costs more to
+ * start and merge than to run. A task over about 32 MiB needs buffers that grow with its input, unless it
+ * keeps only numbers per key.
+ */
+
+import { FileHeaders, fileReader, formatReader, lookIntoFile } from "@fanfold/formats";
+import {
+  FanfoldError,
+  type InputRange,
+  type ReaderSpec,
+  readerFacts,
+  type ScanRequest,
+  type Split,
+} from "@fanfold/job";
+import { inTurns, type Steps } from "@fanfold/stores";
+import { chosenFiles } from "./chosen-files.js";
+import type { PlannedFile } from "./file-finder.js";
+import { checkManagedTables } from "./managed-tables.js";
+import { stableSplits } from "./stable-splits.js";
+import { unreadFoldersWarning } from "./unread-folders.js";
+
+export interface SplitRequest {
+  /** Absolute paths of files or folders, or absolute globs. */
+  readonly inputs: readonly string[];
+  readonly reader: ReaderSpec;
+  /** Partition folders in which no row can meet these conditions are left out. */
+  readonly where?: ScanRequest["where"];
+  /**
+   * The maximum size of a split. The default depends on the input's size: from 4 MiB to 33 MiB, or to 84 MiB
+   * with `keepsNumbers`.
+   */
+  readonly splitBytes: number | undefined;
+  /** Whether map tasks keep only a number or two per key, and so need no more memory for a larger split. */
+  readonly keepsNumbers?: boolean | undefined;
+  /** Whether a change to one file must leave the splits of the other files unchanged. */
+  readonly isStable?: boolean | undefined;
+  /** Absolute paths of files and folders that are not read, such as the job's own output. */
+  readonly excludes?: readonly string[];
+  /** Receives warnings about the input as a whole. By default they go to standard error. */
+  readonly warn?: ((message: string) => void) | undefined;
+}
+
+const mebibyte = 1024 * 1024;
+const splitBytesLeast = 4 * mebibyte;
+/**
+ * The largest default split size. It is slightly over 32 MiB, so that an input a little over 512 MiB still
+ * has sixteen splits, which two slots share evenly.
+ */
+const splitBytesMost = 33 * mebibyte;
+/**
+ * The target number of splits, within the bounds on their size: a few per slot on one machine, one or two on
+ * a small cluster.
+ */
+const splitsAimedAt = 16;
+/**
+ * The largest default split size with `keepsNumbers`. Each map task fills and sorts a table that is merged
+ * later, and that costs as much for 33 MiB as for this size. Larger splits would spill if keys rarely repeat.
+ */
+const numbersSplitBytesMost = 84 * mebibyte;
+/**
+ * With `keepsNumbers`, splits grow beyond the usual size only if this many remain, enough to keep a large
+ * machine busy.
+ */
+const numbersSplitsAimedAt = 64;
+/** Small files are combined, but not into fewer than this many splits. */
+const splitsBeforeGrouping = 256;
+/**
+ * The number of files that are checked against the reader's options, so that a mismatch gives one error
+ * before any task. The files of one input are usually written alike, and tasks report problems in the others.
+ */
+const lookedAtMax = 100;
+/**
+ * The number of bzip2 files that are checked against the reader's options. Checking one means decompressing a
+ * whole block, which takes a quarter of a second.
+ */
+const slowlyLookedAtMax = 4;
+/**
+ * The maximum number of splits, because the scheduler needs a few hundred bytes per task. A job with more
+ * needs a larger split size.
+ */
+export const splitsMax = 1_000_000;
+
+/**
+ * Returns the splits of a job's input, in input order. A compressed file, or a file that is read whole, is
+ * one range. Up to 256 ranges get a split each; beyond that, small neighbours share one. Empty files give no
+ * split, except with `wholeFiles`, where each is a record.
+ *
+ * @throws `INPUT_NOT_FOUND`, `INPUT_UNREADABLE`, `INPUT_UNSUPPORTED`, `INPUT_CORRUPT`, `LIMIT_EXCEEDED`;
+ *   `RECORD_MALFORMED` for CSV that does not match the reader's options
+ */
+export async function planSplits(request: SplitRequest): Promise<Split[]> {
+  const { unit, isText } = readerFacts[request.reader.kind];
+  const keepsEmpty = unit === "file";
+  const { excludes = [], inputs, warn = console.warn } = request;
+
+  const reader = fileReader(request.reader);
+  const listed = await chosenFiles(request, { excludes, isText, warn });
+  const files = listed.filter((file) => keepsEmpty || file.bytes > 0);
+  if (reader.kind === "parquet") await checkManagedTables(files, inputs, warn);
+  const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));
+  if (unread !== undefined) warn(unread);
+  const splits = await splitsOfFiles(files, request);
+  const headers = new FileHeaders(reader, warn);
+  for (const file of lookedAt(files)) {
+    const { columns } = await lookIntoFile(reader, wholeOf(file));
+    if (columns !== undefined) headers.add(file.path, columns);
+  }
+  return splits;
+}
+
+/** Splits large files and combines small ones. The files are already listed. @throws `LIMIT_EXCEEDED` */
+export async function splitsOfFiles(
+  files: readonly PlannedFile[],
+  request: Omit<SplitRequest, "inputs">,
+): Promise<Split[]> {
+  const reader = fileReader(request.reader);
+  const { unit } = readerFacts[reader.kind];
+  const splitBytes = splitBytesFor(files, request);
+  const isUnsplit = "isUnsplit" in reader && reader.isUnsplit === true && request.splitBytes === undefined;
+  const canCut = !isUnsplit && (unit === "record" || unit === "group");
+  const stable = request.isStable === true ? stableSplits(files.length, request.splitBytes) : undefined;
+  const partsOf = (file: PlannedFile): number =>
+    canCut && file.compression === undefined
+      ? Math.max(1, Math.ceil(file.bytes / (stable?.splitBytesOf(file.bytes) ?? splitBytes)))
+      : 1;
+  const uncut = files.filter((file) => partsOf(file) === 1).length;
+  const count = files.reduce((total, file) => total + partsOf(file), 0);
+  if (count - uncut > splitsMax) throw tooManySplits(count, splitBytes);
+  const rangesEach = Math.max(1, Math.floor(uncut / splitsBeforeGrouping));
+  const cuts = new Map<PlannedFile, readonly number[]>();
+  for (const file of files) {
+    const parts = partsOf(file);
+    if (parts > 1) cuts.set(file, await cutsOf(file, parts, reader));
+  }
+  const splits = await inTurns(
+    stable?.pack(files, (file) => rangesOf(file, cuts.get(file) ?? [])) ??
+      pack(files, cuts, { splitBytes, rangesEach }),
+  );
+  if (splits.length > splitsMax) throw tooManySplits(splits.length, splitBytes);
+  return splits;
+}
+
+function lookedAt(files: readonly PlannedFile[]): readonly PlannedFile[] {
+  const slow = new Set(files.filter(({ compression }) => compression === "bzip2").slice(slowlyLookedAtMax));
+  return files.slice(0, lookedAtMax).filter((file) => !slow.has(file));
+}
+
+/** Returns the offsets that divide a file evenly, so that no tail of a few bytes gets its own task. */
+async function cutsOf(file: PlannedFile, parts: number, reader: ReaderSpec): Promise<readonly number[]> {
+  const even = Array.from({ length: parts - 1 }, (_, index) =>
+    Math.floor((file.bytes / parts) * (index + 1)),
+  );
+  const starts = (await formatReader(reader).cuts?.(reader, wholeOf(file), even)) ?? even;
+  return starts.filter((start) => start < file.bytes);
+}
+
+function splitBytesFor(
+  files: readonly PlannedFile[],
+  { splitBytes: asked, keepsNumbers }: Pick<SplitRequest, "splitBytes" | "keepsNumbers">,
+): number {
+  if (asked !== undefined) {
+    if (Number.isSafeInteger(asked) && asked >= 1) return asked;
+    throw new FanfoldError(
+      "USAGE",
+      `the split size must be a whole number of bytes of at least 1, not ${asked}`,
+    );
+  }
+  const total = files.reduce((bytes, file) => bytes + file.bytes, 0);
+  const bytesOfEach = (splits: number): number => Math.ceil(total / splits / mebibyte) * mebibyte;
+  const usual = Math.min(Math.max(bytesOfEach(splitsAimedAt), splitBytesLeast), splitBytesMost);
+  if (keepsNumbers !== true) return usual;
+  return Math.max(usual, Math.min(bytesOfEach(numbersSplitsAimedAt), numbersSplitBytesMost));
+}
+
+function* pack(
+  files: readonly PlannedFile[],
+  cuts: ReadonlyMap<PlannedFile, readonly number[]>,
+  limits: { readonly splitBytes: number; readonly rangesEach: number },
+): Steps<Split[]> {
+  const splits: { ranges: InputRange[] }[] = [];
+  let open: InputRange[] = [];
+  let openBytes = 0;
+  for (const file of files) {
+    for (const range of rangesOf(file, cuts.get(file) ?? [])) {
+      const bytes = range.end - range.start;
+      if (open.length >= limits.rangesEach || openBytes + bytes > limits.splitBytes || splits.length === 0) {
+        open = [];
+        openBytes = 0;
+        splits.push({ ranges: open });
+        yield;
+      }
+      open.push(range);
+      openBytes += bytes;
+    }
+  }
+  return splits;
+}
+
+function* rangesOf(file: PlannedFile, cuts: readonly number[]): Generator<InputRange> {
+  const edges = [0, ...cuts, file.bytes];
+  for (const [index, start] of edges.slice(0, -1).entries()) {
+    yield Object.assign(wholeOf(file), { start, end: edges[index + 1]! });
+  }
+}
+
+export function wholeOf({ path, bytes, compression: _, ...state }: PlannedFile): InputRange {
+  return { path, start: 0, end: bytes, fileBytes: bytes, ...state };
+}
+
+function tooManySplits(count: number, splitBytes: number): FanfoldError {
+  const message = `the input would be ${count} splits of at most ${splitBytes} bytes, and the limit is ${splitsMax}; set a larger split size`;
+  return new FanfoldError("LIMIT_EXCEEDED", message, { details: { splits: count, limit: splitsMax } });
+}

@@ -1,0 +1,207 @@
+/**
+ * Publishes a job's files as the next version of each of its Delta tables.
+ *
+ * The files move into the table under names with the job's id. Readers ignore them, because the log does not
+ * list them yet. The commit then creates the next log file, which only one writer can do. A writer that loses
+ * reads the new commits and retries. A `txn` action with the job's id records the commit, so repeating it
+ * does nothing. Nothing is ever deleted from a table, so a worker that was presumed dead cannot commit files
+ * that are gone.
+ */
+
+import { FanfoldError } from "@fanfold/job";
+import { skippedOutputName, twinOf } from "@fanfold/records";
+import type { ManifestPart } from "@fanfold/stores";
+import { type ManifestFile, manifestName } from "@fanfold/stores";
+import type { Committer, Destination } from "../../output/committer.js";
+import { discardDestination, publicationError } from "../../output/destination.js";
+import { type NewFiles, type OutputSite, siteOf } from "../../output/output-site.js";
+import { type AfterStep, manifestOf, type PublishRequest } from "../../output/publish-request.js";
+import { type ShortManifest, shortManifest } from "../../output/short-manifest.js";
+import { removeAbandoned } from "../../output/updates/abandoned-jobs.js";
+import { logWriterOf } from "./log-writer.js";
+import { checkTableOwner } from "./own-table.js";
+import { Snapshot } from "./snapshot.js";
+import { TableCommit } from "./table-commit.js";
+import { TableTarget, transactionOf } from "./table-target.js";
+
+interface OpenTable {
+  readonly target: TableTarget;
+  readonly snapshot: Snapshot;
+}
+
+export async function deltaCommitter(destination: Destination): Promise<Committer> {
+  return new DeltaCommitter(destination, await siteOf(destination.out));
+}
+
+class DeltaCommitter implements Committer {
+  readonly #destination: Destination;
+  readonly #site: OutputSite;
+  readonly #targets: readonly TableTarget[];
+
+  constructor(destination: Destination, site: OutputSite) {
+    this.#destination = destination;
+    this.#site = site;
+    this.#targets = destination.tables!.map((table) => new TableTarget(table, destination));
+  }
+
+  async check(): Promise<void> {
+    const { out, warn } = this.#destination;
+    try {
+      await removeAbandoned(this.#site, warn);
+      if ((await this.#site.files.head(manifestName)) !== undefined) {
+        const message = `${out} holds the plain files of an earlier job, so it cannot take a Delta table. Choose another folder.`;
+        throw new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out } });
+      }
+      for (const { target, snapshot } of await this.#openTables()) {
+        if (snapshot.version < 0) await this.#checkIsEmpty(target, snapshot);
+        await logWriterOf(target.root);
+      }
+    } catch (error) {
+      throw publicationError(out, error);
+    }
+  }
+
+  async #checkIsEmpty(target: TableTarget, snapshot: Snapshot): Promise<void> {
+    await target.checkIsEmpty().catch(async (error: unknown) => {
+      // Another program may have created the table meanwhile.
+      await snapshot.update();
+      if (snapshot.version < 0) throw error;
+      await checkTableOwner(snapshot, this.#destination.owner);
+      target.check(snapshot);
+    });
+  }
+
+  async prepare(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest> {
+    const files = this.#newFiles(request, afterStep);
+    if ((await this.#openTables(request.jobId)).length === 0)
+      return summaryOf(request, await listOf(files).catch(() => []));
+    // Ignore a failure if the list of files exists: an earlier try has then succeeded, and another worker may
+    // have started to move the files.
+    await files.prepare().catch((error: unknown) => listOf(files).catch(() => Promise.reject(error)));
+    const listed = await listOf(files);
+    const stray = listed.find(
+      ({ name }) =>
+        !name.startsWith(`${skippedOutputName}/`) && !this.#targets.some((target) => isOf(target, name)),
+    );
+    if (stray !== undefined)
+      request.warn?.(
+        `${stray.name} is not part of the Delta table in ${request.out}, so a vacuum will delete it`,
+      );
+    return summaryOf(request, listed);
+  }
+
+  async commit(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest> {
+    const { jobId } = request;
+    const files = this.#newFiles(request, afterStep);
+    let listed: readonly ManifestFile[] = [];
+    try {
+      listed = await listOf(files);
+      const open = await this.#openTables(jobId);
+      if (open.length > 0) await files.moveIn(() => this.#site.staging.exists(jobId));
+      afterStep("add the files");
+      await this.#commitAll(open, listed, request, afterStep);
+    } catch (error) {
+      // Ignore the error if all tables have this job's commit: another worker was faster, and has removed the
+      // staging.
+      const roots = await this.#committedRoots(jobId);
+      if (roots?.length !== this.#targets.length)
+        throw withPublished(publicationError(request.out, error), roots);
+    }
+    await this.#site.staging.remove(jobId);
+    afterStep("remove staging");
+    return summaryOf(request, listed);
+  }
+
+  /**
+   * Removes the job's staging. Files that were already moved into the table stay there, unlisted, until a
+   * vacuum.
+   */
+  async abort(jobId: string): Promise<void> {
+    await discardDestination(this.#destination.out, jobId);
+  }
+
+  /**
+   * Each table commits on its own. So all that can fail is done for every table before the first one commits, including the
+   * writing of its log entry, and the checkpoints come last. A disk that fills up then hardly ever splits the commit.
+   */
+  async #commitAll(
+    open: readonly OpenTable[],
+    listed: readonly ManifestFile[],
+    request: PublishRequest,
+    afterStep: AfterStep,
+  ): Promise<void> {
+    const commits: TableCommit[] = [];
+    try {
+      for (const { target, snapshot } of open) {
+        const names = listed.flatMap(({ name }) =>
+          isOf(target, name) ? name.slice(target.prefix.length) : [],
+        );
+        commits.push(await TableCommit.staged({ target, snapshot, names, request }));
+      }
+      for (const commit of commits)
+        await commit.write(() => this.#site.staging.exists(request.jobId), afterStep);
+    } finally {
+      for (const commit of commits) await commit.discard();
+    }
+    for (const commit of commits) await commit.checkpointIfDue(afterStep);
+  }
+
+  /** Returns the tables that have the job's commit, or undefined if a log cannot be read. */
+  async #committedRoots(jobId: string): Promise<readonly string[] | undefined> {
+    const snapshots = await Promise.all(this.#targets.map(({ root }) => Snapshot.of(root))).catch(
+      () => undefined,
+    );
+    return snapshots?.filter((each) => each.hasTransaction(transactionOf(jobId))).map(({ root }) => root);
+  }
+
+  /**
+   * Returns the tables to which the job has not committed yet. @throws if the job may not write one of them
+   */
+  async #openTables(jobId?: string): Promise<readonly OpenTable[]> {
+    const open: OpenTable[] = [];
+    for (const target of this.#targets) {
+      const snapshot = await Snapshot.of(target.root);
+      if (jobId !== undefined && snapshot.hasTransaction(transactionOf(jobId))) continue;
+      await checkTableOwner(snapshot, this.#destination.owner);
+      target.check(snapshot);
+      open.push({ target, snapshot });
+    }
+    return open;
+  }
+
+  /**
+   * Returns the job's files, which are named and moved as in an append. Empty files are left out, because the
+   * log already records the table's columns.
+   */
+  #newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles {
+    const tasks = request.tasks.map((task) => ({
+      ...task,
+      outputs: task.outputs.filter((file) => file.records > 0 || twinOf(file) !== undefined),
+    }));
+    return this.#site.newFiles({ ...request, mode: "append", tasks }, afterStep);
+  }
+}
+
+/** Adds the tables that have changed to an error, for the scheduler, which decides by them whether the job may run again. */
+function withPublished(error: FanfoldError, roots: readonly string[] | undefined): FanfoldError {
+  const published = roots?.join(", ") ?? "unknown, because a log cannot be read";
+  const { code, message, details, cause } = error;
+  return new FanfoldError(code, message, { details: { ...details, published }, cause });
+}
+
+function isOf({ prefix }: TableTarget, name: string): boolean {
+  return name.startsWith(prefix) && /^(?:[^/]*=[^/]*\/)*part-[^/]*\.parquet$/.test(name.slice(prefix.length));
+}
+
+async function listOf(files: NewFiles): Promise<readonly ManifestFile[]> {
+  const listed: ManifestFile[] = [];
+  for await (const file of files.list()) listed.push(file);
+  return listed;
+}
+
+function summaryOf(request: PublishRequest, files: readonly ManifestFile[]): Promise<ShortManifest> {
+  async function* parts(): AsyncGenerator<ManifestPart> {
+    yield { ...manifestOf(request), files };
+  }
+  return shortManifest(parts());
+}

@@ -1,0 +1,130 @@
+/** Reads the Parquet files of a Delta table as the table's rows: with its column names, its partition values, and without deleted rows. */
+
+import type { FileView, RecordSourceLimits, ViewColumn } from "@fanfold/formats";
+import { describeParquet, type OpenInput, openRange, parquetBatches, warnOnce } from "@fanfold/formats";
+import type { InputRange, ParquetSpec, ScanRequest, Split } from "@fanfold/job";
+import type { RecordBatch } from "@fanfold/records";
+import { inputChanged, wholeFile } from "@fanfold/stores";
+import type { SchemaElement } from "hyparquet";
+import type { AddAction } from "./actions.js";
+import { deletedRows, type LocatedVector } from "./deletion-vector.js";
+import type { DeltaColumn, DeltaType } from "./delta-schema.js";
+import { partitionValue } from "./partition-values.js";
+
+/** The `details` of a range, as JSON. The `data` of its split is the table's columns. */
+export interface FileDetails {
+  readonly partition?: AddAction["partitionValues"];
+  readonly deleted?: LocatedVector;
+}
+
+export async function* deltaBatches(
+  reader: ParquetSpec,
+  split: Split,
+  { columns: reads, where, skipsMalformed = false }: RecordSourceLimits,
+): AsyncGenerator<RecordBatch> {
+  const [spec, columns] = [{ ...reader, kind: "delta" }, columnsIn(split)];
+  const warn = (kind: string, message: string): void => warnOnce(spec, kind, message);
+  for (const range of split.ranges) {
+    const input = await opened(range, columns);
+    try {
+      yield* parquetBatches(spec, { ...input, skipsMalformed, reads, where, warn });
+      await input.file.checkUnchanged();
+    } finally {
+      input.close();
+    }
+  }
+}
+
+export async function describeSplit(
+  reader: ParquetSpec,
+  split: Split,
+  { where }: ScanRequest,
+): Promise<string | undefined> {
+  const input = await opened(split.ranges[0]!, columnsIn(split));
+  try {
+    return (await describeParquet(reader, { ...input, where })).written;
+  } finally {
+    input.close();
+  }
+}
+
+function columnsIn({ data }: Split): readonly DeltaColumn[] {
+  return data === undefined ? [] : JSON.parse(Buffer.from(data).toString());
+}
+
+/**
+ * Opens a data file of a table. It is identified by name and size only, because a table never changes a file,
+ * while its time or ETag may differ in a copy of the table.
+ */
+async function opened(
+  range: InputRange,
+  columns: readonly DeltaColumn[],
+): Promise<OpenInput & { readonly view: FileView }> {
+  const { path, start, end, fileBytes } = range;
+  const now = await wholeFile(path);
+  if (now.fileBytes !== fileBytes)
+    throw inputChanged(path, `it has ${now.fileBytes} bytes, and the log of its table says ${fileBytes}`);
+  const { partition = {}, deleted }: FileDetails = JSON.parse(range.details ?? "{}");
+  const view: FileView = {
+    columns: (schema) => viewOf(columns, partition, schema),
+    isDeleted: deleted && (await deletedRows(deleted, path)),
+  };
+  return { ...(await openRange({ ...now, start, end })), view };
+}
+
+function viewOf(
+  columns: readonly DeltaColumn[],
+  partition: AddAction["partitionValues"],
+  schema: readonly SchemaElement[],
+): ViewColumn[] {
+  const byId = new Map(schema.map(({ field_id: id, name }) => [id, name]));
+  const storedName = ({ id, stored }: DeltaColumn): string | undefined => {
+    if (id !== undefined && byId.size === 1)
+      throw new Error("its table maps columns by id, and it has no field ids");
+    return id === undefined ? stored : byId.get(id);
+  };
+  return columns.map((column) =>
+    column.isPartition
+      ? { name: column.name, ...partitionValue(column, partition[column.stored]) }
+      : { name: column.name, stored: storedName(column), reshape: reshapeOf(column.type, storedName) },
+  );
+}
+
+type Reshape = (value: unknown) => unknown;
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Returns a function that converts the structs in a value to the table's current fields; undefined if the
+ * type has no structs.
+ */
+function reshapeOf(
+  type: DeltaType,
+  storedName: (column: DeltaColumn) => string | undefined,
+): Reshape | undefined {
+  if (typeof type === "string") return undefined;
+  const apply = (reshape: Reshape | undefined, value: unknown): unknown =>
+    value === null || value === undefined ? null : reshape === undefined ? value : reshape(value);
+  if (type.type === "struct") {
+    const fields = type.fields.map(
+      (field) => [field.name, storedName(field), reshapeOf(field.type, storedName)] as const,
+    );
+    return (value) =>
+      Object.fromEntries(
+        fields.map(([name, stored, own]) => [name, apply(own, fieldIn(value as Fields, stored))]),
+      );
+  }
+  const inner = reshapeOf(type.type === "array" ? type.elementType : type.valueType, storedName);
+  if (inner === undefined) return undefined;
+  if (type.type === "array") return (value) => (value as unknown[]).map((each) => apply(inner, each));
+  return (value) =>
+    Object.fromEntries(Object.entries(value as Fields).map(([key, each]) => [key, apply(inner, each)]));
+}
+
+/** Returns a struct's field by name, ignoring case as Delta Lake does. */
+function fieldIn(struct: Fields, name: string | undefined): unknown {
+  if (name === undefined) return null;
+  const key = Object.hasOwn(struct, name)
+    ? name
+    : Object.keys(struct).find((each) => each.toLowerCase() === name.toLowerCase());
+  return key === undefined ? null : struct[key];
+}

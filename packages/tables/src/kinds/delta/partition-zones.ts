@@ -1,0 +1,64 @@
+/**
+ * A `timestamp` partition value without a zone is a local time of its writer ("Partition Value Serialization"). The log does not
+ * name that zone. delta-rs uses UTC, and Spark the zone of its session.
+ */
+import { folderDate, msPerDay } from "@fanfold/formats";
+import type { AddAction } from "./actions.js";
+import type { DeltaColumn } from "./delta-schema.js";
+import type { Snapshot } from "./snapshot.js";
+
+const withoutZone = /^(\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d)(\.\d+)?$/;
+/** Spark gives this ending to the files of a partitioned table. */
+const sparkFile = /\.c\d{3}\.(?:\w+\.)?parquet$/;
+
+/** Returns a function that converts the local times among a file's partition values to UTC. Without a zone, it may warn once. */
+export function inUtc(
+  snapshot: Snapshot,
+  columns: readonly DeltaColumn[],
+  {
+    timeZone,
+    warn,
+  }: { readonly timeZone: string | undefined; readonly warn: ((message: string) => void) | undefined },
+): (file: AddAction) => AddAction {
+  const times = columns.filter(({ isPartition, type }) => isPartition && type === "timestamp");
+  const convert = timeZone === undefined || times.length === 0 ? undefined : converterOf(timeZone);
+  let hasWarned = false;
+  return (file) => {
+    let { partitionValues } = file;
+    for (const { name, stored } of times) {
+      const [text, seconds, fraction = ""] = withoutZone.exec(partitionValues[stored] ?? "") ?? [];
+      if (seconds === undefined) continue;
+      if (convert !== undefined)
+        partitionValues = { ...partitionValues, [stored]: `${convert(seconds)}${fraction}Z` };
+      else if (!hasWarned && (snapshot.hasSparkCommit || sparkFile.test(file.path))) {
+        hasWarned = true;
+        warn?.(
+          `the partition column "${name}" of ${snapshot.root} has times without a zone, such as ${text}, which are taken as UTC; Spark writes them in the zone of its session, so name that zone, as in delta({ timeZone: "Europe/Berlin" }) or delta({ timeZone: "UTC" })`,
+        );
+      }
+    }
+    return partitionValues === file.partitionValues ? file : { ...file, partitionValues };
+  };
+}
+
+/** Returns a function from a local time to UTC, both in whole seconds and without a zone. */
+function converterOf(timeZone: string): (local: string) => string {
+  const format = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" });
+  const offsetMs = (atMs: number): number => {
+    const [, sign, hours = 0, minutes = 0, seconds = 0] =
+      /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?/.exec(format.format(atMs)) ?? [];
+    return (sign === "-" ? -1000 : 1000) * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
+  };
+  const known = new Map<string, string>();
+  return (local) => {
+    const ms = folderDate(local).getTime();
+    if (Number.isNaN(ms)) return local;
+    if (!known.has(local)) {
+      // As in Spark, a time that a change of the clocks repeats or skips has the offset from before that change.
+      const [before, after] = [offsetMs(ms - msPerDay), offsetMs(ms + msPerDay)];
+      const offset = [before, after].find((each) => offsetMs(ms - each) === each) ?? before;
+      known.set(local, new Date(ms - offset).toISOString().slice(0, -".000Z".length));
+    }
+    return known.get(local)!;
+  };
+}

@@ -1,0 +1,278 @@
+/** One version of a Delta table, found by replaying its log from the latest checkpoint ("Action Reconciliation"). */
+
+import { openRange, parquetBatches, unsupported } from "@fanfold/formats";
+import { FanfoldError, type InputRange } from "@fanfold/job";
+import {
+  bytesOf,
+  type FolderFiles,
+  filesIn,
+  inParallel,
+  inputError,
+  inTurns,
+  isInStore,
+  objectInputError,
+  type Steps,
+  wholeFile,
+} from "@fanfold/stores";
+import {
+  type Action,
+  type AddAction,
+  decodedPath,
+  type FileAction,
+  logFolder,
+  type Metadata,
+  type Protocol,
+  parseAction,
+  versionName,
+} from "./actions.js";
+
+const commitsAtATime = 16;
+const checkpointFields = ["add", "remove", "protocol", "metaData", "txn", "domainMetadata", "sidecar"].map(
+  (name) => ({
+    name,
+    type: "any" as const,
+    isOptional: true,
+  }),
+);
+
+export class Snapshot {
+  /** The table's folder, without a final slash. */
+  readonly root: string;
+  /** The table's version; -1 if the table does not exist. */
+  version = -1;
+  protocol: Protocol | undefined;
+  metadata: Metadata | undefined;
+  readonly files: Map<string, AddAction> = new Map();
+  /** Set if a checkpoint had statistics in a form that `files` does not keep. */
+  hasLostStatistics = false;
+  /** Set if Spark wrote one of the commits since the checkpoint. */
+  hasSparkCommit = false;
+  /** The other actions that a checkpoint must keep: removed files, transactions and domains. */
+  readonly #others = new Map<string, Action>();
+
+  private constructor(root: string) {
+    this.root = root.replace(/\/$/, "");
+  }
+
+  /** @throws `INPUT_NOT_FOUND` for a version that the log does not have, `INPUT_CORRUPT`, `INPUT_UNREADABLE` */
+  static async of(root: string, version?: number): Promise<Snapshot> {
+    const snapshot = new Snapshot(root);
+    await snapshot.update(version);
+    return snapshot;
+  }
+
+  hasTransaction(appId: string): boolean {
+    return this.#others.has(`txn ${appId}`);
+  }
+
+  /** Yields the actions that make up this version. */
+  *actions(): Generator<Action> {
+    yield { protocol: this.protocol! };
+    yield { metaData: this.metadata! };
+    yield* this.#others.values();
+    for (const add of this.files.values()) yield { add };
+  }
+
+  /** Reads the commits up to a version, by default the latest. */
+  async update(version?: number): Promise<void> {
+    const folder = `${this.root}/${logFolder}`;
+    const log = await filesIn(folder).catch((error: unknown) => {
+      throw (isInStore(folder) ? objectInputError : inputError)(folder, error);
+    });
+    const checkpoints = checkpointsIn(log);
+    const commits = [...log.keys()].filter((name) => /^\d{20}\.json$/.test(name)).map(versionOf);
+    const latest = [...commits, ...checkpoints.map(([first]) => versionOf(first!))].reduce(
+      (one, other) => Math.max(one, other),
+      -1,
+    );
+    if (latest < 0) return;
+    const wanted = version ?? latest;
+    if (wanted > latest) throw this.#lacks(wanted, `its latest version is ${latest}`);
+    if (this.version < 0) {
+      const usable = checkpoints.filter(([first]) => versionOf(first!) <= wanted);
+      if (usable.length === 0 && !commits.includes(0) && wanted < latest)
+        throw this.#lacks(wanted, "that part of its log has been cleaned up");
+      await this.#start(log, usable);
+    }
+    while (this.version < wanted)
+      await this.#readCommits(log, Math.min(commitsAtATime, wanted - this.version));
+    if (this.protocol === undefined || this.metadata === undefined)
+      throw damaged(folder, "it has no protocol or no metadata");
+  }
+
+  /**
+   * Reads the latest checkpoint that is intact. A writer that was killed may have left an empty or partial one. That does no
+   * harm as long as the log still has the commits since an earlier checkpoint, or all of them.
+   */
+  async #start(log: FolderFiles, checkpoints: readonly (readonly string[])[]): Promise<void> {
+    for (const [index, names] of checkpoints.entries()) {
+      try {
+        for (const name of names) await this.#readCheckpoint(await log.get(name)!());
+        if (this.protocol === undefined || this.metadata === undefined)
+          throw damaged(`${this.root}/${logFolder}/${names[0]}`, "it has no protocol or no metadata");
+        this.version = versionOf(names[0]!);
+        return;
+      } catch (error) {
+        const earlier = checkpoints[index + 1]?.[0];
+        const next = earlier === undefined ? 0 : versionOf(earlier) + 1;
+        const canReplay = next > versionOf(names[0]!) || log.has(`${versionName(next)}.json`);
+        if (!isDamage(error) || !canReplay) throw error;
+        this.files.clear();
+        this.#others.clear();
+        [this.protocol, this.metadata] = [undefined, undefined];
+      }
+    }
+  }
+
+  async #readCommits(log: FolderFiles, count: number): Promise<void> {
+    const names = Array.from(
+      { length: count },
+      (_, index) => `${versionName(this.version + 1 + index)}.json`,
+    );
+    const pathOf = (name: string): string => `${this.root}/${logFolder}/${name}`;
+    // Look up a commit that is missing from the listing directly, because a listing can miss one that is made
+    // while it runs, and yet show the next.
+    const texts = await inParallel(names, count, async (name) =>
+      bytesOf(await (log.get(name)?.() ?? wholeFile(pathOf(name)))),
+    );
+    for (const [index, name] of names.entries()) await inTurns(this.#applyLines(pathOf(name), texts[index]!));
+    this.version += count;
+  }
+
+  async #readCheckpoint(range: InputRange): Promise<void> {
+    const sidecars: string[] = [];
+    if (range.path.endsWith(".json"))
+      await inTurns(this.#applyLines(range.path, await bytesOf(range), sidecars));
+    else {
+      const input = await openRange(range);
+      try {
+        const spec = { kind: "delta", fields: checkpointFields };
+        for await (const { records } of parquetBatches(spec, { ...input, skipsMalformed: false }))
+          await inTurns(this.#apply(range.path, records as Action[], sidecars));
+      } finally {
+        input.close();
+      }
+    }
+    for (const path of sidecars) {
+      const name = decodedPath(path.slice(path.lastIndexOf("/") + 1));
+      await this.#readCheckpoint(await wholeFile(`${this.root}/${logFolder}/_sidecars/${name}`));
+    }
+  }
+
+  #applyLines(path: string, bytes: Buffer, sidecars: string[] = []): Steps {
+    function* actions(): Generator<Action> {
+      for (let start = 0; start < bytes.length; ) {
+        const found = bytes.indexOf("\n", start);
+        const end = found < 0 ? bytes.length : found;
+        const line = bytes.toString("utf8", start, end);
+        if (line.trim() !== "") yield parseAction(line);
+        start = end + 1;
+      }
+    }
+    return this.#apply(path, actions(), sidecars);
+  }
+
+  *#apply(path: string, actions: Iterable<Action>, sidecars: string[]): Steps {
+    try {
+      for (const { add, remove, protocol, metaData, txn, domainMetadata, sidecar, commitInfo } of actions) {
+        if (add) {
+          const [key, { path, partitionValues, size, modificationTime, stats, tags, deletionVector }] = [
+            keyOf(add),
+            add,
+          ];
+          if (!Number.isSafeInteger(size) || size <= 0) throw new Error(`${path} has no size`);
+          this.files.set(key, {
+            path,
+            partitionValues,
+            size,
+            modificationTime,
+            dataChange: false,
+            stats,
+            tags,
+            deletionVector,
+          });
+          this.#others.delete(`remove ${key}`);
+          if (add.stats_parsed && !stats) this.hasLostStatistics = true;
+        }
+        if (remove) {
+          this.files.delete(keyOf(remove));
+          this.#others.set(`remove ${keyOf(remove)}`, { remove });
+        }
+        if (txn) this.#others.set(`txn ${txn.appId}`, { txn });
+        if (domainMetadata) this.#others.set(`domain ${domainMetadata.domain}`, { domainMetadata });
+        if (commitInfo && /Spark|Databricks/.test(String(commitInfo["engineInfo"])))
+          this.hasSparkCommit = true;
+        if (sidecar) sidecars.push(sidecar.path);
+        this.protocol = protocol ?? this.protocol;
+        this.metadata = metaData ?? this.metadata;
+        yield;
+      }
+    } catch (error) {
+      throw damaged(path, (error as Error).message);
+    }
+  }
+
+  #lacks(version: number, reason: string): FanfoldError {
+    const message = `The Delta table ${this.root} has no version ${version}: ${reason}.`;
+    return new FanfoldError("INPUT_NOT_FOUND", message, { details: { path: this.root } });
+  }
+}
+
+function versionOf(name: string): number {
+  return Number(name.slice(0, 20));
+}
+
+function isDamage(error: unknown): boolean {
+  return (
+    error instanceof FanfoldError &&
+    ["INPUT_CORRUPT", "INPUT_UNSUPPORTED", "INPUT_NOT_FOUND"].includes(error.code)
+  );
+}
+
+/** Returns the files of each complete checkpoint, classic, multi-part or V2. The latest comes first. */
+function checkpointsIn(log: FolderFiles): readonly (readonly string[])[] {
+  const complete: (readonly string[])[] = [];
+  const parts = new Map<string, string[]>();
+  for (const name of [...log.keys()].sort()) {
+    const [, count] = /^\d{20}\.checkpoint\.\d{10}\.(\d{10})\.parquet$/.exec(name) ?? [];
+    if (count !== undefined) {
+      const own = parts.get(`${versionOf(name)} ${count}`) ?? [];
+      parts.set(`${versionOf(name)} ${count}`, own);
+      if (own.push(name) === Number(count)) complete.push(own);
+    } else if (/^\d{20}\.checkpoint\.(?:parquet|[\da-f-]{36}\.(?:json|parquet))$/i.test(name))
+      complete.push([name]);
+  }
+  return complete.reverse();
+}
+
+/**
+ * Returns the identity of a file action. The same file with a different deletion vector is a separate entry.
+ */
+function keyOf({ path, deletionVector: vector }: FileAction): string {
+  if (typeof path !== "string") throw new Error("a file has no path");
+  const name = decodedPath(withoutFileScheme(path));
+  return vector ? `${name}\0${vector.storageType}${vector.pathOrInlineDv}@${vector.offset ?? ""}` : name;
+}
+
+function withoutFileScheme(uri: string): string {
+  return uri.replace(/^file:(?:\/\/(?:localhost)?)?(?=\/)/, "");
+}
+
+export function damaged(path: string, reason: string): FanfoldError {
+  const details = { path, retry: "never" };
+  return new FanfoldError("INPUT_CORRUPT", `${path} is not a valid part of a Delta table: ${reason}`, {
+    details,
+  });
+}
+
+/** Returns the location of a file that the log names. @throws `INPUT_UNSUPPORTED` for one in another kind of storage than the table */
+export function locationOf(root: string, uri: string): string {
+  if (!/^(?:[a-z][a-z\d+.-]*:)?\//i.test(uri)) return `${root}/${decodedPath(uri)}`;
+  const location = decodedPath(withoutFileScheme(uri).replace(/^s3[an]:/, "s3:"));
+  const schemeOf = (path: string): string | undefined => /^([a-z][a-z\d+.-]+):/i.exec(path)?.[1];
+  if (schemeOf(location) === schemeOf(root)) return location;
+  throw unsupported(
+    root,
+    `is a Delta table with the file ${uri}, which is in another kind of storage than its log`,
+  );
+}

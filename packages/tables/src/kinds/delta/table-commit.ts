@@ -1,0 +1,104 @@
+/** A job's commit to one Delta table. */
+import { FanfoldError } from "@fanfold/job";
+import { inParallel } from "@fanfold/stores";
+import type { AfterStep, PublishRequest } from "../../output/publish-request.js";
+import { type AddAction, versionName } from "./actions.js";
+import { addedFile } from "./added-file.js";
+import { isCheckpointDue, writeCheckpoint } from "./checkpoint.js";
+import { type LogWriter, logWriterOf, type StagedFile } from "./log-writer.js";
+import { checkTableOwner } from "./own-table.js";
+import type { Snapshot } from "./snapshot.js";
+import { type TableTarget, transactionOf } from "./table-target.js";
+import { checkTextLengths } from "./text-lengths.js";
+
+const footersAtATime = 16;
+/**
+ * The maximum number of tries to commit. Each lost race means that another writer has committed, so only a
+ * continuously written table approaches this limit.
+ */
+const triesMax = 200;
+
+interface Change {
+  readonly target: TableTarget;
+  readonly snapshot: Snapshot;
+  /** The paths of the job's files in the table. */
+  readonly names: readonly string[];
+  readonly request: PublishRequest;
+}
+
+export class TableCommit {
+  readonly #change: Change;
+  readonly #added: readonly AddAction[];
+  readonly #log: LogWriter;
+  /** The log entry for the version after the snapshot's. */
+  #entry: StagedFile | undefined;
+
+  private constructor(change: Change, added: readonly AddAction[], log: LogWriter) {
+    this.#change = change;
+    this.#added = added;
+    this.#log = log;
+  }
+
+  /** Checks the job's files, and prepares the log entry without changing the table. The caller must `discard` the result. */
+  static async staged(change: Change): Promise<TableCommit> {
+    const { root, partitions } = change.target;
+    const added = await inParallel(change.names, footersAtATime, (name) => addedFile(root, name, partitions));
+    await checkTextLengths(change.snapshot, added);
+    const commit = new TableCommit(change, added, await logWriterOf(root));
+    commit.#entry = await commit.#stage();
+    return commit;
+  }
+
+  /** Creates the next version. A writer that loses the race for it reads the new commits, and tries again. */
+  async write(isJobOpen: () => Promise<boolean>, afterStep: AfterStep): Promise<void> {
+    const { snapshot, request } = this.#change;
+    const isCommitted = (): boolean => snapshot.hasTransaction(transactionOf(request.jobId));
+    for (let tries = 0; !isCommitted(); tries += 1) {
+      if (tries === triesMax) throw new Error(`other writers committed first ${triesMax} times`);
+      this.#entry ??= await this.#stage();
+      if (!(await isJobOpen())) throw new Error("the job was discarded before its commit");
+      const version = snapshot.version + 1;
+      await this.#entry.create(`${versionName(version)}.json`);
+      await this.discard();
+      afterStep(`write version ${version} of ${snapshot.root}`);
+      // Read only up to the version that was just written, so that its checkpoint is written even if other
+      // writers have committed since.
+      await snapshot.update(version).catch(unlessAbsent);
+      if (!isCommitted()) await snapshot.update();
+    }
+  }
+
+  async discard(): Promise<void> {
+    await this.#entry?.discard();
+    this.#entry = undefined;
+  }
+
+  async checkpointIfDue(afterStep: AfterStep): Promise<void> {
+    const { snapshot, request } = this.#change;
+    if (!isCheckpointDue(snapshot)) return;
+    await writeCheckpoint(snapshot, this.#log).catch((error: Error) =>
+      request.warn?.(
+        `version ${snapshot.version} of ${snapshot.root} is committed, but its checkpoint could not be written: ${error.message}`,
+      ),
+    );
+    afterStep(`write a checkpoint of ${snapshot.root}`);
+  }
+
+  async #stage(): Promise<StagedFile> {
+    const { target, snapshot, request } = this.#change;
+    target.check(snapshot);
+    await checkTableOwner(snapshot, request.owner);
+    const actions = target.actions(snapshot, this.#added, request);
+    return this.#log.stage(
+      Buffer.concat(actions.map((action) => Buffer.from(`${JSON.stringify(action)}\n`))),
+    );
+  }
+}
+
+/**
+ * Rethrows an error unless it says that a log version is missing. That can happen after a write, because a
+ * store may reject both of two simultaneous writers.
+ */
+function unlessAbsent(error: unknown): void {
+  if (!(error instanceof FanfoldError) || error.code !== "INPUT_NOT_FOUND") throw error;
+}

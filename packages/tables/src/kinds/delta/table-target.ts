@@ -1,0 +1,194 @@
+/**
+ * A Delta table that a job writes: checks that the job's rows fit it, and builds the actions that add them.
+ */
+import { randomUUID } from "node:crypto";
+import { type ColumnSpec, columnTypeText, FanfoldError, type OutputTable } from "@fanfold/job";
+import { visibleFilesBelow } from "@fanfold/stores";
+import type { Destination } from "../../output/committer.js";
+import type { PublishRequest } from "../../output/publish-request.js";
+import type { Action, AddAction, FileAction } from "./actions.js";
+import { columnsOf, type DeltaColumn, type LoggedField, loggedFieldOf, typeText } from "./delta-schema.js";
+import { lacksToWrite } from "./features.js";
+import { partitionValue } from "./partition-values.js";
+import { inUtc } from "./partition-zones.js";
+import type { Snapshot } from "./snapshot.js";
+
+/** Matches the files that a job leaves if it is killed during a table's first commit. No log lists them. */
+const leftFile = /(^|\/)part-[\w-]+-\d{5,}\.parquet$/;
+
+export function transactionOf(jobId: string): string {
+  return `fanfold-${jobId}`;
+}
+
+export class TableTarget {
+  /** The prefix of the table's files, relative to the output folder. */
+  readonly prefix: string;
+  readonly root: string;
+  readonly partitions: readonly ColumnSpec[];
+  readonly #fields: readonly LoggedField[];
+  readonly #destination: Destination;
+  readonly #timeZone: string | undefined;
+
+  /** @throws `JOB_INVALID` for columns that a Delta table cannot have */
+  constructor({ name, writer }: OutputTable, destination: Destination) {
+    const out = destination.out.replace(/\/$/, "");
+    const fields = (writer.kind === "parquet" && writer.fields) || [];
+    this.prefix = name === undefined ? "" : `${name}/`;
+    this.root = name === undefined ? out : `${out}/${name}`;
+    this.partitions = (writer.folders?.names ?? []).map(
+      (column) => fields.find((field) => field.name === column)!,
+    );
+    this.#destination = destination;
+    this.#timeZone = writer.table?.timeZone;
+    const problem = problemOf(fields, this.partitions);
+    if (problem !== undefined) throw new FanfoldError("JOB_INVALID", `delta(): ${problem}`);
+    this.#fields = fields.map((field) => loggedFieldOf(field)!);
+  }
+
+  /** @throws `OUTPUT_EXISTS` if the job may not write to this version of the table, `OUTPUT_UNWRITABLE` if Fanfold cannot */
+  check(snapshot: Snapshot): void {
+    if (snapshot.version < 0) return;
+    const { force, mode } = this.#destination;
+    if (!force && mode === undefined)
+      throw this.#refusal(
+        "OUTPUT_EXISTS",
+        "already exists. To add to it, use --mode append or --mode replace-partitions. To replace its rows, use --force",
+      );
+    const lacking = lacksToWrite(snapshot);
+    if (lacking !== undefined)
+      throw this.#refusal("OUTPUT_UNWRITABLE", `has ${lacking}, which Fanfold cannot write`);
+    if (mode !== "append" && snapshot.metadata!.configuration?.["delta.appendOnly"]?.toLowerCase() === "true")
+      throw this.#refusal(
+        "OUTPUT_UNWRITABLE",
+        "has the feature appendOnly, so it can only be written with --mode append",
+      );
+    const difference = this.#differenceFrom(snapshot);
+    if (difference !== undefined)
+      throw this.#refusal("OUTPUT_EXISTS", `${difference}. Declare the same columns, or write another table`);
+  }
+
+  /**
+   * Fails if a new table's folder holds other files, because a vacuum would delete them. @throws
+   * `OUTPUT_EXISTS`
+   */
+  async checkIsEmpty(): Promise<void> {
+    for await (const name of visibleFilesBelow(this.root))
+      if (!leftFile.test(name))
+        throw new FanfoldError(
+          "OUTPUT_EXISTS",
+          `${this.root} is not a Delta table, and holds files such as ${name}. Choose another folder.`,
+          { details: { path: this.root } },
+        );
+  }
+
+  /** Returns the commit that adds the job's files to this version. */
+  actions(
+    snapshot: Snapshot,
+    added: readonly AddAction[],
+    { jobId, jobName, fanfoldVersion }: PublishRequest,
+  ): readonly Action[] {
+    const [timestamp, partitionColumns] = [Date.now(), this.partitions.map(({ name }) => name)];
+    const isNew = snapshot.version < 0;
+    const mode = this.#destination.mode === "append" ? "Append" : isNew ? "ErrorIfExists" : "Overwrite";
+    const operationParameters = { mode, partitionBy: JSON.stringify(partitionColumns) };
+    const schemaString = JSON.stringify({ type: "struct", fields: this.#fields });
+    const metaData = {
+      id: randomUUID(),
+      format: { provider: "parquet", options: {} },
+      schemaString,
+      partitionColumns,
+      configuration: {},
+      createdTime: timestamp,
+    };
+    const removed = isNew ? [] : this.#replaced(snapshot, added);
+    return [
+      {
+        commitInfo: {
+          timestamp,
+          operation: "WRITE",
+          operationParameters,
+          isBlindAppend: mode === "Append",
+          engineInfo: `Fanfold/${fanfoldVersion}`,
+          userMetadata: jobName,
+        },
+      },
+      ...(isNew ? [{ protocol: { minReaderVersion: 1, minWriterVersion: 2 } }, { metaData }] : []),
+      { txn: { appId: transactionOf(jobId), version: 0, lastUpdated: timestamp } },
+      ...removed.map(({ path, partitionValues, size, deletionVector }) => ({
+        remove: {
+          path,
+          partitionValues,
+          size,
+          deletionVector: deletionVector ?? undefined,
+          dataChange: true,
+          deletionTimestamp: timestamp,
+          extendedFileMetadata: true,
+        },
+      })),
+      ...added.map((add) => ({ add })),
+    ];
+  }
+
+  #replaced(snapshot: Snapshot, added: readonly AddAction[]): readonly AddAction[] {
+    const { force, mode, warn } = this.#destination;
+    if (mode === "append") return [];
+    if (force) return [...snapshot.files.values()];
+    const columns = columnsOf(snapshot).filter(({ isPartition }) => isPartition);
+    // Compare values rather than text, because programs format times and numbers differently.
+    const partitionOf = ({ partitionValues }: FileAction): string =>
+      JSON.stringify(
+        columns.map((column) =>
+          Array.from(partitionValue(column, partitionValues[column.stored]).values, String),
+        ),
+      );
+    const written = new Set(added.map(partitionOf));
+    const adjust = inUtc(snapshot, columns, { timeZone: this.#timeZone, warn });
+    return [...snapshot.files.values()].filter((file) => written.has(partitionOf(adjust(file))));
+  }
+
+  #differenceFrom(snapshot: Snapshot): string | undefined {
+    const columns = columnsOf(snapshot);
+    const lacking = columns.find(({ name }) => !this.#fields.some((field) => field.name === name));
+    if (lacking !== undefined) return `has the column "${lacking.name}", which the job does not write`;
+    for (const field of this.#fields) {
+      const column = columns.find(({ name }) => name === field.name);
+      if (column === undefined) return `has no column "${field.name}"`;
+      const [stored, own] = [typeText(column.type), typeText(field.type)];
+      if (stored !== own) return `has "${field.name}" as ${stored}, but the job writes ${own}`;
+      if ((field.nullable && !column.nullable) || (hasNullElements(field) && !hasNullElements(column)))
+        return `allows no nulls in "${field.name}", but the job declares it with "?"`;
+    }
+    const [stored, own] = [snapshot.metadata!.partitionColumns, this.partitions.map(({ name }) => name)].map(
+      (names) => JSON.stringify(names),
+    );
+    return stored === own ? undefined : `is partitioned by ${stored}, but the job's partitionBy is ${own}`;
+  }
+
+  #refusal(code: "OUTPUT_EXISTS" | "OUTPUT_UNWRITABLE", reason: string): FanfoldError {
+    return new FanfoldError(code, `The Delta table ${this.root} ${reason}.`, {
+      details: { path: this.root },
+    });
+  }
+}
+
+function hasNullElements({ type }: LoggedField | DeltaColumn): boolean {
+  return typeof type !== "string" && type.type === "array" && type.containsNull;
+}
+
+function problemOf(fields: readonly ColumnSpec[], partitions: readonly ColumnSpec[]): string | undefined {
+  if (fields.length === 0) return "declare the columns to write, as in delta({ fields })";
+  if (fields.length === partitions.length) return "at least one column must not be in partitionBy";
+  const names = new Set<string>();
+  for (const field of fields) {
+    const { name, type, elements } = field;
+    if (loggedFieldOf(field) === undefined)
+      return `the column "${name}" cannot be written as "${columnTypeText(field)}"`;
+    if (/[ ,;{}()\n\t=]/.test(name))
+      return `the column "${name}" cannot be written: Spark allows no blank and none of ,;{}()= in a name`;
+    if (names.has(name.toLowerCase())) return `the column "${name}" differs from another one only in case`;
+    names.add(name.toLowerCase());
+    if (partitions.includes(field) && (type === "bytes" || elements !== undefined))
+      return `the column "${name}" cannot be in partitionBy, because of its type`;
+  }
+  return undefined;
+}

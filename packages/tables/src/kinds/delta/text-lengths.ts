@@ -1,0 +1,60 @@
+/**
+ * Checks the lengths of `VARCHAR(n)` and `CHAR(n)` columns. The protocol knows only strings, and Spark notes the length in a
+ * field's metadata. It checks that length whenever it rewrites a file, so one long text would make its updates fail.
+ */
+
+import { openRange, parquetBatches } from "@fanfold/formats";
+import { FanfoldError } from "@fanfold/job";
+import { paced, wholeFile } from "@fanfold/stores";
+import { type AddAction, decodedPath } from "./actions.js";
+import type { LoggedField } from "./delta-schema.js";
+import type { Snapshot } from "./snapshot.js";
+
+interface Limit {
+  readonly name: string;
+  /** The type as Spark notes it, such as `varchar(3)` or `array<char(2)>`. */
+  readonly type: string;
+  readonly lengthMax: number;
+}
+
+/** @throws `VALUE_UNSUPPORTED` */
+export async function checkTextLengths(
+  { root, metadata }: Snapshot,
+  added: readonly AddAction[],
+): Promise<void> {
+  const limits = metadata === undefined ? [] : limitsOf(JSON.parse(metadata.schemaString).fields);
+  const check = (limit: Limit, value: unknown): void => {
+    if (Array.isArray(value)) for (const element of value) check(limit, element);
+    if (typeof value !== "string" || value.length <= limit.lengthMax) return;
+    // Spark counts code points, and cuts off blanks at the end.
+    const { length } = [...value.replace(/(?<! ) +$/, "")];
+    if (length <= limit.lengthMax) return;
+    const message = `The Delta table ${root} has "${limit.name}" as ${limit.type}, but the job writes a text of ${length} characters, which begins with ${JSON.stringify(value.slice(0, 40))}. Shorten it in the job, or widen the column.`;
+    throw new FanfoldError("VALUE_UNSUPPORTED", message, { details: { path: root, retry: "never" } });
+  };
+  for (const { path, partitionValues } of limits.length === 0 ? [] : added) {
+    for (const limit of limits) check(limit, partitionValues[limit.name]);
+    const stored = limits.filter(({ name }) => !Object.hasOwn(partitionValues, name));
+    if (stored.length === 0) continue;
+    const fields = stored.map(({ name }) => ({ name, type: "any" as const, isOptional: true }));
+    const input = await openRange(await wholeFile(`${root}/${decodedPath(path)}`));
+    try {
+      for await (const { records } of parquetBatches(
+        { kind: "delta", fields },
+        { ...input, skipsMalformed: false },
+      ))
+        for await (const limit of paced(stored))
+          for (const row of records as Record<string, unknown>[]) check(limit, row[limit.name]);
+    } finally {
+      input.close();
+    }
+  }
+}
+
+function limitsOf(fields: readonly LoggedField[]): Limit[] {
+  return fields.flatMap(({ name, metadata }) => {
+    const type = String(metadata?.["__CHAR_VARCHAR_TYPE_STRING"]);
+    const digits = /char\((\d+)\)/i.exec(type)?.[1];
+    return digits === undefined ? [] : { name, type, lengthMax: Number(digits) };
+  });
+}

@@ -1,0 +1,72 @@
+/** Lists the inputs of a job. */
+import type { OutputOptions, Split } from "@fanfold/job";
+import { isWithin } from "@fanfold/stores";
+import { combinedSplits } from "../input/combined-splits.js";
+import { tableOf } from "./known-tables.js";
+import type { SplitOptions, TableInput } from "./table.js";
+
+/**
+ * The splits of each input that the job's own code has already listed in another process; `null` for the
+ * other inputs.
+ */
+export type KnownSplits = readonly (readonly Split[] | null)[];
+
+interface ListingOptions extends SplitOptions {
+  /** The tables that the job writes in the folders of `excludes`. */
+  readonly tables?: OutputOptions["tables"] | undefined;
+  /** In an incremental run: the indexes of the inputs whose splits may be combined, and the slots that will read them. */
+  readonly combining?: { readonly combinedInputs: readonly number[]; readonly slots: number } | undefined;
+}
+
+/**
+ * Yields the splits of each input in turn. If there are several inputs, each split carries the index of its
+ * input.
+ *
+ * @throws the same errors as `planSplits` and `splitsOfSource`
+ */
+export async function* splitsByInput(
+  sources: readonly TableInput[],
+  { combining, tables, ...options }: ListingOptions,
+  known: KnownSplits = [],
+): AsyncGenerator<readonly Split[]> {
+  for (const [source, input] of sources.entries()) {
+    const excludes = excludesFor(input, options.excludes ?? [], tables);
+    const own = known[source] ?? (await tableOf(input).splits({ ...options, excludes }));
+    const splits = combining?.combinedInputs.includes(source) ? combinedSplits(own, combining.slots) : own;
+    yield sources.length === 1 ? splits : splits.map((split) => ({ ...split, source }));
+  }
+}
+
+/**
+ * Returns the folders that an input must not read. A job that writes Delta tables changes nothing else in its output folder, so an
+ * input may lie beside them. An input that contains the output folder still leaves out all of it.
+ */
+export function excludesFor(
+  { inputs }: TableInput,
+  outs: readonly string[],
+  tables: ListingOptions["tables"],
+): string[] {
+  if (tables?.[0]?.writer.table?.kind !== "delta") return [...outs];
+  return outs.flatMap((out) =>
+    inputs.some((input) => isWithin(input, out) && !isWithin(out, input))
+      ? tables.map(({ name }) => (name === undefined ? out : `${out.replace(/\/$/, "")}/${name}`))
+      : out,
+  );
+}
+
+/** Returns the splits of each input. @throws the same errors as `splitsByInput` */
+export async function listSplits(
+  sources: readonly TableInput[],
+  options: ListingOptions,
+  known?: KnownSplits,
+): Promise<(readonly Split[])[]> {
+  const all: (readonly Split[])[] = [];
+  for await (const splits of splitsByInput(sources, options, known)) all.push(splits);
+  return all;
+}
+
+/** Returns all of an input as one split, for tools that run a single task. */
+export async function wholeSplitOf(input: TableInput): Promise<Split> {
+  const splits = await tableOf(input).splits({});
+  return { ...splits[0], ranges: splits.flatMap(({ ranges }) => ranges) };
+}

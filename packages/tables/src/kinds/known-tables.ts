@@ -1,0 +1,40 @@
+/**
+ * Chooses the implementation of a table for reading, and its commit protocol for writing. This is the only place
+ * that makes these choices.
+ */
+
+import type { RecordSourceLimits } from "@fanfold/formats";
+import type { InputSpec } from "@fanfold/job";
+import type { RecordSource } from "@fanfold/records";
+import { isInStore } from "@fanfold/stores";
+import type { Committer, Destination } from "../output/committer.js";
+import { byRename, byUpdate, byUploads, fileCommitter } from "../output/file-committer.js";
+import { deltaTable } from "./delta/delta-table.js";
+import { fileTable } from "./file-table.js";
+import { sourceTable } from "./source-table.js";
+import { stagedTable } from "./staged-source.js";
+import type { Table, TableInput } from "./table.js";
+
+export function tableOf(input: TableInput): Table {
+  const { reader } = input;
+  if (reader.kind === "source") return reader.file === undefined ? sourceTable(reader) : stagedTable(reader);
+  if (reader.kind === "parquet" && reader.table?.kind === "delta") return deltaTable({ ...input, reader });
+  return fileTable({ ...input, reader });
+}
+
+export async function committerOf(destination: Destination): Promise<Committer> {
+  const kind = destination.tables?.[0]?.writer.table?.kind;
+  if (kind === "delta") return (await import("./delta/delta-committer.js")).deltaCommitter(destination);
+  if (destination.mode !== undefined) return fileCommitter(destination, byUpdate);
+  return fileCommitter(destination, isInStore(destination.out) ? byUploads : byRename);
+}
+
+/**
+ * Reads the splits of a table.
+ *
+ * @example
+ * for await (const batch of createRecordSource(textLines().reader).batches(split)) use(batch.records);
+ */
+export function createRecordSource(reader: InputSpec, request: RecordSourceLimits = {}): RecordSource {
+  return tableOf({ inputs: [], reader }).read(request);
+}

@@ -1,0 +1,32 @@
+/** The interface that each kind of table implements. `known-tables.ts` lists the implementations. */
+
+import type { RecordSourceLimits } from "@fanfold/formats";
+import type { InputSpec, ScanRequest, Split } from "@fanfold/job";
+import type { RecordSource } from "@fanfold/records";
+import type { SplitRequest } from "../input/plan-splits.js";
+
+/** One input of a job. */
+export interface TableInput<Spec = InputSpec> {
+  /** Absolute paths, globs or locations in a store. Only listing needs them. */
+  readonly inputs: readonly string[];
+  readonly reader: Spec;
+  /** The listing may leave out files in which no row meets these conditions. */
+  readonly where?: ScanRequest["where"];
+}
+
+export interface SplitOptions extends Partial<Omit<SplitRequest, "inputs" | "reader" | "where">> {
+  /** Parameters of the run, for sources. */
+  readonly params?: unknown;
+}
+
+export interface Table {
+  /** Estimates the size on the client, quickly. It never fails: a bad input is reported by the worker, which may see other files. */
+  statistics(): Promise<{ readonly bytes?: number }>;
+  /**
+   * Lists the table, once per job. The splits alone determine the rows, so every attempt reads the same ones.
+   */
+  splits(options: SplitOptions): Promise<Split[]>;
+  read(request: RecordSourceLimits): RecordSource;
+  /** Describes the format of a split's first file, for `explain`. */
+  describe(split: Split, request: ScanRequest): Promise<string | undefined>;
+}

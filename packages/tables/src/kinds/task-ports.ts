@@ -1,0 +1,43 @@
+/** Creates the reader and the writers of a task that works on real files. */
+
+import { beginWarnings, createSinkFactory, infersHeader, infersTypes } from "@fanfold/formats";
+import { type InputSpec, type ScanRequest, textLines } from "@fanfold/job";
+import type { RecordSource, SinkFactory } from "@fanfold/records";
+import { createRecordSource } from "./known-tables.js";
+import { sampledSource } from "./sampled-source.js";
+
+interface FileTask {
+  readonly program:
+    | { readonly kind: "map"; readonly reader: InputSpec; readonly scan?: ScanRequest }
+    | { readonly kind: "reduce" };
+  readonly params: unknown;
+  readonly skipBadRecords?: number | undefined;
+}
+
+/** @param sampleBytes set if only so much of the split is read */
+export function taskPorts(
+  { program, params, skipBadRecords = 0 }: FileTask,
+  sampleBytes?: number,
+): { readonly source: RecordSource; readonly sinks: SinkFactory } {
+  beginWarnings();
+  const { reader, scan } = program.kind === "map" ? program : { ...textLines(), scan: {} };
+  const sinks = createSinkFactory();
+  const skipsMalformed = skipBadRecords > 0;
+  // With `--skip-bad-records`, do not pass the filter to the reader, because all bad records must be read,
+  // counted and saved.
+  const request = { ...scan, ...(skipsMalformed && { where: undefined }), skipsMalformed, params };
+  return {
+    source:
+      sampleBytes === undefined
+        ? createRecordSource(reader, request)
+        : sampledSource(reader, request, sampleBytes),
+    sinks: {
+      ...sinks,
+      open: (writer, fileStem) =>
+        sinks.open(
+          infersHeader(writer) || infersTypes(writer) ? Object.assign({ notesSchema: true }, writer) : writer,
+          fileStem,
+        ),
+    },
+  };
+}

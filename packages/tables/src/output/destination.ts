@@ -1,0 +1,55 @@
+/** Prepares and removes a job's staging at its output, which is a folder or a location in an object store. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { FanfoldError } from "@fanfold/job";
+import { isDiskFull } from "@fanfold/records";
+import { atOnceIfFew, isInStore, objectOutputError, outputError } from "@fanfold/stores";
+import { lockName } from "./disk/earlier-output.js";
+import { prepareStaging, stagingDirOf, stagingRemoval } from "./disk/staging.js";
+import { siteOf } from "./output-site.js";
+import { ownJob } from "./updates/job-owner.js";
+import { OutputLock } from "./updates/output-lock.js";
+import { discardAt } from "./updates/pending-update.js";
+
+/**
+ * Converts an error of a publication. A full disk is reported as such even for a store, because publishing
+ * also writes local files.
+ */
+export function publicationError(out: string, error: unknown): FanfoldError {
+  return isInStore(out) && !isDiskFull(error) ? objectOutputError(out, error) : outputError(out, error);
+}
+
+/** Returns the staging folder that attempts write to; undefined if they write to their own disk, and deliver their files afterwards. */
+export function sharedStagingOf(out: string | null, jobId: string): string | undefined {
+  return out === null || isInStore(out) ? undefined : stagingDirOf(out, jobId);
+}
+
+/**
+ * Creates the staging for a job's attempts. If the job `endsWithProcess`, later jobs remove that staging once
+ * this process is gone.
+ *
+ * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
+ */
+export async function prepareDestination(out: string, jobId: string, endsWithProcess = false): Promise<void> {
+  if (isInStore(out)) await (await import("./objects/object-staging.js")).prepareObjects(out, jobId);
+  else prepareStaging(out, jobId);
+  if (!endsWithProcess) return;
+  await ownJob(await siteOf(out), jobId).catch((error: unknown) =>
+    Promise.reject(publicationError(out, error)),
+  );
+}
+
+/**
+ * Removes everything that an ended job has prepared. Idempotent. Returns a promise only if the work takes
+ * long. @throws `OUTPUT_UNWRITABLE`
+ */
+export function discardDestination(out: string, jobId: string): Promise<void> | undefined {
+  const mayHoldLock = isInStore(out) || existsSync(join(out, lockName));
+  return mayHoldLock ? discardAndUnlock(out, jobId) : atOnceIfFew(stagingRemoval(out, jobId));
+}
+
+async function discardAndUnlock(out: string, jobId: string): Promise<void> {
+  const site = await siteOf(out);
+  await discardAt(site, jobId);
+  await new OutputLock(site, jobId).release();
+}

@@ -1,0 +1,264 @@
+/**
+ * Publishes into a folder that a rename cannot replace: a mount point, a link, or a folder whose parent is
+ * not writable.
+ *
+ * The guarantee is weaker than that of a rename: `_SUCCESS` exists if and only if the output is complete, and
+ * each file appears atomically. Until then the folder holds `_PENDING`. The old contents are moved aside
+ * first, and restored if the job fails.
+ *
+ * Two processes may do this at once if the first is presumed dead, and an old file may have the same name as
+ * a new one. So the prepared folder is renamed for each phase, and every move goes into it or out of it. A
+ * process that is a phase behind then finds no folder with the expected name. A rename in progress has
+ * already resolved its folders, and fails only if one is removed. So the folder that receives the old files
+ * is removed before new files take their names.
+ *
+ * | name | phase |
+ * |---|---|
+ * | `publish` | the old manifest goes aside, into `.replaced` within it |
+ * | `clearing` | the new `_PENDING` comes into the output folder; the old files go aside |
+ * | `moving` | the old files go on to `.retired`; the new files come into the output folder; `_PENDING` becomes `_SUCCESS` |
+ * | `stopped` | the job has failed during `publish`: the old manifest comes back |
+ * | `undone` | the job has failed later: the new files go to `.taken` |
+ * | `restoring` | the old output comes back |
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { FanfoldError } from "@fanfold/job";
+import {
+  entriesToTake,
+  inTurns,
+  manifestHead,
+  manifestIfAny,
+  manifestName,
+  manifestParts,
+  namesOf,
+  osCodeOf,
+  paced,
+  pendingName,
+  type Steps,
+  syncFolderIfAny,
+  treeRemoval,
+} from "@fanfold/stores";
+import { settlePending } from "../pending-folder.js";
+import {
+  asideName,
+  discardedSuffix,
+  fillingPhases,
+  insidePrefix,
+  isShown,
+  namedMax,
+  retiredName,
+  stagingInside,
+} from "./earlier-output.js";
+import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
+import { checkReplaceable, holdsForeignFiles, type TargetOptions } from "./output-target.js";
+import { checkOwner } from "./own-output.js";
+import { makeIfParent, removeIfEmpty, renameIfAny } from "./raced-files.js";
+
+const takenName = ".taken";
+const ownNames = [retiredName, takenName, asideName];
+const manifestNames = [manifestName, pendingName];
+
+interface Filling extends TargetOptions {
+  readonly out: string;
+  /** The job's staging folder, which is inside `out`. */
+  readonly staging: string;
+  readonly jobId: string;
+  /**
+   * Whether `out` is one of the job's additional output folders, which get their `_SUCCESS` only after the
+   * main folder.
+   */
+  readonly isFurther: boolean;
+  readonly afterStep: (step: string) => void;
+}
+
+/**
+ * Moves the files that were prepared in `publish` into the output. Idempotent. @throws `OUTPUT_EXISTS` for
+ * files that Fanfold did not write
+ */
+export async function fillFolder(filling: Filling): Promise<void> {
+  const { out, staging, jobId, isFurther, afterStep } = filling;
+  const [publish, clearing, moving] = [
+    join(staging, "publish"),
+    join(staging, "clearing"),
+    join(staging, "moving"),
+  ];
+  if (isPrepared(publish) && !existsSync(clearing) && !existsSync(moving)) {
+    await inTurns(moveManifestAside(filling, publish));
+    if (isPrepared(publish)) renameIfAny(publish, clearing);
+  }
+  if (existsSync(clearing)) {
+    await inTurns(moveFilesAside(filling, clearing));
+    renameIfAny(clearing, moving);
+    afterStep("begin to fill");
+  }
+  await inTurns(retireOldFiles(moving));
+  for await (const { name } of paced(entriesToTake(moving))) {
+    if (ownNames.includes(name)) continue;
+    // If a file is both in the output folder and still waiting to be moved, another program has written the
+    // one in the output folder.
+    if (existsSync(join(out, name)) && existsSync(join(moving, name))) throw holdsForeignFiles(out, [name]);
+    renameIfAny(join(moving, name), join(out, name));
+    afterStep(`move in ${name}`);
+  }
+  // If the `moving` folder is gone, another worker has either finished the job or undone it. In the second
+  // case, the files that seemed to be moved already were taken back.
+  if (!existsSync(moving)) return checkNotUndone(filling);
+  await syncFolderIfAny(out);
+  if (!isFurther) await settlePending(out, jobId);
+  afterStep("fill");
+}
+
+/**
+ * Returns whether the `publish` folder is complete, which its manifest shows. The folder's existence proves
+ * nothing, because a delayed worker that is still preparing creates it again.
+ */
+function isPrepared(publish: string): boolean {
+  return existsSync(join(publish, pendingName));
+}
+
+function checkNotUndone({ out, staging, jobId }: Filling): void {
+  if (!existsSync(join(staging, "undone")) || isComplete(out, jobId)) return;
+  const message = `the job was discarded while its output at ${out} was published`;
+  throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
+}
+
+function* moveManifestAside({ out, jobId, force, owner, afterStep }: Filling, publish: string): Steps {
+  try {
+    yield* checkReplaceable(out, { force, owner });
+  } catch (error) {
+    // Ignore the error if the prepared folder is gone: another worker is ahead, and the check has found the
+    // files that it moved in.
+    if (isPrepared(publish)) throw error;
+  }
+  if (!isPrepared(publish)) return;
+  yield* undoOthers(out, jobId);
+  // Create the subfolders now, so that the old output can be restored even if the disk fills up.
+  for (const name of ownNames) makeIfParent(join(publish, name));
+  afterStep("check the folder");
+  if (!isPrepared(publish)) return;
+  for (const name of manifestNames) {
+    if (manifestHead(out, name) !== undefined) renameIfAny(join(out, name), join(publish, asideName, name));
+  }
+  afterStep("move the old manifest aside");
+  // Another job may have published since the check. Failing restores its manifest.
+  checkOwner(out, owner, manifestIfAny(join(publish, asideName)));
+}
+
+function* moveFilesAside({ out, afterStep }: Filling, clearing: string): Steps {
+  const aside = join(clearing, asideName);
+  renameIfAny(join(clearing, pendingName), join(out, pendingName));
+  afterStep("announce");
+  for (const { name } of entriesToTake(out)) {
+    if (name === pendingName || !isShown(out, name)) continue;
+    renameIfAny(join(out, name), join(aside, name));
+    afterStep(`move ${name} aside`);
+    yield;
+  }
+  // If users' files conflict with the new output, fail the job. The old output is then restored.
+  const foreign = yield* obstaclesIn(aside, clearing);
+  if (foreign.length > 0) throw holdsForeignFiles(out, foreign.slice(0, namedMax));
+}
+
+/** Returns the location of the old output after the folder has been filled. */
+export function retiredFolderOf(staging: string): string {
+  return join(staging, "moving", retiredName);
+}
+
+function* retireOldFiles(moving: string): Steps {
+  const [aside, retired] = [join(moving, asideName), join(moving, retiredName)];
+  while (!removeIfEmpty(aside)) {
+    makeIfParent(retired);
+    for (const { name } of entriesToTake(aside)) {
+      renameIfAny(join(aside, name), join(retired, name));
+      yield;
+    }
+    yield;
+  }
+}
+
+/**
+ * Restores the files that dead jobs have moved aside in this folder. Until that is done, it is impossible to
+ * tell which files Fanfold wrote.
+ */
+function* undoOthers(out: string, jobId: string): Steps {
+  for (const name of yield* stagingInside(out)) {
+    const staging = join(out, name);
+    if (name === `${insidePrefix}${jobId}` || !hasBegun(staging)) continue;
+    if (!name.endsWith(discardedSuffix)) yield* undoFilling(out, staging, name.slice(insidePrefix.length));
+    yield* treeRemoval(staging);
+  }
+}
+
+function hasBegun(staging: string): boolean {
+  return fillingPhases.some((phase) =>
+    existsSync(
+      phase === "publish" || phase === "stopped" ? join(staging, phase, asideName) : join(staging, phase),
+    ),
+  );
+}
+
+/**
+ * Removes the files that a failed job has moved in, and restores the old output. If the new output is already
+ * complete, it only moves back the files that users had added to the old one. Idempotent, and all workers may
+ * run it at once.
+ */
+export function* undoFilling(out: string, staging: string, jobId: string): Steps {
+  const [undone, restoring] = [join(staging, "undone"), join(staging, "restoring")];
+  if (isComplete(out, jobId)) return yield* returnKeptFiles(retiredFolderOf(staging), out);
+  if (!hasBegun(staging)) return;
+  // Rename `publish` to a name that no later phase uses, because a delayed worker that is still preparing may
+  // create `publish` again next to the folder of a later phase.
+  const stopped = join(staging, "stopped");
+  if (!existsSync(stopped)) renameIfAny(join(staging, "publish"), stopped);
+  yield* restoreOldFiles(out, stopped);
+  if (!existsSync(restoring)) {
+    // Try the latest phase first and then go forward, because a worker that fills the folder may advance
+    // meanwhile.
+    for (const phase of ["moving", "clearing", "moving"])
+      if (existsSync(undone) || renameIfAny(join(staging, phase), undone)) break;
+    if (manifestHead(out, pendingName)?.jobId === jobId)
+      renameIfAny(join(out, pendingName), join(undone, pendingName));
+    // There is nothing to undo if the worker that fills the folder has finished first.
+    if (isComplete(out, jobId)) return;
+    yield* takeBack(out, undone);
+    renameIfAny(undone, restoring);
+  }
+  yield* restoreOldFiles(out, restoring);
+}
+
+function* restoreOldFiles(out: string, restoring: string): Steps {
+  yield* treeRemoval(join(restoring, takenName));
+  const asides = [asideName, retiredName].map((name) => join(restoring, name));
+  const restore = (aside: string, name: string): void => {
+    if (!existsSync(join(out, name))) renameIfAny(join(aside, name), join(out, name));
+  };
+  for (const aside of asides) {
+    for (const { name } of entriesToTake(aside)) {
+      if (!manifestNames.includes(name)) restore(aside, name);
+      yield;
+    }
+  }
+  // The manifest is restored last, because it signals that the output is complete.
+  for (const aside of asides) for (const name of manifestNames) restore(aside, name);
+}
+
+/** Moves the job's files out of the output folder. */
+function* takeBack(out: string, undone: string): Steps {
+  const taken = join(undone, takenName);
+  makeIfParent(taken);
+  try {
+    for (const file of namesOf(manifestParts(join(undone, pendingName)))) {
+      const name = file.replace(/\/.*/s, "");
+      if (![undone, taken].some((folder) => existsSync(join(folder, name))))
+        renameIfAny(join(out, name), join(taken, name));
+      yield;
+    }
+  } catch (error) {
+    if (osCodeOf(error) !== "ENOENT") throw error;
+  }
+}
+
+function isComplete(out: string, jobId: string): boolean {
+  return manifestHead(out, manifestName)?.jobId === jobId;
+}

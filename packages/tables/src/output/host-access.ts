@@ -1,0 +1,34 @@
+/** Tests whether this host can reach a job's input and output, without reading any data. */
+import { access, constants } from "node:fs/promises";
+import { hostname } from "node:os";
+import { isInStore, storeOf } from "@fanfold/stores";
+import { prepareDestination } from "./destination.js";
+import { stagingDirOf } from "./disk/staging.js";
+
+/** Checks that `deliverOutputs` can move files to an additional output folder of a job. */
+export async function checkDeliverable(
+  { out, jobId }: { readonly out: string; readonly jobId: string },
+  folder: string,
+): Promise<void> {
+  if (isInStore(folder)) await prepareDestination(folder, jobId);
+  // If both folders are on disks, there is nothing to check, because the publishing worker moves the files.
+  else if (isInStore(out)) await access(stagingDirOf(folder, jobId), constants.W_OK);
+}
+
+/** @throws the error of the file system or the store */
+export async function checkReadable(path: string): Promise<void> {
+  if (!isInStore(path)) return access(path, constants.R_OK);
+  const { store, key } = await storeOf(path);
+  if ((await store.find(key)) === undefined) throw new Error("there is no such file");
+}
+
+/** Says what this host cannot do, and how to give it access. */
+export function accessProblem(action: string, path: string, error: unknown): string {
+  const { code, message } = error as NodeJS.ErrnoException;
+  const problem = `The host ${hostname()} cannot ${action} ${path}`;
+  if (isInStore(path)) return `${problem}: ${message}\nEach machine needs its own access to this store.`;
+  if (code === "EACCES")
+    return `${problem}: permission denied. Give access to the user that runs tasks there (uid ${process.getuid?.()}).`;
+  const reason = code === "ENOENT" ? "the path does not exist there" : message;
+  return `${problem}: ${reason}. Mount the folder at the same path on every machine, or use an hdfs:// or s3:// path.`;
+}

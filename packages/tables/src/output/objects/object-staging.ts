@@ -1,0 +1,313 @@
+/**
+ * A job's staging in an object store. Output files are multipart uploads under their final names, and stay
+ * invisible until they are completed.
+ *
+ * The service does not record which job an upload belongs to. So each attempt lists its uploads in a note in
+ * `<output>/.fanfold-<job>/` before it sends the first byte. The worker that ends the job finds them there,
+ * even if the attempt's worker has died.
+ *
+ * Values for a sink and file lists are never published, but any worker must be able to read them. They are
+ * complete objects under the same prefix.
+ */
+import { mkdir, open, rm, stat, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { fileListExtension, isFileList, listEntries } from "@fanfold/formats";
+import { FanfoldError, isPortableName } from "@fanfold/job";
+import {
+  bufferOf,
+  chunksOf,
+  eachInParallel,
+  inParallel,
+  isInStore,
+  isMissing,
+  ObjectMissing,
+  type ObjectStore,
+  objectOutputError,
+  outputError,
+  outputStoreOf,
+  paced,
+  type StoredObject,
+  type Upload,
+  type UploadedPart,
+} from "@fanfold/stores";
+import { insidePrefix } from "../disk/earlier-output.js";
+import { NameDifference } from "../name-difference.js";
+import type { WinningFile, WinningTask } from "../publish-request.js";
+
+/** The maximum number of concurrent requests of one operation. */
+export const requestsAtATime = 16;
+const partsAtATime = 4;
+/**
+ * The number of uploads that are started before they are recorded in the staging area. It is small, because
+ * the unrecorded uploads of a killed attempt cannot be dropped.
+ */
+export const uploadsPerNote: number = 2 * requestsAtATime;
+const mebibyte = 1024 * 1024;
+/** The size of a part, unless the upload would then have too many parts. */
+export const partBytesLeast: number = 8 * mebibyte;
+const partsMax = 10_000;
+/** The name of the marker object that exists while the job is running. */
+export const markName = "job";
+/** The name of the object that identifies the process with which the job ends, if there is one. */
+export const ownerName = "owner";
+/** The name of the object that lists the uploads to publish. */
+export const planName = "plan";
+/**
+ * The prefix in the staging area for objects that are not published: values for sinks, file lists, copies of tables
+ * and their schemas, and the journals of async steps.
+ */
+export const valuesFolder = "values/";
+
+/** Returns the prefix of all keys in a job's staging. */
+export function stagingPrefix(key: string, jobId: string): string {
+  if (!isPortableName(jobId))
+    throw new FanfoldError("MESSAGE_INVALID", `not a job id: ${JSON.stringify(jobId)}`);
+  return `${below(key, `${insidePrefix}${jobId}`)}/`;
+}
+
+/** Returns the key of `name` inside the output at `key`, which is empty for a whole bucket. */
+export function below(key: string, name: string): string {
+  return key === "" ? name : `${key}/${name}`;
+}
+
+/**
+ * Creates the staging, and checks early that the workers may write and remove objects there. @throws
+ * `OUTPUT_UNWRITABLE`
+ */
+export async function prepareObjects(out: string, jobId: string): Promise<void> {
+  const { store, key } = await outputStoreOf(out);
+  try {
+    await store.remove(`${stagingPrefix(key, jobId)}probe`);
+    await store.write(`${stagingPrefix(key, jobId)}${markName}`, Buffer.alloc(0));
+  } catch (error) {
+    throw objectOutputError(out, error);
+  }
+}
+
+export interface FinishedAttempt {
+  /** A name of the attempt that is unique within the job. */
+  readonly attempt: string;
+  readonly jobId: string;
+  readonly out: string;
+  readonly task: Pick<WinningTask, "stage" | "stageId" | "index">;
+  readonly inFolders: boolean;
+  /** Whether the job's reduce tasks may write outputs of the same names as this map task. */
+  readonly isShared: boolean;
+  /** Set if the job updates a table, so that its files get the job's id in their names. */
+  readonly isUpdate?: boolean;
+  /** Names of the outputs that go to sinks. */
+  readonly sinks?: readonly string[];
+  readonly onProgress: () => void;
+  /** Once this signal is aborted, no further uploads begin. */
+  readonly signal?: AbortSignal;
+}
+
+export interface UploadTarget extends Pick<FinishedAttempt, "out" | "jobId" | "onProgress" | "signal"> {
+  readonly store: ObjectStore;
+  /** The key of `out`. */
+  readonly key: string;
+  /**
+   * Returns the object key to which a file is uploaded. If the key is in the job's staging area, the upload
+   * is completed immediately.
+   */
+  keyOf(file: WinningFile): string;
+}
+
+/** @throws `OUTPUT_UNWRITABLE` if the job has ended, because anything written now would never be removed */
+export async function checkJobOpen({ store, key, out, jobId, signal }: UploadTarget): Promise<void> {
+  if ((await store.find(`${stagingPrefix(key, jobId)}${markName}`)) === undefined)
+    throw new FanfoldError("OUTPUT_UNWRITABLE", `the job that writes ${out} has ended`, {
+      cause: new ObjectMissing(markName),
+    });
+  signal?.throwIfAborted();
+}
+
+/** Uploads files and removes the local copies. `note` names the object in which the uploads are recorded. */
+export async function uploadFiles<F extends WinningFile>(
+  target: UploadTarget,
+  note: string,
+  files: readonly F[],
+): Promise<F[]> {
+  const { store, key, jobId, onProgress } = target;
+  const staging = stagingPrefix(key, jobId);
+  await checkJobOpen(target);
+  const uploads = await inParallel(files, requestsAtATime, (file) => {
+    onProgress();
+    return store.beginUpload(target.keyOf(file), jobId);
+  });
+  await noteUploads(store, `${staging}${note}`, uploads);
+  return inParallel([...files.entries()], filesAtATime(files), async ([index, file]) => {
+    const upload = uploads[index]!;
+    const bytes = isFileList(file) ? (await stat(file.path)).size : file.bytes;
+    const parts = await uploadFile(store, upload, { ...file, bytes }, onProgress);
+    // Ignore a result of false, which may only mean that a response was lost. If the upload was dropped
+    // instead, the job has ended anyway.
+    if (upload.key.startsWith(staging)) await store.completeUpload(upload, parts);
+    await rm(file.path, { force: true });
+    return { ...file, path: uploadPath(upload) + (isFileList(file) ? fileListExtension : "") };
+  });
+}
+
+/** Records uploads at `key`, which is in the job's staging, so that `removeStaging` can drop them. */
+export function noteUploads(store: ObjectStore, key: string, uploads: readonly Upload[]): Promise<void> {
+  return store.write(key, Buffer.from(JSON.stringify(uploads)));
+}
+
+/**
+ * Returns how many files to upload at once, since partitioned tables have many small ones. Together they take
+ * no more memory than the parts of one large file.
+ */
+function filesAtATime(files: readonly WinningFile[]): number {
+  const largest = files.reduce((most, { bytes }) => Math.max(most, bytes), 1);
+  return Math.max(1, Math.min(requestsAtATime, Math.floor((partsAtATime * partBytesLeast) / largest)));
+}
+
+async function uploadFile(
+  store: ObjectStore,
+  upload: Upload,
+  { path, bytes }: WinningFile,
+  onProgress: () => void,
+): Promise<UploadedPart[]> {
+  const partBytes = Math.max(partBytesLeast, Math.ceil(bytes / partsMax / mebibyte) * mebibyte);
+  const numbers = Array.from({ length: Math.max(1, Math.ceil(bytes / partBytes)) }, (_, index) => index + 1);
+  const file = await open(path, "r");
+  try {
+    return await inParallel(numbers, partsAtATime, async (number): Promise<UploadedPart> => {
+      const start = (number - 1) * partBytes;
+      const length = Math.min(partBytes, bytes - start);
+      const { buffer, bytesRead } = await file.read(Buffer.allocUnsafeSlow(length), 0, length, start);
+      if (bytesRead < length) throw new Error(`${path} became shorter while it was uploaded`);
+      const part = await store.uploadPart(upload, number, buffer);
+      onProgress();
+      return part;
+    });
+  } finally {
+    await file.close();
+  }
+}
+
+function uploadPath({ key, id }: Upload): string {
+  return `${key}#${id}`;
+}
+
+/**
+ * Returns the upload that a winning file's path names. @throws `MESSAGE_INVALID` if it is outside the output
+ * at `key`
+ */
+export function uploadOf(key: string, { path }: WinningFile): Upload {
+  const at = path.lastIndexOf("#");
+  const upload = { key: path.slice(0, at), id: path.slice(at + 1) };
+  if (at > 0 && upload.key.startsWith(below(key, ""))) return upload;
+  throw new FanfoldError("MESSAGE_INVALID", `not an upload of this output: ${path}`, { details: { path } });
+}
+
+/** Yields the uploads that an uploaded list names. @throws `OUTPUT_UNWRITABLE` */
+export function listedUploads(
+  store: ObjectStore,
+  staging: string,
+  list: WinningFile,
+): AsyncIterable<WinningFile[]> {
+  return listEntries(list, stagedBytes(store, staging, list));
+}
+
+async function* stagedBytes(
+  store: ObjectStore,
+  staging: string,
+  file: WinningFile,
+): AsyncGenerator<Uint8Array> {
+  const found = await store.find(uploadOf(staging.slice(0, -1), file).key);
+  if (found === undefined)
+    throw new Error(`the data that a task staged for "${file.name}" is missing`, {
+      cause: new ObjectMissing(file.path),
+    });
+  yield* chunksOf(store, found, isFileList(file) ? mebibyte : partBytesLeast);
+}
+
+interface ValuesDownload {
+  readonly out: string | null;
+  readonly jobId: string;
+  /** The winning files of one sink, as `uploadOutputs` has returned them. */
+  readonly files: readonly WinningFile[];
+  readonly dir: string;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Returns the paths of a sink's values on this machine, in the same order. A sink iterates them synchronously, so those in a store are
+ * copied into `dir`.
+ *
+ * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
+ */
+export async function localValues({ out, jobId, files, dir, signal }: ValuesDownload): Promise<string[]> {
+  if (out === null || !isInStore(out)) return files.map(({ path }) => path);
+  const { store, key } = await outputStoreOf(out);
+  async function* partsOf(file: WinningFile): AsyncGenerator<Uint8Array> {
+    try {
+      yield* stagedBytes(store, stagingPrefix(key, jobId), file);
+    } catch (error) {
+      throw objectOutputError(out!, error);
+    }
+  }
+  try {
+    await mkdir(dir, { recursive: true });
+    return await inParallel([...files.entries()], partsAtATime, async ([index, file]) => {
+      const path = join(dir, `${index}.records`);
+      await writeFile(path, partsOf(file), { signal });
+      return path;
+    });
+  } catch (error) {
+    throw outputError(dir, error, "temporary files");
+  }
+}
+
+/**
+ * Removes everything that the job has prepared. The uploads in `completed` need not be dropped, which saves a
+ * request each. Idempotent.
+ */
+export async function removeStaging(
+  store: ObjectStore,
+  staging: string,
+  completed: AsyncIterable<Upload> | readonly Upload[] = [],
+): Promise<void> {
+  const [uploads, objects] = [new NameDifference(), new NameDifference()];
+  const nameOf = ({ key, id }: Upload): string => JSON.stringify({ key, id });
+  const last: string[] = [];
+  try {
+    for await (const upload of completed) uploads.addKnown(nameOf(upload));
+    for await (const page of store.list(staging)) {
+      await inParallel(page, requestsAtATime, async (object) => {
+        const name = object.key.slice(staging.length);
+        if ([markName, ownerName, planName].includes(name)) return void last.push(object.key);
+        objects.addFound(object.key);
+        if (name.startsWith(valuesFolder)) return;
+        for (const upload of await notedUploads(store, object)) uploads.addFound(nameOf(upload));
+      });
+    }
+    await eachInParallel(paced(uploads.unknown()), requestsAtATime, (name) =>
+      store.dropUpload(JSON.parse(name) as Upload),
+    );
+    await eachInParallel(paced(objects.unknown()), requestsAtATime, (key) => store.remove(key));
+  } finally {
+    uploads.close();
+    objects.close();
+  }
+  // Remove the plan, the marker and the owner last: another worker needs the plan to continue, and a later
+  // job needs the owner to clean up.
+  for (const name of [planName, markName, ownerName])
+    if (last.includes(staging + name)) await store.remove(staging + name);
+}
+
+/**
+ * Returns the uploads that a staged object records; an empty list if another worker has removed that object.
+ */
+async function notedUploads(
+  store: ObjectStore,
+  { key, bytes, version }: StoredObject,
+): Promise<readonly Upload[]> {
+  try {
+    return JSON.parse(bufferOf(await store.read(key, { start: 0, end: bytes, version })).toString());
+  } catch (error) {
+    if (isMissing(error)) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,182 @@
+/**
+ * Rewrites uploaded files with another schema during publication (`shared-schema.ts`).
+ *
+ * An upload cannot be read before it is published. So an attempt that has inferred a schema also stores a
+ * copy of that output in the job's staging, as one object with the files concatenated. A file that needs
+ * another schema is read from the copy, and uploaded again under its key. The replaced upload is dropped with
+ * the staging, like those of losing attempts.
+ */
+import { createHash, randomUUID } from "node:crypto";
+import { createReadStream, readFileSync } from "node:fs";
+import { rm, writeFile } from "node:fs/promises";
+import { extname, join } from "node:path";
+import {
+  FileList,
+  infersHeader,
+  isFileList,
+  listedFiles,
+  type SchemaNote,
+  schemaNoteIn,
+  schemaNotePath,
+} from "@fanfold/formats";
+import { bufferOf, chunksOf, ObjectMissing, type StoredObject } from "@fanfold/stores";
+import { unlessGone } from "../disk/raced-files.js";
+import { makeTemporaryFolder } from "../disk/temporary-folder.js";
+import type { WinningFile } from "../publish-request.js";
+import { rewriteFile, type StagedTables } from "../shared-schema.js";
+import { writeText } from "./object-manifest.js";
+import {
+  checkJobOpen,
+  listedUploads,
+  partBytesLeast,
+  stagingPrefix,
+  type UploadTarget,
+  uploadFiles,
+  uploadOf,
+  uploadsPerNote,
+  valuesFolder,
+} from "./object-staging.js";
+
+type Place = Pick<UploadTarget, "store" | "key" | "out" | "jobId">;
+
+export interface TableCopy {
+  /** A name that is unique among the job's copies. */
+  readonly name: string;
+  /** The text of the file's schema note, which records the schema that the task inferred. */
+  readonly note: string;
+}
+
+/**
+ * Stores a copy of a local file, or of the files in a list. Stores nothing and returns undefined if their
+ * schema was not inferred.
+ */
+export async function copyTable(
+  target: UploadTarget,
+  name: string,
+  file: WinningFile,
+): Promise<TableCopy | undefined> {
+  const note = unlessGone(() => readFileSync(schemaNotePath(file.path), "utf8"));
+  if (note === undefined) return undefined;
+  // CSV files are never rewritten, so only their schema is needed, and no copy of their bytes.
+  if (infersHeader(schemaNoteIn(note).writer)) return { name, note };
+  async function* bytes(): AsyncGenerator<Uint8Array> {
+    for await (const files of isFileList(file) ? listedFiles(file) : [[file]]) {
+      for (const { path } of files) {
+        for await (const chunk of createReadStream(path, { signal: target.signal })) {
+          target.onProgress();
+          yield chunk;
+        }
+      }
+    }
+  }
+  await checkJobOpen(target);
+  const { store, key, jobId } = target;
+  await writeText(store, { key: copyKey(target, name), staging: stagingPrefix(key, jobId), jobId }, bytes());
+  return { name, note };
+}
+
+/** Records that `copy` holds the bytes of an uploaded file or list. */
+export function noteCopy(place: Place, uploaded: WinningFile, copy: TableCopy): Promise<void> {
+  return place.store.write(noteKey(place, uploaded), Buffer.from(JSON.stringify(copy)));
+}
+
+export async function uploadedTables(place: Place): Promise<StagedTables> {
+  const { store } = place;
+  const notes = new Map<string, StoredObject>();
+  for await (const page of store.list(folderOf(place, "schemas")))
+    for (const object of page) notes.set(object.key, object);
+  async function copyOf(file: WinningFile): Promise<TableCopy | undefined> {
+    const found = notes.get(noteKey(place, file));
+    if (found === undefined) return undefined;
+    const { key, bytes: end, version } = found;
+    return JSON.parse(bufferOf(await store.read(key, { start: 0, end, version })).toString());
+  }
+  return {
+    noteOf: async (file) => (await copyOf(file))?.note,
+    async rewrite(file, schema) {
+      const copy = await store.find(copyKey(place, (await copyOf(file))!.name));
+      if (copy?.bytes !== file.bytes)
+        throw new Error(`the copy that a task staged for "${file.name}" is missing or incomplete`, {
+          cause: new ObjectMissing(file.path),
+        });
+      const folder = makeTemporaryFolder("fanfold-schema-");
+      try {
+        await writeFile(join(folder, "copy"), chunksOf(store, copy, partBytesLeast));
+        return await new Rewrite(place, schema, folder).of(file);
+      } finally {
+        await rm(folder, { recursive: true, force: true });
+      }
+    },
+  };
+}
+
+/** Rewrites one attempt's output. `folder` holds the downloaded copy. */
+class Rewrite {
+  readonly #place: Place;
+  readonly #schema: SchemaNote;
+  readonly #folder: string;
+  /**
+   * The name for the rewritten files. It is unique, because another worker may be rewriting the same output.
+   */
+  readonly #name = `rewritten-${randomUUID()}`;
+  #batches = 0;
+  /** The offset of the next file in the copy. */
+  #start = 0;
+
+  constructor(place: Place, schema: SchemaNote, folder: string) {
+    this.#place = place;
+    this.#schema = schema;
+    this.#folder = folder;
+  }
+
+  async of(file: WinningFile): Promise<WinningFile> {
+    if (!isFileList(file)) return (await this.#replace([file]))[0]!;
+    const { store, key, jobId } = this.#place;
+    const list = new FileList(join(this.#folder, "list"));
+    try {
+      for await (const files of listedUploads(store, stagingPrefix(key, jobId), file))
+        while (files.length > 0)
+          for (const each of await this.#replace(files.splice(0, uploadsPerNote))) list.add(each);
+      const listed = { ...file, ...(await list.close()) };
+      return (await this.#upload(new Map([[listed, folderOf(this.#place, "lists") + this.#name]])))[0]!;
+    } catch (error) {
+      list.abort();
+      throw error;
+    }
+  }
+
+  /** Rewrites and uploads the next files. Calls must follow the order of the copy. */
+  async #replace(files: readonly WinningFile[]): Promise<WinningFile[]> {
+    const keys = new Map<WinningFile, string>();
+    for (const [index, file] of files.entries()) {
+      const { key } = uploadOf(this.#place.key, file);
+      const [path, start] = [join(this.#folder, `old${extname(key)}`), this.#start];
+      this.#start += file.bytes;
+      await writeFile(path, createReadStream(join(this.#folder, "copy"), { start, end: this.#start - 1 }));
+      keys.set(await rewriteFile({ ...file, path }, this.#schema, join(this.#folder, `new-${index}`)), key);
+    }
+    return this.#upload(keys);
+  }
+
+  #upload(keys: ReadonlyMap<WinningFile, string>): Promise<WinningFile[]> {
+    this.#batches += 1;
+    const target = { ...this.#place, onProgress() {}, keyOf: (file: WinningFile) => keys.get(file)! };
+    return uploadFiles(target, `${this.#name}.${this.#batches}`, [...keys.keys()]);
+  }
+}
+
+function folderOf({ key, jobId }: Place, name: "copies" | "schemas" | "lists"): string {
+  return `${stagingPrefix(key, jobId)}${valuesFolder}${name}/`;
+}
+
+function copyKey(place: Place, name: string): string {
+  return folderOf(place, "copies") + name;
+}
+
+/**
+ * Returns the key of the object that records an uploaded file's schema and copy. The file's path contains the
+ * upload's id, so the key differs between attempts.
+ */
+function noteKey(place: Place, { path }: WinningFile): string {
+  return folderOf(place, "schemas") + createHash("sha256").update(path).digest("hex");
+}

@@ -1,0 +1,83 @@
+/** Uploads the files of a finished attempt to the job's staging in an object store. */
+
+import { FileList, isFileList, listedFiles } from "@fanfold/formats";
+import { twinOf } from "@fanfold/records";
+import { objectOutputError, outputStoreOf } from "@fanfold/stores";
+import type { WinningFile } from "../publish-request.js";
+import { publishedName } from "../published-names.js";
+import {
+  below,
+  type FinishedAttempt,
+  stagingPrefix,
+  type UploadTarget,
+  uploadFiles,
+  uploadsPerNote,
+  valuesFolder,
+} from "./object-staging.js";
+import { copyTable, noteCopy, type TableCopy } from "./rewritten-uploads.js";
+
+/**
+ * Uploads an attempt's files, and removes the local copies. Returns the files with their uploads in place of
+ * their paths. Twins (the typed copies for `collect`) stay on this machine.
+ *
+ * @throws `OUTPUT_UNWRITABLE`
+ */
+export async function uploadOutputs<F extends WinningFile>(
+  finished: FinishedAttempt,
+  outputs: readonly F[],
+): Promise<F[]> {
+  const { out, jobId, attempt, task, sinks = [] } = finished;
+  const files = outputs.filter((file) => sinks.includes(file.name) || twinOf(file) === undefined);
+  if (files.length === 0) return [...outputs];
+  const { store, key } = await outputStoreOf(out);
+  const staging = stagingPrefix(key, jobId);
+  const naming = { ...finished, tag: finished.isUpdate ? jobId : undefined };
+  const target: UploadTarget = {
+    ...finished,
+    store,
+    key,
+    keyOf: (file) =>
+      sinks.includes(file.name) || isFileList(file)
+        ? `${staging}${valuesFolder}${attempt}-${file.name}`
+        : below(key, publishedName(task, file, naming)),
+  };
+  try {
+    const copies: (TableCopy | undefined)[] = [];
+    const ready: F[] = [];
+    for (const file of files) {
+      copies.push(await copyTable(target, `${attempt}-${file.name}`, file));
+      ready.push(isFileList(file) ? await uploadListed(target, attempt, file) : file);
+    }
+    const uploaded = await uploadFiles(target, attempt, ready);
+    for (const [index, copy] of copies.entries())
+      if (copy !== undefined) await noteCopy(target, uploaded[index]!, copy);
+    return outputs.map((file) => uploaded[files.indexOf(file)] ?? file);
+  } catch (error) {
+    finished.signal?.throwIfAborted();
+    throw objectOutputError(out, error);
+  }
+}
+
+/** Uploads the files of a list, and returns a list of their uploads. */
+async function uploadListed<F extends WinningFile>(
+  target: UploadTarget,
+  attempt: string,
+  list: F,
+): Promise<F> {
+  const uploads = new FileList(`${list.path}.uploads`);
+  try {
+    let batch = 0;
+    for await (const files of listedFiles(list)) {
+      while (files.length > 0) {
+        batch += 1;
+        const note = `${attempt}.${list.name}.${batch}`;
+        for (const file of await uploadFiles(target, note, files.splice(0, uploadsPerNote)))
+          uploads.add(file);
+      }
+    }
+    return { ...list, ...(await uploads.close()) };
+  } catch (error) {
+    uploads.abort();
+    throw error;
+  }
+}

@@ -1,0 +1,103 @@
+import type { OutputMode, OutputTable } from "@fanfold/job";
+import type { Manifest } from "@fanfold/stores";
+import { isInStore } from "@fanfold/stores";
+
+/** An output file of a winning attempt, in the staging folder. It matches `OutputFile` of `dataflow`. */
+export interface WinningFile {
+  /** `part`, `_skipped`, the name of a twin (a typed copy for `collect`), or the name of a named output. */
+  readonly name: string;
+  readonly path: string;
+  readonly bytes: number;
+  readonly records: number;
+  readonly sha256: string;
+  /** For a file of `wholeFiles()`: its path in the output. */
+  readonly ownName?: string | undefined;
+}
+
+export interface WinningTask {
+  readonly stage: "map" | "reduce";
+  /** Set only for a pipeline, which may have several stages of the same kind. */
+  readonly stageId?: number;
+  readonly index: number;
+  /**
+   * The number in the task's file names, if that is not `index`. Tasks with the same partition share one
+   * file, in the order of their indexes.
+   */
+  readonly partition?: number;
+  readonly attempt: number;
+  readonly outputs: readonly WinningFile[];
+}
+
+export interface PublishRequest {
+  /** The absolute path or location of the output folder. */
+  readonly out: string;
+  readonly jobId: string;
+  readonly jobName: string;
+  readonly force: boolean;
+  /** Limits `force` to an output whose rows are all from one run of the job with this name. */
+  readonly owner?: string | undefined;
+  /** Set if the job changes the existing output, instead of making a new one. */
+  readonly mode?: OutputMode | undefined;
+  readonly tables?: readonly OutputTable[] | undefined;
+  /** Every task that wrote output, in the order of stages and indexes. */
+  readonly tasks: readonly WinningTask[];
+  readonly counters: Readonly<Record<string, number>>;
+  readonly totals: Readonly<Record<string, number>>;
+  /** Set for a pipeline: each output gets its own subfolder, and there is no main output. */
+  readonly inFolders?: boolean;
+  /** The outputs of a pipeline, which get a folder even if they have no file. */
+  readonly outputNames?: readonly string[] | undefined;
+  /** Receives warnings about the files that are replaced. */
+  readonly warn?: ((message: string) => void) | undefined;
+  readonly fanfoldVersion: string;
+  /**
+   * The creation time of the output, in ISO 8601. It must be the same in every retry, so that the manifest is
+   * too.
+   */
+  readonly createdAt: string;
+  /**
+   * Set only for an additional folder: the job's main folder. The files are staged there, and both folders
+   * appear together.
+   */
+  readonly main?: string;
+  /** Set only for the main folder: the job's additional folders, which appear together with it. */
+  readonly others?: readonly string[];
+  /**
+   * The folder in which the typed copies for `collect` are kept, named by `recordsFileOf`. Without it, they
+   * are removed with the staging folder.
+   */
+  readonly recordsDir?: string;
+}
+
+/** Called after every step. A test throws from it to simulate a crash at that step. */
+export type AfterStep = (step: string) => void;
+
+/** Returns the manifest without its files. */
+export function manifestOf(request: PublishRequest): Manifest {
+  const {
+    fanfoldVersion,
+    jobId,
+    jobName,
+    createdAt,
+    counters,
+    totals,
+    main,
+    others,
+    mode,
+    out,
+    outputNames = [],
+  } = request;
+  return {
+    fanfold: fanfoldVersion,
+    jobId,
+    jobName,
+    createdAt,
+    ...(main === undefined ? {} : { main }),
+    ...(mode === undefined ? {} : { mode }),
+    ...(isInStore(out) && outputNames.length > 0 ? { outputs: outputNames } : {}),
+    files: [],
+    counters,
+    totals,
+    ...(others === undefined || others.length === 0 ? {} : { folders: others }),
+  };
+}

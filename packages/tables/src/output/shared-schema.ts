@@ -1,0 +1,244 @@
+/**
+ * Gives all Parquet or Arrow files of an output the same schema. Without declared columns, a task that never
+ * saw a column, or saw only nulls in it, writes a different schema than the other tasks. Other programs use
+ * the schema of the first file for all.
+ *
+ * Such files, and files whose types differ from the table that they update, are rewritten before they are
+ * published. `rewritten-uploads.ts` does that in an object store. CSV files with different headers only cause
+ * a warning.
+ */
+import { randomUUID } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import { dirname, extname, join, relative } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import {
+  createSinkFactory,
+  differingHeaders,
+  FileList,
+  fileRecords,
+  infersHeader,
+  isFileList,
+  lacksType,
+  listedFiles,
+  lookIntoFile,
+  namingFormat,
+  type SchemaNote,
+  SchemaUnion,
+  schemaNoteIn,
+  schemaNotePath,
+} from "@fanfold/formats";
+import { FanfoldError, type InputRange, isExactType, type ReaderSpec, type WriterSpec } from "@fanfold/job";
+import { mapInParallel, osCodeOf, paced } from "@fanfold/stores";
+import { unlessGone } from "./disk/raced-files.js";
+import type { PublishRequest, WinningFile } from "./publish-request.js";
+import { schemasToTry } from "./updates/earlier-types.js";
+
+type Warn = PublishRequest["warn"];
+
+/** Access to a job's winning files while they are staged. */
+export interface StagedTables {
+  /** Returns the text of a file's schema note, if it has one. */
+  noteOf(file: WinningFile): Promise<string | undefined>;
+  /** Returns a new file, or file list, with the same rows. The old one is not changed. */
+  rewrite(file: WinningFile, schema: SchemaNote): Promise<WinningFile>;
+}
+
+const notesAtATime = 16;
+
+/** Returns the request with new files in place of those that have another schema. */
+export async function withSharedSchemas(
+  request: PublishRequest,
+  staged: StagedTables,
+): Promise<PublishRequest> {
+  const winners = paced(request.tasks.flatMap((task) => task.outputs));
+  const noted = mapInParallel(winners, notesAtATime, async (file) => ({
+    file,
+    text: await staged.noteOf(file),
+  }));
+  /** The files of each output, grouped by the text of their schema. */
+  const outputs = new Map<string, Map<string, WinningFile[]>>();
+  for await (const { file, text } of noted) {
+    // Skip an incomplete schema file. It is not synced, so a crash of the machine may have left it empty.
+    if (!text?.endsWith("}")) continue;
+    const notes = outputs.get(file.name) ?? new Map<string, WinningFile[]>();
+    outputs.set(file.name, notes);
+    if (notes.get(text)?.push(file) === undefined) notes.set(text, [file]);
+  }
+  const rewritten = new Map<WinningFile, WinningFile>();
+  for (const [output, notes] of outputs) {
+    if ([...notes.values()].flat().every(({ records }) => records === 0)) continue;
+    const shared = sharedSchema(output, [...notes.keys()], request.warn);
+    if (shared === undefined) continue;
+    const warn = (reason: string): void => request.warn?.(differing(output, reason));
+    let result: Awaited<ReturnType<typeof rewrittenTo>> | undefined;
+    for (const schema of await schemasToTry(request, output, shared))
+      if (result?.isWhole !== true) result = await rewrittenTo(schema, notes, staged, warn);
+    for (const [before, after] of result!.files) rewritten.set(before, after);
+  }
+  if (rewritten.size === 0) return request;
+  const grown = [...rewritten].reduce((sum, [before, after]) => sum + after.bytes - before.bytes, 0);
+  const { totals, tasks } = request;
+  return {
+    ...request,
+    tasks: tasks.map((task) => ({
+      ...task,
+      outputs: task.outputs.map((file) => rewritten.get(file) ?? file),
+    })),
+    totals: { ...totals, bytes: (totals["bytes"] ?? 0) + grown },
+  };
+}
+
+/** Rewrites the files that have a different schema. Stops at the first file that cannot be converted. */
+async function rewrittenTo(
+  schema: SchemaNote,
+  notes: ReadonlyMap<string, readonly WinningFile[]>,
+  staged: StagedTables,
+  warn: (reason: string) => void,
+): Promise<{ readonly files: ReadonlyMap<WinningFile, WinningFile>; readonly isWhole: boolean }> {
+  const files = new Map<WinningFile, WinningFile>();
+  const others = [...notes].filter(
+    ([text]) => !isDeepStrictEqual(schemaNoteIn(text).columns, schema.columns),
+  );
+  try {
+    for (const file of others.flatMap(([, own]) => own)) files.set(file, await staged.rewrite(file, schema));
+  } catch (error) {
+    // A missing file means that an earlier try to publish also stopped at this file, and has already moved it
+    // unchanged.
+    if (osCodeOf(error) === "ENOENT") return { files, isWhole: false };
+    if (!(error instanceof FanfoldError) || error.code !== "VALUE_UNSUPPORTED") throw error;
+    warn(error.message);
+    return { files, isWhole: false };
+  }
+  return { files, isWhole: true };
+}
+
+/**
+ * Returns the schema that can hold all files of an output; undefined if their types have no common schema,
+ * and for CSV.
+ */
+function sharedSchema(output: string, texts: readonly string[], warn: Warn): SchemaNote | undefined {
+  const notes = texts.map(schemaNoteIn);
+  const { writer } = notes[0]!;
+  if (infersHeader(writer)) {
+    const headers = notes.slice(0, 2).map(({ columns }) => columns.map(({ name }) => name));
+    if (headers.length > 1) warn?.(differing(output, differingHeaders(...headers)));
+    return undefined;
+  }
+  const union = new SchemaUnion();
+  try {
+    for (const { name, type } of notes.flatMap(({ columns }) => columns)) union.add(name, type);
+  } catch (error) {
+    warn?.(differing(output, (namingFormat(error, writer.kind) as Error).message));
+    return undefined;
+  }
+  const { columns } = union;
+  for (const { name } of columns.filter(({ type }) => lacksType(type)))
+    warn?.(
+      `the column "${name}" of the output "${output}" has no value, and so no type; pandas and DuckDB may refuse to read it with other files: declare it with ${writer.kind}({ fields })`,
+    );
+  return { writer, columns };
+}
+
+function differing(output: string, reason: string): string {
+  return `the files of the output "${output}" have different schemas, and other programs may refuse or misread them: ${reason}`;
+}
+
+/**
+ * Rewritten files go to a new folder in `staging`. `check` throws for a path that does not belong to the job.
+ */
+export function tablesOnDisk(staging: string, check: Place["check"]): StagedTables {
+  return {
+    async noteOf(file) {
+      if (!existsSync(schemaNotePath(file.path))) return undefined;
+      check(file);
+      return unlessGone(() => readFileSync(schemaNotePath(file.path), "utf8"));
+    },
+    rewrite: (file, schema) => rewrite(file, schema, { staging, check }),
+  };
+}
+
+interface Place {
+  readonly staging: string;
+  check(file: WinningFile): void;
+}
+
+async function rewrite(
+  file: WinningFile,
+  schema: SchemaNote,
+  { staging, check }: Place,
+): Promise<WinningFile> {
+  // Use a unique folder, because another worker may be rewriting the same file.
+  const folder = join(staging, `rewritten-${randomUUID()}`);
+  mkdirSync(folder);
+  if (!isFileList(file)) return rewriteFile(file, schema, join(folder, "part"));
+  const list = new FileList(join(folder, "part"));
+  try {
+    for await (const files of listedFiles(file)) {
+      for (const each of files) {
+        check(each);
+        const stem = join(
+          folder,
+          relative(dirname(file.path), each.path.slice(0, -extname(each.path).length)),
+        );
+        mkdirSync(dirname(stem), { recursive: true });
+        const written = await rewriteFile(each, schema, stem);
+        list.add({ ...written, path: relative(folder, written.path) });
+      }
+    }
+    return { ...file, ...(await list.close()) };
+  } catch (error) {
+    list.abort();
+    throw error;
+  }
+}
+
+/** Rewrites a local file with the given schema, to the path `stem` plus the format's extension. */
+export async function rewriteFile(
+  file: WinningFile,
+  { writer, columns }: SchemaNote,
+  stem: string,
+): Promise<WinningFile> {
+  const spec = { ...writer, fields: undefined, columnTypes: columns } as unknown as WriterSpec;
+  const sinks = createSinkFactory();
+  await sinks.load?.([spec]);
+  const { size, mtimeMs } = statSync(file.path);
+  const ranges = [{ path: file.path, start: 0, end: size, fileBytes: size, modifiedMs: mtimeMs }];
+  const sink = sinks.open(spec, stem);
+  try {
+    const source = fileRecords(await exactReader(writer.kind, columns, ranges[0]!), { isQuiet: true });
+    for await (const { records } of source.batches({ ranges }))
+      for (const row of records) sink.writeValue(row);
+    await sink.settled?.();
+    return { ...file, ...sink.close() };
+  } catch (error) {
+    sink.abort();
+    throw error;
+  }
+}
+
+/**
+ * Returns a reader that declares the file's exact column types, because by default times would be truncated
+ * to milliseconds.
+ */
+async function exactReader(
+  kind: string,
+  columns: SchemaNote["columns"],
+  file: InputRange,
+): Promise<ReaderSpec> {
+  const exact = columns.flatMap(({ name, type }) => {
+    const item = type.kind === "list" ? type.item : type;
+    return isExactType(item.kind)
+      ? { name, type: item.kind, ...(item !== type && { elements: { areOptional: true } }) }
+      : [];
+  });
+  const plain = { kind } as ReaderSpec;
+  if (exact.length === 0) return plain;
+  const { names } = (await lookIntoFile(plain, file)).columns!;
+  const fields = names.map((name) => ({
+    name,
+    type: "any",
+    isOptional: true,
+    ...exact.find((each) => each.name === name),
+  }));
+  return { kind, fields } as ReaderSpec;
+}

@@ -1,0 +1,35 @@
+/** Completes or removes the unfinished work of killed jobs at an output. */
+import { manifestName } from "@fanfold/stores";
+import type { OutputSite } from "../output-site.js";
+import { settlePending } from "../pending-folder.js";
+import { isOwnerGone } from "./job-owner.js";
+import { hasDeadOwner, lockHolder, OutputLock } from "./output-lock.js";
+import { discardAt } from "./pending-update.js";
+
+/**
+ * Cleans up after the killed jobs at an output. A failure only causes a warning, because the caller's own
+ * work does not depend on it.
+ */
+export async function removeAbandoned(site: OutputSite, warn?: (message: string) => void): Promise<void> {
+  const holder = await lockHolder(site);
+  const dead = new Set(holder !== undefined && hasDeadOwner(holder) ? [holder.jobId] : []);
+  for (const jobId of await site.staging.jobs()) {
+    const owner = await site.staging.owner(jobId).catch(() => undefined);
+    if (owner !== undefined && isOwnerGone(owner)) dead.add(jobId);
+  }
+  for (const jobId of dead) {
+    await cleanUp(site, jobId).catch((error: Error) =>
+      warn?.(`job ${jobId} was killed, and its files at ${site.out} could not be removed: ${error.message}`),
+    );
+  }
+}
+
+async function cleanUp(site: OutputSite, jobId: string): Promise<void> {
+  const published = await site.files.head(manifestName);
+  const isPublished = published?.jobId === jobId;
+  for (const folder of isPublished ? (published.folders ?? []) : []) await settlePending(folder, jobId);
+  await discardAt(site, jobId);
+  // Keep the lock of a killed job that has committed an append. It tells the next append that it may be a
+  // retry of that job.
+  if (!isPublished || published.mode !== "append") await new OutputLock(site, jobId).release();
+}

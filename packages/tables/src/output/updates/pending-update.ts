@@ -1,0 +1,38 @@
+/** Cleans up after an update of a table (`table-update.ts`), at whichever step it was interrupted. */
+import { includesJob, manifestName, pendingName, uncountedNames } from "@fanfold/stores";
+import type { OutputSite } from "../output-site.js";
+
+/** Stops a job permanently, and removes all its leftovers except its lock. Idempotent. */
+export async function discardAt(site: OutputSite, jobId: string): Promise<void> {
+  // Remove the staging first, so that the job cannot commit after the manifest has been read.
+  await site.staging.remove(jobId);
+  if (!(await removeUncounted(site, jobId))) return;
+  await site.files.remove([pendingName], () => isPending(site, jobId));
+}
+
+/** Removes the files that a committed update replaces, or those that an uncommitted one adds. Returns false if the job has no pending update. */
+export async function removeUncounted(site: OutputSite, jobId: string): Promise<boolean> {
+  if (!(await isPending(site, jobId))) return false;
+  const isCommitted = includesJob(await site.files.head(manifestName), jobId);
+  try {
+    for await (const part of site.files.parts(pendingName))
+      await site.files.remove(uncountedNames(part, isCommitted).filter(isBelow), () =>
+        isPending(site, jobId),
+      );
+  } catch (error) {
+    // Ignore the error if the update is no longer pending, because another worker has then finished the
+    // cleanup.
+    if (await isPending(site, jobId)) throw error;
+  }
+  return true;
+}
+
+export async function isPending({ files }: OutputSite, jobId: string): Promise<boolean> {
+  const pending = await files.head(pendingName);
+  return pending?.jobId === jobId && pending.mode !== undefined;
+}
+
+/** Rejects names that leave the output, because a manifest may have been edited. */
+function isBelow(name: string): boolean {
+  return !/(^|[/\\])\.\.([/\\]|$)/.test(name);
+}

@@ -1,0 +1,239 @@
+/** Decides which files of a table an update keeps, and what its manifest says afterwards. */
+import { createHash } from "node:crypto";
+import { posix } from "node:path";
+import { folderDate, folderValues } from "@fanfold/formats";
+import { FanfoldError } from "@fanfold/job";
+import { skippedOutputName } from "@fanfold/records";
+import {
+  isValueFolder,
+  type Manifest,
+  type ManifestFile,
+  type ManifestHead,
+  manifestName,
+  pendingName,
+} from "@fanfold/stores";
+import { outputExists } from "../disk/output-target.js";
+import { filesOf } from "../objects/object-manifest.js";
+import type { NewFiles, OutputSite } from "../output-site.js";
+import { manifestOf, type PublishRequest } from "../publish-request.js";
+
+/**
+ * How many earlier jobs a table's manifest lists. A repeated commit must find its own job there, even if
+ * other jobs have committed since.
+ */
+const earlierJobsMax = 100;
+
+export class TableChange {
+  readonly warnings: string[] = [];
+  readonly #site: OutputSite;
+  readonly #request: PublishRequest;
+  readonly #new: NewFiles;
+  readonly #base: ManifestHead | undefined;
+  /** The folders whose files are replaced, as `partitionOf` names them. */
+  readonly #partitions = new Set<string>();
+  /**
+   * For each table of the output, the file format and partition columns of the job's new files, as `layoutOf`
+   * describes them.
+   */
+  readonly #layouts = new Map<string, Set<string>>();
+  /** The id of an interrupted job that has already appended the same files as this one. */
+  #repeated: string | undefined;
+  readonly #totals = { records: 0, bytes: 0 };
+
+  /**
+   * Computes the change that a job's new files make to the table. `interrupted` lists the jobs that died
+   * while they were publishing. @throws `OUTPUT_EXISTS` if the new files do not fit the table
+   */
+  static async of(
+    site: OutputSite,
+    request: PublishRequest,
+    files: NewFiles,
+    interrupted: readonly string[],
+  ): Promise<TableChange> {
+    // Read `_SUCCESS` before `_PENDING`. A job that replaces the whole output removes `_SUCCESS` only while
+    // its `_PENDING` exists, so this order notices it.
+    const base = await site.files.head(manifestName);
+    const pending = base === undefined ? await site.files.head(pendingName) : undefined;
+    if (pending !== undefined && pending.mode === undefined) throw outputExists(site.out);
+    const change = new TableChange(site, request, files, base);
+    await change.#seeNewFiles();
+    if (request.mode === "append" && base?.mode === "append" && interrupted.includes(base.jobId))
+      await change.#compareWith(base.jobId);
+    await change.#seeOldFiles();
+    return change;
+  }
+
+  private constructor(
+    site: OutputSite,
+    request: PublishRequest,
+    files: NewFiles,
+    base: ManifestHead | undefined,
+  ) {
+    this.#site = site;
+    this.#request = request;
+    this.#new = files;
+    this.#base = base;
+  }
+
+  /** The manifest after the update. Its totals cover the whole table. */
+  get manifest(): Manifest {
+    const [base, own] = [this.#base, manifestOf(this.#request)];
+    // Use the measured totals, because files that were rewritten with another schema differ in size from what
+    // their tasks reported.
+    if (base === undefined) return { ...own, totals: { ...own.totals, ...this.#totals } };
+    const { files, counters, totals: _, ...head } = own;
+    const outputs = [...new Set([...(base.outputs ?? []), ...(own.outputs ?? [])])];
+    return {
+      ...head,
+      ...(outputs.length > 0 ? { outputs } : {}),
+      earlierJobs: [...(base.earlierJobs ?? []), base.jobId].slice(-earlierJobsMax),
+      files,
+      counters,
+      totals: this.#totals,
+    };
+  }
+
+  /** Whether the table is unchanged since this change was computed. */
+  async isCurrent(): Promise<boolean> {
+    return (await this.#site.files.head(manifestName))?.jobId === this.#base?.jobId;
+  }
+
+  async *added(): AsyncGenerator<ManifestFile> {
+    for await (const file of this.#new.list()) yield { ...file, jobId: this.#request.jobId };
+  }
+
+  async *replaced(): AsyncGenerator<string> {
+    for await (const file of this.#oldFiles()) if (this.#isReplaced(file)) yield file.name;
+  }
+
+  async *files(): AsyncGenerator<ManifestFile> {
+    for await (const file of this.#oldFiles()) if (!this.#isReplaced(file)) yield file;
+    yield* this.added();
+  }
+
+  async *#oldFiles(): AsyncGenerator<ManifestFile> {
+    if (this.#base === undefined) return;
+    for await (const file of filesOf(this.#site.files.parts(manifestName))) {
+      // If the manifest lists this job's files, another worker has committed. Continuing would replace the
+      // job's own files.
+      if (file.jobId === this.#request.jobId) throw new Error("the table has already been updated");
+      yield file;
+    }
+  }
+
+  #isReplaced({ name, jobId, records }: ManifestFile): boolean {
+    if (jobId !== undefined && jobId === this.#repeated) return true;
+    // A file without rows outside the partition folders is only a placeholder for an empty table, so new
+    // files replace it.
+    if (records === 0 && !isValueFolder(name) && this.#layouts.has(tableOf(name))) return true;
+    return this.#partitions.size > 0 && this.#partitions.has(partitionOf(name));
+  }
+
+  async #seeNewFiles(): Promise<void> {
+    const replaces = this.#request.mode === "replace-partitions";
+    for await (const file of this.#new.list()) {
+      const table = tableOf(file.name);
+      this.#layouts.set(table, (this.#layouts.get(table) ?? new Set<string>()).add(layoutOf(file.name)));
+      // The skipped records of earlier runs are kept, because they belong to other partitions.
+      if (replaces && table !== skippedOutputName && file.records !== 0)
+        this.#partitions.add(partitionOf(file.name));
+      this.#count(file);
+    }
+  }
+
+  async #seeOldFiles(): Promise<void> {
+    let hasPartitions = false;
+    let flat: string | undefined;
+    let stale: string | undefined;
+    for await (const file of this.#oldFiles()) {
+      hasPartitions ||= isValueFolder(file.name);
+      if (!this.#isReplaced(file)) {
+        this.#checkLayout(file.name);
+        const table = tableOf(file.name);
+        const isOwn = this.#layouts.has(table) || this.#request.outputNames?.includes(table) === true;
+        if (isOwn && table !== skippedOutputName && file.records > 0 && !isValueFolder(file.name))
+          stale ??= file.name;
+        this.#count(file);
+      } else if (file.records > 0 && !isValueFolder(file.name)) flat ??= file.name;
+    }
+    if (this.#request.mode === "replace-partitions" && stale !== undefined)
+      this.warnings.push(
+        `this run has no rows for the output of ${stale} in ${this.#site.out}, so its earlier rows are kept`,
+      );
+    if (this.#request.mode === "replace-partitions" && flat !== undefined && !hasPartitions)
+      this.warnings.push(
+        `${this.#site.out} has no partitions, so files such as ${flat} were replaced as a whole; to keep earlier rows, write with inFolders(), or use --mode append`,
+      );
+  }
+
+  #checkLayout(name: string): void {
+    const layouts = this.#layouts.get(tableOf(name));
+    if (layouts === undefined || layouts.has(layoutOf(name))) return;
+    const { out } = this.#site;
+    const message = `The table in ${out} has ${layoutOf(name)}, such as ${name}, but this job writes ${[...layouts][0]}. They could not be read as one table: write the same format and folders, or choose another output.`;
+    throw new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out } });
+  }
+
+  #count({ name, records = 0, bytes = 0 }: ManifestFile): void {
+    if (name.startsWith(`${skippedOutputName}/`)) return;
+    this.#totals.records += records;
+    this.#totals.bytes += bytes;
+  }
+
+  /**
+   * Checks whether this job repeats an interrupted append, and if so makes its files replace those of that
+   * job. The user cannot know whether the interrupted job committed, so a job with the same files counts as a
+   * retry.
+   */
+  async #compareWith(jobId: string): Promise<void> {
+    if ((await contentOf(this.#oldFiles(), jobId)) !== (await contentOf(this.added(), this.#request.jobId))) {
+      this.warnings.push(
+        `job ${jobId} had appended its files before it stopped; those of this job differ, and are appended too`,
+      );
+      return;
+    }
+    this.#repeated = jobId;
+    this.warnings.push(
+      `job ${jobId} had appended the same files before it stopped, so they are not appended twice`,
+    );
+  }
+}
+
+/** Returns a digest of a job's files that ignores their order and their task numbers. */
+async function contentOf(files: AsyncIterable<ManifestFile>, jobId: string): Promise<bigint> {
+  let sum = 0n;
+  for await (const { name, sha256, jobId: writer } of files)
+    if (writer === jobId)
+      sum += BigInt(
+        `0x${createHash("sha256")
+          .update(`${posix.dirname(name)}/${sha256}`)
+          .digest("hex")}`,
+      );
+  return sum;
+}
+
+/** Returns the output that a file belongs to: its top folder, or else the first word of its name. */
+export function tableOf(name: string): string {
+  const [first = "", ...others] = name.split("/");
+  if (others.length > 0) return isValueFolder(first) ? "part" : first;
+  return first.split("-")[0]!;
+}
+
+function layoutOf(name: string): string {
+  const columns = [...folderValues(name).keys()];
+  return `${posix.extname(name)} files ${columns.length === 0 ? "without folders" : `partitioned by ${columns.join(", ")}`}`;
+}
+
+/**
+ * Identifies a file's partition by its values, because earlier releases spelled times and some characters
+ * differently.
+ */
+function partitionOf(name: string): string {
+  const folder = name.slice(0, name.lastIndexOf("/") + 1);
+  const values = [...folderValues(name)].map(([column, text]) => {
+    const isTime = /^\d{4}-\d\d-\d\d(?: [\d:.]+|T[\d:.]+Z)?$/.test(text ?? "");
+    const ms = isTime ? folderDate(text!).getTime() : Number.NaN;
+    return [column, Number.isNaN(ms) ? text : ms];
+  });
+  return JSON.stringify([folder.split("/").filter((each) => !isValueFolder(each)), values]);
+}

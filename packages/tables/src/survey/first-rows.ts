@@ -1,0 +1,28 @@
+/** Reads the first rows of an input for people to look at. */
+import { collectWarnings } from "@fanfold/job";
+import { createRecordSource } from "../kinds/known-tables.js";
+import { type ReaderCall, readerOf, type Survey } from "./survey.js";
+
+/** Returns up to `count` records. Dates and times are read as text, and JSON records with all their fields. */
+export async function firstRows(survey: Survey, count: number): Promise<unknown[]> {
+  const asText = survey.fields.map(({ name, type }) => ({
+    name,
+    type: type.replace(/^(?:date|timestamp)\w*/, "string"),
+  }));
+  const call: ReaderCall = { ...survey, fields: survey.format === "jsonLines" ? [] : asText };
+  const rows: unknown[] = [];
+  // Suppress warnings, which the survey has already reported.
+  const dropWarnings = collectWarnings();
+  try {
+    for await (const { records } of createRecordSource(readerOf(call)).batches({
+      ...(survey.data && { data: survey.data }),
+      ranges: survey.files,
+    })) {
+      for (const record of records.slice(0, count - rows.length)) rows.push(record);
+      if (rows.length === count) break;
+    }
+  } finally {
+    dropWarnings();
+  }
+  return rows;
+}

@@ -1,0 +1,35 @@
+/** Finds the fields of a Delta table, whose log has its schema. */
+
+import { filesIn } from "@fanfold/stores";
+import { logFolder } from "../kinds/delta/actions.js";
+import type { Survey } from "./survey.js";
+import { noteOn } from "./survey-table.js";
+
+/** Returns undefined unless the input is the folder of a Delta table. */
+export async function surveyDelta(inputs: readonly string[]): Promise<Survey | undefined> {
+  // Ignore errors, because an object store may refuse to list a path below the name of a file.
+  const log =
+    inputs.length === 1
+      ? await filesIn(`${inputs[0]!.replace(/\/$/, "")}/${logFolder}`).catch(() => undefined)
+      : undefined;
+  if (![...(log?.keys() ?? [])].some((name) => /^\d{20}\./.test(name))) return undefined;
+  const { deltaSplits, readableSnapshot } = await import("../kinds/delta/delta-listing.js");
+  const { columnsOf, declarationOf } = await import("../kinds/delta/delta-schema.js");
+  const input = { inputs, reader: { kind: "parquet", table: { kind: "delta" } } } as const;
+  const snapshot = await readableSnapshot(input);
+  const splits = await deltaSplits(snapshot, input, { splitBytes: Number.MAX_SAFE_INTEGER });
+  const files = splits.flatMap(({ ranges }) => ranges);
+  const fields = columnsOf(snapshot).map((column) => {
+    const type = declarationOf(column);
+    return { name: column.name, type, ...noteOn(type.replace(/\?$/, "")) };
+  });
+  return {
+    format: "delta",
+    options: {},
+    fields,
+    notes: [],
+    files,
+    filesSeen: files.length,
+    data: splits[0]?.data,
+  };
+}

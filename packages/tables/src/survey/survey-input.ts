@@ -1,0 +1,131 @@
+/** Finds out how to read an input, from the beginnings of a few of its files. */
+import { basename } from "node:path";
+import { beginningOf, folderDate, folderValues } from "@fanfold/formats";
+import { collectWarnings, FanfoldError, type InputRange } from "@fanfold/job";
+import { signatureOf } from "@fanfold/stores";
+import { listInputFiles } from "../input/input-files.js";
+import { checkManagedTables } from "../input/managed-tables.js";
+import { wholeOf } from "../input/plan-splits.js";
+import { fieldOf, typeOfTexts } from "./cell-types.js";
+import { withProvenFields } from "./proven-fields.js";
+import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.js";
+import { surveyCsv } from "./survey-csv.js";
+import { surveyDelta } from "./survey-delta.js";
+import { surveyJson } from "./survey-json.js";
+import { surveyTable } from "./survey-table.js";
+
+const filesSeenMax = 8;
+const signatureBytes = 1024;
+/** The number of lines that are inspected. It is enough for a title, the header and some rows. */
+const startLines = 200;
+
+/**
+ * Inspects an input, and returns how to read it.
+ * @param inputs absolute paths or globs
+ * @throws what a job would throw for these files
+ */
+export async function surveyInput(inputs: readonly string[]): Promise<Survey> {
+  const table = await surveyDelta(inputs);
+  if (table !== undefined) return table;
+  const warnings: string[] = [];
+  const warn = (message: string): void => void warnings.push(message);
+  const listed = (await listInputFiles(inputs, { warn })).filter(({ bytes }) => bytes > 0);
+  if (listed.length === 0)
+    throw new FanfoldError(
+      "INPUT_NOT_FOUND",
+      `${inputs.join(", ")} has no data: there are no files, or all are empty.`,
+    );
+  const files = listed.map(wholeOf);
+  const count = Math.min(files.length, filesSeenMax);
+  // Always include the first and the last file, because columns change over time.
+  const seen = Array.from(
+    { length: count },
+    (_, n) => files[Math.round((n * (files.length - 1)) / Math.max(1, count - 1))]!,
+  );
+  const takeWarnings = collectWarnings();
+  const found = await surveyFiles(seen).finally(() =>
+    warnings.push(...takeWarnings().map(({ text }) => text)),
+  );
+  if (found.format === "parquet") await checkManagedTables(listed, inputs, warn);
+  const partitions = found.fields.length === 0 ? [] : partitionsOf(files, inputs);
+  const folders = partitions.map(({ name }) => name);
+  const survey = {
+    ...found,
+    fields: [...found.fields.filter(({ name }) => !folders.includes(name)), ...partitions],
+    ...(folders.length > 0 && { folders }),
+    notes: [...found.notes, ...warnings],
+    warnings,
+    files,
+    filesSeen: count,
+  };
+  return await withProvenFields(survey, seen);
+}
+
+async function surveyFiles(files: readonly InputRange[]): Promise<Findings> {
+  const reader = signatureOf(await beginningOf(files[0]!, signatureBytes))?.reader;
+  if (reader !== undefined) return await surveyTable(files, reader === "parquet()" ? "parquet" : "arrow");
+  try {
+    return await surveyText(files, {});
+  } catch (error) {
+    if (!(error instanceof FanfoldError) || error.code !== "INPUT_ENCODING" || !(await mayBeText(files[0]!)))
+      throw error;
+    const found = await surveyText(files, { encoding: "windows-1252" });
+    return { ...found, notes: ["CHECK: the text is not UTF-8, so its encoding is a guess.", ...found.notes] };
+  }
+}
+
+async function mayBeText(file: InputRange): Promise<boolean> {
+  return !(await beginningOf(file, signatureBytes)).includes(0);
+}
+
+async function surveyText(files: readonly InputRange[], options: Findings["options"]): Promise<Findings> {
+  const asLines: Findings = { format: "textLines", options, fields: [], notes: [] };
+  const name = basename(files[0]!.path.replace(/^(https?:[^?]*)\?.*/s, "$1")).replace(
+    /\.(?:gz|zst|bz2)$/i,
+    "",
+  );
+  if (/\.json$/i.test(name)) return await surveyJson(files, options);
+  const lines = (await sampleOf(asLines, files.slice(0, 1))).records[0]!.slice(0, startLines) as string[];
+  // The output of `tsv()` has no header, and uses backslash escapes instead of quotes.
+  if (/^part-\d+.*\.tsv$/.test(name)) {
+    const fields = [...(lines[0] ?? "").split("\t").keys()];
+    return { ...asLines, format: "splitFields", options: { fields, escapes: true, ...options } };
+  }
+  const start = lines.join("\n");
+  const isJson = /\.(?:jsonl|ndjson)$/i.test(name);
+  const isCsv = /\.[ct]sv$/i.test(name);
+  try {
+    if (isJson || /^\s*(?:\{\s*["}]|\[\s*[[{"])/.test(start)) return await surveyJson(files, options);
+    const table = await surveyCsv(files, start, options);
+    return isCsv || isTable(table) ? table : asLines;
+  } catch (error) {
+    if (isJson || isCsv || !(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED") throw error;
+    return { ...asLines, notes: [`It is read as lines, because it is not a table: ${error.message}`] };
+  }
+}
+
+/** Whether the findings describe a real table. Prose with commas can also parse as a table of strings. */
+function isTable({ fields, notes, sample }: Findings): boolean {
+  const hasTypes = fields.some(({ type }) => !type.startsWith("string"));
+  return fields.length > 1 && (hasTypes || (notes.length === 0 && sample!.count > 0));
+}
+
+/** Returns the columns that the folders of all files name, apart from those in the inputs' own paths. */
+function partitionsOf(files: readonly InputRange[], inputs: readonly string[]): readonly FieldGuess[] {
+  const all = files.map(({ path }) => folderValues(path));
+  const isAbove = (name: string): boolean =>
+    inputs.length === 1 && folderValues(`${inputs[0]}/`).get(name) === all[0]!.get(name);
+  const names = [...all[0]!.keys()].filter(
+    (name) => !/^[._]/.test(name) && !isAbove(name) && all.every((each) => each.has(name)),
+  );
+  return names.map((name) => {
+    const values = [...new Set(all.map((each) => each.get(name)!))];
+    const texts = values.filter((value) => value !== null && value !== "NULL");
+    const guess = typeOfTexts(texts, {});
+    const isReadable =
+      guess.dateFormat === undefined &&
+      (!/^(date|timestamp)/.test(guess.type) ||
+        texts.every((text) => !Number.isNaN(folderDate(text).getTime())));
+    return fieldOf(name, isReadable ? guess : { type: "string" }, texts.length < values.length);
+  });
+}

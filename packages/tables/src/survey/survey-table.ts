@@ -1,0 +1,50 @@
+/** Finds the fields of Parquet and Arrow files, which store their types. */
+
+import type { FileLook, StoredType } from "@fanfold/formats";
+import { lookIntoFile } from "@fanfold/formats";
+import { type InputRange, isDecimalType, isExactTime } from "@fanfold/job";
+import { fieldOf } from "./cell-types.js";
+import { type Findings, fieldNamesOf, readerOf, type TypeGuess } from "./survey.js";
+
+export async function surveyTable(
+  files: readonly InputRange[],
+  format: "parquet" | "arrow",
+): Promise<Findings> {
+  const call = { format, options: {}, fields: [] };
+  const looks: FileLook[] = [];
+  for (const file of files) looks.push(await lookIntoFile(readerOf(call), file));
+  const fields = fieldNamesOf(looks.map(({ columns }) => columns!)).map((name) => {
+    const types = looks.flatMap((look) => look.types![look.columns!.indexOf(name)] ?? []);
+    return fieldOf(
+      name,
+      commonType(types),
+      types.length < files.length || types.some(({ hasNulls }) => hasNulls),
+    );
+  });
+  return { ...call, fields, notes: [] };
+}
+
+function commonType(types: readonly StoredType[]): TypeGuess {
+  const all = [...new Set(types.map(({ declared }) => declared))];
+  const widest = all.find((one) => all.every((other) => holds(one, other)));
+  return widest === undefined
+    ? { type: "any", note: `the files have different types: ${all.join(", ")}` }
+    : { type: widest, ...noteOn(widest) };
+}
+
+/** Lists of types from narrow to wide. Each type holds all values of those before it. */
+const widenings: readonly (readonly string[])[] = [
+  ["date", "timestamp", "timestamp_us", "timestamp_ns"],
+  ["int32", "number"],
+  ["int32", "bigint"],
+];
+
+function holds(wide: string, narrow: string): boolean {
+  if (narrow === wide || narrow === wide.replace("?[]", "[]")) return true;
+  return widenings.some((types) => types.includes(narrow) && types.indexOf(narrow) < types.indexOf(wide));
+}
+
+export function noteOn(type: string): Pick<TypeGuess, "note"> {
+  if (isExactTime(type)) return { note: 'a bigint; "timestamp" gives a Date, in milliseconds' };
+  return isDecimalType(type) ? { note: 'exact text; "number" is easier to calculate with' } : {};
+}

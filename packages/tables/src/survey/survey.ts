@@ -1,0 +1,136 @@
+/** The result of surveying an input: a description of the call that creates its reader. */
+
+import type { ColumnNames } from "@fanfold/formats";
+import { fileRecords } from "@fanfold/formats";
+import {
+  arrow,
+  csv,
+  delta,
+  type InputRange,
+  inFolders,
+  jsonLines,
+  parquet,
+  type ReaderSpec,
+  type Split,
+  splitFields,
+  textLines,
+} from "@fanfold/job";
+
+export interface FieldGuess {
+  readonly name: string;
+  /** The type as a job would declare it, such as `"int32?"`. */
+  readonly type: string;
+  readonly dateFormat?: string;
+  /** Set for a nested value of JSON. */
+  readonly path?: string | readonly string[];
+  /** Why the field has this type, or which other reading is possible. */
+  readonly note?: string;
+}
+
+export type TypeGuess = Omit<FieldGuess, "name">;
+
+type FormatName = "csv" | "jsonLines" | "parquet" | "delta" | "arrow" | "textLines" | "splitFields";
+
+const formats = { csv, jsonLines, parquet, delta, arrow, textLines, splitFields };
+
+export interface ReaderCall {
+  readonly format: FormatName;
+  /** The reader's options, except `fields` and `dateFormat`. */
+  readonly options: Readonly<Record<string, unknown>>;
+  /** Empty if the records have no fields that can be declared. */
+  readonly fields: readonly FieldGuess[];
+  /** The partition columns, which are among the fields. */
+  readonly folders?: readonly string[];
+}
+
+/** The result of inspecting some files of one format. */
+export interface Findings extends ReaderCall {
+  /** Set if the types were guessed from sampled rows. */
+  readonly sample?: Pick<Sample, "count" | "isWhole">;
+  readonly notes: readonly string[];
+}
+
+export interface Survey extends Findings {
+  /** All files of the input that are not empty. */
+  readonly files: readonly InputRange[];
+  /** The notes that are about the files, and not about the declared fields. */
+  readonly warnings?: readonly string[];
+  /** How many of the input's files were inspected. */
+  readonly filesSeen: number;
+  /** The value of `Split.data` that is needed to read the files, if any. */
+  readonly data?: Split["data"];
+}
+
+/** Returns the argument of the format's function. */
+export function optionsOf({ options, fields }: ReaderCall): Readonly<Record<string, unknown>> {
+  if (fields.length === 0) return options;
+  const dates = fields.filter(({ type }) => /^(date|timestamp)/.test(type));
+  const patterns = dates.flatMap(({ name, dateFormat }) =>
+    dateFormat === undefined ? [] : [[name, dateFormat] as const],
+  );
+  const isOne = new Set(dates.map(({ dateFormat }) => dateFormat)).size === 1;
+  return {
+    fields: Object.fromEntries(
+      fields.map(({ name, type, path }) => [name, path === undefined ? type : { path, type }]),
+    ),
+    ...(patterns.length > 0 && { dateFormat: isOne ? patterns[0]![1] : Object.fromEntries(patterns) }),
+    ...options,
+  };
+}
+
+export function readerOf(call: ReaderCall): ReaderSpec {
+  const format = (formats[call.format] as (options: object) => ReturnType<typeof jsonLines>)(optionsOf(call));
+  return (call.folders === undefined ? format : inFolders(call.folders, format)).reader as ReaderSpec;
+}
+
+export interface Sample {
+  /** The sampled records of each file. */
+  readonly records: readonly (readonly unknown[])[];
+  readonly count: number;
+  /** Whether the sample contains all records of its files. */
+  readonly isWhole: boolean;
+}
+
+/** The size limits of a sample. It must be read in a fraction of a second, even if its rows are wide. */
+const sampleLimits = { records: 10_000, bytes: 2 * 1024 * 1024 } as const;
+
+/** Reads the first records of each file. @throws the same errors as a job with this reader */
+export async function sampleOf(call: ReaderCall, files: readonly InputRange[]): Promise<Sample> {
+  const reader = readerOf(call);
+  const records: unknown[][] = [];
+  let isWhole = true;
+  for (const file of files) {
+    const own: unknown[] = [];
+    records.push(own);
+    let [bytes, isFull] = [0, false];
+    for await (const batch of fileRecords(reader).batches({ ranges: [file] })) {
+      const room = isFull ? 0 : Math.floor(sampleLimits.records / files.length) - own.length;
+      own.push(...batch.records.slice(0, room));
+      bytes += batch.inputBytes;
+      isFull = own.length > 0 && bytes >= sampleLimits.bytes / files.length;
+      if (batch.records.length <= room) continue;
+      isWhole = false;
+      break;
+    }
+  }
+  return { records, count: records.reduce((sum, { length }) => sum + length, 0), isWhole };
+}
+
+/** Returns the fields that cover the columns of all files. As in readers, a field matches a column that differs in case or spaces. */
+export function fieldNamesOf(files: readonly ColumnNames[]): readonly string[] {
+  const fields: string[] = [];
+  for (const columns of files) {
+    const covered = new Set(fields.map((name) => columns.indexOf(name)));
+    fields.push(...columns.names.filter((_, index) => !covered.has(index)));
+  }
+  return fields;
+}
+
+/** Returns the values of each field of some objects, with `undefined` where one lacks it. */
+export function valuesByName(rows: readonly object[]): ReadonlyMap<string, readonly unknown[]> {
+  const names = new Set<string>();
+  for (const row of rows) for (const name of Object.keys(row)) names.add(name);
+  const valueIn = (row: object, name: string): unknown =>
+    Object.hasOwn(row, name) ? Reflect.get(row, name) : undefined;
+  return new Map([...names].map((name) => [name, rows.map((row) => valueIn(row, name))]));
+}
