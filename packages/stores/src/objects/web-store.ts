@@ -15,7 +15,7 @@ import { get } from "./web-requests.js";
 
 export interface WebFile extends StoredObject {
   /** A warning to give if the file begins like HTML. Its media type is not enough, because scripts often send data as `text/html`. */
-  readonly doubt?: string;
+  readonly warning?: string;
 }
 
 type FileState = Pick<StoredObject, "bytes" | "version"> & { readonly modifiedMs?: number };
@@ -43,16 +43,16 @@ export class WebStore implements InputStore {
   async find(key: string): Promise<WebFile | undefined> {
     const url = `${this.#origin}/${key}`;
     try {
-      const { file, doubt, path } = await get(url, { range: "bytes=0-0" }, async (answer, from) => ({
+      const { file, warning, path } = await get(url, { range: "bytes=0-0" }, async (answer, from) => ({
         path: from.pathname,
-        doubt: doubtOf(url, from, answer),
+        warning: warningOf(url, from, answer),
         file: await fileOf(url, answer),
       }));
       const { bytes, version, modifiedMs = 0 }: FileState = file ?? (await downloadOnce(url));
       // An ETag tells versions of one resource apart, and a redirect may lead to another one tomorrow.
       const isMoved = path !== new URL(url).pathname && !version.startsWith("sha256 ");
       const target = isMoved ? `\n${redirectFact}${createHash("sha256").update(path).digest("hex")}` : "";
-      return { key, bytes, version: version + target, modifiedMs, ...(doubt && { doubt }) };
+      return { key, bytes, version: version + target, modifiedMs, ...(warning && { warning }) };
     } catch (error) {
       if (isMissing(error)) return undefined;
       throw error;
@@ -94,7 +94,7 @@ async function fileOf(url: string, answer: IncomingMessage): Promise<FileState |
 }
 
 /** A site may answer with a page for signing in, or with a page about the file, and call that a success. */
-function doubtOf(url: string, from: URL, { headers }: IncomingMessage): string | undefined {
+function warningOf(url: string, from: URL, { headers }: IncomingMessage): string | undefined {
   if (!/^(?:text\/html|application\/xhtml)/i.test(headers["content-type"] ?? "")) return undefined;
   const nameOf = ({ pathname }: URL): string => posix.basename(pathname);
   const name = nameOf(new URL(url));

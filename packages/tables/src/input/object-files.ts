@@ -60,12 +60,12 @@ export async function findObjects(
     opensAtATime: 32,
     realPathOf: (path) => path,
     async open(path) {
-      const { key, bytes, version, modifiedMs, doubt }: WebFile = byPath.get(path)!;
+      const { key, bytes, version, modifiedMs, warning }: WebFile = byPath.get(path)!;
       const end = Math.min(bytes, edgeBytes);
       try {
         const head =
           end === 0 ? Buffer.alloc(0) : bufferOf(await store.read(key, { start: 0, end, version }));
-        if (doubt !== undefined && /^\s*</.test(head.toString())) options.warn?.(doubt);
+        if (warning !== undefined && /^\s*</.test(head.toString())) options.warn?.(warning);
         return { path, bytes, modifiedMs, version, head };
       } catch (error) {
         throw listedObjectError(path, error);
