@@ -2,7 +2,8 @@
 import { csv } from "@fanfold/job";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type CsvDialect, studiedDialect } from "../src/csv/csv-dialect.js";
+import { studiedDialect } from "../src/csv/csv-dialect.js";
+import type { CsvDialect } from "../src/csv/csv-rows.js";
 import { usualDialect } from "../src/csv/usual-dialect.js";
 
 const cell = fc.constantFrom(

@@ -32,6 +32,7 @@ export { noAddressSpace, zstdBufferDecompressor } from "./bytes/zstd-library.js"
 export { DiskSort } from "./disk/disk-sort.js";
 export { ExactFolders } from "./disk/exact-folders.js";
 export { entriesIn, entriesToTake, isValueFolder } from "./disk/folder-entries.js";
+export { manifestHead, manifestIfAny, manifestParts, readManifest } from "./disk/manifest-files.js";
 export { removeTree, treeRemoval, valueFolderRemoval, wholeTree } from "./disk/removed-tree.js";
 export { syncFolder, syncFolderIfAny } from "./disk/sync-folder.js";
 export {
@@ -39,16 +40,13 @@ export {
   type Manifest,
   type ManifestFile,
   type ManifestHead,
-  manifestHead,
-  manifestIfAny,
+  type ManifestPart,
   manifestName,
-  manifestParts,
   namesOf,
   pendingName,
-  readManifest,
   uncountedNames,
 } from "./manifest.js";
-export { type ManifestPart, manifestChunkBytes, manifestText } from "./manifest-text.js";
+export { manifestChunkBytes, manifestText } from "./manifest-text.js";
 export {
   attachedBytes,
   attachedReader,

@@ -6,7 +6,7 @@
  */
 
 import { StringDecoder } from "node:string_decoder";
-import type { Manifest, ManifestFile, ManifestHead } from "./manifest.js";
+import type { Manifest, ManifestFile, ManifestHead, ManifestPart } from "./manifest.js";
 
 /** The number of bytes that are read at a time. Most manifests are shorter. */
 export const manifestChunkBytes: number = 1024 * 1024;
@@ -20,9 +20,6 @@ const lists = [
   ["files", ",\n    {"],
   ["replaces", ',\n    "'],
 ] as const;
-
-/** One part of a manifest, with some of the entries of its lists. The last part has the remaining entries and all other fields. */
-export type ManifestPart = Partial<Manifest>;
 
 /** Yields the text of `manifest`, with the given entries in place of its own. */
 export async function* manifestText(

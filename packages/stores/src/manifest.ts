@@ -2,17 +2,7 @@
  * The manifest of a published output: `_SUCCESS`, a JSON file that lists the output's files and names the job
  * that wrote them.
  */
-import { closeSync, fstatSync, openSync, readFileSync, readSync } from "node:fs";
-import { join } from "node:path";
-import { FanfoldError, type OutputMode } from "@fanfold/job";
-import {
-  ManifestParser,
-  type ManifestPart,
-  manifestChunkBytes,
-  manifestHeadIn,
-  manifestIn,
-} from "./manifest-text.js";
-import { inputError } from "./os-error.js";
+import type { OutputMode } from "@fanfold/job";
 
 export const manifestName = "_SUCCESS";
 /**
@@ -62,6 +52,9 @@ export interface Manifest {
   readonly replaces?: readonly string[];
 }
 
+/** One part of a manifest, with some of the entries of its lists. The last part has the remaining entries and all other fields. */
+export type ManifestPart = Partial<Manifest>;
+
 /** The fields that identify a manifest's job. They precede the list of files. */
 export type ManifestHead = Pick<
   Manifest,
@@ -81,59 +74,6 @@ export function uncountedNames(pending: ManifestPart, isCommitted: boolean): rea
   return isCommitted ? (pending.replaces ?? []) : [...namesOf([pending])];
 }
 
-/**
- * Reads the whole manifest of the output in `out`.
- *
- * @throws `INPUT_NOT_FOUND` if there is none, `INPUT_UNREADABLE`, `INPUT_CORRUPT` if the file is not a
- *   manifest
- */
-export function readManifest(out: string, name: string = manifestName): Manifest {
-  const path = join(out, name);
-  let text: string;
-  try {
-    text = readFileSync(path, "utf8");
-  } catch (error) {
-    throw inputError(path, error);
-  }
-  const manifest = manifestIn(text);
-  if (manifest !== undefined) return manifest;
-  throw new FanfoldError("INPUT_CORRUPT", `${path} is not the manifest of an output`, { details: { path } });
-}
-
-/** Returns the head of a folder's `_SUCCESS` or else of its `_PENDING`; undefined if neither can be read. */
-export function manifestIfAny(out: string): ManifestHead | undefined {
-  return manifestHead(out, manifestName) ?? manifestHead(out, pendingName);
-}
-
-/** Returns undefined if there is no readable manifest. */
-export function manifestHead(out: string, name: string): ManifestHead | undefined {
-  try {
-    const [first] = chunksOf(join(out, name));
-    return first === undefined ? undefined : manifestHeadIn(first);
-  } catch {
-    return undefined;
-  }
-}
-
-/** @throws the system's error; `SyntaxError` if the file is not a manifest */
-export function* manifestParts(path: string): Generator<ManifestPart> {
-  const parser = new ManifestParser();
-  for (const chunk of chunksOf(path)) yield parser.add(chunk);
-  yield parser.end();
-}
-
 export function* namesOf(parts: Iterable<ManifestPart>): Generator<string> {
   for (const { files = [] } of parts) for (const { name } of files) yield name;
-}
-
-/** Each chunk is valid until the next is read. */
-function* chunksOf(path: string): Generator<Buffer> {
-  const descriptor = openSync(path, "r");
-  try {
-    const buffer = Buffer.allocUnsafe(Math.min(fstatSync(descriptor).size + 1, manifestChunkBytes));
-    for (let count = readSync(descriptor, buffer); count > 0; count = readSync(descriptor, buffer))
-      yield buffer.subarray(0, count);
-  } finally {
-    closeSync(descriptor);
-  }
 }

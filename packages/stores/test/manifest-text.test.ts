@@ -2,8 +2,9 @@ import { text } from "node:stream/consumers";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { fileOf, temporaryFolder } from "../../formats/test/files.js";
-import { type Manifest, manifestHead, manifestName } from "../src/manifest.js";
-import { ManifestParser, type ManifestPart, manifestText } from "../src/manifest-text.js";
+import { manifestHead } from "../src/disk/manifest-files.js";
+import { type Manifest, type ManifestPart, manifestName } from "../src/manifest.js";
+import { ManifestParser, manifestText } from "../src/manifest-text.js";
 import { paced } from "../src/steps.js";
 
 const folder = temporaryFolder();

@@ -1,13 +1,7 @@
 export { combinedAsBefore, partsOfSplit } from "./input/combined-splits.js";
 export { listInputFiles } from "./input/input-files.js";
 export { planSplits } from "./input/plan-splits.js";
-export {
-  excludesFor,
-  type KnownSplits,
-  listSplits,
-  splitsByInput,
-  wholeSplitOf,
-} from "./kinds/job-splits.js";
+export { excludesFor, listSplits, splitsByInput, wholeSplitOf } from "./kinds/job-splits.js";
 export { createRecordSource, tableOf } from "./kinds/known-tables.js";
 export {
   abortPublication,
@@ -18,6 +12,7 @@ export {
 } from "./kinds/publish.js";
 export { splitsOfSource } from "./kinds/source-table.js";
 export { type SourceFiles, withStagedSources, writeSourceFile } from "./kinds/staged-source.js";
+export type { KnownSplits } from "./kinds/table.js";
 export { taskPorts } from "./kinds/task-ports.js";
 export { deliverOutputs } from "./output/delivered-outputs.js";
 export { discardDestination, prepareDestination, sharedStagingOf } from "./output/destination.js";

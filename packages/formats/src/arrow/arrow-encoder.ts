@@ -6,7 +6,8 @@ import { type ArrowSpec, digitsOf, isDecimalType, isExactTime } from "@fanfold/j
 import type { DataType } from "@uwdata/flechette";
 import { type ColumnBuffer, ValueBuffer } from "../columns/column-buffers.js";
 import type { ColumnType } from "../columns/column-types.js";
-import type { TableEncoder, TypedColumn } from "../columns/table-sink.js";
+import type { TypedColumn } from "../columns/table-schema.js";
+import type { TableEncoder } from "../columns/table-sink.js";
 import { flatBuffersOf } from "./arrow-buffers.js";
 import { type ArrowLibrary, loadedArrowLibrary } from "./arrow-library.js";
 import { type Block, fileEnd, fileStart, headerOf, streamEnd } from "./ipc-messages.js";

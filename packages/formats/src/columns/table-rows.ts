@@ -7,7 +7,7 @@ import type { Warn } from "../reader-warning.js";
 import { ColumnNames } from "./column-names.js";
 import type { Conversion } from "./stored-values.js";
 import { type BulkConversion, ColumnsBatch, type StoredCells, TableColumn } from "./table-columns.js";
-import type { TableSpec } from "./table-sink.js";
+import type { TableSpec } from "./table-schema.js";
 
 /** The rows per batch. Larger batches would only keep garbage alive longer. */
 export const batchRows = 512;

@@ -5,10 +5,30 @@
  * compares the notes.
  */
 import { writeFileSync } from "node:fs";
+import type { ColumnSpec } from "@fanfold/job";
 import { outputError } from "@fanfold/stores";
 import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
-import type { TableSpec, TypedColumn } from "./table-sink.js";
 import { isExactInteger } from "./whole-numbers.js";
+
+/** The options that readers and writers of Parquet and Arrow share. */
+export interface TableSpec {
+  readonly kind: string;
+  readonly fields?: readonly ColumnSpec[];
+  /** Without `fields`: the types that a pipeline's plan knows. The rows still decide which columns there are. */
+  readonly planned?: readonly ColumnSpec[];
+  /** The types of all columns, if they were inferred from more rows than this file gets. */
+  readonly columnTypes?: readonly TypedColumn[] | undefined;
+  /**
+   * Whether to record the inferred types in a `.schema` file beside the output. These files are compared when
+   * the output is published, and any warnings are given then.
+   */
+  readonly notesSchema?: boolean;
+}
+
+export interface TypedColumn {
+  readonly name: string;
+  readonly type: ColumnType;
+}
 
 export interface SchemaNote {
   readonly writer: TableSpec;

@@ -4,38 +4,17 @@
  * `value`.
  */
 
-import type { ColumnSpec } from "@fanfold/job";
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
 import { OutputFile } from "@fanfold/stores";
 import { warnOnce } from "../reader-warning.js";
 import type { ColumnBuffer } from "./column-buffers.js";
-import { type ColumnType, declaredType, formatNameOf, lacksType, namingFormat } from "./column-types.js";
+import { declaredType, formatNameOf, lacksType, namingFormat } from "./column-types.js";
 import { isFields } from "./json-text.js";
 import { OutputColumn } from "./output-column.js";
 import { pairCells, valueCells } from "./row-cells.js";
 import { RowGroup } from "./row-group.js";
-import { noteSchema, plannedTypes } from "./table-schema.js";
+import { noteSchema, plannedTypes, type TableSpec, type TypedColumn } from "./table-schema.js";
 import { UnusedColumns } from "./unused-columns.js";
-
-/** The options that readers and writers of Parquet and Arrow share. */
-export interface TableSpec {
-  readonly kind: string;
-  readonly fields?: readonly ColumnSpec[];
-  /** Without `fields`: the types that a pipeline's plan knows. The rows still decide which columns there are. */
-  readonly planned?: readonly ColumnSpec[];
-  /** The types of all columns, if they were inferred from more rows than this file gets. */
-  readonly columnTypes?: readonly TypedColumn[] | undefined;
-  /**
-   * Whether to record the inferred types in a `.schema` file beside the output. These files are compared when
-   * the output is published, and any warnings are given then.
-   */
-  readonly notesSchema?: boolean;
-}
-
-export interface TypedColumn {
-  readonly name: string;
-  readonly type: ColumnType;
-}
 
 /** Turns groups of rows into the bytes of one file. */
 export interface TableEncoder {

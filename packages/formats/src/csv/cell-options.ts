@@ -7,7 +7,8 @@ import type { CsvReaderSpec } from "@fanfold/job";
 import type { CellOptions } from "../columns/cell-values.js";
 import { openNumber } from "../columns/open-numbers.js";
 import type { Warn } from "../reader-warning.js";
-import type { CsvDialect, DialectProblem } from "./csv-dialect.js";
+import type { DialectProblem } from "./csv-dialect.js";
+import type { CsvDialect } from "./csv-rows.js";
 import type { CsvSample } from "./csv-separator.js";
 import { findDecimal, isNumeric } from "./decimal-separator.js";
 

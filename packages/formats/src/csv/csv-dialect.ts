@@ -5,7 +5,7 @@
 import type { CsvReaderSpec } from "@fanfold/job";
 import { ColumnNames } from "../columns/column-names.js";
 import { commentAbove, findHeader, firstRowOf, shortTableAt, usualWidth } from "./csv-header.js";
-import type { CsvStyle } from "./csv-rows.js";
+import type { CsvDialect, CsvStyle } from "./csv-rows.js";
 import {
   type CsvSample,
   findSeparator,
@@ -18,23 +18,6 @@ import {
 } from "./csv-separator.js";
 import { lookalikeOf, otherDocument, otherThanCsv } from "./other-than-csv.js";
 import { usualDialect } from "./usual-dialect.js";
-
-export interface CsvDialect {
-  readonly style: CsvStyle;
-  readonly columns: ColumnNames;
-  /** Whether cells that are missing at the end of a row are read as empty. */
-  readonly fills: boolean;
-  /** The number of characters before the first data row. */
-  readonly dataAt: number;
-  /** The header's line number, from 1; 0 if the job gives the names. */
-  readonly headerLine: number;
-  /** The header's text without its line end. If there is no header, the given names formatted as a row. */
-  readonly headerText: string;
-  /** A warning, with advice, if the file could also be read another way. */
-  readonly warning?: string;
-  /** Whether the sample contains any data rows. */
-  readonly hasData: boolean;
-}
 
 /** Creates the error for a problem at position `at` of the text. */
 export type DialectProblem = (at: number, reason: string) => Error;

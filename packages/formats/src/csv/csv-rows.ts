@@ -5,6 +5,7 @@
  * closing quote are ignored, and both `\n` and `\r\n` end a row.
  */
 import { FanfoldError } from "@fanfold/job";
+import type { ColumnNames } from "../columns/column-names.js";
 
 /** Returned when a quoted field or a row continues past the end of the text. */
 const incomplete = -1;
@@ -15,6 +16,23 @@ export interface CsvRows {
   readonly starts: number[];
   /** The number of characters consumed, which is the start of the first incomplete row. */
   readonly used: number;
+}
+
+export interface CsvDialect {
+  readonly style: CsvStyle;
+  readonly columns: ColumnNames;
+  /** Whether cells that are missing at the end of a row are read as empty. */
+  readonly fills: boolean;
+  /** The number of characters before the first data row. */
+  readonly dataAt: number;
+  /** The header's line number, from 1; 0 if the job gives the names. */
+  readonly headerLine: number;
+  /** The header's text without its line end. If there is no header, the given names formatted as a row. */
+  readonly headerText: string;
+  /** A warning, with advice, if the file could also be read another way. */
+  readonly warning?: string;
+  /** Whether the sample contains any data rows. */
+  readonly hasData: boolean;
 }
 
 /** How the rows of a file are written. */

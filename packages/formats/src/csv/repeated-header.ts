@@ -2,8 +2,8 @@
 import type { CsvReaderSpec } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import type { Warn } from "../reader-warning.js";
-import type { CsvDialect } from "./csv-dialect.js";
 import { hasLetters, hasNameAboveNumbers } from "./csv-header.js";
+import type { CsvDialect } from "./csv-rows.js";
 import { type CsvSample, tryStyle } from "./csv-separator.js";
 
 export class RepeatedHeader {

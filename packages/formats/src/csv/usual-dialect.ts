@@ -4,8 +4,8 @@
  */
 import type { CsvReaderSpec } from "@fanfold/job";
 import { ColumnNames } from "../columns/column-names.js";
-import type { CsvDialect } from "./csv-dialect.js";
 import { areOfOneRule } from "./csv-header.js";
+import type { CsvDialect } from "./csv-rows.js";
 import { type CsvSample, sampleChars } from "./csv-separator.js";
 
 /** Matches a column name that is not a date or number, and has no surrounding spaces. */

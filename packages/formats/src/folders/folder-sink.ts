@@ -29,8 +29,9 @@ import {
   noteHeader,
   noteSchema,
   RowSchema,
+  type TableSpec,
 } from "../columns/table-schema.js";
-import { declaredPairCells, type TableSpec } from "../columns/table-sink.js";
+import { declaredPairCells } from "../columns/table-sink.js";
 import { warnOnce } from "../reader-warning.js";
 import { FileList } from "./file-list.js";
 import { fileWriter } from "./folder-columns.js";

@@ -8,7 +8,8 @@ import type {
   SchemaElement,
 } from "hyparquet/src/types.js";
 import type { ColumnBuffer } from "../columns/column-buffers.js";
-import type { TableEncoder, TypedColumn } from "../columns/table-sink.js";
+import type { TypedColumn } from "../columns/table-schema.js";
+import type { TableEncoder } from "../columns/table-sink.js";
 import { type ChunkValues, chunkValuesOf, wideDecimalsOf, widthOf } from "./chunk-values.js";
 import { type Leaf, leavesOf } from "./column-leaves.js";
 import { repeatedRun, runsOf } from "./hybrid-runs.js";

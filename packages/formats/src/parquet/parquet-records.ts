@@ -13,7 +13,7 @@ import { pandasIndexOf, rowNumbers } from "../columns/pandas-index.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import type { StoredColumn } from "../columns/table-rows.js";
 import { TableRows } from "../columns/table-rows.js";
-import type { TableSpec } from "../columns/table-sink.js";
+import type { TableSpec } from "../columns/table-schema.js";
 import { corrupt } from "../file-errors.js";
 import type { FileLook } from "../format.js";
 import type { Warn } from "../reader-warning.js";

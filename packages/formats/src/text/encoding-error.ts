@@ -2,7 +2,17 @@
 import { isUtf8 } from "node:buffer";
 import { FanfoldError } from "@fanfold/job";
 import { encodingOf, notText, signatureOf } from "@fanfold/stores";
-import type { TextRules } from "./text-block.js";
+
+/** The decoding options of a text, whose bytes have already been converted to UTF-8. */
+export interface TextRules {
+  /** The name of the reader's function. Like `hasOptions` and `encoding`, it is used only in messages. */
+  readonly reader: string;
+  readonly hasOptions: boolean;
+  readonly encoding: string;
+  /** The encoding name that the job specified. */
+  readonly told?: string | undefined;
+  readonly invalid: "error" | "replace";
+}
 
 const lineFeed = 10;
 /** How many characters are shown on each side of the invalid one. */

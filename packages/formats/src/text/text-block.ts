@@ -9,18 +9,7 @@
  */
 import { isAscii, isUtf8, transcode } from "node:buffer";
 import type { LineBlock } from "@fanfold/stores";
-import { invalidText } from "./encoding-error.js";
-
-/** The decoding options of a text, whose bytes have already been converted to UTF-8. */
-export interface TextRules {
-  /** The name of the reader's function. Like `hasOptions` and `encoding`, it is used only in messages. */
-  readonly reader: string;
-  readonly hasOptions: boolean;
-  readonly encoding: string;
-  /** The encoding name that the job specified. */
-  readonly told?: string | undefined;
-  readonly invalid: "error" | "replace";
-}
+import { invalidText, type TextRules } from "./encoding-error.js";
 
 /** A cached position: the start of line `line` as an index in the text (`at`) and as a byte offset. */
 interface Cursor {

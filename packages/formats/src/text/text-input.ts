@@ -26,7 +26,7 @@ import {
 import { checkDecompressed } from "../input-content.js";
 import type { OpenInput } from "../open-input.js";
 import { convertedBatch } from "./converted-batch.js";
-import type { TextRules } from "./text-block.js";
+import type { TextRules } from "./encoding-error.js";
 
 /** A file's bytes, with their encoding and line-end style. */
 export interface TextInput {

@@ -1,7 +1,8 @@
 /** Splits a text block into lines. A line ends in `\n` or `\r\n`; a `\r` anywhere else is data. */
 import type { RecordBatch } from "@fanfold/records";
 import { type LineBlock, recordTooLarge } from "@fanfold/stores";
-import { TextBlock, type TextRules } from "./text-block.js";
+import type { TextRules } from "./encoding-error.js";
+import { TextBlock } from "./text-block.js";
 
 /** The context that the parsers of line-based formats get with each block. */
 export interface BlockContext {

@@ -20,8 +20,9 @@ import {
 } from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
 import { type JobSpec, type TaskReuse, taskReuse } from "@fanfold/scheduler";
-import type { IncrementalJob, IncrementalTask } from "./incremental-job.js";
+import type { IncrementalJob } from "./incremental-job.js";
 import { keyOf, slotOf, sourceOf, stageOf } from "./task-key.js";
+import type { IncrementalTask } from "./task-parts.js";
 import { keyOfParts, partsOf } from "./task-parts.js";
 import { lookUp } from "./task-results.js";
 

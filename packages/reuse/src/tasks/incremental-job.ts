@@ -17,12 +17,16 @@ import { valueOfVariable } from "../tracking/variables.js";
 import { combinedNote, EarlierRuns, noteOf, type TaskKey } from "./miss-reasons.js";
 import type { ObservedJob } from "./observed-job.js";
 import { type KeyedTask, keyOf, sourceOf, stateOfSplit } from "./task-key.js";
-import { errorOfTask, keyOfParts, outcomeOfParts, partsOf, progressAfter, totalsOf } from "./task-parts.js";
-import { type EntryPlace, lookUp, store, type TaskFolders } from "./task-results.js";
-
-export interface IncrementalTask extends KeyedTask, TaskFolders {
-  readonly attempt: number;
-}
+import {
+  errorOfTask,
+  type IncrementalTask,
+  keyOfParts,
+  outcomeOfParts,
+  partsOf,
+  progressAfter,
+  totalsOf,
+} from "./task-parts.js";
+import { type EntryPlace, lookUp, store } from "./task-results.js";
 
 export interface RunnableTask extends Omit<IncrementalTask, "onChunk"> {
   readonly outputDir: string;

@@ -11,9 +11,14 @@ import {
 import { FanfoldError, inputBytesOf, type JobWarning, warningsMax } from "@fanfold/job";
 import { partsOfSplit } from "@fanfold/tables";
 import { digestOf } from "../tracking/value-graph.js";
-import type { IncrementalTask } from "./incremental-job.js";
 import type { TaskKey } from "./miss-reasons.js";
 import type { ObservedJob } from "./observed-job.js";
+import type { KeyedTask } from "./task-key.js";
+import type { TaskFolders } from "./task-results.js";
+
+export interface IncrementalTask extends KeyedTask, TaskFolders {
+  readonly attempt: number;
+}
 
 /**
  * Returns one task for each part of a combined split. The list is empty for an ordinary split. It is also empty if a

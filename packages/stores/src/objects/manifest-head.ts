@@ -1,6 +1,6 @@
 /** Reads manifests in a store: either the head, which identifies the job, or the whole manifest in parts. */
-import type { ManifestHead } from "../manifest.js";
-import { ManifestParser, type ManifestPart, manifestChunkBytes, manifestHeadIn } from "../manifest-text.js";
+import type { ManifestHead, ManifestPart } from "../manifest.js";
+import { ManifestParser, manifestChunkBytes, manifestHeadIn } from "../manifest-text.js";
 import { bufferOf, chunksOf, type InputStore, isMissing, isReplaced, ObjectMissing } from "./object-store.js";
 
 const triesMax = 3;

@@ -3,13 +3,7 @@ import type { OutputOptions, Split } from "@fanfold/job";
 import { isWithin } from "@fanfold/stores";
 import { combinedSplits } from "../input/combined-splits.js";
 import { tableOf } from "./known-tables.js";
-import type { SplitOptions, TableInput } from "./table.js";
-
-/**
- * The splits of each input that the job's own code has already listed in another process; `null` for the
- * other inputs.
- */
-export type KnownSplits = readonly (readonly Split[] | null)[];
+import type { KnownSplits, SplitOptions, TableInput } from "./table.js";
 
 interface ListingOptions extends SplitOptions {
   /** The tables that the job writes in the folders of `excludes`. */

@@ -14,8 +14,7 @@ import { outputStoreOf, wholeFile } from "@fanfold/stores";
 import { splitsOfFiles } from "../input/plan-splits.js";
 import { prepareDestination, publicationError, sharedStagingOf } from "../output/destination.js";
 import { makeTemporaryFolder } from "../output/disk/temporary-folder.js";
-import type { KnownSplits } from "./job-splits.js";
-import type { SplitOptions, Table, TableInput } from "./table.js";
+import type { KnownSplits, SplitOptions, Table, TableInput } from "./table.js";
 
 /** @throws `USER_CODE_FAILED` */
 export async function writeSourceFile(

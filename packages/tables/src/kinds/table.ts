@@ -19,6 +19,12 @@ export interface SplitOptions extends Partial<Omit<SplitRequest, "inputs" | "rea
   readonly params?: unknown;
 }
 
+/**
+ * The splits of each input that the job's own code has already listed in another process; `null` for the
+ * other inputs.
+ */
+export type KnownSplits = readonly (readonly Split[] | null)[];
+
 export interface Table {
   /** Estimates the size on the client, quickly. It never fails: a bad input is reported by the worker, which may see other files. */
   statistics(): Promise<{ readonly bytes?: number }>;

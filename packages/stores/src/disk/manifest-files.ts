@@ -1,0 +1,66 @@
+/** Reads manifests on a disk, synchronously. */
+import { closeSync, fstatSync, openSync, readFileSync, readSync } from "node:fs";
+import { join } from "node:path";
+import { FanfoldError } from "@fanfold/job";
+import {
+  type Manifest,
+  type ManifestHead,
+  type ManifestPart,
+  manifestName,
+  pendingName,
+} from "../manifest.js";
+import { ManifestParser, manifestChunkBytes, manifestHeadIn, manifestIn } from "../manifest-text.js";
+import { inputError } from "../os-error.js";
+
+/**
+ * Reads the whole manifest of the output in `out`.
+ *
+ * @throws `INPUT_NOT_FOUND` if there is none, `INPUT_UNREADABLE`, `INPUT_CORRUPT` if the file is not a
+ *   manifest
+ */
+export function readManifest(out: string, name: string = manifestName): Manifest {
+  const path = join(out, name);
+  let text: string;
+  try {
+    text = readFileSync(path, "utf8");
+  } catch (error) {
+    throw inputError(path, error);
+  }
+  const manifest = manifestIn(text);
+  if (manifest !== undefined) return manifest;
+  throw new FanfoldError("INPUT_CORRUPT", `${path} is not the manifest of an output`, { details: { path } });
+}
+
+/** Returns the head of a folder's `_SUCCESS` or else of its `_PENDING`; undefined if neither can be read. */
+export function manifestIfAny(out: string): ManifestHead | undefined {
+  return manifestHead(out, manifestName) ?? manifestHead(out, pendingName);
+}
+
+/** Returns undefined if there is no readable manifest. */
+export function manifestHead(out: string, name: string): ManifestHead | undefined {
+  try {
+    const [first] = chunksOf(join(out, name));
+    return first === undefined ? undefined : manifestHeadIn(first);
+  } catch {
+    return undefined;
+  }
+}
+
+/** @throws the system's error; `SyntaxError` if the file is not a manifest */
+export function* manifestParts(path: string): Generator<ManifestPart> {
+  const parser = new ManifestParser();
+  for (const chunk of chunksOf(path)) yield parser.add(chunk);
+  yield parser.end();
+}
+
+/** Each chunk is valid until the next is read. */
+function* chunksOf(path: string): Generator<Buffer> {
+  const descriptor = openSync(path, "r");
+  try {
+    const buffer = Buffer.allocUnsafe(Math.min(fstatSync(descriptor).size + 1, manifestChunkBytes));
+    for (let count = readSync(descriptor, buffer); count > 0; count = readSync(descriptor, buffer))
+      yield buffer.subarray(0, count);
+  } finally {
+    closeSync(descriptor);
+  }
+}
