@@ -170,12 +170,14 @@ describe("a join", () => {
   });
 
   it("goes on from disk, with a warning, if a broadcast side outgrows its memory", async () => {
-    const { warnings } = await run({ sourceBytes: [large, small], valueBytesMax: 200 });
+    const { warnings } = await run({ sourceBytes: [large, small], bytesMax: { sideValue: 200 } });
     expect(warnings).toEqual([expect.stringContaining('The broadcast side of "join on item" does not fit')]);
   });
 
   it("shuffles all rows if the keys of the other side outgrow their memory", async () => {
-    expect((await run({ sourceBytes: [large, large], valueBytesMax: 200 })).shuffled).toBeGreaterThan(20_000);
+    expect(
+      (await run({ sourceBytes: [large, large], bytesMax: { sideValue: 200 } })).shuffled,
+    ).toBeGreaterThan(20_000);
   });
 
   it.each([small, large])(

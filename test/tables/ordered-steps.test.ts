@@ -297,20 +297,20 @@ describe("the values that a window cannot spill", () => {
     day: 1,
     x: ((id * 7919) % 1009) - id / 8,
   }));
-  const run = async (plan: Plan, valueBytesMax: number): Promise<Row[]> => {
+  const run = async (plan: Plan, window: number): Promise<Row[]> => {
     const file = join(dir, "held.jsonl");
     writeFileSync(file, rows.map((row) => JSON.stringify(row)).join("\n"));
     const { outputs } = await runOnFiles(pipelineOf(plan), [file], dir, {
-      valueBytesMax,
+      bytesMax: { window },
       skipBadRecords: 9000,
     });
     return outputs["answer"] as Row[];
   };
 
   it.each([
-    ["running median", running(median("x")), 25_000],
-    ["running countDistinct", running(countDistinct("id")), 100_000],
-    ["rolling median", rolling(median("x"), { range: 1 }), 300_000],
+    ["running median", running(median("x")), 100_000],
+    ["running countDistinct", running(countDistinct("id")), 400_000],
+    ["rolling median", rolling(median("x"), { range: 1 }), 1_200_000],
   ])("are limited for each group: %s", async (_, n, bytes) => {
     await expect(run((rows) => rows.window({ order: "day" }, { n }), bytes)).rejects.toMatchObject({
       code: "VALUE_TOO_LARGE",
@@ -322,7 +322,7 @@ describe("the values that a window cannot spill", () => {
   });
 
   it("give the running median of a large group", async () => {
-    const answer = await run((rows) => rows.window({ order: "id" }, { n: running(median("x")) }), 1e6);
+    const answer = await run((rows) => rows.window({ order: "id" }, { n: running(median("x")) }), 4e6);
     for (let length = 4090; length <= rows.length; length += 97) {
       const sorted = Float64Array.from(rows.slice(0, length), ({ x }) => x).sort();
       expect(answer[length - 1]!["n"]).toBe((sorted[(length - 1) >> 1]! + sorted[length >> 1]!) / 2);

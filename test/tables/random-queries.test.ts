@@ -145,13 +145,9 @@ describe.skipIf(!hasPython(["duckdb"], "random pipelines on tables"))("a random 
       const options = {
         rules: knownRules.filter(({ name }) => name !== off),
         sourceBytes: files.map(() => 2 ** draws.pick([10, 21, 26, 30])),
+        bytesMax: draws.oneIn(4) ? { sideValue: 100 } : undefined,
       };
-      const run = (valueBytesMax?: number) =>
-        runOnFiles(query as AnyPipeline, files, dir, { ...options, valueBytesMax });
-      // The tiny limit is for broadcast tables, but a window whose group exceeds it is refused.
-      const { outputs } = await run(draws.oneIn(4) ? 100 : undefined).catch((error: Error) =>
-        error.message.includes("of one group do not fit") ? run() : Promise.reject(error),
-      );
+      const { outputs } = await runOnFiles(query as AnyPipeline, files, dir, options);
       await expectAnswer(seed, tables, outputs["answer"] as Row[]);
     },
   );

@@ -1,8 +1,10 @@
 /** Runs a pipeline on real files in this process, with the planner's rules and its view of the inputs in the test's hands. */
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import type { MemoryLimits } from "@fanfold/records";
 import type { AnyPipeline } from "fanfold";
-import { type Compiled, compile, PlanRun, type TaskOutcome } from "../../packages/dataflow/dist/index.js";
+import { compile, PlanRun, type TaskOutcome } from "../../packages/dataflow/dist/index.js";
 import { attemptSettings, MemorySinks } from "../../packages/dataflow/test/memory-ports.js";
 import { planOf, type Rule } from "../../packages/planner/dist/index.js";
 import { planSplits, taskPorts } from "../../packages/tables/dist/index.js";
@@ -10,8 +12,7 @@ import { planSplits, taskPorts } from "../../packages/tables/dist/index.js";
 export interface FileRunOptions {
   readonly rules?: readonly Rule[];
   readonly sourceBytes?: readonly number[];
-  /** The memory for side values, tables and key filters. */
-  readonly valueBytesMax?: number | undefined;
+  readonly bytesMax?: MemoryLimits | undefined;
   readonly skipBadRecords?: number;
 }
 
@@ -22,13 +23,8 @@ export async function runOnFiles(
   dir: string,
   options: FileRunOptions = {},
 ) {
-  const { valueBytesMax, skipBadRecords } = options;
-  const whole = compile(pipeline, {});
-  const code: Compiled = {
-    ...whole,
-    programOf: (stage, given) =>
-      whole.programOf(stage, given && { ...given, valueBytesMax: valueBytesMax ?? given.valueBytesMax }),
-  };
+  const { bytesMax, skipBadRecords } = options;
+  const code = compile(pipeline, {});
   const plan = planOf(code.pipeline!, options, options.rules);
   const splits = [];
   for (const [source, { reader }] of code.sources.entries())
@@ -58,6 +54,7 @@ export async function runOnFiles(
       {
         attempt: (stage, task) => ({
           ...attemptSettings(`${root}/${stage.id}`, stage.kind, task),
+          limits: { bytesMax },
           skipBadRecords,
         }),
         ports: (task) => ({ ...taskPorts(task), sinks }),

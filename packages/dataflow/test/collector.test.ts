@@ -89,7 +89,7 @@ async function collect(lists: readonly (readonly Pair[])[], setting: Setting): P
       shuffle: job,
       partitions,
       boundaries,
-      memoryBytes,
+      memoryBytes: memoryBytes / 2,
       workDir,
       recordsMax,
       compression: "auto",

@@ -121,7 +121,14 @@ async function segmentOf(
   const parts = { name: "sums", input: textLines(), map() {}, ...fold };
   const job = checkJob(parts as unknown as AnyJob);
   const collector = new Collector({
-    ...{ shuffle: job, partitions: 3, boundaries: undefined, memoryBytes, workDir, compression: "none" },
+    ...{
+      shuffle: job,
+      partitions: 3,
+      boundaries: undefined,
+      memoryBytes: memoryBytes / 2,
+      workDir,
+      compression: "none",
+    },
   });
   for (const [key, value] of pairs) collector.emit(key, value);
   const { digest, records } = await collector.finish({ restWhenDue: async () => {} });

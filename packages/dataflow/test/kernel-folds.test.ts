@@ -232,7 +232,7 @@ describe("a partition folded in a kernel", () => {
     const folded = HashAggregation.take({
       partition: 0,
       aggregator: aggregator as never,
-      memoryBytes,
+      memoryBytes: memoryBytes / 2,
       pace,
     })!;
     try {

@@ -69,7 +69,7 @@ function segmentsOf({ by, pools, keys, segments }: Case) {
   return { paths, values };
 }
 
-async function merged({ by, memoryBytes = 2 ** 26 }: Case, paths: readonly string[], kernel?: Kernel) {
+async function merged({ by, memoryBytes = 2 ** 24 }: Case, paths: readonly string[], kernel?: Kernel) {
   const gatherer = kernel && new BlockGatherer(kernel);
   const runs = new SpilledRuns({ partitions: 1, memoryBytes, workDir: folder.path, gatherer });
   for (const path of paths) runs.adopt(path);
@@ -94,7 +94,7 @@ async function merged({ by, memoryBytes = 2 ** 26 }: Case, paths: readonly strin
 it.each<[string, Case]>([
   ["all kinds of numbers", { by: numeric, pools: [...usual, ...unusual], keys: 3_000, segments: 5 }],
   ["keys that span batches", { by: numeric, pools: [...usual, ...unusual], keys: 16, segments: 500 }],
-  ["several passes", { by: numeric, pools: usual, keys: 4_000, segments: 7, memoryBytes: 2 ** 20 }],
+  ["several passes", { by: numeric, pools: usual, keys: 4_000, segments: 7, memoryBytes: 2 ** 18 }],
   [
     "long strings",
     {

@@ -33,7 +33,14 @@ function collectorOf(setting: Setting): Collector {
   const workDir = join(folder.path, String(runs++));
   mkdirSync(workDir);
   const job: AnyJob = defineJob({ name: "t", input: textLines(), map() {}, reduce() {} });
-  return new Collector({ ...setting, shuffle: job, boundaries: undefined, workDir, compression: "auto" });
+  return new Collector({
+    ...setting,
+    memoryBytes: setting.memoryBytes / 2,
+    shuffle: job,
+    boundaries: undefined,
+    workDir,
+    compression: "auto",
+  });
 }
 
 /** A segment of what is emitted. */

@@ -104,6 +104,7 @@ export {
   valueBytesMax,
   yieldIntervalMs,
 } from "./limits.js";
+export { MemoryBudget, type MemoryLimits, type Reservation } from "./memory-budget.js";
 export {
   placeholderOf,
   placeholderPrefix,

@@ -2,9 +2,11 @@
  * The interfaces through which records are read and written. `formats` implements them for files; tests use
  * arrays in memory.
  */
+
 import type { FanfoldError, Split, WriterSpec } from "@fanfold/job";
 import type { ColumnBatch } from "./columns.js";
 import type { KernelLines } from "./hash/sorted-entries.js";
+import type { MemoryBudget } from "./memory-budget.js";
 import type { FieldLayout } from "./scan/field-scanner.js";
 import type { Numbers } from "./scan/text-numberer.js";
 import type { WordClass } from "./scan/word-class.js";
@@ -83,7 +85,7 @@ export interface RecordSource {
    * Yields batches of some tens of kilobytes, because more live records make garbage collection costlier.
    * Returning early must release the file.
    */
-  batches(split: Split): AsyncIterable<RecordBatch>;
+  batches(split: Split, memory?: MemoryBudget): AsyncIterable<RecordBatch>;
   /** Adds the line number to an error that has the offset of a record of `split`. */
   withLine?(error: FanfoldError, split: Split): Promise<FanfoldError>;
   /** For formats whose records are lines: returns a lookup of the line numbers in `split`. */
@@ -182,7 +184,7 @@ export type InternalWriterSpec = WriterSpec | { readonly kind: "records" };
 export interface SinkFactory {
   /** Loads the libraries that these formats need. Await it before `open`. */
   load?(writers: readonly InternalWriterSpec[]): Promise<void> | undefined;
-  open(writer: InternalWriterSpec, fileStem: string): RecordSink;
+  open(writer: InternalWriterSpec, fileStem: string, memory?: MemoryBudget): RecordSink;
   /** Writes a file with columns and no rows, if the columns are known: from the writer, or else from `fields`. */
   writeEmpty?(
     writer: InternalWriterSpec,

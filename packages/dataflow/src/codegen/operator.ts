@@ -50,8 +50,6 @@ export interface Place {
   /** The index of the task, and the number of tasks in the stage. */
   readonly taskIndex: number;
   readonly tasks: number;
-  /** The memory that a side value may take. */
-  readonly valueBytesMax: number;
 }
 
 /** Extends `Place` with the running task and its side values. */

@@ -5,6 +5,7 @@
  * contains functions, so it is built where the task runs,
  * and is never stored or sent.
  */
+
 import {
   type AnyJob,
   type Exchange,
@@ -19,7 +20,7 @@ import {
   type WriterSpec,
 } from "@fanfold/job";
 import type { SideValues, StepOf } from "@fanfold/planner";
-import type { ColumnBatch } from "@fanfold/records";
+import type { ColumnBatch, MemoryBudget } from "@fanfold/records";
 import type { GroupFold } from "../aggregate/fold-group.js";
 import type { PartialGroups } from "../aggregate/partial-groups.js";
 import type { KeyRange } from "../calls/call-keys.js";
@@ -97,6 +98,7 @@ export interface RunningTask {
   readonly direct: readonly (PartialGroups | RecordBuffer | undefined)[];
   readonly context: MapContext<unknown>;
   readonly observer: Observer;
+  readonly memory: MemoryBudget;
   /** The folder for temporary files. */
   readonly workDir: string;
   readonly skipsBadRecords: boolean;
@@ -252,6 +254,8 @@ interface ProgramParts<Chain> {
   /** The shuffles that the task writes. */
   readonly exchanges: readonly (Exchange & Shuffle)[];
   readonly outputs: ProgramOutputs;
+  /** The estimated memory of the side values and broadcast tables. */
+  readonly sideBytes?: number;
   readonly setup?: AnyJob["setup"] | undefined;
   readonly teardown?: AnyJob["teardown"] | undefined;
   /** How errors name the user's code. Default: `map` or `reduce`. */

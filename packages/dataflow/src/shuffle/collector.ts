@@ -29,6 +29,7 @@ export interface CollectorOptions {
   readonly shuffle: Shuffle;
   readonly partitions: number;
   readonly boundaries: readonly Uint8Array[] | undefined;
+  /** The memory for the buffer, of which a numeric table takes half. The merge of the spills reuses it. */
   readonly memoryBytes: number;
   readonly workDir: string;
   readonly compression: Compression;
@@ -55,12 +56,16 @@ export class Collector {
     const combine = combineOf(shuffle);
     const fold = numericFoldOf(combine);
     const chooser = new PartitionChooser(shuffle, partitions, options.boundaries);
-    const bytesMax = Math.min(Math.floor(options.memoryBytes / (fold === undefined ? 2 : 4)), bufferBytesMax);
+    const bytesMax = Math.min(Math.floor(options.memoryBytes / (fold === undefined ? 1 : 2)), bufferBytesMax);
     this.#kernel = takeKernel();
     const memory = this.#kernel ?? new PlainMemory();
     const own = { partitions, recordsMax, bytesMax, chooser, memory };
     if (this.#kernel !== undefined) this.#gatherer = new BlockGatherer(this.#kernel);
-    const runs = new SpilledRuns({ ...options, gatherer: this.#gatherer });
+    const runs = new SpilledRuns({
+      ...options,
+      memoryBytes: Math.floor(options.memoryBytes / 2),
+      gatherer: this.#gatherer,
+    });
     this.#single = new SinglePairs(own, combine, runs);
     if (typeof shuffle.partitioner === "function" && shuffle.combine === undefined)
       this.#single.known = new KnownPartitions(chooser);

@@ -78,6 +78,8 @@ export class PartitionMerge {
   /** The number of temporary files that intermediate merge passes wrote, and their total size. */
   spills = 0;
   spilledBytes = 0;
+  /** The most memory that the final pass takes for its blocks and its read-ahead. */
+  heldBytes = 0;
   readonly #options: MergeOptions;
   readonly #ownPaths: Set<string> = new Set();
   #opened: Opened = { sources: [], stream: new MergedStream([]), combine: undefined, keys: () => 0 };
@@ -128,6 +130,9 @@ export class PartitionMerge {
     let sources = slices.filter((slice) => slice.end > slice.start).map((slice) => probe(slice, partition));
     for (;;) {
       const groups = groupsWithin(sources, this.#options);
+      this.heldBytes =
+        sources.reduce((bytes, source) => bytes + costOf(source), 0) +
+        Math.min(mergeWindowsBytesMax, sources.length * mergeWindowBytesMax);
       if (groups.length <= 1) break;
       sources = [];
       for (const group of groups) {

@@ -75,8 +75,7 @@ export class SpilledRuns {
     kernel: Kernel | undefined,
     pace: Pick<Pace, "restWhenDue">,
   ): Promise<void> {
-    const { gatherer, workDir } = this.#options;
-    const memoryBytes = Math.floor(this.#options.memoryBytes / 4);
+    const { gatherer, workDir, memoryBytes } = this.#options;
     for (let partition = 0; partition < this.#options.partitions; partition++) {
       const mark = kernel?.mark;
       const grown = gatherer?.grown;

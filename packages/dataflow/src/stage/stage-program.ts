@@ -35,7 +35,6 @@ export function programOfStage(
     stage,
     taskIndex: given?.task ?? 0,
     tasks: given?.tasks ?? 1,
-    valueBytesMax: given?.valueBytesMax ?? Number.POSITIVE_INFINITY,
   };
   const planned = output.type === "shuffle" ? output.exchanges : undefined;
   const parts = {
@@ -52,6 +51,7 @@ export function programOfStage(
       }),
       sinks: work.outputs.filter(({ sink }) => sink !== undefined).map(({ name }) => name),
     },
+    sideBytes: given === undefined ? 0 : sideBytesOf(given),
     // Error messages name no particular function, because the stack shows which one failed.
     subject: "a function",
   };
@@ -88,6 +88,14 @@ export function programOfStage(
     readsGroups: head.type === "groupBy" || head.type === "reduce",
     open: (task) => new StageChain(place, work, values, task).ofShuffle(),
   };
+}
+
+/** How many times larger a side value usually is in memory than in its segments. */
+const sideFactor = 4;
+
+function sideBytesOf({ values, valueBytesMax }: TaskGiven): number {
+  const sizes = values.map((slices) => slices.reduce((bytes, { start, end }) => bytes + end - start, 0));
+  return sizes.reduce((total, bytes) => total + Math.min(sideFactor * bytes, valueBytesMax), 0);
 }
 
 /** Whether no function of the stage can change a variable of its closure. */

@@ -1,5 +1,6 @@
 import { copyOf, FanfoldError, fieldOf, isMissing } from "@fanfold/job";
 import { fieldsOfWindow, isInInputOrder, pathToSameGroups, type StepOf } from "@fanfold/planner";
+import type { MemoryBudget } from "@fanfold/records";
 import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
 import { SpillingDeque } from "../aggregate/spilling-deque.js";
 import { keyedRows } from "../codegen/keyed-rows.js";
@@ -17,12 +18,6 @@ import {
   tieBreakOf,
 } from "./sorted-groups.js";
 import { type WindowColumn, windowColumn } from "./window-columns.js";
-
-/**
- * The memory limit for window values that cannot spill, as a multiple of the limit for one side value. It
- * comes to half of `--memory`.
- */
-const heldShare = 4;
 
 export const window: OperatorKind<StepOf<"window">> = {
   shuffle: ({ by }) => shuffleOfGroups(by),
@@ -65,7 +60,7 @@ export const window: OperatorKind<StepOf<"window">> = {
     const columns = step.computed.map((field) => windowColumn(field, step, deque));
     const aheads = columns.flatMap(({ ahead }) => ahead ?? []);
     const [isSameGroup, give, check] = [sameIn(step.by), eachAsRecord(next, at), checkerOf(step)];
-    const checkMemory = memoryCheckOf(step, columns, heldShare * at.valueBytesMax);
+    const checkMemory = memoryCheckOf(step, columns, at.task.memory);
     const makers = extenderOf(`"${step.name}"`, step.fields);
     const values: unknown[] = [];
     const finish = (row: FieldValues): void => {
@@ -123,12 +118,14 @@ function withCompiledAggregators(step: StepOf<"window">, isHarmless: boolean): S
 function memoryCheckOf(
   { name, fields }: StepOf<"window">,
   columns: readonly WindowColumn[],
-  bytesMax: number,
+  memory: MemoryBudget,
 ): () => void {
+  const [held, bytesMax] = [memory.open(), memory.limitOf("window")];
   const holders = columns.filter((column) => column.heldBytes !== undefined);
   return () => {
     let bytes = 0;
     for (const column of holders) bytes += column.heldBytes!();
+    if (bytes > held.bytes) held.resize(bytes);
     if (bytes <= bytesMax) return;
     const sizes = columns.map((column) => column.heldBytes?.() ?? 0);
     const field = fields[sizes.indexOf(Math.max(...sizes))]!;

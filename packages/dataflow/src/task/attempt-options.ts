@@ -1,4 +1,5 @@
 /** The options and results of an attempt, which are this package's interface to the worker. */
+
 import {
   type JobLog,
   type JobWarning,
@@ -8,6 +9,7 @@ import {
   type Split,
 } from "@fanfold/job";
 import type { RecordSource, SinkFactory, SinkSummary } from "@fanfold/records";
+import { MemoryBudget, type MemoryLimits } from "@fanfold/records";
 import type { CallPorts } from "../calls/call-ports.js";
 import type { MapProgram, Program, ReduceProgram } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
@@ -54,11 +56,19 @@ export interface AttemptOptions<P extends Program = Program> extends AttemptSett
 /** Limits that tests lower, so that small inputs take the code paths of large ones. */
 export interface AttemptLimits {
   readonly memoryBytesMin?: number | undefined;
+  readonly bytesMax?: MemoryLimits | undefined;
 }
 
-/** Returns the memory that an attempt's buffers may use. */
-export function budgetOf({ memoryBytes, limits }: AttemptOptions): number {
-  return Math.max(memoryBytes, limits?.memoryBytesMin ?? memoryBytesMin);
+export function budgetOf({
+  memoryBytes,
+  limits,
+}: Pick<AttemptSettings, "memoryBytes" | "limits">): MemoryBudget {
+  const usual = new MemoryBudget(Math.max(memoryBytes, memoryBytesMin));
+  if (limits === undefined) return usual;
+  // Smaller buffers only spill sooner, but a side value or a window beyond its limit is refused.
+  const kept = { sideValue: usual.limitOf("sideValue"), window: usual.limitOf("window") };
+  const bytes = Math.max(memoryBytes, limits.memoryBytesMin ?? memoryBytesMin);
+  return new MemoryBudget(bytes, { ...kept, ...limits.bytesMax });
 }
 
 /** How a task divides its shuffle output into partitions. */

@@ -11,6 +11,7 @@ import type {
   GatheredLayout,
   InternalWriterSpec,
   KernelLines,
+  MemoryBudget,
   RawPair,
   RecordSink,
   SinkFactory,
@@ -39,13 +40,15 @@ export class AttemptOutputs {
   readonly #outputs: ProgramOutputs;
   readonly #sinks: SinkFactory;
   readonly #outputDir: string;
+  readonly #memory: MemoryBudget;
   readonly #open: OpenOutput[] = [];
   readonly #named: Map<string, RowOutput> = new Map();
   #main: RecordSink | undefined;
   #records: RecordSink | undefined;
   #skipped: RecordSink | undefined;
 
-  constructor(outputs: ProgramOutputs, sinks: SinkFactory, outputDir: string) {
+  constructor(outputs: ProgramOutputs, sinks: SinkFactory, outputDir: string, memory: MemoryBudget) {
+    this.#memory = memory;
     this.#outputs = outputs;
     this.#sinks = sinks;
     this.#outputDir = outputDir;
@@ -198,7 +201,7 @@ export class AttemptOutputs {
   }
 
   #openSink(name: string, kind: OutputFile["kind"], spec: InternalWriterSpec): RecordSink {
-    const sink = this.#sinks.open(spec, join(this.#outputDir, name));
+    const sink = this.#sinks.open(spec, join(this.#outputDir, name), this.#memory);
     this.#open.push({ name, kind, spec, sink });
     return sink;
   }

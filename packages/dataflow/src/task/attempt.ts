@@ -3,6 +3,7 @@
  * metrics, and calls `setup` and `teardown`. Map, reduce and sample tasks share this code. They differ only
  * in their feed, which delivers the input to the program's code.
  */
+
 import {
   collectWarnings,
   type FanfoldError,
@@ -12,6 +13,7 @@ import {
   type Split,
   withoutQuery,
 } from "@fanfold/job";
+import type { MemoryBudget } from "@fanfold/records";
 import { Observer } from "../checks/observer.js";
 import { type LateCalls, untilNothingIsLate } from "../late-calls.js";
 import { isThenable, Pace } from "../pace.js";
@@ -33,6 +35,7 @@ import type {
   Partitioning,
   ReduceAttemptResult,
 } from "./attempt-options.js";
+import { budgetOf } from "./attempt-options.js";
 import { AttemptOutputs } from "./attempt-outputs.js";
 import { type Exchanges, exchangesOf } from "./exchanges.js";
 import { KeySample } from "./key-sample.js";
@@ -93,6 +96,7 @@ export class Attempt implements RunningTask {
   readonly guard: Guard;
   readonly outputs: AttemptOutputs;
   readonly pace: Pace;
+  readonly memory: MemoryBudget;
   readonly observer: Observer = new Observer();
   readonly position: RecordPosition = { batch: undefined, index: 0 };
   readonly context: MapContext<unknown>;
@@ -125,11 +129,11 @@ export class Attempt implements RunningTask {
     this.#options = options;
     this.guard = guard;
     this.workDir = options.workDir;
-    this.outputs = new AttemptOutputs(program.outputs, ports.sinks, options.outputDir);
+    this.memory = budgetOf(options);
+    this.memory.reserveBytes(program.sideBytes ?? 0);
+    this.outputs = new AttemptOutputs(program.outputs, ports.sinks, options.outputDir, this.memory);
     this.pace = new Pace(options, () => this.#progress());
-    // A task that reads a shuffle needs half of its memory to merge.
-    if (sampleRecordsMax === undefined)
-      this.exchanges = exchangesOf(options, this.observer, program.kind === "map" ? 1 : 1 / 2);
+    if (sampleRecordsMax === undefined) this.exchanges = exchangesOf(options, this);
     else {
       const ranges = program.kind === "reduce" && program.readsGroups ? options.partitions : undefined;
       this.sample = new KeySample({ shuffle: program.exchanges[0] ?? {}, sampleRecordsMax, ranges });

@@ -19,7 +19,7 @@ import { GroupStream } from "../group/group-stream.js";
 import type { CallChain } from "../program/program.js";
 import { thrownByUser } from "../user-error.js";
 import type { Attempt, Feed } from "./attempt.js";
-import { budgetOf, type ReduceAttemptOptions } from "./attempt-options.js";
+import type { ReduceAttemptOptions } from "./attempt-options.js";
 import { PartitionFeed } from "./partition-feed.js";
 import { StoredResults } from "./stored-results.js";
 
@@ -55,6 +55,7 @@ const drainMs = 10_000;
 const skippedRowBytesMax: number = 64 * 1024;
 
 export class CallFeed extends PartitionFeed {
+  readonly #waitingBytesMax: number = this.attempt.memory.reserve("waitingCalls").bytes;
   readonly #ports: CallPorts;
   readonly #calls: CallChain;
   readonly #alarm = new Alarm();
@@ -98,7 +99,8 @@ export class CallFeed extends PartitionFeed {
     try {
       this.#journal =
         journals && new TaskJournal({ step, range, sides, code: digestOfCode(step, params) }, journals);
-      const room = { workDir, memoryBytes: Math.floor(budgetOf(this.options) / 4), pace: this.attempt.pace };
+      const { memory, pace } = this.attempt;
+      const room = { workDir, memoryBytes: memory.reserve("storedResults").bytes, pace };
       this.#stored = this.#journal && (await StoredResults.open(this.#journal, room));
       this.#input = new GroupStream((await this.openSide(segments, {}, 2)).stream);
       await this.#work(open);
@@ -190,7 +192,7 @@ export class CallFeed extends PartitionFeed {
     const waiting = this.#waiting;
     const { size = 1, concurrency = 1 } = this.#calls.step.policy;
     const callsMax = 2 * concurrency + spareCalls + (size === 1 ? 0 : sortedBatches);
-    const [rowsMax, bytesMax] = [callsMax * size, budgetOf(this.options) / 8];
+    const [rowsMax, bytesMax] = [callsMax * size, this.#waitingBytesMax];
     let count = 0;
     for (; count < rowsPerTurn && this.#hasInput && this.#first === undefined; count++) {
       if (waiting.bytes > bytesMax || (waiting.rows >= rowsMax && !input.isInGroup)) break;

@@ -70,7 +70,8 @@ export async function combineParts(
   const partitions = partitionsOf(program.exchanges[0]!, options.partitions!);
   const kernel = takeKernel();
   const gatherer = kernel && new BlockGatherer(kernel);
-  const runs = new SpilledRuns({ partitions, memoryBytes: budgetOf(options), workDir, gatherer });
+  const memoryBytes = budgetOf(options).reserve("merge", 1 / 2).bytes;
+  const runs = new SpilledRuns({ partitions, memoryBytes, workDir, gatherer });
   let writer: SegmentWriter | undefined;
   try {
     for (const path of paths) runs.adopt(path);

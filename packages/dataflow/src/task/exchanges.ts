@@ -3,6 +3,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Aggregator, aggregatorName, fieldCode, generated, partitionsOf, takenOf } from "@fanfold/job";
+import type { MemoryBudget } from "@fanfold/records";
 import { isPlainScalar, ValueEncoder } from "@fanfold/records";
 import { combineOf, numericFoldOf } from "../aggregate/combine-groups.js";
 import { partialAggregatorOf } from "../aggregate/partial-aggregation.js";
@@ -11,31 +12,24 @@ import { checkOfShuffle } from "../checks/field-check.js";
 import type { Observer } from "../checks/observer.js";
 import type { Pace } from "../pace.js";
 import type { EmitTarget } from "../program/emitter.js";
-import type { Shuffle } from "../program/program.js";
+import type { RunningTask, Shuffle } from "../program/program.js";
 import { joinSegments } from "../segment/joined-segment.js";
 import { segmentFileName } from "../segment/segment-format.js";
 import type { SegmentSummary } from "../segment/segment-writer.js";
 import { Collector } from "../shuffle/collector.js";
 import type { RecordBuffer } from "../shuffle/record-buffer.js";
-import { type AttemptOptions, budgetOf, type Partitioning } from "./attempt-options.js";
+import type { AttemptOptions, Partitioning } from "./attempt-options.js";
 import { HashedKeys } from "./hashed-keys.js";
 import { LimitedTarget } from "./limited-target.js";
 
 type ExchangesOptions = AttemptOptions & Partial<Partitioning>;
 
-/**
- * Creates the shuffles that a task writes for later stages; `undefined` if it writes only output files.
- *
- * @param share the fraction of the attempt's memory that the exchanges may use
- */
-export function exchangesOf(
-  options: ExchangesOptions,
-  observer: Observer,
-  share: number,
-): Exchanges | undefined {
+type Task = Pick<RunningTask, "observer" | "memory">;
+
+/** Creates the shuffles that a task writes for later stages; `undefined` if it writes only output files. */
+export function exchangesOf(options: ExchangesOptions, task: Task): Exchanges | undefined {
   const { program, partitions = 0 } = options;
-  if (program.exchanges.length === 0 || partitions === 0) return undefined;
-  return new Exchanges(options, observer, Math.floor(budgetOf(options) * share));
+  return program.exchanges.length === 0 || partitions === 0 ? undefined : new Exchanges(options, task);
 }
 
 export class Exchanges {
@@ -47,10 +41,11 @@ export class Exchanges {
   readonly #observer: Observer;
   readonly #workDir: string;
 
-  constructor(options: ExchangesOptions, observer: Observer, memoryBytes: number) {
+  constructor(options: ExchangesOptions, { observer, memory }: Task) {
     const { partitions = 0, boundaries, compression = "auto", workDir } = options;
     const { exchanges } = options.program;
-    const ownBytes = Math.floor(memoryBytes / exchanges.length);
+    // A task that reads a shuffle leaves half of its memory to the merge.
+    const part = (options.program.kind === "map" ? 1 : 1 / 2) / exchanges.length;
     this.#shuffles = exchanges;
     this.#observer = observer;
     this.#workDir = workDir;
@@ -62,12 +57,12 @@ export class Exchanges {
         partitions: partitionsOf(exchange, partitions),
         boundaries,
         compression,
-        memoryBytes: exchange.merges === true ? Math.floor(ownBytes / 2) : ownBytes,
+        memoryBytes: memory.reserve("shuffleBuffer", exchange.merges === true ? part / 2 : part).bytes,
         workDir: dir,
       });
     });
     this.targets = this.#collectors.map((collector, index) =>
-      this.#targetOf(exchanges[index]!, collector, ownBytes / 2),
+      this.#targetOf(exchanges[index]!, collector, memory, part),
     );
   }
 
@@ -146,10 +141,13 @@ export class Exchanges {
    * Returns the target of an exchange's `emit`: the collector itself, or a wrapper that limits, hashes or
    * aggregates the pairs first.
    */
-  #targetOf(shuffle: Shuffle, collector: Collector, tableBytes: number): EmitTarget {
+  #targetOf(shuffle: Shuffle, collector: Collector, memory: MemoryBudget, part: number): EmitTarget {
     if (shuffle.limit !== undefined) return new LimitedTarget(collector, shuffle.limit);
     if (shuffle.hashesMax !== undefined) {
-      const keys = new HashedKeys(collector, Math.min(shuffle.hashesMax, tableBytes / 8));
+      const keys = new HashedKeys(
+        collector,
+        Math.min(shuffle.hashesMax, memory.reserve("keyTable", part).bytes / 8),
+      );
       this.#tables.push(keys);
       return keys;
     }
@@ -173,7 +171,7 @@ export class Exchanges {
       shuffle.reduce as Aggregator<unknown, unknown>,
       check,
       collector,
-      tableBytes,
+      memory.reserve("keyTable", part).bytes,
     );
     this.#tables.push(table);
     return table;

@@ -3,11 +3,7 @@
 import { KeyCheck } from "../checks/key-check.js";
 import { GroupStream } from "../group/group-stream.js";
 import { JoinedGroups, type JoinSide, type TakeJoined } from "../join/joined-groups.js";
-import { budgetOf } from "./attempt-options.js";
 import { PartitionFeed } from "./partition-feed.js";
-
-/** The fraction of a task's memory in which a join may buffer one key's values, measured in encoded bytes. */
-const heldShare = 1 / 16;
 
 export class JoinFeed extends PartitionFeed {
   async run(): Promise<void> {
@@ -26,7 +22,7 @@ export class JoinFeed extends PartitionFeed {
         fold: fold && { fold: this.foldFor(fold.shuffle), finish: fold.open(this.attempt) },
       });
     }
-    const heldBytesMax = Math.floor(budgetOf(this.options) * heldShare);
+    const heldBytesMax = this.attempt.memory.reserve("joinedKey").bytes;
     const keys = new KeyCheck(this.attempt.observer, step, "join");
     const joined = new JoinedGroups(sides[0]!, sides[1]!, { kind, keys, workDir, heldBytesMax });
     this.use(joined);

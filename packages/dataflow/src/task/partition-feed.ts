@@ -13,15 +13,13 @@ import { checkOfShuffle } from "../checks/field-check.js";
 import type { PendingRows, ReduceChain, Shuffle } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Attempt, Feed } from "./attempt.js";
-import { budgetOf, type ReduceAttemptOptions } from "./attempt-options.js";
+import type { ReduceAttemptOptions } from "./attempt-options.js";
 import { aggregatorOf } from "./record-path.js";
 import { ShuffledSide } from "./shuffled-side.js";
 import { type Groups, TriedGroups } from "./tried-groups.js";
 
 /** How many groups are reduced between two checks of the clock; a power of two. */
 export const clockInterval = 64;
-/** The fraction of a task's memory that one aggregator may use for its set of distinct values. */
-const setShare = 1 / 8;
 
 /** From this attempt number on, a failing key is skipped even if its error is transient. */
 const skippingAttempt = 3;
@@ -87,14 +85,15 @@ export abstract class PartitionFeed implements Feed {
     const { partition, workDir } = this.options;
     const dir = count === 1 ? workDir : join(workDir, `side-${this.sides.length}`);
     if (dir !== workDir) mkdirSync(dir);
-    const memoryBytes = Math.floor(budgetOf(this.options) / (2 * count));
+    const reserved = this.attempt.memory.reserve("merge", 1 / count);
     const side = await ShuffledSide.open(segments, {
       shuffle,
       partition,
-      memoryBytes,
+      memoryBytes: reserved.bytes,
       workDir: dir,
       pace: this.attempt.pace,
     });
+    reserved.resize(Math.min(reserved.bytes, side.heldBytes));
     this.sides.push(side);
     return side;
   }
@@ -106,7 +105,7 @@ export abstract class PartitionFeed implements Feed {
   protected foldFor(shuffle: Shuffle): GroupFold {
     const { workDir } = this.options;
     const room = {
-      set: () => new SpillingSet(workDir, budgetOf(this.options) * setShare),
+      set: () => new SpillingSet(workDir, this.attempt.memory),
       numbers: () => new SpillingNumbers(workDir),
     };
     if (shuffle.merges === true) return foldOfStates(shuffle.reduce as Aggregator<unknown, unknown>, room);

@@ -13,7 +13,6 @@ import type { ReduceChain } from "../program/program.js";
 import { PlacesStream } from "../segment/places-stream.js";
 import type { RecordStream } from "../segment/record-view.js";
 import type { Feed } from "./attempt.js";
-import { budgetOf } from "./attempt-options.js";
 import { GatheredOutput } from "./gathered-output.js";
 import { clockInterval, PartitionFeed } from "./partition-feed.js";
 import { RawPairView } from "./raw-pairs.js";
@@ -86,17 +85,14 @@ export class ShuffleFeed extends PartitionFeed {
   /** Aggregates the whole partition in a kernel; `undefined` if that is not possible. */
   async #aggregate(aggregator: Aggregator<unknown, unknown>): Promise<HashAggregation | undefined> {
     const { segments, partition } = this.options;
-    const aggregation = HashAggregation.take({
-      partition,
-      aggregator,
-      memoryBytes: Math.floor(budgetOf(this.options) / 2),
-      pace: this.attempt.pace,
-    });
-    if (aggregation === undefined) return undefined;
+    const { memory, pace } = this.attempt;
+    const reserved = memory.reserve("merge");
+    const aggregation = HashAggregation.take({ partition, aggregator, memoryBytes: reserved.bytes, pace });
     this.#aggregation = aggregation;
-    if (await aggregation.fill([...segments].sort((a, b) => a.order - b.order))) return aggregation;
+    if (await aggregation?.fill([...segments].sort((a, b) => a.order - b.order))) return aggregation;
     this.#aggregation = undefined;
-    aggregation.close();
+    aggregation?.close();
+    reserved.resize(0);
     return undefined;
   }
 

@@ -57,6 +57,10 @@ export class ShuffledSide {
     return this.#merge.keys;
   }
 
+  get heldBytes(): number {
+    return this.#merge.heldBytes;
+  }
+
   get combinedRecords(): number {
     return this.#merge.combinedRecords;
   }

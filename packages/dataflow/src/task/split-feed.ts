@@ -40,11 +40,11 @@ export class SplitFeed implements Feed {
   }
 
   async run(): Promise<void> {
-    const { skips, sample, pace } = this.#attempt;
+    const { skips, sample, pace, memory } = this.#attempt;
     const { split } = this.#options;
     const lines = skips === undefined || sample !== undefined ? undefined : this.#source.lineNumbers?.(split);
     try {
-      for await (const batch of this.#source.batches(split)) {
+      for await (const batch of this.#source.batches(split, memory)) {
         await (sample === undefined ? this.#mapBatch(batch) : this.#sampleBatch(batch));
         await skips?.save(lines);
         await pace.restWhenDue();

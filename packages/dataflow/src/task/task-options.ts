@@ -1,8 +1,10 @@
 /** Builds the options of one task from its program and its inputs. */
-import { memoryBytesMin, type PartitionPiece, type Split } from "@fanfold/job";
+
+import type { PartitionPiece, Split } from "@fanfold/job";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Compiled, StageOfTask } from "../stage/compile.js";
 import type { AttemptSettings, Partitioning } from "./attempt-options.js";
+import { budgetOf } from "./attempt-options.js";
 import type { TaskOptions } from "./run-task.js";
 
 /** A task's inputs from the plan and from earlier stages. */
@@ -23,9 +25,6 @@ export interface TaskInputs extends Partitioning {
   readonly canFallBack?: boolean | undefined;
 }
 
-/** The share of a task's memory that a side value may take. */
-const valuesShare = 1 / 8;
-
 export function taskOptionsOf(
   compiled: Compiled,
   settings: AttemptSettings,
@@ -34,7 +33,7 @@ export function taskOptionsOf(
   const { stage, tasks = 1, split = { ranges: [] }, partition = 0, piece, sampleRecordsMax } = inputs;
   const { partitions, boundaries, compression, canFallBack } = inputs;
   const values = inputs.segments.slice(0, stage.values?.length ?? 0);
-  const valueBytesMax = Math.floor(Math.max(settings.memoryBytes, memoryBytesMin) * valuesShare);
+  const valueBytesMax = budgetOf(settings).limitOf("sideValue");
   const program = compiled.programOf(stage, {
     values,
     valueBytesMax,
