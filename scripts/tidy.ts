@@ -81,7 +81,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
  * which belongs to all. Types may come from anywhere.
  */
 const floors: Readonly<Record<string, readonly string[]>> = {
-  job: ["pipeline", "formats", "aggregators", "values", "errors"],
+  job: ["pipeline", "formats", "aggregators", "errors", "values"],
   protocol: ["messages", "schemas", "frames"],
   simulation: ["actors", "machines", "world"],
   cli: [
@@ -116,8 +116,8 @@ const floors: Readonly<Record<string, readonly string[]>> = {
     "segment",
   ],
   reuse: ["tasks", "tracking", "journals", "cache"],
-  scheduler: ["leader", "health", "view", "attempts", "table", "messages"],
-  coordinator: ["admin", "clients", "view", "workers", "bundles", "log", "peers", "disk"],
+  scheduler: ["leader", "health", "view", "attempts", "messages", "table"],
+  coordinator: ["admin", "clients", "view", "workers", "log", "bundles", "peers", "disk"],
   paxos: ["leadership", "recovery", "log", "protocol"],
   transport: ["links", "access"],
   monitor: ["http", "metrics"],

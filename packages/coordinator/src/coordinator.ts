@@ -30,22 +30,22 @@ import {
   type Surroundings,
   systemSurroundings,
 } from "@fanfold/transport";
-import { type AdminRequest, administer } from "./admin/administration.js";
+import { administer } from "./admin/administration.js";
 import { ClusterChecks } from "./admin/cluster-checks.js";
 import { Enrolment } from "./admin/enrolment.js";
 import { BundleReplicas } from "./bundles/bundle-replicas.js";
 import { BundleStore } from "./bundles/bundle-store.js";
-import { ClientService } from "./clients/client-service.js";
+import { type AdminRequest, ClientService } from "./clients/client-service.js";
 import { newClusterId } from "./cluster-id.js";
 import type { CoordinatorDependencies, CoordinatorOptions } from "./coordinator-options.js";
 import { Engine } from "./engine.js";
 import { MemoryLog } from "./log/memory-log.js";
 import { openPaxosLog } from "./log/open-paxos-log.js";
 import type { ReplicatedLog } from "./log/replicated-log.js";
+import { ClusterSnapshot } from "./peers/cluster-snapshot.js";
 import type { ReplicaNetwork } from "./peers/replica-network.js";
 import { performEffect } from "./perform-effect.js";
 import type { CommandLog, CommandLogEvents } from "./ports.js";
-import { ClusterSnapshot } from "./view/cluster-snapshot.js";
 import { clusterView, leaderText } from "./view/cluster-view.js";
 import { clusterWorkers } from "./view/cluster-workers.js";
 import { coordinatorState } from "./view/coordinator-state.js";

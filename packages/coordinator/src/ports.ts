@@ -51,3 +51,10 @@ export interface NodeLog {
   warn(fields: object, message: string): void;
   error(fields: object, message: string): void;
 }
+
+export interface WorkerContacts {
+  /** Workers whose heartbeats arrive in time. */
+  readonly heard: number;
+  /** Workers that ask this coordinator for a leader. */
+  readonly searching: number;
+}

@@ -4,7 +4,7 @@ import { protocolVersion } from "@fanfold/protocol";
 import type { SchedulerInput } from "@fanfold/scheduler";
 import type { Link, LinkHandlers, Peer } from "@fanfold/transport";
 import { describe, expect, it } from "vitest";
-import { ClusterSnapshot } from "../src/view/cluster-snapshot.js";
+import { ClusterSnapshot } from "../src/peers/cluster-snapshot.js";
 import { WorkerService } from "../src/workers/worker-service.js";
 
 const intervalMs = 500;

@@ -4,7 +4,6 @@
  * only what is new.
  */
 import type { AttemptId } from "@fanfold/scheduler";
-import type { StoredColumns } from "./stored-history.js";
 
 export type AttemptState =
   | "running"
@@ -40,6 +39,23 @@ export const metricColumns: readonly MetricColumn[] = [
   "spilledBytes",
 ];
 export type MetricColumn = "recordsIn" | "bytesIn" | "recordsOut" | "bytesOut" | "spilledBytes";
+
+/** The used part of each column. */
+export type StoredColumns = Pick<
+  AttemptColumns,
+  | "version"
+  | "stage"
+  | "task"
+  | "attempt"
+  | "epoch"
+  | "worker"
+  | "slot"
+  | "startMs"
+  | "endMs"
+  | "state"
+  | "changed"
+  | "metrics"
+>;
 
 const firstCapacity = 64;
 

@@ -6,6 +6,7 @@
  * and the starts of attempts. So a new leader has the job's whole past except the starts of running attempts.
  * It computes those when they end, because an attempt reports how long it took.
  */
+
 import type {
   AttemptId,
   Command,
@@ -21,14 +22,7 @@ import { type AttemptEnd, JobHistory } from "./job-history.js";
 import { type NamedStage, stepName } from "./job-steps.js";
 import { attemptsMax, clusterEventsMax, termsMax } from "./limits.js";
 import { SlotLanes } from "./slot-lanes.js";
-import { type StoredHistory, storedHistoryFormat } from "./stored-history.js";
-
-export interface Term {
-  /** The log index of the leader's first command. */
-  readonly epoch: number;
-  readonly leader: string;
-  readonly atMs: number;
-}
+import { type StoredHistory, storedHistoryFormat, type Term } from "./stored-history.js";
 
 export interface EndedAttempt extends AttemptEnd {
   readonly attempt: AttemptId;

@@ -2,8 +2,7 @@
  * The history as plain data, for a file. A restarted replica cannot rebuild it from the log, which is
  * truncated after snapshots that contain no attempts or events.
  */
-import type { AttemptColumns } from "./attempt-columns.js";
-import type { Term } from "./cluster-history.js";
+import type { StoredColumns } from "./attempt-columns.js";
 import type { StoredWorkers } from "./gone-workers.js";
 import type { HistoryEvent } from "./history-event.js";
 import type { StoredShuffle } from "./shuffle-matrix.js";
@@ -13,6 +12,13 @@ import type { StoredShuffle } from "./shuffle-matrix.js";
  * display.
  */
 export const storedHistoryFormat = 1;
+
+export interface Term {
+  /** The log index of the leader's first command. */
+  readonly epoch: number;
+  readonly leader: string;
+  readonly atMs: number;
+}
 
 export interface StoredHistory {
   readonly format: typeof storedHistoryFormat;
@@ -38,20 +44,3 @@ export interface StoredJob {
   readonly endedBadly: readonly string[];
   readonly shuffles: readonly StoredShuffle[];
 }
-
-/** The used part of each column. */
-export type StoredColumns = Pick<
-  AttemptColumns,
-  | "version"
-  | "stage"
-  | "task"
-  | "attempt"
-  | "epoch"
-  | "worker"
-  | "slot"
-  | "startMs"
-  | "endMs"
-  | "state"
-  | "changed"
-  | "metrics"
->;

@@ -108,7 +108,7 @@ export { responseHeaderOf } from "./errors/response-header.js";
 export { isTransientError } from "./errors/transient-error.js";
 export { userStack } from "./errors/user-stack.js";
 export { withoutQuery } from "./errors/without-query.js";
-export { type ArrowOptions, type ArrowSpec, arrow } from "./formats/arrow.js";
+export { type ArrowOptions, arrow } from "./formats/arrow.js";
 export { type CsvOptions, type CsvRow, csv } from "./formats/csv.js";
 export type { CsvReaderSpec, CsvWriterSpec } from "./formats/csv-spec.js";
 export {
@@ -120,7 +120,7 @@ export {
 } from "./formats/date-format.js";
 export type { TextOptions } from "./formats/decoding.js";
 export { defineFormat, type FormatDefinition } from "./formats/define-format.js";
-export { defineSource, type SourceContext, type SourceDefinition } from "./formats/define-source.js";
+export { defineSource, type SourceDefinition } from "./formats/define-source.js";
 export { type SplitFieldsOptions, splitFields, tsv } from "./formats/delimited.js";
 export { type DeltaOptions, delta } from "./formats/delta.js";
 export {
@@ -138,16 +138,21 @@ export {
 } from "./formats/exact-types.js";
 export { type FixedRecord, type FixedRecordsOptions, fixedRecords } from "./formats/fixed-records.js";
 export {
+  type ArrowSpec,
   type FileBytes,
+  type FolderSpec,
+  type FolderValue,
   fileReaderOf,
   formatName,
   type InputSpec,
   loggedReader,
   type OwnReaderSpec,
   type OwnWriterSpec,
+  type ParquetSpec,
   type Reader,
   type ReaderSpec,
   type Source,
+  type SourceContext,
   type SourceFileContext,
   type SourceSpec,
   type TextDecoding,
@@ -157,15 +162,11 @@ export {
   type WriterSpec,
 } from "./formats/format.js";
 export { isJoinable, readerFacts, writerFacts } from "./formats/format-facts.js";
-export { type FolderSpec, type FolderValue, type InFoldersOptions, inFolders } from "./formats/in-folders.js";
+export { type InFoldersOptions, inFolders } from "./formats/in-folders.js";
 export { type IsoSyntax, parseIso } from "./formats/iso-date.js";
 export { jsonLines } from "./formats/json-lines.js";
 export { type Moment, type OnCut, secondsOfZone, timeOf } from "./formats/moment.js";
-export {
-  type ParquetOptions,
-  type ParquetSpec,
-  parquet,
-} from "./formats/parquet.js";
+export { type ParquetOptions, parquet } from "./formats/parquet.js";
 export {
   type ColumnDeclaration,
   type ColumnRecord,

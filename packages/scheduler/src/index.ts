@@ -1,6 +1,6 @@
 export { type AttemptId, formatAttemptId, isSameAttempt, parseAttemptId } from "./attempt-id.js";
 export { PhiAccrual } from "./health/phi-accrual.js";
-export type { Quarantine, WorkerState, WorkerSummary } from "./health/worker-summary.js";
+export type { WorkerState, WorkerSummary } from "./health/worker-summary.js";
 export { Scheduler } from "./leader/scheduler.js";
 export { splitBatches } from "./leader/split-batches.js";
 export { failedAttemptsMax, stallTimeoutMs, tasksPerStageMax } from "./limits.js";
@@ -18,6 +18,7 @@ export type {
   SendMapOutputs,
   StopReason,
 } from "./messages/effect.js";
+export type { Quarantine } from "./messages/quarantine.js";
 export type {
   AttemptProgress,
   AttemptReport,

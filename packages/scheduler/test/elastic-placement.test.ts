@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { WorkerPool } from "../src/health/worker-pool.js";
+import { WorkerPool } from "../src/attempts/worker-pool.js";
 import { Driver } from "./driver.js";
 import { spec } from "./specs.js";
 

@@ -15,7 +15,7 @@ export {
   roles,
 } from "./access/roles.js";
 export { looksSigned, readToken, TokenSigner } from "./access/signed-token.js";
-export { certificatesIn, securedBy, type TlsIdentity } from "./access/tls-identity.js";
+export { certificatesIn, type TlsIdentity } from "./access/tls-identity.js";
 export { createToken, isSameToken } from "./access/token.js";
 export { AddressBook, hostOfUrl, isWildcardUrl, type MemberMemory, processMemory } from "./address-book.js";
 export { dial, webSocketUrl } from "./dial.js";
@@ -34,5 +34,6 @@ export {
   type Network,
   pause,
   type Surroundings,
+  securedBy,
   systemSurroundings,
 } from "./surroundings.js";

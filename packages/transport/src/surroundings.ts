@@ -3,7 +3,9 @@
  * clients use these only through this interface. So package `simulation` can run a whole cluster of their
  * unchanged code in virtual time.
  */
+
 import { randomBytes } from "node:crypto";
+import type { TlsIdentity } from "./access/tls-identity.js";
 import { type MemberMemory, processMemory } from "./address-book.js";
 import { dial } from "./dial.js";
 import { type FolderLock, lockFolder } from "./folder-lock.js";
@@ -59,6 +61,17 @@ export const systemSurroundings: Surroundings = {
   randomBytes,
   lockFolder,
 };
+
+/** Enables TLS. Certificates and the key are PEM strings. Pass the result to `submitJob` as `surroundings`. */
+export function securedBy(tls: TlsIdentity, surroundings: Surroundings = systemSurroundings): Surroundings {
+  const { network } = surroundings;
+  const secured: Network = {
+    dial: (options, codec, handlers) => network.dial({ tls, ...options }, codec, handlers),
+    listen: (options, routes) =>
+      network.listen(tls.cert === undefined ? options : { tls, ...options }, routes),
+  };
+  return { ...surroundings, network: secured };
+}
 
 /** Resolves after `delayMs`. */
 export function pause(clock: Clock, delayMs: number): Promise<void> {

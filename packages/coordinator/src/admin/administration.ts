@@ -1,26 +1,15 @@
 /** Carries out the requests of operators on the leader: changes of members and access, backups and checks. */
+
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
-import {
-  type ClientRequest,
-  type ClientResult,
-  type ClusterSummary,
-  encodePlain,
-  frameBytesMax,
-} from "@fanfold/protocol";
+import { type ClientResult, type ClusterSummary, encodePlain, frameBytesMax } from "@fanfold/protocol";
 import type { AccessChange } from "@fanfold/scheduler";
 import type { BundleReplicas } from "../bundles/bundle-replicas.js";
+import type { AdminRequest } from "../clients/client-service.js";
 import type { MemberChanges } from "../log/member-changes.js";
 import type { CommandLog } from "../ports.js";
 import type { ClusterChecks } from "./cluster-checks.js";
-
-export type AdminRequest = Extract<
-  ClientRequest,
-  {
-    type: "changeMembers" | "invite" | "revoke" | "listAccess" | "takeBackup" | "checkCluster" | "askWorkers";
-  }
->;
 
 export interface Administered {
   readonly log: CommandLog;

@@ -32,7 +32,6 @@ import {
   type Route,
   type Surroundings,
 } from "@fanfold/transport";
-import type { AdminRequest } from "../admin/administration.js";
 import type { EventHistory } from "../view/event-history.js";
 import type { JobVerb } from "../watcher.js";
 import { assertOwner, type Caller, nameOf } from "./ownership.js";
@@ -44,6 +43,13 @@ const watchIntervalMs = 100;
 const unsentBytesMax: number = 16 * 1024 * 1024;
 /** A higher limit for large answers that the client has requested. */
 const answersBytesMax: number = 2 * frameBytesMax;
+
+export type AdminRequest = Extract<
+  ClientRequest,
+  {
+    type: "changeMembers" | "invite" | "revoke" | "listAccess" | "takeBackup" | "checkCluster" | "askWorkers";
+  }
+>;
 
 export interface ClientServiceDependencies {
   readonly surroundings: Surroundings;

@@ -1,4 +1,5 @@
 /** Serves workers: their links and heartbeats, and the decision that a worker is lost. */
+
 import {
   type ClusterMembers,
   type CoordinatorToWorker,
@@ -22,8 +23,8 @@ import {
   type Route,
 } from "@fanfold/transport";
 import { ClockSkew } from "../peers/clock-skew.js";
-import type { NodeLog } from "../ports.js";
-import type { ClusterSnapshot } from "../view/cluster-snapshot.js";
+import type { ClusterSnapshot } from "../peers/cluster-snapshot.js";
+import type { NodeLog, WorkerContacts } from "../ports.js";
 import { ReachChecks } from "./reach-checks.js";
 import { SegmentTokens } from "./segment-tokens.js";
 import { type Hello, helloRefusal, schedulerInputOf } from "./worker-inputs.js";
@@ -74,13 +75,6 @@ export interface WorkerServiceDependencies {
   bundleOf(digest: string): Promise<Uint8Array | undefined>;
   /** Creates the tokens with which workers fetch from each other. Without it, they use their own. */
   readonly authenticator?: Authenticator;
-}
-
-export interface WorkerContacts {
-  /** Workers whose heartbeats arrive in time. */
-  readonly heard: number;
-  /** Workers that ask this coordinator for a leader. */
-  readonly searching: number;
 }
 
 interface Session {

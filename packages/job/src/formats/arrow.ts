@@ -1,14 +1,7 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
-import { formatInvalid, type Reader, type Writer } from "./format.js";
-import { type ColumnDeclaration, type ColumnRecord, type ColumnSpec, columnSpecs } from "./schema.js";
-
-export interface ArrowSpec {
-  readonly kind: "arrow";
-  /** If absent, all columns of the file are read, or all fields of the first rows are written. */
-  readonly fields?: readonly ColumnSpec[];
-  readonly compression?: "lz4" | "zstd";
-  readonly isStream?: true;
-}
+import type { ArrowSpec, Reader, Writer } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
+import { type ColumnDeclaration, type ColumnRecord, columnSpecs } from "./schema.js";
 
 /** The options for writing Arrow files. Reading needs none, because the format and compression are detected. */
 export interface ArrowOptions {

@@ -2,7 +2,8 @@ import { type OptionNames, warned } from "../errors/option-names.js";
 import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
 import { type DateColumns, type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
-import { formatInvalid, type Reader, type TextDecoding, type Writer } from "./format.js";
+import type { Reader, TextDecoding, Writer } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 import {
   type DeclaredRecord,
   type FieldDeclaration,

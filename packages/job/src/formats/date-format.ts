@@ -1,6 +1,6 @@
 /** The option `dateFormat` of `csv()` and `jsonLines()`: patterns with the letters of Unicode TR 35, as in Java and date-fns. */
 import { type ExactTimeType, type ExactType, isDecimalType, isExactTime } from "./exact-types.js";
-import { formatInvalid } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 import { type FieldSpec, isDateType } from "./schema.js";
 
 export interface DateOptions {

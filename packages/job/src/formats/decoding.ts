@@ -1,6 +1,7 @@
 /** Decoding options that all text readers share. */
 import { nearestName, type OptionNames } from "../errors/option-names.js";
-import { formatInvalid, type TextDecoding, type TextEncoding } from "./format.js";
+import type { TextDecoding, TextEncoding } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 
 export interface TextOptions {
   /**

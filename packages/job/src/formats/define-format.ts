@@ -1,6 +1,7 @@
 /** `defineFormat`: custom file formats, read and written by the user's functions. */
 import type { OptionNames } from "../errors/option-names.js";
-import { type FileBytes, formatInvalid, type Reader, type Writer } from "./format.js";
+import type { FileBytes, Reader, Writer } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 
 export interface FormatDefinition<T> {
   /** The format's name, which `explain` shows. It may contain letters, digits, `.`, `_` and `-`. */

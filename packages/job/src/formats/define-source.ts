@@ -1,14 +1,8 @@
 /** `defineSource`: custom inputs other than files, such as a database or a service. */
-import type { OptionNames } from "../errors/option-names.js";
-import { formatInvalid, type Source } from "./format.js";
 
-/** The information about the run that a source's functions receive. */
-export interface SourceContext {
-  /** Parameters of the run, as `map` gets them. */
-  readonly params: unknown;
-  /** The target size of a split in bytes, if the user has set one (`--split-size`). */
-  readonly splitBytes?: number | undefined;
-}
+import type { OptionNames } from "../errors/option-names.js";
+import type { Source, SourceContext } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 
 export interface SourceDefinition<T, S> {
   /** The source's name, which errors and `explain` show. It may contain letters, digits, `.`, `_` and `-`. */

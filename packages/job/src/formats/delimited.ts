@@ -1,7 +1,8 @@
 /** Formats for delimited lines without quoting: `splitFields` and `tsv`. */
 import { type OptionNames, warned } from "../errors/option-names.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
-import { formatInvalid, type Reader, type Writer } from "./format.js";
+import type { Reader, Writer } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 import { declaredFieldsMax } from "./schema.js";
 
 export interface SplitFieldsOptions<N extends readonly number[]> extends TextOptions {

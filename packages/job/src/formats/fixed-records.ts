@@ -1,5 +1,6 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
-import { formatInvalid, type Reader, type Writer } from "./format.js";
+import type { Reader, Writer } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 
 /** The record of `fixedRecords()`. */
 export interface FixedRecord {

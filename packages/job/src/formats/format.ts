@@ -5,13 +5,9 @@
 
 import { FanfoldError } from "../errors/fanfold-error.js";
 import type { Warned } from "../errors/option-names.js";
-import type { ArrowSpec } from "./arrow.js";
 import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
 import type { DateColumns } from "./date-format.js";
-import type { SourceContext } from "./define-source.js";
-import type { FolderSpec } from "./in-folders.js";
-import type { ParquetSpec } from "./parquet.js";
-import type { FieldSpec } from "./schema.js";
+import type { ColumnSpec, FieldSpec } from "./schema.js";
 
 declare const recordType: unique symbol;
 
@@ -100,6 +96,14 @@ export interface SourceSpec {
   readonly version?: (split: unknown, context: SourceContext) => string | Promise<string>;
 }
 
+/** The information about the run that a source's functions receive. */
+export interface SourceContext {
+  /** Parameters of the run, as `map` gets them. */
+  readonly params: unknown;
+  /** The target size of a split in bytes, if the user has set one (`--split-size`). */
+  readonly splitBytes?: number | undefined;
+}
+
 /** The context of a source that writes all its records to one file. */
 export interface SourceFileContext extends SourceContext {
   /** The worker's limit on threads, if it has one. `memoryBytes` is its limit on memory. */
@@ -116,6 +120,20 @@ export interface OwnWriterSpec {
   readonly head: string;
   readonly tail: string;
   readonly write: (value: unknown, key: unknown) => string | Uint8Array;
+}
+
+export interface ArrowSpec {
+  readonly kind: "arrow";
+  /** If absent, all columns of the file are read, or all fields of the first rows are written. */
+  readonly fields?: readonly ColumnSpec[];
+  readonly compression?: "lz4" | "zstd";
+  readonly isStream?: true;
+}
+
+export interface ParquetSpec {
+  readonly kind: "parquet";
+  /** If absent, all columns of the file are read, or all fields of the first rows are written. */
+  readonly fields?: readonly ColumnSpec[];
 }
 
 /** The content of one whole input file, decompressed. */
@@ -187,13 +205,20 @@ interface InFolders {
   readonly table?: TableKind;
 }
 
+/** The value of a partition column; `null` for rows that lack one. */
+export type FolderValue = string | number | boolean | null;
+
+/** The partitioning of a table, as part of a reader's or writer's spec. */
+export interface FolderSpec {
+  /** Columns, from the outermost folder to the innermost. */
+  readonly names: readonly string[];
+  readonly only?: Readonly<Record<string, readonly FolderValue[]>>;
+  readonly nulls?: readonly string[];
+}
+
 export interface TableKind {
   readonly kind: "delta";
   readonly version?: number;
   /** The zone of partition values that are times without one. */
   readonly timeZone?: string;
-}
-
-export function formatInvalid(message: string): FanfoldError {
-  return new FanfoldError("JOB_INVALID", message);
 }

@@ -1,11 +1,9 @@
 /** Partitioned tables in the layout of Hive, Spark and DuckDB: `date=2026-12-21/country=de/`. */
 
 import { type OptionNames, warned } from "../errors/option-names.js";
-import { formatInvalid, type Reader, type Writer } from "./format.js";
+import type { FolderSpec, FolderValue, Reader, Writer } from "./format.js";
 import { readerFacts } from "./format-facts.js";
-
-/** The value of a partition column; `null` for rows that lack one. */
-export type FolderValue = string | number | boolean | null;
+import { formatInvalid } from "./format-invalid.js";
 
 export interface InFoldersOptions<N extends string> {
   /** Reading: the folders to read, by column. Files in other folders are not opened. */
@@ -14,14 +12,6 @@ export interface InFoldersOptions<N extends string> {
    * Reading: partition values that mean null, in addition to Hive's default partition name. By default, `NULL` (which
    * DuckDB writes) means null in columns that are not declared as text.
    */
-  readonly nulls?: readonly string[];
-}
-
-/** The partitioning of a table, as part of a reader's or writer's spec. */
-export interface FolderSpec {
-  /** Columns, from the outermost folder to the innermost. */
-  readonly names: readonly string[];
-  readonly only?: Readonly<Record<string, readonly FolderValue[]>>;
   readonly nulls?: readonly string[];
 }
 

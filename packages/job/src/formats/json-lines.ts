@@ -1,7 +1,8 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
 import { type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
-import { formatInvalid, type Reader, type ReaderSpec, type Writer } from "./format.js";
+import type { Reader, ReaderSpec, Writer } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 import {
   type DeclaredRecord,
   type FieldOptions,

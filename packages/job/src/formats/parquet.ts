@@ -1,12 +1,6 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
-import type { Reader, Writer } from "./format.js";
-import { type ColumnDeclaration, type ColumnRecord, type ColumnSpec, columnSpecs } from "./schema.js";
-
-export interface ParquetSpec {
-  readonly kind: "parquet";
-  /** If absent, all columns of the file are read, or all fields of the first rows are written. */
-  readonly fields?: readonly ColumnSpec[];
-}
+import type { ParquetSpec, Reader, Writer } from "./format.js";
+import { type ColumnDeclaration, type ColumnRecord, columnSpecs } from "./schema.js";
 
 export interface ParquetOptions<F extends ColumnDeclaration> {
   /** Reading: the columns to read; other columns are skipped. Writing: the columns of the file. */

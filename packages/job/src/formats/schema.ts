@@ -9,7 +9,7 @@ import {
   type ExactType,
   exactTypeOf,
 } from "./exact-types.js";
-import { formatInvalid } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 
 interface ValueTypes {
   readonly string: string;

@@ -1,7 +1,8 @@
 /** Formats whose records are strings: lines, words and whole files. */
 import { type OptionNames, warned } from "../errors/option-names.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
-import { formatInvalid, type Reader, type Writer } from "./format.js";
+import type { Reader, Writer } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 
 /** The record of `wholeFiles()`. */
 export interface WholeFile {

@@ -5,7 +5,8 @@ import { FanfoldError } from "../errors/fanfold-error.js";
 import { copyOf } from "../values/copy-of.js";
 import { hashOf } from "../values/value-hash.js";
 import { defineSource } from "./define-source.js";
-import { formatInvalid, type InputSpec, type Source } from "./format.js";
+import type { InputSpec, Source } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
 
 /**
  * The maximum number of splits. It is enough to fill a large machine, and more would only add output files.

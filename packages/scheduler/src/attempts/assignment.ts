@@ -9,7 +9,6 @@ import {
   taskPlace,
 } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
-import type { PoolWorker } from "../health/worker-pool.js";
 import { stallTimeoutMs } from "../limits.js";
 import type { PublicationWinner, PublishOutput, SendBoundaries } from "../messages/effect.js";
 import type { AssignedRead, ReplicaTarget, TaskAssignment } from "../messages/task-assignment.js";
@@ -26,6 +25,7 @@ import {
 import { splitOf } from "../table/plan-rules.js";
 import type { StageTable } from "../table/stage-table.js";
 import type { StageRun } from "./job-run.js";
+import type { PoolWorker } from "./worker-pool.js";
 
 export function assignmentOf(
   job: JobRecord,

@@ -6,7 +6,6 @@
  */
 
 import { type AttemptId, formatAttemptId, isSameAttempt } from "../attempt-id.js";
-import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
 import type { StopReason } from "../messages/effect.js";
 import type { Outbox } from "../messages/outbox.js";
 import { addressOf, type ReplicaTarget } from "../messages/task-assignment.js";
@@ -14,6 +13,7 @@ import { assignmentOf, boundariesFor } from "./assignment.js";
 import { type AttemptRun, type JobRun, type StageRun, taskHash } from "./job-run.js";
 import { outputsFor } from "./output-locations.js";
 import { addProgress, emptyProgress, fractionOf, progressOf } from "./stage-rates.js";
+import type { PoolWorker, WorkerPool } from "./worker-pool.js";
 
 interface LeaderClock {
   readonly nowMs: number;

@@ -4,6 +4,7 @@ import { inputBytesOf, mergedResources, type Plan, type Split } from "@fanfold/j
 import { textHash } from "@fanfold/placement";
 import type { AttemptId } from "../attempt-id.js";
 import { prefetchShare } from "../limits.js";
+import type { MapOutputEntry, MapOutputHolder } from "../messages/effect.js";
 import type { JobRecord } from "../table/job-record.js";
 import { taskBytes } from "../table/partition-pieces.js";
 import { PartitionSizes } from "../table/partition-sizes.js";
@@ -11,7 +12,6 @@ import { splitOf } from "../table/plan-rules.js";
 import type { StageTable } from "../table/stage-table.js";
 import { taskDone, taskOutputLost } from "../table/task-columns.js";
 import { OutputHolders } from "./output-holders.js";
-import type { KnownLocations } from "./output-locations.js";
 import { PendingTasks } from "./pending-tasks.js";
 import { StagePace } from "./stage-pace.js";
 import { emptyProgress, type Progress, StageRates } from "./stage-rates.js";
@@ -215,6 +215,27 @@ export class JobRun {
     if (!this.job.isReady(table)) return false;
     return this.job.sourcesOf(table).every(({ stage }) => this.stages[stage.id]!.lossesInFlight === 0);
   }
+}
+
+/** Locations in the form that is sent to workers. */
+export interface OutputLocations {
+  readonly holders: readonly MapOutputHolder[];
+  readonly entries: readonly MapOutputEntry[];
+}
+
+/** Cached lists of a stage's output locations, which are shared by all workers that need the same list. */
+export interface KnownLocations {
+  /**
+   * A fingerprint of the set of workers and of the lost or moved outputs. When it changes, the cached lists
+   * may have invalid locations.
+   */
+  readonly state: string;
+  /** The locations of all outputs, with the version at which the list was built. */
+  all: (OutputLocations & { readonly version: number }) | undefined;
+  /** The version of the stage's output locations up to which the lists in `since` reach. */
+  version: number;
+  /** For each earlier version, the locations of the outputs that were added after it. */
+  readonly since: Map<number, OutputLocations>;
 }
 
 export class StageRun {

@@ -6,45 +6,18 @@
  * it has most outputs, and the rest at the next tick.
  */
 
-import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
 import type { MapOutputEntry, MapOutputHolder, SendMapOutputs } from "../messages/effect.js";
 import type { JobRecord } from "../table/job-record.js";
 import type { StageTable } from "../table/stage-table.js";
 import { taskDone } from "../table/task-columns.js";
-import type { StageRun } from "./job-run.js";
+import type { KnownLocations, OutputLocations, StageRun } from "./job-run.js";
+import type { PoolWorker, WorkerPool } from "./worker-pool.js";
 
 /**
  * An attempt that prefetches may get a cached list of locations that lacks up to this fraction of the
  * outputs.
  */
 const missingShare = 0.25;
-
-/** Locations in the form that is sent to workers. */
-interface OutputLocations {
-  readonly holders: readonly MapOutputHolder[];
-  readonly entries: readonly MapOutputEntry[];
-}
-
-/** Cached lists of a stage's output locations, which are shared by all workers that need the same list. */
-export interface KnownLocations {
-  /**
-   * A fingerprint of the set of workers and of the lost or moved outputs. When it changes, the cached lists
-   * may have invalid locations.
-   */
-  readonly state: string;
-  /** The locations of all outputs, with the version at which the list was built. */
-  all: (OutputLocations & { readonly version: number }) | undefined;
-  /** The version of the stage's output locations up to which the lists in `since` reach. */
-  version: number;
-  /** For each earlier version, the locations of the outputs that were added after it. */
-  readonly since: Map<number, OutputLocations>;
-}
-
-export interface SentLocations {
-  readonly version: number;
-  /** Set if a holder had no address, as before it reaches a new leader: the pool's version at that time. */
-  readonly lackedAddressAt: number | undefined;
-}
 
 /**
  * Returns the locations that a worker does not know yet; `undefined` if it knows all.

@@ -1,9 +1,9 @@
 /** Decides whether a worker has the resources that the tasks of a stage need. */
 import { resourceText } from "@fanfold/job";
-import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
 import { stageLabel } from "../table/stage-table.js";
 import type { AttemptRun, JobRun, StageRun } from "./job-run.js";
 import type { Taker } from "./pending-tasks.js";
+import type { PoolWorker, WorkerPool } from "./worker-pool.js";
 
 /** Allows for rounding errors in fractional resources, so that ten tasks of 0.1 fit into 1. */
 const tolerance = 1 + 1e-9;

@@ -9,10 +9,10 @@
  * broken, the machines are not the cause. This state is not logged, and is lost with the leader.
  */
 import { backoffMs } from "@fanfold/job";
+import type { WorkerPool } from "../attempts/worker-pool.js";
 import { quarantineBackoff, quarantineFailures, quarantineWindowMs } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
-import type { WorkerPool } from "./worker-pool.js";
-import type { Quarantine } from "./worker-summary.js";
+import type { Quarantine } from "../messages/quarantine.js";
 
 export interface FailedTask {
   readonly jobId: string;

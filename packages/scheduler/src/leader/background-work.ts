@@ -1,6 +1,6 @@
 import { type ErrorReport, outputOptionsOf, type Split } from "@fanfold/job";
 import type { JobRun } from "../attempts/job-run.js";
-import type { WorkerPool } from "../health/worker-pool.js";
+import type { WorkerPool } from "../attempts/worker-pool.js";
 import { listersMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";

@@ -8,7 +8,7 @@ import type { AttemptRegistry } from "../attempts/attempt-registry.js";
 import type { AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
 import type { StageSurvey } from "../attempts/stage-pace.js";
 import { fits } from "../attempts/task-needs.js";
-import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
+import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import { backupCheckMs, backupSlotShare } from "../limits.js";
 
 export class Backups {

@@ -4,7 +4,7 @@
  * has finished. So no work is lost when it leaves.
  */
 import type { JobRun, StageRun } from "../attempts/job-run.js";
-import type { PoolWorker } from "../health/worker-pool.js";
+import type { PoolWorker } from "../attempts/worker-pool.js";
 import type { LeaderState } from "./leader-state.js";
 import { holdersOf } from "./output-copies.js";
 

@@ -7,7 +7,7 @@
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";
 import type { AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
 import { fits, takerOf } from "../attempts/task-needs.js";
-import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
+import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import { FairShares } from "./fair-shares.js";
 import type { LeaderState } from "./leader-state.js";
 import type { Prefetcher } from "./prefetcher.js";

@@ -6,7 +6,7 @@
  */
 import type { JobRun } from "../attempts/job-run.js";
 import { meetsAllNeeds } from "../attempts/task-needs.js";
-import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
+import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import type { LostOutputs } from "./lost-outputs.js";
 
 export class EdgeWorkers {

@@ -4,7 +4,7 @@
  * workers that join at once need two entries.
  */
 
-import type { WorkerPool } from "../health/worker-pool.js";
+import type { WorkerPool } from "../attempts/worker-pool.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { Command } from "../table/command.js";
 import type { JobTable } from "../table/job-table.js";

@@ -3,8 +3,8 @@
 import { type AttemptId, formatAttemptId } from "../attempt-id.js";
 import { AttemptRegistry } from "../attempts/attempt-registry.js";
 import { JobRun } from "../attempts/job-run.js";
+import { WorkerPool } from "../attempts/worker-pool.js";
 import { WorkerHealth } from "../health/worker-health.js";
-import { WorkerPool } from "../health/worker-pool.js";
 import { Outbox } from "../messages/outbox.js";
 import type { JobTable } from "../table/job-table.js";
 import { BackgroundWork } from "./background-work.js";

@@ -5,7 +5,7 @@
 import type { AttemptId } from "../attempt-id.js";
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";
 import type { JobRun, StageRun } from "../attempts/job-run.js";
-import type { WorkerPool } from "../health/worker-pool.js";
+import type { WorkerPool } from "../attempts/worker-pool.js";
 import { resultsPerCommandMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { Command } from "../table/command.js";

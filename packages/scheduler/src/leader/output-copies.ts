@@ -8,7 +8,7 @@
  */
 import { backoffMs } from "@fanfold/job";
 import { type JobRun, type StageRun, taskHash } from "../attempts/job-run.js";
-import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
+import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import { copyBackoff, copyBytesMax, copyOutputsMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput, WorkerInfo } from "../messages/scheduler-input.js";

@@ -9,8 +9,8 @@
  * has not tried: the task moves to that one. This state belongs to one leader and is lost with it.
  */
 import type { JobRun } from "../attempts/job-run.js";
+import type { WorkerPool } from "../attempts/worker-pool.js";
 import type { WorkerHealth } from "../health/worker-health.js";
-import type { WorkerPool } from "../health/worker-pool.js";
 import { fetchFailuresMax, unreachedWindowMs } from "../limits.js";
 import { taskDone } from "../table/task-columns.js";
 import type { MapOutputRef } from "../table/task-result.js";

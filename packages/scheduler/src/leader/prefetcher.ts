@@ -14,7 +14,7 @@ import type { AttemptRegistry } from "../attempts/attempt-registry.js";
 import type { AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
 import { outputsFor } from "../attempts/output-locations.js";
 import { suits } from "../attempts/task-needs.js";
-import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
+import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SlowWorkers } from "./slow-workers.js";
 

@@ -11,7 +11,7 @@
 import type { ErrorReport } from "@fanfold/job";
 import { publicationOf } from "../attempts/assignment.js";
 import type { JobRun } from "../attempts/job-run.js";
-import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
+import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import { publicationRetryMs, publicationTriesMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";

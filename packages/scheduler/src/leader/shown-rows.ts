@@ -6,7 +6,7 @@ import { FanfoldError, isPipelinePlan, readsOf, type StageSteps } from "@fanfold
 import { type AttemptId, formatAttemptId } from "../attempt-id.js";
 import { assignmentOf } from "../attempts/assignment.js";
 import { locationsOf } from "../attempts/output-locations.js";
-import type { WorkerPool } from "../health/worker-pool.js";
+import type { WorkerPool } from "../attempts/worker-pool.js";
 import { shownRowsMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { AttemptReport, SchedulerInput } from "../messages/scheduler-input.js";

@@ -10,7 +10,7 @@
  */
 import type { JobRun, StageRun } from "../attempts/job-run.js";
 import { fits, suits } from "../attempts/task-needs.js";
-import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
+import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import { backupCheckMs } from "../limits.js";
 
 export class SlowWorkers {

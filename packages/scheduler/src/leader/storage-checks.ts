@@ -5,7 +5,7 @@
  */
 import type { ErrorReport } from "@fanfold/job";
 import type { JobRun } from "../attempts/job-run.js";
-import type { WorkerPool } from "../health/worker-pool.js";
+import type { WorkerPool } from "../attempts/worker-pool.js";
 import { backupCheckMs, noStorageWaitMs, storageViewWaitMs } from "../limits.js";
 import type { ListInputs } from "../messages/effect.js";
 import type { Outbox } from "../messages/outbox.js";

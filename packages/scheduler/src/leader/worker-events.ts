@@ -4,7 +4,7 @@
  */
 import { type AttemptId, formatAttemptId, isSameAttempt } from "../attempt-id.js";
 import type { AttemptRun, JobRun } from "../attempts/job-run.js";
-import type { PoolWorker } from "../health/worker-pool.js";
+import type { PoolWorker } from "../attempts/worker-pool.js";
 import type {
   AttemptReport,
   RunningAttempt,

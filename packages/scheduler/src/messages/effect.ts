@@ -5,11 +5,11 @@
  */
 import type { CallLease, ErrorReport, OutputOptions } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
-import type { Quarantine } from "../health/worker-summary.js";
 import type { Command } from "../table/command.js";
 import type { JobSource, JobState } from "../table/job-spec.js";
 import type { PublicationStep } from "../table/participants.js";
 import type { MapOutputRef, OutputFile } from "../table/task-result.js";
+import type { Quarantine } from "./quarantine.js";
 import type { TaskAssignment, WorkerAddress } from "./task-assignment.js";
 
 export type Effect =

@@ -2,10 +2,9 @@
  * A simulated process. Its clock stops while it is frozen, and for good when it is killed. Then its code does nothing
  * more: no timer fires, and no message leaves or arrives.
  */
-import { type Cancel, type Clock, processMemory, type Surroundings } from "@fanfold/transport";
+import { type Cancel, type Clock, type Network, processMemory, type Surroundings } from "@fanfold/transport";
 import type { Chance } from "../world/chance.js";
 import type { World } from "../world/world.js";
-import type { SimulatedNetwork } from "./simulated-network.js";
 
 /** The time at which all clocks start: any day, the same for all seeds. */
 const epochMs: number = Date.UTC(2030, 0, 1);
@@ -24,7 +23,7 @@ export class SimulatedProcess {
   constructor(
     place: { readonly name: string; readonly host: string },
     world: World,
-    network: SimulatedNetwork,
+    network: { of(process: SimulatedProcess): Network },
   ) {
     this.name = place.name;
     this.host = place.host;

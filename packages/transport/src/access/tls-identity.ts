@@ -1,6 +1,3 @@
-/** TLS settings: a process's own certificate, and the authority that it trusts. */
-import { type Network, type Surroundings, systemSurroundings } from "../surroundings.js";
-
 /** Certificates and a key, as PEM strings. */
 export interface TlsIdentity {
   /** The authority that signs the cluster's certificates. Default: the authorities that Node trusts. */
@@ -13,17 +10,6 @@ export interface TlsIdentity {
   readonly key?: string;
   /** Set if the peer is on this machine. The certificate's authority is then checked, but not its name. */
   readonly isSameHost?: boolean;
-}
-
-/** Enables TLS. Certificates and the key are PEM strings. Pass the result to `submitJob` as `surroundings`. */
-export function securedBy(tls: TlsIdentity, surroundings: Surroundings = systemSurroundings): Surroundings {
-  const { network } = surroundings;
-  const secured: Network = {
-    dial: (options, codec, handlers) => network.dial({ tls, ...options }, codec, handlers),
-    listen: (options, routes) =>
-      network.listen(tls.cert === undefined ? options : { tls, ...options }, routes),
-  };
-  return { ...surroundings, network: secured };
 }
 
 /** Returns each certificate of a PEM text. */

@@ -2,10 +2,9 @@
 
 import { HashRing } from "@fanfold/placement";
 import { formatAttemptId } from "../attempt-id.js";
-import type { AttemptRun, StageRun } from "../attempts/job-run.js";
-import type { SentLocations } from "../attempts/output-locations.js";
-import type { HashRange, Taker } from "../attempts/pending-tasks.js";
 import type { Reach, WorkerInfo } from "../messages/scheduler-input.js";
+import type { AttemptRun, StageRun } from "./job-run.js";
+import type { HashRange, Taker } from "./pending-tasks.js";
 
 /**
  * The number of points on the hash ring per slot. Few are enough, because workers with free slots also take
@@ -18,6 +17,12 @@ const replicaCandidatesMax = 8;
 
 /** Workers with free slots are sorted into this many load levels, so the least loaded one is found without a search. */
 const loadSteps = 32;
+
+export interface SentLocations {
+  readonly version: number;
+  /** Set if a holder had no address, as before it reaches a new leader: the pool's version at that time. */
+  readonly lackedAddressAt: number | undefined;
+}
 
 export class PoolWorker implements Taker {
   info: WorkerInfo;

@@ -17,7 +17,7 @@ import type {
 } from "@fanfold/protocol";
 import { SnapshotCollector, type SnapshotName } from "@fanfold/snapshot";
 import { type Cancel, type Clock, SnapshotChannels } from "@fanfold/transport";
-import type { PeerLinks } from "../peers/replica-network.js";
+import type { PeerLinks } from "./replica-network.js";
 
 /** The maximum number of concurrent snapshots. Each costs every node a copy of its state. */
 const takingMax = 4;
