@@ -9,6 +9,7 @@ export {
   type NumberSummary,
   type WithField,
 } from "./aggregators/aggregator.js";
+export { aggregatorFacts } from "./aggregators/aggregator-facts.js";
 export { collect, count, countDistinct, distinct, first, mean, sum } from "./aggregators/aggregators.js";
 export { approxDistinct } from "./aggregators/approx-distinct.js";
 export {

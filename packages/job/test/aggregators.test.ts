@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Aggregator,
+  aggregatorFacts,
   approxDistinct,
   countDistinct,
   defineAggregator,
@@ -134,3 +135,11 @@ it("defineAggregator refuses a function that is missing, misspelled or returns n
     fold(defineAggregator({ initial, add: ((state: number[]) => void state.push(1)) as never }), [1]),
   ).toThrow("must return the state");
 });
+
+it.each([undefined, "product", "constructor"])(
+  "a hand-written aggregator of the kind %s gets no fast path",
+  (kind) => {
+    const by = { ...sum(), kind } as unknown as Aggregator<never, unknown>;
+    expect(aggregatorFacts(by)).toMatchObject({ missing: "other", state: "other", result: "other" });
+  },
+);

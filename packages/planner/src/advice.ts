@@ -1,7 +1,7 @@
 /** Returns advice on what the user could change so that the planner's rules save more time. */
 import { aggregatesNumbers, type Plan, readerFacts } from "@fanfold/job";
 import { fieldsReadBy } from "./function-fields.js";
-import { nameOf, type PipelineSteps, type Step } from "./pipeline-steps.js";
+import { nameOf, type PipelineSteps } from "./pipeline-steps.js";
 import { type PlanHints, StepGraph } from "./step-graph.js";
 import { functionsOf, kindOf } from "./steps/known-steps.js";
 
@@ -18,24 +18,13 @@ export function adviceOn(pipeline: PipelineSteps, { stages }: Plan, hints: PlanH
     if (step.type === "input") return reads === undefined ? adviceOnInput(graph, head) : [];
     if (step.type === "joinOn" && step.kind !== "full" && !filtered.includes(head))
       return `${name} shuffles all rows of both sides; if one side has few rows, mark it with broadcast()`;
-    const by = step.type === "groupBy" ? step.aggregators : step.type === "reduce" ? [step.by] : [];
+    const by = kindOf(step).aggregators?.(step) ?? [];
     return merges.includes(head) || by.every((each) => each.kind === "first" || aggregatesNumbers(each))
       ? []
       : `${name} shuffles a value for each row, because an aggregator has no merge function, like collect() and distinct()`;
   });
   return [...new Set(advice)];
 }
-
-/** Steps that build new rows, so later steps no longer see the input's fields. */
-const makesRows: readonly Step["type"][] = [
-  "map",
-  "flatMap",
-  "mapValues",
-  "select",
-  "groupBy",
-  "reduce",
-  "total",
-];
 
 function adviceOnInput({ pipeline, steps, needed, top }: StepGraph, input: number): readonly string[] {
   const { name, reader } = pipeline.sources[input]!;
@@ -55,7 +44,7 @@ function adviceOnInput({ pipeline, steps, needed, top }: StepGraph, input: numbe
       return [
         `all fields of "${name}" are read, because a function of ${step.type}() uses the whole row; add a select() of the needed fields before it`,
       ];
-    if (!makesRows.includes(step.type)) carriers.add(id);
+    if (kind.rows?.fields === "kept") carriers.add(id);
   }
   return [];
 }

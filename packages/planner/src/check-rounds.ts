@@ -2,7 +2,7 @@
 import { FanfoldError } from "@fanfold/job";
 import { nameOf, type PipelineSteps, type Step } from "./pipeline-steps.js";
 import { StepGraph } from "./step-graph.js";
-import { usedBy } from "./steps/known-steps.js";
+import { needsOf, usedBy } from "./steps/known-steps.js";
 
 /** @throws `JOB_INVALID` naming the loop */
 export function checkRounds(pipeline: PipelineSteps): void {
@@ -27,18 +27,15 @@ export function checkRounds(pipeline: PipelineSteps): void {
   for (const id of new StepGraph(pipeline).needed) {
     const step = steps[id]!;
     const used = usedBy(step);
-    if (!picksRound(step)) for (const each of used) check(each, step.unless, userText(step));
-    const isInPlace = step.type === "constant" || step.type === "mapped";
+    // A step that picks among the results of rounds expects some of them to be skipped.
+    if (!("rounds" in step)) for (const each of used) check(each, step.unless, userText(step));
+    const isInPlace = needsOf(steps, id).type === "computed";
     const inner = used.flatMap((each) => guards[each] ?? []);
     guards[id] = isInPlace ? (inner.length === 0 ? undefined : Math.max(...inner)) : step.unless;
     if (step.type === "lastRows")
       for (const [round, rows] of step.rounds.entries()) check(rows, step.guards[round], userText(step));
   }
   for (const { name, of } of pipeline.outputs) check(of, undefined, `the output ${name}`);
-}
-
-function picksRound({ type }: Step): boolean {
-  return type === "lastRows" || type === "lastValue";
 }
 
 function userText(step: Step): string {

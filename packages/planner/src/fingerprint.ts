@@ -20,7 +20,7 @@ export function fingerprintsOf(pipeline: PipelineSteps): readonly Fingerprint[] 
     const text = plainText([
       step.type,
       nameOf(step),
-      kind.args?.(step, pipeline),
+      kind.args?.(step, pipeline.sources),
       kind.inputs(step).map(hashAt),
       sides,
       hashAt(step.unless),

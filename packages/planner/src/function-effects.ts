@@ -5,17 +5,17 @@
  * uses anything else is assumed to modify its arguments, to keep references to them, and to have state. A
  * listed method counts as built-in only if it is called on plain data.
  */
-import { type Aggregator, isSwitchedOff, partsWithin } from "@fanfold/job";
-import type { UserFunction } from "./step-kind.js";
+import { type Aggregator, aggregatorFacts, isSwitchedOff, partsWithin } from "@fanfold/job";
 import { type AnyNode, declarationsOf, type FunctionNode, forEachChild, perFunction } from "./syntax-tree.js";
+import type { UserFunction } from "./user-function.js";
 
 /** A placeholder for functions whose source is unavailable, such as those inside a custom aggregator. */
 export const opaque: UserFunction = (() => undefined).bind(undefined);
 
 /** Returns the user's functions within an aggregator. */
 export function functionsOfAggregator(by: Aggregator<never, unknown>): readonly UserFunction[] {
-  return partsWithin(by).flatMap(({ of, by: { kind, rank } }) =>
-    [of, rank, kind === "own" && opaque].filter((f) => typeof f === "function"),
+  return partsWithin(by).flatMap(({ of, by }) =>
+    [of, by.rank, aggregatorFacts(by).state === "custom" && opaque].filter((f) => typeof f === "function"),
   );
 }
 

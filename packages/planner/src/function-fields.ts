@@ -3,7 +3,6 @@
  * tree does not prove the answer, the result is `undefined` and the function gets whole rows.
  */
 import { type Aggregator, isSwitchedOff, partsWithin } from "@fanfold/job";
-import type { UserFunction } from "./step-kind.js";
 import {
   type AnyNode,
   type FunctionNode,
@@ -12,6 +11,7 @@ import {
   perFunction,
   sourceOf,
 } from "./syntax-tree.js";
+import type { UserFunction } from "./user-function.js";
 
 /** Names of fields; `undefined` stands for the whole row. */
 export type Fields = ReadonlySet<string> | undefined;

@@ -2,7 +2,7 @@
  * Checks on a function's source code that determine warnings, errors and how rows are copied. Unlike the
  * analysis that is used for optimizations, they cannot be switched off.
  */
-import type { UserFunction } from "./step-kind.js";
+
 import {
   type AnyNode,
   calledName,
@@ -12,6 +12,7 @@ import {
   perFunction,
   treeOf,
 } from "./syntax-tree.js";
+import type { UserFunction } from "./user-function.js";
 
 const randomPattern =
   /^(Math\.random|Date\.now|performance\.now|(.*\.)?(hrtime|random[A-Z]\w*|getRandomValues|uuid\w*|nanoid))$/;

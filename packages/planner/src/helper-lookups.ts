@@ -4,7 +4,6 @@
  * original row, not a copy.
  */
 import { parse } from "acorn";
-import type { UserFunction } from "./step-kind.js";
 import {
   type AnyNode,
   calledName,
@@ -16,6 +15,7 @@ import {
   sourceCharsMax,
   treeOf,
 } from "./syntax-tree.js";
+import type { UserFunction } from "./user-function.js";
 
 /** Built-in functions that do not depend on the identity of their arguments. */
 const blindPattern =

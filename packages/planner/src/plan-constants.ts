@@ -5,7 +5,6 @@
  */
 import type { BundledFunctions } from "./function-fields.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
-import type { UserFunction } from "./step-kind.js";
 import {
   type AnyNode,
   declarationsOf,
@@ -15,6 +14,7 @@ import {
   nodesOf,
   treeOf,
 } from "./syntax-tree.js";
+import type { UserFunction } from "./user-function.js";
 
 /** Returns the constant value of an expression; `undefined` if it is not known. */
 export type Evaluate = (node: AnyNode) => unknown;

@@ -3,9 +3,10 @@
  * workers get the result from the log.
  */
 import { FanfoldError, type Plan, stagesMax } from "@fanfold/job";
+import { noDecisions } from "./decisions.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
 import { knownRules } from "./rules/known-rules.js";
-import { noDecisions, type Rule } from "./rules/rule.js";
+import type { Rule } from "./rules/rule.js";
 import { stagesOf } from "./stages/stages.js";
 import { type PlanHints, StepGraph } from "./step-graph.js";
 

@@ -3,9 +3,9 @@
  * rules are applied here.
  */
 import { jsonLines, type StageSteps } from "@fanfold/job";
+import { type Decisions, noDecisions } from "./decisions.js";
 import type { PipelineSteps, StepOutput } from "./pipeline-steps.js";
-import { type Decisions, noDecisions } from "./rules/rule.js";
-import { kindOf } from "./steps/known-steps.js";
+import { kindOf, needsOf } from "./steps/known-steps.js";
 
 export interface StageWork {
   /** The steps that get the rows first: the head, or the steps of an input with and without `withPath()`. */
@@ -32,8 +32,7 @@ export function workOf(pipeline: PipelineSteps, stage: StageSteps): StageWork {
   const parents = new Map<number, number>();
   for (const { of } of [...stage.exchanges, ...outputs]) {
     for (let id = of; !parents.has(id); id = parents.get(id)!) {
-      const needs =
-        id === stage.head ? undefined : kindOf(steps[id]!).needs(steps[id]!, { id, pipeline, decided });
+      const needs = id === stage.head ? undefined : needsOf(steps, id, decided);
       if (needs?.type !== "sameTask") {
         heads.add(id);
         break;

@@ -2,7 +2,7 @@
  * Checks the options of steps. Unknown options are rejected, because silently ignoring a misspelled one could
  * change the result.
  */
-import { nearestName, type OptionNames } from "@fanfold/job";
+import { isExactTime, nearestName, type OptionNames, unitsPerMs } from "@fanfold/job";
 import { StepMistake, shown } from "./schema.js";
 
 type Unchecked<T> = { readonly [N in keyof T]?: unknown };
@@ -36,7 +36,7 @@ export function msOfDuration(value: unknown): number {
 }
 
 /** Multiplies an amount as it is written in decimal. With doubles, 2.3 hours would be 8279999.999999999 ms. */
-export function inSmallerUnit(amount: number, factor: bigint): number {
+function inSmallerUnit(amount: number, factor: bigint): number {
   if (!Number.isFinite(amount)) return amount;
   const [mantissa = "", exponent] = amount.toExponential().split("e");
   const [whole, fraction = ""] = mantissa.split(".");
@@ -63,4 +63,10 @@ export function distanceOf(option: string, value: unknown): Distance {
   throw new StepMistake(
     `${option} must be a number of at least 0, or a time with a unit such as "30s" or "7d", not ${shown(value)}`,
   );
+}
+
+/** Converts a duration to the unit of an exact time, such as microseconds for `timestamp_us`. */
+export function inUnitOf(type: string, distance: Distance): Distance {
+  if (!distance.isTime || !isExactTime(type)) return distance;
+  return { ...distance, amount: inSmallerUnit(distance.amount, unitsPerMs(type)), isTime: false };
 }

@@ -6,6 +6,7 @@ import {
   type Aggregator,
   type AggregatorPart,
   type AggregatorRoom,
+  aggregatorFacts,
   isComposition,
   partsOf,
 } from "@fanfold/job";
@@ -129,7 +130,8 @@ function accumulatorOf(part: AggregatorPart, cells: Cells, room: AggregatorRoom 
   if (kind === "count" || kind === "countWhere") return new Counts(part, cells);
   if (kind === "min" || kind === "max") return new Extremes(part, cells, 1);
   if (kind === "countDistinct") return new DistinctNumbers(part, cells, room);
-  if (kind === "own" || "addUncopied" in part.by || rank !== undefined) return customStates(part, room);
+  const isCustom = aggregatorFacts(part.by).state === "custom" || "addUncopied" in part.by;
+  if (isCustom || rank !== undefined) return customStates(part, room);
   if (kind === "topK" && (args![0] as number) <= rankedMax)
     return new Extremes(part, cells, args![0] as number);
   return new BuiltInStates(part, room);

@@ -13,7 +13,14 @@
  * Values that are not numbers stay as they are. The reducer rejects or compares them, as it would without
  * partial aggregation.
  */
-import { type Aggregator, ExactSum, type NumberSummary, partsOf, summaryOf } from "@fanfold/job";
+import {
+  type Aggregator,
+  aggregatorFacts,
+  ExactSum,
+  type NumberSummary,
+  partsOf,
+  summaryOf,
+} from "@fanfold/job";
 import { decodeNumberAt, isNumberHead, numberEndAt } from "@fanfold/records";
 import type { GroupStream } from "../group/group-stream.js";
 import type { Shuffle } from "../program/program.js";
@@ -28,8 +35,6 @@ export interface PartialAggregator extends Aggregator<unknown, unknown> {
   readonly field?: string | undefined;
 }
 
-const kinds: readonly Aggregator<unknown, unknown>["kind"][] = ["sum", "count", "mean", "min", "max"];
-
 /**
  * Returns the job's reducer if map tasks can aggregate for it partially; otherwise `undefined`. All attempts
  * of a job must get the same answer, or partial results would be mistaken for input values. So the answer
@@ -42,7 +47,7 @@ export function partialAggregatorOf(shuffle: Shuffle): PartialAggregator | undef
   // Jobs with `groupBy` are not aggregated early, because their full keys hardly repeat.
   if (typeof reduce !== "object" || combine !== undefined || groupBy !== undefined) return undefined;
   const aggregator = reduce as Aggregator<unknown, unknown>;
-  if (kinds.includes(aggregator.kind)) return { ...aggregator, isPartial: true };
+  if (aggregatorFacts(aggregator).state === "numbers") return { ...aggregator, isPartial: true };
   const summary = summaryOf(aggregator);
   if (summary === undefined) return undefined;
   const { field } = summary;

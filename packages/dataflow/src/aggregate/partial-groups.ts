@@ -8,7 +8,15 @@
  * misses overlap. Any other value is added at once, because the aggregator may reject it, and the error must
  * name its row.
  */
-import { type Aggregator, type AggregatorPart, fieldCode, generated, partsOf, takenOf } from "@fanfold/job";
+import {
+  type Aggregator,
+  type AggregatorPart,
+  aggregatorFacts,
+  fieldCode,
+  generated,
+  partsOf,
+  takenOf,
+} from "@fanfold/job";
 import { KeyTable, stagedKeysMax, ValueEncoder } from "@fanfold/records";
 import type { FieldCheck } from "../checks/field-check.js";
 import type { Collector } from "../shuffle/collector.js";
@@ -47,7 +55,6 @@ const stagedBytesMax = 2 ** 18;
  * states. A group's list is shuffled as one value, which must stay far below the size limit for values.
  */
 const listBytesMax = 2 ** 24;
-const skippingMissing: readonly string[] = ["sum", "mean", "countWhere", "countDistinct", "topK"];
 
 export class PartialGroups {
   /** The number of values that generated code has added without `emit`. */
@@ -113,7 +120,7 @@ export class PartialGroups {
     const { parts } = this.#states;
     this.#lists = parts.filter((part) => part instanceof ValueLists);
     this.#columns = parts.map((part) => part.addNumbers && new Float64Array(stagedKeysMax).fill(1));
-    this.#skipsMissing = this.#parts.map(({ by }) => skippingMissing.includes(by.kind));
+    this.#skipsMissing = this.#parts.map(({ by }) => aggregatorFacts(by).missing === "skipped");
     this.emit = emitterOf(by, this);
   }
 

@@ -7,14 +7,7 @@
  * whatever the size of the frame (Tangwongsan, Hirzel and Schneider, "Low-Latency Sliding-Window Aggregation
  * in Worst-Case Constant Time", 2017).
  */
-import {
-  type Aggregator,
-  type AggregatorKind,
-  copyOf,
-  isComposition,
-  partsWithin,
-  savedOf,
-} from "@fanfold/job";
+import { type Aggregator, aggregatorFacts, copyOf, isComposition, partsWithin, savedOf } from "@fanfold/job";
 import { ValueEncoder } from "@fanfold/records";
 import type { SpillingDeque } from "./spilling-deque.js";
 
@@ -35,25 +28,10 @@ export interface SlidingFrame {
 const rowBytes = 128;
 const encoder = new ValueEncoder();
 
-/** Aggregators whose states have a fixed size, and whose saved states are never modified. */
-const smallKinds: readonly AggregatorKind[] = [
-  "sum",
-  "mean",
-  "count",
-  "countWhere",
-  "min",
-  "max",
-  "minBy",
-  "maxBy",
-  "first",
-  "variance",
-  "stddev",
-  "corr",
-  "pivot",
-];
-
 export function slidingFrame(by: AnyAggregator, deque: <T>() => SpillingDeque<T>): SlidingFrame {
-  const isSmall = partsWithin(by).every((part) => smallKinds.includes(part.by.kind));
+  const isSmall = partsWithin(by).every((part) =>
+    ["numbers", "fixed"].includes(aggregatorFacts(part.by).state),
+  );
   return isSmall ? new TwoStacks(by, deque(), deque()) : new HeldRows(by);
 }
 
@@ -156,7 +134,7 @@ class HeldRows implements SlidingFrame {
  * adding more values to it does not change earlier results.
  */
 export function resultSoFar(by: AnyAggregator): (state: unknown) => unknown {
-  if (by.kind === "own") return (state) => by.finish(copyOf(state) as never);
+  if (aggregatorFacts(by).state === "custom") return (state) => by.finish(copyOf(state) as never);
   if (by.kind === "pivot") return resultSoFar(partsWithin(by)[0]!.by.inner!);
   if (!isComposition(by)) return (state) => copyOf(by.finish(state as never));
   const parts = by.parts.map((part) => resultSoFar(part.by));

@@ -4,7 +4,7 @@
  */
 import {
   type Aggregator,
-  type AggregatorKind,
+  aggregatorFacts,
   aggregatorName,
   fieldOf,
   fieldsShownMax,
@@ -90,31 +90,20 @@ function has(row: unknown, { field, of }: Probe): boolean {
   );
 }
 
-/** Aggregators that keep missing values, so that `undefined` shows in their results. */
-const keepsMissing: readonly AggregatorKind[] = [
-  "count",
-  "countWhere",
-  "first",
-  "collect",
-  "distinct",
-  "own",
-];
-/** Aggregators for which a field that no row has is only a warning, because earlier releases accepted it. */
-const lenient: readonly AggregatorKind[] = ["min", "max", "first", "collect", "distinct"];
-
 /** Returns a check that the fields which a shuffle's aggregator reads occur in the emitted values. */
 export function checkOfShuffle(observer: Observer, { reduce, checks }: Shuffle): FieldCheck {
   if (checks === undefined || typeof reduce !== "object") return new FieldCheck(observer, "", []);
   const probes = partsWithin(reduce as Aggregator<unknown, unknown>).flatMap((part, index): Probe[] => {
     const { kind, rank, fields } = part.by;
+    const { missing, noField } = aggregatorFacts(part.by);
     if (fields !== undefined)
       return checks.knowsFields ? [] : fields.map((field) => ({ field, isError: !checks.isSparse }));
     const field = part.field ?? (typeof rank === "string" ? rank : undefined);
     if (field !== undefined)
-      return checks.knowsFields ? [] : [{ field, isError: !checks.isSparse && !lenient.includes(kind) }];
+      return checks.knowsFields ? [] : [{ field, isError: !checks.isSparse && noField === "error" }];
     const of = part.of ?? (rank as Probe["of"]) ?? ((value: unknown) => value);
     const name = `${aggregatorName(kind)}()${index === 0 ? "" : ` (aggregator ${index + 1})`}`;
-    return keepsMissing.includes(kind) ? [] : [{ field: name, of, isError: false }];
+    return missing === "kept" ? [] : [{ field: name, of, isError: false }];
   });
   return new FieldCheck(observer, checks.step, probes);
 }

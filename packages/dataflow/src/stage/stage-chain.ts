@@ -168,7 +168,7 @@ export class StageChain {
     const { steps } = this.#place.pipeline;
     const { of, by, isStored } = exchange;
     if (isStored) return { operator: unkeyedRows(emit, this.#at(of), exchange), mayModify: false };
-    if (kindOf(steps[of]!).gives === "value") return { operator: withoutKey(emit), mayModify: false };
+    if (kindOf(steps[of]!).rows === undefined) return { operator: withoutKey(emit), mayModify: false };
     const step = by === undefined ? undefined : steps[by]!;
     const operator = (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
     return { operator, mayModify: step !== undefined && !step.isHarmless };

@@ -7,6 +7,7 @@
 import { FanfoldError } from "../errors/fanfold-error.js";
 import { fieldOf } from "../mappers.js";
 import { type Aggregator, type AggregatorKind, isAsyncFunction, type NumberSummary } from "./aggregator.js";
+import { aggregatorFacts } from "./aggregator-facts.js";
 
 /** The part of each value that an aggregator takes: a field, or the result of a function. */
 export type Taken = string | ((value: never) => unknown);
@@ -132,11 +133,9 @@ export function aggregatorName(kind: AggregatorKind): string {
   return kind === "countWhere" ? "count" : kind === "own" ? "defineAggregator" : kind;
 }
 
-const numericKinds: readonly AggregatorKind[] = ["sum", "count", "mean", "min", "max"];
-
 /** Whether map tasks can reduce the values of a key to a few numbers, which kernels can do. */
 export function aggregatesNumbers(by: AnyAggregator): boolean {
-  return numericKinds.includes(by.kind) || summaryOf(by) !== undefined;
+  return aggregatorFacts(by).state === "numbers" || summaryOf(by) !== undefined;
 }
 
 /** Whether map tasks send the aggregator's states. Numeric aggregators and `first` have cheaper forms. */

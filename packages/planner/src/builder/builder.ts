@@ -1,7 +1,9 @@
 /** Calls a pipeline's `plan`, and records the steps that it makes. */
+
 import { type AnyPipeline, describeThrown, FanfoldError, isOutputName, jsonLines } from "@fanfold/job";
 import type { PipelineSteps, StepOutput } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
+import { needsOf } from "../steps/known-steps.js";
 import { withExactFields } from "./exact-fields.js";
 import { Planned, PlannedValue } from "./planned.js";
 import { InputRows, WrittenRows } from "./planned-rows.js";
@@ -80,7 +82,7 @@ function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
  * its own, a step is added that computes the value in one task.
  */
 function stepOfOutput(list: StepList, name: string, given: Planned): number {
-  const { type } = list.steps[given.step]!;
-  if (!(given instanceof PlannedValue) || type === "total" || type === "kept") return given.step;
+  if (!(given instanceof PlannedValue) || needsOf(list.steps, given.step).type === "shuffle")
+    return given.step;
   return list.add({ type: "kept", name: list.name(`output ${name}`), of: given.step, done: undefined });
 }

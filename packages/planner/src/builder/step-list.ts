@@ -2,30 +2,14 @@
 import { FanfoldError } from "@fanfold/job";
 import { isHarmless, isPure, isSelfContained } from "../function-effects.js";
 import { mayAddFields } from "../function-fields.js";
-import { nameIn, type PipelineSteps, type Round, type Step } from "../pipeline-steps.js";
+import { nameIn, type PipelineSteps, type Step } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
+import type { Round } from "../step-kind.js";
 import { functionsOf, type KindOfStep, kindOf } from "../steps/known-steps.js";
 
 /** The maximum number of steps. It is large because a loop adds a few steps per round. */
 const stepsMax = 20_000;
 const nameCharsMax = 100;
-
-/** Steps whose rows have exactly the fields of their schema. */
-const listsFields: readonly Step["type"][] = ["select", "groupBy"];
-/** Steps that always read a shuffle, so their rows are plain data. */
-const decodesRows: readonly Step["type"][] = [
-  "groupBy",
-  "reduce",
-  "sortBy",
-  "orderBy",
-  "limit",
-  "union",
-  "distinct",
-  "window",
-  "distinctOn",
-  "joinAsOf",
-  "results",
-];
 
 export class StepList {
   readonly steps: Step[] = [];
@@ -73,15 +57,18 @@ export class StepList {
     step: KindOfStep,
     inputs: readonly Step[],
   ): Pick<Step, "mayHaveMoreFields" | "isPlain" | "isHarmless" | "isPure"> {
+    const { rows } = kindOf(step);
     const functions = functionsOf(step);
     const getsPlain = inputs.every(({ isPlain }) => isPlain);
     const reader = step.type === "input" ? this.#pipeline.sources[step.source]!.reader : undefined;
-    const isUsers = step.type === "constant" || reader?.kind === "source" || reader?.kind === "own";
+    // A step without inputs gives the user's objects, unless it reads a built-in format.
+    const isUsers =
+      inputs.length === 0 && (reader === undefined || reader.kind === "source" || reader.kind === "own");
     return {
       mayHaveMoreFields:
-        !listsFields.includes(step.type) &&
+        rows?.fields !== "listed" &&
         (inputs.some((input) => input.mayHaveMoreFields) || functions.some(mayAddFields)),
-      isPlain: !isUsers && (getsPlain || decodesRows.includes(step.type)) && functions.every(isSelfContained),
+      isPlain: !isUsers && (getsPlain || rows?.isDecoded === true) && functions.every(isSelfContained),
       isHarmless: functions.every((f) => isHarmless(f, getsPlain)),
       isPure: functions.every((f) => isPure(f, getsPlain)),
     };

@@ -1,9 +1,11 @@
-import type { Step } from "../pipeline-steps.js";
+import { inputOf } from "../row-order.js";
+import { bytesOf, type Size } from "../size.js";
 import type { StepGraph } from "../step-graph.js";
 import { isFilter, keepsUnmatched } from "../steps/join-on.js";
+import { kindOf } from "../steps/known-steps.js";
 import { canWait } from "./can-wait.js";
 import type { Rule } from "./rule.js";
-import { bytesOf, type Size, sizesOf } from "./sizes.js";
+import { sizesOf } from "./sizes.js";
 
 const mebibyte = 2 ** 20;
 /**
@@ -63,20 +65,8 @@ function pays(small: Size | undefined, large: Size | undefined): boolean {
   );
 }
 
-/** Steps that preserve a `broadcast()` mark, because they never add rows. */
-const keepsMark: readonly Step["type"][] = [
-  "hint",
-  "map",
-  "filter",
-  "select",
-  "withFields",
-  "rename",
-  "drop",
-  "sample",
-];
-
 function isMarked({ steps }: StepGraph, id: number): boolean {
-  for (let step = steps[id]!; keepsMark.includes(step.type) && "of" in step; step = steps[step.of]!)
+  for (let step = steps[id]!; kindOf(step).rows?.keepsBroadcast; step = inputOf(steps, step))
     if (step.type === "hint" && step.hint === "broadcast") return true;
   return false;
 }

@@ -1,6 +1,6 @@
+import type { Decisions } from "../decisions.js";
 import type { StepGraph } from "../step-graph.js";
-import { kindOf } from "../steps/known-steps.js";
-import type { Decisions } from "./rule.js";
+import { needsOf } from "../steps/known-steps.js";
 
 /**
  * Whether the stage that computes the step `last` can be delayed without extra work. It cannot if other steps
@@ -8,9 +8,9 @@ import type { Decisions } from "./rule.js";
  * twice.
  */
 export function canWait(graph: StepGraph, decided: Decisions, last: number): boolean {
-  const { steps, pipeline, needed } = graph;
+  const { steps, needed } = graph;
   for (let id = last; graph.onlyReaderOf(id) !== undefined && !decided.folded.has(id); ) {
-    const needs = kindOf(steps[id]!).needs(steps[id]!, { id, pipeline, decided });
+    const needs = needsOf(steps, id, decided);
     if (needs.type === "shuffle") return true;
     if (needs.type !== "sameTask")
       return !needed.some((other) => other !== id && isSameInput(graph, other, id));

@@ -1,7 +1,8 @@
+import { bytesOf, type Size } from "../size.js";
 import { keepsUnmatched } from "../steps/join-on.js";
 import { canWait } from "./can-wait.js";
 import type { Rule } from "./rule.js";
-import { bytesOf, type Size, sizesOf } from "./sizes.js";
+import { sizesOf } from "./sizes.js";
 
 /**
  * The minimum size of a join side that is filtered. Below it, shuffling all rows is as fast as waiting for

@@ -1,5 +1,5 @@
 import type { Step } from "../pipeline-steps.js";
-import { pathToSameGroups } from "../steps/same-groups.js";
+import { pathToSameGroups } from "../row-order.js";
 import type { Rule } from "./rule.js";
 
 /** Runs a step in the tasks of an earlier step that has formed the same groups. That saves a shuffle. */

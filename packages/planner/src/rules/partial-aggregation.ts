@@ -1,5 +1,4 @@
-import { mergesStates } from "@fanfold/job";
-import type { Step } from "../pipeline-steps.js";
+import { kindOf } from "../steps/known-steps.js";
 import type { Rule } from "./rule.js";
 
 /**
@@ -8,11 +7,7 @@ import type { Rule } from "./rule.js";
  */
 export const partialAggregation: Rule = {
   name: "partial-aggregation",
-  apply: ({ steps, needed }) => ({ merges: new Set(needed.filter((id) => canMerge(steps[id]!))) }),
+  apply: ({ steps, needed }) => ({
+    merges: new Set(needed.filter((id) => kindOf(steps[id]!).canMerge?.(steps[id]!))),
+  }),
 };
-
-function canMerge(step: Step): boolean {
-  if (step.type === "distinctOn") return true;
-  if (step.type === "groupBy") return step.aggregators.every(({ merge }) => merge !== undefined);
-  return (step.type === "reduce" || step.type === "total") && mergesStates(step.by);
-}

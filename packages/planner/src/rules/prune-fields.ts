@@ -1,11 +1,12 @@
 import { readerFacts } from "@fanfold/job";
+import type { JoinFields } from "../decisions.js";
 import { type Fields, fieldsMadeBy, fieldsReadBy, unionOf } from "../function-fields.js";
 import type { Step } from "../pipeline-steps.js";
 import { type Schema, schemaOf } from "../schema.js";
 import type { StepGraph } from "../step-graph.js";
 import { clashOf, isFilter, type JoinOnStep } from "../steps/join-on.js";
 import { functionsOf, kindOf } from "../steps/known-steps.js";
-import type { JoinFields, Rule } from "./rule.js";
+import type { Rule } from "./rule.js";
 
 /** Limits on the field lists, which each stage stores in the log. */
 const fieldsMax = 200;
@@ -43,7 +44,7 @@ export const pruneFields: Rule = {
           reads.set(id, [...own].sort());
       } else
         for (const input of kind.inputs(step))
-          want(input, kind.uses?.(step, own, { id, pipeline, decided, top }));
+          want(input, kind.uses?.(step, own, { id, steps, decided, top }));
     }
     return { reads, joins };
   },
@@ -68,11 +69,6 @@ interface Shape {
   readonly isExact: boolean;
 }
 
-/** Steps that build new rows. */
-const makesRows: readonly Step["type"][] = ["select", "groupBy"];
-/** Steps whose rows may differ from each other in their fields or field order. */
-const mixesRows: readonly Step["type"][] = ["union", "lastRows"];
-
 /**
  * Returns the field list (shape) of each step's rows. Unlike the builder's schemas, shapes include the fields
  * that a `map` returns. They are used only for optimization, and never cause errors.
@@ -89,13 +85,14 @@ function shapesOf({ steps, needed, pipeline, top }: StepGraph): readonly Shape[]
     const schemas = inputs.map(({ schema }) => schema);
     const schema = made ? schemaOf(made) : kindOf(step).schema?.(step, schemas, pipeline.sources);
     const reader = step.type === "input" ? pipeline.sources[step.source]!.reader : undefined;
+    const fields = kindOf(step).rows?.fields;
     const keepsShape =
       inputs.every(({ isExact }) => isExact) &&
-      !mixesRows.includes(step.type) &&
+      fields !== "mixed" &&
       !step.hasVaryingFields &&
       (reader === undefined || (reader.kind !== "source" && reader.folders === undefined)) &&
       functionsOf(step).every((f) => fieldsReadBy(f, top) !== undefined);
-    const isNew = made !== undefined || makesRows.includes(step.type);
+    const isNew = made !== undefined || fields === "listed";
     shapes[id] = { schema, isExact: schema !== undefined && (isNew || keepsShape) };
   }
   return shapes;

@@ -1,7 +1,8 @@
-import { type AggregatorKind, partsWithin } from "@fanfold/job";
+import { aggregatorFacts, partsWithin } from "@fanfold/job";
 import { isRandom } from "../function-source.js";
 import { Layout } from "../stages/layout.js";
 import type { StepGraph } from "../step-graph.js";
+import { kindOf } from "../steps/known-steps.js";
 import type { Rule } from "./rule.js";
 
 /**
@@ -48,9 +49,6 @@ function longChains({ needed }: StepGraph, layout: Layout): readonly number[] {
   });
 }
 
-/** Aggregators whose results are unbounded in size, so that a row may be too large to store. */
-const growing: readonly AggregatorKind[] = ["collect", "distinct", "pivot", "own"];
-
 /**
  * Returns the aggregations whose results are sorted in an incremental run. Such a run spends most of its time
  * merging partial groups. If the merged groups are stored, sampling for the sort does not repeat the merge,
@@ -61,9 +59,10 @@ function sortedGroups({ steps, isIncremental, recomputesAll }: StepGraph, layout
   return layout.drafts.flatMap(({ head, isSampled }) => {
     const step = steps[head]!;
     if (!isSampled || !step.isPlain || step.round !== undefined) return [];
-    if (step.type !== "reduce" && (step.type !== "groupBy" || step.fields.length === 0)) return [];
-    const parts = (step.type === "reduce" ? [step.by] : step.aggregators).flatMap(partsWithin);
-    return parts.some(({ by }) => growing.includes(by.kind)) ? [] : [head];
+    const parts = kindOf(step).aggregators?.(step).flatMap(partsWithin);
+    const needs = layout.needs[head];
+    if (parts === undefined || (needs?.type === "shuffle" && needs.tasks === "one")) return [];
+    return parts.some(({ by }) => aggregatorFacts(by).result === "unbounded") ? [] : [head];
   });
 }
 

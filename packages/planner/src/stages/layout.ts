@@ -6,11 +6,13 @@
  * a side value or for a round of a loop goes into a later stage, which reads the same input again. Each stage
  * has a *level*, and reads only from stages with lower levels.
  */
+
+import type { Decisions } from "../decisions.js";
 import type { Step } from "../pipeline-steps.js";
-import type { Decisions } from "../rules/rule.js";
 import type { StepGraph } from "../step-graph.js";
-import type { Needs, UserFunction, Wanted } from "../step-kind.js";
-import { endsLoop, functionsOf, kindOf, sidesOf } from "../steps/known-steps.js";
+import type { Needs, Wanted } from "../step-kind.js";
+import { endsLoop, functionsOf, kindOf, needsOf, sidesOf } from "../steps/known-steps.js";
+import type { UserFunction } from "../user-function.js";
 
 /** Where the rows of a stage come from. */
 interface Origin {
@@ -46,9 +48,9 @@ export class Layout {
   constructor(graph: StepGraph, decided: Decisions) {
     this.#graph = graph;
     this.#decided = decided;
-    const { pipeline, steps, needed } = graph;
+    const { steps, needed } = graph;
     for (const id of needed) {
-      const needs = kindOf(steps[id]!).needs(steps[id]!, { id, pipeline, decided });
+      const needs = needsOf(steps, id, decided);
       this.needs[id] = needs;
       this.#levels[id] = this.#levelOf(id);
       // The number of a source is also the number of its input step. Using it as the head puts a `withPath()`
@@ -137,7 +139,7 @@ export class Layout {
     if (needs.type === "sameTask" && needs.table !== undefined) return [id];
     const values = kindOf(step)
       .inputs(step)
-      .filter((input) => kindOf(steps[input]!).gives === "value");
+      .filter((input) => kindOf(steps[input]!).rows === undefined);
     const sides = Object.values(sidesOf(step));
     return needs.type === "computed" ? [...values, ...sides] : [...sides, ...values];
   }

@@ -8,11 +8,12 @@ import {
   type StageSteps,
   sampleTasksMax,
 } from "@fanfold/job";
+import type { Decisions } from "../decisions.js";
 import { nameIn, nameOf, type Step } from "../pipeline-steps.js";
-import type { Decisions } from "../rules/rule.js";
 import type { StepGraph } from "../step-graph.js";
-import type { UserFunction, Wanted } from "../step-kind.js";
-import { functionsOf, usedBy } from "../steps/known-steps.js";
+import type { Wanted } from "../step-kind.js";
+import { functionsOf, kindOf, usedBy } from "../steps/known-steps.js";
+import type { UserFunction } from "../user-function.js";
 import { type Draft, Layout, storeOf } from "./layout.js";
 
 /** The total number of keys that are sampled to choose the ranges of a sort. */
@@ -213,7 +214,7 @@ function sampleOf({ cut: _cut, ...stage }: Stage, head: Step): Stage {
   const { id, input } = stage;
   const { compares: _compares, ...steps } = stage.steps!;
   // Stored rows keep the order of their tasks, so their first partitions are no random sample, unless they are groups.
-  const readsAll = steps.isStored === true && head.type !== "groupBy" && head.type !== "reduce";
+  const readsAll = steps.isStored === true && kindOf(head).aggregators === undefined;
   const sampled: StageInput =
     input.type === "splits"
       ? { ...input, type: "splitSample", tasksMax: sampleTasksMax }

@@ -1,3 +1,5 @@
+import { sameTypes } from "../field-types.js";
+import { sameSize } from "../size.js";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
 import type { SortedGroups } from "./sorted-groups.js";
 
@@ -13,7 +15,7 @@ export interface DistinctOnStep extends SortedGroups {
 }
 
 export const distinctOn: StepKind<DistinctOnStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: true, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of", "by", "order", "descending", "rows"],
   inputs: ({ of }) => [of],
   needs: ({ of, by }, { id }) =>
@@ -22,6 +24,12 @@ export const distinctOn: StepKind<DistinctOnStep> = {
       : { type: "shuffle", sides: [byKey(of, id)], tasks: "partitions", cut: "keys" },
   args: ({ by, order, descending, rows }) => [by, order, descending, rows],
   schema: (_step, [schema]) => schema,
+  functions: undefined,
+  operands: ({ of, order }) => ({ ordered: order.map((field) => [of, field]) }),
+  types: sameTypes,
+  size: sameSize,
+  keepsGroups: undefined,
+  canMerge: () => true,
   describe: ({ rows }) => `keep the first ${rows === 1 ? "row" : `${rows} rows`} of each group`,
   describeWrite: ({ name }) => `send the first rows of each group to "${name}"`,
 };

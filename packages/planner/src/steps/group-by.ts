@@ -1,8 +1,11 @@
 import { type Aggregator, aggregatorSignature } from "@fanfold/job";
+import { type TypeEntry, typeOfResult } from "../field-types.js";
 import { functionsOfAggregator } from "../function-effects.js";
 import { fieldsOfAggregators, unionOf } from "../function-fields.js";
 import { schemaOf } from "../schema.js";
+import { groupedSize } from "../size.js";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
+import { orderedBy } from "./reduce.js";
 
 /**
  * Produces one flat row for each distinct combination of some fields. Without fields, it produces exactly one
@@ -19,7 +22,7 @@ export interface GroupByStep {
 }
 
 export const groupBy: StepKind<GroupByStep> = {
-  gives: "rows",
+  rows: { fields: "listed", isDecoded: true, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of", "fields", "results"],
   inputs: ({ of }) => [of],
   needs({ of, fields }, { id, decided }) {
@@ -33,5 +36,15 @@ export const groupBy: StepKind<GroupByStep> = {
   uses: ({ fields, aggregators }, _wanted, { top }) =>
     unionOf(new Set(fields), fieldsOfAggregators(aggregators, top)),
   schema: ({ fields, results }, [schema]) => new Map([...schemaOf(fields, schema), ...schemaOf(results)]),
+  operands: ({ of, aggregators }) => ({ ordered: aggregators.flatMap((by) => orderedBy(by, of)) }),
+  types: ({ fields, results, aggregators }, [types]) => [
+    ...fields.map((name): TypeEntry => [name, types!.get(name)]),
+    ...results.map((name, n): TypeEntry => [name, typeOfResult(aggregators[n]!, types!)]),
+  ],
+  size: groupedSize,
+  keepsGroups: () => true,
+  aggregators: ({ aggregators }) => aggregators,
+  canMerge: ({ aggregators }) => aggregators.every(({ merge }) => merge !== undefined),
+  grouping: ({ fields }) => ({ keys: fields, layout: [fields] }),
   describe: ({ name }, { isHead }) => (isHead ? "merge by key" : `${name}, on the same groups`),
 };

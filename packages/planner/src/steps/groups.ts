@@ -1,4 +1,5 @@
 import type { Key, StepContext } from "@fanfold/job";
+import { groupedSize } from "../size.js";
 import { byKey, type SideSteps, type SideValues, type StepKind } from "../step-kind.js";
 
 /** Calls a function with each key and all its values. */
@@ -17,7 +18,7 @@ export interface GroupsStep {
 }
 
 export const groups: StepKind<GroupsStep> = {
-  gives: "rows",
+  rows: { fields: "new", isDecoded: false, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of"],
   inputs: ({ of }) => [of],
   needs: ({ of, order }, { id }) =>
@@ -26,6 +27,11 @@ export const groups: StepKind<GroupsStep> = {
       : { type: "shuffle", sides: [byKey(of, id)], tasks: "partitions" },
   args: ({ order }) => order !== undefined,
   functions: ({ run, order }) => (order === undefined ? [run] : [run, order]),
+  operands: undefined,
+  schema: undefined,
+  types: undefined,
+  size: groupedSize,
+  keepsGroups: undefined,
   describe: () => "merge by key",
   describeCall: () => "groups",
 };

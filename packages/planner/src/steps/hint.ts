@@ -1,4 +1,6 @@
 import type { Resources } from "@fanfold/job";
+import { sameTypes } from "../field-types.js";
+import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
 
 /** Passes rows on unchanged, and marks them for a planner rule. */
@@ -11,12 +13,17 @@ export interface HintStep {
 }
 
 export const hint: StepKind<HintStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: false, keepsOrder: true, keepsBroadcast: true, position: "none" },
   hashed: ["of", "hint"],
   inputs: ({ of }) => [of],
   needs: ({ of }) => ({ type: "sameTask", of }),
   args: (step) => step.hint,
   uses: (_step, wanted) => wanted,
   schema: (_step, [schema]) => schema,
+  functions: undefined,
+  operands: undefined,
+  types: sameTypes,
+  size: sameSize,
+  keepsGroups: undefined,
   describe: (step) => step.hint,
 };

@@ -1,3 +1,4 @@
+import type { ColumnSpec } from "@fanfold/job";
 import type { StepKind } from "../step-kind.js";
 
 /** The records of an input. With `withPath`, each is a pair of its file's path and the record. */
@@ -9,11 +10,11 @@ export interface InputStep {
 }
 
 export const input: StepKind<InputStep> = {
-  gives: "rows",
+  rows: { fields: "new", isDecoded: false, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["source", "withPath"],
   inputs: () => [],
   needs: ({ source }) => ({ type: "source", source }),
-  args: ({ source, withPath }, { sources }) => [sources[source], withPath],
+  args: ({ source, withPath }, sources) => [sources[source], withPath],
   schema({ source, withPath }, _inputs, sources) {
     const { reader } = sources[source]!;
     // `splitFields` has no schema, because its fields are positions, not names.
@@ -22,5 +23,18 @@ export const input: StepKind<InputStep> = {
     const folders = (reader.folders?.names ?? []).map((name) => ({ name, isOptional: true }));
     return new Map([...folders, ...reader.fields].map(({ name, isOptional }) => [name, { isOptional }]));
   },
+  functions: undefined,
+  operands: undefined,
+  types({ source }, _inputs, { schema, sources }) {
+    const { reader } = sources[source]!;
+    const fields =
+      schema === undefined || !("fields" in reader) ? [] : (reader.fields as readonly ColumnSpec[]);
+    return fields.map(({ name, type, elements }) => [
+      name,
+      type === "any" ? undefined : { type, ...(elements && { elements }) },
+    ]);
+  },
+  size: undefined,
+  keepsGroups: undefined,
   describe: () => "read",
 };

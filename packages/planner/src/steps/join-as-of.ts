@@ -1,6 +1,9 @@
+import { joinedTypes } from "../field-types.js";
 import { checkFields, fieldList, type Schema, StepMistake, schemaOf, shown } from "../schema.js";
+import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
-import { type Distance, distanceOf, fieldsOf } from "../step-options.js";
+import { type Distance, distanceOf, fieldsOf, inUnitOf } from "../step-options.js";
+import { matchedKeys } from "./join-on.js";
 import { inGroups } from "./sorted-groups.js";
 
 /** Joins each row with the nearest earlier or later row of its group on the other side. */
@@ -42,13 +45,22 @@ export function asOfArguments(
 }
 
 export const joinAsOf: StepKind<JoinAsOfStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: true, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of", "other", "by", "on", "otherOn", "isForward"],
   inputs: ({ of, other }) => [of, other],
   needs: ({ of, other, by }, { id }) => inGroups([of, other], id, by),
   args: ({ by, on, otherOn, isForward, tolerance }) => [by, on, otherOn, isForward, tolerance],
   schema: (_step, [left, right]) =>
     left && right && new Map([...left, ...schemaOf([...right.keys()].filter((field) => !left.has(field)))]),
+  functions: undefined,
+  operands: ({ of, other, by, on, otherOn, tolerance }, { typeOf }) => ({
+    ordered: [[of, on]],
+    matched: matchedKeys({ of, other, left: [...by, on], right: [...by, otherOn] }),
+    inUnits: { tolerance: tolerance && inUnitOf(typeOf(of, on), tolerance) },
+  }),
+  types: ({ by, on }, inputs) => joinedTypes(inputs, [...by, on]),
+  size: sameSize,
+  keepsGroups: undefined,
   describe: ({ name, isForward }) => `${name} (${isForward ? "forward" : "backward"}), by sorting both sides`,
   describeWrite: ({ name }) => `partition by group for "${name}", sort`,
 };

@@ -1,5 +1,8 @@
 import type { JoinOnKind } from "@fanfold/job";
+import { commonTypes, joinedTypes } from "../field-types.js";
 import { checkFields, fieldList, type Schema, StepMistake, schemaOf, shown } from "../schema.js";
+import type { Size, Sizes } from "../size.js";
+import type { FieldMatch } from "../step-kind.js";
 import { joinedSides, type StepKind } from "../step-kind.js";
 
 /** Joins flat rows by some of their fields. */
@@ -56,8 +59,28 @@ export function clashOf(
   );
 }
 
+/** Pairs each key field of the left side with that of the right side. */
+export function matchedKeys({
+  of,
+  other,
+  left,
+  right,
+}: Pick<JoinOnStep, "of" | "other" | "left" | "right">): FieldMatch[] {
+  return left.map((field, n) => [
+    [of, field],
+    [other, right[n]!],
+  ]);
+}
+
+export function joinedSize({ kind }: Pick<JoinOnStep, "kind">, [own, other = own]: Sizes): Size {
+  // Most joins follow a foreign key, so the result has about one row per row of the larger side.
+  const most = isFilter(kind) ? own.most : Math.max(own.most, other.most);
+  const [left, right] = [keepsUnmatched(kind, 0), keepsUnmatched(kind, 1)];
+  return { most, share: (right ? 1 : own.share) * (left ? 1 : other.share) };
+}
+
 export const joinOn: StepKind<JoinOnStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: false, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of", "other", "left", "right", "kind"],
   inputs: ({ of, other }) => [of, other],
   needs({ of, other, kind }, place) {
@@ -78,6 +101,14 @@ export const joinOn: StepKind<JoinOnStep> = {
     const others = [...right.keys()].filter((field) => !left.has(field));
     return new Map([...own, ...schemaOf(others, keepsUnmatched(kind, 0) ? undefined : right)]);
   },
+  functions: undefined,
+  operands: (step) => ({ matched: matchedKeys(step) }),
+  types({ kind, left }, types, { inputs }) {
+    if (isFilter(kind)) return types[0]!;
+    return keepsUnmatched(kind, 1) ? commonTypes(types, inputs) : joinedTypes(types, left);
+  },
+  size: joinedSize,
+  keepsGroups: undefined,
   describe: ({ name, kind }, { isHead }) =>
     `${name} (${kind}), by ${isHead ? "sorting both sides" : "a broadcast table"}`,
   describeWrite: ({ name }, { isKeys }) => `send the ${isKeys ? "hashes of the keys" : "rows"} to "${name}"`,

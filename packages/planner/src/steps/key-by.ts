@@ -1,5 +1,6 @@
 import type { Key } from "@fanfold/job";
 import { type Fields, fieldsReadBy, unionOf } from "../function-fields.js";
+import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
 
 /**
@@ -14,7 +15,7 @@ export interface KeyByStep {
 }
 
 export const keyBy: StepKind<KeyByStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: false, keepsOrder: true, keepsBroadcast: false, position: "none" },
   hashed: ["of"],
   inputs: ({ of }) => [of],
   needs: ({ of }) => ({ type: "sameTask", of }),
@@ -28,5 +29,10 @@ export const keyBy: StepKind<KeyByStep> = {
     const ofValue = wanted?.has("0") || wanted?.has("1") ? undefined : wanted;
     return unionOf(fieldsOf(key), value === undefined ? ofValue : fieldsOf(value));
   },
+  operands: undefined,
+  schema: undefined,
+  types: undefined,
+  size: sameSize,
+  keepsGroups: undefined,
   describe: ({ key }) => (typeof key === "function" ? "keyBy" : "map by keyBy() on each record"),
 };

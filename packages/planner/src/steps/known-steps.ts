@@ -1,5 +1,7 @@
 /** The table of all kinds of steps. A type that is added to the union does not compile until it has an entry here and an operator. */
-import type { SideSteps, StepKind, UserFunction } from "../step-kind.js";
+import { type Decisions, noDecisions } from "../decisions.js";
+import type { Needs, SideSteps, StepKind } from "../step-kind.js";
+import type { UserFunction } from "../user-function.js";
 import { type DistinctStep, distinct } from "./distinct.js";
 import { type DistinctOnStep, distinctOn } from "./distinct-on.js";
 import { type GroupByStep, groupBy } from "./group-by.js";
@@ -12,7 +14,7 @@ import { type JoinOnStep, joinOn } from "./join-on.js";
 import { type KeyByStep, keyBy } from "./key-by.js";
 import { type LimitStep, limit } from "./limit.js";
 import { type KeptStep, kept, type LastRowsStep, type LastValueStep, lastRows, lastValue } from "./loop.js";
-import { type MapStep, map } from "./map.js";
+import { filter, type MapStep, map, mapParts } from "./map.js";
 import { type MapAsyncStep, mapAsync, type ResultsStep, results } from "./map-async.js";
 import { type OrderByStep, orderBy } from "./order-by.js";
 import { type ReduceStep, reduce, type TotalStep, total } from "./reduce.js";
@@ -64,9 +66,9 @@ export type StepOf<T extends KindOfStep["type"]> = Extract<KindOfStep, { readonl
 const kinds: { readonly [T in KindOfStep["type"]]: StepKind<StepOf<T>> } = {
   input,
   map,
-  flatMap: map,
-  filter: map,
-  mapValues: map,
+  flatMap: mapParts,
+  filter,
+  mapValues: mapParts,
   mapAsync,
   results,
   keyBy,
@@ -101,6 +103,11 @@ const kinds: { readonly [T in KindOfStep["type"]]: StepKind<StepOf<T>> } = {
 
 export function kindOf(step: KindOfStep): StepKind<KindOfStep> {
   return kinds[step.type] as unknown as StepKind<KindOfStep>;
+}
+
+/** Returns how the step `id` gets its input. */
+export function needsOf(steps: readonly KindOfStep[], id: number, decided: Decisions = noDecisions): Needs {
+  return kindOf(steps[id]!).needs(steps[id]!, { id, steps, decided });
 }
 
 export function sidesOf(step: KindOfStep): SideSteps {

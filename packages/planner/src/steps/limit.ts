@@ -1,3 +1,5 @@
+import { sameTypes } from "../field-types.js";
+import { keptShare } from "../size.js";
 import { inOneTask, type StepKind } from "../step-kind.js";
 import type { OrderByStep } from "./order-by.js";
 
@@ -11,17 +13,25 @@ export interface LimitStep {
   readonly rows: number;
 }
 
+/** The assumed size of a row in an input file. */
+const rowBytes = 100;
+
 export const limit: StepKind<LimitStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: true, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of", "rows"],
   inputs: ({ of }) => [of],
-  needs({ of }, { id, pipeline, decided }) {
+  needs({ of }, { id, steps, decided }) {
     const absorbs = decided.folded.get(of) ?? [];
-    const from = absorbs.length === 0 ? of : (pipeline.steps[of] as OrderByStep).of;
+    const from = absorbs.length === 0 ? of : (steps[of] as OrderByStep).of;
     return { type: "shuffle", sides: [inOneTask(from, id)], tasks: "one", absorbs };
   },
   args: ({ rows }) => rows,
   schema: (_step, [schema]) => schema,
+  functions: undefined,
+  operands: undefined,
+  types: sameTypes,
+  size: ({ rows }, [{ most }]) => ({ most: Math.min(most, rows * rowBytes), share: keptShare }),
+  keepsGroups: undefined,
   describe: ({ rows }) => `keep the first ${rows} rows`,
   describeWrite: ({ of, rows }, exchange) =>
     exchange.of === of ? `keep the first ${rows} rows, then stop reading` : `keep the top ${rows} rows`,

@@ -1,5 +1,5 @@
-/** The steps that `repeat` adds around the rounds of a loop. */
 import type { SideSteps, StepKind } from "../step-kind.js";
+import { givesValue } from "../step-kind.js";
 
 /**
  * A step that computes a value in a single task, and stores it for later stages. If `done` is set, that task
@@ -34,24 +34,30 @@ export interface LastRowsStep {
 }
 
 export const kept: StepKind<KeptStep> = {
-  gives: "value",
+  ...givesValue,
   hashed: ["name", "of", "done"],
   inputs: ({ of, done }) => (done === undefined ? [of] : [of, done]),
   needs: () => ({ type: "shuffle", sides: [], tasks: "one" }),
+  args: undefined,
+  functions: undefined,
+  operands: undefined,
   describe: () => "run as one task",
   describeCall: () => "compute the value",
 };
 
 export const lastValue: StepKind<LastValueStep> = {
-  gives: "value",
+  ...givesValue,
   hashed: ["rounds"],
   inputs: ({ rounds }) => rounds,
   needs: ({ rounds }) => ({ type: "read", from: rounds.map((of) => ({ of, partitions: "one" })) }),
+  args: undefined,
+  functions: undefined,
+  operands: undefined,
   describe: () => "the value of the last round",
 };
 
 export const lastRows: StepKind<LastRowsStep> = {
-  gives: "rows",
+  rows: { fields: "mixed", isDecoded: false, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "rounds"],
   inputs: ({ rounds }) => rounds,
   needs: ({ rounds, guards }, { id }) => ({
@@ -65,5 +71,11 @@ export const lastRows: StepKind<LastRowsStep> = {
     new Set(schemas.map((schema) => schema && JSON.stringify([...schema]))).size === 1
       ? schemas[0]
       : undefined,
+  args: undefined,
+  functions: undefined,
+  operands: undefined,
+  types: undefined,
+  size: undefined,
+  keepsGroups: undefined,
   describe: () => "read rows",
 };

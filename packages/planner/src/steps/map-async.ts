@@ -1,9 +1,3 @@
-/**
- * `mapAsync` and `mapBatches` consist of two steps. The first partitions the rows by hash, which spreads them
- * over all tasks and brings equal rows and their stored results together. The second restores the original
- * order. This puts the calls into a stage of their own, so sampling, backups and reruns of other stages never
- * call the function.
- */
 import type { CallContext, CallLimits, JobLog } from "@fanfold/job";
 import type { Needs, SideSteps, SideValues, StepKind } from "../step-kind.js";
 
@@ -47,12 +41,17 @@ function byPosition(of: number, by: number): Extract<Needs, { type: "shuffle" }>
 }
 
 export const mapAsync: StepKind<MapAsyncStep> = {
-  gives: "rows",
+  rows: { fields: "new", isDecoded: false, keepsOrder: true, keepsBroadcast: false, position: "writer" },
   hashed: ["name", "of"],
   inputs: ({ of }) => [of],
   needs: ({ of }, { id }) => ({ ...byPosition(of, id), makesCalls: true }),
   args: ({ policy: { version, key } }) => (key === undefined ? version : `by key ${version}`),
   functions: ({ run, policy: { key } }) => (key === undefined ? [run] : [run, key]),
+  operands: undefined,
+  schema: undefined,
+  types: undefined,
+  size: undefined,
+  keepsGroups: undefined,
   describe: () => "look up stored results",
   describeCall: ({ policy: { size, concurrency, intervalMs, cost } }) => {
     const perSecond = intervalMs === undefined ? undefined : Number((1000 / intervalMs).toPrecision(6));
@@ -66,10 +65,17 @@ export const mapAsync: StepKind<MapAsyncStep> = {
 };
 
 export const results: StepKind<ResultsStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: true, keepsOrder: true, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of"],
   inputs: ({ of }) => [of],
   needs: ({ of }, { id }) => byPosition(of, id),
+  args: undefined,
+  functions: undefined,
+  operands: undefined,
+  schema: undefined,
+  types: undefined,
+  size: undefined,
+  keepsGroups: undefined,
   describe: () => "merge in the order of the rows",
   describeWrite: () => "sort the results by position",
 };

@@ -1,4 +1,6 @@
-import { fieldsReadBy, unionOf } from "../function-fields.js";
+import { sameTypes } from "../field-types.js";
+import { copiesIn, fieldsReadBy, unionOf } from "../function-fields.js";
+import { keptShare, sameSize } from "../size.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 
 /** Calls a function with each row, or with the value of each pair. */
@@ -16,13 +18,34 @@ export type MapStep =
   | FunctionStep<"mapValues">;
 
 export const map: StepKind<MapStep> = {
-  gives: "rows",
+  rows: { fields: "new", isDecoded: false, keepsOrder: true, keepsBroadcast: true, position: "none" },
   hashed: ["of"],
   inputs: ({ of }) => [of],
   needs: ({ of }) => ({ type: "sameTask", of }),
+  args: undefined,
   functions: ({ run }) => [run],
-  uses: ({ type, run }, wanted, { top }) =>
-    unionOf(fieldsReadBy(run, top), type === "filter" ? wanted : new Set()),
-  schema: ({ type }, [schema]) => (type === "filter" ? schema : undefined),
+  uses: ({ run }, _wanted, { top }) => fieldsReadBy(run, top),
+  schema: () => undefined,
+  operands: undefined,
+  types: ({ run }, [types]) => [...copiesIn(run)].map(([name, field]) => [name, types!.get(field)]),
+  size: sameSize,
+  keepsGroups: undefined,
   describe: ({ type }) => type,
+};
+
+/** The kind of `flatMap` and `mapValues`, whose functions do not return the row itself. */
+export const mapParts: StepKind<MapStep> = {
+  ...map,
+  rows: { fields: "new", isDecoded: false, keepsOrder: true, keepsBroadcast: false, position: "none" },
+  types: undefined,
+};
+
+export const filter: StepKind<MapStep> = {
+  ...map,
+  rows: { fields: "kept", isDecoded: false, keepsOrder: true, keepsBroadcast: true, position: "none" },
+  uses: ({ run }, wanted, { top }) => unionOf(fieldsReadBy(run, top), wanted),
+  schema: (_step, [schema]) => schema,
+  types: sameTypes,
+  size: (_step, [{ most, share }]) => ({ most, share: share * keptShare }),
+  keepsGroups: () => true,
 };

@@ -1,4 +1,6 @@
+import { sameTypes } from "../field-types.js";
 import { checkFields, fieldList, type Schema } from "../schema.js";
+import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
 import { inOrder } from "./sort-by.js";
 
@@ -31,12 +33,17 @@ export function orderOf(
 }
 
 export const orderBy: StepKind<OrderByStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: true, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of", "fields", "descending"],
   inputs: ({ of }) => [of],
   needs: ({ of }, { id }) => inOrder(of, id),
   args: ({ fields, descending }) => [fields, descending],
   schema: (_step, [schema]) => schema,
+  functions: undefined,
+  operands: ({ of, fields }) => ({ ordered: fields.map((field) => [of, field]) }),
+  types: sameTypes,
+  size: sameSize,
+  keepsGroups: undefined,
   describe: () => "merge in order",
   describeWrite: ({ name }) => `partition by range for "${name}", sort`,
 };

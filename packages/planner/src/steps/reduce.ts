@@ -1,7 +1,25 @@
-import { type Aggregator, aggregatesNumbers, aggregatorSignature, aggregatorText } from "@fanfold/job";
+import {
+  type Aggregator,
+  aggregatesNumbers,
+  aggregatorFacts,
+  aggregatorSignature,
+  aggregatorText,
+  mergesStates,
+  partsWithin,
+} from "@fanfold/job";
 import { functionsOfAggregator } from "../function-effects.js";
 import { fieldsOfAggregators } from "../function-fields.js";
-import { byKey, inOneTask, type StepKind, type StepPlace, type Wanted } from "../step-kind.js";
+import { groupedSize } from "../size.js";
+import {
+  byKey,
+  type FieldUse,
+  givesValue,
+  inOneTask,
+  type StepKind,
+  type StepPlace,
+  type Wanted,
+} from "../step-kind.js";
+import type { KeyByStep } from "./key-by.js";
 
 interface Aggregation<T extends string> {
   readonly type: T;
@@ -24,7 +42,15 @@ export function reducedSide({ of, by }: ReduceStep, { id, decided }: StepPlace):
   return byKey(of, isPartial ? id : undefined);
 }
 
-const aggregation: Omit<StepKind<ReduceStep | TotalStep>, "gives" | "needs"> = {
+/** Returns the fields of the rows of step `of` that an aggregator orders or computes with. */
+export function orderedBy(aggregator: Aggregator<unknown, unknown>, of: number): readonly FieldUse[] {
+  return partsWithin(aggregator)
+    .filter(({ by }) => aggregatorFacts(by).takes === "ordered")
+    .flatMap((part): readonly FieldUse[1][] => part.by.fields ?? [part.field ?? part.of ?? part.by.rank])
+    .map((field) => [of, field]);
+}
+
+const aggregation: Omit<StepKind<ReduceStep | TotalStep>, keyof typeof givesValue | "needs" | "operands"> = {
   hashed: ["name", "of"],
   inputs: ({ of }) => [of],
   args: ({ by }) => aggregatorSignature(by),
@@ -33,23 +59,38 @@ const aggregation: Omit<StepKind<ReduceStep | TotalStep>, "gives" | "needs"> = {
   // stage, and the data that a stage writes must not depend on the code of a later stage.
   uses: ({ by }, _wanted, { id, decided, top }) =>
     aggregatesNumbers(by) || decided.merges.has(id) ? fieldsOfAggregators([by], top) : undefined,
+  canMerge: ({ by }) => mergesStates(by),
   describe: ({ name, by }, { isHead }) =>
     isHead ? "merge by key" : `reduce "${name}" by ${aggregatorText(by)}`,
 };
 
 export const reduce: StepKind<ReduceStep> = {
   ...aggregation,
-  gives: "rows",
+  rows: { fields: "new", isDecoded: true, keepsOrder: false, keepsBroadcast: false, position: "none" },
   needs: (step, place) => ({
     type: "shuffle",
     sides: [reducedSide(step, place)],
     tasks: "partitions",
     cut: "keys",
   }),
+  operands({ of, by }, { steps }) {
+    if (steps[of]!.type !== "keyBy") return {};
+    const { of: rows, value } = steps[of] as KeyByStep;
+    const ordered = orderedBy(by, rows).flatMap(([, field]): FieldUse[] =>
+      field === undefined || value === undefined ? [[rows, field ?? value]] : [],
+    );
+    return { ordered };
+  },
+  schema: undefined,
+  types: undefined,
+  size: groupedSize,
+  keepsGroups: undefined,
+  aggregators: ({ by }) => [by],
 };
 
 export const total: StepKind<TotalStep> = {
   ...aggregation,
-  gives: "value",
+  ...givesValue,
   needs: ({ of }, { id }) => ({ type: "shuffle", sides: [inOneTask(of, id)], tasks: "one" }),
+  operands: ({ of, by }) => ({ ordered: orderedBy(by, of) }),
 };

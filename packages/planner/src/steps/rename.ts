@@ -1,4 +1,5 @@
 import { StepMistake, shown } from "../schema.js";
+import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
 
 interface Renaming<T extends string> {
@@ -38,13 +39,13 @@ export function renamedFields(
 }
 
 export const rename: StepKind<RenameStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: false, keepsOrder: true, keepsBroadcast: true, position: "none" },
   hashed: ["of", "fields", "names"],
   inputs: ({ of }) => [of],
   needs: ({ of }) => ({ type: "sameTask", of }),
   args: ({ fields, names }) => [fields, names],
-  uses({ of, fields, names }, wanted, { pipeline }) {
-    const { type, schema, mayHaveMoreFields } = pipeline.steps[of]!;
+  uses({ of, fields, names }, wanted, { steps }) {
+    const { type, schema, mayHaveMoreFields } = steps[of]!;
     // If the complete list of fields is unknown, tasks must receive the fields that the step names, so that
     // they can check them.
     if (schema === undefined || mayHaveMoreFields === true)
@@ -67,6 +68,18 @@ export const rename: StepKind<RenameStep> = {
       ),
     );
   },
+  functions: undefined,
+  operands: undefined,
+  types(step, [types]) {
+    // Leave out a field if another field is renamed to its name. Its type no longer applies, even if the
+    // type of the renamed field is unknown.
+    const known = [...types!.keys()].filter(
+      (name) => step.fields.includes(name) || !step.names.includes(name),
+    );
+    return [...renamedFields(step, known)].map(([name, field]) => [name, types!.get(field)]);
+  },
+  size: sameSize,
+  keepsGroups: ({ fields, names }, keys) => ![...fields, ...names].some((field) => keys.includes(field)),
   describe: ({ type, fields, names }) =>
     `${type} ${fields.map((field, index) => (type === "drop" ? field : `${field} to ${names[index]}`)).join(", ")}`,
 };

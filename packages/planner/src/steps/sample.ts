@@ -1,3 +1,4 @@
+import { sameTypes } from "../field-types.js";
 import type { StepKind } from "../step-kind.js";
 
 /** Keeps a pseudo-random share of the rows. */
@@ -9,11 +10,16 @@ export interface SampleStep {
 }
 
 export const sample: StepKind<SampleStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: false, keepsOrder: true, keepsBroadcast: true, position: "task" },
   hashed: ["of", "share", "seed"],
   inputs: ({ of }) => [of],
   needs: ({ of }) => ({ type: "sameTask", of, keepsTasks: true }),
   args: ({ share, seed }) => [share, seed],
   schema: (_step, [schema]) => schema,
+  functions: undefined,
+  operands: undefined,
+  types: sameTypes,
+  size: (step, [{ most, share }]) => ({ most, share: share * step.share }),
+  keepsGroups: undefined,
   describe: ({ share }) => `sample a fraction of ${share}`,
 };

@@ -1,4 +1,6 @@
 import type { Key } from "@fanfold/job";
+import { sameTypes } from "../field-types.js";
+import { sameSize } from "../size.js";
 import type { Needs, StepKind } from "../step-kind.js";
 
 /** Sorts rows over all partitions by the result of a function. */
@@ -20,13 +22,17 @@ export function inOrder(of: number, by: number): Needs {
 }
 
 export const sortBy: StepKind<SortByStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: true, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of", "isDescending"],
   inputs: ({ of }) => [of],
   needs: ({ of }, { id }) => inOrder(of, id),
   args: ({ isDescending }) => isDescending,
   functions: ({ key }) => [key],
   schema: (_step, [schema]) => schema,
+  operands: ({ of, key }) => ({ ordered: [[of, key]] }),
+  types: sameTypes,
+  size: sameSize,
+  keepsGroups: undefined,
   describe: () => "merge in order",
   describeWrite: ({ name }) => `partition by range for "${name}", sort`,
 };

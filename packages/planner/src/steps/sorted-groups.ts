@@ -1,5 +1,3 @@
-/** The common part of `window`, `distinctOn` and `joinAsOf`, which take the rows of each group in an order. */
-import type { PipelineSteps, Step } from "../pipeline-steps.js";
 import { checkFields, fieldList, type Schema, StepMistake } from "../schema.js";
 import type { Needs } from "../step-kind.js";
 import { orderOf } from "./order-by.js";
@@ -36,30 +34,4 @@ export function inGroups(sides: readonly number[], id: number, by: readonly stri
     sides: sides.map((of, side) => [{ of, by: id, side, partitions: isOne ? "one" : "all" }]),
     tasks: isOne ? "one" : "partitions",
   };
-}
-
-const keepsOrder: readonly Step["type"][] = [
-  "map",
-  "flatMap",
-  "filter",
-  "mapValues",
-  "keyBy",
-  "select",
-  "withFields",
-  "rename",
-  "drop",
-  "sample",
-  "hint",
-  "mapAsync",
-  "results",
-];
-
-/**
- * Whether the rows of a step are still in the order in which they were read from an input. Any other order
- * may vary with the number of partitions, or with the planner's rules.
- */
-export function isInInputOrder({ steps }: PipelineSteps, id: number): boolean {
-  let step = steps[id]!;
-  while (keepsOrder.includes(step.type) && "of" in step) step = steps[step.of]!;
-  return step.type === "input";
 }

@@ -11,10 +11,16 @@ export interface ThroughStep {
 }
 
 export const through: StepKind<ThroughStep> = {
-  gives: "rows",
+  rows: { fields: "new", isDecoded: false, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of"],
   inputs: ({ of }) => [of],
   needs: ({ of }, { id }) => ({ type: "shuffle", sides: [byKey(of, id)], tasks: "partitions" }),
   functions: ({ job: { reduce } }) => (typeof reduce === "function" ? [opaque, reduce] : [opaque]),
+  args: undefined,
+  operands: undefined,
+  schema: undefined,
+  types: undefined,
+  size: undefined,
+  keepsGroups: undefined,
   describe: () => "merge by key",
 };

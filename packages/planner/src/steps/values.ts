@@ -1,6 +1,5 @@
-/** Steps that produce a single value and need no stage of their own. */
 import { identityOf } from "@fanfold/job";
-import { inOneTask, type StepKind } from "../step-kind.js";
+import { givesValue, inOneTask, type StepKind } from "../step-kind.js";
 import type { FunctionStep } from "./map.js";
 
 /** A value that is known when the plan is made. */
@@ -22,28 +21,35 @@ export interface ToMapStep {
 }
 
 export const constant: StepKind<ConstantStep> = {
-  gives: "value",
+  ...givesValue,
   hashed: ["value"],
   inputs: () => [],
   needs: () => ({ type: "computed" }),
   args: ({ value }) => String(identityOf([value])),
+  functions: undefined,
+  operands: undefined,
   describe: () => "value",
 };
 
 export const mapped: StepKind<MappedStep> = {
-  gives: "value",
+  ...givesValue,
   hashed: ["of"],
   inputs: ({ of }) => [of],
   needs: () => ({ type: "computed" }),
   functions: ({ run }) => [run],
+  args: undefined,
+  operands: undefined,
   describe: () => "map",
 };
 
 export const toMap: StepKind<ToMapStep> = {
-  gives: "value",
+  ...givesValue,
   hashed: ["name", "of"],
   inputs: ({ of }) => [of],
   needs: ({ of }, { id }) => ({ type: "read", from: inOneTask(of, id) }),
+  args: undefined,
+  functions: undefined,
+  operands: undefined,
   describe: () => "toMap",
   describeWrite: ({ name }) => `gather the value "${name}"`,
 };

@@ -1,8 +1,11 @@
 import { type Aggregator, aggregatorSignature, fieldsTakenBy, type WindowCall } from "@fanfold/job";
+import { type ColumnTypes, counted, type FieldType, type TypeEntry, typeOfResult } from "../field-types.js";
 import { functionsOfAggregator } from "../function-effects.js";
 import { fieldList, StepMistake, schemaOf, shown } from "../schema.js";
-import type { StepKind } from "../step-kind.js";
-import { type Distance, distanceOf, fieldsOf, whole } from "../step-options.js";
+import { sameSize } from "../size.js";
+import type { FieldUse, StepKind } from "../step-kind.js";
+import { type Distance, distanceOf, fieldsOf, inUnitOf, whole } from "../step-options.js";
+import { orderedBy } from "./reduce.js";
 import { inGroups, type SortedGroups } from "./sorted-groups.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
@@ -85,8 +88,13 @@ export function fieldsOfWindow(computed: readonly WindowField[]): readonly strin
   );
 }
 
+function typeOfWindow(field: WindowField, types: ColumnTypes): FieldType | undefined {
+  if ("by" in field) return typeOfResult(field.by, types);
+  return "field" in field ? types.get(field.field) : counted;
+}
+
 export const window: StepKind<WindowStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: true, keepsOrder: false, keepsBroadcast: false, position: "none" },
   hashed: ["name", "of", "by", "order", "descending", "fields"],
   inputs: ({ of }) => [of],
   needs: ({ of, by }, { id, decided }) =>
@@ -101,6 +109,24 @@ export const window: StepKind<WindowStep> = {
   functions: ({ computed }) =>
     computed.flatMap((each) => ("by" in each ? functionsOfAggregator(each.by) : [])),
   schema: ({ fields }, [schema]) => schema && new Map([...schema, ...schemaOf(fields)]),
+  operands: ({ of, order, computed }, { typeOf }) => ({
+    ordered: [
+      ...order.map((field): FieldUse => [of, field]),
+      ...computed.flatMap((each) => ("by" in each ? orderedBy(each.by, of) : [])),
+    ],
+    inUnits: {
+      computed: computed.map((each) =>
+        "range" in each ? { ...each, range: inUnitOf(typeOf(of, order[0]!), each.range) } : each,
+      ),
+    },
+  }),
+  types: ({ fields, computed }, [types]) => [
+    ...types!,
+    ...fields.map((name, n): TypeEntry => [name, typeOfWindow(computed[n]!, types!)]),
+  ],
+  size: sameSize,
+  keepsGroups: ({ fields }, keys) => !fields.some((field) => keys.includes(field)),
+  grouping: ({ by, order, descending }) => ({ keys: [...by, ...order], layout: [by, order, descending] }),
   describe: ({ fields }, { isHead }) =>
     `${isHead ? "merge each group in order" : "keep the groups and their order"}, and add ${fields.join(", ")}`,
   describeWrite: ({ name }) => `partition by group for "${name}", sort`,

@@ -1,5 +1,7 @@
+import type { TypeEntry } from "../field-types.js";
 import { fieldsReadBy, unionOf } from "../function-fields.js";
 import { schemaOf } from "../schema.js";
+import { sameSize } from "../size.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 
 /** Adds or replaces fields of each row. */
@@ -13,7 +15,7 @@ export interface WithFieldsStep {
 }
 
 export const withFields: StepKind<WithFieldsStep> = {
-  gives: "rows",
+  rows: { fields: "kept", isDecoded: false, keepsOrder: true, keepsBroadcast: true, position: "none" },
   hashed: ["of", "fields"],
   inputs: ({ of }) => [of],
   needs: ({ of }) => ({ type: "sameTask", of }),
@@ -25,5 +27,9 @@ export const withFields: StepKind<WithFieldsStep> = {
       wanted && new Set([...wanted].filter((field) => !fields.includes(field))),
     ),
   schema: ({ fields }, [schema]) => schema && new Map([...schema, ...schemaOf(fields)]),
+  operands: undefined,
+  types: ({ fields }, [types]) => [...types!, ...fields.map((name): TypeEntry => [name, undefined])],
+  size: sameSize,
+  keepsGroups: ({ fields }, keys) => !fields.some((field) => keys.includes(field)),
   describe: ({ fields }) => `withFields ${fields.join(", ")}`,
 };

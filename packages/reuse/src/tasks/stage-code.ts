@@ -3,10 +3,12 @@
  * can hash them. Every field of a step counts unless this file lists it as unused, so a new field needs no
  * change here.
  */
+
 import { createHash } from "node:crypto";
 import type { Compiled, StageOfTask } from "@fanfold/dataflow";
 import { withComputed } from "@fanfold/dataflow";
 import type { AnyJob, InputSpec, StageSteps, StepExchange } from "@fanfold/job";
+import type { RowFacts } from "@fanfold/planner";
 import {
   columnsOfStep,
   functionsOf,
@@ -169,9 +171,10 @@ function codeOfSteps(pipeline: PipelineSteps, stage: StageSteps, facts: StepFact
     readers: run.map((id) => steps[id]!.type === "keyBy" && facts.readers[id]),
     outputs: outputs.map(({ name, writer, sink }) => [name, writer, sink !== undefined]),
   };
-  const isServing = (type: Step["type"]): boolean => served.some((id) => steps[id]!.type === type);
-  const keepsOrder = isServing("union") || stage.exchanges.some(({ isStored }) => isStored);
-  const samples = run.some((id) => steps[id]!.type === "sample");
+  const has = (ids: readonly number[], position: RowFacts["position"]): boolean =>
+    ids.some((id) => kindOf(steps[id]!).rows?.position === position);
+  const [usesTask, usesWriter] = [has(run, "task"), has(served, "writer")];
+  const keepsOrder = has(served, "order") || stage.exchanges.some(({ isStored }) => isStored);
   const versions = [...new Set(run.flatMap((id) => [...facts.versions[id]!]))].sort();
   const isOpen = (id: number): boolean => facts.versions[id]!.size === 0;
   const open = [
@@ -187,9 +190,9 @@ function codeOfSteps(pipeline: PipelineSteps, stage: StageSteps, facts: StepFact
     functions: [...run, ...served].filter(isOpen).flatMap((id) => functionsOf(steps[id]!)),
     versions,
     position: (task, tasks, partitions) => [
-      isServing("mapAsync") && [task, tasks],
+      usesWriter && [task, tasks],
       keepsOrder && Math.floor((task * partitions) / tasks),
-      samples && task,
+      usesTask && task,
     ],
   };
 }

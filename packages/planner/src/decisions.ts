@@ -1,0 +1,49 @@
+import type { FieldCondition } from "@fanfold/job";
+
+export type JoinFields = readonly [left: readonly string[], right: readonly string[]];
+
+/** The combined decisions of the rules. All numbers are step numbers, except in `split`. */
+export interface Decisions {
+  /** Aggregations whose map tasks shuffle partial aggregates instead of rows. */
+  readonly merges: ReadonlySet<number>;
+  /** Steps that need no shuffle, because their rows are already in their groups. */
+  readonly inPlace: ReadonlySet<number>;
+  /**
+   * The steps that run inside the step that reads them, such as a `reduce` and its `mapValues` inside a join.
+   * Maps the last step of each such chain to the whole chain.
+   */
+  readonly folded: ReadonlyMap<number, readonly number[]>;
+  /** Maps each broadcast join to the side that is sent to every task. */
+  readonly broadcasts: ReadonlyMap<number, number>;
+  /** Maps a join to the side whose keys filter the other side before its shuffle. */
+  readonly filters: ReadonlyMap<number, number>;
+  /** Maps each input to the fields that later steps use. */
+  readonly reads: ReadonlyMap<number, readonly string[]>;
+  /** Maps each input to the conditions by which it may skip data. */
+  readonly where: ReadonlyMap<number, readonly FieldCondition[]>;
+  /** Maps each join to the fields of its sides that later steps use. */
+  readonly joins: ReadonlyMap<number, JoinFields>;
+  /** Steps whose rows are stored, and read from there by all later steps. */
+  readonly stored: ReadonlySet<number>;
+  /**
+   * Steps that several stages compute. Each of those stages reports a digest of the step's rows, and the job
+   * fails if the digests differ.
+   */
+  readonly compared: ReadonlySet<number>;
+  /** Stages whose large partitions may be split among tasks, by their index in `Layout.drafts`. */
+  readonly split: ReadonlySet<number>;
+}
+
+export const noDecisions: Decisions = {
+  merges: new Set(),
+  inPlace: new Set(),
+  folded: new Map(),
+  broadcasts: new Map(),
+  filters: new Map(),
+  reads: new Map(),
+  where: new Map(),
+  joins: new Map(),
+  stored: new Set(),
+  compared: new Set(),
+  split: new Set(),
+};
