@@ -1,4 +1,5 @@
 /** Builds the command-line parser from the tables of subcommands, and adds the hooks that they share. */
+
 import { Command, Help, type Option } from "commander";
 import { clusterVerbs } from "./verbs/cluster-verbs.js";
 import { jobVerbs } from "./verbs/job-verbs.js";
@@ -7,9 +8,7 @@ import { runningVerbs } from "./verbs/running-verbs.js";
 import { securityVerbs } from "./verbs/security-verbs.js";
 import { settingVerbs } from "./verbs/setting-verbs.js";
 import { addVerb, usageErrorText, type Verb } from "./verbs/verb.js";
-
-/** Version of the packages, which are published together. */
-export const version = "0.5.0";
+import { version } from "./version.js";
 
 export const verbs: readonly Verb[] = [
   ...runningVerbs,

@@ -36,7 +36,7 @@ describe("the verbs", () => {
   it("have an example each that begins with their name, and code behind them", async () => {
     for (const verb of verbs) {
       expect(verb.examples[0], verb.name).toContain(`fanfold ${verb.name}`);
-      expect(await verb.load(), verb.name).toBeTypeOf("function");
+      expect(await verb.load(createProgram()), verb.name).toBeTypeOf("function");
     }
   });
 

@@ -3,8 +3,8 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import type * as Api from "@duckdb/node-api";
 import { type ColumnSpec, FanfoldError, type SourceFileContext } from "@fanfold/job";
-import type { DuckdbConnection, DuckdbOptions } from "./duckdb.js";
 import { columnOf, convertedTypes, type ResultColumns, refusal } from "./duckdb-columns.js";
+import type { DuckdbConnection, DuckdbOptions } from "./duckdb-options.js";
 
 interface Query extends Required<Pick<DuckdbOptions<never>, "query" | "extensions">>, SourceFileContext {
   readonly fields: readonly ColumnSpec[];

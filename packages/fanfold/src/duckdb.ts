@@ -1,4 +1,5 @@
 /** The entry point of `fanfold/duckdb`, which makes a SQL query an input. */
+
 import {
   type ColumnDeclaration,
   type ColumnRecord,
@@ -9,24 +10,10 @@ import {
   type SourceFileContext,
   warned,
 } from "@fanfold/job";
+import type { DuckdbOptions } from "./duckdb-options.js";
 import { copyQuery } from "./duckdb-query.js";
 
-/** The part of the `DuckDBConnection` of `@duckdb/node-api` that needs no types of that package. */
-export interface DuckdbConnection {
-  /** Runs SQL. `values` are bound to its parameters, by position or by name. */
-  run(sql: string, values?: readonly unknown[] | Readonly<Record<string, unknown>>): Promise<unknown>;
-}
-
-export interface DuckdbOptions<F extends ColumnDeclaration> {
-  /** One query. `$name` stands for the job's parameter of that name, which is bound and never pasted into the text. */
-  readonly query: string;
-  /** The names and types of the columns to read from the query's result. */
-  readonly fields: F;
-  /** Extensions to load. They must be installed, because none is downloaded. */
-  readonly extensions?: readonly string[];
-  /** Runs before the query, for example to attach a database, create a secret or change a setting. */
-  readonly setup?: (connection: DuckdbConnection, context: { readonly params: unknown }) => unknown;
-}
+export type { DuckdbConnection, DuckdbOptions } from "./duckdb-options.js";
 
 const duckdbOptions: OptionNames<DuckdbOptions<ColumnDeclaration>> = {
   query: ["sql"],

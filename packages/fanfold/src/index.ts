@@ -33,7 +33,8 @@ export {
 } from "./client/coordinator-client.js";
 export { fetchJob, type ReplayedJob } from "./client/fetch-job.js";
 export { HeldOutput } from "./client/held-output.js";
-export { type JobEvent, type JobResult, JobRun, type JobRunOptions } from "./client/job-run.js";
+export type { JobEvent } from "./client/job-events.js";
+export { type JobResult, JobRun, type JobRunOptions } from "./client/job-run.js";
 export { LocalCluster, type LocalClusterOptions } from "./client/local-cluster.js";
 export { type ResumeOptions, resumeJob } from "./client/resume-job.js";
 export { retryJob } from "./client/retry-job.js";
@@ -67,6 +68,6 @@ export type {
   JobExplanation,
 } from "./workbench/explain-job.js";
 export type { ExplainedStep } from "./workbench/explain-steps.js";
-export type { StepOptions } from "./workbench/one-step.js";
 export type { ReplayedTask, ReplayOptions } from "./workbench/replay-task.js";
+export type { StepOptions } from "./workbench/step-options.js";
 export { explainJob, replayTask, runMapStep, runReduceStep, startTrial } from "./workbench/workbench.js";

@@ -1,7 +1,7 @@
 import type { JobLogEntry } from "@fanfold/protocol";
 import { describe, expect, it } from "vitest";
+import type { JobEvent } from "../src/client/job-events.js";
 import { JobEvents, linesKeptLeast } from "../src/client/job-events.js";
-import type { JobEvent } from "../src/client/job-run.js";
 
 const attempt = { jobId: "j1", stage: 0, task: 0, attempt: 1, epoch: 1 };
 

@@ -18,11 +18,11 @@ import { type AttemptId, formatAttemptId } from "@fanfold/scheduler";
 import { Authenticator, dial, type Link, type Listener, listen, TokenSigner } from "@fanfold/transport";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { BundleCache } from "../src/daemon/bundle-cache.js";
-import { WorkerSnapshot } from "../src/daemon/worker-snapshot.js";
 import { JobFolders } from "../src/job-folders.js";
 import { ReplicaStore } from "../src/shuffle/replica-store.js";
 import { SegmentCache } from "../src/shuffle/segment-cache.js";
 import { createShuffleRoute, shufflePath } from "../src/shuffle/shuffle-holder.js";
+import { WorkerSnapshot } from "../src/shuffle/worker-snapshot.js";
 
 const secret = "the-secret-of-this-cluster";
 const signer = new TokenSigner(secret);

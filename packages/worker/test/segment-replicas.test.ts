@@ -36,16 +36,16 @@ import {
   systemSurroundings,
 } from "@fanfold/transport";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { WorkerSnapshot } from "../src/daemon/worker-snapshot.js";
 import { Executor, ownMeans } from "../src/executor/executor.js";
-import { FetchSnapshot } from "../src/executor/fetch-snapshot.js";
-import { KnownSegments } from "../src/executor/known-segments.js";
 import { JobFolders } from "../src/job-folders.js";
+import { FetchSnapshot } from "../src/shuffle/fetch-snapshot.js";
+import { KnownSegments } from "../src/shuffle/known-segments.js";
 import { ReplicaStore } from "../src/shuffle/replica-store.js";
 import { SegmentCache } from "../src/shuffle/segment-cache.js";
 import { SegmentReplicator } from "../src/shuffle/segment-replicator.js";
 import { FetchFailure, fetchSegments } from "../src/shuffle/shuffle-fetch.js";
 import { createShuffleRoute, shufflePath } from "../src/shuffle/shuffle-holder.js";
+import { WorkerSnapshot } from "../src/shuffle/worker-snapshot.js";
 
 const token = "a-token-for-tests-only";
 const settings = { token: () => token, slackMs: () => 0 };

@@ -1,8 +1,8 @@
 import { fileURLToPath } from "node:url";
 import { type Clock, listen, type Network, systemSurroundings } from "@fanfold/transport";
 import { expect, test } from "vitest";
-import { WorkerSnapshot } from "../src/daemon/worker-snapshot.js";
 import { SegmentReplicator } from "../src/shuffle/segment-replicator.js";
+import { WorkerSnapshot } from "../src/shuffle/worker-snapshot.js";
 
 const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 const attempt = { jobId: "job-1", stage: 0, task: 3, attempt: 1, epoch: 7 };

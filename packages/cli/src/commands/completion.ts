@@ -11,8 +11,7 @@ interface Words {
 }
 
 /** @throws `USAGE` for an unsupported shell */
-export async function completion(shell: string): Promise<void> {
-  const { createProgram } = await import("../program.js");
+export function completion(program: Command, shell: string): void {
   const make = shell in scripts ? scripts[shell as keyof typeof scripts] : undefined;
   if (make === undefined) {
     throw new FanfoldError(
@@ -20,7 +19,7 @@ export async function completion(shell: string): Promise<void> {
       `There is no completion script for ${shell}, only for ${Object.keys(scripts).join(", ")}.`,
     );
   }
-  process.stdout.write(make(wordsOf(createProgram())));
+  process.stdout.write(make(wordsOf(program)));
 }
 
 /** Returns the completions of every subcommand, starting with those of `fanfold` itself. */

@@ -21,7 +21,7 @@ import { keepRenewed, renew } from "../joining/renewal.js";
 import { checkAddress } from "../open-address.js";
 import { type Address, urlOf } from "../option-values.js";
 import { pageDir } from "../page-dir.js";
-import { version } from "../program.js";
+import { version } from "../version.js";
 
 export interface CoordinatorCommandOptions extends TlsOptions {
   readonly insecure: boolean;

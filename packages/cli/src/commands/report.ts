@@ -9,7 +9,7 @@ import type { JobView } from "@fanfold/protocol";
 import { httpGet } from "../connection/http-get.js";
 import type { ClusterOptions } from "../connection/target.js";
 import { pageDir } from "../page-dir.js";
-import { version } from "../program.js";
+import { version } from "../version.js";
 
 export interface ReportOptions extends ClusterOptions {
   readonly out: string;

@@ -33,7 +33,7 @@ import {
 import { hasExpired, keepRenewed } from "../joining/renewal.js";
 import { checkAddress } from "../open-address.js";
 import { urlOf } from "../option-values.js";
-import { version } from "../program.js";
+import { version } from "../version.js";
 
 export interface WorkerCommandOptions extends ClusterOptions {
   readonly name?: string;

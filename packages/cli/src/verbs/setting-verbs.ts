@@ -19,6 +19,6 @@ export const settingVerbs: readonly Verb[] = [
     group,
     args: [["<shell>", "bash, zsh or fish"]],
     examples: ["source <(fanfold completion bash)", "fanfold completion fish | source"],
-    load: async () => (await import("../commands/completion.js")).completion,
+    load: async (program) => (await import("../commands/completion.js")).completion.bind(undefined, program),
   },
 ];

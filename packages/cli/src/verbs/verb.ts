@@ -18,7 +18,7 @@ export interface Verb {
   /** Example command lines. They must work as written, apart from the names of files and jobs. */
   readonly examples: readonly [string, ...string[]];
   /** Loads the function that is called with the arguments, followed by the options. */
-  load(): Promise<VerbAction>;
+  load(program: Command): Promise<VerbAction>;
 }
 
 /**
@@ -73,7 +73,7 @@ export function addVerb(program: Command, verb: Verb): void {
   command.addHelpText("after", `\nExample${lines.length > 1 ? "s" : ""}:\n${lines.join("\n")}\n`);
   command.action(async (...given: unknown[]) => {
     // Commander passes the command object as the last argument, and no verb needs it.
-    const action = await verb.load();
+    const action = await verb.load(program);
     try {
       const missing = verb.options?.find(
         (option) => neededOptions.has(option) && command.getOptionValue(option.attributeName()) === undefined,

@@ -1,4 +1,7 @@
 /** A client's link to the leader: requests with replies, and updates about watched jobs. */
+
+import type { OptionNames } from "@fanfold/job";
+
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
 import {
   type ClientRequest,
@@ -43,6 +46,12 @@ export interface ClientOptions {
   readonly surroundings?: Surroundings;
 }
 
+export const clientOptions: OptionNames<ClientOptions> = {
+  coordinators: ["urls"],
+  token: [],
+  surroundings: [],
+};
+
 export interface ClientHandlers {
   onJobChanged(job: JobSummary): void;
   onJobLog(entries: readonly JobLogEntry[]): void;
@@ -50,6 +59,13 @@ export interface ClientHandlers {
   /** Called when the link breaks, but not when this client closes it. */
   onLost(reason: string): void;
 }
+
+const clientHandlers: OptionNames<ClientHandlers> = {
+  onJobChanged: [],
+  onJobLog: [],
+  onClusterEvents: [],
+  onLost: [],
+};
 
 /**
  * How long a request may go unanswered before the coordinator counts as frozen or unreachable. The timer restarts
@@ -164,8 +180,8 @@ export class CoordinatorClient {
     options: ClientOptions,
     handlers: Partial<ClientHandlers> = {},
   ): Promise<CoordinatorClient> {
-    checkCall("CoordinatorClient.connect", options);
-    checkCall("handlers of CoordinatorClient.connect", handlers);
+    checkCall("CoordinatorClient.connect", options, clientOptions);
+    checkCall("handlers of CoordinatorClient.connect", handlers, clientHandlers);
     const { clock } = options.surroundings ?? systemSurroundings;
     const beganMs = clock.elapsedMs();
     const book = bookOf(options);

@@ -2,8 +2,19 @@
  * Buffers a job's events for any number of readers, including late and slow ones. Only the latest log lines
  * are kept, and a reader that missed some gets their count.
  */
+import type { JobLogEntry } from "@fanfold/protocol";
 import { linesLeftOut } from "@fanfold/protocol";
-import type { JobEvent } from "./job-run.js";
+import type { JobSummary } from "@fanfold/scheduler";
+
+export type JobEvent =
+  /** The job has entered a state. This is also emitted for the state in which it was first seen. */
+  | { readonly type: "stateChanged"; readonly state: JobSummary["state"]; readonly job: JobSummary }
+  /** The job's progress has changed. A late reader gets only the latest of these events. */
+  | { readonly type: "progressed"; readonly job: JobSummary }
+  /** User code logged or printed a line. */
+  | { readonly type: "logged"; readonly entry: JobLogEntry }
+  /** The connection to the coordinator was lost, and the client is reconnecting. The job keeps running. */
+  | { readonly type: "linkLost"; readonly reason: string };
 
 /** At least this many log lines are kept, and at most twice as many. */
 export const linesKeptLeast = 10_000;

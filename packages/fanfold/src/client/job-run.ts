@@ -1,9 +1,10 @@
 /** `JobRun`: the client's handle to a submitted job, with its events, result and output. */
+
 import { existsSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { readRecords } from "@fanfold/formats";
 import { type AnyJob, type AnyPipeline, FanfoldError, type OutputOf, type OutputPair } from "@fanfold/job";
-import { type JobLogEntry, JobLogRing } from "@fanfold/protocol";
+import { JobLogRing } from "@fanfold/protocol";
 import { isFinalState, type JobSpec, type JobSummary, type PublishedFile } from "@fanfold/scheduler";
 import { mountedLocations } from "@fanfold/stores";
 import { heldPrefix, makeTemporaryFolder } from "@fanfold/tables";
@@ -11,18 +12,8 @@ import { systemSurroundings } from "@fanfold/transport";
 import { warnOnce, wasWarned } from "../call-options.js";
 import { type ClientOptions, isPassing, whileLeadersChange } from "./coordinator-client.js";
 import { HeldOutput } from "./held-output.js";
-import { JobEvents } from "./job-events.js";
+import { type JobEvent, JobEvents } from "./job-events.js";
 import { SharedLink } from "./shared-link.js";
-
-export type JobEvent =
-  /** The job has entered a state. This is also emitted for the state in which it was first seen. */
-  | { readonly type: "stateChanged"; readonly state: JobSummary["state"]; readonly job: JobSummary }
-  /** The job's progress has changed. A late reader gets only the latest of these events. */
-  | { readonly type: "progressed"; readonly job: JobSummary }
-  /** User code logged or printed a line. */
-  | { readonly type: "logged"; readonly entry: JobLogEntry }
-  /** The connection to the coordinator was lost, and the client is reconnecting. The job keeps running. */
-  | { readonly type: "linkLost"; readonly reason: string };
 
 /**
  * Makes optional members readable without a check for `undefined`, while objects may still omit them. Released

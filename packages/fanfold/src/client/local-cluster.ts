@@ -2,8 +2,10 @@
  * An embedded cluster for one command or program. It runs the usual coordinator and worker daemon in this
  * process, with `workers` executor processes.
  */
+
 import { rmSync } from "node:fs";
 import { Coordinator, type NodeLog } from "@fanfold/coordinator";
+import type { OptionNames } from "@fanfold/job";
 import { discardStaging, makeTemporaryFolder } from "@fanfold/tables";
 import { createToken, nearNetwork, type Surroundings, systemSurroundings } from "@fanfold/transport";
 import { availableCores, ExecutorsAhead, loadInlineExecutor, WorkerDaemon } from "@fanfold/worker";
@@ -22,6 +24,14 @@ export interface LocalClusterOptions {
   /** Runs a single executor inside this process, for debugging. */
   readonly isInline?: boolean;
 }
+
+const localClusterOptions: OptionNames<LocalClusterOptions> = {
+  workers: ["slots"],
+  workersAhead: [],
+  tempDir: [],
+  log: ["logger"],
+  isInline: ["inline"],
+};
 
 /** The lease for inline runs. A process that is paused at a breakpoint sends no heartbeats. */
 const inlineLeaseMs: number = 24 * 3_600_000;
@@ -60,7 +70,7 @@ export class LocalCluster {
   readonly #surroundings: Surroundings;
 
   static async start(options: LocalClusterOptions = {}): Promise<LocalCluster> {
-    checkCall("LocalCluster.start", options);
+    checkCall("LocalCluster.start", options, localClusterOptions);
     const dataDir = makeTemporaryFolder("fanfold-", options.tempDir);
     const token = createToken();
     const log = options.log ?? silent;

@@ -1,6 +1,8 @@
 /** `resumeJob`: continues a paused job, or a failed one that has kept its results. */
+
 import { rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
+import type { OptionNames } from "@fanfold/job";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -12,10 +14,15 @@ import { type JobChange, stepAfterFailure } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
 import { makeTemporaryFolder } from "@fanfold/tables";
 import { checkCall } from "../call-options.js";
-import { type BundleOptions, bundleJob, pathOf } from "../submission/bundle-job.js";
+import { type BundleOptions, bundleJob, bundleOptions, pathOf } from "../submission/bundle-job.js";
 import { changeOf, submittedAgain } from "../submission/job-change.js";
-import { bundlePathIn, loadBundle, prepareRun } from "../submission/submission.js";
-import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
+import { bundlePathIn, howToRun, loadBundle, prepareRun } from "../submission/submission.js";
+import {
+  type ClientOptions,
+  CoordinatorClient,
+  clientOptions,
+  whileLeadersChange,
+} from "./coordinator-client.js";
 import { fetchJob, type ReplayedJob } from "./fetch-job.js";
 import { JobRun, outputFactsOf } from "./job-run.js";
 
@@ -29,6 +36,16 @@ export interface ResumeOptions
   readonly from?: string;
 }
 
+const { reducers: _reducers, splitBytes: _splitBytes, incremental: _incremental, ...howToResume } = howToRun;
+
+const resumeOptions: OptionNames<ResumeOptions> = {
+  ...bundleOptions,
+  ...howToResume,
+  ...clientOptions,
+  module: ["job", "jobFile"],
+  from: ["step"],
+};
+
 /**
  * Continues a paused job, or a failed job that has kept its results. Finished work is reused, and the attempt limit of
  * failed tasks starts over. The job keeps its id, input, parameters and output.
@@ -40,7 +57,7 @@ export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
   jobId: string,
   options: ResumeOptions,
 ): Promise<JobRun<J>> {
-  checkCall("resumeJob", options);
+  checkCall("resumeJob", options, resumeOptions);
   const { coordinators, token, surroundings } = options;
   const target = { coordinators, token, ...(surroundings === undefined ? {} : { surroundings }) };
   const job = await fetchJob(jobId, target);

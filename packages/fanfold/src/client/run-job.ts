@@ -4,6 +4,7 @@ import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { OptionNames } from "@fanfold/job";
 import { type AnyJob, type AnyPipeline, FanfoldError, shownOption } from "@fanfold/job";
 import { encodeValue } from "@fanfold/records";
 import type { JobSpec } from "@fanfold/scheduler";
@@ -12,8 +13,8 @@ import { makeTemporaryFolder } from "@fanfold/tables";
 import { checkCall, warnOnce } from "../call-options.js";
 import { type Bundle, bundleJob, pathOf } from "../submission/bundle-job.js";
 import { isSmallInput } from "../submission/small-input.js";
-import { type Prepared, prepareRun, type SubmitOptions } from "../submission/submission.js";
-import { type ClientOptions, whileLeadersChange } from "./coordinator-client.js";
+import { type Prepared, prepareRun, type SubmitOptions, submitOptions } from "../submission/submission.js";
+import { type ClientOptions, clientOptions, whileLeadersChange } from "./coordinator-client.js";
 import { JobRun, outputFactsOf } from "./job-run.js";
 import { LocalCluster, type LocalClusterOptions } from "./local-cluster.js";
 import { SharedLink } from "./shared-link.js";
@@ -37,6 +38,16 @@ export interface RunOptions extends SubmitOptions {
   /** Runs tasks one at a time in this process, for debugging. If user code exits, so does this process. */
   readonly inline?: boolean;
 }
+
+export const runOptions: OptionNames<RunOptions> = {
+  ...submitOptions,
+  cluster: [],
+  workers: ["slots"],
+  signal: ["abortSignal"],
+  collectRecords: [],
+  tempDir: [],
+  inline: ["isInline"],
+};
 
 /**
  * Runs a job on this machine, on a cluster that exists only for that job. Resolves as soon as the job is submitted. Use
@@ -64,7 +75,7 @@ export async function runChanged<J extends AnyJob | AnyPipeline = AnyJob>(
   change: SpecChange,
 ): Promise<JobRun<J>> {
   const jobFile = pathOf(module);
-  checkCall("runJob", options);
+  checkCall("runJob", options, runOptions);
   options.signal?.throwIfAborted();
   const [place, bundle] = await startPlace(jobFile, options);
   try {
@@ -219,6 +230,13 @@ export interface RemoteOptions extends SubmitOptions {
   readonly collectRecords?: boolean;
 }
 
+const remoteOptions: OptionNames<RemoteOptions> = {
+  ...submitOptions,
+  ...clientOptions,
+  key: [],
+  collectRecords: [],
+};
+
 /**
  * Submits a job to a running cluster. Its output, and inputs over 8 MiB, must be at paths that the workers can access.
  * Resolves when the coordinator has accepted the job. The job keeps running if this process exits.
@@ -230,7 +248,7 @@ export async function submitJob<J extends AnyJob | AnyPipeline = AnyJob>(
   options: RemoteOptions,
 ): Promise<JobRun<J>> {
   const jobFile = pathOf(module);
-  checkCall("submitJob", options);
+  checkCall("submitJob", options, remoteOptions);
   const bundle = await sharedBundle(jobFile, options);
   const dir = makeTemporaryFolder("fanfold-submit-");
   try {

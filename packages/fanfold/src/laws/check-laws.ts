@@ -4,6 +4,7 @@
  */
 
 import { compile } from "@fanfold/dataflow";
+import type { OptionNames } from "@fanfold/job";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -34,6 +35,13 @@ export interface LawOptions<J> extends HowToCheck {
   /** A small input, as records for `map`. A few dozen records with some repeated keys reveal most mistakes. */
   readonly records: readonly RecordOf<J>[];
 }
+
+const lawOptions: OptionNames<LawOptions<AnyJob>> = {
+  records: ["input"],
+  params: ["parameters"],
+  except: [],
+  tolerance: [],
+};
 
 export interface PipelineLawOptions<P extends AnyPipeline, R = RecordsOf<P>> extends HowToCheck {
   /** A small sample of each input, by name: `{ orders: […], customers: […] }`. An input that is left out is empty. */
@@ -79,7 +87,7 @@ export async function checkLaws(
   job: AnyJob | AnyPipeline,
   options: HowToCheck & { readonly records: unknown },
 ): Promise<void> {
-  checkCall("checkLaws", options);
+  checkCall("checkLaws", options, lawOptions);
   const { except = [], tolerance = 0 } = options;
   const records = givenRecords(job, options.records);
   const params = await resolveParams(job, options.params ?? {});

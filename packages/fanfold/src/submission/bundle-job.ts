@@ -1,9 +1,11 @@
 /** Bundles a job file and its imports into one ES module, which is identified by its SHA-256. */
+
 import { createHash } from "node:crypto";
 import { realpathSync, type Stats, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, relative, resolve as resolvePath } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import type { OptionNames } from "@fanfold/job";
 import { FanfoldError } from "@fanfold/job";
 import type { BuildFailure, BuildOptions, BuildResult, Message, Metafile, Plugin } from "esbuild";
 import { filesBySyntax, wasTakenForModule } from "./commonjs-job.js";
@@ -34,6 +36,8 @@ export interface BundleOptions {
    */
   readonly external?: string | readonly string[];
 }
+
+export const bundleOptions: OptionNames<BundleOptions> = { external: ["externals"] };
 
 /** The module that replaces `fanfold` in a bundle. It can define jobs, but not run them. */
 const jobEntry: string = fileURLToPath(import.meta.resolve("fanfold/job-entry"));

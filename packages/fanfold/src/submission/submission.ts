@@ -2,9 +2,11 @@
  * Builds a job's spec from its bundle and options, and reports as many errors as possible before it is
  * submitted.
  */
+
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Compiled, compile, keepsNumbers } from "@fanfold/dataflow";
+import type { OptionNames } from "@fanfold/job";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -13,12 +15,14 @@ import {
   FanfoldError,
   isOutputName,
   type JobOptions,
+  jobOptions,
   loggedReader,
   mapperSpecOf,
   type OutputMode,
   outputModes,
   type Plan,
   type Reader,
+  settingName,
   shownOption,
   type TextDecoding,
   type Warned,
@@ -35,6 +39,7 @@ import { isWithin, outputError, resolveLocation } from "@fanfold/stores";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
+import { bundleOptions } from "./bundle-job.js";
 import { withCombinedInputs } from "./combined-inputs.js";
 import { fileList, type GivenInputs, refuseFiles } from "./given-inputs.js";
 import { withMappedStacks } from "./mapped-stacks.js";
@@ -61,6 +66,21 @@ export interface SubmitOptions extends BundleOptions, JobOptions {
   /** The job's parameters, as plain values. If the job has a `params` schema, they must match it. */
   readonly params?: Readonly<Record<string, unknown>>;
 }
+
+export const howToRun: OptionNames<JobOptions> = Object.fromEntries<readonly string[]>(
+  Object.entries(jobOptions).map(([name, { alias }]) => [name, [settingName(name), alias ?? name]]),
+) as OptionNames<JobOptions>;
+
+export const submitOptions: OptionNames<SubmitOptions> = {
+  ...bundleOptions,
+  ...howToRun,
+  inputs: ["files"],
+  out: ["output", "outputs", "outDir"],
+  force: ["overwrite"],
+  mode: [],
+  folders: [],
+  params: ["parameters", "set"],
+};
 
 export interface Submission {
   readonly bundle: Bundle;

@@ -1,5 +1,5 @@
 /** `testJob`: runs a job on a few records in this process, for unit tests. */
-import type { AnyJob, AnyPipeline, OutputOf, OutputPair } from "@fanfold/job";
+import type { AnyJob, AnyPipeline, OptionNames, OutputOf, OutputPair } from "@fanfold/job";
 import { resolveParams } from "@fanfold/worker";
 import { checkCall, warnOnce } from "../call-options.js";
 import { runTasks } from "../laws/arranged-run.js";
@@ -12,6 +12,8 @@ export interface TestOptions<J> {
   /** The job's parameters, as for `runJob`. */
   readonly params?: Readonly<Record<string, unknown>>;
 }
+
+const testOptions: OptionNames<TestOptions<AnyJob>> = { records: ["input"], params: ["parameters"] };
 
 export interface PipelineTestOptions<P extends AnyPipeline, R = RecordsOf<P>> {
   /** The records of each input, by name: `{ orders: […], customers: […] }`. An input that is left out is empty. */
@@ -65,7 +67,7 @@ export async function testJob(
   job: AnyJob | AnyPipeline,
   options: { readonly records: unknown; readonly params?: Readonly<Record<string, unknown>> },
 ): Promise<object> {
-  checkCall("testJob", options);
+  checkCall("testJob", options, testOptions);
   const params = await resolveParams(job, options.params ?? {});
   const output: OutputPair<AnyJob>[] = [];
   const outputs: Record<string, unknown[]> = {};

@@ -2,6 +2,7 @@
  * Describes how a job would run, without running it. It writes nothing, and runs only the module's top level
  * and the `splits` functions of its sources.
  */
+
 import { rmSync } from "node:fs";
 import { type Compiled, compile } from "@fanfold/dataflow";
 import {
@@ -21,6 +22,7 @@ import { resolveLocation } from "@fanfold/stores";
 import { makeTemporaryFolder, partsOfSplit, tableOf } from "@fanfold/tables";
 import { availableCores, forecastOf, resolveParams } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
+import { runOptions } from "../client/run-job.js";
 import { bundleJob } from "../submission/bundle-job.js";
 import { scanOfInput } from "../submission/pipeline-spec.js";
 import {
@@ -111,7 +113,8 @@ async function cachesOf(
 
 /** @throws the errors that `runJob` reports before the job starts. */
 export async function explainJob(module: string, options: ExplainOptions): Promise<JobExplanation> {
-  checkCall("explainJob", options);
+  // It accepts all options of `runJob`, so that one object serves both calls.
+  checkCall("explainJob", options, runOptions);
   const bundle = await bundleJob(module, options);
   const dir = makeTemporaryFolder("fanfold-explain-");
   try {

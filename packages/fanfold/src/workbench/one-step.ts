@@ -1,4 +1,5 @@
 /** Runs only the `map` or the `reduce` of a job in this process, for `fanfold map` and `fanfold reduce`. */
+
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AttemptSettings, type Compiled, compile, type PlannedJob, PlanRun } from "@fanfold/dataflow";
@@ -9,29 +10,14 @@ import {
   FanfoldError,
   fileReaderOf,
   isPipeline,
-  type JobLog,
   type Plan,
   textLines,
 } from "@fanfold/job";
-import { memoryBytesDefault, type SinkFactory } from "@fanfold/records";
+import { memoryBytesDefault } from "@fanfold/records";
 import { taskPorts, wholeSplitOf } from "@fanfold/tables";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
-import { type BundleOptions, bundleJob } from "../submission/bundle-job.js";
-
-export interface StepOptions extends BundleOptions {
-  readonly params: Readonly<Record<string, unknown>>;
-  /** An absolute path, or a function that returns one when it is needed. */
-  readonly input: string | (() => Promise<string>);
-  /** For a pipeline: the files of its inputs, by name. The input that has no files reads `input`. */
-  readonly inputs?: Readonly<Record<string, readonly string[]>>;
-  /** For a pipeline: the step whose rows to return. */
-  readonly step?: string;
-  /** An empty folder that only this step uses. */
-  readonly dir: string;
-  readonly log: JobLog;
-  /** Receives the output. The file stem of the main output ends in `part`. */
-  readonly sinks: SinkFactory;
-}
+import { bundleJob } from "../submission/bundle-job.js";
+import type { StepOptions } from "./step-options.js";
 
 /**
  * Runs `map` on the records of `input`. For a pipeline, it runs the steps up to `step`, or by default up to

@@ -4,7 +4,7 @@ import { FanfoldError, fileReaderOf, type Plan, type Split } from "@fanfold/job"
 import { nameOf, type PipelineSteps } from "@fanfold/planner";
 import { resolveLocation } from "@fanfold/stores";
 import { wholeSplitOf } from "@fanfold/tables";
-import type { StepOptions } from "./one-step.js";
+import type { StepOptions } from "./step-options.js";
 
 /** The maximum number of step names in a message. */
 const stepsShown = 20;

@@ -4,8 +4,8 @@
  */
 import type { ReplayedJob } from "../client/fetch-job.js";
 import type { ExplainOptions, JobExplanation } from "./explain-job.js";
-import type { StepOptions } from "./one-step.js";
 import type { ReplayedTask, ReplayOptions } from "./replay-task.js";
+import type { StepOptions } from "./step-options.js";
 import type { Trial, TrialOptions } from "./trial-run.js";
 
 /**

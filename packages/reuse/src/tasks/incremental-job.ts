@@ -1,4 +1,5 @@
 /** Runs the tasks of an incremental job in one process: it takes a result from the cache, or has the task run and stores the result. */
+
 import { mkdirSync } from "node:fs";
 import type {
   AttemptPorts,

@@ -17,6 +17,7 @@ import { executorEnded } from "../pool/executor-end.js";
 import { type AttemptMessage, ExecutorPool, type PoolDependencies } from "../pool/executor-pool.js";
 import type { NodeLog } from "../ports.js";
 import { readRecordTrace } from "../record-trace.js";
+import type { WorkerSnapshot } from "../shuffle/worker-snapshot.js";
 import type { WorkerEvent } from "../watcher.js";
 import { poolOptionsOf, type WorkerOptions } from "../worker-options.js";
 import { AttemptFiles } from "./attempt-files.js";
@@ -27,7 +28,6 @@ import type { JobLogBuffer } from "./job-log-buffer.js";
 import { type LaunchMeans, launchMeansOf } from "./launch-means.js";
 import type { ShuffleService } from "./shuffle-service.js";
 import { StallWatch, stallCheckMs } from "./stall-watch.js";
-import type { WorkerSnapshot } from "./worker-snapshot.js";
 
 interface AttemptRunnerDependencies extends PoolDependencies {
   readonly folders: JobFolders;

@@ -5,6 +5,7 @@ import { JobFolders } from "../job-folders.js";
 import { startExecutorProcess } from "../pool/executor-process.js";
 import { everyFewBeats } from "../pool/host-load.js";
 import type { NodeLog } from "../ports.js";
+import { WorkerSnapshot } from "../shuffle/worker-snapshot.js";
 import type { WorkerStatus } from "../watcher.js";
 import type { WorkerDependencies, WorkerOptions } from "../worker-options.js";
 import { AttemptRunner } from "./attempt-runner.js";
@@ -21,7 +22,6 @@ import { renewS3Access } from "./launch-means.js";
 import { outputService } from "./output-service.js";
 import { ShuffleService } from "./shuffle-service.js";
 import { WorkerListener } from "./worker-listener.js";
-import { WorkerSnapshot } from "./worker-snapshot.js";
 
 export class WorkerDaemon {
   readonly #options: WorkerOptions;

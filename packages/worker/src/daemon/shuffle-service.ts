@@ -13,10 +13,10 @@ import { ReplicaStore } from "../shuffle/replica-store.js";
 import { SegmentCache } from "../shuffle/segment-cache.js";
 import { SegmentReplicator } from "../shuffle/segment-replicator.js";
 import { createShuffleRoute } from "../shuffle/shuffle-holder.js";
+import type { WorkerSnapshot } from "../shuffle/worker-snapshot.js";
 import type { WorkerOptions } from "../worker-options.js";
 import type { DiskState } from "./disk-watch.js";
 import type { WorkerListener } from "./worker-listener.js";
-import type { WorkerSnapshot } from "./worker-snapshot.js";
 
 interface ShuffleServiceDependencies {
   readonly folders: JobFolders;

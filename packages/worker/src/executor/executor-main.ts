@@ -14,12 +14,12 @@ import {
 } from "@fanfold/protocol";
 import { noteGlobals, useTempFolder } from "@fanfold/reuse";
 import { securedBy, systemSurroundings } from "@fanfold/transport";
-import type { ExecutorHandshake } from "../pool/executor-process.js";
 import type { PrintedBytes } from "../printed-lines.js";
 import { type InspectionOrder, performInspection } from "./code-inspection.js";
 import { tuneCompiler } from "./compiler-flags.js";
 import { reportOf } from "./error-report.js";
 import { Executor, ownMeans } from "./executor.js";
+import type { ExecutorHandshake } from "./executor-handshake.js";
 import { HeapCollector } from "./heap-collector.js";
 import { type OpeningOrder, performOpening } from "./job-opening.js";
 import { Leftovers } from "./leftovers.js";

@@ -4,33 +4,16 @@
  * The executor reads the daemon's address and its secret from standard input, so neither appears in its
  * arguments or environment. It exits when standard input closes, which happens when the worker is gone.
  */
+
 import type { ChildProcess, ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import type { Duplex } from "node:stream";
+import type { ExecutorHandshake } from "../executor/executor-handshake.js";
 import { type PrintedBytes, PrintedLines } from "../printed-lines.js";
 import { ExecutorGuard } from "./executor-guard.js";
 import { heapLimitOf, type Launch, launch, launchAhead } from "./executor-launch.js";
 import { rssOf } from "./host-load.js";
 import { ProfilerPipe } from "./profiler-pipe.js";
-
-/** The message that an executor reads from its standard input, as one line of JSON. */
-export interface ExecutorHandshake {
-  readonly url: string;
-  readonly path: string;
-  readonly token: string;
-  readonly executorId: string;
-  /** The cluster's certificate authority, if links are encrypted. */
-  readonly tlsCa?: string;
-  /**
-   * Whether `ExecutorGuard` kills the executor when the worker dies, so that the executor need not watch its
-   * parent.
-   */
-  readonly isGuarded?: boolean;
-  /** The file descriptor of the pipe for the executor's profiler. Without one, no profiler is started. */
-  readonly profilerFd?: number;
-  /** The folder for the executor's temporary files, including those of user code. */
-  readonly tempDir?: string | undefined;
-}
 
 export interface ExecutorProcessOptions extends Launch {
   readonly handshake: Omit<ExecutorHandshake, "isGuarded" | "profilerFd">;

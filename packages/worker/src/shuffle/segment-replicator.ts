@@ -26,11 +26,11 @@ import type {
 } from "@fanfold/scheduler";
 import type { Link, Surroundings } from "@fanfold/transport";
 import PQueue from "p-queue";
-import type { WorkerSnapshot } from "../daemon/worker-snapshot.js";
 import type { NodeLog } from "../ports.js";
 import { shufflePath } from "./shuffle-holder.js";
 import type { CopyLink } from "./shuffle-link-snapshots.js";
 import { Silence } from "./silence.js";
+import type { WorkerSnapshot } from "./worker-snapshot.js";
 
 /** How many copies are sent at the same time. Two keep a link busy, and leave the disk to the executors. */
 const copiesMax = 2;

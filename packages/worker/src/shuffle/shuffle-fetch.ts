@@ -17,8 +17,8 @@ import {
 import type { AssignedRead, MapOutputEntry, MapOutputRef } from "@fanfold/scheduler";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
 import PQueue from "p-queue";
-import type { FetchSnapshot } from "../executor/fetch-snapshot.js";
-import type { KnownSegments } from "../executor/known-segments.js";
+import type { FetchSnapshot } from "./fetch-snapshot.js";
+import type { KnownSegments } from "./known-segments.js";
 import { readRange, type SegmentCache, smallPartBytesMax } from "./segment-cache.js";
 import { type ReceptionTarget, SegmentReceiver, type Unfetched } from "./segment-receiver.js";
 import { shufflePath } from "./shuffle-holder.js";

@@ -5,10 +5,11 @@
 import { FanfoldError } from "@fanfold/job";
 import { holderCodec, type ShuffleReply, type ShuffleRequest } from "@fanfold/protocol";
 import type { Link, Route } from "@fanfold/transport";
-import type { AcceptedLink, WorkerSnapshot } from "../daemon/worker-snapshot.js";
 import type { WorkerEvent } from "../watcher.js";
 import { PartitionSender, type Replies, type SegmentShelf } from "./partition-sender.js";
 import type { IncomingCopies, ReplicaStore } from "./replica-store.js";
+import type { AcceptedLink } from "./shuffle-link-snapshots.js";
+import type { WorkerSnapshot } from "./worker-snapshot.js";
 
 export const shufflePath = "/v1/shuffle";
 

@@ -18,8 +18,8 @@ import {
 import { type AttemptId, formatAttemptId } from "@fanfold/scheduler";
 import type { SnapshotSignal } from "@fanfold/snapshot";
 import { type Link, SnapshotChannels } from "@fanfold/transport";
-import { ShuffleCounts } from "../shuffle/shuffle-counts.js";
-import { AcceptedLink, CopyLink } from "../shuffle/shuffle-link-snapshots.js";
+import { ShuffleCounts } from "./shuffle-counts.js";
+import { AcceptedLink, CopyLink } from "./shuffle-link-snapshots.js";
 
 const coordinatorChannel = "coordinator";
 
@@ -188,5 +188,3 @@ export class WorkerSnapshot {
     this.#send({ type: "snapshotPart", initiator, part });
   }
 }
-
-export type { AcceptedLink };

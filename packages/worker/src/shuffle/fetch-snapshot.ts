@@ -11,7 +11,7 @@ import type {
 } from "@fanfold/protocol";
 import { type AttemptId, formatAttemptId } from "@fanfold/scheduler";
 import { type Link, SnapshotChannels } from "@fanfold/transport";
-import { ShuffleCounts } from "../shuffle/shuffle-counts.js";
+import { ShuffleCounts } from "./shuffle-counts.js";
 
 type Signal = Extract<DaemonToExecutor, { type: "snapshotSignal" }>["signal"];
 

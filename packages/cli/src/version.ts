@@ -1,0 +1,2 @@
+/** Version of the packages, which are published together. */
+export const version = "0.5.0";
