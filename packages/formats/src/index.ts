@@ -35,7 +35,7 @@ export { SourceRecords, sourceFailed, withoutFunctions } from "./own/source-reco
 export type { Constant, FileView, ViewColumn } from "./parquet/file-view.js";
 export { storedBounds } from "./parquet/group-choice.js";
 export { openParquet, type ParquetFile, rowGroupsOf } from "./parquet/parquet-file.js";
-export { describeParquet, parquetBatches } from "./parquet/parquet-records.js";
+export { describeParquet, type ParquetInput, parquetBatches } from "./parquet/parquet-records.js";
 export { isFlat } from "./parquet/parquet-values.js";
 export { quotedStart } from "./quoted-start.js";
 export { beginWarnings, warnOnce } from "./reader-warning.js";

@@ -4,7 +4,7 @@
  */
 
 import type { ColumnSpec, InputRange, ScanRequest } from "@fanfold/job";
-import type { RecordBatch } from "@fanfold/records";
+import type { MemoryBudget, RecordBatch } from "@fanfold/records";
 import type { InputFile } from "@fanfold/stores";
 import { inputName } from "@fanfold/stores";
 import type { SchemaTree } from "hyparquet";
@@ -47,6 +47,7 @@ export interface ParquetInput {
   readonly where?: ScanRequest["where"];
   readonly warn?: Warn | undefined;
   readonly view?: FileView | undefined;
+  readonly memory?: MemoryBudget | undefined;
 }
 
 /**

@@ -285,10 +285,10 @@ function paceOf({ signal, endOfTurn, showLife }: RunnableTask): () => Promise<vo
  */
 function unobserved(source: RecordSource, seen: Observations): RecordSource {
   return {
-    async *batches(split) {
+    async *batches(split, memory) {
       seen.phase = "versioned";
       try {
-        for await (const batch of source.batches(split)) {
+        for await (const batch of source.batches(split, memory)) {
           seen.phase = "running";
           yield batch;
           seen.phase = "versioned";

@@ -22,15 +22,15 @@ export function sampledSource(
   return {
     ...(source.withLine && { withLine: source.withLine.bind(source) }),
     ...(source.lineNumbers && { lineNumbers: source.lineNumbers.bind(source) }),
-    async *batches(split) {
+    async *batches(split, memory) {
       // A reader may have read a whole file before it yields the first of several batches.
       if (
         split.ranges.length > 0 &&
         split.ranges.reduce((sum, { end, start }) => sum + end - start, 0) <= bytesMax
       )
-        return yield* source.batches(split);
+        return yield* source.batches(split, memory);
       let bytes = 0;
-      for await (const batch of source.batches(split)) {
+      for await (const batch of source.batches(split, memory)) {
         bytes += reader.kind === "source" ? batch.records.length * sourceRecordBytes : batch.inputBytes;
         const isLast = bytes >= bytesMax && (batch.block !== undefined || batch.records.length > 0);
         yield batch;

@@ -38,14 +38,14 @@ export function stagedTable(source: SourceSpec): Table {
     splits: async () => [{ ranges: [] }],
     describe: async () => undefined,
     read: (request) => ({
-      async *batches(split) {
+      async *batches(split, memory) {
         const records = fileRecords(source.file!.reader, request);
-        if (split.ranges.length > 0) return yield* records.batches(split);
+        if (split.ranges.length > 0) return yield* records.batches(split, memory);
         const folder = makeTemporaryFolder("fanfold-source-");
         try {
           const path = join(folder, `${source.name}.parquet`);
           await writeSourceFile(source, path, { params: request.params });
-          yield* records.batches({ ranges: [await wholeFile(path)] });
+          yield* records.batches({ ranges: [await wholeFile(path)] }, memory);
         } finally {
           await rm(folder, { recursive: true, force: true });
         }

@@ -33,10 +33,11 @@ export function taskPorts(
         : sampledSource(reader, request, sampleBytes),
     sinks: {
       ...sinks,
-      open: (writer, fileStem) =>
+      open: (writer, fileStem, memory) =>
         sinks.open(
           infersHeader(writer) || infersTypes(writer) ? Object.assign({ notesSchema: true }, writer) : writer,
           fileStem,
+          memory,
         ),
     },
   };

@@ -1,6 +1,6 @@
 /** Reads the Parquet files of a Delta table as the table's rows: with its column names, its partition values, and without deleted rows. */
 
-import type { FileView, RecordSourceLimits, ViewColumn } from "@fanfold/formats";
+import type { FileView, ParquetInput, RecordSourceLimits, ViewColumn } from "@fanfold/formats";
 import { describeParquet, type OpenInput, openRange, parquetBatches, warnOnce } from "@fanfold/formats";
 import type { InputRange, ParquetSpec, ScanRequest, Split } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
@@ -20,14 +20,19 @@ export interface FileDetails {
 export async function* deltaBatches(
   reader: ParquetSpec,
   split: Split,
-  { columns: reads, where, skipsMalformed = false }: RecordSourceLimits,
+  {
+    columns: reads,
+    where,
+    skipsMalformed = false,
+    memory,
+  }: RecordSourceLimits & Pick<ParquetInput, "memory">,
 ): AsyncGenerator<RecordBatch> {
   const [spec, columns] = [{ ...reader, kind: "delta" }, columnsIn(split)];
   const warn = (kind: string, message: string): void => warnOnce(spec, kind, message);
   for (const range of split.ranges) {
     const input = await opened(range, columns);
     try {
-      yield* parquetBatches(spec, { ...input, skipsMalformed, reads, where, warn });
+      yield* parquetBatches(spec, { ...input, skipsMalformed, reads, where, warn, memory });
       await input.file.checkUnchanged();
     } finally {
       input.close();

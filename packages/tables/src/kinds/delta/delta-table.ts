@@ -14,8 +14,8 @@ export function deltaTable(input: DeltaInput): Table {
       return deltaSplits(await readableSnapshot(input), input, options);
     },
     read: (request) => ({
-      async *batches(split) {
-        yield* (await import("./delta-records.js")).deltaBatches(reader, split, request);
+      async *batches(split, memory) {
+        yield* (await import("./delta-records.js")).deltaBatches(reader, split, { ...request, memory });
       },
     }),
     describe: async (split, request) =>
