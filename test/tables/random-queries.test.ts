@@ -1,4 +1,5 @@
 /** Random pipelines on tables give the rows that DuckDB gives. `FANFOLD_SEEDS=0-5000` runs other seeds. */
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,7 +16,7 @@ import {
 import { testJob } from "fanfold/testing";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
-import { knownRules } from "../../packages/planner/dist/index.js";
+import { switches } from "../../packages/job/dist/index.js";
 import { seeds } from "../sweeps.js";
 import { Draws } from "./draws.js";
 import pipeline from "./jobs/random-queries.js";
@@ -86,14 +87,6 @@ async function rowsOf(run: JobRun<AnyPipeline>, output: string): Promise<Row[]> 
   return rows;
 }
 
-const optionalRules = [
-  "partial-aggregation",
-  "keep-partitions",
-  "top-n",
-  "broadcast-join",
-  "filter-join",
-  "prune-fields",
-];
 const copyOptions = { parquet: "(FORMAT parquet)", csv: "(FORMAT csv, NULLSTR 'NA', FORCE_QUOTE *)" };
 
 function inputsOf(format: "parquet" | "csv", hasUndeclared: boolean) {
@@ -135,15 +128,14 @@ describe.skipIf(!hasPython(["duckdb"], "random pipelines on tables"))("a random 
         (name, index) => `COPY ${name} TO '${files[index]}' ${copyOptions[format]};`,
       );
       await askDuckDb({ schemas, tables, sql: copies.join("") });
-      if (draws.oneIn(5)) vi.stubEnv("FANFOLD_KERNELS", "off");
+      const rarity = draws.pick([3, 10, 30]);
+      vi.stubEnv("FANFOLD_OFF", switches.filter(() => draws.oneIn(rarity)).join());
       const query = definePipeline({
         name: "query",
         inputs: inputsOf(format, draws.oneIn(3)),
         plan: (inputs) => ({ answer: randomQuery(seed, inputs as never).rows as never }),
       });
-      const off = draws.pick([...optionalRules, "", "", "", ""]);
       const options = {
-        rules: knownRules.filter(({ name }) => name !== off),
         sourceBytes: files.map(() => 2 ** draws.pick([10, 21, 26, 30])),
         bytesMax: draws.oneIn(4) ? { sideValue: 100 } : undefined,
       };

@@ -4,7 +4,6 @@ import type * as Accumulating from "../../../packages/dataflow/dist/aggregate/ac
 import type * as Combining from "../../../packages/dataflow/dist/aggregate/combine-groups.js";
 import type * as Folding from "../../../packages/dataflow/dist/aggregate/fold-group.js";
 import type * as HashAggregations from "../../../packages/dataflow/dist/aggregate/hash-aggregation.js";
-import type * as ShortKeyLists from "../../../packages/dataflow/dist/aggregate/short-keys.js";
 import type * as GroupStreams from "../../../packages/dataflow/dist/group/group-stream.js";
 import type * as PartitionChoosers from "../../../packages/dataflow/dist/group/partition-chooser.js";
 import type * as Barrel from "../../../packages/dataflow/dist/index.js";
@@ -12,6 +11,7 @@ import type * as BlockGatherers from "../../../packages/dataflow/dist/segment/bl
 import type * as SegmentWriters from "../../../packages/dataflow/dist/segment/segment-writer.js";
 import type * as PartitionMerges from "../../../packages/dataflow/dist/shuffle/partition-merge.js";
 import type * as RecordBuffers from "../../../packages/dataflow/dist/shuffle/record-buffer.js";
+import type * as ShortKeyLists from "../../../packages/dataflow/dist/shuffle/short-keys.js";
 import type * as KeyEncoders from "../../../packages/records/dist/codec/key-encoder.js";
 import type * as ValueEncoders from "../../../packages/records/dist/codec/value-encoder.js";
 import type * as NumericTables from "../../../packages/records/dist/hash/numeric-table.js";
@@ -56,7 +56,7 @@ const files = [
   "dataflow/dist/shuffle/partition-merge",
   "dataflow/dist/shuffle/record-buffer",
   "dataflow/dist/segment/segment-writer",
-  "dataflow/dist/aggregate/short-keys",
+  "dataflow/dist/shuffle/short-keys",
   "records/dist/hash/sorted-entries",
   "records/dist/scan/text-numberer",
   "records/dist/codec/value-encoder",

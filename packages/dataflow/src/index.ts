@@ -1,6 +1,6 @@
 export { boundariesOf } from "@fanfold/placement";
-export { keepsNumbers } from "./aggregate/combine-groups.js";
-export { partialAggregatorOf } from "./aggregate/partial-aggregation.js";
+export { aggregationOf, keepsNumbers } from "./aggregate/aggregation.js";
+export type { AttemptProgress, AttemptSettings, ContextField } from "./attempt-settings.js";
 export { targetOf } from "./calls/bound-function.js";
 export { ownLedger } from "./calls/call-gate.js";
 export { cacheFolderOf } from "./calls/call-keys.js";
@@ -10,32 +10,28 @@ export { Resources } from "./calls/resources.js";
 export { readJson } from "./calls/task-journal.js";
 export { collectGarbage } from "./collect-garbage.js";
 export { heavyKeyOf } from "./group/heavy-keys.js";
-export { LateCall, noteOwnResources } from "./late-calls.js";
-export { type JobProgram, type Program, programOfJob, type Shuffle } from "./program/program.js";
+export { type JobProgram, type Program, programOfJob } from "./program/program.js";
+export type { Obstacle, TaskPath } from "./program/task-path.js";
 export type { SegmentSlice } from "./segment/block-reader.js";
 export { segmentFileName } from "./segment/segment-format.js";
 export { readSegmentIndex, type SegmentIndex } from "./segment/segment-index.js";
 export type { SegmentSummary } from "./segment/segment-writer.js";
+export type { Shuffle } from "./shuffle-spec.js";
 export { type Compiled, compile, type StageOfTask } from "./stage/compile.js";
 export { withComputed } from "./stage/stage-values.js";
 export type {
   AttemptOptions,
   AttemptPorts,
-  AttemptProgress,
   AttemptResult,
-  AttemptSettings,
-  ContextField,
   MapAttemptOptions,
   MapAttemptResult,
-  OutputFile,
 } from "./task/attempt-options.js";
+export type { OutputFile } from "./task/attempt-outputs.js";
 export { canCombineParts, combineParts } from "./task/combined-parts.js";
-export type { Obstacle } from "./task/map-path.js";
+export { LateCall, noteOwnResources } from "./task/late-calls.js";
 export { type PlannedJob, PlanRun, plannedTaskOf, sliceOf } from "./task/plan-run.js";
 export {
-  collectOf,
   type PathOptions,
-  type RecordPath,
   recordPathOf,
   taskPathOf,
 } from "./task/record-path.js";

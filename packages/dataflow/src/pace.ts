@@ -4,7 +4,7 @@
  */
 
 import { progressIntervalMs, yieldIntervalMs } from "@fanfold/records";
-import type { AttemptProgress } from "./task/attempt-options.js";
+import type { AttemptProgress } from "./attempt-settings.js";
 
 /** A check counts as overdue after this many times `yieldIntervalMs`. */
 const overdueFactor = 2;

@@ -5,9 +5,9 @@ import { keyHash, partitionOfHash } from "@fanfold/placement";
 import { encodeKey, encodeValue, Kernel, KeyEncoder, NumericTable, SortedEntries } from "@fanfold/records";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { ShortKeys } from "../src/aggregate/short-keys.js";
 import { PartitionChooser } from "../src/group/partition-chooser.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
+import { ShortKeys } from "../src/shuffle/short-keys.js";
 import { anyKeyBytes, exactNumber } from "./key-bytes.js";
 import { makeFolder } from "./memory-ports.js";
 

@@ -15,10 +15,10 @@ import {
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { HashAggregation } from "../src/aggregate/hash-aggregation.js";
-import { ShortKeys, shortKeyBytesMax } from "../src/aggregate/short-keys.js";
 import { PartitionChooser } from "../src/group/partition-chooser.js";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
+import { ShortKeys, shortKeyBytesMax } from "../src/shuffle/short-keys.js";
 import { anyKeyBytes, eachEntry, exactNumber, FoldOracle, type Folds } from "./key-bytes.js";
 import { makeFolder } from "./memory-ports.js";
 

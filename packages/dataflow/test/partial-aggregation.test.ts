@@ -1,4 +1,5 @@
 /** Reducers that begin before values travel: only the numbers of records may tell. */
+
 import { join } from "node:path";
 import { env } from "node:process";
 import {
@@ -21,8 +22,8 @@ import {
 } from "@fanfold/job";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { sampled } from "../../../test/sweeps.js";
-import { keepsNumbers } from "../src/aggregate/combine-groups.js";
 import { partialAggregatorOf } from "../src/aggregate/partial-aggregation.js";
+import { keepsNumbers } from "../src/index.js";
 import { type JobRun, makeFolder, type RunSettings, runJob } from "./memory-ports.js";
 
 let folder: { path: string; remove: () => void };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { PendingWork } from "../src/pending-work.js";
+import { PendingWork } from "../src/task/pending-work.js";
 
 /** A process in which nothing happens but what the test says. */
 class Process {

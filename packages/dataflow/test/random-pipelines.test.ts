@@ -1,7 +1,8 @@
 /** `FANFOLD_SEEDS=0-20000` runs other seeds. */
+
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { knownRules } from "@fanfold/planner";
+import { switches } from "@fanfold/job";
 import { afterAll, afterEach, expect, it, vi } from "vitest";
 import { seeds } from "../../../test/sweeps.js";
 import { makeFolder } from "./memory-ports.js";
@@ -15,29 +16,22 @@ const folder = makeFolder();
 afterEach(() => void vi.unstubAllEnvs());
 afterAll(() => folder.remove());
 
-/** The other rules do not only save time. */
-const optional = [
-  "partial-aggregation",
-  "reduce-in-join",
-  "top-n",
-  "broadcast-join",
-  "filter-join",
-  "split-partitions",
-  "prune-fields",
-];
-
 // Generated code is off first, because the process keeps some of it.
-const runs = ["FANFOLD_KERNELS", "FANFOLD_ANALYSIS", "nothing"].flatMap((off) =>
+const runs = ["kernels,generated-code", "some", "one"].flatMap((off) =>
   chosenSeeds.map((seed) => [seed, off] as const),
 );
 
 it.each(runs)(
-  "a random pipeline gives the rows of a plain interpreter, whatever the splits, memory and rules: seed %i, %s off",
+  "a random pipeline gives the rows of a plain interpreter, whatever the splits, memory and switches: seed %i, %s off",
   async (seed, switchedOff) => {
     const random = randomOf(seed + 1e9);
     const inputs = randomInputs(seed);
-    vi.stubEnv(switchedOff, "off");
-    const off = random(2) === 0 ? undefined : optional[random(optional.length)];
+    const drawn: Record<string, string> = {
+      some: switches.filter(() => random(4) === 0).join(),
+      // For half of the seeds, it is none.
+      one: switches[random(2 * switches.length)] ?? "",
+    };
+    vi.stubEnv("FANFOLD_OFF", drawn[switchedOff] ?? switchedOff);
     const root = join(folder.path, String(seed));
     const got = await runPipeline(randomPipeline(seed), inputs, root, {
       partitions: 1 + random(3),
@@ -47,7 +41,6 @@ it.each(runs)(
       skipBadRecords: random(6) === 0 ? 1 : 0,
       // The planner believes these sizes, so that it broadcasts and filters.
       sourceBytes: Object.keys(inputs).map(() => 2 ** (10 + 6 * random(4))),
-      rules: knownRules.filter(({ name }) => name !== off),
       onOutcome: ({ skipped }) => expect(skipped?.first ?? []).toEqual([]),
     });
     rmSync(root, { recursive: true, force: true });

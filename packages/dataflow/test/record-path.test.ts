@@ -20,8 +20,8 @@ import {
   textLines,
   words,
 } from "@fanfold/job";
-import { describe, expect, it } from "vitest";
-import { recordPathOf } from "../src/index.js";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { aggregationOf, programOfJob, recordPathOf } from "../src/index.js";
 
 const fields = { page: "string", ms: "number" } as const;
 const own = (line: string, emit: Emit<string, number>): void => emit(line, 1);
@@ -107,9 +107,14 @@ const jobs: readonly (readonly [name: string, job: unknown, path: readonly strin
   ["no reduce", defineJob({ name: "t", input: textLines(), map: own }), ["records", "nothing", "nothing"]],
 ];
 
+afterEach(() => void vi.unstubAllEnvs());
+
 describe("the path of a job's records", () => {
   it.each(jobs)("is known before the first: %s", (_name, job, expected) => {
-    const { map, collect: collected, reduce } = recordPathOf(job as AnyJob);
+    const { map, reduce } = recordPathOf(job as AnyJob);
+    const [shuffle] = programOfJob(job as AnyJob, "map").exchanges;
+    const collected =
+      shuffle === undefined ? "nothing" : aggregationOf(shuffle).keeps === "numbers" ? "numbers" : "pairs";
     expect([map.kind, collected, reduce]).toEqual(expected);
   });
 
@@ -117,5 +122,21 @@ describe("the path of a job's records", () => {
     const sorted = jobs.find(([name]) => name.startsWith("records of one size"))?.[1] as AnyJob;
     const { map, reduce } = recordPathOf(sorted, { skipBadRecords: 3 });
     expect([map.kind, reduce]).toEqual(["records", "groups"]);
+  });
+
+  it.each([
+    ["kernel-map", ["records", "numbers"]],
+    ["number-table", ["records", "numbers"]],
+    ["hash-reduce", ["words", "groups"]],
+    ["top-n, kernel-map,hash-reduce", ["records", "groups"]],
+  ])("leaves out what FANFOLD_OFF=%s names", (off, expected) => {
+    vi.stubEnv("FANFOLD_OFF", off);
+    const { map, reduce } = recordPathOf(jobs[0]![1] as AnyJob);
+    expect([map.kind, reduce]).toEqual(expected);
+  });
+
+  it("refuses an unknown switch, and lists the known ones", () => {
+    vi.stubEnv("FANFOLD_OFF", "topn");
+    expect(() => recordPathOf(jobs[0]![1] as AnyJob)).toThrow(/unknown name "topn".* top-n,/);
   });
 });

@@ -11,9 +11,10 @@ import {
 } from "@fanfold/job";
 import { unpackKeys } from "@fanfold/placement";
 import { describe, expect, test } from "vitest";
+import { Counters } from "../src/counters.js";
+import { Guard } from "../src/guard.js";
 import { runMapAttempt, runReduceAttempt, runSampleAttempt } from "../src/index.js";
 import { Trial } from "../src/task/trial.js";
-import { Counters, Guard } from "../src/task-context.js";
 import { base, folder, mapOptions, mapWith } from "./attempt-harness.js";
 import { attemptOptions, MemorySinks, memorySource, slicesOf } from "./memory-ports.js";
 

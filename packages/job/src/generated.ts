@@ -19,7 +19,7 @@ const factoriesMax = 1_000;
  * or switched off, so every caller has a fallback.
  */
 export function generated<T>(source: string, values: Readonly<Record<string, unknown>> = {}): T | undefined {
-  if (isSwitchedOff("FANFOLD_KERNELS")) return undefined;
+  if (isSwitchedOff("generated-code")) return undefined;
   const names = Object.keys(values).join();
   const text = `${names}\n${source}`;
   let factory = factories.get(text);

@@ -318,7 +318,7 @@ export {
 } from "./scan-request.js";
 export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
-export { isSwitchedOff } from "./switches.js";
+export { isSwitchedOff, type Switch, switchedOff, switches } from "./switches.js";
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
 export { copyOf, fieldsBesideElements } from "./values/copy-of.js";
 export type { Emit, Key } from "./values/key.js";

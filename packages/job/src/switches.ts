@@ -1,10 +1,60 @@
-/** Switches that turn optimizations off. Results are the same either way, which the tests check. */
+/**
+ * The names of all optimizations. `FANFOLD_OFF=top-n,typed-rows` turns some off. The rows of a result are the
+ * same either way: the random tests draw from this list, and `pnpm bench switches` prints what each one gains.
+ */
+import { FanfoldError } from "./errors/fanfold-error.js";
 
-/** `FANFOLD_KERNELS` covers kernels and generated code, and `FANFOLD_ANALYSIS` the analysis of users' functions. */
-export type Switch = "FANFOLD_KERNELS" | "FANFOLD_ANALYSIS";
+export const switches = [
+  "kernels",
+  "generated-code",
+  "analysis",
+  // The planner's rules.
+  "partial-aggregation",
+  "keep-partitions",
+  "reduce-in-join",
+  "top-n",
+  "broadcast-join",
+  "filter-join",
+  "split-partitions",
+  "prune-fields",
+  "skip-data",
+  // The paths of a task.
+  "kernel-map",
+  "number-table",
+  "numbered-words",
+  "hash-reduce",
+  "undecoded-pairs",
+  "combined-states",
+  "column-loops",
+  "decoded-columns",
+  "typed-rows",
+  "direct-encoding",
+  "dictionary-memo",
+  "column-output",
+  // The readers.
+  "recalled-texts",
+  "ascii-texts",
+] as const;
+
+export type Switch = (typeof switches)[number];
 
 const holder = globalThis as { process?: { env: Readonly<Record<string, string | undefined>> } };
 
+/** Returns the switches that are off. @throws `USAGE` for an unknown name */
+export function switchedOff(): readonly string[] {
+  const { FANFOLD_OFF = "", FANFOLD_KERNELS, FANFOLD_ANALYSIS } = holder.process?.env ?? {};
+  const names = FANFOLD_OFF === "" ? [] : FANFOLD_OFF.split(/[\s,]+/).filter((name) => name !== "");
+  const unknown = names.find((name) => !switches.includes(name as Switch));
+  if (unknown !== undefined)
+    throw new FanfoldError(
+      "USAGE",
+      `FANFOLD_OFF has the unknown name "${unknown}". The names are: ${switches.join(", ")}.`,
+    );
+  if (FANFOLD_KERNELS === "off") names.push("kernels", "generated-code");
+  if (FANFOLD_ANALYSIS === "off") names.push("analysis");
+  return names;
+}
+
 export function isSwitchedOff(name: Switch): boolean {
-  return holder.process?.env[name] === "off";
+  return switchedOff().includes(name);
 }

@@ -9,7 +9,7 @@ import type { UserFunction } from "./user-function.js";
  * nothing but its parameters, so its text alone determines what it does.
  */
 export function builtInEqualTo(map: UserFunction): MapperSpec | undefined {
-  return isSwitchedOff("FANFOLD_ANALYSIS") ? undefined : specOf(map);
+  return isSwitchedOff("analysis") ? undefined : specOf(map);
 }
 
 const specOf = perFunction((tree): MapperSpec | undefined => {

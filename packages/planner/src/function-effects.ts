@@ -27,7 +27,7 @@ export function functionsOfAggregator(by: Aggregator<never, unknown>): readonly 
 export function isHarmless(f: UserFunction, isPlain: boolean): boolean {
   const { isUnknown, modifies, callsMethods, takesOutside } = effectsOf(f);
   const knowsMethods = !callsMethods || (isPlain && !takesOutside);
-  return !isUnknown && !modifies && knowsMethods && !isSwitchedOff("FANFOLD_ANALYSIS");
+  return !isUnknown && !modifies && knowsMethods && !isSwitchedOff("analysis");
 }
 
 /**

@@ -133,7 +133,7 @@ export function fieldsOfAggregators(
 const factsOfSource = perFunction((tree) => ({ tree, reads: tree && readsOf(tree, 0) }));
 
 function factsOf(f: UserFunction): Partial<ReturnType<typeof factsOfSource>> {
-  return isSwitchedOff("FANFOLD_ANALYSIS") ? {} : factsOfSource(f);
+  return isSwitchedOff("analysis") ? {} : factsOfSource(f);
 }
 
 /**

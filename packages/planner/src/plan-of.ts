@@ -2,7 +2,7 @@
  * Applies the rules to a pipeline's steps, and groups the steps into stages. Only the client does this;
  * workers get the result from the log.
  */
-import { FanfoldError, type Plan, stagesMax } from "@fanfold/job";
+import { FanfoldError, type Plan, stagesMax, switchedOff } from "@fanfold/job";
 import { noDecisions } from "./decisions.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
 import { knownRules } from "./rules/known-rules.js";
@@ -24,7 +24,8 @@ export function planOf(
   const graph = new StepGraph(pipeline, hints);
   let decided = noDecisions;
   const applied: string[] = [];
-  for (const rule of rules) {
+  const off = switchedOff();
+  for (const rule of rules.filter(({ name }) => !off.includes(name))) {
     const before = decided;
     decided = { ...before, ...rule.apply(graph, before) };
     const names = Object.keys(before) as (keyof typeof before)[];

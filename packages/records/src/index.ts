@@ -123,6 +123,7 @@ export type {
   RawPair,
   RecordBatch,
   RecordBlock,
+  RecordPosition,
   RecordSink,
   RecordSource,
   SinkFactory,

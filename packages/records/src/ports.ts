@@ -192,3 +192,9 @@ export interface SinkFactory {
     fields?: readonly string[],
   ): SinkSummary | undefined;
 }
+
+/** The position of the record that is being mapped. */
+export interface RecordPosition {
+  batch: RecordBatch | undefined;
+  index: number;
+}

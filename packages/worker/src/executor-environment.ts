@@ -25,6 +25,7 @@ const kept: ReadonlySet<string> = new Set([
   // Fanfold's variables that hold no secrets: optimization switches and the modules of custom stores.
   "FANFOLD_ANALYSIS",
   "FANFOLD_KERNELS",
+  "FANFOLD_OFF",
   "FANFOLD_STORES",
 ]);
 

@@ -3,64 +3,21 @@
  * for a buffer and for merged runs.
  */
 import type { Aggregator } from "@fanfold/job";
-import type { NumericFold } from "@fanfold/records";
 import { ValueEncoder } from "@fanfold/records";
 import { GroupStream } from "../group/group-stream.js";
 import { GroupValues } from "../group/group-values.js";
-import type { Shuffle } from "../program/program.js";
 import { PlacesStream } from "../segment/places-stream.js";
 import type { RecordStream } from "../segment/record-view.js";
 import type { SegmentWriter } from "../segment/segment-writer.js";
 import { thrownByUser } from "../user-error.js";
 import { Accumulators } from "./accumulators.js";
 import { addUp, foldGroup, mergeStates } from "./fold-group.js";
-import {
-  aggregatePartially,
-  CountedSum,
-  isPartial,
-  type PartialAggregator,
-  partialAggregatorOf,
-} from "./partial-aggregation.js";
+import { aggregatePartially, CountedSum, isPartial, type PartialAggregator } from "./partial-aggregation.js";
 
 export type CombineFunction = (key: unknown, values: Iterable<unknown>) => unknown;
 export type Combine = Aggregator<unknown, unknown> | CombineFunction;
 /** Combines the values of a key when sorted runs are merged. Accumulators do so for the states of their aggregator. */
 export type RunCombiner = Combine | Accumulators;
-
-/**
- * Returns the function that combines values before the shuffle: the job's combiner, or else the partial aggregation
- * of its reducer.
- */
-export function combineOf(shuffle: Shuffle): Combine | undefined {
-  const { combine, reduce, merges } = shuffle as { combine?: Combine; reduce?: Combine; merges?: boolean };
-  const keepsFirst = merges !== true && typeof reduce === "object" && reduce.kind === "first";
-  return combine ?? (keepsFirst ? reduce : partialAggregatorOf(shuffle));
-}
-
-/**
- * Returns the numeric operation with which a `NumericTable` can combine pairs as they are emitted;
- * `undefined` if the combiner has none.
- */
-export function numericFoldOf(combine: Combine | undefined): NumericFold | undefined {
-  if (typeof combine !== "object") return undefined;
-  // A count becomes a sum, because each emitted value was replaced by 1.
-  if (combine.kind === "count") return "sum";
-  if (combine.kind === "mean") return "mean";
-  if (combine.kind === "all") return isPartial(combine) ? "all" : undefined;
-  return combine.kind === "sum" || combine.kind === "min" || combine.kind === "max"
-    ? combine.kind
-    : undefined;
-}
-
-/**
- * Whether a job's map tasks keep only one or two numbers per key, so that their memory depends on the number
- * of keys alone. It is false for `min` and `max`, because their values may be strings, and a task may have to
- * keep all of those.
- */
-export function keepsNumbers(shuffle: Shuffle): boolean {
-  const fold = numericFoldOf(combineOf(shuffle));
-  return shuffle.reduce !== undefined && (fold === "sum" || fold === "mean");
-}
 
 /** How many records are processed before other work gets a turn. */
 const stepRecords = 4096;

@@ -23,7 +23,7 @@ import {
 } from "@fanfold/job";
 import { decodeNumberAt, isNumberHead, numberEndAt } from "@fanfold/records";
 import type { GroupStream } from "../group/group-stream.js";
-import type { Shuffle } from "../program/program.js";
+import type { Shuffle } from "../shuffle-spec.js";
 
 /** A reducer whose values are partially aggregated. */
 export interface PartialAggregator extends Aggregator<unknown, unknown> {

@@ -19,7 +19,6 @@ import {
 } from "@fanfold/job";
 import { KeyTable, stagedKeysMax, ValueEncoder } from "@fanfold/records";
 import type { FieldCheck } from "../checks/field-check.js";
-import type { Collector } from "../shuffle/collector.js";
 import { Accumulators } from "./accumulators.js";
 import { ValueLists } from "./value-lists.js";
 
@@ -56,12 +55,19 @@ const stagedBytesMax = 2 ** 18;
  */
 const listBytesMax = 2 ** 24;
 
+/** The buffer behind a table. It takes single pairs, and encoded keys with the value that `values` encoded last. */
+export interface GroupsTarget {
+  emit(key: unknown, value: unknown): void;
+  check(key: unknown): void;
+  append(partition: number, keys: Buffer, keyStart: number, keyEnd: number, values: ValueEncoder): void;
+}
+
 export class PartialGroups {
   /** The number of values that generated code has added without `emit`. */
   directPairs = 0;
   /**
    * Checks that rows have the fields that the aggregator reads. Generated code passes rows to it before
-   * adding them (see `operators/grouping-code.ts`).
+   * adding them (see `codegen/grouping-code.ts`).
    */
   readonly fields: FieldCheck;
   readonly keys: KeyTable = new KeyTable();
@@ -75,7 +81,7 @@ export class PartialGroups {
   readonly emit: (key: unknown, value: unknown) => void;
   readonly #by: Aggregator<unknown, unknown>;
   readonly #parts: readonly AggregatorPart[];
-  readonly #collector: Collector;
+  readonly #collector: GroupsTarget;
   readonly #bytesMax: number;
   readonly #states: Accumulators;
   readonly #lists: readonly ValueLists[];
@@ -110,7 +116,12 @@ export class PartialGroups {
   #returns = 0;
   #smallLeft = 0;
 
-  constructor(by: Aggregator<unknown, unknown>, fields: FieldCheck, collector: Collector, bytesMax: number) {
+  constructor(
+    by: Aggregator<unknown, unknown>,
+    fields: FieldCheck,
+    collector: GroupsTarget,
+    bytesMax: number,
+  ) {
     this.#by = by;
     this.#parts = partsOf(by);
     this.fields = fields;

@@ -4,7 +4,7 @@
  */
 import type { CallContext, JobLog } from "@fanfold/job";
 import type { SideValues } from "@fanfold/planner";
-import { Counters } from "../task-context.js";
+import { Counters } from "../counters.js";
 import { digestOf } from "./call-keys.js";
 
 /** The part of the context that is the same for all calls of a task. */

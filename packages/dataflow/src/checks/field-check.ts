@@ -12,7 +12,7 @@ import {
   partsWithin,
   warnJob,
 } from "@fanfold/job";
-import type { Shuffle } from "../program/program.js";
+import type { Shuffle } from "../shuffle-spec.js";
 import type { Observer } from "./observer.js";
 
 /**

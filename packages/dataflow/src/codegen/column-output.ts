@@ -5,8 +5,7 @@
  */
 import { type Column, type ColumnBatch, rowsOf } from "@fanfold/records";
 import type { RowOutput } from "../program/program.js";
-import type { Operator } from "./operator.js";
-import type { Cell } from "./row-code.js";
+import type { Cell, Operator } from "./row-code.js";
 
 const batchRowsMax = 4096;
 

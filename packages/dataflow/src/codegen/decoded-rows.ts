@@ -7,7 +7,7 @@
 import { type Column, type ColumnBatch, copyBytes, decodeKeyAt, rowsOf } from "@fanfold/records";
 import type { GroupStream } from "../group/group-stream.js";
 import type { PendingRows } from "../program/program.js";
-import type { Operator } from "./operator.js";
+import type { Operator } from "./row-code.js";
 import { columnLoops } from "./row-code.js";
 
 export const decodedRowsMax = 4096;

@@ -3,6 +3,7 @@
  * as a group number, is cached for each combination of dictionary entries. Generated code then looks up a key
  * once per combination instead of once per row.
  */
+import { isSwitchedOff } from "@fanfold/job";
 import type { Cell, Code } from "./row-code.js";
 
 /**
@@ -48,7 +49,8 @@ export interface MemoCode {
  */
 export function memoCode(cells: readonly Cell[], code: Code): MemoCode | undefined {
   const sources = cells.flatMap(({ source }) => (source?.kind.isDictionary === true ? [source] : []));
-  if (sources.length === 0 || sources.length < cells.length) return undefined;
+  if (sources.length === 0 || sources.length < cells.length || isSwitchedOff("dictionary-memo"))
+    return undefined;
   const memo = new DictionaryMemo();
   const slots = code.beforeLoop(
     `${code.bind(memo)}.slotsFor([${sources.map(({ values }) => values).join()}])`,

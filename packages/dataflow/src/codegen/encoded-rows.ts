@@ -7,8 +7,8 @@ import type { DecodedColumn } from "@fanfold/records";
 import { encodeValue, TypedColumns, typedRowsMax, typedTextBytesMax } from "@fanfold/records";
 import type { RecordBuffer } from "../shuffle/record-buffer.js";
 import { encodedCellsMax } from "./encoding-code.js";
-import type { ColumnsTaker } from "./operator.js";
 import type { RowOrder } from "./order-key.js";
+import type { ColumnsTaker } from "./row-code.js";
 
 /** The most bytes of a value or of a key's field, not counting a text's characters. */
 const cellBytesMax = 32;

@@ -5,8 +5,9 @@ import { DecodedColumn } from "@fanfold/records";
 import type { KeyCheck } from "../checks/key-check.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { PendingGroups } from "../program/program.js";
+import type { TaskPath } from "../program/task-path.js";
 import { decodedRowsMax, ViewCache } from "./decoded-rows.js";
-import type { Operator } from "./operator.js";
+import type { Operator } from "./row-code.js";
 import { TypedRows } from "./typed-rows.js";
 
 export interface GroupedColumnsOptions {
@@ -27,8 +28,8 @@ export class GroupedColumns extends TypedRows implements PendingGroups {
   readonly #results: readonly DecodedColumn[];
   readonly #views = new ViewCache();
 
-  constructor(options: GroupedColumnsOptions, next: Operator) {
-    super(next, options.cells && "decodeGroups");
+  constructor(options: GroupedColumnsOptions, next: Operator, form: TaskPath["decode"]) {
+    super(next, form, options.cells && "decodeGroups");
     this.#options = options;
     this.#keys = options.fields.map(() => new DecodedColumn(decodedRowsMax));
     this.#results = options.results.map(() => new DecodedColumn(decodedRowsMax));

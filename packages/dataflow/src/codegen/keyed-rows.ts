@@ -5,9 +5,9 @@ import type { EmitFunction } from "../program/emitter.js";
 import { RecordBuffer } from "../shuffle/record-buffer.js";
 import { rowsEncoder } from "./encoded-rows.js";
 import { EncodingCode, nameCharsMax } from "./encoding-code.js";
-import type { Operator, RunningPlace } from "./operator.js";
+import type { RunningPlace } from "./operator.js";
 import type { RowOrder } from "./order-key.js";
-import type { Code, RowCode } from "./row-code.js";
+import type { Code, Operator, RowCode } from "./row-code.js";
 import { type FieldValues, flatRow } from "./row-literal.js";
 
 export interface RowKey {

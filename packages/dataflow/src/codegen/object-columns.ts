@@ -1,17 +1,19 @@
 /** Buffers the rows of a sort as columns, as long as they are objects with the same fields as the first row. */
+
 import { DecodedColumn, decodeValueAt, encodeValue, valueObject } from "@fanfold/records";
 import type { PendingObjects } from "../program/program.js";
+import type { TaskPath } from "../program/task-path.js";
 import type { RecordView } from "../segment/record-view.js";
 import { decodedRowsMax, ViewCache } from "./decoded-rows.js";
 import { encodedCellsMax } from "./encoding-code.js";
-import type { Operator } from "./operator.js";
+import type { Operator } from "./row-code.js";
 import { TypedRows } from "./typed-rows.js";
 
 export class ObjectColumns extends TypedRows implements PendingObjects {
   readonly #views = new ViewCache();
 
-  constructor(next: Operator) {
-    super(next, "decodeObjects");
+  constructor(next: Operator, form: TaskPath["decode"]) {
+    super(next, form, "decodeObjects");
   }
 
   add(record: RecordView): boolean {

@@ -2,32 +2,14 @@
  * The interface that the operator of each kind of step implements. Within a stage, each operator passes a row
  * on by calling the next operator directly.
  */
+
 import type { AnyJob, StageSteps, StepExchange } from "@fanfold/job";
 import type { PipelineSteps, SideSteps, SideValues } from "@fanfold/planner";
-import type { DecodedColumn } from "@fanfold/records";
 import type { EmitFunction } from "../program/emitter.js";
-import type { JoinSpec, ReduceChain, RunningTask, Shuffle } from "../program/program.js";
+import type { JoinSpec, ReduceChain, RunningTask } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
-import type { Code, RowCode } from "./row-code.js";
-
-/** Receives the rows of a step. Its functions do not use `this`. */
-export interface Operator {
-  readonly push: (row: unknown) => void;
-  /** Takes a row that is a key-value pair as two arguments, which saves creating an array. */
-  readonly pushPair?: EmitFunction | undefined;
-  /** Generates code that does the same as `push`. */
-  readonly generate?: ((row: RowCode, code: Code) => void) | undefined;
-  /** Returns a function that does the same as `push` for many rows of these columns, without calling user code. */
-  readonly takerOf?: ((columns: ReadonlyMap<string, DecodedColumn>) => ColumnsTaker | undefined) | undefined;
-  /** Passes on the rows that the operator has held back. Called after the last row of the task. */
-  readonly end?: (() => void) | undefined;
-}
-
-/**
- * Takes rows from `from` on, and returns the first one before `to` that it has not taken, or `to`. It checks neither fields
- * nor types, so an earlier row of the batch must have been pushed.
- */
-export type ColumnsTaker = (from: number, to: number) => number;
+import type { Shuffle } from "../shuffle-spec.js";
+import type { Operator } from "./row-code.js";
 
 export type Pairs = readonly (readonly [key: unknown, value: unknown])[];
 

@@ -4,18 +4,12 @@
  * fields that it reads, which lets V8 inline it and allocate nothing.
  */
 
-import { fieldCode, generated, literalCode } from "@fanfold/job";
+import { fieldCode, generated, isSwitchedOff, literalCode } from "@fanfold/job";
 import { type Fields, fieldsReadBy } from "@fanfold/planner";
-import {
-  areKernelsOn,
-  type Column,
-  type ColumnBatch,
-  columnsCode,
-  layoutOf,
-  valueCode,
-} from "@fanfold/records";
+import type { DecodedColumn } from "@fanfold/records";
+import { type Column, type ColumnBatch, columnsCode, layoutOf, valueCode } from "@fanfold/records";
+import type { EmitFunction } from "../program/emitter.js";
 import type { ColumnLoop } from "../program/program.js";
-import type { Operator } from "./operator.js";
 import { type FieldSource, flatRow, rowMaker, sourceCode } from "./row-literal.js";
 
 /**
@@ -23,6 +17,25 @@ import { type FieldSource, flatRow, rowMaker, sourceCode } from "./row-literal.j
  * Later operators get a function of their own.
  */
 const operatorsMax = 24;
+
+/** Receives the rows of a step. Its functions do not use `this`. */
+export interface Operator {
+  readonly push: (row: unknown) => void;
+  /** Takes a row that is a key-value pair as two arguments, which saves creating an array. */
+  readonly pushPair?: EmitFunction | undefined;
+  /** Generates code that does the same as `push`. */
+  readonly generate?: ((row: RowCode, code: Code) => void) | undefined;
+  /** Returns a function that does the same as `push` for many rows of these columns, without calling user code. */
+  readonly takerOf?: ((columns: ReadonlyMap<string, DecodedColumn>) => ColumnsTaker | undefined) | undefined;
+  /** Passes on the rows that the operator has held back. Called after the last row of the task. */
+  readonly end?: (() => void) | undefined;
+}
+
+/**
+ * Takes rows from `from` on, and returns the first one before `to` that it has not taken, or `to`. It checks neither fields
+ * nor types, so an earlier row of the batch must have been pushed.
+ */
+export type ColumnsTaker = (from: number, to: number) => number;
 
 export interface Cell {
   readonly code: string;
@@ -198,7 +211,7 @@ function lazily(
   write: (code: Code) => void,
   fallback: (a: unknown, b: unknown) => void,
 ): (a: unknown, b?: unknown) => void {
-  if (!areKernelsOn()) return fallback;
+  if (isSwitchedOff("generated-code")) return fallback;
   let run = (a: unknown, b: unknown): void => {
     const code = new Code();
     write(code);
@@ -267,7 +280,6 @@ export function columnLoops(operator: Operator): (batch: ColumnBatch) => ColumnL
 
 /** Returns the loop that hands the rows of batches with this layout to an operator. */
 export function columnLoop(batch: ColumnBatch, operator: Operator): ColumnLoop | undefined {
-  if (!areKernelsOn()) return undefined;
   const code = new Code();
   const { head, places } = columnsCode(batch);
   code.batchEnd = [];

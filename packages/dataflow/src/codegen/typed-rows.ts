@@ -2,11 +2,13 @@
  * Decoded rows that kernels can add and pass on in bulk. JavaScript adds the first row, which gives each column its type,
  * and any row that does not fit those types.
  */
+
 import type { Column, ColumnBatch } from "@fanfold/records";
 import { TypedColumns, type TypedField, typedRowsMax } from "@fanfold/records";
 import type { GroupStream } from "../group/group-stream.js";
+import type { TaskPath } from "../program/task-path.js";
 import { batchRows, DecodedRows } from "./decoded-rows.js";
-import type { ColumnsTaker, Operator } from "./operator.js";
+import type { ColumnsTaker, Operator } from "./row-code.js";
 
 export interface NamedField extends TypedField {
   readonly name: string;
@@ -28,8 +30,9 @@ export abstract class TypedRows extends DecodedRows {
   #pause = 0;
   #pausedRows = 0;
 
-  constructor(next: Operator, decoder: Decoder | undefined) {
+  constructor(next: Operator, form: TaskPath["decode"], decoder: Decoder | undefined) {
     super(next);
+    if (form !== "typedColumns") return;
     this.#decoder = decoder;
     this.#takerOf = next.takerOf;
   }

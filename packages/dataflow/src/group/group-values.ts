@@ -4,7 +4,7 @@
  */
 import { FanfoldError } from "@fanfold/job";
 import { decodeValueAt } from "@fanfold/records";
-import type { Guard } from "../task-context.js";
+import type { Guard } from "../guard.js";
 import type { GroupStream } from "./group-stream.js";
 
 export class GroupValues implements Iterable<unknown> {

@@ -7,7 +7,7 @@ import { FanfoldError, type Key, type PartitionFunction } from "@fanfold/job";
 import { keyHash, partitionOfHash } from "@fanfold/placement";
 import type { Kernel, Partitioner } from "@fanfold/records";
 import { asBuffer, compareBytes, KeyEncoder } from "@fanfold/records";
-import type { Shuffle } from "../program/program.js";
+import type { Shuffle } from "../shuffle-spec.js";
 import { thrownWithinEmit } from "../user-error.js";
 import type { GroupBy } from "./group-stream.js";
 

@@ -3,11 +3,11 @@
  * in each task of the other side.
  */
 import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
-import { areKernelsOn } from "@fanfold/records";
 import { KeyCheck } from "../checks/key-check.js";
 import { EncodingCode, encodedCellsMax } from "../codegen/encoding-code.js";
 import { JoinKey, unmatchedKey } from "../codegen/join-key.js";
-import type { Operator, OperatorKind, Place } from "../codegen/operator.js";
+import type { OperatorKind, Place } from "../codegen/operator.js";
+import type { Operator } from "../codegen/row-code.js";
 import { type Cell, type Code, cellOf, RowCode } from "../codegen/row-code.js";
 import { type FieldValues, getterOf } from "../codegen/row-literal.js";
 import { sharedAmong } from "../sharing/shared-rows.js";
@@ -68,7 +68,8 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
     const give = joinedRows(step, next, at);
     const giveShared = at.mayBeModified ? joinedRows(step, copying(next, at), at) : give;
     const carried = carriedAt(at);
-    const isDecoded = carried !== undefined && carried.flat().length <= encodedCellsMax && areKernelsOn();
+    const isDecoded =
+      carried !== undefined && carried.flat().length <= encodedCellsMax && at.task.path.decode !== "objects";
     return {
       pendingJoined: isDecoded ? new JoinedColumns(carried, next) : undefined,
       take: (_key, pair) => give((pair as Pair)[0], (pair as Pair)[1]),

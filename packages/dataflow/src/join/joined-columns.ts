@@ -6,7 +6,7 @@
 import type { Column } from "@fanfold/records";
 import { DecodedColumn, decodeValueAt, readRow } from "@fanfold/records";
 import { DecodedRows, decodedRowsMax, ViewCache } from "../codegen/decoded-rows.js";
-import type { Operator } from "../codegen/operator.js";
+import type { Operator } from "../codegen/row-code.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { PendingJoined } from "../program/program.js";
 import type { RecordView } from "../segment/record-view.js";

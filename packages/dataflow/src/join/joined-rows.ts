@@ -4,7 +4,8 @@
  */
 import { FanfoldError } from "@fanfold/job";
 import { clashOf, isFilter, type StepOf } from "@fanfold/planner";
-import type { Operator, Place } from "../codegen/operator.js";
+import type { Place } from "../codegen/operator.js";
+import type { Operator } from "../codegen/row-code.js";
 import { rowPusher } from "../codegen/row-code.js";
 import { ByFields, copied, type FieldSource, type RowMaker, rowMaker } from "../codegen/row-literal.js";
 

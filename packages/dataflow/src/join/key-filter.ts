@@ -3,8 +3,9 @@ import { identity, type StepExchange } from "@fanfold/job";
 import { decodeValueAt, keyHash } from "@fanfold/records";
 import { KeyCheck } from "../checks/key-check.js";
 import type { Given, Place, RunningPlace } from "../codegen/operator.js";
-import type { KeyHashes, Shuffle } from "../program/program.js";
+import type { KeyHashes } from "../program/program.js";
 import { recordsIn } from "../segment/read-pairs.js";
+import type { Shuffle } from "../shuffle-spec.js";
 import { sharedTable } from "./shared-tables.js";
 
 /** The maximum number of keys in a Bloom filter. With more, it no longer fits into a processor's cache. */

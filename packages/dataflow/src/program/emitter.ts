@@ -1,13 +1,9 @@
 /** The function that user code gets as `emit`. */
-import type { Guard } from "../task-context.js";
+
+import type { Guard } from "../guard.js";
+import type { EmitTarget } from "../shuffle-spec.js";
 
 export type EmitFunction = (key: unknown, value: unknown) => void;
-
-export interface EmitTarget {
-  emit(key: unknown, value: unknown): void;
-  /** Throws the error that `emit` would throw for an invalid pair, without emitting the pair. */
-  check(key: unknown, value: unknown): void;
-}
 
 export interface Emitter {
   /**

@@ -28,34 +28,9 @@ import type { Observer } from "../checks/observer.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { RecordView } from "../segment/record-view.js";
 import type { RecordBuffer } from "../shuffle/record-buffer.js";
+import type { Shuffle } from "../shuffle-spec.js";
 import type { EmitFunction } from "./emitter.js";
-
-/**
- * How the pairs of one shuffle are combined, partitioned, grouped and reduced. The tasks that write the
- * shuffle and those that read it use the same description.
- */
-export type Shuffle = {
-  readonly [Name in "combine" | "partitioner" | "groupBy" | "reduce"]?: AnyJob[Name] | undefined;
-} & {
-  /** Set if the shuffle carries the saved states of the aggregator `reduce` instead of its input values. */
-  readonly merges?: boolean;
-  /**
-   * If set, each writing task keeps only this many pairs: its first ones, or with `isTop` those with the
-   * smallest keys.
-   */
-  readonly limit?: { readonly rows: number; readonly isTop: boolean };
-  /**
-   * If set, each writing task sends one `KeyHashes` instead of its pairs. It omits the hashes if it has more
-   * keys than this.
-   */
-  readonly hashesMax?: number;
-  /** How to check the fields that `reduce` takes. If absent, they are not checked. */
-  readonly checks?: {
-    readonly step: string;
-    readonly isSparse?: boolean | undefined;
-    readonly knowsFields?: boolean;
-  };
-};
+import type { TaskPath } from "./task-path.js";
 
 /** The hashes of one task's join keys, from which a Bloom filter for the other side of the join is built. */
 export interface KeyHashes {
@@ -99,6 +74,7 @@ export interface RunningTask {
   readonly context: MapContext<unknown>;
   readonly observer: Observer;
   readonly memory: MemoryBudget;
+  readonly path: TaskPath;
   /** The folder for temporary files. */
   readonly workDir: string;
   readonly skipsBadRecords: boolean;

@@ -9,18 +9,17 @@
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import type { FixedBlock, Numbers, ValueEncoder } from "@fanfold/records";
+import type { FixedBlock, Numbers, RecordPosition, ValueEncoder } from "@fanfold/records";
 import { bufferBytesMax, type Kernel, PlainMemory, returnKernel, takeKernel } from "@fanfold/records";
-import { combineOf, numericFoldOf } from "../aggregate/combine-groups.js";
-import { type KernelTable, NumberPairs } from "../aggregate/number-pairs.js";
+import { aggregationOf } from "../aggregate/aggregation.js";
 import { PartitionChooser } from "../group/partition-chooser.js";
 import type { Pace } from "../pace.js";
-import type { Shuffle } from "../program/program.js";
 import { BlockGatherer } from "../segment/block-gatherer.js";
 import { segmentFileName } from "../segment/segment-format.js";
 import { type Compression, type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js";
-import type { RecordPosition } from "../task-context.js";
+import type { Shuffle } from "../shuffle-spec.js";
 import { KnownPartitions } from "./known-partitions.js";
+import { type KernelTable, NumberPairs } from "./number-pairs.js";
 import type { RecordBuffer } from "./record-buffer.js";
 import { SinglePairs } from "./single-pairs.js";
 import { SpilledRuns } from "./spilled-runs.js";
@@ -33,6 +32,8 @@ export interface CollectorOptions {
   readonly memoryBytes: number;
   readonly workDir: string;
   readonly compression: Compression;
+  /** See `TaskPath`. Default: true. */
+  readonly hasNumberTable?: boolean;
   /** For tests: the maximum number of buffered records. */
   readonly recordsMax?: number | undefined;
 }
@@ -53,8 +54,7 @@ export class Collector {
     const { shuffle, partitions, recordsMax } = options;
     this.#options = options;
     this.#segmentPath = join(options.workDir, segmentFileName);
-    const combine = combineOf(shuffle);
-    const fold = numericFoldOf(combine);
+    const { combine, fold } = aggregationOf(shuffle);
     const chooser = new PartitionChooser(shuffle, partitions, options.boundaries);
     const bytesMax = Math.min(Math.floor(options.memoryBytes / (fold === undefined ? 1 : 2)), bufferBytesMax);
     this.#kernel = takeKernel();
@@ -74,7 +74,8 @@ export class Collector {
       this.#numberPairs = undefined;
       this.emit(key, value);
     };
-    if (fold !== undefined) this.#numberPairs = new NumberPairs(this.#single, fold, this.#kernel, handOver);
+    if (fold !== undefined && options.hasNumberTable !== false)
+      this.#numberPairs = new NumberPairs(this.#single, fold, this.#kernel, handOver);
   }
 
   /** The number of `undefined` values emitted. They are counted only where values are aggregated. */

@@ -1,6 +1,7 @@
 /** Runs the filters before a built-in mapper on columns, so that a kernel can still do the mapper's work for the rows that pass. */
 import { fieldsReadBy, type Step, type StepOf } from "@fanfold/planner";
-import type { Operator, RunningPlace } from "../codegen/operator.js";
+import type { RunningPlace } from "../codegen/operator.js";
+import type { Operator } from "../codegen/row-code.js";
 import { columnLoop } from "../codegen/row-code.js";
 import type { ColumnLoop, Selection } from "../program/program.js";
 import { filter } from "../steps/map.js";

@@ -7,7 +7,6 @@ import { unkeyedRows } from "../codegen/keyed-rows.js";
 import {
   contextAt,
   type Given,
-  type Operator,
   ofPairs,
   type Pairs,
   type Place,
@@ -15,7 +14,7 @@ import {
   type RunningPlace,
   withoutKey,
 } from "../codegen/operator.js";
-import { columnLoops, compiled } from "../codegen/row-code.js";
+import { columnLoops, compiled, type Operator } from "../codegen/row-code.js";
 import type { EmitFunction } from "../program/emitter.js";
 import type { MapChain, ReduceChain, RunningTask } from "../program/program.js";
 import { sharedAmong } from "../sharing/shared-rows.js";
@@ -98,7 +97,7 @@ export class StageChain {
    */
   ofSplit(filters: readonly number[]): MapChain {
     const { steps } = this.#place.pipeline;
-    const { context } = this.#task;
+    const { context, path } = this.#task;
     const consumers = this.#work.heads.map((id): Consumer => {
       const next = this.#nextOf(id);
       const { withPath } = steps[id] as Extract<Step, { type: "input" }>;
@@ -111,7 +110,7 @@ export class StageChain {
     const { push } = operator;
     return {
       map: (record) => void push(record),
-      loopFor: columnLoops(operator),
+      ...(path.hasColumnLoops && { loopFor: columnLoops(operator) }),
       ...(filters.length > 0 && { selection: selectionOf(filters.map((id) => this.#at(id))) }),
       isDone: () => this.#isFull(),
     };
@@ -121,7 +120,7 @@ export class StageChain {
     const { id, pipeline, stage } = this.#place;
     const [head, next] = [pipeline.steps[id]!, this.#nextOf(id)];
     const chain: ReduceChain = stage.isStored
-      ? wholeRows(next)
+      ? wholeRows(next, this.#task.path)
       : operatorOf(head).read!(head, next, this.#at(id));
     const end = (): boolean => {
       const endsLoop = chain.end?.() ?? false;
@@ -177,7 +176,8 @@ export class StageChain {
   #outputOf(name: string): Operator {
     const output = this.#task.output(name);
     let left = this.#place.stage.shows;
-    if (left === undefined) return columnOutput(output);
+    if (left === undefined)
+      return this.#task.path.writesColumns ? columnOutput(output) : { push: output.write };
     return {
       push(row) {
         left! -= 1;

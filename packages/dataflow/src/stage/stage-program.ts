@@ -10,9 +10,10 @@ import {
   workOf,
 } from "@fanfold/planner";
 import { inTaskOrder, type Place } from "../codegen/operator.js";
-import type { MapChain, Program, Shuffle } from "../program/program.js";
+import type { MapChain, Program } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { readPairs } from "../segment/read-pairs.js";
+import type { Shuffle } from "../shuffle-spec.js";
 import { operatorOf } from "./known-operators.js";
 import { canSelect } from "./selection.js";
 import { type GivenValues, StageChain } from "./stage-chain.js";

@@ -14,7 +14,6 @@ import {
   thrownInField,
 } from "@fanfold/job";
 import { fieldsOfAggregators, type StepOf } from "@fanfold/planner";
-import { areKernelsOn } from "@fanfold/records";
 import { Accumulators } from "../aggregate/accumulators.js";
 import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
 import { PartialGroups } from "../aggregate/partial-groups.js";
@@ -33,7 +32,7 @@ type AnyAggregator = Aggregator<unknown, unknown>;
 
 export const groupBy: OperatorKind<Step> = {
   shuffle(step, at) {
-    const { by, project, field, merges = false } = aggregationOf(step, at);
+    const { by, project, field, merges = false } = aggregatorOf(step, at);
     const { checks, ...shuffle } = shuffleOfAggregator(step, by, at);
     return {
       ...shuffle,
@@ -61,7 +60,7 @@ export const groupBy: OperatorKind<Step> = {
     };
   },
   mapper(step, at) {
-    const { by, hasMissingKeys, project, field, merges } = aggregationOf(step, at);
+    const { by, hasMissingKeys, project, field, merges } = aggregatorOf(step, at);
     if (merges || hasMissingKeys || step.fields.length === 0 || !aggregatesNumbers(by)) return undefined;
     const key = (step.fields.length === 1 ? step.fields[0]! : step.fields) as string;
     if (project === undefined || by.kind === "count") return keyBy(key) as unknown as AnyJob["map"];
@@ -69,7 +68,7 @@ export const groupBy: OperatorKind<Step> = {
   },
   write(step, emit, at, exchange) {
     const label = `"${step.name}"`;
-    const { project, hasMissingKeys } = aggregationOf(step, at);
+    const { project, hasMissingKeys } = aggregatorOf(step, at);
     const groups = at.task.direct[at.stage.exchanges.indexOf(exchange)];
     const taken = step.aggregators.flatMap(fieldsTakenBy);
     const check = checkOfFields(at, label, step.of, [...step.fields, ...taken]);
@@ -113,7 +112,7 @@ export const groupBy: OperatorKind<Step> = {
   },
   read(step, next, at) {
     const { fields, results } = step;
-    const { by, hasMissingKeys, merges, project } = aggregationOf(step, at);
+    const { by, hasMissingKeys, merges, project } = aggregatorOf(step, at);
     const cells = merges && project === undefined ? cellsOf(step.aggregators) : undefined;
     const isList = by.kind === "all";
     const sources = [
@@ -131,10 +130,11 @@ export const groupBy: OperatorKind<Step> = {
         ? undefined
         : part;
     const keys = new KeyCheck(at.task.observer, `"${step.name}"`, "group");
-    const isDecoded = sources.length <= encodedCellsMax && areKernelsOn();
+    const { decode } = at.task.path;
+    const isDecoded = sources.length <= encodedCellsMax && decode !== "objects";
     return {
       pendingGroups: isDecoded
-        ? new GroupedColumns({ fields, results, isList, cells, keys, restored }, next)
+        ? new GroupedColumns({ fields, results, isList, cells, keys, restored }, next, decode)
         : undefined,
       take(key, result) {
         keys.see(key);
@@ -146,7 +146,7 @@ export const groupBy: OperatorKind<Step> = {
   },
 };
 
-interface Aggregation {
+interface StepAggregator {
   /**
    * The aggregator to run. It is either the step's only aggregator, or a combination of all of them that
    * returns a list of their results.
@@ -172,7 +172,7 @@ interface Aggregation {
  * Returns how the step aggregates. Writers and readers of the shuffle both call this, and must get the same
  * result.
  */
-function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage }: Place): Aggregation {
+function aggregatorOf({ of, fields, aggregators }: Step, { id, pipeline, stage }: Place): StepAggregator {
   const { schema } = pipeline.steps[of]!;
   const hasMissingKeys = fields.some((field) => schema?.get(field)?.isOptional !== false);
   const canMerge = stage.merges?.includes(id) === true;
@@ -244,7 +244,7 @@ function isReadByKernel({ steps, sources }: Place["pipeline"], id: number): bool
  * compute such a sum on both sides of the shuffle.
  */
 function plainSumOf([only, ...others]: readonly AnyAggregator[]):
-  | Omit<Aggregation, "hasMissingKeys">
+  | Omit<StepAggregator, "hasMissingKeys">
   | undefined {
   if (others.length > 0 || !isComposition(only) || only.parts.length > 1) return undefined;
   const [{ by, field, of = getterOf(field ?? "") }] = only.parts as readonly [AggregatorPart];

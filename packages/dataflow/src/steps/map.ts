@@ -1,13 +1,7 @@
 import { FanfoldError } from "@fanfold/job";
 import { fieldsCopiedBy, promiseRefused, type StepOf } from "@fanfold/planner";
-import {
-  type Operator,
-  type OperatorKind,
-  ofPairs,
-  pairsTo,
-  type RunningPlace,
-} from "../codegen/operator.js";
-import { RowCode } from "../codegen/row-code.js";
+import { type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "../codegen/operator.js";
+import { type Operator, RowCode } from "../codegen/row-code.js";
 import { isThenable } from "../pace.js";
 import { sharedInCall } from "../sharing/shared-rows.js";
 

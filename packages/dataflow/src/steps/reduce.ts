@@ -9,7 +9,7 @@ import {
   withoutKey,
 } from "../codegen/operator.js";
 import type { EmitFunction } from "../program/emitter.js";
-import type { Shuffle } from "../program/program.js";
+import type { Shuffle } from "../shuffle-spec.js";
 
 /** Returns the shuffle of a step with an aggregator. */
 export function shuffleOfAggregator(

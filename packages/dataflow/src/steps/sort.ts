@@ -1,16 +1,19 @@
 /** `sortBy`, `orderBy` and `limit`: steps whose rows come out of a shuffle in the order of its keys. */
+
 import { identity } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
-import { areKernelsOn, descendingKey } from "@fanfold/records";
+import { descendingKey } from "@fanfold/records";
 import { KeyCheck } from "../checks/key-check.js";
 import { withNumericOrder } from "../checks/numeric-order.js";
 import { encoderOf, keyedRows } from "../codegen/keyed-rows.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import { ObjectColumns } from "../codegen/object-columns.js";
-import { type Operator, type OperatorKind, withoutKey } from "../codegen/operator.js";
+import { type OperatorKind, withoutKey } from "../codegen/operator.js";
 import { orderAppender, orderEncoder } from "../codegen/order-key.js";
+import type { Operator } from "../codegen/row-code.js";
 import type { FieldValues } from "../codegen/row-literal.js";
 import type { ReduceChain } from "../program/program.js";
+import type { TaskPath } from "../program/task-path.js";
 
 export const sortBy: OperatorKind<StepOf<"sortBy">> = {
   shuffle: () => ({ reduce: identity() }),
@@ -44,12 +47,13 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
     const takerOf = encoderOf({ fields, descending }, at, exchange);
     return { ...keyedRows({ step, check, fields, keyOf, encodeKey }, emit, at, exchange), takerOf };
   },
-  read: (_step, next) => wholeRows(next),
+  read: (_step, next, at) => wholeRows(next, at.task.path),
 };
 
 /** Reads a shuffle whose values are the rows, and whose keys mean nothing to the user. */
-export function wholeRows(next: Operator): ReduceChain {
-  const pendingObjects = next.generate !== undefined && areKernelsOn() ? new ObjectColumns(next) : undefined;
+export function wholeRows(next: Operator, { decode }: TaskPath): ReduceChain {
+  const pendingObjects =
+    next.generate !== undefined && decode !== "objects" ? new ObjectColumns(next, decode) : undefined;
   return { push: next.push, hidesKeys: true, pendingObjects };
 }
 

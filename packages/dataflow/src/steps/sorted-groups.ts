@@ -6,10 +6,11 @@ import { FanfoldError, hashOf, identity, isNumeric } from "@fanfold/job";
 import type { Distance } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { keyPart } from "../codegen/join-key.js";
-import type { Operator, RunningPlace } from "../codegen/operator.js";
+import type { RunningPlace } from "../codegen/operator.js";
 import { rowComparer } from "../codegen/order-key.js";
+import type { Operator } from "../codegen/row-code.js";
 import { type FieldValues, getterOf } from "../codegen/row-literal.js";
-import type { Shuffle } from "../program/program.js";
+import type { Shuffle } from "../shuffle-spec.js";
 import { thrownByUser } from "../user-error.js";
 
 export function shuffleOfGroups(by: readonly string[]): Shuffle {

@@ -1,74 +1,17 @@
 /** The options and results of an attempt, which are this package's interface to the worker. */
 
-import {
-  type JobLog,
-  type JobWarning,
-  memoryBytesMin,
-  type Observed,
-  type PartitionPiece,
-  type Split,
-} from "@fanfold/job";
-import type { RecordSource, SinkFactory, SinkSummary } from "@fanfold/records";
-import { MemoryBudget, type MemoryLimits } from "@fanfold/records";
+import type { JobWarning, Observed, PartitionPiece, Split } from "@fanfold/job";
+import type { RecordSource, SinkFactory } from "@fanfold/records";
+import type { AttemptSettings } from "../attempt-settings.js";
 import type { CallPorts } from "../calls/call-ports.js";
 import type { MapProgram, Program, ReduceProgram } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Compression, SegmentSummary } from "../segment/segment-writer.js";
+import type { OutputFile } from "./attempt-outputs.js";
 import type { SkipSummary } from "./skips.js";
-
-/** The identity of an attempt, and the resources that it may use. */
-export interface AttemptSettings {
-  readonly jobId: string;
-  readonly stage: "sample" | "map" | "reduce";
-  readonly taskIndex: number;
-  readonly attempt: number;
-  /** The job's parameters, already validated. */
-  readonly params: unknown;
-  /** The memory for this attempt's buffers. It is raised to `memoryBytesMin` if it is lower. */
-  readonly memoryBytes: number;
-  /** An existing, empty folder for this attempt's spills and segment file. */
-  readonly workDir: string;
-  /** An existing folder for this attempt's output files. */
-  readonly outputDir: string;
-  /**
-   * Whether the pairs of the main output are also written to a `records` file, which preserves their types.
-   */
-  readonly collectRecords: boolean;
-  /** The number of bad records that the job may skip. Default 0. */
-  readonly skipBadRecords?: number | undefined;
-  /** The job's limit on the number of attempts per task, if it sets one. */
-  readonly maxAttempts?: number | undefined;
-  readonly log: JobLog;
-  readonly signal: AbortSignal;
-  /** Receives progress reports, at most about every 100 ms. */
-  readonly onProgress: (progress: AttemptProgress) => void;
-  readonly limits?: AttemptLimits | undefined;
-  /** Called when user code reads a field of its context that differs between runs of the same task. */
-  readonly onContextRead?: ((field: ContextField) => void) | undefined;
-}
-
-export type ContextField = "job.id" | "task.index" | "task.attempt";
 
 export interface AttemptOptions<P extends Program = Program> extends AttemptSettings {
   readonly program: P;
-}
-
-/** Limits that tests lower, so that small inputs take the code paths of large ones. */
-export interface AttemptLimits {
-  readonly memoryBytesMin?: number | undefined;
-  readonly bytesMax?: MemoryLimits | undefined;
-}
-
-export function budgetOf({
-  memoryBytes,
-  limits,
-}: Pick<AttemptSettings, "memoryBytes" | "limits">): MemoryBudget {
-  const usual = new MemoryBudget(Math.max(memoryBytes, memoryBytesMin));
-  if (limits === undefined) return usual;
-  // Smaller buffers only spill sooner, but a side value or a window beyond its limit is refused.
-  const kept = { sideValue: usual.limitOf("sideValue"), window: usual.limitOf("window") };
-  const bytes = Math.max(memoryBytes, limits.memoryBytesMin ?? memoryBytesMin);
-  return new MemoryBudget(bytes, { ...kept, ...limits.bytesMax });
 }
 
 /** How a task divides its shuffle output into partitions. */
@@ -115,14 +58,6 @@ export interface AttemptPorts {
   readonly calls?: CallPorts | undefined;
 }
 
-export interface AttemptProgress {
-  readonly recordsIn: number;
-  readonly bytesIn: number;
-  /** The value that `bytesIn` will have when the attempt has read all of its input. */
-  readonly bytesTotal: number;
-  readonly recordsOut: number;
-}
-
 export interface AttemptMetrics {
   /** The number of records read: from the input for a map task, and from the shuffle for a reduce task. */
   readonly recordsIn: number;
@@ -144,15 +79,6 @@ export interface AttemptMetrics {
   /** The number of sorted runs that were written to disk, because a buffer was full or a merge had too many sources. */
   readonly spills: number;
   readonly spilledBytes: number;
-}
-
-export interface OutputFile extends SinkSummary {
-  /**
-   * `part` for the main output, `_records` for its typed records, `_skipped` for bad records, or the named
-   * output's name.
-   */
-  readonly name: string;
-  readonly kind: "part" | "records" | "skipped" | "named";
 }
 
 export interface AttemptResult {

@@ -15,6 +15,7 @@ import type {
   RawPair,
   RecordSink,
   SinkFactory,
+  SinkSummary,
 } from "@fanfold/records";
 import {
   namedOutputsMax,
@@ -25,7 +26,15 @@ import {
 } from "@fanfold/records";
 import type { Pace } from "../pace.js";
 import type { ProgramOutputs, RowOutput } from "../program/program.js";
-import type { OutputFile } from "./attempt-options.js";
+
+export interface OutputFile extends SinkSummary {
+  /**
+   * `part` for the main output, `_records` for its typed records, `_skipped` for bad records, or the named
+   * output's name.
+   */
+  readonly name: string;
+  readonly kind: "part" | "records" | "skipped" | "named";
+}
 
 interface OpenOutput {
   readonly name: string;

@@ -13,35 +13,33 @@ import {
   type Split,
   withoutQuery,
 } from "@fanfold/job";
-import type { MemoryBudget } from "@fanfold/records";
+import type { MemoryBudget, RecordPosition } from "@fanfold/records";
+import type { AttemptProgress } from "../attempt-settings.js";
+import { budgetOf } from "../attempt-settings.js";
 import { Observer } from "../checks/observer.js";
-import { type LateCalls, untilNothingIsLate } from "../late-calls.js";
+import { Counters } from "../counters.js";
+import { Guard } from "../guard.js";
 import { isThenable, Pace } from "../pace.js";
 import { createEmitter, type EmitFunction, type Emitter } from "../program/emitter.js";
 import type { RowOutput, RunningTask } from "../program/program.js";
-import {
-  Counters,
-  createMapContext,
-  createTaskContext,
-  Guard,
-  type RecordPosition,
-} from "../task-context.js";
+import type { TaskPath } from "../program/task-path.js";
 import { nameAttempt, thrownByUser, type UserPlace } from "../user-error.js";
 import type {
   AttemptMetrics,
   AttemptOptions,
   AttemptPorts,
-  AttemptProgress,
   Partitioning,
   ReduceAttemptResult,
 } from "./attempt-options.js";
-import { budgetOf } from "./attempt-options.js";
 import { AttemptOutputs } from "./attempt-outputs.js";
 import { type Exchanges, exchangesOf } from "./exchanges.js";
 import { KeySample } from "./key-sample.js";
+import { type LateCalls, untilNothingIsLate } from "./late-calls.js";
 import { MainOutput } from "./main-output.js";
+import { taskPathOf } from "./record-path.js";
 import { ReturnedValues, refuseIterator } from "./returned-values.js";
 import { Skips } from "./skips.js";
+import { createMapContext, createTaskContext } from "./task-context.js";
 import { Trial } from "./trial.js";
 
 /** Delivers a task's input to the program's code. */
@@ -97,6 +95,7 @@ export class Attempt implements RunningTask {
   readonly outputs: AttemptOutputs;
   readonly pace: Pace;
   readonly memory: MemoryBudget;
+  readonly path: TaskPath;
   readonly observer: Observer = new Observer();
   readonly position: RecordPosition = { batch: undefined, index: 0 };
   readonly context: MapContext<unknown>;
@@ -129,6 +128,7 @@ export class Attempt implements RunningTask {
     this.#options = options;
     this.guard = guard;
     this.workDir = options.workDir;
+    this.path = taskPathOf(program, options);
     this.memory = budgetOf(options);
     this.memory.reserveBytes(program.sideBytes ?? 0);
     this.outputs = new AttemptOutputs(program.outputs, ports.sinks, options.outputDir, this.memory);
@@ -150,9 +150,7 @@ export class Attempt implements RunningTask {
     this.emits = this.#emitters.map(
       ({ emit }, index) => trial?.emitterTo(emit, (key, value) => targets[index]!.check(key, value)) ?? emit,
     );
-    this.direct = targets.map((_, index) =>
-      trial === undefined ? this.exchanges?.directOf(index) : undefined,
-    );
+    this.direct = this.exchanges?.direct ?? [];
     const seen = trial === undefined ? parts : { ...trial, guard };
     this.#written = seen.outputs;
     this.context =

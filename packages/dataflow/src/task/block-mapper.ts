@@ -17,11 +17,10 @@ import {
   type WordClass,
   WordMarker,
 } from "@fanfold/records";
-import type { KernelTable } from "../aggregate/number-pairs.js";
 import type { Selection } from "../program/program.js";
+import type { KeyPlan, MapPath } from "../program/task-path.js";
 import type { Collector } from "../shuffle/collector.js";
-import type { KeyPlan } from "./map-path.js";
-import type { MapPath } from "./record-path.js";
+import type { KernelTable } from "../shuffle/number-pairs.js";
 
 /** The maximum size of a block that a kernel maps. Only an unusually long line makes a block larger. */
 const blockBytesMax = 256 * 1024;

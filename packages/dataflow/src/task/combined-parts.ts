@@ -4,11 +4,12 @@
  */
 
 import { join } from "node:path";
-import { type Aggregator, type AnyJob, partitionsOf } from "@fanfold/job";
+import { type AnyJob, partitionsOf } from "@fanfold/job";
 import { usesParameter } from "@fanfold/planner";
 import { returnKernel, takeKernel } from "@fanfold/records";
-import { Accumulators } from "../aggregate/accumulators.js";
-import { combineOf, numericFoldOf, type RunCombiner } from "../aggregate/combine-groups.js";
+import { aggregationOf } from "../aggregate/aggregation.js";
+import type { RunCombiner } from "../aggregate/combine-groups.js";
+import { type AttemptProgress, budgetOf } from "../attempt-settings.js";
 import { Pace } from "../pace.js";
 import type { Program } from "../program/program.js";
 import { BlockGatherer } from "../segment/block-gatherer.js";
@@ -16,7 +17,7 @@ import { segmentFileName } from "../segment/segment-format.js";
 import { type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js";
 import { SpilledRuns } from "../shuffle/spilled-runs.js";
 import type { Compiled, StageOfTask } from "../stage/compile.js";
-import { type AttemptOptions, type AttemptProgress, budgetOf, type Partitioning } from "./attempt-options.js";
+import type { AttemptOptions, Partitioning } from "./attempt-options.js";
 
 /**
  * Whether the segments of a stage's tasks can be merged without any effect on the job's result. The tasks must write
@@ -44,14 +45,7 @@ function mayWriteFiles({ map, setup, teardown }: AnyJob): boolean {
 
 function combinerOf({ exchanges: [shuffle, ...others] }: Program): RunCombiner | undefined {
   if (shuffle === undefined || others.length > 0 || shuffle.limit !== undefined) return undefined;
-  if (shuffle.merges === true) {
-    const states = new Accumulators(shuffle.reduce as Aggregator<unknown, unknown>);
-    return states.kinds && states;
-  }
-  const combine = combineOf(shuffle);
-  // A job's own `reduce` can see how often any other combiner has run.
-  const isHidden = shuffle.combine === undefined || (typeof combine === "object" && combine.kind === "sum");
-  return numericFoldOf(combine) !== undefined && isHidden ? combine : undefined;
+  return aggregationOf(shuffle).hiddenCombiner();
 }
 
 /**

@@ -2,29 +2,28 @@
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Aggregator, aggregatorName, fieldCode, generated, partitionsOf, takenOf } from "@fanfold/job";
-import type { MemoryBudget } from "@fanfold/records";
-import { isPlainScalar, ValueEncoder } from "@fanfold/records";
-import { combineOf, numericFoldOf } from "../aggregate/combine-groups.js";
-import { partialAggregatorOf } from "../aggregate/partial-aggregation.js";
-import { PartialGroups } from "../aggregate/partial-groups.js";
-import { checkOfShuffle } from "../checks/field-check.js";
-import type { Observer } from "../checks/observer.js";
+import { partitionsOf } from "@fanfold/job";
+import { type AggregatingTarget, aggregationOf } from "../aggregate/aggregation.js";
 import type { Pace } from "../pace.js";
-import type { EmitTarget } from "../program/emitter.js";
-import type { RunningTask, Shuffle } from "../program/program.js";
+import type { Program, RunningTask } from "../program/program.js";
 import { joinSegments } from "../segment/joined-segment.js";
 import { segmentFileName } from "../segment/segment-format.js";
 import type { SegmentSummary } from "../segment/segment-writer.js";
 import { Collector } from "../shuffle/collector.js";
-import type { RecordBuffer } from "../shuffle/record-buffer.js";
+import type { EmitTarget } from "../shuffle-spec.js";
 import type { AttemptOptions, Partitioning } from "./attempt-options.js";
 import { HashedKeys } from "./hashed-keys.js";
 import { LimitedTarget } from "./limited-target.js";
 
 type ExchangesOptions = AttemptOptions & Partial<Partitioning>;
+type Task = Pick<RunningTask, "observer" | "memory" | "path">;
 
-type Task = Pick<RunningTask, "observer" | "memory">;
+interface OpenExchange extends AggregatingTarget {
+  readonly collector: Collector;
+  /** Whether the collector gets single pairs, and not the results of a table or of a limit. */
+  readonly takesPairs: boolean;
+  readonly direct?: RunningTask["direct"][number];
+}
 
 /** Creates the shuffles that a task writes for later stages; `undefined` if it writes only output files. */
 export function exchangesOf(options: ExchangesOptions, task: Task): Exchanges | undefined {
@@ -35,35 +34,21 @@ export function exchangesOf(options: ExchangesOptions, task: Task): Exchanges | 
 export class Exchanges {
   /** The targets of `emit`, by exchange. */
   readonly targets: readonly EmitTarget[];
-  readonly #collectors: readonly Collector[];
-  readonly #shuffles: readonly Shuffle[];
-  readonly #tables: (PartialGroups | HashedKeys)[] = [];
-  readonly #observer: Observer;
+  /** The buffers and tables that generated code may fill instead of calling `emit`, by exchange. */
+  readonly direct: RunningTask["direct"];
+  readonly #open: readonly OpenExchange[];
   readonly #workDir: string;
 
-  constructor(options: ExchangesOptions, { observer, memory }: Task) {
-    const { partitions = 0, boundaries, compression = "auto", workDir } = options;
-    const { exchanges } = options.program;
-    // A task that reads a shuffle leaves half of its memory to the merge.
-    const part = (options.program.kind === "map" ? 1 : 1 / 2) / exchanges.length;
-    this.#shuffles = exchanges;
-    this.#observer = observer;
+  constructor(options: ExchangesOptions, task: Task) {
+    const { workDir, program } = options;
     this.#workDir = workDir;
-    this.#collectors = exchanges.map((exchange, index) => {
-      const dir = exchanges.length === 1 ? workDir : join(workDir, `exchange-${index}`);
+    this.#open = program.exchanges.map((exchange, index) => {
+      const dir = program.exchanges.length === 1 ? workDir : join(workDir, `exchange-${index}`);
       if (dir !== workDir) mkdirSync(dir);
-      return new Collector({
-        shuffle: exchange,
-        partitions: partitionsOf(exchange, partitions),
-        boundaries,
-        compression,
-        memoryBytes: memory.reserve("shuffleBuffer", exchange.merges === true ? part / 2 : part).bytes,
-        workDir: dir,
-      });
+      return openExchange(exchange, { ...options, workDir: dir }, task);
     });
-    this.targets = this.#collectors.map((collector, index) =>
-      this.#targetOf(exchanges[index]!, collector, memory, part),
-    );
+    this.targets = this.#open.map(({ target }) => target);
+    this.direct = this.#open.map(({ direct }) => (task.path.encodesDirectly ? direct : undefined));
   }
 
   /** Whether every exchange has a row limit and has reached it. */
@@ -76,136 +61,66 @@ export class Exchanges {
    * `undefined` if there are several exchanges, or if pairs must first be limited, hashed or aggregated.
    */
   get only(): Collector | undefined {
-    const [{ merges = false, limit, hashesMax } = {}] = this.#shuffles;
-    const takesPairs = !merges && limit === undefined && hashesMax === undefined;
-    return this.#collectors.length === 1 && takesPairs ? this.#collectors[0] : undefined;
-  }
-
-  /**
-   * Returns the buffer or table that generated code may fill directly, instead of calling the exchange's
-   * `emit`.
-   */
-  directOf(index: number): PartialGroups | RecordBuffer | undefined {
-    const target = this.targets[index];
-    if (target instanceof PartialGroups) return target;
-    return target instanceof Collector && combineOf(this.#shuffles[index]!) === undefined
-      ? target.buffer
-      : undefined;
+    const [first] = this.#open;
+    return this.#open.length === 1 && first!.takesPairs ? first!.collector : undefined;
   }
 
   get spills(): number {
-    return this.#collectors.reduce((total, { spills }) => total + spills, 0);
+    return this.#open.reduce((total, { collector }) => total + collector.spills, 0);
   }
 
   get spilledBytes(): number {
-    return this.#collectors.reduce((total, { spilledBytes }) => total + spilledBytes, 0);
+    return this.#open.reduce((total, { collector }) => total + collector.spilledBytes, 0);
   }
 
   /** Passes buffered partial aggregates and key hashes to the collectors. Call it before `finish`. */
   flush(): void {
-    for (const table of this.#tables) table.flush();
+    for (const { flush } of this.#open) flush?.();
   }
 
-  /**
-   * Records an observation for each numeric aggregator: whether it received any value other than `undefined`.
-   * This is done once at the end, because checking each value would slow down the fastest path. `pairs` holds
-   * the number of pairs emitted to each exchange.
-   */
+  /** Records the observations that are made once at the end. `pairs` counts the pairs of each exchange. */
   observe(pairs: readonly number[]): void {
-    for (const [index, shuffle] of this.#shuffles.entries()) {
-      const by = combineOf(shuffle);
-      const { undefinedValues } = this.#collectors[index]!;
-      if (shuffle.checks === undefined || typeof by !== "object" || numericFoldOf(by) === undefined) continue;
-      if (pairs[index] === 0 || partialAggregatorOf(shuffle)?.field !== undefined || by.kind === "count")
-        continue;
-      const about = { step: shuffle.checks.step, field: `${aggregatorName(by.kind)}()` };
-      this.#observer.add(
-        undefinedValues < pairs[index]!
-          ? { type: "has", ...about }
-          : { type: "lacks", ...about, isError: false },
-      );
-    }
+    for (const [index, { observe, collector }] of this.#open.entries())
+      observe?.({ pairs: pairs[index]!, undefinedValues: collector.undefinedValues });
   }
 
   async finish(pace: Pick<Pace, "restWhenDue">): Promise<SegmentSummary> {
     const parts: SegmentSummary[] = [];
-    for (const collector of this.#collectors) parts.push(await collector.finish(pace));
+    for (const { collector } of this.#open) parts.push(await collector.finish(pace));
     return parts.length === 1 ? parts[0]! : joinSegments(parts, join(this.#workDir, segmentFileName));
   }
 
   abort(): void {
-    for (const collector of this.#collectors) collector.abort();
-  }
-
-  /**
-   * Returns the target of an exchange's `emit`: the collector itself, or a wrapper that limits, hashes or
-   * aggregates the pairs first.
-   */
-  #targetOf(shuffle: Shuffle, collector: Collector, memory: MemoryBudget, part: number): EmitTarget {
-    if (shuffle.limit !== undefined) return new LimitedTarget(collector, shuffle.limit);
-    if (shuffle.hashesMax !== undefined) {
-      const keys = new HashedKeys(
-        collector,
-        Math.min(shuffle.hashesMax, memory.reserve("keyTable", part).bytes / 8),
-      );
-      this.#tables.push(keys);
-      return keys;
-    }
-    const ahead = partialAggregatorOf(shuffle);
-    if (ahead?.kind === "count") return new Counted(collector);
-    const field = ahead?.field;
-    if (field === undefined && shuffle.merges !== true) return collector;
-    const check = checkOfShuffle(this.#observer, shuffle);
-    if (field !== undefined) {
-      const take =
-        generated<(value: unknown) => unknown>(
-          `return (value) => value == null ? undefined : ${fieldCode("value", field)};`,
-        ) ?? ((value: unknown) => takenOf(value, field));
-      const emit = (key: unknown, value: unknown): void => {
-        if (check.isOpen) check.see(value);
-        collector.emit(key, take(value));
-      };
-      return { emit, check: (key) => collector.check(key) };
-    }
-    const table = new PartialGroups(
-      shuffle.reduce as Aggregator<unknown, unknown>,
-      check,
-      collector,
-      memory.reserve("keyTable", part).bytes,
-    );
-    this.#tables.push(table);
-    return table;
+    for (const { collector } of this.#open) collector.abort();
   }
 }
 
-/** Counts pairs by replacing each value with 1. The original value is only checked for validity. */
-class Counted {
-  readonly #collector: Collector;
-  readonly #values: ValueEncoder = new ValueEncoder();
-
-  constructor(collector: Collector) {
-    this.#collector = collector;
+function openExchange(
+  shuffle: Program["exchanges"][number],
+  { program, partitions = 0, boundaries, compression = "auto", workDir }: ExchangesOptions,
+  { observer, memory, path }: Task,
+): OpenExchange {
+  const aggregation = aggregationOf(shuffle);
+  const hasTable = aggregation.keeps === "states";
+  // A task that reads a shuffle leaves half of its memory to the merge.
+  const part = (program.kind === "map" ? 1 : 1 / 2) / program.exchanges.length;
+  const tableBytes = (): number => memory.reserve("keyTable", part).bytes;
+  const collector = new Collector({
+    shuffle,
+    partitions: partitionsOf(shuffle, partitions),
+    boundaries,
+    compression,
+    memoryBytes: memory.reserve("shuffleBuffer", hasTable ? part / 2 : part).bytes,
+    workDir,
+    hasNumberTable: path.hasNumberTable,
+  });
+  if (shuffle.limit !== undefined)
+    return { collector, takesPairs: false, target: new LimitedTarget(collector, shuffle.limit) };
+  if (shuffle.hashesMax !== undefined) {
+    const target = new HashedKeys(collector, Math.min(shuffle.hashesMax, tableBytes() / 8));
+    return { collector, takesPairs: false, target, flush: () => target.flush() };
   }
-
-  emit(key: unknown, value: unknown): void {
-    if (!isPlainScalar(value)) this.#refuse(key, value);
-    this.#collector.emit(key, 1);
-  }
-
-  /**
-   * Throws if the value cannot be encoded. If the key is invalid too, it throws the key's error instead, as
-   * the collector does.
-   */
-  #refuse(key: unknown, value: unknown): void {
-    try {
-      this.#values.encode(value);
-    } catch (thrown) {
-      this.#collector.check(key);
-      throw thrown;
-    }
-  }
-
-  check(key: unknown): void {
-    this.#collector.check(key);
-  }
+  const open = aggregation.open(collector, { observer, tableBytes });
+  const direct = open.groups ?? (aggregation.combine === undefined ? collector.buffer : undefined);
+  return { ...open, collector, takesPairs: !hasTable, direct };
 }

@@ -4,8 +4,8 @@
  */
 import { copyOf } from "@fanfold/job";
 import { keyHash } from "@fanfold/records";
-import type { EmitTarget } from "../program/emitter.js";
 import type { KeyHashes } from "../program/program.js";
+import type { EmitTarget } from "../shuffle-spec.js";
 
 const examplesMax = 16;
 /**

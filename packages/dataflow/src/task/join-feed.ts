@@ -1,5 +1,6 @@
 /** Delivers the joined pairs of one partition of two shuffles. */
 
+import { aggregationOf } from "../aggregate/aggregation.js";
 import { KeyCheck } from "../checks/key-check.js";
 import { GroupStream } from "../group/group-stream.js";
 import { JoinedGroups, type JoinSide, type TakeJoined } from "../join/joined-groups.js";
@@ -9,7 +10,7 @@ export class JoinFeed extends PartitionFeed {
   async run(): Promise<void> {
     const { segments, others = [], workDir, program } = this.options;
     const { kind, step, folds } = program.join!;
-    const waiting = this.attempt.trial === undefined ? this.chain.pendingJoined : undefined;
+    const waiting = this.chain.pendingJoined;
     this.waiting = waiting;
     const sides: JoinSide[] = [];
     for (const [index, slices] of [segments, others].entries()) {
@@ -19,7 +20,10 @@ export class JoinFeed extends PartitionFeed {
       sides.push({
         groups,
         decode: waiting && ((record) => waiting.decode(index, record)),
-        fold: fold && { fold: this.foldFor(fold.shuffle), finish: fold.open(this.attempt) },
+        fold: fold && {
+          fold: aggregationOf(fold.shuffle).groupFold(this.attempt),
+          finish: fold.open(this.attempt),
+        },
       });
     }
     const heldBytesMax = this.attempt.memory.reserve("joinedKey").bytes;

@@ -7,7 +7,7 @@ import { packKeys } from "@fanfold/placement";
 import type { FixedBlock } from "@fanfold/records";
 import { KeyEncoder, latin1Slice, sampleKeysPerRecord } from "@fanfold/records";
 import type { GroupBy } from "../group/group-stream.js";
-import type { Shuffle } from "../program/program.js";
+import type { Shuffle } from "../shuffle-spec.js";
 
 export interface KeySampleOptions {
   readonly shuffle: Shuffle;

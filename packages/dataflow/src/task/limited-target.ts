@@ -4,8 +4,7 @@
  * the limit.
  */
 import { KeyEncoder, latin1Slice } from "@fanfold/records";
-import type { EmitTarget } from "../program/emitter.js";
-import type { Shuffle } from "../program/program.js";
+import type { EmitTarget, Shuffle } from "../shuffle-spec.js";
 
 export class LimitedTarget implements EmitTarget {
   readonly #target: EmitTarget;

@@ -1,6 +1,6 @@
 /** Validates the pairs that a job emits, and writes them to its main output. */
 import { isPlainScalar, KeyEncoder, ValueEncoder } from "@fanfold/records";
-import type { EmitTarget } from "../program/emitter.js";
+import type { EmitTarget } from "../shuffle-spec.js";
 import type { AttemptOutputs } from "./attempt-outputs.js";
 
 export class MainOutput implements EmitTarget {

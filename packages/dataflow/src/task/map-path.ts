@@ -2,6 +2,7 @@
  * Chooses how a job's records are mapped: by a kernel on the input's bytes, if it can replace a built-in
  * mapper, or else one by one. If something in the job prevents the use of a kernel, it reports the reason.
  */
+
 import {
   type CsvReaderSpec,
   type FieldName,
@@ -17,48 +18,10 @@ import {
 import { builtInEqualTo } from "@fanfold/planner";
 import type { NumericFold } from "@fanfold/records";
 import { WordClass } from "@fanfold/records";
-import { combineOf, numericFoldOf } from "../aggregate/combine-groups.js";
-import { partialAggregatorOf } from "../aggregate/partial-aggregation.js";
-import type { MapProgram, Shuffle } from "../program/program.js";
-
-/** The indices of the input fields from which a kernel builds a pair's key and value. */
-export interface KeyPlan {
-  readonly fields: readonly number[];
-  readonly isTuple: boolean;
-  /** The index of the field that holds the value; -1 if the value is the constant 1. */
-  readonly value: number;
-}
-
-export type KernelPath =
-  /** A kernel counts words in the bytes of the input. */
-  | { readonly kind: "words" }
-  /** A kernel parses the declared fields from the input bytes and aggregates them in the same pass. */
-  | { readonly kind: "fields"; readonly plan: KeyPlan; readonly fold: NumericFold }
-  /** A kernel parses the declared fields from the input bytes and builds key-value pairs from them. */
-  | { readonly kind: "pairs"; readonly plan: KeyPlan }
-  /** Fixed-size records are copied without being parsed. */
-  | { readonly kind: "fixedRecords" };
-
-/** Something in a job that prevents a faster path. */
-export type Obstacle =
-  /** `map` is the user's own function, not a built-in mapper. */
-  | "map"
-  /** The job's own `partitioner` or `groupBy` function must be called for each key. */
-  | "partitioner"
-  | "groupBy"
-  /** Some fields come from the folder names of a partitioned table. */
-  | "folders"
-  /** The regular expression for words is not just a repeated character class, such as `[a-z]+`. */
-  | "pattern"
-  | "undeclaredFields"
-  | "repeatedField"
-  | "bigint"
-  /** Kernels cannot check dates, so they would miss a bad record even if the job does not use the field. */
-  | "dates"
-  /** The CSV options, such as the quote or escape character, are not supported by kernels. */
-  | "cells"
-  /** The job skips bad records, so it must process records one at a time to be able to undo a failed one. */
-  | "skipping";
+import { aggregationOf } from "../aggregate/aggregation.js";
+import type { MapProgram } from "../program/program.js";
+import type { KernelPath, KeyPlan, Obstacle } from "../program/task-path.js";
+import type { Shuffle } from "../shuffle-spec.js";
 
 /**
  * Returns how a kernel can map the task's records, or the obstacle that prevents it; `undefined` if no change
@@ -68,7 +31,7 @@ export function kernelPathOf(program: MapProgram): KernelPath | Obstacle | undef
   const [shuffle] = program.exchanges;
   if (shuffle === undefined || program.reader.kind === "source") return undefined;
   const spec = mapperSpecOf(program.map) ?? specOfFunction(program);
-  const fold = numericFoldOf(combineOf(shuffle));
+  const { fold } = aggregationOf(shuffle);
   if (spec === undefined) return fold === undefined ? undefined : "map";
   const path = fold === undefined ? pairsPathOf(program, spec, shuffle) : foldPathOf(program, spec, fold);
   if (typeof path !== "object") return path;
@@ -90,7 +53,7 @@ function pairsPathOf(
   spec: MapperSpec,
   shuffle: Shuffle,
 ): KernelPath | Obstacle | undefined {
-  if (combineOf(shuffle) !== undefined) return undefined;
+  if (aggregationOf(shuffle).combine !== undefined) return undefined;
   if (emitsFixed(program) && program.reader.kind === "fixedRecords") return { kind: "fixedRecords" };
   if (!isIdentity(shuffle.reduce) && typeof shuffle.reduce !== "function") return undefined;
   const plan = keyPlanOf(program, spec, ["string", "int32", "number", "boolean"]);
@@ -123,7 +86,7 @@ function keyPlanOf(
   valueTypes: readonly FieldSpec["type"][],
 ): KeyPlan | Obstacle | undefined {
   if (spec.kind === "pick" || spec.fields === undefined) return undefined;
-  const partial = partialAggregatorOf(program.exchanges[0]!);
+  const partial = aggregationOf(program.exchanges[0]!).begun;
   const isCount = spec.kind === "countEach" || partial?.kind === "count";
   const picked = isCount ? undefined : valueFieldOf(spec.pick, partial?.field);
   if (!isCount && picked === undefined) return undefined;

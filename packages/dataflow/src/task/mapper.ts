@@ -5,13 +5,13 @@
  * few records, so that a slow `map` cannot block the executor's messages.
  */
 import { copyOf, type FanfoldError, type MapContext } from "@fanfold/job";
-import type { RecordBatch } from "@fanfold/records";
+import type { RecordBatch, RecordPosition } from "@fanfold/records";
 import { type ColumnBatch, type Numbers, type RowReader, rowReader, touchTexts } from "@fanfold/records";
+import type { Guard } from "../guard.js";
 import { isThenable, type Pace } from "../pace.js";
 import type { EmitFunction } from "../program/emitter.js";
 import type { ColumnLoop, MapChain } from "../program/program.js";
 import type { Collector } from "../shuffle/collector.js";
-import type { Guard, RecordPosition } from "../task-context.js";
 import type { UserPlace } from "../user-error.js";
 import { RecordRetries } from "./record-retries.js";
 import type { ReturnedValues } from "./returned-values.js";
@@ -69,7 +69,7 @@ export class Mapper {
     const { chain, position, guard, collector, trial } = this.#parts;
     position.batch = batch;
     const { columns } = batch;
-    const loop = columns && stride === 1 && trial === undefined ? chain.loopFor?.(columns) : undefined;
+    const loop = columns && stride === 1 ? chain.loopFor?.(columns) : undefined;
     const numbered = collector === undefined ? undefined : batch.numbered;
     const count = columns?.count ?? numbered?.numbers.length ?? batch.records.length;
     this.#next = 0;

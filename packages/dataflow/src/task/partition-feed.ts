@@ -4,17 +4,12 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import type { Aggregator, FanfoldError } from "@fanfold/job";
-import { foldGroup, foldOfStates, type GroupFold } from "../aggregate/fold-group.js";
-import { isPartial } from "../aggregate/partial-aggregation.js";
-import { SpillingNumbers } from "../aggregate/spilling-numbers.js";
-import { SpillingSet } from "../aggregate/spilling-set.js";
-import { checkOfShuffle } from "../checks/field-check.js";
-import type { PendingRows, ReduceChain, Shuffle } from "../program/program.js";
+import type { FanfoldError } from "@fanfold/job";
+import type { PendingRows, ReduceChain } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
+import type { Shuffle } from "../shuffle-spec.js";
 import type { Attempt, Feed } from "./attempt.js";
 import type { ReduceAttemptOptions } from "./attempt-options.js";
-import { aggregatorOf } from "./record-path.js";
 import { ShuffledSide } from "./shuffled-side.js";
 import { type Groups, TriedGroups } from "./tried-groups.js";
 
@@ -88,6 +83,7 @@ export abstract class PartitionFeed implements Feed {
     const reserved = this.attempt.memory.reserve("merge", 1 / count);
     const side = await ShuffledSide.open(segments, {
       shuffle,
+      combinesStates: this.attempt.path.combinesStates,
       partition,
       memoryBytes: reserved.bytes,
       workDir: dir,
@@ -96,29 +92,6 @@ export abstract class PartitionFeed implements Feed {
     reserved.resize(Math.min(reserved.bytes, side.heldBytes));
     this.sides.push(side);
     return side;
-  }
-
-  /**
-   * Returns the function that aggregates a key's values, and may spill its state to disk. It checks the
-   * values, unless the map tasks have done so.
-   */
-  protected foldFor(shuffle: Shuffle): GroupFold {
-    const { workDir } = this.options;
-    const room = {
-      set: () => new SpillingSet(workDir, this.attempt.memory),
-      numbers: () => new SpillingNumbers(workDir),
-    };
-    if (shuffle.merges === true) return foldOfStates(shuffle.reduce as Aggregator<unknown, unknown>, room);
-    const by = aggregatorOf(shuffle);
-    if (isPartial(by) || (by.kind !== "all" && by.addNumbers !== undefined))
-      return (groups) => foldGroup(groups, by);
-    const check = checkOfShuffle(this.attempt.observer, shuffle);
-    const add: typeof by.add = (state, value) => {
-      if (check.isOpen) check.see(value);
-      return by.add(state, value);
-    };
-    const checking = { ...by, initial: () => by.initial(room), add: check.isOpen ? add : by.add };
-    return (groups) => foldGroup(groups, checking);
   }
 
   /**

@@ -21,13 +21,14 @@ import {
   warningsOfStage,
 } from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
+import type { AttemptSettings } from "../attempt-settings.js";
 import { ownLedger } from "../calls/call-gate.js";
 import type { CallLink } from "../calls/call-ports.js";
 import { Resources } from "../calls/resources.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { readSegmentIndex } from "../segment/segment-index.js";
 import type { Compiled } from "../stage/compile.js";
-import type { AttemptPorts, AttemptSettings } from "./attempt-options.js";
+import type { AttemptPorts } from "./attempt-options.js";
 import { runTask, type TaskOptions, type TaskOutcome } from "./run-task.js";
 import { type TaskInputs, taskOptionsOf } from "./task-options.js";
 

@@ -1,89 +1,69 @@
 /**
- * Chooses how a task's records are processed, from its program alone: which steps a kernel does on the bytes,
- * and which ones call functions with values. Data may force a task from a fast path to its fallback (a value
- * that is not a number, a line that is too long for a kernel), but never the other way. `explain` shows the
- * path.
+ * Chooses how a task's records are processed, from its program, its options and the switches. No other file
+ * decides that. Data may force a task from a fast path to its fallback (a value that is not a number, a line
+ * that is too long for a kernel), but never the other way. `explain` shows the path.
  */
-import { type Aggregator, type AnyJob, isIdentity } from "@fanfold/job";
-import { combineOf, numericFoldOf } from "../aggregate/combine-groups.js";
-import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
-import { foldOf } from "../aggregate/hash-aggregation.js";
-import { partialAggregatorOf } from "../aggregate/partial-aggregation.js";
-import { type Program, programOfJob, type ReduceProgram, type Shuffle } from "../program/program.js";
-import { type KernelPath, kernelPathOf, type Obstacle } from "./map-path.js";
-
-export type MapPath =
-  | KernelPath
-  /** `map` is called with each record. */
-  | { readonly kind: "records" };
-
-export interface RecordPath {
-  readonly map: MapPath;
-  /**
-   * The content of a map task's buffer. `numbers`: one or two aggregated numbers per key. `pairs`: all
-   * emitted pairs. `nothing`: there is no shuffle, so map tasks write the output directly.
-   */
-  readonly collect: "numbers" | "pairs" | "nothing";
-  /**
-   * The work of reduce tasks: aggregate numbers in a kernel; pass pairs on undecoded; or call `reduce` with
-   * each key.
-   */
-  readonly reduce: "numbers" | "undecoded" | "groups" | "nothing";
-  /** The reason why the job has no faster path. */
-  readonly obstacle: Obstacle | undefined;
-}
+import { type AnyJob, isIdentity, type Switch, switchedOff } from "@fanfold/job";
+import { aggregationOf } from "../aggregate/aggregation.js";
+import { type Program, programOfJob, type ReduceProgram } from "../program/program.js";
+import type { TaskPath } from "../program/task-path.js";
+import { kernelPathOf } from "./map-path.js";
 
 export interface PathOptions {
   readonly skipBadRecords?: number | undefined;
+  /** Set if the task only samples keys. */
+  readonly sampleRecordsMax?: number | undefined;
+}
+
+export function taskPathOf(program: Program, options: PathOptions = {}): TaskPath {
+  const off = switchedOff();
+  const isOn = (...names: readonly Switch[]): boolean => !names.some((name) => off.includes(name));
+  // A task that may skip a record must be able to undo it, so it takes them one at a time.
+  const inBulk = (options.skipBadRecords ?? 0) === 0;
+  const found = program.kind === "map" ? kernelPathOf(program) : undefined;
+  const [kernel, obstacle] = typeof found === "object" ? [found] : [undefined, found];
+  const fastest = program.kind === "reduce" ? reducePathOf(program) : "nothing";
+  const isSlowed = !inBulk && (kernel !== undefined || fastest === "numbers" || fastest === "undecoded");
+  const mayReduce = fastest === "numbers" ? isOn("kernels", "hash-reduce") : isOn("undecoded-pairs");
+  const hasNumberTable = isOn("number-table");
+  const mayMap =
+    inBulk &&
+    isOn("kernel-map") &&
+    (hasNumberTable || kernel?.kind === "pairs" || kernel?.kind === "fixedRecords");
+  const inColumns =
+    inBulk && !leavesOutRows(program, options) && isOn("generated-code", "column-loops", "decoded-columns");
+  return {
+    map: (mayMap ? kernel : undefined) ?? { kind: "records", isNumbered: isOn("numbered-words") },
+    hasColumnLoops: inBulk && isOn("generated-code", "column-loops"),
+    reduce: fastest === "nothing" || (inBulk && mayReduce) ? fastest : "groups",
+    hashesSums: isOn("hash-reduce"),
+    combinesStates: isOn("combined-states"),
+    decode: inColumns ? (isOn("typed-rows") ? "typedColumns" : "columns") : "objects",
+    encodesDirectly: inBulk && isOn("direct-encoding"),
+    hasNumberTable,
+    writesColumns: isOn("column-output"),
+    obstacle: isSlowed ? "skipping" : obstacle,
+  };
 }
 
 /** Returns how both the map tasks and the reduce tasks of a job process their records. */
-export function recordPathOf(job: AnyJob, options: PathOptions = {}): RecordPath {
+export function recordPathOf(job: AnyJob, options: PathOptions = {}): TaskPath {
   const maps = taskPathOf(programOfJob(job, "map"), options);
   const { reduce, obstacle = maps.obstacle } = taskPathOf(programOfJob(job, "reduce"), options);
   return { ...maps, reduce, obstacle };
 }
 
-export function taskPathOf(program: Program, { skipBadRecords = 0 }: PathOptions = {}): RecordPath {
-  const found = program.kind === "map" ? kernelPathOf(program) : undefined;
-  const [map, obstacle] = typeof found === "object" ? [found] : [{ kind: "records" } as const, found];
-  const collect = collectOf(program.exchanges[0]);
-  const reduce = program.kind === "reduce" ? reducePathOf(program) : "nothing";
-  if (skipBadRecords === 0) return { map, collect, reduce, obstacle };
-  const isSlowed = map.kind !== "records" || reduce === "numbers" || reduce === "undecoded";
-  return {
-    map: { kind: "records" },
-    collect,
-    reduce: reduce === "nothing" ? "nothing" : "groups",
-    obstacle: isSlowed ? "skipping" : obstacle,
-  };
+/** A task that samples groups or stored rows decodes only some of them. */
+function leavesOutRows(program: Program, { sampleRecordsMax }: PathOptions): boolean {
+  if (sampleRecordsMax === undefined || program.kind === "map") return false;
+  return program.isStored === true || program.shuffle.reduce !== undefined;
 }
 
-export function collectOf(shuffle: Shuffle | undefined): RecordPath["collect"] {
-  if (shuffle === undefined) return "nothing";
-  return numericFoldOf(combineOf(shuffle)) === undefined ? "pairs" : "numbers";
-}
-
-function reducePathOf({ shuffle, outputs }: ReduceProgram): RecordPath["reduce"] {
+function reducePathOf({ shuffle, outputs }: ReduceProgram): TaskPath["reduce"] {
   const { reduce, groupBy } = shuffle;
   if (reduce === undefined) return outputs.main === undefined ? "groups" : "nothing";
   if (groupBy !== undefined) return "groups";
   const takesBytes = outputs.main?.kind === "textLines" || outputs.main?.kind === "fixedRecords";
   if (isIdentity(reduce)) return takesBytes ? "undecoded" : "groups";
-  if (typeof reduce !== "object" || shuffle.merges === true || getsSums(shuffle)) return "groups";
-  return foldOf(aggregatorOf(shuffle)) === undefined ? "groups" : "numbers";
-}
-
-/** Returns the aggregator that takes the values or partial results of a shuffle. */
-export function aggregatorOf(shuffle: Shuffle): Aggregator<unknown, unknown> {
-  return partialAggregatorOf(shuffle) ?? compiledAggregator(shuffle.reduce as Aggregator<unknown, unknown>);
-}
-
-/** Returns whether map tasks combine values with `sum()`, but the reducer is something other than a sum. */
-export function getsSums({ combine, reduce }: Shuffle): boolean {
-  return kindOf(combine) === "sum" && kindOf(reduce) !== "sum";
-}
-
-function kindOf(fold: unknown): unknown {
-  return typeof fold === "object" ? (fold as { readonly kind?: unknown }).kind : undefined;
+  return aggregationOf(shuffle).hashed() === undefined ? "groups" : "numbers";
 }

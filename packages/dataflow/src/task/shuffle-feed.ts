@@ -2,8 +2,10 @@
  * Reads one partition of a shuffle. It passes the program an aggregate per key, each key with its values, or
  * single rows. If pairs are output unchanged, it can also copy them to the writer without decoding them.
  */
+
 import type { Aggregator } from "@fanfold/job";
 import { decodeKeyAt, decodeValueAt } from "@fanfold/records";
+import { aggregationOf } from "../aggregate/aggregation.js";
 import { HashAggregation } from "../aggregate/hash-aggregation.js";
 import { SummedStream } from "../aggregate/summed-stream.js";
 import { type GroupBy, GroupStream } from "../group/group-stream.js";
@@ -16,7 +18,6 @@ import type { Feed } from "./attempt.js";
 import { GatheredOutput } from "./gathered-output.js";
 import { clockInterval, PartitionFeed } from "./partition-feed.js";
 import { RawPairView } from "./raw-pairs.js";
-import { aggregatorOf, getsSums, taskPathOf } from "./record-path.js";
 
 export class ShuffleFeed extends PartitionFeed {
   /** The number of pairs that were written undecoded. */
@@ -27,14 +28,13 @@ export class ShuffleFeed extends PartitionFeed {
   #passed: GatheredOutput | undefined;
 
   async run(): Promise<void> {
-    const { program } = this.options;
-    const { shuffle } = program;
-    const { outputs } = this.attempt;
-    const path = taskPathOf(program, this.options).reduce;
-    const aggregation = path === "numbers" ? await this.#aggregate(aggregatorOf(shuffle)) : undefined;
-    if (aggregation !== undefined) return await this.#writeAggregation(aggregation);
+    const { shuffle } = this.options.program;
+    const { outputs, path } = this.attempt;
+    const table =
+      path.reduce === "numbers" ? await this.#aggregate(aggregationOf(shuffle).hashed()!) : undefined;
+    if (table !== undefined) return await this.#writeAggregation(table);
     const stream = await this.#openStream();
-    const isPassedOn = path === "undecoded" && outputs.takesRaw;
+    const isPassedOn = path.reduce === "undecoded" && outputs.takesRaw;
     const layout = isPassedOn ? outputs.gathers : undefined;
     if (layout !== undefined && stream instanceof PlacesStream)
       return await this.#passAll(stream, new GatheredOutput(stream, outputs, layout));
@@ -74,8 +74,8 @@ export class ShuffleFeed extends PartitionFeed {
   async #openStream(): Promise<RecordStream> {
     const { segments, program } = this.options;
     const { shuffle } = program;
-    const sum = getsSums(shuffle) ? (shuffle.combine as Aggregator<unknown, unknown>) : undefined;
-    const sums = sum && (await this.#aggregate(sum));
+    const { sum } = aggregationOf(shuffle);
+    const sums = sum && this.attempt.path.hashesSums ? await this.#aggregate(sum) : undefined;
     if (sums !== undefined) return sums.stream();
     const { stream } = await this.openSide(segments, shuffle, 1);
     this.#summed = sum && new SummedStream(stream, sum);
@@ -133,7 +133,7 @@ export class ShuffleFeed extends PartitionFeed {
     const { view } = groups;
     // Other rows cannot be skipped, because a step such as `limit` counts them.
     const sample = this.options.program.isStored ? this.attempt.sample : undefined;
-    const waiting = this.tried === undefined && sample === undefined ? this.chain.pendingObjects : undefined;
+    const waiting = this.chain.pendingObjects;
     this.waiting = waiting;
     const isTaken = (): boolean => waiting!.addMany(groups) || waiting!.add(view);
     let clockMask = clockInterval - 1;
@@ -228,10 +228,10 @@ export class ShuffleFeed extends PartitionFeed {
   }
 
   #foldStep(groups: GroupStream): () => undefined {
-    const fold = this.foldFor(this.options.program.shuffle);
+    const fold = aggregationOf(this.options.program.shuffle).groupFold(this.attempt);
     const take = this.chain.take!;
     const { sample } = this.attempt;
-    const waiting = this.tried === undefined && sample === undefined ? this.chain.pendingGroups : undefined;
+    const waiting = this.chain.pendingGroups;
     this.waiting = waiting;
     return () => {
       if (sample?.skipsNext() || waiting?.addMany(groups)) return;

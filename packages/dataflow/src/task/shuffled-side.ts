@@ -1,17 +1,16 @@
 /** The merged segments of one shuffle that a task reads, and the kernel that merges them. */
 
-import type { Aggregator } from "@fanfold/job";
 import { type Kernel, returnKernel, takeKernel } from "@fanfold/records";
-import { Accumulators } from "../aggregate/accumulators.js";
-import { combineOf } from "../aggregate/combine-groups.js";
+import { aggregationOf } from "../aggregate/aggregation.js";
 import type { Pace } from "../pace.js";
-import type { Shuffle } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { RecordStream } from "../segment/record-view.js";
 import { PartitionMerge } from "../shuffle/partition-merge.js";
+import type { Shuffle } from "../shuffle-spec.js";
 
 export interface ShuffledSideOptions {
   readonly shuffle: Shuffle;
+  readonly combinesStates?: boolean;
   readonly partition: number;
   readonly memoryBytes: number;
   readonly workDir: string;
@@ -30,16 +29,15 @@ export class ShuffledSide {
   /** @throws the same errors as `PartitionMerge.open` */
   static async open(segments: readonly SegmentSlice[], options: ShuffledSideOptions): Promise<ShuffledSide> {
     const slices = [...segments].sort((a, b) => a.order - b.order);
-    const { merges, reduce } = options.shuffle;
-    const stateKinds =
-      merges === true ? new Accumulators(reduce as Aggregator<unknown, unknown>).kinds : undefined;
+    const aggregation = aggregationOf(options.shuffle);
+    const stateKinds = options.combinesStates === true ? aggregation.stateKinds() : undefined;
     const kernel = takeKernel();
     try {
       const merge = await PartitionMerge.open(slices, {
         ...options,
         kernel,
         stateKinds,
-        combine: combineOf(options.shuffle),
+        combine: aggregation.combine,
       });
       return new ShuffledSide(merge, kernel);
     } catch (thrown) {

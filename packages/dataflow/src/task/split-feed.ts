@@ -5,12 +5,12 @@
 import type { RecordBatch, RecordBlock, RecordSource } from "@fanfold/records";
 import { FallbackLines } from "@fanfold/records";
 import type { MapChain } from "../program/program.js";
+import type { MapPath } from "../program/task-path.js";
 import type { Attempt, Feed } from "./attempt.js";
 import type { MapAttemptOptions, SampleAttemptOptions } from "./attempt-options.js";
 import { type BlockMapper, blockMapperOf } from "./block-mapper.js";
 import { emitsFixed } from "./map-path.js";
 import { Mapper } from "./mapper.js";
-import { type MapPath, taskPathOf } from "./record-path.js";
 import { splitBytes, strideOf } from "./sampled-split.js";
 
 export class SplitFeed implements Feed {
@@ -34,8 +34,19 @@ export class SplitFeed implements Feed {
     const collector = attempt.exchanges?.only;
     const chain = options.program.open(attempt);
     this.#chain = chain;
-    this.#path = collector === undefined ? { kind: "records" } : taskPathOf(options.program, options).map;
-    const parts = { chain, context, position, guard, returned, blame, trial, skips, collector };
+    this.#path = collector === undefined ? { kind: "records" } : attempt.path.map;
+    const isNumbered = this.#path.kind !== "records" || this.#path.isNumbered === true;
+    const parts = {
+      chain,
+      context,
+      position,
+      guard,
+      returned,
+      blame,
+      trial,
+      skips,
+      collector: isNumbered ? collector : undefined,
+    };
     this.#mapper = new Mapper(parts, attempt.emits[0]!, attempt.pace);
   }
 

@@ -1,10 +1,11 @@
 /** Builds the options of one task from its program and its inputs. */
 
 import type { PartitionPiece, Split } from "@fanfold/job";
+import type { AttemptSettings } from "../attempt-settings.js";
+import { budgetOf } from "../attempt-settings.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Compiled, StageOfTask } from "../stage/compile.js";
-import type { AttemptSettings, Partitioning } from "./attempt-options.js";
-import { budgetOf } from "./attempt-options.js";
+import type { Partitioning } from "./attempt-options.js";
 import type { TaskOptions } from "./run-task.js";
 
 /** A task's inputs from the plan and from earlier stages. */

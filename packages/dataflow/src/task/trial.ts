@@ -9,8 +9,9 @@
 
 import { FanfoldError } from "@fanfold/job";
 import { decodeValueAt, isPlainScalar, trialBytesMax, ValueEncoder } from "@fanfold/records";
+import { Counters } from "../counters.js";
+import type { Guard } from "../guard.js";
 import type { EmitFunction } from "../program/emitter.js";
-import { Counters, type Guard } from "../task-context.js";
 
 export interface TrialParts {
   readonly outputs: { named(name: string): { write(value: unknown): void } };

@@ -3,8 +3,8 @@
  */
 import type { FanfoldError } from "@fanfold/job";
 import type { GroupStream } from "../group/group-stream.js";
+import type { Guard } from "../guard.js";
 import type { Pace } from "../pace.js";
-import type { Guard } from "../task-context.js";
 import { isTransient } from "./record-retries.js";
 import type { Skips } from "./skips.js";
 import { isBadRecord, type Trial } from "./trial.js";

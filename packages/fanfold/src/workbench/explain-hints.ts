@@ -1,6 +1,7 @@
 /** Derives performance advice from a job's definition. */
+
 import { type Obstacle, type PathOptions, type Program, programOfJob, recordPathOf } from "@fanfold/dataflow";
-import { type AnyJob, isIdentity } from "@fanfold/job";
+import { type AnyJob, isIdentity, switchedOff } from "@fanfold/job";
 
 /** The explanation of each obstacle to a faster path. */
 const reasons: Readonly<Record<Exclude<Obstacle, "undeclaredFields">, string>> = {
@@ -28,12 +29,17 @@ export function reasonOf(obstacle: Obstacle, program: Program): string {
     : reasons[obstacle];
 }
 
+export function switchHints(): readonly string[] {
+  const off = switchedOff();
+  return off.length === 0 ? [] : [`these optimizations are switched off in this process: ${off.join(", ")}`];
+}
+
 /** Returns advice on how to make the job faster. */
 export function hintsOf(job: AnyJob, options: PathOptions): readonly string[] {
-  const { collect, obstacle } = recordPathOf(job, options);
+  const { obstacle } = recordPathOf(job, options);
   const { combine, reduce } = job;
   const hints = obstacle === undefined ? [] : [reasonOf(obstacle, programOfJob(job, "map"))];
-  if (collect === "pairs" && combine === undefined && typeof reduce === "function" && !isIdentity(reduce))
+  if (combine === undefined && typeof reduce === "function" && !isIdentity(reduce))
     hints.push(
       "every pair is sorted and shuffled; a combiner, or a built-in reducer such as sum(), reduces their number",
     );

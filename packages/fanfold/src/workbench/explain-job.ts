@@ -32,7 +32,7 @@ import {
   prepareRun,
   type SubmitOptions,
 } from "../submission/submission.js";
-import { hintsOf, unsplitHint } from "./explain-hints.js";
+import { hintsOf, switchHints, unsplitHint } from "./explain-hints.js";
 import { hintsOfPipeline, stepsOfStage } from "./explain-pipeline.js";
 import { type ExplainedStep, stepsOf } from "./explain-steps.js";
 import { splitsOfInputs } from "./input-splits.js";
@@ -225,7 +225,7 @@ function partsOfJob(job: AnyJob, { options }: Prepared["spec"], input: JobExplan
     stepsOf: ({ kind }) => stepsOf(kind, job, options),
     partitioner: partitionerText(job),
     writer: formatName(job.output?.writer ?? { kind: "jsonLines" }),
-    hints: [...hintsOf(job, options), ...(isUnsplit ? [unsplitHint] : [])],
+    hints: [...switchHints(), ...hintsOf(job, options), ...(isUnsplit ? [unsplitHint] : [])],
   };
 }
 
@@ -261,7 +261,11 @@ function partsOfPipeline(
     writer: steps.outputs
       .map(({ writer, sink }) => (sink === undefined ? formatName(writer) : "sink"))
       .join(", "),
-    hints: [...hintsOfPipeline(code, plan.stages, options), ...adviceOn(steps, plan, planHints)],
+    hints: [
+      ...switchHints(),
+      ...hintsOfPipeline(code, plan.stages, options),
+      ...adviceOn(steps, plan, planHints),
+    ],
   };
 }
 

@@ -3,8 +3,8 @@ import {
   type Compiled,
   type PathOptions,
   type Program,
-  type RecordPath,
   type Shuffle,
+  type TaskPath,
   taskPathOf,
 } from "@fanfold/dataflow";
 import { conditionsText, formatName, type Stage, type StageSteps, type StepExchange } from "@fanfold/job";
@@ -71,12 +71,7 @@ function describe(step: Step, isHead: boolean): ExplainedStep {
   return (isUsers ? user : builtIn)(kindOf(step).describe(step, { isHead }));
 }
 
-function reading(
-  head: Step,
-  stage: StageSteps,
-  program: Program,
-  path: RecordPath,
-): readonly ExplainedStep[] {
+function reading(head: Step, stage: StageSteps, program: Program, path: TaskPath): readonly ExplainedStep[] {
   if (program.kind === "map")
     return [
       builtIn(

@@ -1,12 +1,11 @@
 /** Describes the steps of a job's tasks. */
 import {
-  collectOf,
+  aggregationOf,
   type PathOptions,
-  partialAggregatorOf,
   programOfJob,
-  type RecordPath,
   recordPathOf,
   type Shuffle,
+  type TaskPath,
 } from "@fanfold/dataflow";
 import { type AnyJob, aggregatorText, formatName, isIdentity, mapperSpecOf, type Stage } from "@fanfold/job";
 
@@ -29,7 +28,7 @@ export function stepsOf(kind: Stage["kind"], job: AnyJob, options: PathOptions):
   return [read, mapStep(job, path.map), ...combineSteps(programOfJob(job, "map").exchanges[0]!), ...rest];
 }
 
-export function mapStep({ map }: Pick<AnyJob, "map">, path: RecordPath["map"]): ExplainedStep {
+export function mapStep({ map }: Pick<AnyJob, "map">, path: TaskPath["map"]): ExplainedStep {
   const spec = mapperSpecOf(map);
   if (spec === undefined && path.kind === "records") return user("map");
   const where = {
@@ -44,7 +43,7 @@ export function mapStep({ map }: Pick<AnyJob, "map">, path: RecordPath["map"]): 
   );
 }
 
-export function reduceStep({ reduce }: Shuffle, path: RecordPath): ExplainedStep {
+export function reduceStep({ reduce }: Shuffle, path: TaskPath): ExplainedStep {
   if (isIdentity(reduce))
     return builtIn(`pass pairs through${path.reduce === "undecoded" ? " as bytes" : ""}`);
   if (typeof reduce !== "object") return user("reduce");
@@ -55,15 +54,14 @@ export function reduceStep({ reduce }: Shuffle, path: RecordPath): ExplainedStep
 export function combineSteps(shuffle: Shuffle, name?: string): readonly ExplainedStep[] {
   const what = name === undefined ? "" : ` "${name}"`;
   const { combine } = shuffle;
-  const ahead = partialAggregatorOf(shuffle);
-  const table = " in a flat table, while values are numbers";
-  if (ahead?.kind === "count") return [builtIn(`pre-aggregate${what} by count() in a flat table`)];
-  if (ahead !== undefined) return [builtIn(`pre-aggregate${what} by ${aggregatorText(ahead)}${table}`)];
-  if (shuffle.merges === true)
-    return [builtIn(`pre-aggregate${what} by ${aggregatorText(shuffle.reduce as never)}`)];
+  const { begun, keeps } = aggregationOf(shuffle);
+  const table = keeps === "numbers" ? " in a flat table, while values are numbers" : "";
+  if (begun?.kind === "count" && keeps === "numbers")
+    return [builtIn(`pre-aggregate${what} by count() in a flat table`)];
+  if (begun !== undefined) return [builtIn(`pre-aggregate${what} by ${aggregatorText(begun)}${table}`)];
   if (combine === undefined) return [];
   if (typeof combine === "function") return [user("combine")];
-  return [builtIn(`combine${what} by ${combine.kind}()${collectOf(shuffle) === "numbers" ? table : ""}`)];
+  return [builtIn(`combine${what} by ${combine.kind}()${table}`)];
 }
 
 export function builtIn(what: string): ExplainedStep {

@@ -55,7 +55,7 @@ export class CellWriter {
   lineFormat(names: readonly string[], path: string): LineFormat | undefined {
     const { delimiter, decimal, isForSpreadsheets, dates } = this.#spec;
     const special = `${delimiter.charAt(0)}${this.#quote ?? ""}\\`;
-    if (isSwitchedOff("FANFOLD_KERNELS")) return undefined;
+    if (isSwitchedOff("generated-code")) return undefined;
     if (decimal === "," || isForSpreadsheets === true || dates !== undefined) return undefined;
     if (names.length === 0 || /[\d.-]|\P{ASCII}/u.test(special)) return undefined;
     return {

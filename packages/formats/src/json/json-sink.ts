@@ -55,7 +55,7 @@ export class JsonLinesSink implements RecordSink {
   }
 
   #writerFor(names: readonly string[]): LineWriter | undefined {
-    if (this.#dates !== undefined || names.length === 0 || isSwitchedOff("FANFOLD_KERNELS")) return undefined;
+    if (this.#dates !== undefined || names.length === 0 || isSwitchedOff("generated-code")) return undefined;
     if (!isDeepStrictEqual(this.#lines?.names, names)) {
       this.#lines?.writer.flush();
       this.#lines = { names, writer: new LineWriter(this.#file, lineFormat(names)) };

@@ -1,4 +1,5 @@
 /** Decodes the pages of a column without lists to distinct values and an index for each row, so that a dictionary is converted only once. */
+import { isSwitchedOff } from "@fanfold/job";
 import { areKernelsOn } from "@fanfold/records";
 import type { ColumnDecoder, DataPageHeader, DecodedArray, PageHeader } from "hyparquet/src/types.js";
 import type { StoredCells } from "../columns/table-columns.js";
@@ -131,7 +132,7 @@ function textPage(
   { rows, isThere }: { readonly rows: number; readonly isThere: Int32Array | undefined },
   rooms: PageRooms,
 ): FlatPage {
-  const keepsBytes = areKernelsOn();
+  const keepsBytes = areKernelsOn() && !isSwitchedOff("ascii-texts");
   const take = (from: number, to: number): StoredCells => {
     const own = isThere?.subarray(from, to);
     const count = own === undefined ? to - from : countThere(own);

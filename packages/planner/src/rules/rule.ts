@@ -5,12 +5,13 @@
  * stored as optional data of the stages, which workers obey without running rules.
  */
 
+import type { Switch } from "@fanfold/job";
 import type { Decisions } from "../decisions.js";
 import type { StepGraph } from "../step-graph.js";
 
 export interface Rule {
-  /** The rule's name, as `explain` shows it. */
-  readonly name: string;
+  /** The rule's name, as `explain` shows it. Two rules have no switch, because results depend on them. */
+  readonly name: Switch | "store-rows" | "compare-recomputed";
   /** Returns the decisions that the rule changes. */
   apply(graph: StepGraph, decided: Decisions): Partial<Decisions>;
 }

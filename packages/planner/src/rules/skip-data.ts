@@ -19,7 +19,7 @@ export const skipData: Rule = {
       const step = graph.steps[id]!;
       return step.type === "input" ? { ...step, id } : [];
     });
-    for (const { id, source } of isSwitchedOff("FANFOLD_ANALYSIS") ? [] : inputs) {
+    for (const { id, source } of isSwitchedOff("analysis") ? [] : inputs) {
       if (inputs.some((other) => other.source === source && other.withPath)) continue;
       const conditions = conditionsAfter(id, graph, graph.pipeline.sources[source]!.reader);
       if (conditions.length > 0) where.set(id, conditions.slice(0, conditionsMax));

@@ -7,7 +7,9 @@
  * JavaScript, with which the tests compare it. So without WebAssembly, or with `FANFOLD_KERNELS=off`, jobs
  * are slower but have the same result.
  */
-import { env, memoryUsage } from "node:process";
+
+import { memoryUsage } from "node:process";
+import { isSwitchedOff } from "@fanfold/job";
 import { hasRoomForWasm } from "./address-space.js";
 import { instantiate, wasmPageBytes, webAssembly } from "./instantiate.js";
 import { kernelBinary } from "./kernel-binary.js";
@@ -360,9 +362,9 @@ function fitInPool(kernels: readonly Kernel[]): boolean {
 }
 
 /**
- * Returns whether kernels can be used. They cannot if WebAssembly is missing, if `FANFOLD_KERNELS=off` is
- * set, or if the process has too little address space.
+ * Returns whether kernels can be used. They cannot if WebAssembly is missing, if they are switched
+ * off, or if the process has too little address space.
  */
 export function areKernelsOn(): boolean {
-  return typeof webAssembly() === "object" && env["FANFOLD_KERNELS"] !== "off" && hasRoomForWasm();
+  return typeof webAssembly() === "object" && !isSwitchedOff("kernels") && hasRoomForWasm();
 }

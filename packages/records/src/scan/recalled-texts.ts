@@ -10,6 +10,7 @@
  *     texts     their bytes
  */
 
+import { isSwitchedOff } from "@fanfold/job";
 import { textAt } from "../codec/native-text.js";
 import type { Kernel } from "../kernel/kernel.js";
 
@@ -39,6 +40,7 @@ export class RecalledTexts {
   readonly #rowNumbers: Int32Array;
   #strings: (string | undefined)[] = [];
   #bytes = 0;
+  readonly #isOff = isSwitchedOff("recalled-texts");
   /** For each column, how many more batches bypass the dictionary. */
   readonly #pauses: number[] = [];
 
@@ -61,7 +63,7 @@ export class RecalledTexts {
     const kernel = this.#kernel;
     const places = kernel.words(columnAt, 2 * count);
     const pauses = this.#pauses[index] ?? 0;
-    if (pauses > 0) {
+    if (pauses > 0 || this.#isOff) {
       this.#pauses[index] = pauses - 1;
       // It has indices too, so that the same generated code reads it.
       return { values: this.#made(places, count), indices: this.#rowNumbers.subarray(0, count) };

@@ -104,8 +104,7 @@ export class ObservedJob {
     this.#patches = this.#patchesNow();
     // Read the job's values now, before any task can change a variable, so that every process gets the same
     // hashes.
-    if (!isSwitchedOff("FANFOLD_ANALYSIS"))
-      this.#graph.visit([this.#patches, code.params, ...this.#codes.all]);
+    if (!isSwitchedOff("analysis")) this.#graph.visit([this.#patches, code.params, ...this.#codes.all]);
   }
 
   stage(stage: StageOfTask): HashedStage {
@@ -176,14 +175,14 @@ export class ObservedJob {
 
   #narrowHash(parts: unknown): string | undefined {
     const { opened } = this.seen;
-    if (isSwitchedOff("FANFOLD_ANALYSIS") || opened.includes(undefined)) return undefined;
+    if (isSwitchedOff("analysis") || opened.includes(undefined)) return undefined;
     return this.#graph.hash([parts, this.#patches, this.code.params, opened]);
   }
 
   /** Returns the kinds of access for which these values hold a built-in. */
   #risksOf(parts: unknown): ReadonlySet<Access> {
     const roots = [parts, this.#patches, this.code.params];
-    const names = isSwitchedOff("FANFOLD_ANALYSIS") ? undefined : this.#graph.builtInsOf(roots);
+    const names = isSwitchedOff("analysis") ? undefined : this.#graph.builtInsOf(roots);
     return new Set(names === undefined ? accesses : [...names].flatMap(accessesThrough));
   }
 

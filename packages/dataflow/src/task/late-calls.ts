@@ -5,9 +5,10 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { type ErrorDetails, FanfoldError, userStack } from "@fanfold/job";
-import { collectGarbage } from "./collect-garbage.js";
+import type { AttemptProgress } from "../attempt-settings.js";
+import { collectGarbage } from "../collect-garbage.js";
+import type { AttemptOptions } from "./attempt-options.js";
 import { PendingWork } from "./pending-work.js";
-import type { AttemptOptions, AttemptProgress } from "./task/attempt-options.js";
 
 /**
  * The tracker of unfinished asynchronous work. There is one per process, because all attempts share its event

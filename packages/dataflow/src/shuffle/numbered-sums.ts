@@ -13,10 +13,9 @@
  * from then on.
  */
 
-import type { RecordBatch, SortedEntries } from "@fanfold/records";
+import type { RecordBatch, RecordPosition, SortedEntries } from "@fanfold/records";
 import { type Numbers, sumsAtOnce, type TextNumberer } from "@fanfold/records";
 import type { PartitionChooser } from "../group/partition-chooser.js";
-import type { RecordPosition } from "../task-context.js";
 
 /**
  * The largest value that is summed here. Sums stay exact even if every addition of an attempt has this size.

@@ -3,7 +3,7 @@
  * they are emitted. Kernels may also add to that table directly.
  */
 import { isMissing } from "@fanfold/job";
-import type { Kernel } from "@fanfold/records";
+import type { Kernel, RecordPosition } from "@fanfold/records";
 import {
   entryBytes,
   type Numbers,
@@ -13,11 +13,10 @@ import {
   sumsAtOnce,
   type TextNumberer,
 } from "@fanfold/records";
-import type { SinglePairs } from "../shuffle/single-pairs.js";
-import type { RecordPosition } from "../task-context.js";
+import { isPartial, keepsTable } from "../aggregate/partial-aggregation.js";
 import { NumberedSums } from "./numbered-sums.js";
-import { isPartial, keepsTable } from "./partial-aggregation.js";
 import { ShortKeys, shortKeyBytesMax } from "./short-keys.js";
+import type { SinglePairs } from "./single-pairs.js";
 
 /** The combiner's table, and the kernel in whose memory it lies. */
 export interface KernelTable {
