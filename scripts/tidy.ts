@@ -5,8 +5,9 @@
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename } from "node:path";
 import { formatBreaches } from "./format-imports.js";
+import { circlesIn, importsOf } from "./import-circles.js";
 
 const fileLinesMax = 500;
 const bannedNames: ReadonlySet<string> = new Set([
@@ -77,8 +78,8 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 /**
- * The folders of large packages, from top to bottom: a file runs code of its own folder and of those below, and of the root,
- * which belongs to all. Types may come from anywhere.
+ * The folders of large packages, from top to bottom: a file imports from its own folder, from those below, and from the
+ * root, which belongs to all. That holds for types too.
  */
 const floors: Readonly<Record<string, readonly string[]>> = {
   job: ["pipeline", "formats", "aggregators", "errors", "values"],
@@ -169,6 +170,7 @@ const around: readonly (readonly [RegExp, string])[] = [
 ];
 
 const breaches: string[] = [];
+const imports = new Map<string, readonly string[]>();
 
 for (const file of trackedFiles()) {
   const text = readFileSync(file, "utf8");
@@ -177,7 +179,9 @@ for (const file of trackedFiles()) {
   const [, packageName, folder] = file.split("/");
   if (!file.startsWith("packages/") || folder !== "src" || packageName === undefined) continue;
   checkArrows(file, text, packageName);
-  checkFloors(file, text, packageName);
+  const imported = importsOf(file, withoutComments(text));
+  imports.set(file.replace(/\.tsx?$/, ""), imported);
+  checkFloors(file, imported, packageName);
   breaches.push(...formatBreaches(file, withoutComments(text)));
   if (!knowsStores.has(packageName) && /\bisInStore\b/.test(withoutComments(text)))
     breaches.push(`${file}: ${packageName} may not know whether a path is on a disk or in a store`);
@@ -191,6 +195,7 @@ for (const file of trackedFiles()) {
     breaches.push(`${file}: only a main file may exit the process`);
   }
 }
+for (const circle of circlesIn(imports)) breaches.push(`a circle of imports: ${circle.join(" → ")}`);
 
 for (const breach of breaches) console.error(breach);
 console.error(breaches.length === 0 ? "tidy: all in order" : `tidy: ${breaches.length} to put right`);
@@ -237,19 +242,15 @@ function checkArrows(file: string, text: string, packageName: string): void {
   }
 }
 
-function checkFloors(file: string, text: string, packageName: string): void {
+function checkFloors(file: string, imported: readonly string[], packageName: string): void {
   const folders = floors[packageName];
   const [, , , folder = "", ...rest] = file.split("/");
   if (folders === undefined || rest.length === 0) return;
   if (!folders.includes(folder)) breaches.push(`${file}: "${folder}" is not a folder of ${packageName}`);
-  for (const [, names = "", target = ""] of withoutComments(text).matchAll(
-    /^import ([^;]*?) ?from "(\.\.\/[^"]+)"/gm,
-  )) {
-    const [, , , above = "", ...below] = join(dirname(file), target).split("/");
-    if (below.length === 0) continue;
-    const isType = names.startsWith("type ") || !/[{,]\s*(?!type )\w/.test(names);
-    if (!isType && folders.indexOf(above) < folders.indexOf(folder))
-      breaches.push(`${file}: ${folder} may not run code of ${above}, which stands above it`);
+  for (const target of imported) {
+    const [, , , above = "", ...below] = target.split("/");
+    if (below.length > 0 && folders.indexOf(above) < folders.indexOf(folder))
+      breaches.push(`${file}: ${folder} may not import ${above}, which stands above it`);
   }
 }
 
