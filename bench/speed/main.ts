@@ -1,4 +1,5 @@
 /** `pnpm bench`: see `usage`. Results go to standard output, progress to standard error. */
+
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { againstTable, measureAgainst } from "./against.js";
@@ -18,6 +19,7 @@ import { type BenchOptions, isChosen, parseOptions, usage } from "./options.js";
 import { parquetSuite } from "./parquet-suites.js";
 import { measureRounds, roundsTable } from "./rounds.js";
 import { measureScale, scaleTable } from "./scale.js";
+import { measureSwitches } from "./switches.js";
 import { contestText, markdownTable, type Table } from "./table.js";
 import { targets } from "./targets.js";
 import { headlineTable, targetsTable } from "./targets-table.js";
@@ -74,6 +76,8 @@ async function bench(options: BenchOptions): Promise<number> {
       return 0;
     case "kernels":
       return kernels(options);
+    case "switches":
+      return measureSwitches(options, progress);
     case "peers":
       return report(await runWorks(workNames, options), options, targetsTable);
     case "headline":

@@ -53,6 +53,7 @@ export type Verb =
   | "delta"
   | "keys"
   | "kernels"
+  | "switches"
   | "scale"
   | "memory"
   | "timeline"
@@ -84,6 +85,7 @@ export const verbs: readonly Verb[] = [
   "delta",
   "keys",
   "kernels",
+  "switches",
   "scale",
   "memory",
   "timeline",
@@ -109,6 +111,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   delta             lists a Delta log of 100,000 files, and reads a table against its Parquet files; needs deltalake
   keys              more than 2^24 different keys in one partition: spilled, and right
   kernels           each kernel's work, with it and without, by CPU time
+  switches          what each name of FANFOLD_OFF saves on the work that it is for; needs duckdb and tpchgen-cli
   scale             fanfold with 1 and 2 workers, job by job
   memory            fanfold's peak memory at --size (512M) and at ten times as much, job by job
   timeline JOB      which slot was busy when, and for how much of the time: words, words-kernel, sort-fixed, …
@@ -121,7 +124,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   --workers N       of fanfold (2)
   --memory BYTES    as fanfold's --memory; sort's -S gets the same
   --only TEXT       only contenders with this in their names, such as countEach or DuckDB; of scale and memory only
-                    such jobs, such as words-kernel; of kernels only such; may be given several times
+                    such jobs, such as words-kernel; of kernels and switches only such; may be given several times
   --scale N         tpch: the scale factor (1)
   --form FORM       tpch: flat (the examples), csv (the same from CSV) or keyed (keyBy, join and Dates; with --checkout, by that too)
   --rows N          h2o, windows: rows of the large tables (10000000, 2000000)

@@ -36,7 +36,7 @@ export async function parquetSuite(
     throw new Error(
       `${name} generates its data and compares answers with DuckDB: pip install duckdb, and name that Python by FANFOLD_PYTHON`,
     );
-  const data = dataOf(name, options, onRun);
+  const data = suiteData(name, options, onRun);
   const folder = mkdtempSync(join(tmpdir(), `fanfold-${name}-`));
   const digester = join(repositoryRoot, "bench/speed/peers/parquet_digest.py");
   const suite: QuerySuite<Digest> = {
@@ -58,7 +58,7 @@ export async function parquetSuite(
   }
 }
 
-function dataOf(name: SuiteName, options: BenchOptions, onRun: (text: string) => void): string {
+export function suiteData(name: SuiteName, options: BenchOptions, onRun: (text: string) => void): string {
   const { dir, rows = suites[name].rows, seed } = options;
   const data = resolve(dir, `${name}-${rows}-${seed}`);
   if (existsSync(data)) return data;

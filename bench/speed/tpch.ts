@@ -21,19 +21,29 @@ type Row = Readonly<Record<string, unknown>>;
 
 const examples = join(repositoryRoot, "examples/tpch");
 const sqlFile = join(examples, "queries.sql");
+export const tpchTables: readonly string[] = [
+  "customer",
+  "lineitem",
+  "nation",
+  "orders",
+  "part",
+  "partsupp",
+  "region",
+  "supplier",
+];
 const allQueries = queryNames(22);
 
 export async function tpch(options: BenchOptions, onRun: (text: string) => void): Promise<number> {
   if (!["flat", "csv", "keyed"].includes(options.form)) throw new Error("--form must be flat, csv or keyed");
   const format = options.form === "csv" ? "csv" : "parquet";
-  const data = dataOf(options, format, pythonOf(options));
+  const data = tpchData(options, format, pythonOf(options));
   const folder = mkdtempSync(join(tmpdir(), "fanfold-tpch-"));
   const suite: QuerySuite<readonly Row[]> = {
     queries: allQueries,
     sqlFile,
     folder,
     data,
-    tables: ["customer", "lineitem", "nation", "orders", "part", "partsupp", "region", "supplier"],
+    tables: tpchTables,
     format,
     resultFormat: "jsonl",
     answerIn(path, query) {
@@ -52,7 +62,7 @@ export async function tpch(options: BenchOptions, onRun: (text: string) => void)
   }
 }
 
-function dataOf({ dir, scale }: BenchOptions, format: string, python: string): string {
+export function tpchData({ dir, scale }: BenchOptions, format: string, python: string): string {
   const data = resolve(dir, `tpch-${scale}-${format}`);
   if (existsSync(data)) return data;
   const generator = join(dirname(python), "tpchgen-cli");

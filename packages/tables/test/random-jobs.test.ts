@@ -2,9 +2,10 @@
  * Jobs put together at random, run with and without kernels, in any memory, any number of splits and partitions; each held
  * against a few lines of plain JavaScript. `pnpm fuzz` runs them for as long as one likes.
  */
+
 import { env } from "node:process";
 import { jsonTextOf } from "@fanfold/formats";
-import { type Aggregator, type AnyJob, FanfoldError, type Key } from "@fanfold/job";
+import { type Aggregator, type AnyJob, FanfoldError, type Key, switches } from "@fanfold/job";
 import { decodeKey, encodeKey } from "@fanfold/records";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
@@ -31,6 +32,7 @@ const anyBoundaries = fc
 const anyHow: fc.Arbitrary<How> = fc
   .record({
     kernels: fc.constantFrom("on", "on", "off"),
+    off: fc.oneof(fc.constant([]), fc.subarray([...switches])),
     blockBytes: fc.constantFrom(16, 64, 4096),
     splits: fc.constantFrom(1, 1, 3, 5, 7),
     isCompressed: fc.constantFrom(false, false, false, true),

@@ -30,11 +30,13 @@ const folder: string = temporaryFolder(existsSync("/dev/shm") ? "/dev/shm" : und
 const attemptFolders = new Map<string, Set<string>>();
 afterEach(() => {
   env["FANFOLD_KERNELS"] = "on";
+  env["FANFOLD_OFF"] = "";
 });
 const log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
 export interface How {
   readonly kernels?: "on" | "off";
+  readonly off?: readonly string[];
   /** As little as one likes. */
   readonly memoryBytes?: number;
   readonly blockBytes?: number;
@@ -69,6 +71,7 @@ export interface Ran {
 /** Runs a job on a file: its maps, then its reduces. */
 export async function run(job: AnyJob, content: string | Uint8Array, how: How = {}): Promise<Ran> {
   env["FANFOLD_KERNELS"] = how.kernels ?? "on";
+  env["FANFOLD_OFF"] = how.off?.join() ?? "";
   const { name = "job" } = how;
   const { blockBytes = 4096, skipBadRecords = 0 } = how;
   const source = createRecordSource(job.input.reader, { blockBytes, skipsMalformed: skipBadRecords > 0 });
