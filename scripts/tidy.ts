@@ -148,7 +148,20 @@ const impure: readonly (readonly [RegExp, string])[] = [
   [/from "node:/, "Node"],
 ];
 
-const knowsStores: ReadonlySet<string> = new Set(["stores", "formats", "tables", "reuse"]);
+/** The only files outside `stores` that may ask whether a path is on a disk or in a store. All others use `Files`. */
+const knowsStores: ReadonlySet<string> = new Set([
+  // Listings, and limits on their cost.
+  "packages/tables/src/input/input-files.ts",
+  "packages/tables/src/input/managed-tables.ts",
+  // Publication by renames or by uploads.
+  "packages/tables/src/output/destination.ts",
+  "packages/tables/src/output/disk/staging.ts",
+  "packages/tables/src/output/file-committer.ts",
+  "packages/tables/src/output/pending-folder.ts",
+  "packages/tables/src/output/publish-request.ts",
+  // Appending to a journal.
+  "packages/reuse/src/journals/journal-places.ts",
+]);
 
 /** Shells that a simulation runs whole: they have the time and the network from their surroundings. */
 const simulated: ReadonlySet<string> = new Set(["coordinator", "worker"]);
@@ -183,8 +196,8 @@ for (const file of trackedFiles()) {
   imports.set(file.replace(/\.tsx?$/, ""), imported);
   checkFloors(file, imported, packageName);
   breaches.push(...formatBreaches(file, withoutComments(text)));
-  if (!knowsStores.has(packageName) && /\bisInStore\b/.test(withoutComments(text)))
-    breaches.push(`${file}: ${packageName} may not know whether a path is on a disk or in a store`);
+  if (packageName !== "stores" && !knowsStores.has(file) && /\bisInStore\b/.test(withoutComments(text)))
+    breaches.push(`${file}: may not ask whether a path is on a disk or in a store; use \`Files\``);
   if (pure.has(packageName)) checkPurity(file, text);
   if (
     (simulated.has(packageName) || /^packages\/reuse\/src\/(tasks|tracking)\//.test(file)) &&

@@ -1,10 +1,21 @@
-/** Stores the reports of attempts, for the client and for later tasks. */
+/**
+ * Stores the reports of attempts, for the client and for later tasks. They are kept with the job's output, the only place that all
+ * tasks can write to: in the staging folder, or under a hidden prefix in an object store.
+ */
 import { randomUUID } from "node:crypto";
 import type { TaskOutcome } from "@fanfold/dataflow";
 import type { ErrorReport } from "@fanfold/job";
 import { decodeValue, encodeValue } from "@fanfold/records";
-import { inParallel, objectOutputError } from "@fanfold/stores";
-import { type ReportFiles, reportFilesOf } from "@fanfold/tables";
+import {
+  type FileState,
+  type Files,
+  filesAt,
+  inParallel,
+  listAll,
+  objectOutputError,
+  unfinishedEnding,
+} from "@fanfold/stores";
+import { sharedStagingOf } from "@fanfold/tables";
 
 /** How an attempt ended. */
 export interface AttemptReport {
@@ -22,16 +33,24 @@ const probeSuffix = ".probe";
 
 export class ReportBox {
   readonly #out: string;
-  readonly #files: ReportFiles;
+  readonly #files: Files;
+  readonly #isStaged: boolean;
   readonly #seen = new Set<string>();
 
   static async open({ out, jobId }: { readonly out: string; readonly jobId: string }): Promise<ReportBox> {
-    return new ReportBox(out, await reportFilesOf(out, jobId));
+    const staging = sharedStagingOf(out, jobId);
+    // Publication ignores names that begin with `.fanfold-`.
+    const hidden = `${out.replace(/\/$/, "")}/.fanfold-${jobId}-reports`;
+    const files = await filesAt(staging === undefined ? hidden : `${staging}/reports`);
+    // Do not create parent folders: a task that cannot see the staging folder must fail before it does any work.
+    files.makeFolder("", false);
+    return new ReportBox(out, files, staging !== undefined);
   }
 
-  private constructor(out: string, files: ReportFiles) {
+  private constructor(out: string, files: Files, isStaged: boolean) {
     this.#out = out;
     this.#files = files;
+    this.#isStaged = isStaged;
   }
 
   /**
@@ -49,15 +68,28 @@ export class ReportBox {
 
   /** Returns the reports that no earlier call has returned: those of one stage, or of all. */
   async unread(stage?: number): Promise<readonly AttemptReport[]> {
-    const listed = await this.#files.list(stage === undefined ? "" : `${stage}-`).catch(this.#fail);
-    const files = listed.filter(({ name }) => !this.#seen.has(name) && !name.endsWith(probeSuffix));
+    // The folder is gone if the job was discarded, which must not look like a job without reports.
+    if (this.#isStaged) await this.#files.stat("").catch(this.#fail);
+    const listed = await listAll(this.#files, stage === undefined ? "" : `${stage}-`).catch(this.#fail);
+    const files = listed.filter(
+      ({ name }) => !this.#seen.has(name) && !name.endsWith(probeSuffix) && !name.endsWith(unfinishedEnding),
+    );
     for (const { name } of files) this.#seen.add(name);
-    const contents = await inParallel(files, filesAtATime, ({ read }) => read()).catch(this.#fail);
+    const contents = await inParallel(files, filesAtATime, async ({ stat }) =>
+      this.#read(await stat()),
+    ).catch(this.#fail);
     return contents.map((bytes) => decodeValue(bytes) as AttemptReport);
   }
 
+  async #read(file: FileState): Promise<Uint8Array> {
+    const chunks: Buffer[] = [];
+    for await (const chunk of this.#files.read(file)) chunks.push(Buffer.from(chunk));
+    return Buffer.concat(chunks);
+  }
+
+  /** The time to wait between two listings. It is longer in a store, which charges for each. */
   get pollMs(): number {
-    return this.#files.pollMs;
+    return this.#isStaged ? 250 : 1_000;
   }
 
   get hasReadAny(): boolean {
@@ -65,11 +97,14 @@ export class ReportBox {
   }
 
   /**
-   * Removes all reports. Leftover ones are hidden and harmless, so a failure here does not change the job's
-   * outcome.
+   * Removes the reports that do not go with the staging folder. Leftover ones are hidden and harmless, so a failure here does not
+   * change the job's outcome.
    */
   async remove(): Promise<void> {
-    await this.#files.removeAll?.().catch(() => undefined);
+    if (this.#isStaged) return;
+    await listAll(this.#files, "")
+      .then((files) => this.#files.remove(files.map(({ name }) => name)))
+      .catch(() => undefined);
   }
 
   readonly #fail = (error: unknown): never => {

@@ -31,10 +31,23 @@ export {
 export { noAddressSpace, zstdBufferDecompressor } from "./bytes/zstd-library.js";
 export { DiskSort } from "./disk/disk-sort.js";
 export { ExactFolders } from "./disk/exact-folders.js";
+export { chunksOfFile } from "./disk/file-chunks.js";
+export { filesOnDisk } from "./disk/files-on-disk.js";
 export { entriesIn, entriesToTake, isValueFolder } from "./disk/folder-entries.js";
 export { manifestHead, manifestIfAny, manifestParts, readManifest } from "./disk/manifest-files.js";
 export { removeTree, treeRemoval, valueFolderRemoval, wholeTree } from "./disk/removed-tree.js";
 export { syncFolder, syncFolderIfAny } from "./disk/sync-folder.js";
+export {
+  type FileState,
+  type Files,
+  type InputFiles,
+  listAll,
+  type Note,
+  requestsAtATime,
+  type StagedFile,
+  unfinishedEnding,
+} from "./files.js";
+export { eachInParallel, inParallel, mapInParallel } from "./in-parallel.js";
 export {
   includesJob,
   type Manifest,
@@ -56,11 +69,12 @@ export {
   withAttachedFiles,
 } from "./objects/attached-files.js";
 export { defineStore, type StoreDefinition } from "./objects/define-store.js";
+export { filesAt, isGone } from "./objects/files-at.js";
+export { filesInStore, inputFilesInStore } from "./objects/files-in-store.js";
 export { hdfsUser, isOnHdfs } from "./objects/hdfs-location.js";
-export { eachInParallel, inParallel, mapInParallel } from "./objects/in-parallel.js";
+export { accessProblem, checkReadable } from "./objects/host-access.js";
 export { outputStoreOf, storeOf } from "./objects/known-stores.js";
 export { whileTrue } from "./objects/leased-store.js";
-export { isManifestOf, manifestHeadAt, manifestPartsAt } from "./objects/manifest-head.js";
 export {
   isInStore,
   isOnS3,
@@ -85,10 +99,12 @@ export {
   type Upload,
   type UploadedPart,
 } from "./objects/object-store.js";
+export { obeysConditions, type ProbedStore, partBytesLeast, writeInParts } from "./objects/object-writes.js";
 export { openFile } from "./objects/open-file.js";
 export { acceptS3Access, lentS3Access, type S3Access, s3Access, useS3Access } from "./objects/s3-access.js";
 export { S3Error } from "./objects/s3-error.js";
 export {
+  isAccessDenied,
   isRefusedByStore,
   listedObjectError,
   objectInputError,

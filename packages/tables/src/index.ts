@@ -14,30 +14,23 @@ export { splitsOfSource } from "./kinds/source-table.js";
 export { type SourceFiles, withStagedSources, writeSourceFile } from "./kinds/staged-source.js";
 export type { KnownSplits } from "./kinds/table.js";
 export { taskPorts } from "./kinds/task-ports.js";
-export { deliverOutputs } from "./output/delivered-outputs.js";
-export { discardDestination, prepareDestination, sharedStagingOf } from "./output/destination.js";
+export { checkDeliverable, deliverOutputs, localValues } from "./output/delivered-outputs.js";
+export { discardDestination, prepareDestination } from "./output/destination.js";
 export { confined, isConfined } from "./output/disk/confined-path.js";
 export { heldFilesOf, heldPrefix, holdFiles, isHeld } from "./output/disk/held-files.js";
 export {
   discardStaging,
   prepareAttemptOutputDir,
   prepareStaging,
+  sharedStagingOf,
   stagingDirOf,
 } from "./output/disk/staging.js";
 export { hasStagingMark, markStaging, probeMarksAt } from "./output/disk/staging-mark.js";
 export { makeTemporaryFolder } from "./output/disk/temporary-folder.js";
-export { accessProblem, checkDeliverable, checkReadable } from "./output/host-access.js";
-export {
-  below,
-  localValues,
-  requestsAtATime,
-  stagingPrefix,
-  valuesFolder,
-} from "./output/objects/object-staging.js";
+export { valuesLocation } from "./output/objects/object-staging.js";
 export { uploadOutputs } from "./output/objects/uploaded-attempt.js";
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";
 export { recordsFileOf } from "./output/published-names.js";
-export { type ReportFiles, reportFilesOf } from "./output/report-files.js";
 export { withEarlierDays } from "./output/updates/earlier-days.js";
 export { firstRows } from "./survey/first-rows.js";
 export { type FieldGuess, optionsOf, type Survey } from "./survey/survey.js";

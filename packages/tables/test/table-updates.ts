@@ -20,7 +20,7 @@ import {
   publish,
   stagingDirOf,
 } from "../src/index.js";
-import { siteOf } from "../src/output/output-site.js";
+import { siteOf } from "../src/output/destination.js";
 
 const scratch = temporaryFolder();
 const table = inFolders(["day"], csv());

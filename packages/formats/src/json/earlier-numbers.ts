@@ -2,15 +2,7 @@
  * Recognizes the JSON outputs of releases before 0.4.0. They wrote a large number as plain digits, which are otherwise read as a
  * bigint if they are not its exact value. Fanfold writes bigints as strings, so in its own files such digits are always a number.
  */
-import {
-  isInStore,
-  type ManifestHead,
-  manifestHead,
-  manifestHeadAt,
-  manifestName,
-  S3Error,
-  storeOf,
-} from "@fanfold/stores";
+import { filesAt, isAccessDenied, type ManifestHead, manifestName } from "@fanfold/stores";
 
 /** Captures the folder that holds a file of an output, above any partition folders. */
 const outputFile = /^(.+?)(?:[/\\][^/\\]*=[^/\\]*)*[/\\]part-[\w-]+\.jsonl$/;
@@ -29,11 +21,9 @@ export async function isEarlierOutput(path: string): Promise<boolean> {
 
 async function headIn(folder: string): Promise<ManifestHead | undefined> {
   if (/^https?:|:\/$/.test(folder)) return undefined;
-  if (!isInStore(folder)) return manifestHead(folder, manifestName);
-  const { store, key } = await storeOf(`${folder}/${manifestName}`);
-  return manifestHeadAt(store, key).catch((error: unknown) => {
+  return (await filesAt(folder, "input")).head(manifestName).catch((error: unknown) => {
     // The credentials may cover nothing but the input.
-    if (error instanceof S3Error && error.status === 403) return undefined;
+    if (isAccessDenied(error)) return undefined;
     throw error;
   });
 }

@@ -8,9 +8,20 @@
  *
  * The files under `runs` are empty, and their names hold all their data, so one listing reads them all. They
  * decide what is pruned and explain cache misses, but never decide a hit. No file is changed in place, so
- * runs can share a cache without a lock.
+ * runs can share a cache without a lock. No file is synced, because an entry that a crash has truncated fails its checksum.
  */
-import { type CacheFiles, cacheFilesAt, unfinishedEnding } from "./cache-files.js";
+
+import { posix } from "node:path";
+import {
+  type FileState,
+  type Files,
+  filesAt,
+  inParallel,
+  isGone,
+  listAll,
+  requestsAtATime,
+  unfinishedEnding,
+} from "@fanfold/stores";
 import { type EntryFile, entryOf, type OpenEntry, openEntry } from "./task-entry.js";
 
 export interface RunRecord {
@@ -35,22 +46,27 @@ const tasksFolder = "tasks";
 const successesKept = 3;
 /** An unfinished entry that was last written to this long ago belongs to a killed process. */
 const unfinishedMsMax = 3_600_000;
+/**
+ * The free disk space that the cache leaves unused. The cache is usually on the output's disk, whose last
+ * space the job itself needs.
+ */
+const spare = { share: 0.05, bytesMax: 1024 ** 3 } as const;
 const ownName =
   /^(?:entries\/[\da-f]{64}(?:\.[\w.-]+)?|runs\/[\w.-]+\/(?:succeeded|(?:started|task)\.[\w.-]+))$/;
 
 export class TaskCache {
-  readonly #files: CacheFiles;
+  readonly #location: string;
 
   constructor(cacheDir: string, jobName: string) {
-    this.#files = cacheFilesAt(`${cacheDir.replace(/\/$/, "")}/${tasksFolder}/${jobName}`);
+    this.#location = `${cacheDir.replace(/\/$/, "")}/${tasksFolder}/${jobName}`;
   }
 
   /**
    * Opens a cache entry; `undefined` if there is none with this key. @throws if it is damaged or cannot be
    * read
    */
-  open(key: string): Promise<OpenEntry | undefined> {
-    return openEntry(key, this.#files.read(`entries/${key}`));
+  async open(key: string): Promise<OpenEntry | undefined> {
+    return openEntry(key, (await filesAt(this.#location)).read(`entries/${key}`));
   }
 
   /** @param onChunk is awaited after each chunk; if it throws, nothing is stored */
@@ -66,11 +82,14 @@ export class TaskCache {
         await onChunk();
       }
     }
-    await this.#files.write(`entries/${key}`, paced(), bytes);
+    const cache = await filesAt(this.#location);
+    cache.makeFolder("entries", true);
+    checkRoom(cache, bytes);
+    await cache.write(`entries/${key}`, { chunks: paced(), bytes });
   }
 
   noteStart(jobId: string, partitions: number): Promise<void> {
-    return this.#files.write(`runs/${jobId}/started.${Date.now()}.${partitions}`);
+    return this.#note(`runs/${jobId}/started.${Date.now()}.${partitions}`);
   }
 
   /**
@@ -78,15 +97,15 @@ export class TaskCache {
    * becomes part of a file name.
    */
   noteTask(jobId: string, key: string, note: string): Promise<void> {
-    return this.#files.write(`runs/${jobId}/task.${key}.${note}`);
+    return this.#note(`runs/${jobId}/task.${key}.${note}`);
   }
 
   /** Returns the runs, the latest first. */
   async runs(): Promise<readonly RunRecord[]> {
     const byJob = new Map<string, string[]>();
-    for (const name of await this.#files.list("runs")) {
-      if (!ownName.test(`runs/${name}`)) continue;
-      const [jobId, file] = name.split("/") as [string, string];
+    for (const name of await this.#list("runs")) {
+      if (!ownName.test(name)) continue;
+      const [, jobId, file] = name.split("/") as [string, string, string];
       (byJob.get(jobId) ?? byJob.set(jobId, []).get(jobId)!).push(file);
     }
     return [...byJob].map(([jobId, files]) => runOf(jobId, files)).sort((a, b) => b.startedMs - a.startedMs);
@@ -105,27 +124,28 @@ export class TaskCache {
   async noteSuccess(jobId: string): Promise<void> {
     // List the entries before the runs. A concurrent run records each entry before storing it, so none of its
     // entries can then look unused.
-    const entries = await this.#files.list("entries");
-    if (entries.length === 0 && (await this.#files.list("runs")).length === 0) return;
-    await this.#files.write(`runs/${jobId}/succeeded`);
+    const entries = await this.#list("entries");
+    if (entries.length === 0 && (await this.#list("runs")).length === 0) return;
+    await this.#note(`runs/${jobId}/succeeded`);
     const runs = await this.runs();
     const oldest = runs.filter(({ hasSucceeded }) => hasSucceeded)[successesKept - 1];
     const isKept = (run: RunRecord): boolean => run.startedMs >= (oldest?.startedMs ?? 0);
-    const used = new Set(runs.filter(isKept).flatMap(({ tasks }) => tasks.map(({ key }) => key)));
+    const used = new Set(
+      runs.filter(isKept).flatMap(({ tasks }) => tasks.map(({ key }) => `entries/${key}`)),
+    );
     const unused = entries.filter((name) => !used.has(name) && !name.endsWith(unfinishedEnding));
     if (entries.some((name) => name.endsWith(unfinishedEnding))) unused.push(...(await this.#abandoned()));
-    await this.#remove(unused.map((name) => `entries/${name}`));
+    await this.#remove(unused);
     await this.#remove(runs.flatMap((run) => (isKept(run) ? [] : run.names)));
   }
 
   /** Removes all entries and runs, and no other files. */
   async clear(): Promise<void> {
-    for (const folder of ["entries", "runs"])
-      await this.#remove((await this.#files.list(folder)).map((name) => `${folder}/${name}`));
+    for (const folder of ["entries", "runs"]) await this.#remove(await this.#list(folder));
   }
 
   async #abandoned(): Promise<readonly string[]> {
-    return (await this.#files.measure("entries"))
+    return (await measured(this.#location, "entries"))
       .filter(
         ({ name, modifiedMs }) =>
           name.endsWith(unfinishedEnding) && Date.now() - modifiedMs > unfinishedMsMax,
@@ -133,9 +153,35 @@ export class TaskCache {
       .map(({ name }) => name);
   }
 
-  #remove(names: readonly string[]): Promise<void> {
-    return this.#files.remove(names.filter((name) => ownName.test(name)));
+  async #list(folder: string): Promise<readonly string[]> {
+    return (await listAll(await filesAt(this.#location), `${folder}/`)).map(({ name }) => name);
   }
+
+  async #note(name: string): Promise<void> {
+    const cache = await filesAt(this.#location);
+    cache.makeFolder(posix.dirname(name), true);
+    await cache.write(name, new Uint8Array(0));
+  }
+
+  async #remove(names: readonly string[]): Promise<void> {
+    await (await filesAt(this.#location)).remove(names.filter((name) => ownName.test(name)));
+  }
+}
+
+function checkRoom(cache: Files, bytes: number): void {
+  const disk = cache.space();
+  if (disk === undefined || disk.bytes === 0) return;
+  if (disk.freeBytes < bytes + Math.min(spare.bytesMax, disk.bytes * spare.share))
+    throw new Error("the disk is nearly full");
+}
+
+/** Returns the files below a folder, without those that another run removes meanwhile. */
+async function measured(location: string, folder: string): Promise<readonly FileState[]> {
+  const listed = await listAll(await filesAt(location), `${folder}/`);
+  const found = await inParallel(listed, requestsAtATime, ({ stat }) =>
+    stat().catch((error: unknown) => (isGone(error) ? [] : Promise.reject(error))),
+  );
+  return found.flat();
 }
 
 function runOf(jobId: string, files: readonly string[]): RunRecord {
@@ -156,10 +202,8 @@ function runOf(jobId: string, files: readonly string[]): RunRecord {
 /** Returns the jobs that have tasks in a cache, by name. */
 export async function cachedJobs(cacheDir: string): Promise<readonly CachedJob[]> {
   const jobs = new Map<string, CachedJob>();
-  for (const { name, bytes, modifiedMs } of await cacheFilesAt(cacheDir.replace(/\/$/, "")).measure(
-    tasksFolder,
-  )) {
-    const [, job = "", rest = ""] = /^([^/]+)\/(.*)$/.exec(name) ?? [];
+  for (const { name, bytes, modifiedMs } of await measured(cacheDir.replace(/\/$/, ""), tasksFolder)) {
+    const [, job = "", rest = ""] = /^[^/]+\/([^/]+)\/(.*)$/.exec(name) ?? [];
     if (!ownName.test(rest)) continue;
     const known = jobs.get(job) ?? { tasks: 0, bytes: 0, usedMs: 0 };
     const tasks = known.tasks + Number(/^entries\/\w+$/.test(rest));

@@ -10,7 +10,7 @@ import { closeSync, mkdirSync, openSync, rmSync, statSync, writeFileSync } from 
 import { dirname } from "node:path";
 import { crc32 } from "node:zlib";
 import { decodeValue, encodeValue } from "@fanfold/records";
-import { chunksOfFile } from "./cache-files.js";
+import { chunksOfFile } from "@fanfold/stores";
 
 export interface EntryFile {
   /** A relative path. */
@@ -51,7 +51,7 @@ export function entryOf(
     yield Buffer.concat([uint32(head.length), digestOf(head), head]);
     let crc = 0;
     for (const { path } of given) {
-      for await (const chunk of chunksOfFile(path)) {
+      for (const chunk of chunksOfFile(path)) {
         crc = crc32(chunk, crc);
         yield chunk;
       }

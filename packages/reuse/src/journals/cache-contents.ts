@@ -1,10 +1,7 @@
 /** Lists and removes the cached results of async steps. */
-import { readdir, rm, rmdir } from "node:fs/promises";
-import { join } from "node:path";
 import { cacheFolderOf, entriesOf, labelName, parseJournalName, readJson } from "@fanfold/dataflow";
-import { inParallel, isInStore, outputStoreOf } from "@fanfold/stores";
-import { below, requestsAtATime } from "@fanfold/tables";
-import { journalError } from "./journal-files.js";
+import { filesAt } from "@fanfold/stores";
+import { journalError } from "./journal-folder.js";
 import { cacheFolder } from "./journal-places.js";
 
 /** The results of one version of a step. */
@@ -40,18 +37,9 @@ export async function cachedResults(cacheDir: string, step: string, version: str
 export async function removeCachedStep(cacheDir: string, { folder }: CachedStep): Promise<void> {
   const isOwn = (name = ""): boolean => name === labelName || parseJournalName(name) !== undefined;
   try {
-    if (isInStore(cacheDir)) {
-      const { store, key } = await outputStoreOf(cacheDir);
-      const prefix = `${below(key, folder)}/`;
-      for await (const page of store.list(prefix)) {
-        const own = page.filter((object) => isOwn(object.key.slice(prefix.length).split("/")[0]));
-        await inParallel(own, requestsAtATime, (object) => store.remove(object.key));
-      }
-      return;
-    }
-    const dir = join(cacheDir, folder);
-    for (const name of (await readdir(dir)).filter(isOwn)) await rm(join(dir, name), { force: true });
-    if ((await readdir(dir)).length === 0) await rmdir(dir);
+    const files = await filesAt(`${cacheDir.replace(/\/$/, "")}/${folder}`);
+    for await (const page of files.list(""))
+      await files.remove(page.map(({ name }) => name).filter((name) => isOwn(name.split("/")[0])));
   } catch (error) {
     throw journalError(cacheDir, error);
   }
@@ -59,14 +47,13 @@ export async function removeCachedStep(cacheDir: string, { folder }: CachedStep)
 
 async function foldersIn(cacheDir: string): Promise<readonly string[]> {
   try {
-    if (!isInStore(cacheDir)) return (await readdir(cacheDir)).filter((name) => folderName.test(name));
-    const { store, key } = await outputStoreOf(cacheDir);
-    const [prefix, names] = [below(key, ""), new Set<string>()];
-    for await (const page of store.list(prefix))
-      for (const object of page) names.add(object.key.slice(prefix.length).split("/")[0]!);
+    const names = new Set<string>();
+    for await (const page of (await filesAt(cacheDir)).list("", (folder) =>
+      folderName.test(folder.split("/")[0]!),
+    ))
+      for (const { name } of page) names.add(name.split("/")[0]!);
     return [...names].filter((name) => folderName.test(name));
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     throw journalError(cacheDir, error);
   }
 }

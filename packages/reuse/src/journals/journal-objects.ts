@@ -1,86 +1,19 @@
 /**
- * Journals of async steps in an object store. Objects cannot be appended to, so a journal is a sequence of
+ * Writes a journal in an object store. Objects cannot be appended to, so the journal is a sequence of
  * pieces named `<name>/<offset>`. The last piece is replaced by a longer one until it is full, which keeps
  * the number of objects small.
  */
-import type { JournalFolder, JournalWriter } from "@fanfold/dataflow";
+import type { JournalWriter } from "@fanfold/dataflow";
 import type { FanfoldError } from "@fanfold/job";
-import { isMissing, isReplaced, type ObjectStore, outputStoreOf, type StoredObject } from "@fanfold/stores";
-import { journalError } from "./journal-files.js";
+import { filesAt } from "@fanfold/stores";
+import { journalError } from "./journal-folder.js";
 
 const pieceBytes: number = 1024 * 1024;
 const uploadMs = 500;
 /** New calls of the async step wait while its unsaved results are older or larger than this. */
 const backlog = { ms: 1_000, bytes: 8 * pieceBytes } as const;
 
-export function journalsInStore(location: string): JournalFolder {
-  const pieces = new Map<string, StoredObject[]>();
-  return {
-    async list() {
-      const { store, key } = await outputStoreOf(location);
-      const found = new Map<string, StoredObject[]>();
-      try {
-        for await (const page of store.list(`${key}/`)) {
-          for (const object of page) {
-            const [, name] = /^([^/]+)\/\d+$/.exec(object.key.slice(key.length + 1)) ?? [];
-            if (name !== undefined) (found.get(name) ?? found.set(name, []).get(name)!).push(object);
-          }
-        }
-      } catch (error) {
-        throw journalError(location, error);
-      }
-      return [...found].map(([name, own]) => {
-        pieces.set(
-          name,
-          own.sort((a, b) => offsetOf(a) - offsetOf(b)),
-        );
-        return { name, bytes: offsetOf(own.at(-1)!) + own.at(-1)!.bytes };
-      });
-    },
-    async *read({ name, bytes }) {
-      const { store } = await outputStoreOf(location);
-      let at = 0;
-      for (const piece of pieces.get(name) ?? []) {
-        if (at >= bytes || offsetOf(piece) !== at) return;
-        const chunk = await readPiece(store, piece, bytes - at).catch((error: unknown) => {
-          throw journalError(location, error);
-        });
-        at += chunk.length;
-        yield chunk;
-      }
-    },
-    create: (name) => new JournalObjects(`${location}/${name}`),
-  };
-}
-
-function offsetOf({ key }: StoredObject): number {
-  return Number(key.slice(key.lastIndexOf("/") + 1));
-}
-
-/**
- * Reads one object of a journal. The writer may have replaced it since it was listed, with a longer one that
- * has the same beginning.
- */
-async function readPiece(store: ObjectStore, listed: StoredObject, bytesMax: number): Promise<Uint8Array> {
-  for (
-    let piece: StoredObject | undefined = listed;
-    piece !== undefined;
-    piece = await store.find(listed.key)
-  ) {
-    try {
-      const end = Math.min(piece.bytes, bytesMax);
-      return end === 0
-        ? new Uint8Array(0)
-        : await store.read(piece.key, { start: 0, end, version: piece.version });
-    } catch (error) {
-      if (isMissing(error)) break;
-      if (!isReplaced(error)) throw error;
-    }
-  }
-  return new Uint8Array(0);
-}
-
-class JournalObjects implements JournalWriter {
+export class JournalObjects implements JournalWriter {
   readonly #location: string;
   #offset = 0;
   /** The part of the last piece that is saved. */
@@ -136,8 +69,7 @@ class JournalObjects implements JournalWriter {
     const piece = Buffer.concat([this.#saved, ...this.#unsaved]);
     [this.#unsaved, this.#unsavedBytes] = [[], 0];
     [this.#uploadingSinceMs, this.#waitingSinceMs] = [this.#waitingSinceMs, Number.POSITIVE_INFINITY];
-    const { store, key } = await outputStoreOf(this.#location);
-    await store.write(`${key}/${String(this.#offset).padStart(12, "0")}`, piece);
+    await (await filesAt(this.#location)).write(String(this.#offset).padStart(12, "0"), piece);
     this.#uploadingSinceMs = Number.POSITIVE_INFINITY;
     const isFull = piece.length >= pieceBytes;
     this.#saved = isFull ? new Uint8Array(0) : piece;

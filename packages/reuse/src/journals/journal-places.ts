@@ -1,10 +1,11 @@
-/** Decides where the journals of a job's async steps are stored. */
+/** Decides where the journals of a job's async steps are stored, and how they are written. */
 import { dirname, join } from "node:path";
 import type { JournalFolder, Journals } from "@fanfold/dataflow";
 import { isInStore, objectLocation, objectPlaceOf, resolveLocation } from "@fanfold/stores";
-import { stagingDirOf, stagingPrefix, valuesFolder } from "@fanfold/tables";
-import { journalsOnDisk } from "./journal-files.js";
-import { journalsInStore } from "./journal-objects.js";
+import { sharedStagingOf, valuesLocation } from "@fanfold/tables";
+import { JournalFile } from "./journal-files.js";
+import { journalFolder } from "./journal-folder.js";
+import { JournalObjects } from "./journal-objects.js";
 
 export const cacheDirName = ".fanfold-cache";
 
@@ -21,8 +22,16 @@ export function cacheDirOf(named: string | undefined, output: string | undefined
 }
 
 export function cacheFolder(cacheDir: string, name: string): JournalFolder {
-  if (!isInStore(cacheDir)) return journalsOnDisk(join(cacheDir, name), true);
-  return journalsInStore(`${cacheDir.replace(/\/$/, "")}/${name}`);
+  return journalsIn(`${cacheDir.replace(/\/$/, "")}/${name}`, true);
+}
+
+/** @param makesParents false for a folder inside a job's staging folder, which must not be recreated after the job has ended */
+function journalsIn(location: string, makesParents: boolean): JournalFolder {
+  return journalFolder(location, (name) =>
+    isInStore(location)
+      ? new JournalObjects(`${location}/${name}`)
+      : new JournalFile(location, name, makesParents),
+  );
 }
 
 export interface JournalPlaces extends Pick<Journals, "jobId" | "attempt" | "winner"> {
@@ -39,11 +48,12 @@ export function journalsAt({ out, localDir, cacheDir, ...attempt }: JournalPlace
     cached: (name) => (cacheDir === undefined ? undefined : cacheFolder(cacheDir, name)),
     temporary(step) {
       const name = `journals-${step}`;
-      if (out === null || !isInStore(out))
-        return journalsOnDisk(join(out === null ? localDir : stagingDirOf(out, attempt.jobId), name), false);
-      const place = objectPlaceOf(out);
-      const key = `${stagingPrefix(place.key, attempt.jobId)}${valuesFolder}${name}`;
-      return journalsInStore(objectLocation({ ...place, key }));
+      if (out === null) return journalsIn(join(localDir, name), false);
+      const staging = sharedStagingOf(out, attempt.jobId);
+      return journalsIn(
+        staging === undefined ? valuesLocation(out, attempt.jobId, name) : join(staging, name),
+        false,
+      );
     },
   };
 }

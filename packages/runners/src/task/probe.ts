@@ -1,6 +1,7 @@
 /** Finds out, before the first task, whether this machine can use the job's input and output. Loads no user code and reads no data. */
 import { dirname } from "node:path";
-import { accessProblem, checkDeliverable, checkReadable } from "@fanfold/tables";
+import { accessProblem, checkReadable } from "@fanfold/stores";
+import { checkDeliverable } from "@fanfold/tables";
 import type { EngineJob } from "../job-folder.js";
 import { ReportBox } from "../report-box.js";
 import { useStoresOf } from "./run-program.js";

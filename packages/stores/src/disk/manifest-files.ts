@@ -1,5 +1,5 @@
 /** Reads manifests on a disk, synchronously. */
-import { closeSync, fstatSync, openSync, readFileSync, readSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import {
@@ -9,8 +9,9 @@ import {
   manifestName,
   pendingName,
 } from "../manifest.js";
-import { ManifestParser, manifestChunkBytes, manifestHeadIn, manifestIn } from "../manifest-text.js";
+import { ManifestParser, manifestHeadIn, manifestIn } from "../manifest-text.js";
 import { inputError } from "../os-error.js";
+import { chunksOfFile } from "./file-chunks.js";
 
 /**
  * Reads the whole manifest of the output in `out`.
@@ -39,8 +40,8 @@ export function manifestIfAny(out: string): ManifestHead | undefined {
 /** Returns undefined if there is no readable manifest. */
 export function manifestHead(out: string, name: string): ManifestHead | undefined {
   try {
-    const [first] = chunksOf(join(out, name));
-    return first === undefined ? undefined : manifestHeadIn(first);
+    for (const first of chunksOfFile(join(out, name))) return manifestHeadIn(first);
+    return undefined;
   } catch {
     return undefined;
   }
@@ -49,18 +50,6 @@ export function manifestHead(out: string, name: string): ManifestHead | undefine
 /** @throws the system's error; `SyntaxError` if the file is not a manifest */
 export function* manifestParts(path: string): Generator<ManifestPart> {
   const parser = new ManifestParser();
-  for (const chunk of chunksOf(path)) yield parser.add(chunk);
+  for (const chunk of chunksOfFile(path)) yield parser.add(chunk);
   yield parser.end();
-}
-
-/** Each chunk is valid until the next is read. */
-function* chunksOf(path: string): Generator<Buffer> {
-  const descriptor = openSync(path, "r");
-  try {
-    const buffer = Buffer.allocUnsafe(Math.min(fstatSync(descriptor).size + 1, manifestChunkBytes));
-    for (let count = readSync(descriptor, buffer); count > 0; count = readSync(descriptor, buffer))
-      yield buffer.subarray(0, count);
-  } finally {
-    closeSync(descriptor);
-  }
 }

@@ -29,6 +29,11 @@ export function isRefusedByStore({ code, details }: FanfoldError): boolean {
   return code === "OUTPUT_UNWRITABLE" && isInStore(String(details["path"]));
 }
 
+/** Whether a request has failed for lack of permission; undefined if the store's errors do not tell. */
+export function isAccessDenied(error: unknown): boolean | undefined {
+  return error instanceof S3Error ? error.status === 403 : undefined;
+}
+
 function failure(code: ErrorCode, what: string, path: string, error: unknown): FanfoldError {
   const osCode = error instanceof S3Error ? error.code : undefined;
   const details = {

@@ -64,3 +64,26 @@ function withHint(error: unknown, hint: string | undefined): unknown {
     return error;
   return new FanfoldError(error.code, `${error.message} ${hint}`, { details: error.details });
 }
+
+/**
+ * The number of folder entries after which the estimate of an input's size stops. It must be quick, because a
+ * worker lists the inputs again.
+ */
+const entriesMax = 2_000;
+/**
+ * The assumed size of an input that has more entries, or that is in a store, which the client may be unable
+ * to reach.
+ */
+const largeBytes = 2 ** 32;
+
+export async function sizeOfFiles(inputs: readonly string[]): Promise<{ readonly bytes?: number }> {
+  if (inputs.some(isInStore)) return { bytes: largeBytes };
+  let entries = 0;
+  const isChosen = (): boolean => {
+    if (++entries > entriesMax) throw new Error("too many entries");
+    return true;
+  };
+  const files = await listInputFiles(inputs, { isChosen, warn: () => undefined }).catch(() => []);
+  if (entries > entriesMax) return { bytes: largeBytes };
+  return files.length === 0 ? {} : { bytes: files.reduce((total, { bytes }) => total + bytes, 0) };
+}

@@ -8,13 +8,12 @@ import {
   bufferOf,
   edgeBytes,
   type InputStore,
+  inputFilesInStore,
   isMissing,
   isReplaced,
   isWithin,
   listedObjectError,
-  manifestHeadAt,
   manifestName,
-  manifestPartsAt,
   objectInputError,
   objectLocation,
   objectPlaceOf,
@@ -131,7 +130,8 @@ async function objectsOf(
 async function isEmptyOutput(store: InputStore, key: string): Promise<boolean> {
   if ((await store.find(key === "" ? manifestName : `${key}/${manifestName}`)) !== undefined) return true;
   const nameAt = key.lastIndexOf("/") + 1;
-  const above = await manifestHeadAt(store, key.slice(0, nameAt) + manifestName).catch(ignoreRefusal);
+  const { head } = inputFilesInStore(store, "");
+  const above = await head(key.slice(0, nameAt) + manifestName).catch(ignoreRefusal);
   return above?.outputs?.includes(key.slice(nameAt)) === true;
 }
 
@@ -257,10 +257,11 @@ export async function watchOutputs(
   locationOf: (key: string) => string,
 ): Promise<OutputWatch> {
   const keyOf = (location: string, name: string): string => location.slice(locationOf("").length) + name;
+  const { head, parts } = inputFilesInStore(store, "");
   const watch = new OutputWatch({
     pathOf: (location, name) => location + name,
-    head: (location, name) => manifestHeadAt(store, keyOf(location, name)),
-    parts: (location, name) => manifestPartsAt(store, keyOf(location, name)),
+    head: (location, name) => head(keyOf(location, name)),
+    parts: (location, name) => parts(keyOf(location, name)),
     isChange: (error) => isMissing(error) || isReplaced(error),
   });
   const folders = ["", ...Array.from(folder.matchAll(/\//g), ({ index }) => folder.slice(0, index + 1))];

@@ -9,11 +9,11 @@ import type { ManifestPart } from "@fanfold/stores";
 import {
   eachInParallel,
   includesJob,
+  isAccessDenied,
   type ManifestHead,
   manifestName,
   paced,
   pendingName,
-  S3Error,
   uncountedNames,
 } from "@fanfold/stores";
 
@@ -135,11 +135,11 @@ export function isManifestName(name: string): boolean {
 }
 
 /**
- * Ignores a failure to read a manifest, because the credentials may cover nothing but the input. Only S3
- * distinguishes such a refusal from other failures, which are then rethrown.
+ * Ignores a failure to read a manifest, because the credentials may cover nothing but the input. If the store
+ * distinguishes such a refusal from other failures, those are rethrown.
  */
 export function ignoreRefusal(error: unknown): undefined {
-  if (error instanceof S3Error && error.status !== 403) throw error;
+  if (isAccessDenied(error) === false) throw error;
   return undefined;
 }
 

@@ -1,14 +1,13 @@
 /**
- * Chooses the implementation of a table for reading, and its commit protocol for writing. This is the only place
+ * Chooses the implementation of a table for reading, and its committer for writing. This is the only place
  * that makes these choices.
  */
 
 import type { RecordSourceLimits } from "@fanfold/formats";
 import type { InputSpec } from "@fanfold/job";
 import type { RecordSource } from "@fanfold/records";
-import { isInStore } from "@fanfold/stores";
 import type { Committer, Destination } from "../output/committer.js";
-import { byRename, byUpdate, byUploads, fileCommitter } from "../output/file-committer.js";
+import { fileCommitter } from "../output/file-committer.js";
 import { deltaTable } from "./delta/delta-table.js";
 import { fileTable } from "./file-table.js";
 import { sourceTable } from "./source-table.js";
@@ -25,8 +24,7 @@ export function tableOf(input: TableInput): Table {
 export async function committerOf(destination: Destination): Promise<Committer> {
   const kind = destination.tables?.[0]?.writer.table?.kind;
   if (kind === "delta") return (await import("./delta/delta-committer.js")).deltaCommitter(destination);
-  if (destination.mode !== undefined) return fileCommitter(destination, byUpdate);
-  return fileCommitter(destination, isInStore(destination.out) ? byUploads : byRename);
+  return fileCommitter(destination);
 }
 
 /**

@@ -12,7 +12,8 @@ import { fileRecords, sourceFailed, withoutFunctions } from "@fanfold/formats";
 import type { SourceFileContext, SourceSpec } from "@fanfold/job";
 import { outputStoreOf, wholeFile } from "@fanfold/stores";
 import { splitsOfFiles } from "../input/plan-splits.js";
-import { prepareDestination, publicationError, sharedStagingOf } from "../output/destination.js";
+import { prepareDestination, publicationError } from "../output/destination.js";
+import { sharedStagingOf } from "../output/disk/staging.js";
 import { makeTemporaryFolder } from "../output/disk/temporary-folder.js";
 import type { KnownSplits, SplitOptions, Table, TableInput } from "./table.js";
 
@@ -116,7 +117,9 @@ async function sha256Of(path: string): Promise<string> {
 
 /** Uploads the file to the job's staging in a store, and returns its location. */
 async function uploaded(path: string, out: string, jobId: string): Promise<string> {
-  const { stagingPrefix, uploadFiles, valuesFolder } = await import("../output/objects/object-staging.js");
+  const { stagingPrefix, uploadFiles, valuesFolder, valuesLocation } = await import(
+    "../output/objects/object-staging.js"
+  );
   const { store, key } = await outputStoreOf(out);
   const name = basename(path);
   const keyOf = (): string => stagingPrefix(key, jobId) + valuesFolder + name;
@@ -124,5 +127,5 @@ async function uploaded(path: string, out: string, jobId: string): Promise<strin
   await uploadFiles({ store, key, out, jobId, keyOf, onProgress: () => undefined }, name, [file]).catch(
     (error: unknown) => Promise.reject(publicationError(out, error)),
   );
-  return `${out.replace(/\/$/, "")}/${stagingPrefix("", jobId)}${valuesFolder}${name}`;
+  return valuesLocation(out, jobId, name);
 }

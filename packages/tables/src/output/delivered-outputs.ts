@@ -3,14 +3,14 @@
  * files to the staging folder of the job's main output or, if that output is in an object store, to its
  * worker's disk.
  */
-import { mkdir } from "node:fs/promises";
+import { access, constants, mkdir } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { isFileList, listedFiles, schemaNotePath } from "@fanfold/formats";
-import { isInStore, outputError } from "@fanfold/stores";
+import { outputError } from "@fanfold/stores";
+import { prepareDestination } from "./destination.js";
 import { moveFile, sizeIfAny } from "./disk/moved-file.js";
-import { stagingDirOf } from "./disk/staging.js";
-import type { FinishedAttempt } from "./objects/object-staging.js";
-import { uploadOutputs } from "./objects/uploaded-attempt.js";
+import { sharedStagingOf, stagingDirOf } from "./disk/staging.js";
+import { downloadValues, type FinishedAttempt, type ValuesDownload } from "./objects/object-staging.js";
 import type { WinningFile } from "./publish-request.js";
 
 /**
@@ -27,12 +27,43 @@ export async function deliverOutputs<F extends WinningFile>(
   const delivered: F[] = [];
   for (const out of new Set(outputs.map(outOf))) {
     const files = outputs.filter((file) => outOf(file) === out);
-    if (isInStore(out)) delivered.push(...(await uploadOutputs({ ...finished, out }, files)));
+    if (isUploaded({ ...finished, out })) {
+      const { uploadOutputs } = await import("./objects/uploaded-attempt.js");
+
+      delivered.push(...(await uploadOutputs({ ...finished, out }, files)));
+    }
     // A separate output folder belongs to one named output, so there is only one file or file list to move.
-    else if (isInStore(finished.out)) delivered.push(await stage({ ...finished, out }, files[0]!));
+    else if (isUploaded(finished)) delivered.push(await stage({ ...finished, out }, files[0]!));
     else delivered.push(...files);
   }
   return delivered;
+}
+
+/** Checks that `deliverOutputs` can move files to an additional output folder of a job. */
+export async function checkDeliverable(job: JobOutput, folder: string): Promise<void> {
+  if (isUploaded({ ...job, out: folder })) await prepareDestination(folder, job.jobId);
+  // If both folders are on disks, there is nothing to check, because the publishing worker moves the files.
+  else if (isUploaded(job)) await access(stagingDirOf(folder, job.jobId), constants.W_OK);
+}
+
+/**
+ * Returns the paths of a sink's values on this machine, in the same order. A sink iterates them synchronously, so those in a store are
+ * copied into `dir`.
+ *
+ * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
+ */
+export async function localValues({
+  out,
+  ...values
+}: Omit<ValuesDownload, "out"> & { readonly out: string | null }): Promise<string[]> {
+  if (out !== null && isUploaded({ ...values, out })) return downloadValues({ ...values, out });
+  return values.files.map(({ path }) => path);
+}
+
+type JobOutput = Pick<FinishedAttempt, "out" | "jobId">;
+
+function isUploaded({ out, jobId }: JobOutput): boolean {
+  return sharedStagingOf(out, jobId) === undefined;
 }
 
 async function stage<F extends WinningFile>(

@@ -3,10 +3,10 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { FanfoldError } from "@fanfold/job";
 import { isDiskFull } from "@fanfold/records";
-import { atOnceIfFew, isInStore, objectOutputError, outputError } from "@fanfold/stores";
+import { atOnceIfFew, isInStore, objectOutputError, outputError, outputStoreOf } from "@fanfold/stores";
 import { lockName } from "./disk/earlier-output.js";
-import { prepareStaging, stagingDirOf, stagingRemoval } from "./disk/staging.js";
-import { siteOf } from "./output-site.js";
+import { prepareStaging, stagingRemoval } from "./disk/staging.js";
+import type { OutputSite } from "./output-site.js";
 import { ownJob } from "./updates/job-owner.js";
 import { OutputLock } from "./updates/output-lock.js";
 import { discardAt } from "./updates/pending-update.js";
@@ -19,9 +19,10 @@ export function publicationError(out: string, error: unknown): FanfoldError {
   return isInStore(out) && !isDiskFull(error) ? objectOutputError(out, error) : outputError(out, error);
 }
 
-/** Returns the staging folder that attempts write to; undefined if they write to their own disk, and deliver their files afterwards. */
-export function sharedStagingOf(out: string | null, jobId: string): string | undefined {
-  return out === null || isInStore(out) ? undefined : stagingDirOf(out, jobId);
+export async function siteOf(out: string): Promise<OutputSite> {
+  if (!isInStore(out)) return (await import("./disk/folder-site.js")).folderSite(out);
+  const { store, key } = await outputStoreOf(out);
+  return (await import("./objects/store-site.js")).storeSite(out, store, key);
 }
 
 /**

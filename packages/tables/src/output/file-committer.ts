@@ -1,36 +1,33 @@
-/** The three protocols for plain files. `tables/known-tables.ts` chooses among them. */
-import { manifestName, outputStoreOf, pendingName } from "@fanfold/stores";
+/** Commits plain files: as a new output, or as an update of an existing one. */
+import { isInStore, manifestName, outputStoreOf, pendingName } from "@fanfold/stores";
 import type { Committer, Destination } from "./committer.js";
-import { discardDestination } from "./destination.js";
+import { discardDestination, siteOf } from "./destination.js";
 import { Publication } from "./disk/publication.js";
-import { type OutputSite, siteOf } from "./output-site.js";
+import type { OutputSite } from "./output-site.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
 import { removeAbandoned } from "./updates/abandoned-jobs.js";
 
-type Protocol = (
+/** Chooses how a job's files enter the output: by renames on a disk, and by completing their uploads in a store. */
+export async function publicationOf(
   request: PublishRequest,
   afterStep: AfterStep,
-) => Promise<Pick<Publication, "prepare" | "commit">>;
-
-/** Publishes a new output on a disk, by a rename or by filling the folder. */
-export const byRename: Protocol = async (request, afterStep) => new Publication(request, afterStep);
-
-/** Publishes a new output in a store, by completing its uploads. */
-export const byUploads: Protocol = async (request, afterStep) => {
+): Promise<Pick<Publication, "prepare" | "commit" | "newFiles">> {
+  if (!isInStore(request.out)) return new Publication(request, afterStep);
   const { store, key } = await outputStoreOf(request.out);
-  return new (await import("./objects/object-publication.js")).ObjectPublication(
-    store,
-    key,
-    request,
-    afterStep,
-  );
-};
+  const { ObjectPublication } = await import("./objects/object-publication.js");
+  return new ObjectPublication(store, key, request, afterStep);
+}
 
-/** Updates an output in place, on a disk or in a store. */
-export const byUpdate: Protocol = async (request, afterStep) =>
-  new (await import("./updates/table-update.js")).TableUpdate(await siteOf(request.out), request, afterStep);
-
-export function fileCommitter(destination: Destination, protocol: Protocol): Committer {
+export function fileCommitter(destination: Destination): Committer {
+  const protocol = async (
+    request: PublishRequest,
+    afterStep: AfterStep,
+  ): Promise<Pick<Publication, "prepare" | "commit">> => {
+    const publication = await publicationOf(request, afterStep);
+    if (destination.mode === undefined) return publication;
+    const { TableUpdate } = await import("./updates/table-update.js");
+    return new TableUpdate(await siteOf(request.out), publication.newFiles(), request, afterStep);
+  };
   return {
     check: () => check(destination),
     prepare: async (request, afterStep) => (await protocol(request, afterStep)).prepare(),

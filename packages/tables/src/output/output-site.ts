@@ -1,34 +1,17 @@
-/** A common interface to an output on a disk or in an object store. */
+/**
+ * An output that several jobs may change. A disk and a store need different protocols to keep a job that has ended from
+ * changing it. `siteOf` chooses between them.
+ */
 
-import type { ManifestFile, ManifestHead, ManifestPart } from "@fanfold/stores";
-import { isInStore, outputStoreOf } from "@fanfold/stores";
+import type { InputFiles, ManifestFile, Note } from "@fanfold/stores";
 import type { TargetOptions } from "./disk/output-target.js";
-import type { AfterStep, PublishRequest } from "./publish-request.js";
 import type { ShortManifest } from "./short-manifest.js";
-
-/** A small text file that a job keeps at the output, such as its lock. */
-export interface Note {
-  readonly text: string;
-  /** A text that changes with every write of the file. */
-  readonly version: string;
-  readonly modifiedMs: number;
-}
 
 /**
  * A condition that is checked before each change, so that a worker that was frozen notices that its job has
  * ended meanwhile.
  */
 export type Condition = () => Promise<boolean>;
-
-/** The files of the output itself. Names are relative to it. */
-export interface SiteFiles {
-  head(name: string): Promise<ManifestHead | undefined>;
-  /** Reads a manifest in parts. @throws if there is no such manifest */
-  parts(name: string): AsyncIterable<ManifestPart>;
-  /** Replaces a manifest atomically, unless the job's staging is gone. */
-  write(jobId: string, name: string, text: AsyncIterable<string>, holds: Condition): Promise<void>;
-  remove(names: readonly string[], holds: Condition): Promise<void>;
-}
 
 /** The staging of the jobs that write the output. */
 export interface SiteStaging {
@@ -64,16 +47,12 @@ export interface NewFiles {
 
 export interface OutputSite {
   readonly out: string;
-  readonly files: SiteFiles;
+  readonly files: InputFiles;
   readonly staging: SiteStaging;
   readonly lock: SiteLock;
   /** Fails if a new output may not be published here. @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE` */
   checkTarget(options: TargetOptions): Promise<void>;
-  newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles;
-}
-
-export async function siteOf(out: string): Promise<OutputSite> {
-  if (!isInStore(out)) return (await import("./disk/folder-site.js")).folderSite(out);
-  const { store, key } = await outputStoreOf(out);
-  return (await import("./objects/store-site.js")).storeSite(out, store, key);
+  /** Replaces a manifest atomically, unless the job's staging is gone. */
+  writeManifest(jobId: string, name: string, text: AsyncIterable<string>, holds: Condition): Promise<void>;
+  removeFiles(names: readonly string[], holds: Condition): Promise<void>;
 }

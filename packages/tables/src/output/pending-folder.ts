@@ -6,28 +6,13 @@
  */
 import { renameSync } from "node:fs";
 import { join } from "node:path";
-import {
-  isInStore,
-  isManifestOf,
-  manifestIfAny,
-  manifestName,
-  manifestPartsAt,
-  manifestText,
-  osCodeOf,
-  outputStoreOf,
-  pendingName,
-  syncFolder,
-  whileTrue,
-} from "@fanfold/stores";
-import { filesOf, removeManifest, writeText } from "./objects/object-manifest.js";
-import { below, removeStaging, stagingPrefix } from "./objects/object-staging.js";
-import { shortManifest } from "./short-manifest.js";
+import { isInStore, manifestIfAny, manifestName, osCodeOf, pendingName, syncFolder } from "@fanfold/stores";
 
 /**
  * Turns an additional folder's `_PENDING` into `_SUCCESS`, after the main folder is published. Idempotent.
  */
 export async function settlePending(folder: string, jobId: string): Promise<void> {
-  if (isInStore(folder)) return settleObjects(folder, jobId);
+  if (isInStore(folder)) return (await import("./objects/object-manifest.js")).settleObjects(folder, jobId);
   if (manifestIfAny(folder)?.jobId !== jobId) return;
   try {
     renameSync(join(folder, pendingName), join(folder, manifestName));
@@ -36,18 +21,4 @@ export async function settlePending(folder: string, jobId: string): Promise<void
     throw error;
   }
   await syncFolder(folder);
-}
-
-async function settleObjects(folder: string, jobId: string): Promise<void> {
-  const { store, key } = await outputStoreOf(folder);
-  const [pending, staging] = [below(key, pendingName), stagingPrefix(key, jobId)];
-  const isPending = (): Promise<boolean> => isManifestOf(store, pending, jobId);
-  if (!(await isPending())) return;
-  const manifest = await shortManifest(manifestPartsAt(store, pending));
-  const text = manifestText(manifest, { files: filesOf(manifestPartsAt(store, pending)) });
-  await whileTrue(store, isPending, (leased) =>
-    writeText(leased, { key: below(key, manifestName), staging, jobId }, text),
-  );
-  await removeStaging(store, staging);
-  await removeManifest(store, pending, jobId);
 }

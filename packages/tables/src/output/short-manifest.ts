@@ -70,3 +70,7 @@ class Tables {
     }));
   }
 }
+
+export async function* filesOf(parts: AsyncIterable<ManifestPart>): AsyncGenerator<ManifestFile> {
+  for await (const { files = [] } of parts) yield* files;
+}

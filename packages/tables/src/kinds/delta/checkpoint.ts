@@ -1,9 +1,8 @@
 /** Writes a classic checkpoint: one Parquet file with all actions of a version, so that readers need not replay the commits before it. */
 
-import { paced } from "@fanfold/stores";
+import { type Files, paced } from "@fanfold/stores";
 import type { SchemaElement } from "hyparquet";
 import { type Action, versionName } from "./actions.js";
-import type { LogWriter } from "./log-writer.js";
 import type { Snapshot } from "./snapshot.js";
 
 const commitsPerCheckpoint = 100;
@@ -67,7 +66,7 @@ export function isCheckpointDue({ version, metadata, protocol, hasLostStatistics
   return version > 0 && version % interval === 0 && !wantsOtherForm && !hasLostStatistics;
 }
 
-export async function writeCheckpoint(snapshot: Snapshot, log: LogWriter): Promise<void> {
+export async function writeCheckpoint(snapshot: Snapshot, log: Files): Promise<void> {
   const { ParquetWriter } = await import("hyparquet-writer/src/parquet-writer.js");
   const { ByteWriter } = await import("hyparquet-writer/src/bytewriter.js");
   const bytes = new ByteWriter();

@@ -13,15 +13,15 @@ import { skippedOutputName, twinOf } from "@fanfold/records";
 import type { ManifestPart } from "@fanfold/stores";
 import { type ManifestFile, manifestName } from "@fanfold/stores";
 import type { Committer, Destination } from "../../output/committer.js";
-import { discardDestination, publicationError } from "../../output/destination.js";
-import { type NewFiles, type OutputSite, siteOf } from "../../output/output-site.js";
+import { discardDestination, publicationError, siteOf } from "../../output/destination.js";
+import { publicationOf } from "../../output/file-committer.js";
+import type { NewFiles, OutputSite } from "../../output/output-site.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "../../output/publish-request.js";
 import { type ShortManifest, shortManifest } from "../../output/short-manifest.js";
 import { removeAbandoned } from "../../output/updates/abandoned-jobs.js";
-import { logWriterOf } from "./log-writer.js";
 import { checkTableOwner } from "./own-table.js";
 import { Snapshot } from "./snapshot.js";
-import { TableCommit } from "./table-commit.js";
+import { TableCommit, writableLogOf } from "./table-commit.js";
 import { TableTarget, transactionOf } from "./table-target.js";
 
 interface OpenTable {
@@ -54,7 +54,7 @@ class DeltaCommitter implements Committer {
       }
       for (const { target, snapshot } of await this.#openTables()) {
         if (snapshot.version < 0) await this.#checkIsEmpty(target, snapshot);
-        await logWriterOf(target.root);
+        await writableLogOf(target.root);
       }
     } catch (error) {
       throw publicationError(out, error);
@@ -72,7 +72,7 @@ class DeltaCommitter implements Committer {
   }
 
   async prepare(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest> {
-    const files = this.#newFiles(request, afterStep);
+    const files = await this.#newFiles(request, afterStep);
     if ((await this.#openTables(request.jobId)).length === 0)
       return summaryOf(request, await listOf(files).catch(() => []));
     // Ignore a failure if the list of files exists: an earlier try has then succeeded, and another worker may
@@ -92,7 +92,7 @@ class DeltaCommitter implements Committer {
 
   async commit(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest> {
     const { jobId } = request;
-    const files = this.#newFiles(request, afterStep);
+    const files = await this.#newFiles(request, afterStep);
     let listed: readonly ManifestFile[] = [];
     try {
       listed = await listOf(files);
@@ -173,12 +173,12 @@ class DeltaCommitter implements Committer {
    * Returns the job's files, which are named and moved as in an append. Empty files are left out, because the
    * log already records the table's columns.
    */
-  #newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles {
+  async #newFiles(request: PublishRequest, afterStep: AfterStep): Promise<NewFiles> {
     const tasks = request.tasks.map((task) => ({
       ...task,
       outputs: task.outputs.filter((file) => file.records > 0 || twinOf(file) !== undefined),
     }));
-    return this.#site.newFiles({ ...request, mode: "append", tasks }, afterStep);
+    return (await publicationOf({ ...request, mode: "append", tasks }, afterStep)).newFiles();
   }
 }
 

@@ -1,5 +1,5 @@
 /** Implements `delta()` as an input. The code that reads Delta tables is loaded only when a job uses it. */
-import { sizeOfFiles } from "../file-table.js";
+import { sizeOfFiles } from "../../input/input-files.js";
 import type { Table } from "../table.js";
 import type { DeltaInput } from "./delta-listing.js";
 

@@ -7,10 +7,7 @@ import {
   type FolderFiles,
   filesIn,
   inParallel,
-  inputError,
   inTurns,
-  isInStore,
-  objectInputError,
   type Steps,
   wholeFile,
 } from "@fanfold/stores";
@@ -76,9 +73,7 @@ export class Snapshot {
   /** Reads the commits up to a version, by default the latest. */
   async update(version?: number): Promise<void> {
     const folder = `${this.root}/${logFolder}`;
-    const log = await filesIn(folder).catch((error: unknown) => {
-      throw (isInStore(folder) ? objectInputError : inputError)(folder, error);
-    });
+    const log = await filesIn(folder);
     const checkpoints = checkpointsIn(log);
     const commits = [...log.keys()].filter((name) => /^\d{20}\.json$/.test(name)).map(versionOf);
     const latest = [...commits, ...checkpoints.map(([first]) => versionOf(first!))].reduce(

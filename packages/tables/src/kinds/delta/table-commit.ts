@@ -1,11 +1,10 @@
 /** A job's commit to one Delta table. */
 import { FanfoldError } from "@fanfold/job";
-import { inParallel } from "@fanfold/stores";
+import { type Files, filesAt, inParallel, type StagedFile } from "@fanfold/stores";
 import type { AfterStep, PublishRequest } from "../../output/publish-request.js";
-import { type AddAction, versionName } from "./actions.js";
+import { type AddAction, logFolder, versionName } from "./actions.js";
 import { addedFile } from "./added-file.js";
 import { isCheckpointDue, writeCheckpoint } from "./checkpoint.js";
-import { type LogWriter, logWriterOf, type StagedFile } from "./log-writer.js";
 import { checkTableOwner } from "./own-table.js";
 import type { Snapshot } from "./snapshot.js";
 import { type TableTarget, transactionOf } from "./table-target.js";
@@ -26,14 +25,22 @@ interface Change {
   readonly request: PublishRequest;
 }
 
+/** @throws `OUTPUT_UNWRITABLE` for a store in which two jobs could both write the same version */
+export async function writableLogOf(root: string): Promise<Files> {
+  const log = await filesAt(`${root}/${logFolder}`);
+  if (await log.canCreate()) return log;
+  const message = `${root} cannot be a Delta table: its store has no conditional writes, so concurrent commits could be lost`;
+  throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: root } });
+}
+
 export class TableCommit {
   readonly #change: Change;
   readonly #added: readonly AddAction[];
-  readonly #log: LogWriter;
+  readonly #log: Files;
   /** The log entry for the version after the snapshot's. */
   #entry: StagedFile | undefined;
 
-  private constructor(change: Change, added: readonly AddAction[], log: LogWriter) {
+  private constructor(change: Change, added: readonly AddAction[], log: Files) {
     this.#change = change;
     this.#added = added;
     this.#log = log;
@@ -44,7 +51,7 @@ export class TableCommit {
     const { root, partitions } = change.target;
     const added = await inParallel(change.names, footersAtATime, (name) => addedFile(root, name, partitions));
     await checkTextLengths(change.snapshot, added);
-    const commit = new TableCommit(change, added, await logWriterOf(root));
+    const commit = new TableCommit(change, added, await writableLogOf(root));
     commit.#entry = await commit.#stage();
     return commit;
   }

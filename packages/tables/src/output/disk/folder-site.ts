@@ -3,71 +3,45 @@
  * folder stops all workers of the job.
  */
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isOutputName } from "@fanfold/job";
 import {
-  ExactFolders,
   entriesIn,
+  filesOnDisk,
   inTurns,
   isValueFolder,
-  type ManifestFile,
-  manifestHead,
-  manifestName,
-  manifestParts,
   osCodeOf,
   paced,
-  pendingName,
   syncFolderIfAny,
 } from "@fanfold/stores";
-import { filesOf } from "../objects/object-manifest.js";
-import type { NewFiles, Note, OutputSite, SiteFiles, SiteLock } from "../output-site.js";
-import type { AfterStep, PublishRequest } from "../publish-request.js";
+import type { OutputSite, SiteLock } from "../output-site.js";
 import { confined } from "./confined-path.js";
 import { lockName } from "./earlier-output.js";
-import { moveFile } from "./moved-file.js";
 import { checkTarget } from "./output-target.js";
-import { PreparedFolder, writeDurably } from "./prepared-folder.js";
-import { makeIfParent, removeIfEmpty, unlessGone } from "./raced-files.js";
+import { writeDurably } from "./prepared-folder.js";
+import { makeIfParent, removeIfEmpty } from "./raced-files.js";
 import { stagedJobsOf, stagingDirOf, stagingRemoval } from "./staging.js";
-import { newFolders, withFolders } from "./unlisted-entries.js";
 
 export function folderSite(out: string): OutputSite {
-  const ownerPath = (jobId: string): string => join(stagingDirOf(out, jobId), "owner");
   return {
     out,
-    files: filesIn(out),
+    files: filesOnDisk(out),
     staging: {
       jobs: () => inTurns(stagedJobsOf(out)),
       exists: async (jobId) => existsSync(stagingDirOf(out, jobId)),
-      owner: async (jobId) => noteAt(ownerPath(jobId)),
-      setOwner: async (jobId, text) => writeFileSync(ownerPath(jobId), text),
+      owner: async (jobId) => filesOnDisk(stagingDirOf(out, jobId)).note("owner"),
+      setOwner: async (jobId, text) => writeFileSync(join(stagingDirOf(out, jobId), "owner"), text),
       remove: (jobId) => inTurns(stagingRemoval(out, jobId)),
     },
     lock: lockIn(out),
     checkTarget: (options) => inTurns(checkTarget(out, options)),
-    newFiles,
-  };
-}
-
-function noteAt(path: string): Note | undefined {
-  return unlessGone(() => {
-    const text = readFileSync(path, "utf8");
-    return { text, version: text, modifiedMs: statSync(path).mtimeMs };
-  });
-}
-
-function filesIn(out: string): SiteFiles {
-  return {
-    head: async (name) => manifestHead(out, name),
-    parts: (name) => paced(manifestParts(join(out, name))),
-    async write(jobId, name, text, holds) {
+    async writeManifest(jobId, name, text, holds) {
       const partial = join(stagingDirOf(out, jobId), `partial-${randomUUID()}.json`);
       await writeDurably(partial, text);
       if (await holds()) renameSync(partial, join(out, name));
       await syncFolderIfAny(out);
     },
-    async remove(names, holds) {
+    async removeFiles(names, holds) {
       const changed = new Set<string>();
       for await (const name of paced((await holds()) ? names : [])) {
         let folder = dirname(name);
@@ -96,7 +70,7 @@ function lockIn(out: string): SiteLock {
   return {
     async read() {
       const name = holder();
-      const note = name === undefined ? undefined : noteAt(join(lock, name));
+      const note = name === undefined ? undefined : await filesOnDisk(lock).note(name);
       return note && { ...note, version: `${name}/${note.version}` };
     },
     async swap(jobId, text, present) {
@@ -125,32 +99,4 @@ function renameUnlessTaken(from: string, to: string): void {
     // lock exists too.
     if (!["ENOTEMPTY", "EEXIST"].includes(osCodeOf(error) ?? "") && !existsSync(to)) throw error;
   }
-}
-
-function newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles {
-  const { out, jobId, outputNames = [] } = request;
-  const prepared = join(stagingDirOf(out, jobId), "update");
-  const list = (): AsyncIterable<ManifestFile> => {
-    const name = existsSync(join(prepared, manifestName)) ? manifestName : pendingName;
-    return filesOf(paced(manifestParts(join(prepared, name))));
-  };
-  return {
-    prepare: () => new PreparedFolder(request, prepared, afterStep).fill(),
-    list,
-    async moveIn() {
-      makeIfParent(out);
-      const folders = new ExactFolders();
-      for (const name of outputNames.filter(isOutputName)) folders.make(join(out, name));
-      const entered = new Set<string>();
-      let before = "";
-      for await (const { name, bytes } of list()) {
-        for (const folder of newFolders(name, before)) folders.make(join(out, folder));
-        before = name;
-        await moveFile({ from: join(prepared, name), to: join(out, name), bytes });
-        for (const each of withFolders([name])) if (each.endsWith("/")) entered.add(each);
-        afterStep(`move in ${name}`);
-      }
-      for (const folder of [...entered, "", ".."]) await syncFolderIfAny(join(out, folder));
-    },
-  };
 }

@@ -6,6 +6,7 @@
  * other.
  */
 import { randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
 import { mkdir, open, rename, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { listedFiles } from "@fanfold/formats";
@@ -14,7 +15,6 @@ import {
   ExactFolders,
   eachInParallel,
   entriesIn,
-  isInStore,
   type ManifestFile,
   manifestName,
   manifestParts,
@@ -25,15 +25,17 @@ import {
   removeTree,
   syncFolderIfAny,
 } from "@fanfold/stores";
+import type { NewFiles } from "../output-site.js";
 import { type AfterStep, manifestOf, type PublishRequest, type WinningFile } from "../publish-request.js";
 import { type NamedFile, namedFiles, recordsFileOf } from "../published-names.js";
 import { tablesOnDisk, withSharedSchemas } from "../shared-schema.js";
-import { type ShortManifest, shortManifest } from "../short-manifest.js";
+import { filesOf, type ShortManifest, shortManifest } from "../short-manifest.js";
 import { confined } from "./confined-path.js";
 import { asideName } from "./earlier-output.js";
 import { joinFiles } from "./joined-file.js";
 import { missingFile, moveFile, sizeIfAny } from "./moved-file.js";
-import { isInside, stagingDirOf } from "./staging.js";
+import { makeIfParent } from "./raced-files.js";
+import { isInside, sharedStagingOf, stagingDirOf } from "./staging.js";
 import { newFolders, unlistedEntries, withFolders } from "./unlisted-entries.js";
 
 /** The number of folders that are synced concurrently. Concurrent syncs share one flush of the disk. */
@@ -61,7 +63,7 @@ export class PreparedFolder {
     this.#afterStep = afterStep;
     this.#folder = folder;
     this.#staging = dirname(folder);
-    this.#source = main === undefined || isInStore(main) ? this.#staging : stagingDirOf(main, jobId);
+    this.#source = sharedStagingOf(main ?? null, jobId) ?? this.#staging;
     this.#partial = join(this.#staging, `partial-${randomUUID()}`);
     // Name the manifest `_PENDING` if the folder appears before the output is committed. That is the case for
     // a job's additional folder, which waits for the main one, and for a folder that is filled file by file.
@@ -178,6 +180,35 @@ export class PreparedFolder {
       }
     }
   }
+}
+
+/** Returns the job's files for an update of an existing table. */
+export function newFilesOnDisk(request: PublishRequest, afterStep: AfterStep): NewFiles {
+  const { out, jobId, outputNames = [] } = request;
+  const prepared = join(stagingDirOf(out, jobId), "update");
+  const list = (): AsyncIterable<ManifestFile> => {
+    const name = existsSync(join(prepared, manifestName)) ? manifestName : pendingName;
+    return filesOf(paced(manifestParts(join(prepared, name))));
+  };
+  return {
+    prepare: () => new PreparedFolder(request, prepared, afterStep).fill(),
+    list,
+    async moveIn() {
+      makeIfParent(out);
+      const folders = new ExactFolders();
+      for (const name of outputNames.filter(isOutputName)) folders.make(join(out, name));
+      const entered = new Set<string>();
+      let before = "";
+      for await (const { name, bytes } of list()) {
+        for (const folder of newFolders(name, before)) folders.make(join(out, folder));
+        before = name;
+        await moveFile({ from: join(prepared, name), to: join(out, name), bytes });
+        for (const each of withFolders([name])) if (each.endsWith("/")) entered.add(each);
+        afterStep(`move in ${name}`);
+      }
+      for (const folder of [...entered, "", ".."]) await syncFolderIfAny(join(out, folder));
+    },
+  };
 }
 
 export async function writeDurably(path: string, text: AsyncIterable<string>): Promise<void> {

@@ -30,7 +30,8 @@ import {
   valueFolderRemoval,
   wholeTree,
 } from "@fanfold/stores";
-import { siteOf } from "../output-site.js";
+import { siteOf } from "../destination.js";
+import type { NewFiles } from "../output-site.js";
 import { settlePending } from "../pending-folder.js";
 import type { AfterStep, PublishRequest } from "../publish-request.js";
 import { type ShortManifest, shortManifest } from "../short-manifest.js";
@@ -40,7 +41,7 @@ import { fillFolder, retiredFolderOf } from "./filled-folder.js";
 import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
 import { checkReplaceable, holdsForeignFiles, outputExists, targetStats } from "./output-target.js";
 import { checkOwner } from "./own-output.js";
-import { PreparedFolder } from "./prepared-folder.js";
+import { newFilesOnDisk, PreparedFolder } from "./prepared-folder.js";
 import { renameIfAny, unlessGone } from "./raced-files.js";
 import { closeGates, openGate } from "./replaced-output.js";
 import { replacementWarnings } from "./replacement-warnings.js";
@@ -109,6 +110,10 @@ export class Publication {
     }
     this.#afterStep("remove staging");
     return published;
+  }
+
+  newFiles(): NewFiles {
+    return newFilesOnDisk(this.#request, this.#afterStep);
   }
 
   async #awaitUpdate(): Promise<void> {

@@ -4,7 +4,7 @@
  */
 import { access, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { isInStore, outputError } from "@fanfold/stores";
+import { mountedLocations, outputError } from "@fanfold/stores";
 import { stagingDirOf } from "./staging.js";
 
 /**
@@ -42,7 +42,7 @@ const probePrefix = ".storage-check-";
  * for all workers.
  */
 export function probeMarksAt(location: string, probe: string): ProbeMarks | undefined {
-  return isInStore(location) ? undefined : new ProbeMarks(location, probe);
+  return mountedLocations([location]).length === 0 ? undefined : new ProbeMarks(location, probe);
 }
 
 /**

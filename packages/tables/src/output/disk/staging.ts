@@ -37,6 +37,11 @@ export function stagingDirOf(out: string, jobId: string): string {
   return join(dirname(out), besidePrefix(out) + jobId);
 }
 
+/** Returns the staging folder that attempts write to; undefined if they write to their own disk, and deliver their files afterwards. */
+export function sharedStagingOf(out: string | null, jobId: string): string | undefined {
+  return out === null || isInStore(out) ? undefined : stagingDirOf(out, jobId);
+}
+
 function besidePrefix(out: string): string {
   const name = basename(out);
   const isShort = Buffer.byteLength(name) <= spelledNameMax;

@@ -10,7 +10,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Backoff, backoffMs } from "@fanfold/job";
 import type { ObjectStore, StoredObject } from "@fanfold/stores";
-import { whileTrue } from "@fanfold/stores";
+import { obeysConditions, type ProbedStore, whileTrue } from "@fanfold/stores";
 
 /** A claim normally lasts for three requests. A claim of this age belongs to a process that has died. */
 const claimMsMax = 60_000;
@@ -31,22 +31,6 @@ export interface ConditionalWrite {
   readonly jobId: string;
   /** Returns whether a job is still running. The claims of one that is not are removed. */
   isRunning(jobId: string): Promise<boolean>;
-}
-
-/** A store that must be probed, because only some services with its protocol support conditional writes. */
-interface ProbedStore extends ObjectStore {
-  obeysConditions?(key: string): Promise<boolean>;
-  writeIf?(
-    key: string,
-    bytes: Uint8Array,
-    version: string | undefined,
-    beforeRetry?: () => Promise<void>,
-  ): Promise<void>;
-}
-
-/** Whether `writeIf` works. It may write a temporary object at `scratchKey`. */
-export async function obeysConditions(store: ProbedStore, scratchKey: string): Promise<boolean> {
-  return store.writeIf !== undefined && (await store.obeysConditions?.(scratchKey)) !== false;
 }
 
 /**

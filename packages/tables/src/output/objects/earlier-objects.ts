@@ -4,12 +4,10 @@
  */
 import { FanfoldError } from "@fanfold/job";
 import {
+  filesInStore,
   isMissing,
-  type ManifestHead,
   manifestChunkBytes,
-  manifestHeadAt,
   manifestName,
-  manifestPartsAt,
   type ObjectStore,
   objectOutputError,
   outputStoreOf,
@@ -50,11 +48,8 @@ export async function checkReplaceableObjects(
   const found = namesAt(store, key);
   const first = await found.next();
   if (first.done === true) return false;
-  if (owner !== undefined) {
-    const headOf = (name: string): Promise<ManifestHead | undefined> =>
-      manifestHeadAt(store, below(key, name));
-    checkOwner(out, owner, (await headOf(manifestName)) ?? (await headOf(pendingName)));
-  }
+  const { head } = filesInStore(store, key);
+  if (owner !== undefined) checkOwner(out, owner, (await head(manifestName)) ?? (await head(pendingName)));
   if (!force && ((await store.find(below(key, manifestName)))?.bytes ?? 0) > manifestChunkBytes)
     throw outputExists(out);
   const names = new NameDifference();
@@ -107,7 +102,7 @@ async function* namesAt(store: ObjectStore, key: string): AsyncGenerator<string>
 async function* earlierNames(store: ObjectStore, key: string): AsyncGenerator<string> {
   for (const manifest of [manifestName, pendingName]) {
     try {
-      for await (const { files = [], replaces = [] } of manifestPartsAt(store, below(key, manifest)))
+      for await (const { files = [], replaces = [] } of filesInStore(store, key).parts(manifest))
         yield* [...files.map(({ name }) => name), ...replaces];
       yield manifest;
     } catch (error) {

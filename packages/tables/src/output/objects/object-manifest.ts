@@ -1,20 +1,25 @@
-/** Reads and writes manifests of any size in an object store. */
+/** Writes and removes manifests of any size in an object store. */
 import { randomUUID } from "node:crypto";
-import type { ManifestFile, ManifestPart, ObjectStore, Upload, UploadedPart } from "@fanfold/stores";
-import { isManifestOf, whileTrue } from "@fanfold/stores";
-import { noteUploads, partBytesLeast } from "./object-staging.js";
+import {
+  filesInStore,
+  manifestName,
+  manifestText,
+  type ObjectStore,
+  outputStoreOf,
+  partBytesLeast,
+  pendingName,
+  type Upload,
+  whileTrue,
+  writeInParts,
+} from "@fanfold/stores";
+import { filesOf, shortManifest } from "../short-manifest.js";
+import { below, noteUploads, removeStaging, stagingPrefix } from "./object-staging.js";
 
-export async function* filesOf(parts: AsyncIterable<ManifestPart>): AsyncGenerator<ManifestFile> {
-  for await (const { files = [] } of parts) yield* files;
-}
-
-/** Removes a manifest, unless it belongs to another job. */
-export async function removeManifest(store: ObjectStore, key: string, jobId: string): Promise<void> {
-  await whileTrue(
-    store,
-    () => isManifestOf(store, key, jobId),
-    (leased) => leased.remove(key),
-  );
+/** Removes `_PENDING` from the output at `key`, unless it belongs to another job. */
+export async function removePending(store: ObjectStore, key: string, jobId: string): Promise<void> {
+  const isOwn = async (): Promise<boolean> =>
+    (await filesInStore(store, key).head(pendingName))?.jobId === jobId;
+  await whileTrue(store, isOwn, (leased) => leased.remove(below(key, pendingName)));
 }
 
 /**
@@ -26,41 +31,33 @@ export async function writeText(
   { key, staging, jobId }: { readonly key: string; readonly staging: string; readonly jobId: string },
   text: AsyncIterable<string | Uint8Array>,
 ): Promise<void> {
-  let upload: Upload | undefined;
-  const parts: UploadedPart[] = [];
-  for await (const bytes of partsOf(text)) {
-    if (upload === undefined) {
-      if (bytes.length < partBytesLeast) return store.write(key, bytes);
-      upload = await store.beginUpload(key, jobId);
-      await noteOrDrop(store, `${staging}manifest-${randomUUID()}`, upload);
+  const begin = async (): Promise<Upload> => {
+    const upload = await store.beginUpload(key, jobId);
+    try {
+      await noteUploads(store, `${staging}manifest-${randomUUID()}`, [upload]);
+      return upload;
+    } catch (error) {
+      await store.dropUpload(upload);
+      throw error;
     }
-    parts.push(await store.uploadPart(upload, parts.length + 1, bytes));
-  }
+  };
   // `completeUpload` also returns false if an earlier try succeeded but its response was lost, so check
   // whether the object is there.
-  if (await store.completeUpload(upload!, parts)) return;
+  if (await writeInParts(store, { key, begin, partBytes: partBytesLeast }, text)) return;
   if ((await store.find(key))?.owner !== jobId) throw new Error(`the upload of ${key} was aborted`);
 }
 
-async function noteOrDrop(store: ObjectStore, note: string, upload: Upload): Promise<void> {
-  try {
-    await noteUploads(store, note, [upload]);
-  } catch (error) {
-    await store.dropUpload(upload);
-    throw error;
-  }
-}
-
-/** Yields at least one part. All but the last have the same size, as some services require. */
-async function* partsOf(text: AsyncIterable<string | Uint8Array>): AsyncGenerator<Buffer> {
-  let [held, bytes] = [[] as Buffer[], 0];
-  for await (const chunk of text) {
-    held.push(Buffer.from(chunk));
-    for (bytes += held.at(-1)!.length; bytes > partBytesLeast; bytes -= partBytesLeast) {
-      const all = Buffer.concat(held);
-      held = [all.subarray(partBytesLeast)];
-      yield all.subarray(0, partBytesLeast);
-    }
-  }
-  yield Buffer.concat(held);
+/** Does in a store what `settlePending` describes. */
+export async function settleObjects(folder: string, jobId: string): Promise<void> {
+  const { store, key } = await outputStoreOf(folder);
+  const [files, staging] = [filesInStore(store, key), stagingPrefix(key, jobId)];
+  const isPending = async (): Promise<boolean> => (await files.head(pendingName))?.jobId === jobId;
+  if (!(await isPending())) return;
+  const manifest = await shortManifest(files.parts(pendingName));
+  const text = manifestText(manifest, { files: filesOf(files.parts(pendingName)) });
+  await whileTrue(store, isPending, (leased) =>
+    writeText(leased, { key: below(key, manifestName), staging, jobId }, text),
+  );
+  await removeStaging(store, staging);
+  await removePending(store, key, jobId);
 }

@@ -15,18 +15,17 @@ import { dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import {
   eachInParallel,
-  inParallel,
-  isManifestOf,
+  filesInStore,
+  type InputFiles,
   isMissing,
   type ManifestPart,
-  manifestHeadAt,
   manifestName,
-  manifestPartsAt,
   manifestText,
   mapInParallel,
   ObjectMissing,
   type ObjectStore,
   pendingName,
+  requestsAtATime,
   whileTrue,
 } from "@fanfold/stores";
 import { confined } from "../disk/confined-path.js";
@@ -36,17 +35,16 @@ import { settlePending } from "../pending-folder.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "../publish-request.js";
 import { manifestFileOf, recordsFileOf, type Winner, winnersOf } from "../published-names.js";
 import { withSharedSchemas } from "../shared-schema.js";
-import { type ShortManifest, shortManifest } from "../short-manifest.js";
+import { filesOf, type ShortManifest, shortManifest } from "../short-manifest.js";
 import { OutputLock } from "../updates/output-lock.js";
 import { checkReplaceableObjects, replacedNames } from "./earlier-objects.js";
-import { filesOf, removeManifest, writeText } from "./object-manifest.js";
+import { removePending, writeText } from "./object-manifest.js";
 import {
   below,
   listedUploads,
   markName,
   planName,
   removeStaging,
-  requestsAtATime,
   stagingPrefix,
   uploadOf,
 } from "./object-staging.js";
@@ -62,6 +60,7 @@ const expired =
 export class ObjectPublication {
   readonly #store: ObjectStore;
   readonly #key: string;
+  readonly #files: InputFiles;
   readonly #request: PublishRequest;
   readonly #staging: string;
   readonly #plan: string;
@@ -71,9 +70,10 @@ export class ObjectPublication {
   constructor(store: ObjectStore, key: string, request: PublishRequest, afterStep: AfterStep) {
     this.#store = store;
     this.#key = key;
+    this.#files = filesInStore(store, key);
     this.#request = request;
     this.#staging = stagingPrefix(key, request.jobId);
-    this.#plan = this.#staging + planName;
+    this.#plan = stagingPrefix("", request.jobId) + planName;
     this.#afterStep = afterStep;
   }
 
@@ -99,7 +99,7 @@ export class ObjectPublication {
   /** Returns the job's files for an update of an existing table. */
   newFiles(): NewFiles {
     const planned = (): AsyncIterable<PlannedFile> =>
-      filesOf(manifestPartsAt(this.#store, this.#plan)) as AsyncIterable<PlannedFile>;
+      filesOf(this.#files.parts(this.#plan)) as AsyncIterable<PlannedFile>;
     async function* uploads(): AsyncGenerator<PlannedFile["upload"]> {
       for await (const { upload } of planned()) yield upload;
     }
@@ -136,7 +136,7 @@ export class ObjectPublication {
   }
 
   async commit(): Promise<ShortManifest> {
-    const plan = await PublicationPlan.read(this.#store, this.#plan);
+    const plan = await PublicationPlan.read(this.#files.parts(this.#plan));
     try {
       return await this.#commit(plan);
     } finally {
@@ -153,8 +153,7 @@ export class ObjectPublication {
     let published = await this.#ownManifest(manifestName);
     if (main !== undefined) published ??= await this.#ownManifest(pendingName);
     if (published === undefined) throw this.#lost(out, "was replaced while it was published, or removed");
-    if (main === undefined)
-      await removeManifest(this.#store, below(this.#key, pendingName), jobId).catch(leaveToDiscard);
+    if (main === undefined) await removePending(this.#store, this.#key, jobId).catch(leaveToDiscard);
     this.#afterStep("remove the pending manifest");
     for (const other of others) await settlePending(other, jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
@@ -171,7 +170,7 @@ export class ObjectPublication {
       (await this.#step("remove the old files", (store) => this.#removeOldFiles(store))) &&
       (await this.#step("complete uploads", (store) => this.#completeUploads(store, plan.uploads())));
     const writeManifest = (store: ObjectStore): Promise<void> =>
-      this.#write(store, below(this.#key, manifestName), { files: plan.files(), totals: plan.totals });
+      this.#write(store, manifestName, { files: plan.files(), totals: plan.totals });
     if (isFilled && (this.#request.main !== undefined || (await this.#step("write manifest", writeManifest))))
       return;
     // If another worker finished just as this one removed `_SUCCESS`, the removed manifest may have been the
@@ -213,7 +212,7 @@ export class ObjectPublication {
       const hasEarlier = await checkReplaceableObjects(this.#store, this.#key, this.#request);
       const earlier = hasEarlier ? { replaces: replacedNames(this.#store, this.#key, plan.files()) } : {};
       const write = (store: ObjectStore): Promise<void> =>
-        this.#write(store, below(this.#key, pendingName), {
+        this.#write(store, pendingName, {
           files: plan.files(),
           totals: plan.totals,
           ...earlier,
@@ -229,16 +228,15 @@ export class ObjectPublication {
 
   /** Removes the earlier `_SUCCESS`. Returns whether there was one to remove. */
   async #withdraw(): Promise<boolean> {
-    const key = below(this.#key, manifestName);
-    if ((await manifestHeadAt(this.#store, key)) === undefined) return false;
-    await this.#step("withdraw the old manifest", (store) => store.remove(key));
+    if ((await this.#files.head(manifestName)) === undefined) return false;
+    await this.#step("withdraw the old manifest", (store) => store.remove(below(this.#key, manifestName)));
     return true;
   }
 
   async #removeOldFiles(store: ObjectStore): Promise<void> {
     try {
-      for await (const { replaces = [] } of manifestPartsAt(store, below(this.#key, pendingName)))
-        await inParallel(replaces, requestsAtATime, (name) => store.remove(below(this.#key, name)));
+      for await (const { replaces = [] } of this.#files.parts(pendingName))
+        await filesInStore(store, this.#key).remove(replaces);
     } catch (error) {
       // A missing `_PENDING` means that another worker has finished.
       if (!isMissing(error)) throw error;
@@ -256,17 +254,17 @@ export class ObjectPublication {
   }
 
   async *#plannedManifest(): AsyncGenerator<ManifestPart> {
-    for await (const part of manifestPartsAt(this.#store, this.#plan))
+    for await (const part of this.#files.parts(this.#plan))
       yield { ...part, files: ((part.files ?? []) as PlannedFile[]).map(withoutUpload) };
   }
 
-  #isOwn(name: string): Promise<boolean> {
-    return isManifestOf(this.#store, below(this.#key, name), this.#request.jobId);
+  async #isOwn(name: string): Promise<boolean> {
+    return (await this.#files.head(name))?.jobId === this.#request.jobId;
   }
 
   async #ownManifest(name: string): Promise<ShortManifest | undefined> {
     if (!(await this.#isOwn(name))) return undefined;
-    return shortManifest(manifestPartsAt(this.#store, below(this.#key, name)));
+    return shortManifest(this.#files.parts(name));
   }
 
   async #keepRecords(): Promise<void> {
@@ -288,10 +286,10 @@ export class ObjectPublication {
 
   #write(
     store: ObjectStore,
-    key: string,
+    name: string,
     { totals, ...entries }: Parameters<typeof manifestText>[1] & Pick<PublishRequest, "totals">,
   ): Promise<void> {
-    const place = { key, staging: this.#staging, jobId: this.#request.jobId };
+    const place = { key: below(this.#key, name), staging: this.#staging, jobId: this.#request.jobId };
     return writeText(store, place, manifestText({ ...manifestOf(this.#request), totals }, entries));
   }
 
@@ -309,31 +307,3 @@ export class ObjectPublication {
  * the job has ended.
  */
 function leaveToDiscard(): void {}
-
-/**
- * Removes everything that a failed job has prepared, and those of its files that it has already published.
- * Files that it has replaced are not restored. Idempotent, and safe to call after the job has succeeded.
- */
-export async function discardObjects(store: ObjectStore, key: string, jobId: string): Promise<void> {
-  const pending = below(key, pendingName);
-  // Remove the job's marker first, so that a worker that is still publishing stops.
-  await store.remove(stagingPrefix(key, jobId) + markName);
-  const announced = await manifestHeadAt(store, pending);
-  if (announced?.jobId === jobId && announced.mode === undefined) {
-    const complete = await manifestHeadAt(store, below(key, manifestName));
-    let hasEarlier = false;
-    for await (const { files = [], replaces } of complete?.jobId === jobId
-      ? []
-      : manifestPartsAt(store, pending)) {
-      hasEarlier ||= replaces !== undefined;
-      await inParallel(files, requestsAtATime, async ({ name }) => {
-        const isOwn = async (): Promise<boolean> => (await store.find(below(key, name)))?.owner === jobId;
-        await whileTrue(store, isOwn, (leased) => leased.remove(below(key, name)));
-      });
-    }
-    // Keep `_PENDING` if an earlier output was partly replaced, because it is then the only list of that
-    // output's remaining files. It lets later jobs replace them, and keeps jobs from reading them.
-    if (complete !== undefined || !hasEarlier) await removeManifest(store, pending, jobId);
-  }
-  await removeStaging(store, stagingPrefix(key, jobId));
-}

@@ -18,7 +18,6 @@ import {
   chunksOf,
   eachInParallel,
   inParallel,
-  isInStore,
   isMissing,
   ObjectMissing,
   type ObjectStore,
@@ -26,6 +25,8 @@ import {
   outputError,
   outputStoreOf,
   paced,
+  partBytesLeast,
+  requestsAtATime,
   type StoredObject,
   type Upload,
   type UploadedPart,
@@ -34,8 +35,6 @@ import { insidePrefix } from "../disk/earlier-output.js";
 import { NameDifference } from "../name-difference.js";
 import type { WinningFile, WinningTask } from "../publish-request.js";
 
-/** The maximum number of concurrent requests of one operation. */
-export const requestsAtATime = 16;
 const partsAtATime = 4;
 /**
  * The number of uploads that are started before they are recorded in the staging area. It is small, because
@@ -43,8 +42,6 @@ const partsAtATime = 4;
  */
 export const uploadsPerNote: number = 2 * requestsAtATime;
 const mebibyte = 1024 * 1024;
-/** The size of a part, unless the upload would then have too many parts. */
-export const partBytesLeast: number = 8 * mebibyte;
 const partsMax = 10_000;
 /** The name of the marker object that exists while the job is running. */
 export const markName = "job";
@@ -63,6 +60,11 @@ export function stagingPrefix(key: string, jobId: string): string {
   if (!isPortableName(jobId))
     throw new FanfoldError("MESSAGE_INVALID", `not a job id: ${JSON.stringify(jobId)}`);
   return `${below(key, `${insidePrefix}${jobId}`)}/`;
+}
+
+/** Returns the location of `name` among the objects of a job's staging that are not published. */
+export function valuesLocation(out: string, jobId: string, name: string): string {
+  return `${out.replace(/\/$/, "")}/${stagingPrefix("", jobId)}${valuesFolder}${name}`;
 }
 
 /** Returns the key of `name` inside the output at `key`, which is empty for a whole bucket. */
@@ -223,8 +225,8 @@ async function* stagedBytes(
   yield* chunksOf(store, found, isFileList(file) ? mebibyte : partBytesLeast);
 }
 
-interface ValuesDownload {
-  readonly out: string | null;
+export interface ValuesDownload {
+  readonly out: string;
   readonly jobId: string;
   /** The winning files of one sink, as `uploadOutputs` has returned them. */
   readonly files: readonly WinningFile[];
@@ -232,20 +234,14 @@ interface ValuesDownload {
   readonly signal: AbortSignal;
 }
 
-/**
- * Returns the paths of a sink's values on this machine, in the same order. A sink iterates them synchronously, so those in a store are
- * copied into `dir`.
- *
- * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
- */
-export async function localValues({ out, jobId, files, dir, signal }: ValuesDownload): Promise<string[]> {
-  if (out === null || !isInStore(out)) return files.map(({ path }) => path);
+/** Copies a sink's values into `dir`, and returns their paths. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
+export async function downloadValues({ out, jobId, files, dir, signal }: ValuesDownload): Promise<string[]> {
   const { store, key } = await outputStoreOf(out);
   async function* partsOf(file: WinningFile): AsyncGenerator<Uint8Array> {
     try {
       yield* stagedBytes(store, stagingPrefix(key, jobId), file);
     } catch (error) {
-      throw objectOutputError(out!, error);
+      throw objectOutputError(out, error);
     }
   }
   try {

@@ -5,12 +5,12 @@
  * instead of the old one, and needs the plan to write it again.
  */
 
-import type { Manifest, ManifestFile } from "@fanfold/stores";
 import {
   DiskSort,
   isMissing,
-  manifestPartsAt,
-  type ObjectStore,
+  type Manifest,
+  type ManifestFile,
+  type ManifestPart,
   paced,
   type Upload,
   type UploadedPart,
@@ -35,10 +35,10 @@ export class PublicationPlan {
   totals: Manifest["totals"] = {};
 
   /** Reads the list of files to publish from the object store; undefined if the list has been removed. */
-  static async read(store: ObjectStore, key: string): Promise<PublicationPlan | undefined> {
+  static async read(parts: AsyncIterable<ManifestPart>): Promise<PublicationPlan | undefined> {
     const plan = new PublicationPlan();
     try {
-      for await (const { files = [], totals } of manifestPartsAt(store, key)) {
+      for await (const { files = [], totals } of parts) {
         for (const file of files) plan.#files.add("", file as PlannedFile);
         plan.totals = totals ?? plan.totals;
       }

@@ -19,7 +19,7 @@ import {
   schemaNoteIn,
   schemaNotePath,
 } from "@fanfold/formats";
-import { bufferOf, chunksOf, ObjectMissing, type StoredObject } from "@fanfold/stores";
+import { bufferOf, chunksOf, ObjectMissing, partBytesLeast, type StoredObject } from "@fanfold/stores";
 import { unlessGone } from "../disk/raced-files.js";
 import { makeTemporaryFolder } from "../disk/temporary-folder.js";
 import type { WinningFile } from "../publish-request.js";
@@ -28,7 +28,6 @@ import { writeText } from "./object-manifest.js";
 import {
   checkJobOpen,
   listedUploads,
-  partBytesLeast,
   stagingPrefix,
   type UploadTarget,
   uploadFiles,

@@ -1,58 +1,45 @@
 /** An output in an object store. Every change needs a lease (`leased-store.ts`). */
 import { isPortableName } from "@fanfold/job";
 import {
-  bufferOf,
+  type Files,
+  filesInStore,
   inParallel,
-  isMissing,
-  isReplaced,
-  manifestHeadAt,
   manifestName,
-  manifestPartsAt,
   type ObjectStore,
+  pendingName,
+  requestsAtATime,
   whileTrue,
 } from "@fanfold/stores";
 import { insidePrefix, lockName } from "../disk/earlier-output.js";
-import type { Note, OutputSite, SiteStaging } from "../output-site.js";
+import type { OutputSite, SiteStaging } from "../output-site.js";
 import { writeConditionally, writeUnlessChanged } from "./conditional-write.js";
 import { checkObjects } from "./earlier-objects.js";
-import { writeText } from "./object-manifest.js";
-import { discardObjects, ObjectPublication } from "./object-publication.js";
-import {
-  below,
-  markName,
-  ownerName,
-  requestsAtATime,
-  stagingPrefix,
-  valuesFolder,
-} from "./object-staging.js";
+import { removePending, writeText } from "./object-manifest.js";
+import { below, markName, ownerName, removeStaging, stagingPrefix, valuesFolder } from "./object-staging.js";
 
 export function storeSite(out: string, store: ObjectStore, key: string): OutputSite {
   const lock = below(key, lockName);
-  const staging = stagingIn(store, key);
+  const files = filesInStore(store, key);
+  const staging = stagingIn(store, key, files);
   return {
     out,
-    files: {
-      head: (name) => manifestHeadAt(store, below(key, name)),
-      parts: (name) => manifestPartsAt(store, below(key, name)),
-      async write(jobId, name, text, holds) {
-        const place = { key: below(key, name), staging: stagingPrefix(key, jobId), jobId };
-        // Another job may commit while this worker's lease lasts, and its manifest must stay.
-        const write =
-          name === manifestName
-            ? await writeUnlessChanged(store, place.key, place.staging + valuesFolder)
-            : undefined;
-        await whileTrue(store, holds, (leased) => writeText(leased, place, text), write);
-      },
-      async remove(names, holds) {
-        await whileTrue(store, holds, async (leased) => {
-          await inParallel(names, requestsAtATime, (name) => leased.remove(below(key, name)));
-        });
-      },
+    files,
+    async writeManifest(jobId, name, text, holds) {
+      const place = { key: below(key, name), staging: stagingPrefix(key, jobId), jobId };
+      // Another job may commit while this worker's lease lasts, and its manifest must stay.
+      const write =
+        name === manifestName
+          ? await writeUnlessChanged(store, place.key, place.staging + valuesFolder)
+          : undefined;
+      await whileTrue(store, holds, (leased) => writeText(leased, place, text), write);
+    },
+    async removeFiles(names, holds) {
+      await whileTrue(store, holds, (leased) => filesInStore(leased, key).remove(names));
     },
     staging,
     checkTarget: (options) => checkObjects(out, options),
     lock: {
-      read: () => noteAt(store, lock),
+      read: () => files.note(lockName),
       swap: (jobId, text, present) =>
         writeConditionally(store, {
           key: lock,
@@ -64,39 +51,46 @@ export function storeSite(out: string, store: ObjectStore, key: string): OutputS
         }),
       remove: async (_, holds) => void (await whileTrue(store, holds, (leased) => leased.remove(lock))),
     },
-    newFiles: (request, afterStep) => new ObjectPublication(store, key, request, afterStep).newFiles(),
   };
 }
 
-function stagingIn(store: ObjectStore, key: string): SiteStaging {
-  const prefix = below(key, insidePrefix);
+function stagingIn(store: ObjectStore, key: string, files: Files): SiteStaging {
   return {
     async jobs() {
       const jobs = new Set<string>();
-      for await (const page of store.list(prefix))
-        for (const object of page) jobs.add(/^([^/]*)\//.exec(object.key.slice(prefix.length))?.[1] ?? "");
+      for await (const page of files.list(insidePrefix))
+        for (const { name } of page) jobs.add(/^([^/]*)\//.exec(name.slice(insidePrefix.length))?.[1] ?? "");
       return [...jobs].filter(isPortableName);
     },
     exists: async (jobId) => (await store.find(stagingPrefix(key, jobId) + markName)) !== undefined,
-    owner: (jobId) => noteAt(store, stagingPrefix(key, jobId) + ownerName),
-    setOwner: (jobId, text) => store.write(stagingPrefix(key, jobId) + ownerName, Buffer.from(text)),
+    owner: (jobId) => files.note(stagingPrefix("", jobId) + ownerName),
+    setOwner: (jobId, text) => files.write(stagingPrefix("", jobId) + ownerName, Buffer.from(text)),
     remove: (jobId) => discardObjects(store, key, jobId),
   };
 }
 
-async function noteAt(store: ObjectStore, key: string): Promise<Note | undefined> {
-  for (let tries = 1; ; tries += 1) {
-    const found = await store.find(key);
-    if (found === undefined) return undefined;
-    const { bytes: end, version, modifiedMs } = found;
-    try {
-      const text = end === 0 ? "" : bufferOf(await store.read(key, { start: 0, end, version })).toString();
-      return { text, version, modifiedMs };
-    } catch (error) {
-      // Another process may have changed the object between the two requests.
-      if (tries === triesMax || !(isMissing(error) || isReplaced(error))) throw error;
+/**
+ * Removes everything that a failed job has prepared, and those of its files that it has already published.
+ * Files that it has replaced are not restored. Idempotent, and safe to call after the job has succeeded.
+ */
+async function discardObjects(store: ObjectStore, key: string, jobId: string): Promise<void> {
+  const output = filesInStore(store, key);
+  // Remove the job's marker first, so that a worker that is still publishing stops.
+  await store.remove(stagingPrefix(key, jobId) + markName);
+  const announced = await output.head(pendingName);
+  if (announced?.jobId === jobId && announced.mode === undefined) {
+    const complete = await output.head(manifestName);
+    let hasEarlier = false;
+    for await (const { files = [], replaces } of complete?.jobId === jobId ? [] : output.parts(pendingName)) {
+      hasEarlier ||= replaces !== undefined;
+      await inParallel(files, requestsAtATime, async ({ name }) => {
+        const isOwn = async (): Promise<boolean> => (await store.find(below(key, name)))?.owner === jobId;
+        await whileTrue(store, isOwn, (leased) => leased.remove(below(key, name)));
+      });
     }
+    // Keep `_PENDING` if an earlier output was partly replaced, because it is then the only list of that
+    // output's remaining files. It lets later jobs replace them, and keeps jobs from reading them.
+    if (complete !== undefined || !hasEarlier) await removePending(store, key, jobId);
   }
+  await removeStaging(store, stagingPrefix(key, jobId));
 }
-
-const triesMax = 10;

@@ -8,11 +8,10 @@ import { isDeepStrictEqual } from "node:util";
 import type { ColumnType, SchemaNote } from "@fanfold/formats";
 import { lookIntoFile } from "@fanfold/formats";
 import { FanfoldError, type ReaderSpec, type Split } from "@fanfold/job";
-import { manifestName } from "@fanfold/stores";
+import { filesAt, manifestName } from "@fanfold/stores";
 import { planSplits } from "../../input/plan-splits.js";
-import { filesOf } from "../objects/object-manifest.js";
-import { siteOf } from "../output-site.js";
 import type { PublishRequest } from "../publish-request.js";
+import { filesOf } from "../short-manifest.js";
 import { tableOf } from "./table-change.js";
 
 /** The types within each list can hold the same values. */
@@ -75,7 +74,7 @@ export async function fromEarlierFiles<T>(
   output: string,
   read: (paths: AsyncIterable<string>) => Promise<T>,
 ): Promise<T | undefined> {
-  const { files } = await siteOf(out);
+  const files = await filesAt(out);
   async function* paths(): AsyncGenerator<string> {
     for await (const file of filesOf(files.parts(manifestName)))
       if (tableOf(file.name) === output && file.records > 0 && file.jobId !== jobId)

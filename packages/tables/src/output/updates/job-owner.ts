@@ -5,8 +5,9 @@
 import { createHash } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
+import type { Note } from "@fanfold/stores";
 import { osCodeOf } from "@fanfold/stores";
-import type { Note, OutputSite } from "../output-site.js";
+import type { OutputSite } from "../output-site.js";
 
 const renewalMs = 5 * 60_000;
 /**

@@ -8,7 +8,8 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isPortableName } from "@fanfold/job";
-import type { Note, OutputSite } from "../output-site.js";
+import type { Note } from "@fanfold/stores";
+import type { OutputSite } from "../output-site.js";
 import { isOwnerGone } from "./job-owner.js";
 import { discardAt } from "./pending-update.js";
 

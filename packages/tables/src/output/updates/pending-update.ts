@@ -7,7 +7,7 @@ export async function discardAt(site: OutputSite, jobId: string): Promise<void> 
   // Remove the staging first, so that the job cannot commit after the manifest has been read.
   await site.staging.remove(jobId);
   if (!(await removeUncounted(site, jobId))) return;
-  await site.files.remove([pendingName], () => isPending(site, jobId));
+  await site.removeFiles([pendingName], () => isPending(site, jobId));
 }
 
 /** Removes the files that a committed update replaces, or those that an uncommitted one adds. Returns false if the job has no pending update. */
@@ -16,9 +16,7 @@ export async function removeUncounted(site: OutputSite, jobId: string): Promise<
   const isCommitted = includesJob(await site.files.head(manifestName), jobId);
   try {
     for await (const part of site.files.parts(pendingName))
-      await site.files.remove(uncountedNames(part, isCommitted).filter(isBelow), () =>
-        isPending(site, jobId),
-      );
+      await site.removeFiles(uncountedNames(part, isCommitted).filter(isBelow), () => isPending(site, jobId));
   } catch (error) {
     // Ignore the error if the update is no longer pending, because another worker has then finished the
     // cleanup.

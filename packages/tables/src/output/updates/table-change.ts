@@ -13,9 +13,9 @@ import {
   pendingName,
 } from "@fanfold/stores";
 import { outputExists } from "../disk/output-target.js";
-import { filesOf } from "../objects/object-manifest.js";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { manifestOf, type PublishRequest } from "../publish-request.js";
+import { filesOf } from "../short-manifest.js";
 
 /**
  * How many earlier jobs a table's manifest lists. A repeated commit must find its own job there, even if

@@ -24,11 +24,11 @@ export class TableUpdate {
   readonly #new: NewFiles;
   readonly #lock: OutputLock;
 
-  constructor(site: OutputSite, request: PublishRequest, afterStep: AfterStep) {
+  constructor(site: OutputSite, files: NewFiles, request: PublishRequest, afterStep: AfterStep) {
     this.#site = site;
     this.#request = request;
     this.#afterStep = afterStep;
-    this.#new = site.newFiles(request, afterStep);
+    this.#new = files;
     this.#lock = new OutputLock(site, request.jobId, request.warn);
   }
 
@@ -99,12 +99,17 @@ export class TableUpdate {
       files: change.added(),
       replaces: change.replaced(),
     });
-    await files.write(jobId, pendingName, pending, isOpen);
+    await this.#site.writeManifest(jobId, pendingName, pending, isOpen);
     this.#afterStep("announce");
     if (!(await isOpen())) return;
     await this.#new.moveIn(isOpen);
     this.#afterStep("add the files");
-    await files.write(jobId, manifestName, manifestText(change.manifest, { files: change.files() }), isOpen);
+    await this.#site.writeManifest(
+      jobId,
+      manifestName,
+      manifestText(change.manifest, { files: change.files() }),
+      isOpen,
+    );
     this.#afterStep("write manifest");
     for (const message of change.warnings) warn?.(message);
   }

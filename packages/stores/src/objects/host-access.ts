@@ -1,19 +1,8 @@
 /** Tests whether this host can reach a job's input and output, without reading any data. */
 import { access, constants } from "node:fs/promises";
 import { hostname } from "node:os";
-import { isInStore, storeOf } from "@fanfold/stores";
-import { prepareDestination } from "./destination.js";
-import { stagingDirOf } from "./disk/staging.js";
-
-/** Checks that `deliverOutputs` can move files to an additional output folder of a job. */
-export async function checkDeliverable(
-  { out, jobId }: { readonly out: string; readonly jobId: string },
-  folder: string,
-): Promise<void> {
-  if (isInStore(folder)) await prepareDestination(folder, jobId);
-  // If both folders are on disks, there is nothing to check, because the publishing worker moves the files.
-  else if (isInStore(out)) await access(stagingDirOf(folder, jobId), constants.W_OK);
-}
+import { storeOf } from "./known-stores.js";
+import { isInStore } from "./object-place.js";
 
 /** @throws the error of the file system or the store */
 export async function checkReadable(path: string): Promise<void> {

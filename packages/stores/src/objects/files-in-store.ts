@@ -1,0 +1,132 @@
+/** Implements `Files` for any object store. */
+import { randomUUID } from "node:crypto";
+import { type Chunks, type Files, type InputFiles, requestsAtATime } from "../files.js";
+import { inParallel } from "../in-parallel.js";
+import { ManifestParser, manifestChunkBytes, manifestHeadIn } from "../manifest-text.js";
+import {
+  bufferOf,
+  chunksOf,
+  type InputStore,
+  isMissing,
+  isReplaced,
+  ObjectMissing,
+  type ObjectStore,
+  type StoredObject,
+  type Upload,
+} from "./object-store.js";
+import { obeysConditions, partBytesLeast, writeInParts } from "./object-writes.js";
+
+/** The maximum number of parts of an upload, safely below the 10,000 that S3 allows. */
+const partsMax = 9_000;
+/** A lock is replaced far more often than a manifest. */
+const triesMax = { note: 10, head: 3 } as const;
+
+/** `root` is a key without a final slash. It is empty for a whole bucket. */
+export function inputFilesInStore(store: InputStore, root: string): InputFiles {
+  const base = root === "" ? "" : `${root}/`;
+  const files: InputFiles = {
+    async stat(name) {
+      const found = await store.find(keyOf(root, name));
+      if (found === undefined) throw new ObjectMissing(`${keyOf(root, name)} is gone`);
+      return { name, bytes: found.bytes, modifiedMs: found.modifiedMs, version: found.version };
+    },
+    async *list(prefix, isWanted) {
+      const wanted =
+        isWanted && ((key: string) => key.length <= base.length || isWanted(key.slice(base.length)));
+      for await (const page of store.list(base + prefix, wanted)) {
+        // Other programs mark a folder with an empty object whose key ends in a slash.
+        yield page
+          .filter(({ key }) => !key.endsWith("/"))
+          .map(({ key, bytes, modifiedMs, version }) => {
+            const name = key.slice(base.length);
+            return { name, stat: async () => ({ name, bytes, modifiedMs, version }) };
+          });
+      }
+    },
+    async *read(file, requestBytes = partBytesLeast) {
+      const key = keyOf(root, typeof file === "string" ? file : file.name);
+      const found = typeof file === "string" ? await store.find(key) : file;
+      if (found !== undefined)
+        yield* chunksOf(store, { ...found, key, version: found.version! }, requestBytes);
+    },
+    async note(name) {
+      const found = await startOf(store, keyOf(root, name), Number.POSITIVE_INFINITY, triesMax.note);
+      return found && { text: found.start.toString(), version: found.version, modifiedMs: found.modifiedMs };
+    },
+    async head(name) {
+      const found = await startOf(store, keyOf(root, name), manifestChunkBytes, triesMax.head);
+      return found && manifestHeadIn(found.start);
+    },
+    async *parts(name) {
+      const parser = new ManifestParser();
+      for await (const chunk of files.read(await files.stat(name), manifestChunkBytes))
+        yield parser.add(chunk);
+      yield parser.end();
+    },
+  };
+  return files;
+}
+
+export function filesInStore(store: ObjectStore, root: string): Files {
+  return {
+    ...inputFilesInStore(store, root),
+    makeFolder: () => undefined,
+    write: (name, content) =>
+      "chunks" in content
+        ? writeChunks(store, keyOf(root, name), content)
+        : store.write(keyOf(root, name), content),
+    stage: async (bytes) => ({
+      create: (name) => store.writeIf!(keyOf(root, name), bytes, undefined),
+      replace: (name) => store.write(keyOf(root, name), bytes),
+      discard: async () => undefined,
+    }),
+    canCreate: () => obeysConditions(store, keyOf(root, `.fanfold-${randomUUID()}`)),
+    remove: async (names) =>
+      void (await inParallel(names, requestsAtATime, (name) => store.remove(keyOf(root, name)))),
+    space: () => undefined,
+  };
+}
+
+function keyOf(root: string, name: string): string {
+  return root === "" || name === "" ? root + name : `${root}/${name}`;
+}
+
+async function startOf(
+  store: InputStore,
+  key: string,
+  bytesMax: number,
+  tries: number,
+): Promise<(StoredObject & { readonly start: Buffer }) | undefined> {
+  try {
+    const found = await store.find(key);
+    if (found === undefined) return undefined;
+    const { version, modifiedMs, bytes } = found;
+    const start =
+      bytes === 0
+        ? Buffer.alloc(0)
+        : await store.read(key, { start: 0, end: Math.min(bytes, bytesMax), version });
+    return { key, bytes, version, modifiedMs, start: bufferOf(start) };
+  } catch (error) {
+    // Another process may have changed the object between the two requests.
+    if (tries === 1 || !(isMissing(error) || isReplaced(error))) throw error;
+    return startOf(store, key, bytesMax, tries - 1);
+  }
+}
+
+async function writeChunks(store: ObjectStore, key: string, { chunks, bytes }: Chunks): Promise<void> {
+  let upload: Upload | undefined;
+  const begin = async (): Promise<Upload> => {
+    upload = await store.beginUpload(key, randomUUID());
+    return upload;
+  };
+  try {
+    await writeInParts(
+      store,
+      { key, begin, partBytes: Math.max(partBytesLeast, Math.ceil(bytes / partsMax)) },
+      chunks,
+    );
+  } catch (error) {
+    if (upload !== undefined) await store.dropUpload(upload).catch(() => undefined);
+    throw error;
+  }
+}
