@@ -1,4 +1,5 @@
 /** A run of the tests must say what went wrong. This file runs Vitest on itself, with `FAILING` set. */
+import { existsSync } from "node:fs";
 import { execFileSync, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { type AnyJob, runJob } from "fanfold";
@@ -59,5 +60,6 @@ if (process.env["FAILING"] === "error") {
       "test/engines/hadoop.test.ts",
       "test/engines/spark.test.ts",
     ]);
+    expect(leftOut.flat().filter((path) => !existsSync(join(root, path)))).toEqual([]);
   });
 }
