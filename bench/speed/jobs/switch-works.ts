@@ -27,7 +27,7 @@ export default definePipeline({
             (row) => row.id2,
           )
           .reduce("sums", sum()),
-      range: () => lineitem.filter((row) => row.l_orderkey < 1000).select(["l_quantity", "l_comment"]),
+      range: () => lineitem.filter((row) => row.l_orderkey < 1000).select("l_quantity", "l_comment"),
       "reduced-sides": () =>
         x
           .keyBy("id3", "v1")
