@@ -2,14 +2,14 @@
  * Sorts values by a name, in bounded memory and with one open file. The values of a name keep their order.
  *
  * A full buffer is appended to a temporary file as a sorted run of groups, each a name and its values. Merging holds one name
- * per run. The file is unlinked as soon as it is open, so a killed process leaves nothing.
+ * per run.
  */
-import { randomUUID } from "node:crypto";
-import { closeSync, mkdirSync, openSync, readSync, rmSync, writeSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { decodeValue, encodeValue } from "@fanfold/records";
+import type { ByteSpan } from "../bytes/input-file.js";
 import { outputError } from "../os-error.js";
+import { SpillFile } from "./spill-file.js";
 
 const bufferedBytesMax = 16 * 1024 * 1024;
 /** The memory that a value or a name takes in addition to its bytes. */
@@ -30,17 +30,19 @@ interface Head<T> {
 }
 
 export class DiskSort<T> {
-  readonly #folder: () => string;
+  readonly #spill: SpillFile;
+  readonly #keeps: (bytes: number) => boolean;
   readonly #buffered = new Map<string, Uint8Array[]>();
   #bufferedBytes = 0;
-  readonly #runs: (readonly [start: number, end: number])[] = [];
-  #spill: { readonly path: string; readonly descriptor: number; bytes: number } | undefined;
+  readonly #runs: ByteSpan[] = [];
 
   /**
-   * `folder` returns the folder for the temporary file. It is called only if the values do not fit in memory.
+   * @param folder returns the folder for the temporary file. It is called only if the values do not fit in memory.
+   * @param keeps returns whether values of this size may stay in memory
    */
-  constructor(folder: () => string = systemFolder) {
-    this.#folder = folder;
+  constructor(folder: () => string = systemFolder, keeps: (bytes: number) => boolean = () => true) {
+    this.#spill = new SpillFile(folder);
+    this.#keeps = keeps;
   }
 
   /** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`, `VALUE_UNSUPPORTED` */
@@ -52,12 +54,12 @@ export class DiskSort<T> {
       this.#bufferedBytes += name.length + overheadBytes;
     } else values.push(bytes);
     this.#bufferedBytes += bytes.length + overheadBytes;
-    if (this.#bufferedBytes >= bufferedBytesMax) this.#spillRun();
+    if (this.#bufferedBytes >= bufferedBytesMax || !this.#keeps(this.#bufferedBytes)) this.#spillRun();
   }
 
   /** Yields each name once, in JavaScript's string order, with the groups of its values. */
   *groups(): Generator<readonly [name: string, groups: readonly Group<T>[]]> {
-    const runs = [...this.#runs.map((run) => this.#spilledRun(...run)), this.#bufferedRun()];
+    const runs = [...this.#runs.map((run) => this.#spilledRun(run)), this.#bufferedRun()];
     const heads: Head<T>[] = [];
     const advance = (run: number): void => {
       const group = runs[run]!.next().value;
@@ -83,27 +85,14 @@ export class DiskSort<T> {
 
   /** Releases the buffer and the temporary file. */
   close(): void {
-    const spill = this.#spill;
-    this.#spill = undefined;
     this.#buffered.clear();
-    if (spill !== undefined) closeSync(spill.descriptor);
+    this.#spill.close();
   }
 
   #spillRun(): void {
-    const path = this.#spill?.path ?? join(this.#folder(), `.fanfold-sort-${randomUUID()}`);
-    try {
-      if (this.#spill === undefined) {
-        this.#spill = { path, descriptor: openSync(path, "wx+", 0o600), bytes: 0 };
-        rmSync(path, { force: true });
-      }
-      const names = [...this.#buffered.keys()].sort();
-      const bytes = framed(names.flatMap((name) => [Buffer.from(name), framed(this.#buffered.get(name)!)]));
-      for (let at = 0; at < bytes.length; ) at += writeSync(this.#spill.descriptor, bytes, at);
-      this.#runs.push([this.#spill.bytes, this.#spill.bytes + bytes.length]);
-      this.#spill.bytes += bytes.length;
-    } catch (error) {
-      throw outputError(path, error, "temporary files");
-    }
+    const names = [...this.#buffered.keys()].sort();
+    const bytes = framed(names.flatMap((name) => [Buffer.from(name), framed(this.#buffered.get(name)!)]));
+    this.#runs.push(this.#spill.append(bytes));
     this.#buffered.clear();
     this.#bufferedBytes = 0;
   }
@@ -113,13 +102,13 @@ export class DiskSort<T> {
       yield { name, values: () => valuesIn(framed(this.#buffered.get(name)!)) };
   }
 
-  *#spilledRun(start: number, end: number): Generator<Group<T>, undefined> {
+  *#spilledRun({ start, end }: ByteSpan): Generator<Group<T>, undefined> {
     const share = Math.floor(readAheadBytes / this.#runs.length);
     let [held, heldAt]: [Buffer, number] = [Buffer.alloc(0), start];
     const read = (at: number, length: number): Buffer => {
-      if (at < heldAt || length > share) return this.#read(at, length);
+      if (at < heldAt || length > share) return this.#spill.read(at, length);
       if (at + length > heldAt + held.length)
-        [held, heldAt] = [this.#read(at, Math.min(share, end - at)), at];
+        [held, heldAt] = [this.#spill.read(at, Math.min(share, end - at)), at];
       return held.subarray(at - heldAt, at - heldAt + length);
     };
     for (let at = start; at < end; ) {
@@ -129,17 +118,6 @@ export class DiskSort<T> {
       yield { name: head.toString("utf8", 0, nameBytes), values: () => valuesIn(read(valuesAt, bytes)) };
       at = valuesAt + bytes;
     }
-  }
-
-  #read(at: number, length: number): Buffer {
-    const { descriptor, path } = this.#spill!;
-    const bytes = Buffer.allocUnsafe(length);
-    for (let filled = 0; filled < length; ) {
-      const count = readSync(descriptor, bytes, filled, length - filled, at + filled);
-      if (count === 0) throw outputError(path, new Error("it became shorter"));
-      filled += count;
-    }
-    return bytes;
   }
 }
 
