@@ -4,7 +4,7 @@
  */
 
 import type { InputRange, ReaderSpec, ScanRequest, WriterSpec } from "@fanfold/job";
-import type { RecordBatch, RecordSink } from "@fanfold/records";
+import type { MemoryBudget, RecordBatch, RecordSink } from "@fanfold/records";
 import type { ColumnNames } from "./columns/column-names.js";
 import type { StoredType } from "./columns/table-rows.js";
 import type { OpenInput } from "./open-input.js";
@@ -35,6 +35,7 @@ export interface ReadContext extends Pick<ScanRequest, "where"> {
   readonly blockBytes: number | undefined;
   readonly recordBytesMax: number;
   readonly warn: Warn;
+  readonly memory: MemoryBudget | undefined;
 }
 
 /** The result of inspecting a file. */
@@ -50,5 +51,5 @@ export interface FormatWriter<Spec> {
   /** Loads the format's libraries. Sinks write synchronously, so this is awaited before one is opened. */
   load?(spec: Spec): Promise<void>;
   /** Creates the file: the stem plus the format's extension. */
-  open(spec: Spec, fileStem: string): RecordSink;
+  open(spec: Spec, fileStem: string, memory?: MemoryBudget): RecordSink;
 }

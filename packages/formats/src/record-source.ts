@@ -13,7 +13,7 @@ import {
   type ScanRequest,
   type Split,
 } from "@fanfold/job";
-import type { LineNumbers, RecordBatch, RecordSource } from "@fanfold/records";
+import type { LineNumbers, MemoryBudget, RecordBatch, RecordSource } from "@fanfold/records";
 import { recordBytesMax } from "@fanfold/stores";
 import { withBigintAdvice } from "./bigint-advice.js";
 import { withLineNumber } from "./error-line.js";
@@ -104,11 +104,11 @@ class FileRecordSource implements RecordSource {
     this.#reads = limits.columns?.filter((name) => !reader.folders?.names.includes(name));
   }
 
-  async *batches(split: Split): AsyncGenerator<RecordBatch, void, undefined> {
+  async *batches(split: Split, memory?: MemoryBudget): AsyncGenerator<RecordBatch, void, undefined> {
     const session = new ReadSession(this.#skipsMalformed, this.#reads);
     try {
       for (const range of split.ranges) {
-        for await (const batch of this.#readRange(range, session)) {
+        for await (const batch of this.#readRange(range, session, memory)) {
           this.#latest = batch;
           yield this.#folders?.added(batch) ?? batch;
         }
@@ -129,11 +129,16 @@ class FileRecordSource implements RecordSource {
       : undefined;
   }
 
-  async *#readRange(range: InputRange, session: ReadSession): AsyncGenerator<RecordBatch, void, undefined> {
+  async *#readRange(
+    range: InputRange,
+    session: ReadSession,
+    memory: MemoryBudget | undefined,
+  ): AsyncGenerator<RecordBatch, void, undefined> {
     const input = await openRange(range, "as" in this.#reader);
     try {
       yield* formatReader(this.#reader).read(this.#reader, input, {
         session,
+        memory,
         where: this.#where,
         blockBytes: this.#blockBytes,
         recordBytesMax: this.#recordBytesMax,

@@ -1,7 +1,13 @@
 /** Opens the output files of tasks. */
 
 import type { WriterSpec } from "@fanfold/job";
-import type { InternalWriterSpec, RecordSink, SinkFactory, SinkSummary } from "@fanfold/records";
+import type {
+  InternalWriterSpec,
+  MemoryBudget,
+  RecordSink,
+  SinkFactory,
+  SinkSummary,
+} from "@fanfold/records";
 import { FolderSink } from "./folders/folder-sink.js";
 import { formatWriter } from "./known-formats.js";
 
@@ -20,9 +26,10 @@ function load(writers: readonly InternalWriterSpec[]): Promise<void> | undefined
   return loading.length === 0 ? undefined : Promise.all(loading).then(() => undefined);
 }
 
-function openSink(writer: InternalWriterSpec, fileStem: string): RecordSink {
-  if ("folders" in writer && writer.folders !== undefined) return new FolderSink(fileStem, writer, openSink);
-  return formatWriter(writer).open(writer, fileStem);
+function openSink(writer: InternalWriterSpec, fileStem: string, memory?: MemoryBudget): RecordSink {
+  if ("folders" in writer && writer.folders !== undefined)
+    return new FolderSink(fileStem, writer, { open: openSink, memory });
+  return formatWriter(writer).open(writer, fileStem, memory);
 }
 
 function writeEmpty(

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parquet } from "@fanfold/job";
+import { MemoryBudget } from "@fanfold/records";
 import type { InputStore } from "@fanfold/stores";
 import { describe, expect, test, vi } from "vitest";
 import { ObjectFile } from "../../stores/src/objects/object-file.js";
@@ -72,6 +73,11 @@ def answer(table):
     const found = await recordsOf(parquet().reader, [rangeOf(path)]);
     expect(found.map(({ record }) => record)).toEqual(rows);
     expect(found.map(({ offset }) => offset)).toEqual(rows.map(({ id }) => id));
+    const inWindows: unknown[] = [];
+    const source = createRecordSource(parquet().reader);
+    for await (const { records } of source.batches({ ranges: [rangeOf(path)] }, new MemoryBudget(1000)))
+      inWindows.push(...records);
+    expect(inWindows).toEqual(rows);
     const some = await recordsOf(parquet({ fields: { word: "string?", id: "int32" } }).reader, [
       rangeOf(path),
     ]);
@@ -126,12 +132,11 @@ def answer(request):
     const read: InputStore["read"] = async (_key, { start, end }) => object.subarray(start, end);
     const stored = new ObjectFile({ read } as InputStore, "plain", rangeOf(path));
     const file = await openParquet(stored, object);
-    const group = { ...rowGroupsOf(file)[0]!, bytesOf: () => Number.POSITIVE_INFINITY };
-    const [column] = groupColumnsOf(file, group, new Set(["values"]));
-    const slice = vi.spyOn(file.buffer, "slice");
+    const [column] = groupColumnsOf(file, rowGroupsOf(file)[0]!, new Set(["values"]), 4 * 1024 * 1024);
+    const readInto = vi.spyOn(file, "readInto");
     const rows = Array.from((await column!.take(30_000)).values as unknown[], String);
     expect(new Set(rows)).toEqual(new Set([String(upTo(100))]));
-    expect(slice).toHaveBeenCalledTimes(3);
+    expect(readInto).toHaveBeenCalledTimes(3);
   });
 });
 

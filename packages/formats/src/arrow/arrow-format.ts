@@ -19,10 +19,9 @@ export const arrowReader: FormatReader<ArrowSpec> = {
 
 export const arrowWriter: FormatWriter<ArrowSpec> = {
   load: loadArrowWriter,
-  open: (spec, fileStem) =>
-    new TableSink(
-      `${fileStem}.${spec.isStream ? "arrows" : "arrow"}`,
-      spec,
-      (columns, append) => new ArrowEncoder(spec, columns, append),
-    ),
+  open: (spec, fileStem, memory) =>
+    new TableSink(`${fileStem}.${spec.isStream ? "arrows" : "arrow"}`, spec, {
+      begin: (columns, append) => new ArrowEncoder(spec, columns, append),
+      memory,
+    }),
 };

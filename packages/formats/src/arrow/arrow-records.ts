@@ -34,10 +34,13 @@ export async function* arrowBatches(
   const { file } = input;
   const { path } = file.range;
   const warn: Warn = (kind, reason) => context.warn(kind, `${inputName(path)}: ${reason}`);
+  const reservation = context.memory?.open();
   try {
     const { rows, ...source } = await openTable(spec, input, { warn, reads: context.session.reads });
     let row = await source.opened.rowsBefore();
     for await (const table of tablesOf(source)) {
+      // The library decodes only whole batches, so there is no way to do with less.
+      reservation?.resize(table.storedBytes);
       for (const [batch, count] of table.counts.entries()) {
         for (let at = 0; at < count; at += batchRows) {
           const to = Math.min(count, at + batchRows);
@@ -52,6 +55,8 @@ export async function* arrowBatches(
     }
   } catch (error) {
     throw corrupt(file.range, error);
+  } finally {
+    reservation?.resize(0);
   }
   // Yield even if no batch begins in this range, so that the bytes of all ranges add up to the file's size.
   yield { path, records: [], offsetOf: () => 0, inputBytes: file.takeBytesRead() };
@@ -101,6 +106,7 @@ interface DecodedBatches {
   readonly columns: Table["children"];
   /** The number of rows in each batch. */
   readonly counts: readonly number[];
+  readonly storedBytes: number;
 }
 
 /** Small batches are decoded together, up to this size. */
@@ -125,7 +131,11 @@ async function* tablesOf({
       rawValues,
     );
     const counts = group.flatMap(({ type, rows }) => (type === "batch" ? rows : []));
-    return { columns: children, counts };
+    return {
+      columns: children,
+      counts,
+      storedBytes: group.reduce((sum, { bytes }) => sum + bytes.length, 0),
+    };
   };
   for await (const message of opened.messages()) {
     const { type, dictionary } = message;

@@ -19,10 +19,15 @@ const keptBytesMax = 4 * 1024 * 1024;
 /** Byte strings in Parquet's plain encoding: each follows its length, which has four bytes. */
 export class BinaryEntries {
   count = 0;
-  bytes: Buffer = Buffer.allocUnsafe(256);
+  bytes: Buffer;
   /** Entry `i` is `bytes[starts[i], starts[i + 1])`, with its length. */
   starts: Int32Array = new Int32Array(16);
-  view: DataView = viewOf(this.bytes);
+  view: DataView;
+
+  constructor(bytes: Buffer = Buffer.allocUnsafe(256)) {
+    this.bytes = bytes;
+    this.view = viewOf(bytes);
+  }
 
   get byteLength(): number {
     return this.starts[this.count]!;
@@ -133,6 +138,10 @@ interface KnownEntries {
   base: number;
 }
 
+interface BinaryContent extends Pick<BinaryEntries, "bytes" | "starts"> {
+  readonly ids: Int32Array | undefined;
+}
+
 export class BinaryBuffer extends ColumnBuffer {
   readonly #isText: boolean;
   /** The distinct values. Once the dictionary has been abandoned, it holds every value, including repeated ones. */
@@ -219,9 +228,27 @@ export class BinaryBuffer extends ColumnBuffer {
     return this.#isText ? bytes.toString() : new Uint8Array(bytes);
   }
 
-  override clear(): void {
-    super.clear();
-    if (this.entries.bytes.length > keptBytesMax) this.entries = new BinaryEntries();
+  content(): BinaryContent {
+    const { bytes, byteLength, starts, count } = this.entries;
+    return { bytes: bytes.subarray(0, byteLength), starts: starts.subarray(0, count + 1), ids: this.ids };
+  }
+
+  addContent({ bytes, starts, ids }: BinaryContent): void {
+    for (let i = 0; i < (ids?.length ?? starts.length - 1); i++) {
+      const id = ids?.[i] ?? i;
+      this.entries.addBytes(bytes, starts[id]! + 4, starts[id + 1]!);
+      this.#countLast();
+    }
+  }
+
+  override useRoom(room: ArrayBuffer): void {
+    this.entries = new BinaryEntries(Buffer.from(room));
+  }
+
+  override clear(freesMemory: boolean): void {
+    super.clear(freesMemory);
+    if (freesMemory || this.entries.bytes.length > keptBytesMax) this.entries = new BinaryEntries();
+    if (freesMemory) [this.#ids, this.#slots] = [new Int32Array(8), new Uint16Array(16)];
     this.entries.count = 0;
     this.#hasDictionary = true;
     this.#slots.fill(0);

@@ -26,6 +26,15 @@ export abstract class ColumnBuffer {
   /** Returns the `index`-th value that is present. */
   abstract valueAt(index: number): unknown;
 
+  /** Returns the values that are present, in a form that `v8.serialize` writes quickly. It may be a view of the buffer. */
+  abstract content(): unknown;
+
+  /** Appends a result of `content`. */
+  abstract addContent(content: unknown): void;
+
+  /** Lets an empty buffer store its values in `room`, until it outgrows that or frees its memory. */
+  useRoom(_room: ArrayBuffer): void {}
+
   /** Appends some rows of a batch, whose values have been checked. */
   addRows(column: Column, from: number, to: number): void {
     for (let row = from; row < to; row++) {
@@ -45,7 +54,8 @@ export abstract class ColumnBuffer {
     });
   }
 
-  clear(): void {
+  /** @param _freesMemory Unless it is set, the buffer may keep its size. */
+  clear(_freesMemory: boolean): void {
     this.count = 0;
     this.missing = [];
   }
@@ -92,6 +102,23 @@ export class NumberBuffer extends ColumnBuffer {
     const value = this.#values[index]!;
     if (this.kind === "date" || this.kind === "timestamp") return new Date(value);
     return this.kind === "boolean" ? value === 1 : value;
+  }
+
+  content(): Float64Array {
+    return this.#values.subarray(0, this.count);
+  }
+
+  addContent(values: Float64Array): void {
+    this.addRows({ name: "", values, holds: "scalars" }, 0, values.length);
+  }
+
+  override useRoom(room: ArrayBuffer): void {
+    this.#values = new Float64Array(room);
+  }
+
+  override clear(freesMemory: boolean): void {
+    super.clear(freesMemory);
+    if (freesMemory) this.#values = new Float64Array(firstCapacity);
   }
 
   stored(): FixedValues {
@@ -167,7 +194,7 @@ export class Int64Buffer extends ColumnBuffer {
   #halves: Int32Array = new Int32Array(this.#values.buffer);
 
   add(value: unknown): void {
-    if (this.count === this.#values.length) this.#grow();
+    if (this.count === this.#values.length) this.#moveTo(new BigInt64Array(2 * this.count));
     if (typeof value === "bigint") this.#values[this.count++] = value;
     else putHalves(this.#halves, this.count++, value as number);
   }
@@ -180,9 +207,25 @@ export class Int64Buffer extends ColumnBuffer {
     return this.#values.subarray(0, this.count);
   }
 
-  #grow(): void {
-    const values = new BigInt64Array(2 * this.count);
-    values.set(this.#values);
+  content(): FixedValues {
+    return this.stored();
+  }
+
+  addContent(values: BigInt64Array): void {
+    for (const value of values) this.add(value);
+  }
+
+  override useRoom(room: ArrayBuffer): void {
+    this.#moveTo(new BigInt64Array(room));
+  }
+
+  override clear(freesMemory: boolean): void {
+    super.clear(freesMemory);
+    if (freesMemory) this.#moveTo(new BigInt64Array(firstCapacity));
+  }
+
+  #moveTo(values: BigInt64Array): void {
+    values.set(this.#values.subarray(0, this.count));
     this.#values = values;
     this.#halves = new Int32Array(values.buffer);
   }
@@ -200,8 +243,16 @@ export class ValueBuffer extends ColumnBuffer {
     return this.#values[index];
   }
 
-  override clear(): void {
-    super.clear();
+  content(): readonly unknown[] {
+    return this.#values;
+  }
+
+  addContent(values: readonly unknown[]): void {
+    for (const value of values) this.add(value);
+  }
+
+  override clear(freesMemory: boolean): void {
+    super.clear(freesMemory);
     this.#values = [];
   }
 }

@@ -5,11 +5,14 @@
  * another type moves all values to a general buffer, and `settle` finds their common type.
  */
 
+import { deserialize, serialize } from "node:v8";
 import { type ColumnSpec, type ColumnValueType, digitsOf, isDecimalType, isExactTime } from "@fanfold/job";
 import { AsciiTexts, type Column, storedAt } from "@fanfold/records";
+import type { ByteSpan, SpillFile } from "@fanfold/stores";
 import { BinaryBuffer } from "./binary-buffer.js";
 import { type ColumnBuffer, Int64Buffer, NumberBuffer, ValueBuffer } from "./column-buffers.js";
 import { type ColumnType, checkPresent, isList, storedValue, typeOfAll, unfit } from "./column-types.js";
+import { borrowBytes, giveBack } from "./spare-bytes.js";
 import { isWholeDay, msPerDay } from "./whole-days.js";
 
 type Test = (value: unknown) => boolean;
@@ -61,6 +64,11 @@ export class OutputColumn {
   /** The column's type; undefined while it is still being inferred from the first rows. */
   type: ColumnType | undefined;
   buffer: ColumnBuffer;
+  /** The number of rows that precede those in `buffer`. */
+  spilledRows = 0;
+  #spilled: { readonly file: SpillFile; readonly parts: ByteSpan[] } | undefined;
+  /** The borrowed memory that holds restored values. */
+  #room: ArrayBuffer | undefined;
   testName: TestName = "none";
   /** Tests whether the buffer can store a value without conversion. */
   takes: Test = tests.none;
@@ -101,6 +109,45 @@ export class OutputColumn {
       if (this.type === undefined && !this.takes(value)) this.#adapt(value);
       this.buffer.add(value);
     }
+  }
+
+  /** Moves the buffer's values to the file. */
+  spill(file: SpillFile): void {
+    const { buffer } = this;
+    // A part always has a value, which `#adapt` relies on.
+    if (buffer.count === 0) return;
+    this.#spilled ??= { file, parts: [] };
+    this.#spilled.parts.push(file.append(serialize([buffer.missing, buffer.content()])));
+    this.spilledRows += buffer.rows;
+    this.clear(true);
+  }
+
+  /** Empties the buffer. Unless `freesMemory` is set, it may keep its size. */
+  clear(freesMemory: boolean): void {
+    this.buffer.clear(freesMemory || this.#room !== undefined);
+    if (this.#room !== undefined) giveBack(this.#room);
+    this.#room = undefined;
+  }
+
+  /** Leaves the buffer as if nothing had been spilled. */
+  restore(): void {
+    if (this.#spilled === undefined) return;
+    const [{ file, parts }, { buffer }] = [this.#spilled, this];
+    this.spill(file);
+    const { missing } = buffer;
+    this.clear(true);
+    this.#room = borrowBytes(parts.reduce((bytes, { start, end }) => bytes + end - start, 0));
+    buffer.useRoom(this.#room);
+    const addMissing = (rows: readonly number[], first = buffer.rows): void => {
+      for (const row of rows) buffer.missing.push(first + row);
+    };
+    for (const { start, end } of parts) {
+      const [rows, content] = deserialize(file.read(start, end - start)) as [number[], unknown];
+      addMissing(rows);
+      buffer.addContent(content);
+    }
+    addMissing(missing);
+    [this.#spilled, this.spilledRows] = [undefined, 0];
   }
 
   /**
@@ -168,9 +215,11 @@ export class OutputColumn {
   }
 
   #adapt(value: unknown): void {
-    const kind = this.buffer.count === 0 ? inferredKinds.find((each) => tests[each](value)) : undefined;
-    if (kind !== undefined) this.#refill(bufferFor({ kind }), kind, this.buffer.toArray());
-    else if (this.testName !== "none") this.#refill(new ValueBuffer(), "none", this.buffer.toArray());
+    const isFirst = this.buffer.count === 0 && this.#spilled === undefined;
+    const kind = isFirst ? inferredKinds.find((each) => tests[each](value)) : undefined;
+    if (kind === undefined && this.testName === "none") return;
+    this.restore();
+    this.#refill(kind ? bufferFor({ kind }) : new ValueBuffer(), kind ?? "none", this.buffer.toArray());
   }
 
   #refill(buffer: ColumnBuffer, testName: TestName, values: readonly unknown[]): void {

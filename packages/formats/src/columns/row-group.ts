@@ -5,14 +5,20 @@
  * decline anything unusual.
  */
 import type { Column, ColumnBatch } from "@fanfold/records";
+import type { SpillFile } from "@fanfold/stores";
+import type { WriterMemory } from "../writer-memory.js";
 import { type ColumnType, unfit } from "./column-types.js";
 import { OutputColumn, sizeOf } from "./output-column.js";
 import { type RowSplitter, rowSplitter } from "./row-splitter.js";
 
 /** The most rows in a row group, which is the unit that other programs read at once. */
 const groupRowsMax = 64 * 1024;
-/** The approximate memory limit for the values of a row group. */
+/** The approximate size limit for the values of a row group. */
 const groupBytesMax = 32 * 1024 * 1024;
+/** Memory is reserved in steps of this size, so it is also the least that is spilled. */
+const stepBytes = 256 * 1024;
+/** A wide table takes larger steps, because each column is spilled separately. */
+const stepBytesPerColumn = 4096;
 /**
  * Code is generated for a row's shape (its list of field names) only after this many rows have taken the slow path,
  * `addCells`. Small files therefore get none.
@@ -35,6 +41,9 @@ export class RowGroup {
   /** The column types that the pipeline's plan knows, by name. They apply when a row first has such a column. */
   readonly #planned: ReadonlyMap<string, ColumnType | undefined>;
   #bytes = 0;
+  /** The part of `#bytes` that has been spilled. */
+  #spilledBytes = 0;
+  #dueBytes = stepBytes;
   #splitters: RowSplitter[] = [];
   readonly #shapes = new Set<string>();
   #slowRows = 0;
@@ -56,6 +65,27 @@ export class RowGroup {
 
   get isFull(): boolean {
     return this.rows >= groupRowsMax || this.#bytes >= groupBytesMax;
+  }
+
+  /** Whether the group is full, or has grown enough for `keepOrSpill`. */
+  get isDue(): boolean {
+    return this.rows >= groupRowsMax || this.#bytes >= this.#dueBytes;
+  }
+
+  /** Reserves memory for the buffers, or else moves their values to the file. */
+  keepOrSpill(memory: WriterMemory, file: SpillFile): void {
+    // Buffers grow by doubling.
+    if (!memory.keeps(2 * (this.#bytes - this.#spilledBytes))) {
+      for (const column of this.#columns.values()) column.spill(file);
+      this.#spilledBytes = this.#bytes;
+    }
+    const step = Math.max(stepBytes, stepBytesPerColumn * this.#columns.size);
+    this.#dueBytes = Math.min(groupBytesMax, this.#bytes + step);
+  }
+
+  /** Reads the spilled values back into the buffers. */
+  restore(): void {
+    for (const column of this.#columns.values()) column.restore();
   }
 
   /** Adds a row. If it does not fit, nothing is added. @throws `UnfitValue` */
@@ -135,9 +165,10 @@ export class RowGroup {
     return true;
   }
 
-  clear(): void {
-    for (const { buffer } of this.#columns.values()) buffer.clear();
-    [this.rows, this.#bytes] = [0, 0];
+  /** @param freesMemory Unless it is set, the buffers keep their size for the next group. */
+  clear(freesMemory: boolean): void {
+    for (const column of this.#columns.values()) column.clear(freesMemory);
+    [this.rows, this.#bytes, this.#spilledBytes, this.#dueBytes] = [0, 0, 0, stepBytes];
   }
 
   /** Maps each output column to its column in the batch; undefined if a field has no output column yet. */
@@ -164,7 +195,7 @@ export class RowGroup {
     this.forgetShapes();
   }
 
-  #pad({ buffer }: OutputColumn): void {
-    while (buffer.rows < this.rows) buffer.addMissing();
+  #pad({ buffer, spilledRows }: OutputColumn): void {
+    while (spilledRows + buffer.rows < this.rows) buffer.addMissing();
   }
 }

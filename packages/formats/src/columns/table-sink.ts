@@ -2,11 +2,16 @@
  * Writes Parquet and Arrow files. Rows are checked and buffered by column, and the format encodes them one
  * row group at a time. Pairs map to columns as for `csv()`; without declared columns, they become `key` and
  * `value`.
+ *
+ * A sink that is refused memory spills its rows and reads them back when the group is complete. It never ends a group
+ * early, because a file's bytes must not depend on the memory.
  */
 
-import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
-import { OutputFile } from "@fanfold/stores";
+import { dirname } from "node:path";
+import { type ColumnBatch, MemoryBudget, type RecordSink, type SinkSummary } from "@fanfold/records";
+import { OutputFile, SpillFile } from "@fanfold/stores";
 import { warnOnce } from "../reader-warning.js";
+import { WriterMemory } from "../writer-memory.js";
 import type { ColumnBuffer } from "./column-buffers.js";
 import { declaredType, formatNameOf, lacksType, namingFormat } from "./column-types.js";
 import { isFields } from "./json-text.js";
@@ -57,9 +62,18 @@ export class TableSink implements RecordSink {
   readonly #group: RowGroup;
   readonly #unused: UnusedColumns;
   readonly #begin: BeginTable;
+  readonly #memory: WriterMemory;
+  readonly #spill: SpillFile;
   #writer: TableEncoder | undefined;
 
-  constructor(path: string, spec: TableSpec, begin: BeginTable) {
+  constructor(
+    path: string,
+    spec: TableSpec,
+    {
+      begin,
+      memory = new MemoryBudget(),
+    }: { readonly begin: BeginTable; readonly memory: MemoryBudget | undefined },
+  ) {
     this.#begin = begin;
     const { fields } = spec;
     this.#spec = spec;
@@ -73,6 +87,8 @@ export class TableSink implements RecordSink {
       columns.set(name, new OutputColumn(columns.get(name)?.spec ?? { name, isOptional: true }, type));
     this.#group = new RowGroup([...columns.values()], this.#names, plannedTypes(spec));
     this.#file = new OutputFile(path);
+    this.#spill = new SpillFile(() => dirname(path));
+    this.#memory = new WriterMemory(memory);
   }
 
   writePair(key: unknown, value: unknown): void {
@@ -88,7 +104,7 @@ export class TableSink implements RecordSink {
   writeValue(value: unknown): void {
     if (this.#group.addObject(value)) {
       this.#unused.seeObject(value as object);
-      if (this.#group.isFull) this.#writeGroup();
+      if (this.#group.isDue) this.#makeRoom();
     } else if (this.#names !== undefined) {
       this.#addDeclared(valueCells(this.#names, value, false), value);
       this.#group.learnShape(this.#names);
@@ -102,6 +118,7 @@ export class TableSink implements RecordSink {
   writeColumns(batch: ColumnBatch): boolean {
     if (!this.#group.addBatch(batch, () => this.#writeGroup())) return false;
     this.#unused.seeBatch(batch);
+    if (this.#group.isDue) this.#makeRoom();
     return true;
   }
 
@@ -117,12 +134,20 @@ export class TableSink implements RecordSink {
   close(): SinkSummary {
     this.#unused.warn();
     this.#writeGroup().finish();
+    this.#release();
     if (this.#spec.notesSchema) noteSchema(this.#file.path, this.#spec, this.#typedColumns());
     return this.#file.close();
   }
 
   abort(): void {
     this.#file.abort();
+    this.#release();
+  }
+
+  #release(): void {
+    this.#group.clear(true);
+    this.#memory.close();
+    this.#spill.close();
   }
 
   #add(names: readonly string[], values: readonly unknown[]): void {
@@ -131,11 +156,18 @@ export class TableSink implements RecordSink {
     } catch (error) {
       throw namingFormat(error, formatNameOf(this.#spec));
     }
+    if (this.#group.isDue) this.#makeRoom();
+  }
+
+  #makeRoom(): void {
     if (this.#group.isFull) this.#writeGroup();
+    else this.#group.keepOrSpill(this.#memory, this.#spill);
   }
 
   #writeGroup(): TableEncoder {
     const group = this.#group;
+    group.restore();
+    this.#spill.close();
     this.#writer ??= this.#beginFile();
     if (group.rows > 0)
       this.#writer.write(
@@ -143,7 +175,7 @@ export class TableSink implements RecordSink {
         group.rows,
       );
     this.#file.writeBytes(nothing, group.rows);
-    group.clear();
+    group.clear(false);
     return this.#writer;
   }
 

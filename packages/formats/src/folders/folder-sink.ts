@@ -17,7 +17,7 @@ import {
   type WriterSpec,
   warnJob,
 } from "@fanfold/job";
-import type { RecordSink, SinkSummary } from "@fanfold/records";
+import { MemoryBudget, type RecordSink, type SinkSummary } from "@fanfold/records";
 import { atOnce, DiskSort, ExactFolders, osCodeOf, outputError, valueFolderRemoval } from "@fanfold/stores";
 import { checkDeclared, formatNameOf } from "../columns/column-types.js";
 import { decimalValue, exactTimeText } from "../columns/exact-values.js";
@@ -33,6 +33,7 @@ import {
 } from "../columns/table-schema.js";
 import { declaredPairCells } from "../columns/table-sink.js";
 import { warnOnce } from "../reader-warning.js";
+import { WriterMemory } from "../writer-memory.js";
 import { FileList } from "./file-list.js";
 import { fileWriter } from "./folder-columns.js";
 import { folderName, nullName } from "./folder-names.js";
@@ -54,6 +55,9 @@ function typedColumnsOf(writer: WriterSpec): readonly ColumnSpec[] {
  */
 const blankRow = { column0: "" } as const;
 
+/** Rows are never spilled in smaller runs, because merging slows down with their number. */
+const runBytesLeast = 1024 * 1024;
+
 export class FolderSink implements RecordSink {
   readonly #open: OpenSink;
   readonly #writer: WriterSpec;
@@ -72,7 +76,11 @@ export class FolderSink implements RecordSink {
   /** The partition columns that no row has contained so far. */
   readonly #unseen: Set<string>;
   readonly #stem: string;
-  readonly #rows = new DiskSort<object>(() => dirname(this.#stemIn("")));
+  readonly #memory: WriterMemory;
+  readonly #rows = new DiskSort<object>(
+    () => dirname(this.#stemIn("")),
+    (bytes) => bytes < runBytesLeast || this.#memory.keeps(bytes),
+  );
   readonly #folders = new ExactFolders();
   /** The folder of the most recent file, with a final slash. Its parent folders need not be created again. */
   #latest = "";
@@ -82,7 +90,14 @@ export class FolderSink implements RecordSink {
   /** The header of the first CSV file, if the columns are not declared. */
   #header: readonly string[] | undefined;
 
-  constructor(fileStem: string, writer: WriterSpec, open: OpenSink) {
+  constructor(
+    fileStem: string,
+    writer: WriterSpec,
+    {
+      open,
+      memory = new MemoryBudget(),
+    }: { readonly open: OpenSink; readonly memory: MemoryBudget | undefined },
+  ) {
     this.#stem = fileStem;
     this.#names = writer.folders?.names ?? [];
     const fields = typedColumnsOf(writer);
@@ -97,6 +112,7 @@ export class FolderSink implements RecordSink {
     );
     this.#schema = infersTypes(this.#writer) ? new RowSchema(this.#writer) : undefined;
     this.#open = open;
+    this.#memory = new WriterMemory(memory);
   }
 
   /**
@@ -181,6 +197,7 @@ export class FolderSink implements RecordSink {
       this.#list.add({ ...file, path: `${name}/${basename(file.path)}` });
     }
     this.#rows.close();
+    this.#memory.close();
     for (const name of this.hasNothing ? [] : this.#unseen)
       warnJob(
         `inFolders: no row of this task has a field "${name}", so all are in the folder ${folderName(name, null)}`,
@@ -208,6 +225,7 @@ export class FolderSink implements RecordSink {
   abort(): void {
     this.#current?.abort();
     this.#list?.abort();
+    this.#memory.close();
     try {
       this.#rows.close();
       if (this.hasNothing) return;

@@ -17,6 +17,15 @@ export interface FlatPage {
   take(from: number, to: number): StoredCells;
 }
 
+type NextValues = (count: number) => StoredCells["values"];
+
+const numberArrays = {
+  INT32: Int32Array,
+  FLOAT: Float32Array,
+  INT64: BigInt64Array,
+  DOUBLE: Float64Array,
+} as const;
+
 export class FlatPages implements PageDecoder<FlatPage> {
   readonly #library: ParquetLibrary;
   /** A decoder for the values only, without levels. */
@@ -32,14 +41,18 @@ export class FlatPages implements PageDecoder<FlatPage> {
     this.#isOptional = decoder.element.repetition_type !== "REQUIRED";
   }
 
-  room(length: number): Buffer | undefined {
-    return this.#decoder.codec === "UNCOMPRESSED" ? undefined : bufferOf(this.#rooms.bytes("stored", length));
+  room(length: number, rooms: PageRooms = this.#rooms): Buffer | undefined {
+    return this.#decoder.codec === "UNCOMPRESSED" ? undefined : bufferOf(rooms.bytes("stored", length));
   }
 
   dictionary(bytes: Uint8Array, header: PageHeader): void {
     // Buffers can be reused if strings are copied out immediately, or if 64-bit integers are converted as
     // each page is read.
-    const use = this.#isPlainText("PLAIN") ? "page" : this.#isCopied("PLAIN") ? "dictionary" : undefined;
+    const use = this.#isPlainText("PLAIN")
+      ? "page"
+      : this.#decoder.type === "INT64"
+        ? "dictionary"
+        : undefined;
     const plain = this.#decompressed(bytes, header.uncompressed_page_size, use);
     this.#dictionary = this.#values(plain, header.dictionary_page_header?.num_values ?? 0, "PLAIN");
   }
@@ -51,7 +64,8 @@ export class FlatPages implements PageDecoder<FlatPage> {
       this.#isOptional && !isOneRun(levels, 1, rows) ? this.#rooms.integers("levels", rows) : undefined;
     const count = levelOfRow === undefined ? rows : readLevels(levels, levelOfRow);
     const isThere = count === rows ? undefined : levelOfRow;
-    if (this.#isPlainText(encoding)) return textPage(new PlainTexts(data), { rows, isThere }, this.#rooms);
+    const next = this.#plainReader(data, encoding);
+    if (next !== undefined) return plainPage(next, rows, isThere);
     const isIndexed = encoding.endsWith("_DICTIONARY");
     const values = isIndexed ? this.#dictionary : this.#values(data, count, encoding);
     const indices = isIndexed ? this.#rooms.integers("indices", count) : counting(count);
@@ -65,17 +79,36 @@ export class FlatPages implements PageDecoder<FlatPage> {
     };
   }
 
+  /** Returns a function that yields the next values of a page of plain strings or numbers. */
+  #plainReader(data: Uint8Array, encoding: DataPageHeader["encoding"]): NextValues | undefined {
+    if (this.#isPlainText(encoding)) {
+      const [texts, keepsBytes] = [new PlainTexts(data), areKernelsOn() && !isSwitchedOff("ascii-texts")];
+      return (count) =>
+        (keepsBytes ? texts.takeAscii(this.#rooms.integers("bounds", 2 * count)) : undefined) ??
+        texts.take(count);
+    }
+    const Numbers = numberArrays[this.#decoder.type as keyof typeof numberArrays];
+    if (encoding !== "PLAIN" || Numbers === undefined) return undefined;
+    let end = 0;
+    return (count) => {
+      const start = end;
+      end += count * Numbers.BYTES_PER_ELEMENT;
+      if (end > data.length) throw new Error("a page has fewer values than its header says");
+      const copy = new Uint8Array(data.subarray(start, end));
+      return this.#library.convert(new Numbers(copy.buffer), this.#decoder);
+    };
+  }
+
   #isPlainText(encoding: DataPageHeader["encoding"]): boolean {
     const { type, element } = this.#decoder;
     return encoding === "PLAIN" && type === "BYTE_ARRAY" && element.converted_type === "UTF8";
   }
 
-  /**
-   * Whether batches get only copies of a page's data, so that its buffer can be reused. Other numbers are
-   * passed as views of the page, which batches may keep.
-   */
+  /** Whether batches get only copies of a page's data, so that its buffer can be reused. Bytes are passed as views. */
   #isCopied(encoding: DataPageHeader["encoding"]): boolean {
-    return encoding.endsWith("_DICTIONARY") || this.#isPlainText(encoding) || this.#decoder.type === "INT64";
+    return (
+      encoding.endsWith("_DICTIONARY") || this.#isPlainText(encoding) || this.#decoder.type in numberArrays
+    );
   }
 
   /**
@@ -124,25 +157,15 @@ export class FlatPages implements PageDecoder<FlatPage> {
 }
 
 /**
- * Returns a page that creates strings one batch at a time. If a whole page's strings were created at once,
- * they would survive into V8's old generation, which doubles their cost.
+ * Returns a page that creates its values one batch at a time. A whole page's values would survive into V8's old
+ * generation, which doubles the cost of strings, and keeps large arrays in memory long after their use.
  */
-function textPage(
-  texts: PlainTexts,
-  { rows, isThere }: { readonly rows: number; readonly isThere: Int32Array | undefined },
-  rooms: PageRooms,
-): FlatPage {
-  const keepsBytes = areKernelsOn() && !isSwitchedOff("ascii-texts");
+function plainPage(next: NextValues, rows: number, isThere: Int32Array | undefined): FlatPage {
   const take = (from: number, to: number): StoredCells => {
     const own = isThere?.subarray(from, to);
     const count = own === undefined ? to - from : countThere(own);
     if (own !== undefined) spread(counting(count), own, count);
-    const ascii = keepsBytes ? texts.takeAscii(rooms.integers("bounds", 2 * count)) : undefined;
-    return {
-      values: ascii ?? texts.take(count),
-      indices: own ?? counting(count),
-      hasNulls: own !== undefined,
-    };
+    return { values: next(count), indices: own ?? counting(count), hasNulls: own !== undefined };
   };
   return { rows, take };
 }

@@ -10,10 +10,6 @@ export type RoomUse = "stored" | "levels" | "indices" | "page" | "dictionary" | 
 export class PageRooms {
   readonly #buffers = new Map<RoomUse, ArrayBuffer>();
 
-  get byteLength(): number {
-    return [...this.#buffers.values()].reduce((sum, { byteLength }) => sum + byteLength, 0);
-  }
-
   bytes(use: RoomUse, length: number): Uint8Array {
     // Allocate some extra, because pages vary slightly in size.
     if ((this.#buffers.get(use)?.byteLength ?? -1) < length + textSlackBytes)
@@ -26,19 +22,17 @@ export class PageRooms {
   }
 }
 
-/** The buffers of the last split, for the next one. They are old objects by then, which only a full collection would free. */
-let spare: PageRooms[] = [];
-const spareBytesMax: number = 24 * 1024 * 1024;
+/**
+ * The buffers of the last split, for the next one. They are old objects by then, which only a full collection would free,
+ * so until one comes they cost nothing.
+ */
+let spare: WeakRef<PageRooms>[] = [];
 
 export function takeRooms(): PageRooms {
-  return spare.shift() ?? new PageRooms();
+  return spare.shift()?.deref() ?? new PageRooms();
 }
 
 /** Call it when no page in these buffers is in use. */
 export function releaseRooms(rooms: Iterable<PageRooms>): void {
-  let bytes = 0;
-  spare = [...rooms, ...spare].filter(({ byteLength }) => {
-    bytes += byteLength;
-    return bytes <= spareBytesMax;
-  });
+  spare = [...Array.from(rooms, (each) => new WeakRef(each)), ...spare];
 }

@@ -20,7 +20,7 @@ import type {
 } from "hyparquet";
 import { corrupt, unsupported } from "../file-errors.js";
 import { kernelSnappy } from "./page-kernel.js";
-import type { PageRooms } from "./page-rooms.js";
+import { PageRooms } from "./page-rooms.js";
 import { dropUnorderedBounds, renameEqualColumns } from "./parquet-footer.js";
 import { type ParquetLibrary, parquetLibrary } from "./parquet-library.js";
 import { plainElements } from "./parquet-values.js";
@@ -37,6 +37,8 @@ export interface ParquetFile {
   readonly compressors: Compressors;
   /** The buffers that each column's pages are decoded into. */
   readonly rooms: Map<string, PageRooms>;
+  /** Buffers for stored pages that are decompressed before another column is read. */
+  readonly sharedRooms: PageRooms;
 }
 
 export interface RowGroup {
@@ -87,6 +89,7 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
       columns: root.children,
       plainSchema,
       rooms: new Map(),
+      sharedRooms: new PageRooms(),
       compressors: await compressors(library, metadata),
     };
   } catch (error) {

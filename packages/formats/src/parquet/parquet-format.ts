@@ -9,13 +9,14 @@ import { loadThriftWriters } from "./parquet-library.js";
 import { describeParquet, parquetBatches } from "./parquet-records.js";
 
 export const parquetReader: FormatReader<ParquetSpec> = {
-  read: (spec, input, { session, where, warn }) =>
+  read: (spec, input, { session, where, warn, memory }) =>
     parquetBatches(spec, {
       ...input,
       skipsMalformed: session.skipsMalformed,
       reads: session.reads,
       where,
       warn,
+      memory,
     }),
   look: (spec, input, { where }) => describeParquet(spec, { ...input, where }),
   bigintAdvice: tableBigintAdvice,
@@ -23,6 +24,9 @@ export const parquetReader: FormatReader<ParquetSpec> = {
 
 export const parquetWriter: FormatWriter<ParquetSpec> = {
   load: loadThriftWriters,
-  open: (spec, fileStem) =>
-    new TableSink(`${fileStem}.parquet`, spec, (columns, append) => new ParquetEncoder(columns, append)),
+  open: (spec, fileStem, memory) =>
+    new TableSink(`${fileStem}.parquet`, spec, {
+      begin: (columns, append) => new ParquetEncoder(columns, append),
+      memory,
+    }),
 };

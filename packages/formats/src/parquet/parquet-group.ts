@@ -13,28 +13,28 @@ import type { ParquetLibrary } from "./parquet-library.js";
 import { ChunkPages, type PageDecoder, readerOf } from "./parquet-pages.js";
 import { isFlat, isVariant, parsersOf } from "./parquet-values.js";
 
-/** Row groups up to this size are read in the file's order and held as stored, so that an object store can prefetch them. */
-const groupBytesMax = 256 * 1024 * 1024;
-/** How much of each column of a larger group is read at a time. */
-const windowBytes = 4 * 1024 * 1024;
-
 export interface GroupColumn {
   readonly name: string;
   /** The number of rows that `take` can return now. If it is 0, await `load`. */
   readonly rows: number;
+  /** The size of its pages in memory, stored and decompressed. */
+  readonly heldBytes: number;
   load(): Promise<void>;
   /** Returns the values of the next `count` rows. */
   take(count: number): StoredCells | Promise<StoredCells>;
 }
 
-/** Returns the named columns in file order, because seeking backwards would discard prefetched bytes. */
+/**
+ * Returns the named columns in file order, because seeking backwards would discard prefetched bytes.
+ * @param readBytes how much of a column is read at a time
+ */
 export function groupColumnsOf(
   file: ParquetFile,
   group: RowGroup,
   names: ReadonlySet<string>,
+  readBytes: number,
 ): GroupColumn[] {
   const { library, plainSchema: root, compressors } = file;
-  const readBytes = group.bytesOf(names) <= groupBytesMax ? Number.POSITIVE_INFINITY : windowBytes;
   const pagesOf = <P>(
     schemaPath: SchemaTree[],
     decoderOf: (decoder: ColumnDecoder) => PageDecoder<P>,
@@ -72,7 +72,15 @@ export function groupColumnsOf(
       for (const leaf of leaves) parts.set(leaf.name, await leaf.take(count));
       return { values: library.assembleColumn(tree, parts, library.DEFAULT_PARSERS, 0, count) };
     };
-    return { name, rows: batchRows, load: async () => undefined, take };
+    return {
+      name,
+      rows: batchRows,
+      load: async () => undefined,
+      take,
+      get heldBytes() {
+        return leaves.reduce((bytes, { pages }) => bytes + pages.heldBytes, 0);
+      },
+    };
   };
   return root.children.filter(({ element }) => names.has(element.name)).map(columnOf);
 }
@@ -96,6 +104,10 @@ class FlatColumn implements GroupColumn {
   constructor(name: string, pages: ChunkPages<FlatPage>) {
     this.name = name;
     this.#pages = pages;
+  }
+
+  get heldBytes(): number {
+    return this.#pages.heldBytes;
   }
 
   async load(): Promise<void> {
@@ -162,7 +174,7 @@ class NestedPages implements PageDecoder<Page> {
 /** Reads one leaf of a column of lists, structs or maps. A row may continue in the next page. */
 class NestedLeaf {
   readonly name: string;
-  readonly #pages: ChunkPages<Page>;
+  readonly pages: ChunkPages<Page>;
   /** The definition level of an entry that has a value. */
   readonly #defined: number;
   #page = noPage;
@@ -172,7 +184,7 @@ class NestedLeaf {
 
   constructor(path: SchemaTree[], pages: ChunkPages<Page>) {
     this.name = path.at(-1)!.path.join(".");
-    this.#pages = pages;
+    this.pages = pages;
     this.#defined = path.slice(1).filter(({ element }) => element.repetition_type !== "REQUIRED").length;
   }
 
@@ -182,7 +194,7 @@ class NestedLeaf {
     const parts = [this.#cut()];
     // The last row is complete only when another begins or the pages end.
     while (this.#entry === this.#page.entries) {
-      const page = await this.#pages.next();
+      const page = await this.pages.next();
       if (page === undefined) break;
       [this.#page, this.#entry, this.#value] = [page, 0, 0];
       parts.push(this.#cut());

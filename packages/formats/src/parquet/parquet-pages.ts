@@ -2,13 +2,14 @@
 import { crc32 } from "node:zlib";
 import type { ByteSpan } from "@fanfold/stores";
 import type { PageHeader } from "hyparquet/src/types.js";
+import type { PageRooms } from "./page-rooms.js";
 import type { ParquetFile } from "./parquet-file.js";
 import { hasShortChunkSizes } from "./parquet-footer.js";
 
 /** Decodes the stored bytes of pages to values. */
 export interface PageDecoder<Page> {
   /** Returns a reusable buffer for stored bytes, unless decoded values may be views of them. */
-  room?(length: number): Buffer | undefined;
+  room?(length: number, rooms?: PageRooms): Buffer | undefined;
   dictionary(bytes: Uint8Array, header: PageHeader): void;
   page(bytes: Uint8Array, header: PageHeader): Page;
 }
@@ -29,6 +30,8 @@ export class ChunkPages<Page> {
   #position: number;
   #held: Uint8Array = new Uint8Array();
   #entriesLeft: number;
+  /** The sizes of the largest read, and of the current dictionary and page after decompression. */
+  readonly #sizes = { read: 0, dictionary: 0, page: 0 };
   /** Whether `#end` may be beyond the last page. */
   #isEndGuessed = false;
 
@@ -50,6 +53,10 @@ export class ChunkPages<Page> {
     this.#entriesLeft = span.entries;
   }
 
+  get heldBytes(): number {
+    return this.#sizes.read + this.#sizes.dictionary + this.#sizes.page;
+  }
+
   /** Returns undefined after the last page. */
   async next(): Promise<Page | undefined> {
     while (this.#held.length > 0 || this.#position < this.#end) {
@@ -57,6 +64,7 @@ export class ChunkPages<Page> {
       const header = await this.#header();
       this.#checkCounts(header);
       const bytes = await this.#body(header);
+      this.#sizes[header.type === "DICTIONARY_PAGE" ? "dictionary" : "page"] = header.uncompressed_page_size;
       if (header.type === "DICTIONARY_PAGE") this.#decoder.dictionary(bytes, header);
       else if (header.data_page_header ?? header.data_page_header_v2)
         return this.#decoder.page(bytes, header);
@@ -112,7 +120,11 @@ export class ChunkPages<Page> {
   }
 
   async #body({ compressed_page_size: length, crc }: PageHeader): Promise<Uint8Array> {
-    await this.#hold(length);
+    // No bytes remain after a page that is larger than a read, so all columns can use one buffer for such pages.
+    await this.#hold(
+      length,
+      length - this.#held.length >= this.#readBytes ? this.#file.sharedRooms : undefined,
+    );
     const bytes = this.#held.subarray(0, length);
     const column = this.#column;
     if (bytes.length !== length) throw new Error(`a page of the column "${column}" is truncated`);
@@ -123,27 +135,19 @@ export class ChunkPages<Page> {
   }
 
   /** Reads until this many bytes are buffered, or the chunk ends. */
-  async #hold(bytes: number): Promise<void> {
+  async #hold(bytes: number, shared?: PageRooms): Promise<void> {
     const lacking = bytes - this.#held.length;
     const end = Math.min(this.#end, this.#position + Math.max(lacking, this.#readBytes));
     if (!(lacking > 0) || end <= this.#position) return;
-    const room = this.#held.length === 0 ? this.#decoder.room?.(end - this.#position) : undefined;
-    const more =
-      room === undefined
-        ? new Uint8Array(await this.#file.buffer.slice(this.#position, end))
-        : new Uint8Array(
-            room.buffer,
-            room.byteOffset,
-            (await this.#file.readInto(room, this.#position)).length,
-          );
+    const kept = this.#held.length;
+    const length = kept + end - this.#position;
+    const room = this.#decoder.room?.(length, shared);
+    if (room === undefined || shared === undefined) this.#sizes.read = Math.max(this.#sizes.read, length);
+    const all = room ?? Buffer.allocUnsafeSlow(length);
+    all.set(this.#held);
+    const more = await this.#file.readInto(all.subarray(kept), this.#position);
+    this.#held = new Uint8Array(all.buffer, all.byteOffset, kept + more.length);
     this.#position = end;
-    if (this.#held.length === 0) this.#held = more;
-    else {
-      const all = new Uint8Array(this.#held.length + more.length);
-      all.set(this.#held);
-      all.set(more, this.#held.length);
-      this.#held = all;
-    }
   }
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type { ColumnSpec, InputRange, ScanRequest } from "@fanfold/job";
-import type { MemoryBudget, RecordBatch } from "@fanfold/records";
+import { MemoryBudget, type RecordBatch, type Reservation } from "@fanfold/records";
 import type { InputFile } from "@fanfold/stores";
 import { inputName } from "@fanfold/stores";
 import type { SchemaTree } from "hyparquet";
@@ -35,6 +35,10 @@ import { conversionOf, hasDecimals, isFlat, meaningOf } from "./parquet-values.j
 
 /** The rows per batch of flat columns. The overhead of a batch equals the cost of about a thousand rows. */
 const flatBatchRows = 4096;
+/** The budget of a reader outside a task. */
+const memoryBytesUsual = 256 * 1024 * 1024;
+/** The least that is read of a column at a time, since each read has a fixed cost. */
+const readBytesLeast = 64 * 1024;
 
 export interface ParquetInput {
   readonly file: InputFile;
@@ -59,16 +63,23 @@ export async function* parquetBatches(
   spec: TableSpec,
   input: ParquetInput,
 ): AsyncGenerator<RecordBatch, void, undefined> {
-  const { file } = input;
+  const { file, memory = new MemoryBudget(memoryBytesUsual) } = input;
   const { path, start, end } = file.range;
   const opened = await openParquet(file, input.head);
   const warn: Warn = (kind, reason) => input.warn?.(kind, `${inputName(path)}: ${reason}`);
   const { table, columns, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn, input);
   const groups = rowGroups.filter((group) => group.start >= start && group.start < end);
-  file.willRead?.(groups.flatMap((group) => group.spansOf(wanted)));
+  const readBytes = readBytesOf(groups, wanted, { file, memory });
+  // Reading in windows jumps between the columns, which would discard prefetched bytes.
+  file.willRead?.(Number.isFinite(readBytes) ? [] : groups.flatMap((group) => group.spansOf(wanted)));
   let bytesLeft = end - start;
   for (const group of groups) {
-    for await (const { data, from, to } of batchesOf(opened, group, wanted, file.range)) {
+    for await (const { data, from, to } of batchesOf(opened, group, {
+      wanted,
+      readBytes,
+      range: file.range,
+      reservation: memory.open(),
+    })) {
       const numbers = input.view && keptRows(input.view, from, to);
       if (numbers?.length === 0) continue;
       const cellsOf = (index: number): StoredCells => {
@@ -87,18 +98,39 @@ export async function* parquetBatches(
   releaseRooms(opened.rooms.values());
 }
 
+/** Returns how much of each column to read at a time; infinity if the row groups can be held whole. */
+function readBytesOf(
+  groups: readonly RowGroup[],
+  wanted: ReadonlySet<string>,
+  { file, memory }: { readonly file: InputFile; readonly memory: MemoryBudget },
+): number {
+  // Half is left for the writers. Windows take a remote file several times as long, so it may use the memory that the
+  // fixed buffers have reserved, which are seldom full.
+  const roomBytes = file.willRead === undefined ? memory.freeBytes / 2 : memory.bytes;
+  const large = groups.find((group) => group.bytesOf(wanted) > roomBytes);
+  if (large === undefined) return Number.POSITIVE_INFINITY;
+  // The windows get a quarter, because the decompressed pages need the rest.
+  return Math.max(readBytesLeast, Math.floor(roomBytes / 4 / (large.spansOf(wanted).length || 1)));
+}
+
+interface GroupReading {
+  readonly wanted: ReadonlySet<string>;
+  readonly readBytes: number;
+  readonly range: InputRange;
+  readonly reservation: Reservation;
+}
+
 async function* batchesOf(
   file: ParquetFile,
   group: RowGroup,
-  wanted: ReadonlySet<string>,
-  range: InputRange,
+  { wanted, readBytes, range, reservation }: GroupReading,
 ): AsyncGenerator<{
   readonly data: ReadonlyMap<string, StoredCells>;
   readonly from: number;
   readonly to: number;
 }> {
   try {
-    const columns = groupColumnsOf(file, group, wanted);
+    const columns = groupColumnsOf(file, group, wanted, readBytes);
     for (let from = group.rowStart; from < group.rowEnd; ) {
       let to = Math.min(group.rowEnd, from + flatBatchRows);
       for (const column of columns) {
@@ -110,11 +142,14 @@ async function* batchesOf(
         const cells = column.take(to - from);
         data.set(column.name, cells instanceof Promise ? await cells : cells);
       }
+      reservation.resize(columns.reduce((bytes, { heldBytes }) => bytes + heldBytes, 0));
       yield { data, from, to };
       from = to;
     }
   } catch (error) {
     throw corrupt(range, error);
+  } finally {
+    reservation.resize(0);
   }
 }
 

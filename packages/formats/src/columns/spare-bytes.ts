@@ -1,0 +1,19 @@
+/**
+ * Lends the buffers into which spilled row groups are read back. An attempt's outputs often complete their groups at the
+ * same row, and new buffers for each would all be in memory before the garbage collector runs.
+ */
+
+/** By size. They are held weakly, so that they cost nothing once the groups are written. */
+const spares = new Map<number, WeakRef<ArrayBuffer>[]>();
+
+/** Returns at least this many bytes, with undefined content. Their unused end takes no physical memory. */
+export function borrowBytes(bytes: number): ArrayBuffer {
+  const size = 2 ** Math.ceil(Math.log2(bytes));
+  return spares.get(size)?.pop()?.deref() ?? (Buffer.allocUnsafeSlow(size).buffer as ArrayBuffer);
+}
+
+export function giveBack(buffer: ArrayBuffer): void {
+  const same = spares.get(buffer.byteLength) ?? [];
+  same.push(new WeakRef(buffer));
+  spares.set(buffer.byteLength, same);
+}
