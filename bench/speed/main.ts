@@ -63,6 +63,8 @@ async function bench(options: BenchOptions): Promise<number> {
     case "h2o":
     case "windows":
       return parquetSuite(options.verb, options, progress);
+    case "bound":
+      return parquetSuite("bound", { ...options, memory: options.memory ?? "16M" }, progress);
     case "memory":
       return report(await measureMemory(options, progress), options, memoryTable);
     case "incremental":

@@ -1,4 +1,4 @@
-/** Suites of queries from Parquet to Parquet: the 15 questions of db-benchmark (github.com/duckdblabs/db-benchmark), and windows. */
+/** Suites of queries from Parquet to Parquet: the 15 questions of db-benchmark (github.com/duckdblabs/db-benchmark), windows, and jobs that strain the memory. */
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,6 +21,12 @@ const suites = {
     tables: ["grouped", "x", "small", "medium", "big"],
   },
   windows: { queries: 2, rows: 2_000_000, generator: "window_tables.py", tables: ["trades", "quotes"] },
+  bound: {
+    queries: 3,
+    rows: 1_000_000,
+    generator: "bound_tables.py",
+    tables: ["wide", "orders", "payments", "notes"],
+  },
 } as const;
 
 type SuiteName = keyof typeof suites;

@@ -19,6 +19,8 @@ export interface SuiteRuns<Answer> {
   readonly runs: readonly (readonly (readonly QueryRun<Answer>[])[])[];
 }
 
+export const otherCheckout = "other checkout";
+
 /** Answers are compared with DuckDB's, or else with those of the last engine. `isRight` is about Fanfold's. */
 export function suiteReport<Answer>(
   { queries, engines, runs }: SuiteRuns<Answer>,
@@ -57,9 +59,12 @@ export function suiteReport<Answer>(
       [...rows, ...summaries(seconds).map((row) => [...row, ...blanks])],
     );
   };
+  const executors = medians(({ use }) => use?.childBytesPeak);
+  const other = executors[engines.indexOf(otherCheckout)];
   const memory = {
     "Fanfold's peak MB": medians(({ use }) => use?.memoryBytesPeak)[0]!,
-    "an executor's": medians(({ use }) => use?.childBytesPeak)[0]!,
+    "an executor's": executors[0]!,
+    ...(other && { "the other checkout's executor": other }),
   };
   const tables = [
     table(

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { commandIn, repositoryRoot } from "./contender.js";
 import { type BenchOptions, isChosen } from "./options.js";
-import { type QueryRun, type SuiteRuns, suiteReport } from "./query-report.js";
+import { otherCheckout, type QueryRun, type SuiteRuns, suiteReport } from "./query-report.js";
 import { runCommand } from "./run-command.js";
 
 export interface QuerySuite<Answer> {
@@ -79,7 +79,7 @@ function enginesOf<Answer>(
   onRun: (text: string) => void,
 ): readonly Engine<Answer>[] {
   const { checkout, only } = options;
-  const others = checkout === undefined ? [] : [fanfold("other checkout", resolve(checkout), suite, options)];
+  const others = checkout === undefined ? [] : [fanfold(otherCheckout, resolve(checkout), suite, options)];
   const peers = Object.entries({ DuckDB: "duckdb", Polars: "polars", Spark: "pyspark" }).filter(
     ([name, module]) => {
       if (!isChosen(name, only)) return false;
