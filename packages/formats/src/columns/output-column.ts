@@ -8,7 +8,7 @@
 import { deserialize, serialize } from "node:v8";
 import { type ColumnSpec, type ColumnValueType, digitsOf, isDecimalType, isExactTime } from "@fanfold/job";
 import { AsciiTexts, type Column, storedAt } from "@fanfold/records";
-import type { ByteSpan, SpillFile } from "@fanfold/stores";
+import type { SpilledPart, SpillFile } from "@fanfold/stores";
 import { BinaryBuffer } from "./binary-buffer.js";
 import { type ColumnBuffer, Int64Buffer, NumberBuffer, ValueBuffer } from "./column-buffers.js";
 import { type ColumnType, checkPresent, isList, storedValue, typeOfAll, unfit } from "./column-types.js";
@@ -66,7 +66,7 @@ export class OutputColumn {
   buffer: ColumnBuffer;
   /** The number of rows that precede those in `buffer`. */
   spilledRows = 0;
-  #spilled: { readonly file: SpillFile; readonly parts: ByteSpan[] } | undefined;
+  #spilled: { readonly file: SpillFile; readonly parts: SpilledPart[] } | undefined;
   /** The borrowed memory that holds restored values. */
   #room: ArrayBuffer | undefined;
   testName: TestName = "none";

@@ -7,9 +7,8 @@
 import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { decodeValue, encodeValue } from "@fanfold/records";
-import type { ByteSpan } from "../bytes/input-file.js";
 import { outputError } from "../os-error.js";
-import { SpillFile } from "./spill-file.js";
+import { type SpilledPart, SpillFile } from "./spill-file.js";
 
 const bufferedBytesMax = 16 * 1024 * 1024;
 /** The memory that a value or a name takes in addition to its bytes. */
@@ -34,7 +33,7 @@ export class DiskSort<T> {
   readonly #keeps: (bytes: number) => boolean;
   readonly #buffered = new Map<string, Uint8Array[]>();
   #bufferedBytes = 0;
-  readonly #runs: ByteSpan[] = [];
+  readonly #runs: SpilledPart[] = [];
 
   /**
    * @param folder returns the folder for the temporary file. It is called only if the values do not fit in memory.
@@ -102,7 +101,7 @@ export class DiskSort<T> {
       yield { name, values: () => valuesIn(framed(this.#buffered.get(name)!)) };
   }
 
-  *#spilledRun({ start, end }: ByteSpan): Generator<Group<T>, undefined> {
+  *#spilledRun({ start, end }: SpilledPart): Generator<Group<T>, undefined> {
     const share = Math.floor(readAheadBytes / this.#runs.length);
     let [held, heldAt]: [Buffer, number] = [Buffer.alloc(0), start];
     const read = (at: number, length: number): Buffer => {

@@ -2,8 +2,13 @@
 import { randomUUID } from "node:crypto";
 import { closeSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import type { ByteSpan } from "../bytes/input-file.js";
 import { outputError } from "../os-error.js";
+
+/** Positions in the file; `end` is not included. */
+export interface SpilledPart {
+  readonly start: number;
+  readonly end: number;
+}
 
 export class SpillFile {
   readonly #folder: () => string;
@@ -15,7 +20,7 @@ export class SpillFile {
   }
 
   /** Returns where the bytes are in the file. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
-  append(bytes: Uint8Array): ByteSpan {
+  append(bytes: Uint8Array): SpilledPart {
     const path = this.#open?.path ?? join(this.#folder(), `.fanfold-spill-${randomUUID()}`);
     try {
       if (this.#open === undefined) {
