@@ -19,15 +19,14 @@ export class WriterMemory {
   }
 
   /**
-   * Reserves at least this size. If it returns false, nothing is reserved any more, and the caller must spill and free
-   * its buffers. An attempt's only writer is never refused, because it would have to read all that it spilled into
-   * memory again.
+   * Reserves at least this size. If it returns false, the caller must spill, and may then fill its buffers again. An
+   * attempt's only writer is never refused, because it would have to read all that it spilled into memory again.
    */
   keeps(bytes: number): boolean {
     const [reservation, writers] = [this.#reservation, this.#writers.size];
     if (bytes <= reservation.bytes || reservation.tryResize(bytes)) return true;
     const isGranted = writers === 1 || bytes <= (this.#memory.bytes * shareLeast) / writers;
-    reservation.resize(isGranted ? bytes : 0);
+    if (isGranted) reservation.resize(bytes);
     return isGranted;
   }
 

@@ -3,7 +3,7 @@
  * repeat.
  */
 import { AsciiTexts, type Column, copyWords, textSlackBytes } from "@fanfold/records";
-import { ColumnBuffer } from "./column-buffers.js";
+import { type BufferContent, ColumnBuffer } from "./column-buffers.js";
 import { entriesMax, isWorthGrowing } from "./dictionary-limits.js";
 
 /**
@@ -19,15 +19,10 @@ const keptBytesMax = 4 * 1024 * 1024;
 /** Byte strings in Parquet's plain encoding: each follows its length, which has four bytes. */
 export class BinaryEntries {
   count = 0;
-  bytes: Buffer;
+  bytes: Buffer = Buffer.allocUnsafe(256);
   /** Entry `i` is `bytes[starts[i], starts[i + 1])`, with its length. */
   starts: Int32Array = new Int32Array(16);
-  view: DataView;
-
-  constructor(bytes: Buffer = Buffer.allocUnsafe(256)) {
-    this.bytes = bytes;
-    this.view = viewOf(bytes);
-  }
+  view: DataView = viewOf(this.bytes);
 
   get byteLength(): number {
     return this.starts[this.count]!;
@@ -111,8 +106,12 @@ export class BinaryEntries {
 
   #grow(end: number): void {
     if (this.count + 1 === this.starts.length) this.starts = doubled(this.starts);
-    if (end <= this.bytes.length) return;
-    const bytes = Buffer.allocUnsafe(Math.max(end, 2 * this.bytes.length));
+    if (end > this.bytes.length) this.moveTo(Buffer.allocUnsafe(Math.max(end, 2 * this.bytes.length)));
+  }
+
+  /** Stores the entries in `bytes` from now on, if that is the larger buffer. */
+  moveTo(bytes: Buffer): void {
+    if (bytes.length <= this.bytes.length) return;
     this.bytes.copy(bytes, 0, 0, this.byteLength);
     this.bytes = bytes;
     this.view = viewOf(bytes);
@@ -136,10 +135,6 @@ interface KnownEntries {
    */
   readonly ids: Int32Array;
   base: number;
-}
-
-interface BinaryContent extends Pick<BinaryEntries, "bytes" | "starts"> {
-  readonly ids: Int32Array | undefined;
 }
 
 export class BinaryBuffer extends ColumnBuffer {
@@ -228,12 +223,13 @@ export class BinaryBuffer extends ColumnBuffer {
     return this.#isText ? bytes.toString() : new Uint8Array(bytes);
   }
 
-  content(): BinaryContent {
+  content(): BufferContent {
     const { bytes, byteLength, starts, count } = this.entries;
-    return { bytes: bytes.subarray(0, byteLength), starts: starts.subarray(0, count + 1), ids: this.ids };
+    return { bytes: bytes.subarray(0, byteLength), rest: [starts.subarray(0, count + 1), this.ids] };
   }
 
-  addContent({ bytes, starts, ids }: BinaryContent): void {
+  addContent({ bytes, rest }: BufferContent): void {
+    const [starts, ids] = rest as [Int32Array, Int32Array | undefined];
     for (let i = 0; i < (ids?.length ?? starts.length - 1); i++) {
       const id = ids?.[i] ?? i;
       this.entries.addBytes(bytes, starts[id]! + 4, starts[id + 1]!);
@@ -242,7 +238,7 @@ export class BinaryBuffer extends ColumnBuffer {
   }
 
   override useRoom(room: ArrayBuffer): void {
-    this.entries = new BinaryEntries(Buffer.from(room));
+    this.entries.moveTo(Buffer.from(room));
   }
 
   override clear(freesMemory: boolean): void {
@@ -284,8 +280,11 @@ export class BinaryBuffer extends ColumnBuffer {
     this.#setId(id);
     this.count += 1;
     this.#slots[slot] = id + 1;
-    if (!this.#hasDictionary && entries.count < this.count)
+    if (!this.#hasDictionary && entries.count < this.count) {
       this.entries = entries.gathered(this.#ids.subarray(0, this.count));
+      // The old buffer may have been sized for the whole row group.
+      this.entries.moveTo(entries.bytes);
+    }
     if (this.#hasDictionary && 4 * entries.count > this.#slots.length) this.#growSlots();
   }
 

@@ -5,6 +5,14 @@ import { msPerDay } from "./whole-days.js";
 /** The initial capacity is small, because a partitioned table may have a million files of a few rows each. */
 const firstCapacity = 8;
 
+/** The values that are present in a buffer, for spilling. */
+export interface BufferContent {
+  /** The bulk, which is written without a copy. */
+  readonly bytes: Uint8Array;
+  /** Is written with `v8.serialize`. */
+  readonly rest?: unknown;
+}
+
 /** The values of one column. Missing values take no slot; their rows are listed in `missing`. */
 export abstract class ColumnBuffer {
   /** The number of values that are present. */
@@ -26,11 +34,11 @@ export abstract class ColumnBuffer {
   /** Returns the `index`-th value that is present. */
   abstract valueAt(index: number): unknown;
 
-  /** Returns the values that are present, in a form that `v8.serialize` writes quickly. It may be a view of the buffer. */
-  abstract content(): unknown;
+  /** The result is valid until the buffer changes. */
+  abstract content(): BufferContent;
 
-  /** Appends a result of `content`. */
-  abstract addContent(content: unknown): void;
+  /** Appends a result of `content`, whose bytes are aligned and may be reused at once. */
+  abstract addContent(content: BufferContent): void;
 
   /** Lets an empty buffer store its values in `room`, until it outgrows that or frees its memory. */
   useRoom(_room: ArrayBuffer): void {}
@@ -104,11 +112,12 @@ export class NumberBuffer extends ColumnBuffer {
     return this.kind === "boolean" ? value === 1 : value;
   }
 
-  content(): Float64Array {
-    return this.#values.subarray(0, this.count);
+  content(): BufferContent {
+    return { bytes: new Uint8Array(this.#values.buffer, 0, 8 * this.count) };
   }
 
-  addContent(values: Float64Array): void {
+  addContent({ bytes }: BufferContent): void {
+    const values = new Float64Array(bytes.buffer, bytes.byteOffset, bytes.length / 8);
     this.addRows({ name: "", values, holds: "scalars" }, 0, values.length);
   }
 
@@ -207,12 +216,12 @@ export class Int64Buffer extends ColumnBuffer {
     return this.#values.subarray(0, this.count);
   }
 
-  content(): FixedValues {
-    return this.stored();
+  content(): BufferContent {
+    return { bytes: new Uint8Array(this.#values.buffer, 0, 8 * this.count) };
   }
 
-  addContent(values: BigInt64Array): void {
-    for (const value of values) this.add(value);
+  addContent({ bytes }: BufferContent): void {
+    for (const value of new BigInt64Array(bytes.buffer, bytes.byteOffset, bytes.length / 8)) this.add(value);
   }
 
   override useRoom(room: ArrayBuffer): void {
@@ -243,12 +252,12 @@ export class ValueBuffer extends ColumnBuffer {
     return this.#values[index];
   }
 
-  content(): readonly unknown[] {
-    return this.#values;
+  content(): BufferContent {
+    return { bytes: new Uint8Array(), rest: this.#values };
   }
 
-  addContent(values: readonly unknown[]): void {
-    for (const value of values) this.add(value);
+  addContent({ rest }: BufferContent): void {
+    for (const value of rest as unknown[]) this.add(value);
   }
 
   override clear(freesMemory: boolean): void {

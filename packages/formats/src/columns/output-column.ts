@@ -66,7 +66,12 @@ export class OutputColumn {
   buffer: ColumnBuffer;
   /** The number of rows that precede those in `buffer`. */
   spilledRows = 0;
-  #spilled: { readonly file: SpillFile; readonly parts: SpilledPart[] } | undefined;
+  #spilled:
+    | {
+        readonly file: SpillFile;
+        readonly parts: { readonly bytes: SpilledPart; readonly rest: SpilledPart }[];
+      }
+    | undefined;
   /** The borrowed memory that holds restored values. */
   #room: ArrayBuffer | undefined;
   testName: TestName = "none";
@@ -117,9 +122,13 @@ export class OutputColumn {
     // A part always has a value, which `#adapt` relies on.
     if (buffer.count === 0) return;
     this.#spilled ??= { file, parts: [] };
-    this.#spilled.parts.push(file.append(serialize([buffer.missing, buffer.content()])));
+    const { bytes, rest } = buffer.content();
+    this.#spilled.parts.push({
+      bytes: file.append(bytes),
+      rest: file.append(serialize([buffer.missing, rest])),
+    });
     this.spilledRows += buffer.rows;
-    this.clear(true);
+    this.clear(false);
   }
 
   /** Empties the buffer. Unless `freesMemory` is set, it may keep its size. */
@@ -136,15 +145,18 @@ export class OutputColumn {
     this.spill(file);
     const { missing } = buffer;
     this.clear(true);
-    this.#room = borrowBytes(parts.reduce((bytes, { start, end }) => bytes + end - start, 0));
+    this.#room = borrowBytes(parts.reduce((sum, { bytes }) => sum + bytes.length, 0));
     buffer.useRoom(this.#room);
     const addMissing = (rows: readonly number[], first = buffer.rows): void => {
       for (const row of rows) buffer.missing.push(first + row);
     };
-    for (const { start, end } of parts) {
-      const [rows, content] = deserialize(file.read(start, end - start)) as [number[], unknown];
+    for (const part of parts) {
+      const [rows, rest] = deserialize(file.read(part.rest.start, part.rest.length)) as [number[], unknown];
+      const { start, length } = part.bytes;
+      const room = borrowBytes(length);
       addMissing(rows);
-      buffer.addContent(content);
+      buffer.addContent({ bytes: file.read(start, length, Buffer.from(room, 0, length)), rest });
+      giveBack(room);
     }
     addMissing(missing);
     [this.#spilled, this.spilledRows] = [undefined, 0];

@@ -101,7 +101,8 @@ export class DiskSort<T> {
       yield { name, values: () => valuesIn(framed(this.#buffered.get(name)!)) };
   }
 
-  *#spilledRun({ start, end }: SpilledPart): Generator<Group<T>, undefined> {
+  *#spilledRun({ start, length: runBytes }: SpilledPart): Generator<Group<T>, undefined> {
+    const end = start + runBytes;
     const share = Math.floor(readAheadBytes / this.#runs.length);
     let [held, heldAt]: [Buffer, number] = [Buffer.alloc(0), start];
     const read = (at: number, length: number): Buffer => {

@@ -4,10 +4,9 @@ import { closeSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { outputError } from "../os-error.js";
 
-/** Positions in the file; `end` is not included. */
 export interface SpilledPart {
   readonly start: number;
-  readonly end: number;
+  readonly length: number;
 }
 
 export class SpillFile {
@@ -31,15 +30,14 @@ export class SpillFile {
       for (let at = 0; at < bytes.length; )
         at += writeSync(descriptor, bytes, at, bytes.length - at, start + at);
       this.#open.bytes += bytes.length;
-      return { start, end: this.#open.bytes };
+      return { start, length: bytes.length };
     } catch (error) {
       throw outputError(path, error, "temporary files");
     }
   }
 
-  read(at: number, length: number): Buffer {
+  read(at: number, length: number, bytes: Buffer = Buffer.allocUnsafe(length)): Buffer {
     const { descriptor, path } = this.#open!;
-    const bytes = Buffer.allocUnsafe(length);
     for (let filled = 0; filled < length; ) {
       const count = readSync(descriptor, bytes, filled, length - filled, at + filled);
       if (count === 0) throw outputError(path, new Error("it became shorter"));
