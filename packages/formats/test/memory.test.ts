@@ -12,7 +12,7 @@ import { ObjectFile } from "../../stores/src/objects/object-file.js";
 import { taskPorts } from "../../tables/src/kinds/task-ports.js";
 import { fileRecords, parquetBatches } from "../src/index.js";
 import { rangeOf, recordsOf, takeListed, temporaryFolder } from "./files.js";
-import { kinds, randomTable, seeded, ways } from "./random-tables.js";
+import { kinds, type RandomTable, randomTable, seeded, ways } from "./random-tables.js";
 
 const folder = temporaryFolder();
 const mebibyte = 1024 * 1024;
@@ -66,10 +66,10 @@ async function liveBufferBytes(): Promise<number> {
 
 const longText = (n: number): string => `${n} `.padEnd(1000, String(Math.imul(n, 0x9e3779b1)));
 
-describe.each([
+describe.each<[string, (options?: Pick<RandomTable, "fields">) => Writer]>([
   ["parquet", parquet],
   ["arrow", arrow],
-] as const)("%s() with too little memory", (_, format) => {
+])("%s() with too little memory", (_, format) => {
   test.each([1, 2, 3, 4])("writes the same bytes for random table %i", async (seed) => {
     const { fields, batches } = randomTable(seeded(seed), seed < 3 ? 70_000 : 12_000, kinds);
     await expectSameBytes(seed === 4 ? format() : format({ fields }), (sink) => {
