@@ -68,7 +68,7 @@ const longText = (n: number): string => `${n} `.padEnd(1000, String(Math.imul(n,
 
 describe.each<[string, (options?: Pick<RandomTable, "fields">) => Writer]>([
   ["parquet", parquet],
-  ["arrow", arrow],
+  ["arrow", (options) => (options ? arrow(options) : arrow())],
 ])("%s() with too little memory", (_, format) => {
   test.each([1, 2, 3, 4])("writes the same bytes for random table %i", async (seed) => {
     const { fields, batches } = randomTable(seeded(seed), seed < 3 ? 70_000 : 12_000, kinds);
