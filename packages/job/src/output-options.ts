@@ -5,7 +5,7 @@ export type OutputMode = "append" | "replace-partitions";
 
 export const outputModes: readonly OutputMode[] = ["append", "replace-partitions"];
 
-/** How a job treats its output folder. Only `storage` acts on these options; the scheduler passes them on as a whole. */
+/** How a job treats its output folder. Only `tables` acts on these options; the scheduler passes them on as a whole. */
 export interface OutputOptions {
   /** Whether to replace an existing output. It stays in place until the new one is published. */
   readonly force: boolean;

@@ -1,5 +1,5 @@
 /**
- * Describes readers and writers as plain data. This package only names a format, and `storage` implements it. A
+ * Describes readers and writers as plain data. This package only names a format, and `formats` implements it. A
  * reader's type parameter is the record that `map` receives.
  */
 

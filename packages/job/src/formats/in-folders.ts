@@ -69,7 +69,7 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
 
 /**
  * Validates the values that `only` lists for a column. A reader's options are sent as JSON, so a value that
- * JSON cannot hold is converted to the text that it has in a folder's name (see `folderName` in `storage`).
+ * JSON cannot hold is converted to the text that it has in a folder's name (see `folderName` in `formats`).
  */
 function chosenValues(column: string, values: unknown): readonly FolderValue[] {
   if (!Array.isArray(values))

@@ -161,7 +161,7 @@ export const split: SchemaOf<Split> = record<Split>({
 });
 
 /**
- * Only `storage` knows formats, so a reader's options pass through unchecked. New options then need no new
+ * Only `formats` knows them, so a reader's options pass through unchecked. New options then need no new
  * protocol version.
  */
 export const reader: SchemaOf<InputSpec> = v.looseObject({ kind: name }) as unknown as SchemaOf<InputSpec>;
