@@ -1,6 +1,8 @@
 /** A run of the tests must say what went wrong. This file runs Vitest on itself, with `FAILING` set. */
-import { existsSync } from "node:fs";
+
 import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AnyJob, runJob } from "fanfold";
 import { expect, it } from "vitest";
