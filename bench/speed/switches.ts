@@ -24,7 +24,7 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "reduce-in-join": ["own reduced-sides"],
   "top-n": ["own top"],
   "broadcast-join": ["h2o q12"],
-  "filter-join": ["tpch q12"],
+  "filter-join": ["tpch q04"],
   "split-partitions": ["own skewed"],
   "prune-fields": ["tpch q06"],
   "skip-data": ["own range"],
@@ -33,7 +33,6 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "numbered-words": ["zipf words-user"],
   "hash-reduce": ["zipf words-kernel", "own summed"],
   "undecoded-pairs": ["sort sort-fixed"],
-  "combined-states": ["h2o q03", "own many-groups"],
   "column-loops": ["tpch q01"],
   "decoded-columns": ["h2o q10", "h2o q15"],
   "typed-rows": ["h2o q10", "own sorted-groups"],
@@ -41,7 +40,7 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "dictionary-memo": ["h2o q02", "tpch q01"],
   "column-output": ["h2o q12"],
   "recalled-texts": ["stations csv", "json json-user"],
-  "ascii-texts": ["h2o q10", "h2o q15"],
+  "ascii-texts": ["h2o q10", "own rare-texts"],
 };
 
 const bytesDefault = 256 * 1024 * 1024;

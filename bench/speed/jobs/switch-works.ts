@@ -19,7 +19,6 @@ export default definePipeline({
           .window(byTime, { highest: running(max("v2")) })
           .write(parquet()),
       "sorted-groups": () => groups().orderBy(["-v1"]).write(parquet()),
-      "many-groups": () => groups().filter((row) => row.v1 > 99.99),
       summed: () =>
         x
           .keyBy(
@@ -28,6 +27,7 @@ export default definePipeline({
           )
           .reduce("sums", sum()),
       range: () => lineitem.filter((row) => row.l_orderkey < 1000).select("l_quantity", "l_comment"),
+      "rare-texts": () => lineitem.filter((row) => row.l_quantity < 2).select("l_comment"),
       "reduced-sides": () =>
         x
           .keyBy("id3", "v1")

@@ -66,16 +66,8 @@ export const reduceWorks: readonly KernelWork[] = [
     },
   },
   {
-    name: "combineStates",
-    about: "a count, a sum and a mean per key combined as they are merged, or by accumulators",
-    prepare({ dir }, isWith) {
-      const segments = Array.from({ length: maps }, (_, order) => statesSegment(dir, order));
-      return () => statesRound(segments, dir, isWith);
-    },
-  },
-  {
     name: "mergeStates",
-    about: "the same merged into a segment, as the parts of a combined split are",
+    about: "a count, a sum and a mean per key merged into a segment, as the parts of a combined split are",
     prepare({ dir }, isWith) {
       const segments = Array.from({ length: maps }, (_, order) => statesSegment(dir, order));
       return () => mergedStatesRound(segments, dir, isWith);
@@ -148,9 +140,8 @@ function openMerge(
   segments: Segments,
   workDir: string,
   kernel: InstanceType<typeof dataflow.Kernel> | undefined,
-  stateKinds?: InstanceType<typeof dataflow.Accumulators>["kinds"],
 ): ReturnType<typeof dataflow.PartitionMerge.open> {
-  const options = { partition: 0, memoryBytes, workDir, combine: undefined, pace, kernel, stateKinds };
+  const options = { partition: 0, memoryBytes, workDir, combine: undefined, pace, kernel };
   return dataflow.PartitionMerge.open(segments, options);
 }
 
@@ -228,30 +219,6 @@ function statesSegment(dir: string, order: number): Dataflow.SegmentSlice {
   }
   writer.finish();
   return { path, start: 0, end: writer.ends[0]!, order };
-}
-
-function statesRound(segments: Segments, dir: string, isWith: boolean): Round {
-  const [kernel, states] = [dataflow.takeKernel()!, new dataflow.Accumulators(totals)];
-  let total = 0;
-  return {
-    async run() {
-      const merge = await openMerge(segments, dir, kernel, isWith ? states.kinds : undefined);
-      const groups = new dataflow.GroupStream(merge.stream);
-      const { view } = groups;
-      while (groups.nextGroup()) {
-        states.size = 0;
-        states.growTo(1);
-        for (; groups.isInGroup; groups.advance())
-          states.merge(0, view.bytes, view.valueStart, view.valueEnd);
-        for (const part of states.parts) total += part.finish(0) as number;
-      }
-      merge.close();
-    },
-    answer() {
-      dataflow.returnKernel(kernel);
-      return total;
-    },
-  };
 }
 
 function mergedStatesRound(segments: Segments, dir: string, isWith: boolean): Round {

@@ -24,7 +24,6 @@ export const switches = [
   "numbered-words",
   "hash-reduce",
   "undecoded-pairs",
-  "combined-states",
   "column-loops",
   "decoded-columns",
   "typed-rows",

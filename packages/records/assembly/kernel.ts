@@ -14,7 +14,7 @@ export { jsonNeedsFallback, jsonStop, scanJson } from "./json";
 export { useJson } from "./json-members";
 export { appendColumns, pairsNeedFallback, pairsEnd } from "./pairs";
 export { encodeStrings } from "./string-keys";
-export { combineStates, mergedStates, mergeStates } from "./states";
+export { mergedStates, mergeStates } from "./states";
 export { recallTexts } from "./recall";
 export { markWords } from "./marks";
 export { countWords, numberWords, wordsStop, wordsTaken } from "./words";

@@ -1,6 +1,6 @@
 /**
- * Combines neighbouring records of a merge that have the same key, if their values are aggregator states made
- * of numbers (`src/fold/number-accumulators.ts`).
+ * Merges neighbouring records of a merge that have the same key, if their values are aggregator states made
+ * of numbers (`dataflow/aggregate/number-accumulators.ts`).
  */
 import { numberRead, readNumber } from "./fold";
 import { keyLengthOf, keyOf, placeShift, putPlace, sameKey, valueLengthOf, valueOf } from "./places";
@@ -21,42 +21,13 @@ const valueSmallInt: u32 = 0x80;
 const cellsA: usize = memory.data(512, 64);
 const cellsB: usize = memory.data(512, 64);
 
-/**
- * Combines `count` places in place, and returns how many are left. `kinds` has a byte for each of the `width`
- * numbers of a state. The new values are written to `target`, and take up to `1 + 9 * width` bytes each. A
- * record that cannot be combined stays as it is.
- */
-export function combineStates(places: usize, count: u32, kinds: usize, width: u32, target: usize): u32 {
-  const placeBytes: usize = 1 << placeShift;
-  const end = places + ((count as usize) << placeShift);
-  let kept = places;
-  let total = cellsA;
-  let other = cellsB;
-  for (let place = places; place < end; kept += placeBytes) {
-    v128.store(kept, v128.load(place));
-    place += placeBytes;
-    if (!continuesKey(place, end) || !readCells(kept, total, width)) continue;
-    const second = place;
-    while (continuesKey(place, end) && readCells(place, other, width) && addCells(other, total, kinds, width, true)) {
-      const spare = total;
-      total = other;
-      other = spare;
-      place += placeBytes;
-    }
-    if (place == second) continue;
-    const valueEnd = putCells(target, total, width);
-    store<u32>(kept, target as u32, 8);
-    store<u32>(kept, (valueEnd - target) as u32, 12);
-    target = valueEnd;
-  }
-  return ((kept - places) >> placeShift) as u32;
-}
-
 let placesTaken: u32 = 0;
 
 /**
  * Writes one place per key to `merged`, with the bytes that JavaScript would give it, and returns their number.
  * Stops before a key that it cannot merge, and before the last key, which may continue in the next batch.
+ * `kinds` has a byte for each of the `width` numbers of a state. The new values are written to `target`, and take
+ * up to `1 + 9 * width` bytes each.
  */
 export function mergeStates(places: usize, count: u32, kinds: usize, width: u32, target: usize, merged: usize): u32 {
   const placeBytes: usize = 1 << placeShift;
@@ -69,7 +40,7 @@ export function mergeStates(places: usize, count: u32, kinds: usize, width: u32,
     let place = first;
     let isExact = true;
     do {
-      isExact = readCells(place, cellsB, width) && addCells(cellsA, cellsB, kinds, width, false);
+      isExact = readCells(place, cellsB, width) && addCells(cellsA, cellsB, kinds, width);
       place += placeBytes;
     } while (isExact && continuesKey(place, end));
     if (!isExact || place == end) break;
@@ -150,7 +121,7 @@ export function putNumber(target: usize, value: f64): usize {
  * Merges the state `other` into `cells`. Of equal extremes, such as 0 and -0, the earlier one stays. Returns
  * false, with `cells` spoiled, if a sum would not be exact.
  */
-function addCells(cells: usize, other: usize, kinds: usize, width: u32, isOtherEarlier: bool): bool {
+function addCells(cells: usize, other: usize, kinds: usize, width: u32): bool {
   for (let cell: usize = 0; cell < width; cell++) {
     const at = cells + (cell << 3);
     const kind = load<u8>(kinds + cell) as u32;
@@ -160,7 +131,7 @@ function addCells(cells: usize, other: usize, kinds: usize, width: u32, isOtherE
     else if (kind == kindHigh) {
       cell += 1;
       if (!addExactly(at, given) || !addExactly(at, load<f64>(other + (cell << 3)))) return false;
-    } else if (own != own || (kind == kindMin ? given < own : given > own) || (given == own && isOtherEarlier))
+    } else if (own != own || (kind == kindMin ? given < own : given > own))
       store<f64>(at, given);
   }
   return true;

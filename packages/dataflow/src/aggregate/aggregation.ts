@@ -11,7 +11,6 @@ import { isPlainScalar, type MemoryBudget, type NumericFold, ValueEncoder } from
 import { checkOfShuffle } from "../checks/field-check.js";
 import type { Observer } from "../checks/observer.js";
 import type { EmitTarget, Shuffle } from "../shuffle-spec.js";
-import type { CellKind } from "./accumulator.js";
 import { Accumulators } from "./accumulators.js";
 import type { Combine, RunCombiner } from "./combine-groups.js";
 import { compiledAggregator } from "./compiled-aggregator.js";
@@ -38,8 +37,6 @@ export interface Aggregation {
   /** Returns the combiner for the segments of several tasks, if the job cannot tell that it has run. */
   hiddenCombiner(): RunCombiner | undefined;
 
-  /** The numbers in each state, if a reading task's merge can combine states in a kernel. */
-  stateKinds(): readonly CellKind[] | undefined;
   /** The sum that a reading task must finish before the reducer gets a key's value. */
   readonly sum: AnyAggregator | undefined;
   /** Returns the reducer if a reading task can apply it in a hash table instead of merging. */
@@ -89,7 +86,6 @@ function ofStates(shuffle: Shuffle): Aggregation {
       const states = new Accumulators(by);
       return states.kinds && states;
     },
-    stateKinds: () => new Accumulators(by).kinds,
     sum: undefined,
     hashed: () => undefined,
     groupFold: (task) => foldOfStates(by, roomOf(task)),
@@ -125,7 +121,6 @@ function ofValues(shuffle: Shuffle): Aggregation {
     // A job's own `reduce` can see how often any other combiner has run.
     hiddenCombiner: () =>
       fold !== undefined && (own === undefined || kindOf(own) === "sum") ? combine : undefined,
-    stateKinds: () => undefined,
     sum,
     hashed() {
       const by = typeof reduce === "object" && sum === undefined ? reducer() : undefined;

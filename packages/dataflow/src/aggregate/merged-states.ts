@@ -8,9 +8,12 @@ import { decodeKeyAt, ValueEncoder } from "@fanfold/records";
 import { looseBytes } from "../segment/block-gatherer.js";
 import { lengthMask, type PlaceSource, placesMax, placeWords } from "../segment/places-stream.js";
 import { thrownByUser } from "../user-error.js";
+import { cellKinds } from "./accumulator.js";
 import type { Accumulators } from "./accumulators.js";
-import { allocateKinds, stateBytesMax } from "./combined-states.js";
 
+/** The most numbers in a state that the kernel has room for. */
+export const stateCellsMax = 64;
+const doubleBytes = 9;
 const placeBytes: number = 4 * placeWords;
 
 export class MergedStates implements PlaceSource {
@@ -35,9 +38,10 @@ export class MergedStates implements PlaceSource {
     this.#source = source;
     this.#states = states;
     this.#width = kinds.length;
-    this.#kindsAt = allocateKinds(kernel, kinds);
+    this.#kindsAt = kernel.allocate(kinds.length);
+    for (const [n, kind] of kinds.entries()) kernel.bytes[this.#kindsAt + n] = cellKinds.indexOf(kind);
     this.placesAt = kernel.allocate(placesMax * placeBytes);
-    this.#valuesAt = kernel.allocate(placesMax * stateBytesMax(kinds) + looseBytes);
+    this.#valuesAt = kernel.allocate(placesMax * (1 + doubleBytes * kinds.length) + looseBytes);
   }
 
   nextPlaces(): number {

@@ -13,8 +13,6 @@ export interface TaskPath {
   readonly reduce: "numbers" | "undecoded" | "groups" | "nothing";
   /** Whether the sums of a combiner are finished in a kernel's table, before a reducer of another kind. */
   readonly hashesSums: boolean;
-  /** Whether a kernel combines the aggregator states of a key while it merges. */
-  readonly combinesStates: boolean;
   /** The form in which steps get the rows of a shuffle. Kernels fill `typedColumns`, and JavaScript `columns`. */
   readonly decode: "objects" | "columns" | "typedColumns";
   /** Whether generated code writes to the buffers of the exchanges, instead of calling `emit`. */

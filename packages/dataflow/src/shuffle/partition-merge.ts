@@ -17,12 +17,10 @@ import {
   tinySourceBytesMax,
   tinySourceWeight,
 } from "@fanfold/records";
-import type { CellKind } from "../aggregate/accumulator.js";
 import { Accumulators } from "../aggregate/accumulators.js";
 import type { RunCombiner } from "../aggregate/combine-groups.js";
 import { StreamWriter } from "../aggregate/combine-groups.js";
-import { CombinedStates, stateCellsMax } from "../aggregate/combined-states.js";
-import { MergedStates } from "../aggregate/merged-states.js";
+import { MergedStates, stateCellsMax } from "../aggregate/merged-states.js";
 import type { Pace } from "../pace.js";
 import { BlockGatherer } from "../segment/block-gatherer.js";
 import { BlockReader, type BlockReaderOptions, Room, type SegmentSlice } from "../segment/block-reader.js";
@@ -46,8 +44,6 @@ export interface MergeOptions {
   readonly runName?: string;
   /** The combiner for the temporary files of intermediate passes. The final pass may apply `Accumulators` too. */
   readonly combine: RunCombiner | undefined;
-  /** Set if the values are aggregator states with these numbers. The final pass may then combine those of a key. */
-  readonly stateKinds?: readonly CellKind[] | undefined;
   readonly pace: Pick<Pace, "restWhenDue">;
   /** A kernel that does the merge in its own memory. It is borrowed until the merge is closed. */
   readonly kernel?: Kernel | undefined;
@@ -68,7 +64,6 @@ interface Source {
 interface Opened {
   readonly sources: readonly Source[];
   readonly stream: RecordStream;
-  readonly combined?: CombinedStates | undefined;
   /** The combiner that a writer of the stream must still apply. */
   readonly combine: RunCombiner | undefined;
   keys(): number;
@@ -115,11 +110,6 @@ export class PartitionMerge {
     return this.#opened.keys();
   }
 
-  /** The number of records that the stream has left out so far, because it combined them with others. */
-  get combinedRecords(): number {
-    return this.#opened.combined?.removed ?? 0;
-  }
-
   /** How many bytes of the slices have been read. */
   get bytesRead(): number {
     return this.#opened.sources.reduce((total, source) => total + source.bytesRead, 0);
@@ -159,7 +149,7 @@ export class PartitionMerge {
       gatherer: kernel === undefined ? undefined : new BlockGatherer(kernel),
     });
     this.#ownPaths.add(path);
-    const { sources, stream, combine } = openAll(group, { ...this.#options, stateKinds: undefined });
+    const { sources, stream, combine } = openAll(group, this.#options);
     try {
       const steps = new StreamWriter({ stream, partition, writer, combine });
       while (!steps.writeSome()) await pace.restWhenDue();
@@ -247,7 +237,7 @@ function groupsWithin(
 }
 
 function openAll(slices: readonly ProbedSlice[], options: MergeOptions): Opened {
-  const { partition, memoryBytes, kernel, stateKinds, combine } = options;
+  const { partition, memoryBytes, kernel, combine } = options;
   const share = Math.floor(Math.min(mergeWindowsBytesMax, memoryBytes) / Math.max(1, slices.length));
   // Read block by block if the read-ahead buffer would be hardly larger than a block, because it would mostly
   // read the same bytes twice.
@@ -269,12 +259,7 @@ function openAll(slices: readonly ProbedSlice[], options: MergeOptions): Opened 
   const sources = slices.map(({ slice }, index) => new BlockReader(slice, readerOptions(slice, index)));
   const places = new MergedPlaces(kernel, sources);
   const keys = (): number => places.keys;
-  if (combine instanceof Accumulators && fitsKernel(combine.kinds))
+  if (combine instanceof Accumulators && (combine.kinds?.length ?? Number.POSITIVE_INFINITY) <= stateCellsMax)
     return { sources, stream: new PlacesStream(new MergedStates(places, combine)), combine: undefined, keys };
-  const combined = fitsKernel(stateKinds) ? new CombinedStates(places, stateKinds) : undefined;
-  return { sources, combined, stream: new PlacesStream(combined ?? places), combine, keys };
-}
-
-function fitsKernel(kinds: readonly CellKind[] | undefined): kinds is readonly CellKind[] {
-  return kinds !== undefined && kinds.length <= stateCellsMax;
+  return { sources, stream: new PlacesStream(places), combine, keys };
 }

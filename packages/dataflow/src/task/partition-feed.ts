@@ -19,8 +19,7 @@ export const clockInterval = 64;
 /** From this attempt number on, a failing key is skipped even if its error is transient. */
 const skippingAttempt = 3;
 
-type Input = Pick<ShuffledSide, "bytesRead" | "keys" | "spills" | "spilledBytes" | "close"> &
-  Partial<Pick<ShuffledSide, "combinedRecords">>;
+type Input = Pick<ShuffledSide, "bytesRead" | "keys" | "spills" | "spilledBytes" | "close">;
 
 export abstract class PartitionFeed implements Feed {
   protected readonly attempt: Attempt;
@@ -55,7 +54,7 @@ export abstract class PartitionFeed implements Feed {
   metrics(): ReturnType<Feed["metrics"]> {
     const { segments, others = [] } = this.options;
     return {
-      recordsIn: (this.groups?.records ?? 0) + this.#sum(({ combinedRecords = 0 }) => combinedRecords),
+      recordsIn: this.groups?.records ?? 0,
       bytesIn: [...segments, ...others].reduce((total, slice) => total + slice.end - slice.start, 0),
       pairsEmitted: 0,
       groups: this.groups?.group ?? this.sides[0]?.keys ?? 0,
@@ -83,7 +82,6 @@ export abstract class PartitionFeed implements Feed {
     const reserved = this.attempt.memory.reserve("merge", 1 / count);
     const side = await ShuffledSide.open(segments, {
       shuffle,
-      combinesStates: this.attempt.path.combinesStates,
       partition,
       memoryBytes: reserved.bytes,
       workDir: dir,

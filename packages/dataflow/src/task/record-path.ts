@@ -37,7 +37,6 @@ export function taskPathOf(program: Program, options: PathOptions = {}): TaskPat
     hasColumnLoops: inBulk && isOn("generated-code", "column-loops"),
     reduce: fastest === "nothing" || (inBulk && mayReduce) ? fastest : "groups",
     hashesSums: isOn("hash-reduce"),
-    combinesStates: isOn("combined-states"),
     decode: inColumns ? (isOn("typed-rows") ? "typedColumns" : "columns") : "objects",
     encodesDirectly: inBulk && isOn("direct-encoding"),
     hasNumberTable,

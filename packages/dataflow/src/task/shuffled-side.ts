@@ -10,7 +10,6 @@ import type { Shuffle } from "../shuffle-spec.js";
 
 export interface ShuffledSideOptions {
   readonly shuffle: Shuffle;
-  readonly combinesStates?: boolean;
   readonly partition: number;
   readonly memoryBytes: number;
   readonly workDir: string;
@@ -29,15 +28,12 @@ export class ShuffledSide {
   /** @throws the same errors as `PartitionMerge.open` */
   static async open(segments: readonly SegmentSlice[], options: ShuffledSideOptions): Promise<ShuffledSide> {
     const slices = [...segments].sort((a, b) => a.order - b.order);
-    const aggregation = aggregationOf(options.shuffle);
-    const stateKinds = options.combinesStates === true ? aggregation.stateKinds() : undefined;
     const kernel = takeKernel();
     try {
       const merge = await PartitionMerge.open(slices, {
         ...options,
         kernel,
-        stateKinds,
-        combine: aggregation.combine,
+        combine: aggregationOf(options.shuffle).combine,
       });
       return new ShuffledSide(merge, kernel);
     } catch (thrown) {
@@ -57,10 +53,6 @@ export class ShuffledSide {
 
   get heldBytes(): number {
     return this.#merge.heldBytes;
-  }
-
-  get combinedRecords(): number {
-    return this.#merge.combinedRecords;
   }
 
   get bytesRead(): number {

@@ -161,7 +161,6 @@ export interface KernelCalls {
   endSource(source: number): void;
   mergeSome(places: number, most: number): number;
   mergeWaiting(): number;
-  combineStates(places: number, count: number, kinds: number, width: number, target: number): number;
   mergeStates(
     places: number,
     count: number,

@@ -1,13 +1,11 @@
-/** Partial results that a kernel combines during the merge, against the aggregators on plain arrays. */
+/** Partial results that a reduce task merges, against the aggregators on plain arrays. */
 import { type Aggregator, count, max, mean, min, sum } from "@fanfold/job";
 import { afterEach, expect, it, vi } from "vitest";
-import { CombinedStates } from "../src/aggregate/combined-states.js";
 import { randomOf } from "./random-numbers.js";
 import { range, run } from "./small-runs.js";
 
 afterEach(() => {
   vi.unstubAllEnvs();
-  vi.restoreAllMocks();
 });
 
 type Row = { k: string; v: number };
@@ -36,9 +34,7 @@ const pools: readonly (readonly unknown[])[] = [
 it.each(range(4))(
   "groups that many tasks have seen get the results of their rows, with seed %i",
   async (seed) => {
-    const isOff = seed === 3;
-    if (isOff) vi.stubEnv("FANFOLD_KERNELS", "off");
-    const merges = vi.spyOn(CombinedStates.prototype, "nextPlaces");
+    if (seed === 3) vi.stubEnv("FANFOLD_KERNELS", "off");
     const random = randomOf(seed);
     const groups = new Map<string, Row[]>();
     const rows = range(8_000).map(() => {
@@ -62,6 +58,5 @@ it.each(range(4))(
       ]);
       expect(found).toEqual({ k: found.k, ...Object.fromEntries(results) });
     }
-    expect(merges.mock.contexts.some((merge) => (merge as CombinedStates).removed > 0)).toBe(!isOff);
   },
 );
