@@ -41,3 +41,4 @@ export { quotedStart } from "./quoted-start.js";
 export { beginWarnings, warnOnce } from "./reader-warning.js";
 export { fileRecords, lookIntoFile, type RecordSourceLimits } from "./record-source.js";
 export { createSinkFactory } from "./sink-factory.js";
+export { writtenRows } from "./written-rows.js";

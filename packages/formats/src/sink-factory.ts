@@ -8,8 +8,11 @@ import type {
   SinkFactory,
   SinkSummary,
 } from "@fanfold/records";
+import { infersTypes, type TableSpec } from "./columns/table-schema.js";
+import type { TableSink } from "./columns/table-sink.js";
 import { FolderSink } from "./folders/folder-sink.js";
 import { formatWriter } from "./known-formats.js";
+import { WideningSink } from "./widening-sink.js";
 
 /**
  * Opens files as sinks: `open(writer, fileStem)` writes to the stem plus the extension of the format, such as `.csv`.
@@ -29,7 +32,14 @@ function load(writers: readonly InternalWriterSpec[]): Promise<void> | undefined
 function openSink(writer: InternalWriterSpec, fileStem: string, memory?: MemoryBudget): RecordSink {
   if ("folders" in writer && writer.folders !== undefined)
     return new FolderSink(fileStem, writer, { open: openSink, memory });
-  return formatWriter(writer).open(writer, fileStem, memory);
+  const format = formatWriter(writer);
+  if (!infersTypes(writer) || (writer as TableSpec).columnTypes !== undefined)
+    return format.open(writer, fileStem, memory);
+  return new WideningSink(
+    writer,
+    fileStem,
+    (spec, stem) => format.open(spec as WriterSpec, stem, memory) as TableSink,
+  );
 }
 
 function writeEmpty(

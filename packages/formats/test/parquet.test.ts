@@ -151,12 +151,10 @@ describe("a Parquet file of our own", () => {
 
   test("refuses later rows that differ, and says what to do", async () => {
     const first = Array.from({ length: 70_000 }, (_, n) => ({ n }));
-    const cases = [
-      [{ n: "x" }, 'the column "n" is of type number, and cannot hold the text "x"; declare'],
-      [{ n: 1, more: 2 }, 'the column "more" is not in the first rows; declare'],
-    ] as const;
-    for (const [row, message] of cases)
-      await expect(written(parquet(), [...first, row])).rejects.toThrow(message);
+    for (const late of [[], [{ n: 1, more: 2 }]])
+      await expect(written(parquet(), [...first, ...late, { n: "x" }])).rejects.toThrow(
+        'the column "n" is of type number, and cannot hold the text "x"; declare',
+      );
     await expect(written(parquet(), [{ n: 1 }, { n: "x" }])).rejects.toThrow("of types number and string");
     await expect(written(parquet(), [{ n: () => 1 }])).rejects.toThrow('"n" cannot hold a function');
     await expect(written(parquet(), [{ n: {} }])).rejects.toThrow('"n" has only objects without fields');

@@ -13,7 +13,7 @@ import {
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { decimalValue, writtenTime } from "./exact-values.js";
-import { isFields } from "./json-text.js";
+import { fieldOf, isFields } from "./json-text.js";
 import { isWholeDay } from "./whole-days.js";
 import { isExactInteger } from "./whole-numbers.js";
 
@@ -99,6 +99,9 @@ class UnfitValue extends Error {
   }
 }
 
+/** The error for a value that only needs a column, a field or a type that the first rows did not have. */
+export class LateValue extends UnfitValue {}
+
 /** Creates an `UnfitValue`. A caller up the stack must convert it with `namingFormat`. */
 export function unfit(name: string, problem: string): Error {
   return new UnfitValue(name, problem, false);
@@ -157,10 +160,14 @@ export function storedValue(value: unknown, type: ColumnType, name: string): unk
   } else if (type.kind === "object") {
     if (isFields(value)) return storedFields(value, type.fields, name);
   } else if (type.kind === "nothing") {
-    throw unfit(name, "was missing in all of the first rows, but has a value later");
+    throw new LateValue(name, "was missing in all of the first rows, but has a value later", false);
   } else {
     const stored = storedScalar(value, type.kind);
     if (stored !== undefined) return stored;
+  }
+  if (type.kind === "string" && typeof value === "string") {
+    const problem = `cannot hold ${described(value)}, which has a lone surrogate: half of a character such as an emoji, as slice() can leave it; repair the text with toWellFormed()`;
+    throw new UnfitValue(name, problem, true);
   }
   if (type.kind === "date" && isDate(value)) {
     const problem = `is of type date, and ${value.toISOString()} has a time of day; write midnight in UTC, or declare it as "timestamp"`;
@@ -171,10 +178,10 @@ export function storedValue(value: unknown, type: ColumnType, name: string): unk
 
 function storedFields(value: object, fields: ReadonlyMap<string, ColumnType>, name: string): object {
   const unknown = Object.keys(value).find((field) => !fields.has(field));
-  if (unknown !== undefined) throw unfit(name, `has the field "${unknown}", which the first rows lack`);
-  const given = value as Readonly<Record<string, unknown>>;
+  if (unknown !== undefined)
+    throw new LateValue(name, `has the field "${unknown}", which the first rows lack`, false);
   return Object.fromEntries(
-    [...fields].map(([field, type]) => [field, storedValue(given[field], type, `${name}.${field}`)]),
+    [...fields].map(([field, type]) => [field, storedValue(fieldOf(value, field), type, `${name}.${field}`)]),
   );
 }
 

@@ -14,7 +14,8 @@ interface Token {
   /** A regular expression without capturing groups. */
   readonly source: string;
   read(text: string, moment: Moment): void;
-  write(date: Date): string;
+  /** @param fraction the digits after the second, if there are more than a Date has */
+  write(date: Date, fraction?: string): string;
 }
 
 const monthNames: readonly string[] =
@@ -67,8 +68,8 @@ function fraction(letters: number): Token {
     read: (text, moment) => {
       moment.fraction = text;
     },
-    write: (date) =>
-      String(date.getUTCMilliseconds()).padStart(3, "0").padEnd(letters, "0").slice(0, letters),
+    write: (date, digits = String(date.getUTCMilliseconds()).padStart(3, "0")) =>
+      digits.padEnd(letters, "0").slice(0, letters),
   };
 }
 
@@ -125,6 +126,8 @@ const tokens: Readonly<Record<Exclude<DateToken, "SSS">, Token>> = {
 
 export class DatePattern {
   readonly hasTime: boolean;
+  /** The number of digits that are written after the second. */
+  readonly fractionDigits: number;
   /** The text between the year and the day, if the pattern begins with those two. ISO 8601 has the month in second place instead. */
   readonly yearDaySeparator: string | undefined;
   readonly #parts: readonly (Token | string)[];
@@ -137,6 +140,10 @@ export class DatePattern {
       if ("text" in part) return part.text;
       return part.token === "SSS" ? fraction(part.letters) : tokens[part.token];
     });
+    this.fractionDigits = Math.max(
+      0,
+      ...dateParts(pattern).map((part) => ("token" in part && part.token === "SSS" ? part.letters : 0)),
+    );
     this.#tokens = this.#parts.filter((part) => typeof part !== "string");
     const sources = this.#parts.map((part) =>
       typeof part === "string"
@@ -190,11 +197,11 @@ export class DatePattern {
   }
 
   /** Formats a date. Returns undefined if the pattern cannot represent its year, such as 1950 with `yy`. */
-  write(date: Date): string | undefined {
+  write(date: Date, fraction?: string): string | undefined {
     const year = date.getUTCFullYear();
     if (year < this.#years[0] || year > this.#years[1]) return undefined;
     let text = "";
-    for (const part of this.#parts) text += typeof part === "string" ? part : part.write(date);
+    for (const part of this.#parts) text += typeof part === "string" ? part : part.write(date, fraction);
     return text;
   }
 }

@@ -1,5 +1,12 @@
 /** Formats the Dates and exact values of a text output according to its declared types and `dateFormat`. */
-import { type DateColumn, type DateColumns, FanfoldError, isExactTime, isExactType } from "@fanfold/job";
+import {
+  type DateColumn,
+  type DateColumns,
+  type ExactTimeType,
+  FanfoldError,
+  isExactTime,
+  isExactType,
+} from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { DatePattern } from "./date-pattern.js";
 import { decimalValue, exactTimeText } from "./exact-values.js";
@@ -29,7 +36,7 @@ export class DateWriter {
     const { type, dateFormat } = this.#columns.get(name) ?? this.#others;
     if (type !== undefined && isExactType(type) && value !== undefined && value !== null) {
       const exact = isExactTime(type)
-        ? exactTimeText(value, type)
+        ? this.#exactTime(value, name, type, dateFormat)
         : decimalValue(value, type, true)?.replace(".", this.#point);
       if (exact !== undefined) return exact;
       throw this.#unfit(
@@ -54,6 +61,22 @@ export class DateWriter {
       name,
       `${value.toISOString()}, whose year does not fit dateFormat ${JSON.stringify(dateFormat)}`,
     );
+  }
+
+  /** A pattern that would drop digits of the type does not apply, and the time is written in ISO 8601. */
+  #exactTime(value: unknown, name: string, type: ExactTimeType, dateFormat?: string): string | undefined {
+    const iso = exactTimeText(value, type);
+    const pattern = dateFormat === undefined ? undefined : DatePattern.of(dateFormat);
+    if (
+      iso === undefined ||
+      pattern === undefined ||
+      pattern.fractionDigits < (type === "timestamp_us" ? 6 : 9)
+    )
+      return iso;
+    const [second, fraction] = iso.slice(0, -1).split(".");
+    const text = pattern.write(new Date(`${second}Z`), fraction);
+    if (text !== undefined) return text;
+    throw this.#unfit(name, `${iso}, whose year does not fit dateFormat ${JSON.stringify(dateFormat)}`);
   }
 
   #unfit(name: string, value: string): FanfoldError {

@@ -94,6 +94,14 @@ export function isFields(value: unknown): value is Readonly<Record<string, unkno
   return true;
 }
 
+/** Returns a field of an object. What all objects inherit, such as `constructor`, is not a field. */
+export function fieldOf(value: object, name: string): unknown {
+  const field = (value as Readonly<Record<string, unknown>>)[name];
+  return (typeof field === "function" || name === "__proto__") && !Object.hasOwn(value, name)
+    ? undefined
+    : field;
+}
+
 function hasOnlyJson(value: object): value is { toJSON(): unknown } {
   return (
     typeof (value as { readonly toJSON?: unknown }).toJSON === "function" && Object.keys(value).length === 0

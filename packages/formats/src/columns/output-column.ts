@@ -11,7 +11,15 @@ import { AsciiTexts, type Column, storedAt } from "@fanfold/records";
 import type { SpilledPart, SpillFile } from "@fanfold/stores";
 import { BinaryBuffer } from "./binary-buffer.js";
 import { type ColumnBuffer, Int64Buffer, NumberBuffer, ValueBuffer } from "./column-buffers.js";
-import { type ColumnType, checkPresent, isList, storedValue, typeOfAll, unfit } from "./column-types.js";
+import {
+  type ColumnType,
+  checkPresent,
+  commonType,
+  isList,
+  storedValue,
+  typeOfAll,
+  unfit,
+} from "./column-types.js";
 import { borrowBytes, giveBack } from "./spare-bytes.js";
 import { isWholeDay, msPerDay } from "./whole-days.js";
 
@@ -164,18 +172,19 @@ export class OutputColumn {
 
   /**
    * Fixes the column's type from the values so far. Calls `onMix` if numbers have to become bigints.
+   * @param earlier the type of earlier rows, which the result must hold too
    * @throws `UnfitValue`
    */
-  settle(onMix: () => void): void {
+  settle(onMix: () => void, earlier: ColumnType = { kind: "nothing" }): void {
     const inferred = inferredKinds.find((kind) => kind === this.testName);
     if (inferred !== undefined) {
-      this.type = { kind: inferred };
+      this.type = commonType(earlier, { kind: inferred }, this.spec.name);
       this.#setTest(testNameOf(this.type));
       return;
     }
     const { name } = this.spec;
     const values = this.buffer.toArray();
-    const type = typeOfAll(values, name);
+    const type = commonType(earlier, typeOfAll(values, name), name);
     if (type.kind === "bigint" && values.some(Number.isInteger)) onMix();
     const stored = values.map((value) => storedValue(value, type, name));
     this.type = type;

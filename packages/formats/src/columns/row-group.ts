@@ -7,7 +7,7 @@
 import type { Column, ColumnBatch } from "@fanfold/records";
 import type { SpillFile } from "@fanfold/stores";
 import type { WriterMemory } from "../writer-memory.js";
-import { type ColumnType, unfit } from "./column-types.js";
+import { type ColumnType, LateValue } from "./column-types.js";
 import { OutputColumn, sizeOf } from "./output-column.js";
 import { type RowSplitter, rowSplitter } from "./row-splitter.js";
 
@@ -185,7 +185,7 @@ export class RowGroup {
   }
 
   #newColumn(name: string): OutputColumn {
-    if (this.hasFixedColumns) throw unfit(name, "is not in the first rows");
+    if (this.hasFixedColumns) throw new LateValue(name, "is not in the first rows", false);
     return new OutputColumn({ name, isOptional: true }, this.#planned.get(name));
   }
 

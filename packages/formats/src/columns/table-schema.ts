@@ -8,6 +8,7 @@ import { writeFileSync } from "node:fs";
 import type { ColumnSpec } from "@fanfold/job";
 import { outputError } from "@fanfold/stores";
 import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
+import { fieldOf } from "./json-text.js";
 import { isExactInteger } from "./whole-numbers.js";
 
 /** The options that readers and writers of Parquet and Arrow share. */
@@ -18,6 +19,8 @@ export interface TableSpec {
   readonly planned?: readonly ColumnSpec[];
   /** The types of all columns, if they were inferred from more rows than this file gets. */
   readonly columnTypes?: readonly TypedColumn[] | undefined;
+  /** The columns of the rows that came before this file's. Those with nested parts or without a type may grow. */
+  readonly earlier?: readonly TypedColumn[] | undefined;
   /**
    * Whether to record the inferred types in a `.schema` file beside the output. These files are compared when
    * the output is published, and any warnings are given then.
@@ -76,7 +79,7 @@ export function differingHeaders(...headers: readonly (readonly string[])[]): st
 
 /** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
 export function noteSchema(output: string, spec: TableSpec, columns: readonly TypedColumn[]): void {
-  const { notesSchema: _, columnTypes: __, planned: ___, ...writer } = spec;
+  const { notesSchema: _, columnTypes: __, planned: ___, earlier: ____, ...writer } = spec;
   const text = JSON.stringify({ writer, columns }, (_, value) =>
     value instanceof Map ? { entries: [...value] } : value,
   );
@@ -126,7 +129,7 @@ export class RowSchema {
     if (this.#hasFailed) return;
     try {
       for (const name of this.#inferred ?? Object.keys(row)) {
-        const value = row[name];
+        const value = fieldOf(row, name);
         this.#union.add(name, this.#planned.get(name) ?? typeOfAll([value], name));
         if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
       }

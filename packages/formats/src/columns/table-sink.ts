@@ -13,7 +13,7 @@ import { OutputFile, SpillFile } from "@fanfold/stores";
 import { warnOnce } from "../reader-warning.js";
 import { WriterMemory } from "../writer-memory.js";
 import type { ColumnBuffer } from "./column-buffers.js";
-import { declaredType, formatNameOf, lacksType, namingFormat } from "./column-types.js";
+import { declaredType, formatNameOf, LateValue, lacksType, namingFormat } from "./column-types.js";
 import { isFields } from "./json-text.js";
 import { OutputColumn } from "./output-column.js";
 import { pairCells, valueCells } from "./row-cells.js";
@@ -55,6 +55,8 @@ export function declaredPairCells(
 }
 
 export class TableSink implements RecordSink {
+  /** Whether the last error was for a row that a file with more columns or fields could hold. */
+  isOutgrown = false;
   readonly #spec: TableSpec;
   readonly #file: OutputFile;
   readonly #names: readonly string[] | undefined;
@@ -85,7 +87,14 @@ export class TableSink implements RecordSink {
     );
     for (const { name, type } of spec.columnTypes ?? [])
       columns.set(name, new OutputColumn(columns.get(name)?.spec ?? { name, isOptional: true }, type));
-    this.#group = new RowGroup([...columns.values()], this.#names, plannedTypes(spec));
+    const planned = plannedTypes(spec);
+    for (const { name, type } of spec.earlier ?? []) {
+      const own = columns.get(name);
+      const mayGrow = type.kind === "list" || type.kind === "object" || type.kind === "nothing";
+      const fixed = own?.type ?? planned.get(name) ?? (mayGrow ? undefined : type);
+      columns.set(name, new OutputColumn(own?.spec ?? { name, isOptional: true }, fixed));
+    }
+    this.#group = new RowGroup([...columns.values()], this.#names, planned);
     this.#file = new OutputFile(path);
     this.#spill = new SpillFile(() => dirname(path));
     this.#memory = new WriterMemory(memory);
@@ -135,7 +144,7 @@ export class TableSink implements RecordSink {
     this.#unused.warn();
     this.#writeGroup().finish();
     this.#release();
-    if (this.#spec.notesSchema) noteSchema(this.#file.path, this.#spec, this.#typedColumns());
+    if (this.#spec.notesSchema) noteSchema(this.#file.path, this.#spec, this.columns);
     return this.#file.close();
   }
 
@@ -154,6 +163,7 @@ export class TableSink implements RecordSink {
     try {
       this.#group.addCells(names, values);
     } catch (error) {
+      this.isOutgrown = error instanceof LateValue;
       throw namingFormat(error, formatNameOf(this.#spec));
     }
     if (this.#group.isDue) this.#makeRoom();
@@ -184,10 +194,11 @@ export class TableSink implements RecordSink {
     group.forgetShapes();
     try {
       for (const column of group.columns.filter(({ type }) => type === undefined)) {
-        column.settle(() => warnOfMix(this.#spec, column.spec.name));
+        const earlier = this.#spec.earlier?.find(({ name }) => name === column.spec.name);
+        column.settle(() => warnOfMix(this.#spec, column.spec.name), earlier?.type);
         if (group.rows > 0 && lacksType(column.type!)) warnOfNulls(this.#spec, column.spec.name);
       }
-      const writer = this.#begin(this.#typedColumns(), (bytes) =>
+      const writer = this.#begin(this.columns, (bytes) =>
         this.#file.writeRange(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), 0, bytes.length, 0),
       );
       group.hasFixedColumns = true;
@@ -197,7 +208,8 @@ export class TableSink implements RecordSink {
     }
   }
 
-  #typedColumns(): readonly TypedColumn[] {
+  /** The file's columns. They are known once it is closed. */
+  get columns(): readonly TypedColumn[] {
     return this.#group.columns.map(({ spec, type }) => ({ name: spec.name, type: type! }));
   }
 }

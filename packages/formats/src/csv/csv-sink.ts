@@ -27,10 +27,13 @@ import { noteHeader } from "../columns/table-schema.js";
 import { UnusedColumns } from "../columns/unused-columns.js";
 import { CellWriter } from "./cell-writer.js";
 
+/** `planned` lists the fields of all rows, if a pipeline's plan knows that some rows lack some of them. */
+type Spec = CsvWriterSpec & { readonly planned?: readonly string[] };
+
 const pairColumns: readonly string[] = ["key", "value"];
 
 export class CsvSink implements RecordSink {
-  readonly #spec: CsvWriterSpec;
+  readonly #spec: Spec;
   readonly #file: OutputFile;
   readonly #delimiter: string;
   readonly #columns: readonly string[] | undefined;
@@ -70,11 +73,17 @@ export class CsvSink implements RecordSink {
       this.#unused.seeObject(value as object);
       return;
     }
-    const columns = this.#columns ?? this.#foundColumns ?? (isFields(value) ? Object.keys(value) : ["value"]);
+    const columns =
+      this.#columns ?? this.#foundColumns ?? (isFields(value) ? this.#headerFor(value) : ["value"]);
     const cells = valueCells(columns, value, this.#columns === undefined);
     this.#foundColumns = columns;
     this.#unused.see(cells, value);
     this.#writeRow(cells, columns);
+  }
+
+  #headerFor(first: object): readonly string[] {
+    const [own, { planned = [] }] = [Object.keys(first), this.#spec];
+    return planned.every((name) => own.includes(name)) ? own : [...new Set([...planned, ...own])];
   }
 
   writeColumns(batch: ColumnBatch): boolean {

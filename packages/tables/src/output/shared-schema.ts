@@ -8,26 +8,25 @@
  * a warning.
  */
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, extname, join, relative } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import {
   createSinkFactory,
   differingHeaders,
   FileList,
-  fileRecords,
   infersHeader,
   isFileList,
   lacksType,
   listedFiles,
-  lookIntoFile,
   namingFormat,
   type SchemaNote,
   SchemaUnion,
   schemaNoteIn,
   schemaNotePath,
+  writtenRows,
 } from "@fanfold/formats";
-import { FanfoldError, type InputRange, isExactType, type ReaderSpec, type WriterSpec } from "@fanfold/job";
+import { FanfoldError, type WriterSpec } from "@fanfold/job";
 import { mapInParallel, osCodeOf, paced } from "@fanfold/stores";
 import { unlessGone } from "./disk/raced-files.js";
 import type { PublishRequest, WinningFile } from "./publish-request.js";
@@ -201,44 +200,14 @@ export async function rewriteFile(
   const spec = { ...writer, fields: undefined, columnTypes: columns } as unknown as WriterSpec;
   const sinks = createSinkFactory();
   await sinks.load?.([spec]);
-  const { size, mtimeMs } = statSync(file.path);
-  const ranges = [{ path: file.path, start: 0, end: size, fileBytes: size, modifiedMs: mtimeMs }];
   const sink = sinks.open(spec, stem);
   try {
-    const source = fileRecords(await exactReader(writer.kind, columns, ranges[0]!), { isQuiet: true });
-    for await (const { records } of source.batches({ ranges }))
-      for (const row of records) sink.writeValue(row);
+    for await (const rows of writtenRows(file.path, writer.kind, columns))
+      for (const row of rows) sink.writeValue(row);
     await sink.settled?.();
     return { ...file, ...sink.close() };
   } catch (error) {
     sink.abort();
     throw error;
   }
-}
-
-/**
- * Returns a reader that declares the file's exact column types, because by default times would be truncated
- * to milliseconds.
- */
-async function exactReader(
-  kind: string,
-  columns: SchemaNote["columns"],
-  file: InputRange,
-): Promise<ReaderSpec> {
-  const exact = columns.flatMap(({ name, type }) => {
-    const item = type.kind === "list" ? type.item : type;
-    return isExactType(item.kind)
-      ? { name, type: item.kind, ...(item !== type && { elements: { areOptional: true } }) }
-      : [];
-  });
-  const plain = { kind } as ReaderSpec;
-  if (exact.length === 0) return plain;
-  const { names } = (await lookIntoFile(plain, file)).columns!;
-  const fields = names.map((name) => ({
-    name,
-    type: "any",
-    isOptional: true,
-    ...exact.find((each) => each.name === name),
-  }));
-  return { kind, fields } as ReaderSpec;
 }

@@ -1,0 +1,106 @@
+/**
+ * Writes a Parquet or Arrow file whose types are inferred. A file's schema is fixed by its first row group. If a
+ * later row has a new column or nested field, the file is closed and another one begins, whose schema includes
+ * the earlier one. At the end, these parts are rewritten as one file with the last schema.
+ */
+import { renameSync, rmSync } from "node:fs";
+import { extname } from "node:path";
+import { FanfoldError } from "@fanfold/job";
+import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
+import { outputError } from "@fanfold/stores";
+import { schemaNotePath, type TableSpec } from "./columns/table-schema.js";
+import type { TableSink } from "./columns/table-sink.js";
+import { writtenRows } from "./written-rows.js";
+
+type Open = (spec: TableSpec, fileStem: string) => TableSink;
+
+export class WideningSink implements RecordSink {
+  readonly #spec: TableSpec;
+  readonly #stem: string;
+  readonly #open: Open;
+  /** The paths of the closed parts. */
+  readonly #parts: string[] = [];
+  #sink: TableSink;
+
+  constructor(spec: TableSpec, fileStem: string, open: Open) {
+    this.#spec = spec;
+    this.#stem = fileStem;
+    this.#open = open;
+    this.#sink = open(spec, fileStem);
+  }
+
+  writePair(key: unknown, value: unknown): void {
+    try {
+      this.#sink.writePair(key, value);
+    } catch (error) {
+      this.#widened(error).writePair(key, value);
+    }
+  }
+
+  writeValue(value: unknown): void {
+    try {
+      this.#sink.writeValue(value);
+    } catch (error) {
+      this.#widened(error).writeValue(value);
+    }
+  }
+
+  writeColumns(batch: ColumnBatch): boolean {
+    return this.#sink.writeColumns(batch);
+  }
+
+  async settled(rest?: () => Promise<void> | undefined): Promise<void> {
+    if (this.#parts.length > 0) {
+      this.#closePart();
+      const { columns } = this.#sink;
+      const { fields: _, ...spec } = this.#spec;
+      this.#sink = this.#open({ ...spec, columnTypes: columns }, this.#stem);
+      for (const path of this.#parts) {
+        for await (const rows of writtenRows(path, spec.kind, columns)) {
+          for (const row of rows) this.#sink.writeValue(row);
+          await rest?.();
+        }
+      }
+      this.#removeParts();
+    }
+    await this.#sink.settled();
+  }
+
+  get hasNothing(): boolean {
+    return this.#sink.hasNothing;
+  }
+
+  close(): SinkSummary {
+    if (this.#parts.length > 0) throw new FanfoldError("INTERNAL", "the parts of a file were not joined");
+    return this.#sink.close();
+  }
+
+  abort(): void {
+    this.#sink.abort();
+    this.#removeParts();
+  }
+
+  /** Begins the next part, if that helps with the error. Otherwise it throws the error. */
+  #widened(error: unknown): TableSink {
+    if (!this.#sink.isOutgrown) throw error;
+    this.#closePart();
+    this.#sink = this.#open({ ...this.#spec, earlier: this.#sink.columns }, this.#stem);
+    return this.#sink;
+  }
+
+  #closePart(): void {
+    const { path } = this.#sink.close();
+    const part = `${this.#stem}.part-${this.#parts.length}${extname(path)}`;
+    try {
+      renameSync(path, part);
+      this.#parts.push(part);
+      rmSync(schemaNotePath(path), { force: true });
+    } catch (error) {
+      throw outputError(path, error);
+    }
+  }
+
+  #removeParts(): void {
+    for (const path of this.#parts.splice(0)) rmSync(path, { force: true });
+  }
+}

@@ -1,0 +1,44 @@
+/** Reads a Parquet or Arrow output back without loss, so that it can be written with another schema. */
+import { statSync } from "node:fs";
+import { type InputRange, isExactType, type ReaderSpec } from "@fanfold/job";
+import type { TypedColumn } from "./columns/table-schema.js";
+import { fileRecords, lookIntoFile } from "./record-source.js";
+
+/** Yields the rows of a local file in batches. `columns` are the types that they will be written with. */
+export async function* writtenRows(
+  path: string,
+  kind: string,
+  columns: readonly TypedColumn[],
+): AsyncGenerator<readonly unknown[]> {
+  const { size, mtimeMs } = statSync(path);
+  const file = { path, start: 0, end: size, fileBytes: size, modifiedMs: mtimeMs };
+  const source = fileRecords(await exactReader(kind, columns, file), { isQuiet: true });
+  for await (const { records } of source.batches({ ranges: [file] })) yield records;
+}
+
+/**
+ * Returns a reader that declares the file's exact column types, because by default times would be truncated
+ * to milliseconds.
+ */
+async function exactReader(
+  kind: string,
+  columns: readonly TypedColumn[],
+  file: InputRange,
+): Promise<ReaderSpec> {
+  const exact = columns.flatMap(({ name, type }) => {
+    const item = type.kind === "list" ? type.item : type;
+    return isExactType(item.kind)
+      ? { name, type: item.kind, ...(item !== type && { elements: { areOptional: true } }) }
+      : [];
+  });
+  const plain = { kind } as ReaderSpec;
+  if (exact.length === 0) return plain;
+  const { names } = (await lookIntoFile(plain, file)).columns!;
+  const fields = names.map((name) => ({
+    name,
+    type: "any",
+    isOptional: true,
+    ...exact.find((each) => each.name === name),
+  }));
+  return { kind, fields } as ReaderSpec;
+}
