@@ -5,32 +5,69 @@
  */
 
 import type { ColumnSpec } from "@fanfold/job";
-import type { ColumnTypes, FieldType } from "./field-types.js";
+import type { ColumnTypes, FieldType, TypeEntries, TypeEntry } from "./field-types.js";
 import { mayModifyObjects } from "./function-effects.js";
-import { fieldsNamedIn, mayAddFields } from "./function-fields.js";
+import { fieldsNamedIn, mayAddFields, objectReturnedBy } from "./function-fields.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import { functionsOf, kindOf } from "./steps/known-steps.js";
+
+/**
+ * How much is assumed about the user's functions. Each level knows the types of the one before it.
+ *
+ * - `written`: the types that writers get. They decide the bytes of outputs, so they stay as released.
+ * - `certain`: also fields that a `map` with a block copies.
+ * - `kept`: no function changes its row, and `...row` copies it.
+ * - `named`: also, a field that comes out of any step has the type that it went in with.
+ */
+export type Certainty = "written" | "certain" | "kept" | "named";
 
 const found = new WeakMap<PipelineSteps, readonly ColumnTypes[]>();
 
 /** Returns the fields whose types are known. Any of them may be missing from a row. */
 export function columnsOfStep(pipeline: PipelineSteps, id: number): readonly ColumnSpec[] {
-  const all = found.get(pipeline) ?? typesOfAll(pipeline);
+  const all = found.get(pipeline) ?? typesOfAll(pipeline, "written");
   found.set(pipeline, all);
   return [...all[id]!].map(([name, type]) => ({ name, ...type, isOptional: true }));
 }
 
-function typesOfAll(pipeline: PipelineSteps): readonly ColumnTypes[] {
+/** Returns the types of the fields of each step. */
+export function typesOfAll(pipeline: PipelineSteps, certainty: Certainty): readonly ColumnTypes[] {
   const all: ColumnTypes[] = [];
+  const trustsFunctions = certainty === "kept" || certainty === "named";
   for (const step of pipeline.steps) {
     const kind = kindOf(step);
-    const given = kind.inputs(step).map((input) => unchangedBy(step, all[input]!));
+    const given = kind
+      .inputs(step)
+      .map((input) => (trustsFunctions ? all[input]! : unchangedBy(step, all[input]!)));
     const inputs = kind.inputs(step).map((input) => pipeline.steps[input]!);
     const place = { schema: step.schema, inputs, sources: pipeline.sources };
-    const entries = [...new Map(kind.types?.(step, given, place))];
+    const entries = [...new Map(assumedTypes(step, given, certainty) ?? kind.types?.(step, given, place))];
     all.push(new Map(entries.flatMap(([name, type]) => (type === undefined ? [] : [[name, type] as const]))));
   }
   return all;
+}
+
+function assumedTypes(
+  step: Step,
+  given: readonly ColumnTypes[],
+  certainty: Certainty,
+): TypeEntries | undefined {
+  if (certainty === "written") return undefined;
+  const returned = step.type === "map" ? objectReturnedBy(step.run) : undefined;
+  const all = given.flatMap((types) => [...types]);
+  if (returned === undefined)
+    return certainty === "named" && (step.type === "map" || kindOf(step).types === undefined)
+      ? all
+      : undefined;
+  const { fields, hasOthers, spreadsRow } = returned;
+  if (hasOthers && certainty === "certain") return [];
+  const others = spreadsRow || (hasOthers && certainty === "named") ? all : [];
+  return [
+    ...others,
+    ...[...fields].map(
+      ([name, field]): TypeEntry => [name, field === undefined ? undefined : given[0]!.get(field)],
+    ),
+  ];
 }
 
 /**

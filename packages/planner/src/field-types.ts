@@ -6,6 +6,7 @@ import {
   digitsOf,
   isComposition,
   isDecimalType,
+  isExactTime,
   partsOf,
 } from "@fanfold/job";
 import type { Schema } from "./schema.js";
@@ -19,6 +20,7 @@ export type TypeEntries = Iterable<TypeEntry>;
 interface Side {
   readonly schema?: Schema | undefined;
   readonly mayHaveMoreFields?: boolean;
+  readonly listed?: { readonly names: readonly string[]; readonly isComplete: boolean } | undefined;
 }
 
 /** Counts are stored as 64-bit integers, as in SQL, although their values are numbers. */
@@ -40,8 +42,13 @@ export function joinedTypes([left, right]: readonly ColumnTypes[], keys: readonl
  * that are known to lack a field are ignored for that field.
  */
 export function commonTypes(inputs: readonly ColumnTypes[], sides: readonly Side[]): TypeEntries {
-  const lacks = ({ schema, mayHaveMoreFields }: Side, name: string): boolean =>
-    schema?.has(name) === false && mayHaveMoreFields !== true;
+  // The fields of an object literal count only for exact times, which would otherwise be written as integers.
+  // Other types would change the columns of outputs that released jobs write.
+  const isTime = (name: string): boolean => inputs.some((types) => isExactTime(types.get(name)?.type ?? ""));
+  const lacks = ({ schema, mayHaveMoreFields, listed }: Side, name: string): boolean =>
+    listed === undefined
+      ? schema?.has(name) === false && mayHaveMoreFields !== true
+      : listed.isComplete && !listed.names.includes(name) && isTime(name);
   const names = new Set(inputs.flatMap((types) => [...types.keys()]));
   return [...names].map((name): TypeEntry => {
     const own = inputs.flatMap((types, n) =>

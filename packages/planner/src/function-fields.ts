@@ -73,10 +73,61 @@ export function copiesIn(f: UserFunction): ReadonlyMap<string, string> {
   return copies;
 }
 
-/** Returns the field that a function such as `(row) => row.price` returns as it is. */
-export function fieldReturnedBy(f: UserFunction): string | undefined {
+/** For each part of the key that a function returns, gives the field that it is a copy of, if there is one. */
+export function fieldsReturnedBy(f: UserFunction): readonly (string | undefined)[] {
   const { tree } = factsOfSource(f);
-  return tree && sourceOf(tree.body, tree.params[0]);
+  const result = tree && resultOf(tree);
+  if (result === undefined || assigns(tree!.body)) return [];
+  const parts = result.type === "ArrayExpression" ? result.elements : [result];
+  return parts.map((part) => (part === null ? undefined : copiedField(part, tree!)));
+}
+
+export interface ReturnedObject {
+  /** Maps each field to the field of the row that it is a copy of, if there is one. */
+  readonly fields: ReadonlyMap<string, string | undefined>;
+  /** Whether the literal also has unknown fields, as from `...row`. */
+  readonly hasOthers: boolean;
+  /** Whether the literal also has all fields of the row. */
+  readonly spreadsRow: boolean;
+}
+
+/** Describes the object literal that a function returns, from an expression or a block. */
+export function objectReturnedBy(f: UserFunction): ReturnedObject | undefined {
+  const { tree } = factsOfSource(f);
+  const result = tree && resultOf(tree);
+  if (result?.type !== "ObjectExpression") return undefined;
+  const [row] = tree!.params;
+  const fields = new Map<string, string | undefined>();
+  const isChanged = assigns(tree!.body);
+  for (const each of result.properties) {
+    const name = each.type === "Property" ? nameOf(each.key, each.computed) : undefined;
+    if (each.type === "Property" && name !== undefined)
+      fields.set(name, isChanged ? undefined : copiedField(each.value, tree!));
+  }
+  const spreadsRow = result.properties.some(
+    (each) =>
+      each.type === "SpreadElement" &&
+      each.argument.type === "Identifier" &&
+      row?.type === "Identifier" &&
+      each.argument.name === row.name,
+  );
+  return { fields, hasOthers: literalOf(tree!) === undefined, spreadsRow };
+}
+
+/** Like `sourceOf`, but it also follows the constants of a block, as in `const { price } = row`. */
+function copiedField(value: AnyNode, { params: [row], body }: FunctionNode): string | undefined {
+  const statements = body.type === "BlockStatement" ? body.body : [];
+  const constants = statements.flatMap((each) =>
+    each.type === "VariableDeclaration" && each.kind === "const" ? each.declarations : [],
+  );
+  const sources = constants.map(({ id, init }) => {
+    if (!init || value.type !== "Identifier") return undefined;
+    if (id.type === "Identifier") return id.name === value.name ? sourceOf(init, row) : undefined;
+    return init.type === "Identifier" && row?.type === "Identifier" && init.name === row.name
+      ? sourceOf(value, id)
+      : undefined;
+  });
+  return sourceOf(value, row) ?? sources.find((source) => source !== undefined);
 }
 
 function assigns(node: AnyNode): boolean {
@@ -222,10 +273,16 @@ function namesIn(pattern: AnyNode): (string | undefined)[] {
   );
 }
 
-function literalOf({ body, generator }: FunctionNode): readonly string[] | undefined {
+/** Returns the expression that a function returns, if it has only one. Otherwise it returns the body. */
+function resultOf({ body, generator }: FunctionNode): AnyNode | undefined {
   const last = body.type === "BlockStatement" ? body.body.at(-1) : undefined;
-  const result = last?.type === "ReturnStatement" && returnsIn(body) === 1 ? last.argument : body;
-  if (generator || result?.type !== "ObjectExpression") return undefined;
+  if (generator) return undefined;
+  return last?.type === "ReturnStatement" && returnsIn(body) === 1 ? (last.argument ?? undefined) : body;
+}
+
+function literalOf(tree: FunctionNode): readonly string[] | undefined {
+  const result = resultOf(tree);
+  if (result?.type !== "ObjectExpression") return undefined;
   const names = result.properties.map((each) =>
     each.type === "Property" && each.kind === "init" ? nameOf(each.key, each.computed) : undefined,
   );

@@ -31,6 +31,15 @@ export interface Round {
   readonly number: number;
 }
 
+/** Unlike a schema, this list never causes an error, and never adds fields to a row. */
+export interface ListedFields {
+  readonly names: readonly string[];
+  /** False if a function may have added other fields. */
+  readonly isComplete: boolean;
+  /** Whether some rows lack some of the fields, because they come from different sides of a union. */
+  readonly isUneven: boolean;
+}
+
 /** The properties that the builder records for a step of any kind. */
 export interface RecordedStep {
   readonly type: string;
@@ -41,6 +50,8 @@ export interface RecordedStep {
    */
   readonly unless?: number | undefined;
   readonly schema?: Schema | undefined;
+  /** The fields of rows that have no `schema`, if the object literal of a `map` tells them. */
+  readonly listed?: ListedFields | undefined;
   /**
    * Whether the step's rows come from an outer join. If so, it is not an error if all of them lack a field.
    */
@@ -147,7 +158,7 @@ export const givesValue: Readonly<Record<"rows" | "schema" | "types" | "size" | 
   keepsGroups: undefined,
 };
 
-/** A field of a step's rows: either its name, or a function that may only return that field. */
+/** A field of a step's rows: either its name, or a function that may only return that field, also in a tuple. */
 export type FieldUse = readonly [of: number, field: string | UserFunction | undefined];
 export type FieldMatch = readonly (readonly [of: number, field: string])[];
 
@@ -157,6 +168,8 @@ export interface Operands<S> {
   readonly ordered?: readonly FieldUse[];
   /** The sets of fields that must have compatible types, such as corresponding key fields of a join. */
   readonly matched?: readonly FieldMatch[];
+  /** Like `matched`, for the keys of pairs. */
+  readonly matchedKeys?: readonly FieldMatch[];
   /** The step's properties with durations, converted to the unit of the field that they apply to. */
   readonly inUnits?: Partial<Omit<S, "type">>;
 }

@@ -18,7 +18,7 @@ import { operatorOf } from "./known-operators.js";
 import { canSelect } from "./selection.js";
 import { type GivenValues, StageChain } from "./stage-chain.js";
 import { withComputed } from "./stage-values.js";
-import { typedWriter } from "./typed-writer.js";
+import { typedWriter, withAllFields } from "./typed-writer.js";
 
 /** The inputs of one task of a stage. */
 export interface TaskGiven {
@@ -55,7 +55,10 @@ export function programOfStage(
     outputs: {
       rows: work.outputs.map((output) => {
         const schema = pipeline.steps[output.of]?.schema;
-        const writer = typedWriter(output.writer, columnsOfStep(pipeline, output.of));
+        const writer = typedWriter(
+          withAllFields(output.writer, pipeline.steps[output.of]!),
+          columnsOfStep(pipeline, output.of),
+        );
         return { ...output, writer, ...(schema && { fields: [...schema.keys()] }) };
       }),
       sinks: work.outputs.filter(({ sink }) => sink !== undefined).map(({ name }) => name),

@@ -3,6 +3,14 @@
  * declarations take precedence.
  */
 import { type ColumnSpec, type DateColumn, isExactType, type WriterSpec } from "@fanfold/job";
+import type { Step } from "@fanfold/planner";
+
+/** Tells a CSV writer all fields of rows that differ in them, because it takes its header from the first row. */
+export function withAllFields(writer: WriterSpec, { listed }: Step): WriterSpec {
+  return writer.kind === "csv" && writer.folders === undefined && listed?.isUneven === true
+    ? Object.assign({ planned: listed.names }, writer)
+    : writer;
+}
 
 export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]): WriterSpec {
   if (writer.kind === "parquet" || writer.kind === "arrow")
@@ -15,7 +23,8 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
   const spelled = planned.flatMap(({ name, type, elements }): DateColumn[] => {
     const own = dates?.columns.find((column) => column.name === name);
     if (elements !== undefined || own?.type !== undefined) return [];
-    if (isExactType(type)) return [{ ...own, name, type }];
+    if (isExactType(type))
+      return [{ ...(dates?.dateFormat && { dateFormat: dates.dateFormat }), ...own, name, type }];
     return type === "date" && shortensDays && own === undefined ? [{ name, type, isPlanned: true }] : [];
   });
   if (spelled.length === 0) return writer;

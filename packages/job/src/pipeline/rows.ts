@@ -353,6 +353,7 @@ export interface Rows<T> extends Planned {
     ...others: { readonly [I in keyof U]: Rows<U[I]> }
   ): Rows<United<T, U[number]>>;
   union(...others: readonly Rows<T>[]): Rows<T>;
+  union<U>(this: NoInfer<[T] extends [U] ? unknown : never>, ...others: readonly Rows<U>[]): Rows<U>;
   /**
    * Keeps the first of equal rows. Objects are equal if their fields are, and `null` equals `undefined`.
    *

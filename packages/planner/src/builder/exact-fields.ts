@@ -4,51 +4,119 @@
  * a step would order decimals as text, or compare values of different units.
  */
 
-import { digitsOf, isDecimalType, isExactType } from "@fanfold/job";
-import { columnsOfStep } from "../column-types.js";
-import { fieldReturnedBy } from "../function-fields.js";
-import { nameOf, type PipelineSteps, type Step } from "../pipeline-steps.js";
+import { digitsOf, isDecimalType, isExactTime, isExactType } from "@fanfold/job";
+import { type Certainty, typesOfAll } from "../column-types.js";
+import { fieldsReturnedBy } from "../function-fields.js";
+import { nameOf, type PipelineSteps, type Step, type StepOutput } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
-import type { FieldMatch, FieldUse, TypedPlace } from "../step-kind.js";
+import type { FieldMatch, FieldUse, Operands, TypedPlace } from "../step-kind.js";
 import { kindOf } from "../steps/known-steps.js";
 import type { StepList } from "./step-list.js";
 
 /**
  * Checks the steps that use decimal or exact time fields, and returns the pipeline with converted durations.
  * A `joinAsOf` tolerance or a window range is converted from milliseconds to the unit of the field that it
- * applies to, such as microseconds for `timestamp_us`.
+ * applies to, such as microseconds for `timestamp_us`. Where a function may have changed a field, the result
+ * could be right, so the pipeline only gets a warning.
  *
  * @throws `JOB_INVALID` if a step sorts by or computes with a decimal, or a join or union mixes units
  */
 export function withExactFields(pipeline: PipelineSteps, list: StepList): PipelineSteps {
   if (!pipeline.sources.some(({ reader }) => "fields" in reader && hasExactType(reader.fields)))
     return pipeline;
-  const place: TypedPlace = {
-    steps: pipeline.steps,
-    typedFields: (of) => columnsOfStep(pipeline, of).map(({ name }) => name),
-    typeOf: (of, field) =>
-      columnsOfStep(pipeline, of).find(({ name, elements }) => name === field && !elements)?.type ?? "any",
-  };
+  const [written, certain, kept, named] = (["written", "certain", "kept", "named"] as const).map(
+    (certainty) => placeOf(pipeline, certainty),
+  ) as [TypedPlace, TypedPlace, TypedPlace, TypedPlace];
+  const warnings = new Set(pipeline.warnings);
   const steps = pipeline.steps.map((step) => {
-    const { ordered = [], matched = [], inUnits } = kindOf(step).operands?.(step, place) ?? {};
-    const problem = decimalIn(ordered, place) ?? mixedIn(matched, place);
+    const operandsIn = (place: TypedPlace) => kindOf(step).operands?.(step, place) ?? {};
+    const { ordered = [], matched = [], matchedKeys = [], inUnits } = operandsIn(written);
+    // Other types can equal an exact one, as a string does a decimal.
+    const exactKeys = matchedKeys.filter((match) =>
+      match.every(([of, field]) => isExactType(written.typeOf(of, field))),
+    );
+    const decimal = decimalIn(ordered, certain);
+    const problem =
+      decimal === undefined
+        ? mixedIn([...matched, ...exactKeys], written)
+        : `cannot order or compute with the decimal ${shown(decimal)}, because its values are text. ${numberAdvice(decimal)}`;
     if (problem !== undefined) throw list.invalid(`"${nameOf(step)}" ${problem}`);
+    const doubt = doubtAbout(operandsIn(step.type === "union" ? kept : named), inUnits, named);
+    // The steps of a loop would repeat the warning for each round.
+    if (doubt !== undefined && (step.round?.number ?? 1) === 1)
+      warnings.add(`The step "${nameOf(step)}" ${doubt}.`);
     return { ...step, ...inUnits } as Step;
   });
-  return { ...pipeline, steps };
+  for (const output of pipeline.outputs)
+    for (const warning of lostInOutput(output, { written, kept, named })) warnings.add(warning);
+  return { ...pipeline, steps, warnings: [...warnings] };
+}
+
+function placeOf(pipeline: PipelineSteps, certainty: Certainty): TypedPlace {
+  const all = typesOfAll(pipeline, certainty);
+  return {
+    steps: pipeline.steps,
+    typedFields: (of) => [...all[of]!.keys()],
+    typeOf(of, field) {
+      const found = all[of]!.get(field);
+      return found === undefined || found.elements !== undefined ? "any" : found.type;
+    },
+  };
+}
+
+/** Describes what is wrong with a step if its fields still have the types that the plan has lost. */
+function doubtAbout(
+  { ordered = [], matched = [], matchedKeys = [], inUnits }: Operands<Step>,
+  actualUnits: object | undefined,
+  place: TypedPlace,
+): string | undefined {
+  const decimal = decimalIn(ordered, place);
+  if (decimal !== undefined)
+    return `orders or computes with ${shown(decimal)}, which was declared as a decimal. If it still is one, its values are text, and "10.00" comes before "9.00". ${numberAdvice(decimal)}`;
+  const mixed = mixedIn([...matched, ...matchedKeys], place);
+  if (mixed !== undefined) return `probably ${mixed}`;
+  const [likely, actual] = [inUnits, actualUnits].map((units) =>
+    JSON.stringify(units, (_, value) => (typeof value === "bigint" ? Number(value) : value)),
+  );
+  return likely === actual
+    ? undefined
+    : "applies a duration to a field that was declared as an exact time, but whose type the plan has lost, so the duration counts as milliseconds. Give it as a number in the field's unit";
+}
+
+/** Returns a warning for each field that an output stores as plain text or integers, because its type is lost. */
+function lostInOutput(
+  { name, of, writer, sink }: StepOutput,
+  { written, kept, named }: Readonly<Record<"written" | "kept" | "named", TypedPlace>>,
+): readonly string[] {
+  const isText = writer.kind === "csv" || writer.kind === "jsonLines";
+  const infersTypes = (writer.kind === "parquet" || writer.kind === "arrow") && writer.fields === undefined;
+  if (sink !== undefined || !(isText || infersTypes)) return [];
+  return named.typedFields(of).flatMap((field) => {
+    const type = named.typeOf(of, field);
+    const isThere = kept.typeOf(of, field) === type || named.steps[of]!.schema?.has(field) === true;
+    if (!isThere || written.typeOf(of, field) !== "any" || !(isText ? isExactTime(type) : isExactType(type)))
+      return [];
+    if (isText && writer.dates?.columns.some((column) => column.name === field && column.type)) return [];
+    if (writer.kind === "csv" && writer.columns?.includes(field) === false) return [];
+    return `The output ${shown(name)} stores ${shown(field)} as ${isExactTime(type) ? "an integer" : "text"}, because the plan has lost its type ${type} in a function. Declare it with ${writer.kind}({ fields }).`;
+  });
 }
 
 function hasExactType(fields: unknown): boolean {
   return Array.isArray(fields) && fields.some(({ type }) => isExactType(String(type)));
 }
 
+/** Returns the first of the fields that is a decimal. */
 function decimalIn(uses: readonly FieldUse[], { typeOf }: TypedPlace): string | undefined {
-  for (const [of, given] of uses) {
-    const field = typeof given === "function" ? fieldReturnedBy(given) : given;
-    if (field !== undefined && isDecimalType(typeOf(of, field)))
-      return `cannot order or compute with the decimal ${shown(field)}, because its values are text. Add a number for that, as in withFields({ amount: (row) => Number(row[${shown(field)}]) })`;
-  }
-  return undefined;
+  return uses.flatMap(([of, given]) =>
+    (typeof given === "function" ? fieldsReturnedBy(given) : [given]).filter(
+      (field) => field !== undefined && isDecimalType(typeOf(of, field)),
+    ),
+  )[0];
+}
+
+function numberAdvice(field: string): string {
+  return `Add a number for that, as in withFields({ amount: (row) => Number(row[${shown(field)}]) })`;
 }
 
 function mixedIn(matches: readonly FieldMatch[], { typeOf }: TypedPlace): string | undefined {

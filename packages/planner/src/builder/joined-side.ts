@@ -22,7 +22,8 @@ export function rightSideOf(
   prefix: unknown,
   merged: readonly string[] = [],
 ): Pick<Keys, "other" | "right"> {
-  const [own, others] = [of, other].map((id) => fieldsAt(list, id, prefix === undefined));
+  const [declared, others] = [of, other].map((id) => fieldsAt(list, id, prefix === undefined));
+  const own = declared ?? list.steps[of]!.listed?.names;
   if (prefix === undefined) {
     const clash = clashOf(
       { left: [...left, ...merged], right: [...right, ...merged] },

@@ -6,6 +6,7 @@ import { nameIn, type PipelineSteps, type Step } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
 import type { Round } from "../step-kind.js";
 import { functionsOf, type KindOfStep, kindOf } from "../steps/known-steps.js";
+import { listedFieldsOf } from "./listed-fields.js";
 
 /** The maximum number of steps. It is large because a loop adds a few steps per round. */
 const stepsMax = 20_000;
@@ -44,6 +45,7 @@ export class StepList {
         ...step,
         ...this.scope,
         schema,
+        listed: schema === undefined ? listedFieldsOf(step, inputs, this.#pipeline.sources) : undefined,
         isSparse: isSparse || inputs.some((input) => input.isSparse),
         hasVaryingFields:
           schema === undefined &&

@@ -1,6 +1,9 @@
 import type { JoinKind } from "@fanfold/job";
-import { byKey, joinedSides, type StepKind } from "../step-kind.js";
+import { fieldsReturnedBy } from "../function-fields.js";
+import { byKey, type FieldMatch, joinedSides, type StepKind } from "../step-kind.js";
 import { joinedSize } from "./join-on.js";
+import type { KeyByStep } from "./key-by.js";
+import type { MapStep } from "./map.js";
 import { type ReduceStep, reducedSide } from "./reduce.js";
 
 /** Pairs each value of a key with each value of that key on the other side. */
@@ -13,6 +16,18 @@ export interface JoinStep {
 }
 
 export const joinKinds: readonly JoinKind[] = ["inner", "left", "right", "full"];
+
+type KeyedStep = KeyByStep | MapStep | ReduceStep | { readonly type: "other" };
+
+/** Returns the field that each part of a step's keys is a copy of, where that is known. */
+function keyFieldsOf(steps: readonly KeyedStep[], id: number): readonly (FieldMatch[number] | undefined)[] {
+  const step = steps[id]!;
+  if (step.type === "mapValues" || step.type === "filter" || step.type === "reduce")
+    return keyFieldsOf(steps, step.of);
+  if (step.type !== "keyBy") return [];
+  const fields = typeof step.key === "function" ? fieldsReturnedBy(step.key) : [step.key].flat();
+  return fields.map((field) => (field === undefined ? undefined : [step.of, field]));
+}
 
 export const join: StepKind<JoinStep> = {
   rows: { fields: "new", isDecoded: false, keepsOrder: false, keepsBroadcast: false, position: "none" },
@@ -31,7 +46,10 @@ export const join: StepKind<JoinStep> = {
   },
   args: ({ kind }) => kind,
   functions: undefined,
-  operands: undefined,
+  operands({ of, other }, { steps }) {
+    const [left, right] = [of, other].map((side) => keyFieldsOf(steps as readonly KeyedStep[], side));
+    return { matchedKeys: left!.flatMap((use, n) => (use && right![n] ? [[use, right![n]]] : [])) };
+  },
   schema: undefined,
   types: undefined,
   size: joinedSize,
