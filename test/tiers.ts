@@ -5,7 +5,7 @@ import { join } from "node:path";
 /** The released records, the simulation, the comparison with DuckDB, the manual's links, and one file for each real service. `examples/sales-lake` runs on S3. */
 const always: readonly RegExp[] = [
   /^test\/(released|simulation|ci)\//,
-  /^test\/tables\/(random-queries|skipping|delta)\./,
+  /^test\/tables\/(random-queries|nested-paths|skipping|delta)\./,
   /^test\/docs\/(links|package-pages)\./,
   /^test\/incremental\/(packages|random-changes)\./,
   /^test\/(databases\/postgres|formats\/urls|browser\/page)\./,
@@ -32,7 +32,15 @@ const costly: readonly string[] = Object.entries({
   "packages/formats": ["arrow", "kernel-readers", "other-programs", "parquet-pages", "table-writers"],
   "packages/runners": ["run-on-engine"],
   "packages/simulation": ["planted-bugs"],
-  "packages/tables": ["delta-commits", "kernel-jobs", "late-publisher", "racing-publishers", "s3", "tables-on-s3", "word-counts"],
+  "packages/tables": [
+    "delta-commits",
+    "kernel-jobs",
+    "late-publisher",
+    "racing-publishers",
+    "s3",
+    "tables-on-s3",
+    "word-counts",
+  ],
 }).flatMap(([folder, names]) => names.map((name) => `${folder}/test/${name}.test.ts`));
 const costlyShares = 4;
 

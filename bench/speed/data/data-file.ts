@@ -2,6 +2,7 @@
  * The files that the benchmarks read. A file is named by its kind and size, and made once: a `.meta.json` beside it
  * says what it was made from, and is written last, so that a file cut short is made again.
  */
+
 import {
   closeSync,
   mkdirSync,
@@ -16,6 +17,7 @@ import { join } from "node:path";
 import { sizeText } from "../byte-sizes.js";
 import { accessLogs } from "./access-logs.js";
 import { combinedLogs } from "./combined-logs.js";
+import { events } from "./events.js";
 import { graph } from "./graph.js";
 import { customers, orders } from "./orders.js";
 import { type RecordGenerator, recordBytesMax } from "./record-generator.js";
@@ -23,7 +25,16 @@ import { sortRecordBytes, sortRecords } from "./sort-records.js";
 import { stations } from "./stations.js";
 import { zipfText } from "./zipf-text.js";
 
-export type DataKind = "zipf" | "sort" | "json" | "logs" | "orders" | "customers" | "graph" | "stations";
+export type DataKind =
+  | "zipf"
+  | "sort"
+  | "json"
+  | "logs"
+  | "orders"
+  | "customers"
+  | "graph"
+  | "stations"
+  | "events";
 
 export interface DataRequest {
   readonly kind: DataKind;
@@ -53,6 +64,7 @@ export const generators: Readonly<Record<DataKind, (seed: number) => RecordGener
   customers,
   graph,
   stations,
+  events,
 };
 const extensions: Readonly<Record<DataKind, string>> = {
   zipf: "txt",
@@ -63,6 +75,7 @@ const extensions: Readonly<Record<DataKind, string>> = {
   customers: "csv",
   graph: "txt",
   stations: "csv",
+  events: "jsonl",
 };
 
 /** The file that was asked for, made if it is not there. */

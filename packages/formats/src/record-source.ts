@@ -89,6 +89,7 @@ class FileRecordSource implements RecordSource {
   readonly #skipsMalformed: boolean;
   readonly #isQuiet: boolean;
   readonly #reads: readonly string[] | undefined;
+  readonly #paths: ScanRequest["paths"];
   readonly #where: ScanRequest["where"];
   #latest: RecordBatch | undefined;
 
@@ -101,11 +102,12 @@ class FileRecordSource implements RecordSource {
     this.#skipsMalformed = limits.skipsMalformed ?? false;
     this.#isQuiet = limits.isQuiet ?? false;
     this.#where = limits.where;
+    this.#paths = limits.paths?.filter(([name]) => !reader.folders?.names.includes(name!));
     this.#reads = limits.columns?.filter((name) => !reader.folders?.names.includes(name));
   }
 
   async *batches(split: Split, memory?: MemoryBudget): AsyncGenerator<RecordBatch, void, undefined> {
-    const session = new ReadSession(this.#skipsMalformed, this.#reads);
+    const session = new ReadSession(this.#skipsMalformed, this.#reads, this.#paths);
     try {
       for (const range of split.ranges) {
         for await (const batch of this.#readRange(range, session, memory)) {

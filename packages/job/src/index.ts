@@ -308,6 +308,7 @@ export {
   resourcesOf,
   resourceText,
 } from "./resources.js";
+export type { FieldPath } from "./scan-request.js";
 export {
   type Comparison,
   comparisons,

@@ -10,7 +10,7 @@
 import type { AnyJob } from "./definition.js";
 import type { ErrorReport } from "./errors/fanfold-error.js";
 import type { Resources } from "./resources.js";
-import type { FieldCondition, ScanRequest } from "./scan-request.js";
+import type { FieldCondition, FieldPath, ScanRequest } from "./scan-request.js";
 import type { Split } from "./split.js";
 
 /** Identifies one exchange of a stage's output. */
@@ -101,6 +101,8 @@ export interface StageSteps {
   readonly broadcasts?: readonly { readonly step: number; readonly side: number }[];
   /** The fields of the input that the stage's steps use. Absent: all. */
   readonly reads?: readonly string[];
+  /** The parts of those fields that the steps use. Absent: each field whole. */
+  readonly paths?: readonly FieldPath[];
   /** The conditions that the filters after the input imply. */
   readonly where?: readonly FieldCondition[];
   /**
@@ -127,8 +129,8 @@ export interface StageSteps {
 }
 
 /** Returns the columns and rows that a stage needs from its input. A stage that previews the input needs all of it. */
-export function scanOf({ reads, where, shows }: StageSteps): ScanRequest {
-  return shows === undefined ? { columns: reads, where } : {};
+export function scanOf({ reads, paths, where, shows }: StageSteps): ScanRequest {
+  return shows === undefined ? { columns: reads, paths, where } : {};
 }
 
 export interface Stage {

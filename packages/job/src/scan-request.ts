@@ -2,12 +2,17 @@
 export interface ScanRequest {
   /** The fields that the stage uses. A reader may leave out others, unless that could hide a bad record. Default: all. */
   readonly columns?: readonly string[] | undefined;
+  /** The parts of those fields that the stage uses. No path lies within another. Default: each field whole. */
+  readonly paths?: readonly FieldPath[] | undefined;
   /**
    * Conditions that a row must meet, or the stage drops it. A reader may skip data in which no row meets them
    * all.
    */
   readonly where?: readonly FieldCondition[] | undefined;
 }
+
+/** The names that lead from a row to a value, such as `["repo", "name"]`. */
+export type FieldPath = readonly string[];
 
 /** A comparison of a declared field with a constant, by the rules of JavaScript. A missing value or `NaN` never meets a condition. */
 export interface FieldCondition {

@@ -31,6 +31,7 @@ export const switches = [
   "dictionary-memo",
   "column-output",
   // The readers.
+  "json-paths",
   "recalled-texts",
   "ascii-texts",
 ] as const;

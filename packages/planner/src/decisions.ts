@@ -1,4 +1,4 @@
-import type { FieldCondition } from "@fanfold/job";
+import type { FieldCondition, FieldPath } from "@fanfold/job";
 
 export type JoinFields = readonly [left: readonly string[], right: readonly string[]];
 
@@ -19,6 +19,8 @@ export interface Decisions {
   readonly filters: ReadonlyMap<number, number>;
   /** Maps each input to the fields that later steps use. */
   readonly reads: ReadonlyMap<number, readonly string[]>;
+  /** Maps an input to the nested values that later steps use, if they need less than its fields whole. */
+  readonly paths: ReadonlyMap<number, readonly FieldPath[]>;
   /** Maps each input to the conditions by which it may skip data. */
   readonly where: ReadonlyMap<number, readonly FieldCondition[]>;
   /** Maps each join to the fields of its sides that later steps use. */
@@ -41,6 +43,7 @@ export const noDecisions: Decisions = {
   broadcasts: new Map(),
   filters: new Map(),
   reads: new Map(),
+  paths: new Map(),
   where: new Map(),
   joins: new Map(),
   stored: new Set(),

@@ -259,7 +259,7 @@ function readsOf(
   return names.every(isPlain) ? new Set(names) : undefined;
 }
 
-function isReadAt(parent: AnyNode, place: string, isParentRead: boolean): boolean {
+export function isReadAt(parent: AnyNode, place: string, isParentRead: boolean): boolean {
   if (parent.type === "ChainExpression" || parent.type === "Property") return isParentRead;
   if (parent.type === "UnaryExpression") return parent.operator !== "delete";
   return parent.type !== "ObjectPattern" && !notReads.has(`${parent.type}.${place}`);

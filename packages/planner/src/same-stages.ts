@@ -43,7 +43,7 @@ export function stagesWithOtherShuffles(before: Plan, after: Plan): readonly num
 
 /**
  * Returns a text that is equal for two versions of a stage if they write the same data. It omits `round`,
- * `within`, `reads`, `where`, `compares`, `lends` and `repeats`, which do not affect that data and which
+ * `within`, `reads`, `paths`, `where`, `compares`, `lends` and `repeats`, which do not affect that data and which
  * plans from release 0.2.0 lack. It also omits the format of a join's shuffles, which
  * `stagesWithOtherShuffles` compares.
  */

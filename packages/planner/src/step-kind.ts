@@ -6,6 +6,7 @@
 import type {
   Aggregator,
   Exchange,
+  FieldPath,
   InputSpec,
   PartitionPiece,
   StepContext,
@@ -114,6 +115,11 @@ export interface StepKind<S> {
    * output. For key-value pairs, both refer to fields of the value. Default: whole rows.
    */
   uses?(step: S, wanted: Fields, place: StepPlace & { readonly top: BundledFunctions }): Fields;
+  /**
+   * Returns the nested values that the step needs of the fields that `uses` returns. It needs any other of
+   * those fields whole, which is the default.
+   */
+  paths?(step: S, wanted: readonly FieldPath[], top: BundledFunctions): readonly FieldPath[];
   /** Set if each row holds the results of these aggregators for one key. */
   aggregators?(step: S): readonly Aggregator<unknown, unknown>[];
   /** Whether the step's operator can shuffle partial aggregates instead of rows (see `Decisions.merges`). */

@@ -11,7 +11,7 @@ export let stringEnd: usize = 0;
 /** The first quote, backslash or control character from `at` on. */
 // @ts-ignore: decorator
 @inline
-function nextSpecial(at: usize): usize {
+export function nextSpecial(at: usize): usize {
   let p = at;
   while (true) {
     const bytes = v128.load(p);

@@ -24,3 +24,4 @@ export { gather, gatheredEnd, gatherFixed, gatherLines, putGathered } from "./ga
 export { endSource, mergeKeys, mergeSome, mergeWaiting, openSource, useMerge } from "./merge";
 export { decodedBytes, decodedKeyChanges, decodeGroups, decodeObjects } from "./decode-rows";
 export { encodeRows } from "./encode-rows";
+export { pathsStop, scanPaths } from "./json-paths";

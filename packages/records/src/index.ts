@@ -132,6 +132,7 @@ export type {
 export { ColumnReader } from "./scan/column-reader.js";
 export { FallbackLines } from "./scan/fallback-lines.js";
 export { type FieldLayout, FieldScanner } from "./scan/field-scanner.js";
+export { canScan } from "./scan/path-scanner.js";
 export {
   type NumberedWords,
   type Numbers,

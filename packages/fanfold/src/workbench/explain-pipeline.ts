@@ -75,7 +75,7 @@ function reading(head: Step, stage: StageSteps, program: Program, path: TaskPath
   if (program.kind === "map")
     return [
       builtIn(
-        `read ${formatName(program.reader)}${stage.reads === undefined ? "" : `, only ${stage.reads.join(", ") || "to count"}`}`,
+        `read ${formatName(program.reader)}${stage.reads === undefined ? "" : `, only ${(stage.paths?.map((path) => path.join(".")) ?? stage.reads).join(", ") || "to count"}`}`,
       ),
     ];
   if (stage.isStored) return [builtIn("read the stored rows")];

@@ -1,13 +1,13 @@
 /** The reader and writer of `jsonLines()`. */
 
 import { RewrittenBytes } from "@fanfold/stores";
-import { hasPlainNumbers } from "../columns/json-values.js";
+import { exactValue, hasPlainNumbers, isPlainLine } from "../columns/json-values.js";
 import { isWrittenAsDouble } from "../columns/whole-numbers.js";
 import type { FormatReader, FormatWriter, ReaderOf, WriterOf } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { openRange } from "../open-input.js";
 import type { ReadSession } from "../text/block-batch.js";
-import type { BlockRecords } from "../text/text-batches.js";
+import type { BatchParser, BlockRecords } from "../text/text-batches.js";
 import { lineRecords, textReader } from "../text/text-batches.js";
 import type { TextInput } from "../text/text-input.js";
 import { plainInputOf, unitsOf } from "../text/text-input.js";
@@ -15,6 +15,7 @@ import { isEarlierOutput } from "./earlier-numbers.js";
 import { documentToLines, isDocument } from "./json-document.js";
 import { jsonFieldParser, jsonLineBatch, rounded } from "./json-lines.js";
 import { JsonLinesSink } from "./json-sink.js";
+import { pickingParser } from "./picked-values.js";
 
 type JsonSpec = ReaderOf<"jsonLines">;
 
@@ -45,8 +46,13 @@ function recordsOf({ fields, longNumbers }: JsonSpec, session: ReadSession): Blo
   if (fields !== undefined) return lineRecords(jsonFieldParser(fields, session, rounds), session);
   let project = rounds ? (value: unknown): unknown => rounded(value) : undefined;
   let isDecided = rounds;
+  const whole: BatchParser = (block, context) => jsonLineBatch(block, context, project);
+  const parse = (json: string): unknown => {
+    const value = json[0] === '"' || isPlainLine(json) ? JSON.parse(json) : exactValue(json);
+    return project === undefined ? value : project(value);
+  };
   return {
-    ...lineRecords((block, context) => jsonLineBatch(block, context, project), session),
+    ...lineRecords(pickingParser(whole, parse, session), session),
     prepare({ bytes, length }, path) {
       if (isDecided || hasPlainNumbers(bytes, length)) return undefined;
       isDecided = true;

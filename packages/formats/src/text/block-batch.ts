@@ -3,7 +3,9 @@
  * parse several lines at a time, and a JavaScript parser (the *fallback*) handles the lines that they skip. A
  * mapper that works on blocks never requests records.
  */
+
 import { isAscii, isUtf8 } from "node:buffer";
+import type { FieldPath } from "@fanfold/job";
 import { isDecimalType } from "@fanfold/job";
 import {
   areKernelsOn,
@@ -44,6 +46,10 @@ export class ReadSession {
   readonly skipsMalformed: boolean;
   /** The fields that records need. Default: all. */
   readonly reads: readonly string[] | undefined;
+  /** The parts of those fields that records need. */
+  readonly paths: readonly FieldPath[] | undefined;
+  /** The fields of `reads` that no record has had so far. Only readers without a schema maintain it. */
+  readonly unseen: Set<string>;
   /**
    * Whether the WebAssembly kernels are enabled. This is cached, because reading the environment takes longer
    * than a kernel needs for a thousand records.
@@ -51,8 +57,10 @@ export class ReadSession {
   readonly areKernelsOn: boolean = areKernelsOn();
   #numberer: TextNumberer | undefined;
 
-  constructor(skipsMalformed: boolean, reads?: readonly string[]) {
+  constructor(skipsMalformed: boolean, reads?: readonly string[], paths?: readonly FieldPath[]) {
     this.reads = reads;
+    this.paths = paths ?? reads?.map((name) => [name]);
+    this.unseen = new Set(reads);
     this.skipsMalformed = skipsMalformed;
   }
 

@@ -1,6 +1,8 @@
+import type { FieldPath } from "@fanfold/job";
 import { readerFacts } from "@fanfold/job";
 import type { JoinFields } from "../decisions.js";
 import { type Fields, fieldsMadeBy, fieldsReadBy, unionOf } from "../function-fields.js";
+import { outermost, withFields } from "../function-paths.js";
 import type { Step } from "../pipeline-steps.js";
 import { type Schema, schemaOf } from "../schema.js";
 import type { StepGraph } from "../step-graph.js";
@@ -13,7 +15,7 @@ const fieldsMax = 200;
 const nameCharsMax = 200;
 
 /**
- * Reads only the fields that later steps use. Joins shuffle only those fields too, as arrays without names.
+ * Reads only the fields that later steps use, and of JSON only their used parts. Joins shuffle only those fields too, as arrays without names.
  * Every function still runs, so errors and counters stay the same.
  */
 export const pruneFields: Rule = {
@@ -22,8 +24,12 @@ export const pruneFields: Rule = {
     const { steps, needed, pipeline, top } = graph;
     const shapes = shapesOf(graph);
     const wanted = new Map<number, Fields>(pipeline.outputs.map(({ of }) => [of, undefined]));
-    const want = (id: number, fields: Fields): void =>
-      void wanted.set(id, wanted.has(id) ? unionOf(wanted.get(id), fields) : fields);
+    const nested = new Map<number, readonly FieldPath[]>();
+    const want = (id: number, fields: Fields, parts: readonly FieldPath[] = []): void => {
+      wanted.set(id, wanted.has(id) ? unionOf(wanted.get(id), fields) : fields);
+      nested.set(id, outermost([...(nested.get(id) ?? []), ...withFields(parts, fields)]));
+    };
+    const paths = new Map<number, readonly FieldPath[]>();
     const reads = new Map<number, readonly string[]>();
     const joins = new Map<number, JoinFields>();
     for (const id of needed.toReversed()) {
@@ -38,15 +44,20 @@ export const pruneFields: Rule = {
         want(step.other, right && new Set([...right, ...step.right]));
       } else if (step.type === "input" && step.withPath) want(step.source, undefined);
       else if (step.type === "input") {
-        const { kind: format } = pipeline.sources[step.source]!.reader;
+        const { reader } = pipeline.sources[step.source]!;
+        const [format, deep] = [reader.kind, nested.get(id) ?? []];
         const isFewer = own !== undefined && own.size < (step.schema?.size ?? Number.POSITIVE_INFINITY);
         if (isFewer && format !== "source" && readerFacts[format].hasColumns && canList([...own]))
           reads.set(id, [...own].sort());
-      } else
-        for (const input of kind.inputs(step))
-          want(input, kind.uses?.(step, own, { id, steps, decided, top }));
+        const takesPaths = reader.kind === "jsonLines" && reader.fields === undefined && reads.has(id);
+        if (takesPaths && deep.some(({ length }) => length > 1) && canList(deep.flat())) paths.set(id, deep);
+      } else {
+        const fields = kind.uses?.(step, own, { id, steps, decided, top });
+        const deep = fields && kind.paths?.(step, nested.get(id) ?? [], top);
+        for (const input of kind.inputs(step)) want(input, fields, deep);
+      }
     }
-    return { reads, joins };
+    return { reads, paths, joins };
   },
 };
 

@@ -159,7 +159,7 @@ class StageList {
 
   #stepsOf(draft: Draft): StageSteps {
     const { head, isStored, exchanges, outputs, within } = draft;
-    const { merges, broadcasts, compared, folded, inPlace, joins, reads, where } = this.#decided;
+    const { merges, broadcasts, compared, folded, inPlace, joins, reads, paths, where } = this.#decided;
     const firsts = new Set([...folded.values()].map(([first]) => first));
     const needs = this.#layout.needs[head];
     const folds =
@@ -183,6 +183,7 @@ class StageList {
       head,
       ...(isStored ? { isStored } : {}),
       ...(!isStored && reads.has(head) ? { reads: reads.get(head)! } : {}),
+      ...(!isStored && paths.has(head) ? { paths: paths.get(head)! } : {}),
       ...(!isStored && where.has(head) ? { where: where.get(head)! } : {}),
       exchanges: exchanges.map(
         ({ partitions: _all, spread: _spread, unless: _unless, awaits: _awaits, ...exchange }) => exchange,

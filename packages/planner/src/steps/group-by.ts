@@ -2,6 +2,7 @@ import { type Aggregator, aggregatorSignature } from "@fanfold/job";
 import { type TypeEntry, typeOfResult } from "../field-types.js";
 import { functionsOfAggregator } from "../function-effects.js";
 import { fieldsOfAggregators, unionOf } from "../function-fields.js";
+import { pathsOfAggregators } from "../function-paths.js";
 import { schemaOf } from "../schema.js";
 import { groupedSize } from "../size.js";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
@@ -33,6 +34,10 @@ export const groupBy: StepKind<GroupByStep> = {
   },
   args: ({ fields, results, aggregators }) => [fields, results, aggregators.map(aggregatorSignature)],
   functions: ({ aggregators }) => aggregators.flatMap(functionsOfAggregator),
+  paths: ({ fields, aggregators }, _wanted, top) => [
+    ...fields.map((field) => [field]),
+    ...pathsOfAggregators(aggregators, top),
+  ],
   uses: ({ fields, aggregators }, _wanted, { top }) =>
     unionOf(new Set(fields), fieldsOfAggregators(aggregators, top)),
   schema: ({ fields, results }, [schema]) => new Map([...schemaOf(fields, schema), ...schemaOf(results)]),

@@ -19,6 +19,7 @@ export const hint: StepKind<HintStep> = {
   needs: ({ of }) => ({ type: "sameTask", of }),
   args: (step) => step.hint,
   uses: (_step, wanted) => wanted,
+  paths: (_step, wanted) => wanted,
   schema: (_step, [schema]) => schema,
   functions: undefined,
   operands: undefined,

@@ -1,5 +1,6 @@
-import type { Key } from "@fanfold/job";
+import type { FieldPath, Key } from "@fanfold/job";
 import { type Fields, fieldsReadBy, unionOf } from "../function-fields.js";
+import { pathsReadBy } from "../function-paths.js";
 import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
 
@@ -21,6 +22,11 @@ export const keyBy: StepKind<KeyByStep> = {
   needs: ({ of }) => ({ type: "sameTask", of }),
   args: ({ key, value }) => [key, value].map((given) => (typeof given === "function" ? true : given)),
   functions: ({ key, value }) => [key, value].filter((given) => typeof given === "function"),
+  paths({ key, value }, wanted, top) {
+    const pathsOf = (given: typeof key | NonNullable<typeof value>): readonly FieldPath[] =>
+      typeof given === "function" ? pathsReadBy(given, top) : [given].flat().map((field) => [field]);
+    return [...pathsOf(key), ...(value === undefined ? wanted : pathsOf(value))];
+  },
   uses({ key, value }, wanted, { top }) {
     const fieldsOf = (given: typeof key | NonNullable<typeof value>): Fields =>
       typeof given === "function" ? fieldsReadBy(given, top) : new Set([given].flat());

@@ -1,5 +1,6 @@
 import { sameTypes } from "../field-types.js";
 import { copiesIn, fieldsReadBy, unionOf } from "../function-fields.js";
+import { pathsReadBy } from "../function-paths.js";
 import { keptShare, sameSize } from "../size.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 
@@ -25,6 +26,7 @@ export const map: StepKind<MapStep> = {
   args: undefined,
   functions: ({ run }) => [run],
   uses: ({ run }, _wanted, { top }) => fieldsReadBy(run, top),
+  paths: ({ run }, _wanted, top) => pathsReadBy(run, top),
   schema: () => undefined,
   operands: undefined,
   types: ({ run }, [types]) => [...copiesIn(run)].map(([name, field]) => [name, types!.get(field)]),
@@ -44,6 +46,7 @@ export const filter: StepKind<MapStep> = {
   ...map,
   rows: { fields: "kept", isDecoded: false, keepsOrder: true, keepsBroadcast: true, position: "none" },
   uses: ({ run }, wanted, { top }) => unionOf(fieldsReadBy(run, top), wanted),
+  paths: ({ run }, wanted, top) => [...pathsReadBy(run, top), ...wanted],
   schema: (_step, [schema]) => schema,
   types: sameTypes,
   size: (_step, [{ most, share }]) => ({ most, share: share * keptShare }),

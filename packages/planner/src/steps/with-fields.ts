@@ -1,5 +1,6 @@
 import type { TypeEntry } from "../field-types.js";
 import { fieldsReadBy, unionOf } from "../function-fields.js";
+import { pathsReadBy } from "../function-paths.js";
 import { schemaOf } from "../schema.js";
 import { sameSize } from "../size.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
@@ -21,6 +22,10 @@ export const withFields: StepKind<WithFieldsStep> = {
   needs: ({ of }) => ({ type: "sameTask", of }),
   args: ({ fields }) => fields,
   functions: ({ runs }) => runs,
+  paths: ({ fields, runs }, wanted, top) => [
+    ...runs.flatMap((run) => pathsReadBy(run, top)),
+    ...wanted.filter(([field]) => !fields.includes(field!)),
+  ],
   uses: ({ fields, runs }, wanted, { top }) =>
     unionOf(
       ...runs.map((run) => fieldsReadBy(run, top)),

@@ -201,6 +201,7 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
     list(record<NonNullable<StageSteps["broadcasts"]>[number]>({ step: whole, side: whole }), readsMax),
   ),
   reads: optional(list(text, readsMax)),
+  paths: optional(list(list(text, readsMax), readsMax)),
   where: optional(fieldConditions),
   joins: optional(
     list(

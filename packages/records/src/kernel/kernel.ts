@@ -105,6 +105,8 @@ export interface KernelCalls {
   useJson(layout: number, membersMax: number): void;
   scanJson(from: number, to: number, starts: number, most: number): number;
   jsonStop(): number;
+  scanPaths(from: number, to: number, root: number, cells: number, most: number): number;
+  pathsStop(): number;
   jsonNeedsFallback(): number;
   useDelimited(
     columns: number,

@@ -10,6 +10,7 @@
  * look-up has just loaded the entry into the CPU cache.
  */
 
+import type { FieldPath } from "@fanfold/job";
 import { copyBytes } from "../codec/compare-bytes.js";
 import { textAt } from "../codec/native-text.js";
 import { NumericTable } from "../hash/numeric-table.js";
@@ -18,6 +19,7 @@ import { SortedEntries } from "../hash/sorted-entries.js";
 import { type Kernel, type KernelMark, returnKernel, takeKernel } from "../kernel/kernel.js";
 import { ColumnReader } from "./column-reader.js";
 import type { FieldLayout } from "./field-scanner.js";
+import { PathScanner } from "./path-scanner.js";
 import { type WordClass, WordMarker } from "./word-class.js";
 
 /** The largest block of text, in bytes. The caller handles longer ones. */
@@ -86,7 +88,7 @@ export class TextNumberer {
   #wordCount = 0;
   /** Whether `words` also adds 1 to the sum of each word; see `NumberedSums`. */
   countsWords = false;
-  readonly #readers: Map<string, ColumnReader> = new Map();
+  readonly #readers: Map<string, ColumnReader | PathScanner> = new Map();
   #marker: WordMarker | undefined;
 
   private constructor(kernel: Kernel) {
@@ -199,12 +201,18 @@ export class TextNumberer {
 
   /** Returns a cached reader for lines with this field layout. It shares this object's kernel and memory. */
   readerOf(layout: FieldLayout): ColumnReader {
-    const name = JSON.stringify(layout);
-    const known = this.#readers.get(name);
-    if (known !== undefined) return known;
-    const reader = new ColumnReader(this.kernel, layout);
-    this.#readers.set(name, reader);
-    return reader;
+    return this.#cached(layout, () => new ColumnReader(this.kernel, layout));
+  }
+
+  /** Like `readerOf`, for the values at these paths of JSON objects. */
+  scannerOf(paths: readonly FieldPath[]): PathScanner {
+    return this.#cached(paths, () => new PathScanner(this.kernel, paths));
+  }
+
+  #cached<T extends ColumnReader | PathScanner>(wanted: object, make: () => T): T {
+    const name = JSON.stringify(wanted);
+    if (!this.#readers.has(name)) this.#readers.set(name, make());
+    return this.#readers.get(name) as T;
   }
 
   /**
