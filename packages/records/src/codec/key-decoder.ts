@@ -1,4 +1,5 @@
 /** Decodes the keys that `KeyEncoder` has encoded, and rejects any other bytes. */
+
 import { FanfoldError, type Key } from "@fanfold/job";
 import { keyDepthMax } from "../limits.js";
 import {
@@ -16,6 +17,7 @@ import {
   tagTrue,
   tagTuple,
 } from "./key-tags.js";
+import { magnitudeAt } from "./magnitudes.js";
 import { latin1Slice, utf8Slice } from "./native-text.js";
 
 const doubleView = new Float64Array(1);
@@ -118,10 +120,8 @@ function readBigint(bytes: Buffer, end: number): bigint {
     position += 4;
   }
   if (count === 0 || position + count > end) throw corrupt(position);
-  const digits = Buffer.from(bytes.subarray(position, position + count));
+  const magnitude = magnitudeAt(bytes, position, count, flip);
   position += count;
-  for (let i = 0; i < count; i++) digits[i] = digits[i]! ^ flip;
-  const magnitude = BigInt(`0x${digits.toString("hex")}`);
   return flip === 0 ? magnitude : -magnitude;
 }
 

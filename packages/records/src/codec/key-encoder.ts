@@ -8,6 +8,7 @@
  *
  * Strings are UTF-8 generalised to lone surrogates (WTF-8), so that order is by code point and no two strings merge.
  */
+
 import { FanfoldError } from "@fanfold/job";
 import { keyBytesMax, keyDepthMax } from "../limits.js";
 import {
@@ -25,6 +26,7 @@ import {
   tagTrue,
   tagTuple,
 } from "./key-tags.js";
+import { copyMagnitude, loadMagnitude } from "./magnitudes.js";
 import { utf8Write } from "./native-text.js";
 
 const doubleView = new Float64Array(1);
@@ -174,9 +176,7 @@ export class KeyEncoder {
       return;
     }
     const flip = value < 0n ? 0xff : 0;
-    let digits = (value < 0n ? -value : value).toString(16);
-    if (digits.length % 2 === 1) digits = `0${digits}`;
-    const count = digits.length / 2;
+    const count = loadMagnitude(value);
     this.#reserve(count + 5);
     if (count <= bigintShortMax) {
       this.#put((bigintZero + count) ^ flip);
@@ -184,10 +184,8 @@ export class KeyEncoder {
       this.#put(0xff ^ flip);
       this.#putWord(flip === 0 ? count : ~count);
     }
-    this.bytes.write(digits, this.length, "hex");
-    const end = this.length + count;
-    if (flip !== 0) for (let i = this.length; i < end; i++) this.bytes[i] = this.bytes[i]! ^ flip;
-    this.length = end;
+    copyMagnitude(this.bytes, this.length, count, flip);
+    this.length += count;
   }
 
   #writeString(text: string, isInTuple: boolean): void {

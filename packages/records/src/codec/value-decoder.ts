@@ -1,6 +1,8 @@
 /** Decodes the values that `ValueEncoder` has encoded, and rejects any other bytes. */
+
 import { FanfoldError, KeyMap } from "@fanfold/job";
 import { valueDepthMax } from "../limits.js";
+import { magnitudeAt } from "./magnitudes.js";
 import { latin1Slice, ucs2Slice, utf8Slice } from "./native-text.js";
 import { emptyShape } from "./object-shape.js";
 import * as tag from "./value-tags.js";
@@ -282,7 +284,7 @@ function readLatin1(bytes: Buffer, count: number): string {
 function readBigint(bytes: Buffer): bigint {
   const count = readCount(bytes);
   position += count;
-  return count === 0 ? 0n : BigInt(`0x${bytes.toString("hex", position - count, position)}`);
+  return magnitudeAt(bytes, position - count, count, 0);
 }
 
 function readDouble(bytes: Buffer): number {

@@ -11,9 +11,11 @@
  * errors (class, message, cause). An object that is referenced twice is decoded as two objects. Anything else
  * is rejected, with its path.
  */
+
 import { FanfoldError, KeyMap } from "@fanfold/job";
 import { valueBytesMax, valueDepthMax } from "../limits.js";
 import { copyBytes } from "./compare-bytes.js";
+import { copyMagnitude, loadMagnitude } from "./magnitudes.js";
 import { ucs2Write, utf8Write } from "./native-text.js";
 import { isPlainPrototype } from "./plain-prototypes.js";
 import * as tag from "./value-tags.js";
@@ -168,13 +170,11 @@ export class ValueEncoder {
   }
 
   #writeBigint(value: bigint): void {
-    const digits = (value < 0n ? -value : value).toString(16);
-    const even = digits.length % 2 === 0 ? digits : `0${digits}`;
-    const count = even.length / 2;
+    const count = loadMagnitude(value);
     this.#put(value < 0n ? tag.valueNegativeBigint : tag.valueBigint);
     this.#writeVarint(count);
     this.#reserve(count);
-    this.bytes.write(even, this.length, "hex");
+    copyMagnitude(this.bytes, this.length, count, 0);
     this.length += count;
   }
 
