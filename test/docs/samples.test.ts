@@ -31,6 +31,7 @@ const pages = [
   "docs/dates.md",
   "docs/extending.md",
   "docs/files.md",
+  "docs/nested.md",
   "docs/parquet.md",
   "docs/partitioned-tables.md",
   "docs/pipelines.md",

@@ -43,6 +43,8 @@ export function duckdb<const F extends ColumnDeclaration>(
   if (!options.fields)
     throw invalid('declare the columns to take, as in duckdb({ query, fields: { id: "int32" } })');
   const fields = columnSpecs("duckdb", options.fields);
+  const nested = fields.find((field) => field.nested !== undefined);
+  if (nested !== undefined) throw invalid(`field "${nested.name}" is nested; declare it as "any"`);
   const write = (path: string, context: SourceFileContext): Promise<void> =>
     copyQuery({ query, fields, extensions, setup, ...context }, path);
   return {

@@ -1,6 +1,7 @@
 /** Reads a Parquet or Arrow output back without loss, so that it can be written with another schema. */
 import { statSync } from "node:fs";
-import { type InputRange, isExactType, type ReaderSpec } from "@fanfold/job";
+import { type ColumnSpec, type InputRange, isExactType, type ReaderSpec } from "@fanfold/job";
+import type { ColumnType } from "./columns/column-types.js";
 import type { TypedColumn } from "./columns/table-schema.js";
 import { fileRecords, lookIntoFile } from "./record-source.js";
 
@@ -25,12 +26,7 @@ async function exactReader(
   columns: readonly TypedColumn[],
   file: InputRange,
 ): Promise<ReaderSpec> {
-  const exact = columns.flatMap(({ name, type }) => {
-    const item = type.kind === "list" ? type.item : type;
-    return isExactType(item.kind)
-      ? { name, type: item.kind, ...(item !== type && { elements: { areOptional: true } }) }
-      : [];
-  });
+  const exact = columns.filter(({ type }) => hasExactPart(type)).map(({ name, type }) => specOf(name, type));
   const plain = { kind } as ReaderSpec;
   if (exact.length === 0) return plain;
   const { names } = (await lookIntoFile(plain, file)).columns!;
@@ -41,4 +37,19 @@ async function exactReader(
     ...exact.find((each) => each.name === name),
   }));
   return { kind, fields } as ReaderSpec;
+}
+
+function hasExactPart(type: ColumnType): boolean {
+  if (type.kind === "list") return hasExactPart(type.item);
+  return type.kind === "object" ? [...type.fields.values()].some(hasExactPart) : isExactType(type.kind);
+}
+
+function specOf(name: string, type: ColumnType): ColumnSpec {
+  const own = { name, type: "any", isOptional: true } as const;
+  if (type.kind === "list") return { ...own, nested: { kind: "list", item: specOf(`${name}[]`, type.item) } };
+  if (type.kind === "object") {
+    const fields = [...type.fields].map(([key, part]) => [key, specOf(`${name}.${key}`, part)] as const);
+    return { ...own, nested: { kind: "struct", fields } };
+  }
+  return type.kind === "json" || type.kind === "nothing" ? own : { ...own, type: type.kind };
 }

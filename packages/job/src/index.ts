@@ -167,6 +167,14 @@ export { type InFoldersOptions, inFolders } from "./formats/in-folders.js";
 export { type IsoSyntax, parseIso } from "./formats/iso-date.js";
 export { jsonLines } from "./formats/json-lines.js";
 export { type Moment, type OnCut, secondsOfZone, timeOf } from "./formats/moment.js";
+export {
+  leavesOf,
+  nestedValue,
+  ownField,
+  type PartRules,
+  partAt,
+  withNumbersAsText,
+} from "./formats/nested-values.js";
 export { type ParquetOptions, parquet } from "./formats/parquet.js";
 export {
   type ColumnDeclaration,
@@ -181,6 +189,13 @@ export {
   type FieldSpec,
   type FieldType,
   isDateType,
+  isInferred,
+  list,
+  type NestedColumns,
+  type NestedSpec,
+  nestingOf,
+  optional,
+  struct,
 } from "./formats/schema.js";
 export {
   textLines,

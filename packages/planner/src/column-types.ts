@@ -72,12 +72,13 @@ function assumedTypes(
 
 /**
  * Returns the field types that the step's functions cannot have changed. A function may assign to a field. It
- * may also modify a `Date` or an array in place, without assigning to its field.
+ * may also modify a `Date`, an array or an object in place, without assigning to its field.
  */
 function unchangedBy(step: Step, types: ColumnTypes): ColumnTypes {
   const functions = types.size === 0 ? [] : functionsOf(step);
   if (functions.some(mayAddFields)) return new Map();
   const exposed = functions.filter(mayModifyObjects).flatMap((f) => [...fieldsNamedIn(f)!]);
-  const isFragile = ({ type, elements }: FieldType): boolean => type === "date" || elements !== undefined;
+  const isFragile = ({ type, elements, nested }: FieldType): boolean =>
+    type === "date" || (elements ?? nested) !== undefined;
   return new Map([...types].filter(([name, type]) => !isFragile(type) || !exposed.includes(name)));
 }

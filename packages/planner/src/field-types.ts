@@ -11,7 +11,7 @@ import {
 } from "@fanfold/job";
 import type { Schema } from "./schema.js";
 
-export type FieldType = Pick<ColumnSpec, "type" | "elements">;
+export type FieldType = Pick<ColumnSpec, "type" | "elements" | "nested">;
 export type ColumnTypes = ReadonlyMap<string, FieldType>;
 export type TypeEntry = readonly [name: string, type: FieldType | undefined];
 /** A later entry replaces an earlier one with the same name. */
@@ -65,6 +65,7 @@ export function commonTypes(inputs: readonly ColumnTypes[], sides: readonly Side
 function holdingBoth(a: FieldType | undefined, b: FieldType | undefined): FieldType | undefined {
   if (a === undefined || b === undefined || a.elements?.areOptional !== b.elements?.areOptional)
     return undefined;
+  if (JSON.stringify(a.nested) !== JSON.stringify(b.nested)) return undefined;
   if (!isDecimalType(a.type) || !isDecimalType(b.type)) return a.type === b.type ? a : undefined;
   const [ofA, ofB] = [digitsOf(a.type), digitsOf(b.type)];
   if (ofA.scale !== ofB.scale) return undefined;

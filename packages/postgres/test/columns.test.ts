@@ -1,3 +1,4 @@
+import { columnSpecs, list, struct } from "@fanfold/job";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { postgres, postgresSink } from "../src/index.js";
@@ -54,6 +55,27 @@ describe("columns", () => {
     );
     const value = { id: 2n ** 70n + 1n, n: [1.5, null], text: '12345678901234567890 "1234567890123456789"' };
     expect(columnParser(typeOf(typeIds.jsonb), warn)(columnText(value, column("jsonb"))!)).toEqual(value);
+  });
+
+  it("of JSON are read as their nested types", () => {
+    const item = struct({
+      price: "decimal(20,2)",
+      at: "timestamp_us",
+      day: "date?",
+      id: "bigint",
+      more: "json?",
+    });
+    const [spec] = columnSpecs("postgres", { items: list(item) });
+    const parse = declaredParser(spec!, typeOf(typeIds.jsonb), warn);
+    const text =
+      '[{"price": 1234567890123456.78, "at": "1970-01-01T01:00:00.000001+01:00", "day": "2026-05-04", "id": 7, "other": 1}]';
+    expect(parse(text)).toStrictEqual([
+      { price: "1234567890123456.78", at: 1n, day: new Date("2026-05-04"), id: 7n, more: undefined },
+    ]);
+    expect(() => parse(text.replace("7,", "7.5,"))).toThrow(
+      'items[].id has 7.5, which is not of type "bigint"',
+    );
+    expect(() => declaredParser(spec!, typeOf(25, "text"), warn)).toThrow("to_jsonb(items)");
   });
 
   it("keep what JSON has behind a decimal point", () => {

@@ -1,7 +1,7 @@
 /** Fanfold respects what other programs have left in the log of a Delta table. */
 import { existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { delta, type InputSpec } from "@fanfold/job";
+import { delta, type InputSpec, optional, struct } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
 import { fileOf } from "../../formats/test/files.js";
 import { hasPython } from "../../formats/test/python.js";
@@ -115,16 +115,20 @@ result = [each.replace(tzinfo=zoneinfo.ZoneInfo(timeZone)).timestamp() * 1000 fo
     expect(await readTable(path, zoned, where)).toMatchObject([{ id: 1 }]);
   });
 
-  it.each([{ shop: "abc" }, { note: "abc" }, { tags: ["a", "abc"] }])(
+  it.each([{ shop: "abc" }, { note: "abc" }, { tags: ["a", "abc"] }, { by: { long: "", codes: ["abc"] } }])(
     "refuses %j in a column that Spark limits",
     async (long) => {
       const path = newPath();
-      const limited = delta({ fields: { ...fields, tags: "string[]?" }, partitionBy: ["shop"] });
+      const limited = delta({
+        fields: { ...fields, tags: "string[]?", by: optional(struct({ long: "string", codes: "string[]" })) },
+        partitionBy: ["shop"],
+      });
       await writeTable(path, limited, []);
       const types: Record<string, string> = {
         shop: "char(2)",
         note: "varchar(2)",
         tags: "array<varchar(2)>",
+        by: "struct<long:varchar(9),codes:array<char(2)>>",
       };
       const { metaData } = JSON.parse(/^\{"metaData.*/m.exec(readFileSync(logPath(path, 0), "utf8"))![0]);
       const schema = JSON.parse(metaData.schemaString);
@@ -133,11 +137,16 @@ result = [each.replace(tzinfo=zoneinfo.ZoneInfo(timeZone)).timestamp() * 1000 fo
         logPath(path, 1),
         JSON.stringify({ metaData: { ...metaData, schemaString: JSON.stringify(schema) } }),
       );
-      await writeTable(path, limited, [{ id: 1, shop: "ab", note: "😀é  ", tags: ["ab"] }], {
-        mode: "append",
-      });
+      await writeTable(
+        path,
+        limited,
+        [{ id: 1, shop: "ab", note: "😀é  ", tags: ["ab"], by: { long: "abc", codes: [] } }],
+        {
+          mode: "append",
+        },
+      );
       await expect(writeTable(path, limited, [{ id: 2, ...long }], { mode: "append" })).rejects.toThrow(
-        /char\(2\)>?, but the job writes a text of 3 characters/,
+        /char\(2\)>*, but the job writes a text of 3 characters/,
       );
       expect(await readTable(path, limited)).toHaveLength(1);
     },

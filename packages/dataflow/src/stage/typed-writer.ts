@@ -20,9 +20,10 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
   const shortensDays = writer.kind === "csv" && dates?.dateFormat === undefined;
   // Declare only the columns whose planned type changes how they are formatted. The values alone decide the
   // format of all others.
-  const spelled = planned.flatMap(({ name, type, elements }): DateColumn[] => {
+  const spelled = planned.flatMap(({ name, type, elements, nested }): DateColumn[] => {
     const own = dates?.columns.find((column) => column.name === name);
-    if (elements !== undefined || own?.type !== undefined) return [];
+    if (elements !== undefined || own?.type !== undefined || own?.nested !== undefined) return [];
+    if (nested !== undefined) return writer.kind === "jsonLines" ? [{ name, nested }] : [];
     if (isExactType(type))
       return [{ ...(dates?.dateFormat && { dateFormat: dates.dateFormat }), ...own, name, type }];
     return type === "date" && shortensDays && own === undefined ? [{ name, type, isPlanned: true }] : [];

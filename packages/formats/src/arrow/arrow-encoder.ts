@@ -3,7 +3,7 @@
  * stream, and the batch is extracted from that.
  */
 import { type ArrowSpec, digitsOf, isDecimalType, isExactTime } from "@fanfold/job";
-import type { DataType } from "@uwdata/flechette";
+import type { DataType, Field } from "@uwdata/flechette";
 import { type ColumnBuffer, ValueBuffer } from "../columns/column-buffers.js";
 import type { ColumnType } from "../columns/column-types.js";
 import type { TypedColumn } from "../columns/table-schema.js";
@@ -63,9 +63,22 @@ export class ArrowEncoder implements TableEncoder {
     });
     const { LZ4_FRAME, ZSTD } = library.CompressionType;
     const codec = { lz4: LZ4_FRAME, zstd: ZSTD, none: null }[this.#spec.compression ?? "none"];
-    const bytes = library.tableToIPC(library.tableFromColumns(columns), { format: "stream", codec })!;
+    const table = library.tableFromColumns(columns);
+    for (const { name, type } of this.#columns.filter((column) => column.type.kind === "json"))
+      table.schema.fields.find((field) => field.name === name)!.metadata = metadataOf(type)!;
+    const bytes = library.tableToIPC(table, { format: "stream", codec })!;
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   }
+}
+
+/** Marks text as JSON, with Arrow's canonical extension type. */
+function metadataOf({ kind }: ColumnType): Map<string, string> | undefined {
+  return kind === "json"
+    ? new Map([
+        ["ARROW:extension:name", "arrow.json"],
+        ["ARROW:extension:metadata", ""],
+      ])
+    : undefined;
 }
 
 /** Arrow's TimeUnit. */
@@ -77,8 +90,11 @@ const timeUnits = { timestamp: 1, timestamp_us: 2, timestamp_ns: 3 } as const;
  */
 function arrowType(type: ColumnType, library: ArrowLibrary, isStandIn: boolean): DataType {
   if (isStandIn && isExactTime(type.kind)) return library.int64();
+  const fieldOf = (name: string, part: ColumnType): Field =>
+    library.field(name, arrowType(part, library, isStandIn), true, metadataOf(part));
   switch (type.kind) {
     case "string":
+    case "json":
       return library.utf8();
     case "int32":
       return library.int32();
@@ -101,11 +117,9 @@ function arrowType(type: ColumnType, library: ArrowLibrary, isStandIn: boolean):
     case "nothing":
       return isStandIn ? library.bool() : library.nullType();
     case "list":
-      return library.list(library.field("item", arrowType(type.item, library, isStandIn)));
+      return library.list(fieldOf("item", type.item));
     case "object":
-      return library.struct(
-        [...type.fields].map(([name, inner]) => library.field(name, arrowType(inner, library, isStandIn))),
-      );
+      return library.struct([...type.fields].map(([name, inner]) => fieldOf(name, inner)));
     default: {
       const { precision, scale } = digitsOf(type.kind);
       return library.decimal128(precision, scale);

@@ -7,6 +7,7 @@ import type { DataType, ExtractionOptions, Field } from "@uwdata/flechette";
 import { distinctNames } from "../columns/column-names.js";
 import { exactValue } from "../columns/json-values.js";
 import {
+  type AsText,
   type Conversion,
   converted,
   dateAt,
@@ -151,7 +152,7 @@ function extensionConversion({ metadata }: Field, type: DataType, Type: TypeIds)
   }
 }
 
-function conversionOf(field: Field, context: ColumnContext, asText: boolean): Conversion {
+function conversionOf(field: Field, context: ColumnContext, asText: AsText): Conversion {
   const { Type } = context;
   if (field.type.typeId === Type.RunEndEncoded && !field.metadata?.has("ARROW:extension:name"))
     return conversionOf(field.type.children[1], context, asText);
@@ -162,7 +163,7 @@ function conversionOf(field: Field, context: ColumnContext, asText: boolean): Co
   );
 }
 
-function storedConversion(type: DataType, context: ColumnContext, asText: boolean): Conversion {
+function storedConversion(type: DataType, context: ColumnContext, asText: AsText): Conversion {
   const { Type } = context;
   switch (type.typeId) {
     case Type.Int:
@@ -178,7 +179,7 @@ function storedConversion(type: DataType, context: ColumnContext, asText: boolea
               .split("T")[0]
         : (ms) => dateAt(ms as number);
     case Type.Timestamp:
-      return timestampConversion(nanosOf[type.unit]!, asText, context.onCut);
+      return timestampConversion(nanosOf[type.unit]!, asText !== false, context.onCut);
     case Type.Time:
       return (raw) => timeText(BigInt(raw as number | bigint) * nanosOf[type.unit]!);
     case Type.Duration:
@@ -200,7 +201,11 @@ function storedConversion(type: DataType, context: ColumnContext, asText: boolea
     }
     case Type.Struct: {
       const parts = type.children.map(
-        (child) => [child.name, conversionOf(child, { ...context, declared: undefined }, false)] as const,
+        (child) =>
+          [
+            child.name,
+            conversionOf(child, { ...context, declared: undefined }, asText === "deep" && asText),
+          ] as const,
       );
       return (raw) =>
         Object.fromEntries(
@@ -210,7 +215,11 @@ function storedConversion(type: DataType, context: ColumnContext, asText: boolea
     case Type.Map: {
       const entry = type.children[0].type as Extract<DataType, { typeId: typeof Type.Struct }>;
       const [key, value] = entry.children.map((child, index) =>
-        conversionOf(child, { ...context, declared: undefined }, index === 0),
+        conversionOf(
+          child,
+          { ...context, declared: undefined },
+          index === 0 || (asText === "deep" && asText),
+        ),
       );
       return (raw) =>
         Object.fromEntries(

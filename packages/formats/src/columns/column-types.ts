@@ -10,16 +10,20 @@ import {
   FanfoldError,
   isDecimalType,
   isExactTime,
+  nestedValue,
+  nestingOf,
+  ownField,
+  type PartRules,
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { decimalValue, writtenTime } from "./exact-values.js";
-import { fieldOf, isFields } from "./json-text.js";
+import { isFields, jsonColumnText } from "./json-text.js";
 import { isWholeDay } from "./whole-days.js";
 import { isExactInteger } from "./whole-numbers.js";
 
 /** The type of a column or of a nested part of it. `nothing` means that all values so far were missing. */
 export type ColumnType =
-  | { readonly kind: Exclude<ColumnValueType, "any"> | ExactType | "nothing" }
+  | { readonly kind: Exclude<ColumnValueType, "any"> | ExactType | "json" | "nothing" }
   | { readonly kind: "list"; readonly item: ColumnType }
   | { readonly kind: "object"; readonly fields: ReadonlyMap<string, ColumnType> };
 
@@ -123,16 +127,36 @@ export function namingFormat(error: unknown, format: string): unknown {
   if (!(error instanceof UnfitValue)) return error;
   const advice = error.hasAdvice
     ? ""
-    : `; declare its type with ${format}({ fields }), and write values of that type`;
+    : `; declare its type with ${format}({ fields }), and write values of that type, or declare it as "json" to store any value`;
   return new FanfoldError("VALUE_UNSUPPORTED", `${format}(): ${error.message}${advice}`);
 }
 
 /**
  * Returns the type of a declared column; undefined for `any`, whose type is inferred from its first values.
  */
-export function declaredType({ type, elements }: ColumnSpec): ColumnType | undefined {
-  if (type === "any") return undefined;
-  return elements === undefined ? { kind: type } : { kind: "list", item: { kind: type } };
+export function declaredType(column: ColumnSpec): ColumnType | undefined {
+  const nested = nestingOf(column);
+  if (nested === undefined) return column.type === "any" ? undefined : { kind: column.type };
+  if (nested.kind === "json") return { kind: "json" };
+  if (nested.kind === "struct")
+    return {
+      kind: "object",
+      fields: new Map(nested.fields.map(([key, part]) => [key, declaredType(part)!])),
+    };
+  const item = declaredType(nested.item);
+  return item && { kind: "list", item };
+}
+
+const storedParts: PartRules = {
+  missing: null,
+  scalar: (value, part) => storedValue(value, declaredType(part)!, part.name),
+  json: jsonColumnText,
+  error: ({ name }, problem) => new UnfitValue(name, problem, true),
+};
+
+/** Like `storedValue`, for a column that is declared with a nested type. @throws `UnfitValue` */
+export function storedNested(value: unknown, column: Omit<ColumnSpec, "type">): unknown {
+  return nestedValue(value, { ...column, type: "any" }, storedParts);
 }
 
 /** @throws `VALUE_UNSUPPORTED` for a value that the column could not hold */
@@ -159,7 +183,8 @@ export function storedValue(value: unknown, type: ColumnType, name: string): unk
     if (isList(value)) return Array.from(value, (item) => storedValue(item, type.item, name));
   } else if (type.kind === "object") {
     if (isFields(value)) return storedFields(value, type.fields, name);
-  } else if (type.kind === "nothing") {
+  } else if (type.kind === "json") return jsonColumnText(value);
+  else if (type.kind === "nothing") {
     throw new LateValue(name, "was missing in all of the first rows, but has a value later", false);
   } else {
     const stored = storedScalar(value, type.kind);
@@ -181,7 +206,10 @@ function storedFields(value: object, fields: ReadonlyMap<string, ColumnType>, na
   if (unknown !== undefined)
     throw new LateValue(name, `has the field "${unknown}", which the first rows lack`, false);
   return Object.fromEntries(
-    [...fields].map(([field, type]) => [field, storedValue(fieldOf(value, field), type, `${name}.${field}`)]),
+    [...fields].map(([field, type]) => [
+      field,
+      storedValue(ownField(value, field), type, `${name}.${field}`),
+    ]),
   );
 }
 

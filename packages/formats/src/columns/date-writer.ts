@@ -4,8 +4,11 @@ import {
   type DateColumns,
   type ExactTimeType,
   FanfoldError,
+  isDateType,
   isExactTime,
   isExactType,
+  nestedValue,
+  type PartRules,
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { DatePattern } from "./date-pattern.js";
@@ -33,7 +36,26 @@ export class DateWriter {
    * @throws `VALUE_UNSUPPORTED` for a Date that would be read back as a different day, or lose its time of day.
    */
   textOf(value: unknown, name: string): string | undefined {
-    const { type, dateFormat } = this.#columns.get(name) ?? this.#others;
+    return this.#textOf(value, name, this.#columns.get(name) ?? this.#others);
+  }
+
+  /** Returns what JSON stores for a field: its text as in `textOf`, its declared parts, or else the value itself. */
+  jsonOf(value: unknown, name: string): unknown {
+    const nested = this.#columns.get(name)?.nested;
+    if (nested === undefined) return this.textOf(value, name) ?? value;
+    return nestedValue(value, { name, type: "any", isOptional: true, nested }, this.#parts);
+  }
+
+  readonly #parts: PartRules = {
+    missing: null,
+    scalar: (value, { name, type }) =>
+      isDateType(type) || isExactType(type) ? (this.#textOf(value, name, { type }) ?? value) : value,
+    json: (value) => value,
+    error: ({ name }, problem) =>
+      new FanfoldError("VALUE_UNSUPPORTED", `${this.#format}(): the field "${name}" ${problem}`),
+  };
+
+  #textOf(value: unknown, name: string, { type, dateFormat }: Omit<DateColumn, "name">): string | undefined {
     if (type !== undefined && isExactType(type) && value !== undefined && value !== null) {
       const exact = isExactTime(type)
         ? this.#exactTime(value, name, type, dateFormat)

@@ -4,17 +4,23 @@ import {
   type ColumnSpec,
   type ColumnValueType,
   columnTypeText,
+  type FieldSpec,
+  isDateType,
   isDecimalType,
   isExactTime,
+  nestedValue,
+  type PartRules,
 } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
+import { dateValue } from "./date-values.js";
 import { decimalValue, exactTime } from "./exact-values.js";
 import { isWholeDay } from "./whole-days.js";
 import { isWrittenAsDouble, warnIfRounded } from "./whole-numbers.js";
 
 /** @throws `Error` that says what the value is and what it should be. */
 export function fieldValue(value: unknown, column: ColumnSpec): unknown {
-  const { type, isOptional, elements } = column;
+  const { type, isOptional, elements, nested } = column;
+  if (nested !== undefined) return nestedValue(value, column, readParts);
   if (value === null || value === undefined) {
     if (isOptional) return undefined;
     throw new Error(`is null: declare it as "${columnTypeText(column)}?"`);
@@ -28,6 +34,22 @@ export function fieldValue(value: unknown, column: ColumnSpec): unknown {
   });
   return type === "float32" && !elements.areOptional ? new Float32Array(list as number[]) : list;
 }
+
+const readParts: PartRules = {
+  missing: undefined,
+  scalar(value, part) {
+    try {
+      // Times arrive as text, so that exact ones keep their digits.
+      const time =
+        isDateType(part.type) && typeof value === "string" ? dateValue(value, part as FieldSpec) : undefined;
+      return typedValue(time ?? value, part);
+    } catch (error) {
+      throw readParts.error(part, (error as Error).message);
+    }
+  },
+  json: (value) => value,
+  error: ({ name }, problem) => new Error(`does not fit its type: "${name}" ${problem}`),
+};
 
 function typedValue(value: unknown, column: ColumnSpec): unknown {
   const { type } = column;

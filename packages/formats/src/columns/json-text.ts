@@ -46,6 +46,13 @@ export function jsonTextOf(value: unknown): string {
   return isPlainJson(value, 0) ? JSON.stringify(value) : writeJson(value, inFiles);
 }
 
+const inColumns: JsonDialect = { ...inFiles, quotesBigints: false };
+
+/** Like `jsonTextOf`, for a `"json"` column. A bigint is a number there, as it was in the JSON that it came from. */
+export function jsonColumnText(value: unknown): string {
+  return isPlainJson(value, 0) ? JSON.stringify(value) : writeJson(value, inColumns);
+}
+
 /** Whether `JSON.stringify`, which is much faster, gives the same result for this value. */
 function isPlainJson(value: unknown, depth: number): boolean {
   if (typeof value === "string" || typeof value === "boolean" || value === null) return true;
@@ -92,14 +99,6 @@ export function isFields(value: unknown): value is Readonly<Record<string, unkno
   if (hasOnlyJson(value)) return false;
   checkInstance(value);
   return true;
-}
-
-/** Returns a field of an object. What all objects inherit, such as `constructor`, is not a field. */
-export function fieldOf(value: object, name: string): unknown {
-  const field = (value as Readonly<Record<string, unknown>>)[name];
-  return (typeof field === "function" || name === "__proto__") && !Object.hasOwn(value, name)
-    ? undefined
-    : field;
 }
 
 function hasOnlyJson(value: object): value is { toJSON(): unknown } {

@@ -59,15 +59,6 @@ export function exactValue(line: string, bigints: Bigints = "needed"): unknown {
   }
 }
 
-/** Parses a valid object with each number as the string that spells it. */
-export function withNumbersAsText(text: string): Record<string, unknown> {
-  return JSON.parse(
-    text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|-?Infinity|NaN/g, (part) =>
-      part[0] === '"' ? part : `"${part}"`,
-    ),
-  );
-}
-
 /** Parses a text that holds several consecutive JSON values. Returns undefined if any of them is invalid. */
 export function severalValues(
   text: string,

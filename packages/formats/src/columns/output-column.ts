@@ -16,6 +16,7 @@ import {
   checkPresent,
   commonType,
   isList,
+  storedNested,
   storedValue,
   typeOfAll,
   unfit,
@@ -55,6 +56,7 @@ export const int64DigitsMax = 18;
 
 export function bufferFor({ kind }: ColumnType): ColumnBuffer {
   if (kind === "string" || kind === "bytes") return new BinaryBuffer(kind);
+  if (kind === "json") return new BinaryBuffer("string");
   if (kind === "list" || kind === "object" || kind === "nothing") return new ValueBuffer();
   if (isDecimalType(kind))
     return digitsOf(kind).precision > int64DigitsMax ? new ValueBuffer() : new Int64Buffer();
@@ -62,7 +64,8 @@ export function bufferFor({ kind }: ColumnType): ColumnBuffer {
 }
 
 function testNameOf({ kind }: ColumnType): TestName {
-  if (kind === "list" || kind === "object" || kind === "nothing" || isDecimalType(kind)) return "none";
+  if (kind === "list" || kind === "object" || kind === "json" || kind === "nothing" || isDecimalType(kind))
+    return "none";
   if (isExactTime(kind)) return "bigint";
   return kind === "bigint" ? "integer" : kind === "float32" ? "number" : kind;
 }
@@ -105,7 +108,8 @@ export class OutputColumn {
    */
   checked(value: unknown): unknown {
     if (this.takes(value)) return value;
-    const { name, elements } = this.spec;
+    const { name, elements, nested } = this.spec;
+    if (nested !== undefined) return storedNested(value, this.spec);
     checkPresent(value, this.spec);
     if (elements !== undefined && value !== null && value !== undefined) {
       if (!isList(value)) throw unfit(name, "is a list, and takes only arrays");

@@ -6,6 +6,9 @@ import { jsonTextOf, simpleTextOf } from "./json-text.js";
 /** Converts a library's raw value to a record's value; undefined if no conversion is needed. */
 export type Conversion = ((raw: unknown) => unknown) | undefined;
 
+/** Whether times are read as text, with all digits. `true` holds for the elements of lists, and `deep` also for the fields of structs. */
+export type AsText = boolean | "deep";
+
 export function converted(conversion: Conversion, raw: unknown): unknown {
   if (raw === null || raw === undefined) return null;
   return conversion === undefined ? raw : conversion(raw);

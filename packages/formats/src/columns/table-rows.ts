@@ -5,7 +5,7 @@ import { type RecordBatch, rowsOf } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
 import type { Warn } from "../reader-warning.js";
 import { ColumnNames } from "./column-names.js";
-import type { Conversion } from "./stored-values.js";
+import type { AsText, Conversion } from "./stored-values.js";
 import { type BulkConversion, ColumnsBatch, type StoredCells, TableColumn } from "./table-columns.js";
 import type { TableSpec } from "./table-schema.js";
 
@@ -31,7 +31,7 @@ export interface StoredColumn {
    * Returns the conversion of the column's values. It is called only for columns that are read. `asText`
    * keeps all digits of times.
    */
-  conversion(asText: boolean, declared?: ColumnSpec["type"]): Conversion;
+  conversion(asText: AsText, declared?: ColumnSpec["type"]): Conversion;
   /**
    * Returns a conversion for many values at once, if there is one. `field` is undefined for an undeclared
    * column.
@@ -172,7 +172,8 @@ export class TableRows {
     return fields.map((field) => {
       const index = names.indexOf(field.name);
       const stored = columns[index];
-      const conversion = stored?.conversion(field.type === "string" || isExactTime(field.type), field.type);
+      const asText = field.nested === undefined ? field.type === "string" || isExactTime(field.type) : "deep";
+      const conversion = stored?.conversion(asText, field.type);
       return new TableColumn({ name: field.name, index, field }, conversion, stored?.bulk?.(field));
     });
   }

@@ -5,10 +5,9 @@
  * compares the notes.
  */
 import { writeFileSync } from "node:fs";
-import type { ColumnSpec } from "@fanfold/job";
+import { type ColumnSpec, isInferred, ownField } from "@fanfold/job";
 import { outputError } from "@fanfold/stores";
 import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
-import { fieldOf } from "./json-text.js";
 import { isExactInteger } from "./whole-numbers.js";
 
 /** The options that readers and writers of Parquet and Arrow share. */
@@ -45,7 +44,7 @@ export function schemaNotePath(output: string): string {
 /** Whether the writer infers any column's type from its rows. */
 export function infersTypes(writer: { readonly kind: string }): writer is TableSpec {
   const { kind, fields } = writer as TableSpec;
-  return (kind === "parquet" || kind === "arrow") && (fields?.some(({ type }) => type === "any") ?? true);
+  return (kind === "parquet" || kind === "arrow") && (fields?.some(isInferred) ?? true);
 }
 
 export function plannedTypes({ planned = [] }: TableSpec): ReadonlyMap<string, ColumnType | undefined> {
@@ -122,14 +121,14 @@ export class RowSchema {
     const { fields } = spec;
     this.#planned = plannedTypes(spec);
     for (const field of fields ?? []) this.#union.add(field.name, declaredType(field) ?? { kind: "nothing" });
-    this.#inferred = fields && new Set(fields.filter(({ type }) => type === "any").map(({ name }) => name));
+    this.#inferred = fields && new Set(fields.filter(isInferred).map(({ name }) => name));
   }
 
   see(row: Readonly<Record<string, unknown>>): void {
     if (this.#hasFailed) return;
     try {
       for (const name of this.#inferred ?? Object.keys(row)) {
-        const value = fieldOf(row, name);
+        const value = ownField(row, name);
         this.#union.add(name, this.#planned.get(name) ?? typeOfAll([value], name));
         if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
       }

@@ -8,6 +8,7 @@
  */
 
 import { dirname } from "node:path";
+import { type ColumnSpec, nestingOf } from "@fanfold/job";
 import { type ColumnBatch, MemoryBudget, type RecordSink, type SinkSummary } from "@fanfold/records";
 import { OutputFile, SpillFile } from "@fanfold/stores";
 import { warnOnce } from "../reader-warning.js";
@@ -45,13 +46,18 @@ const pairNames: readonly string[] = ["key", "value"];
  */
 export function declaredPairCells(
   names: readonly string[],
-  endsInList: boolean,
+  hasLastList: boolean,
   key: unknown,
   value: unknown,
 ): unknown[] {
   const keyColumns = Array.isArray(key) ? key.length : 1;
-  const isOneList = endsInList && Array.isArray(value) && keyColumns === names.length - 1;
+  const isOneList = hasLastList && Array.isArray(value) && keyColumns === names.length - 1;
   return pairCells(names, key, isOneList ? [value] : value);
+}
+
+export function endsInList(fields: readonly ColumnSpec[]): boolean {
+  const last = fields.at(-1);
+  return last !== undefined && ["list", "json"].includes(nestingOf(last)?.kind ?? "");
 }
 
 export class TableSink implements RecordSink {
@@ -81,7 +87,7 @@ export class TableSink implements RecordSink {
     this.#spec = spec;
     this.#names = fields?.map(({ name }) => name);
     this.#unused = new UnusedColumns(spec, this.#names);
-    this.#endsInList = fields?.at(-1)?.elements !== undefined;
+    this.#endsInList = endsInList(fields ?? []);
     const columns = new Map(
       fields?.map((field) => [field.name, new OutputColumn(field, declaredType(field))]),
     );

@@ -31,7 +31,7 @@ import {
   RowSchema,
   type TableSpec,
 } from "../columns/table-schema.js";
-import { declaredPairCells } from "../columns/table-sink.js";
+import { declaredPairCells, endsInList } from "../columns/table-sink.js";
 import { warnOnce } from "../reader-warning.js";
 import { WriterMemory } from "../writer-memory.js";
 import { FileList } from "./file-list.js";
@@ -125,7 +125,7 @@ export class FolderSink implements RecordSink {
     else if (fields === undefined) this.writeValue({ key, value });
     else {
       const names = fields.map(({ name }) => name);
-      const cells = declaredPairCells(names, fields.at(-1)?.elements !== undefined, key, value);
+      const cells = declaredPairCells(names, endsInList(fields), key, value);
       this.writeValue(Object.fromEntries(names.map((name, index) => [name, cells[index]])));
     }
   }

@@ -1,7 +1,7 @@
 /** Extracts and converts the declared fields of a JSON object. */
 
 import type { FieldSpec } from "@fanfold/job";
-import { type FanfoldError, isDateType, isDecimalType, isExactTime } from "@fanfold/job";
+import { type FanfoldError, isDateType, isDecimalType, isExactTime, nestedValue, partAt } from "@fanfold/job";
 import { typeNamed } from "../columns/cell-values.js";
 import { dateAdvice, dateValue } from "../columns/date-values.js";
 import { decimalValue, exactTime } from "../columns/exact-values.js";
@@ -25,6 +25,31 @@ export function valueAt(record: Readonly<Record<string, unknown>>, { name, path 
     value = Reflect.get(value, key);
   }
   return value;
+}
+
+/**
+ * Converts a JSON value to its field's nested type.
+ *
+ * @param spelled the same value with its numbers as text, if a decimal may have lost digits
+ */
+export function nestedJsonField(
+  value: unknown,
+  field: FieldSpec,
+  problem: (reason: string) => FanfoldError,
+  {
+    spelled,
+    rounded,
+  }: { readonly spelled: unknown; readonly rounded: ((value: unknown) => unknown) | undefined },
+): unknown {
+  return nestedValue(value, field, {
+    missing: undefined,
+    scalar(own, part, keys) {
+      const exact = spelled !== undefined && isDecimalType(part.type) ? partAt(spelled, keys) : own;
+      return jsonField(rounded && part.type === "number" ? rounded(own) : exact, part as FieldSpec, problem);
+    },
+    json: rounded ?? ((own) => own),
+    error: ({ name }, reason) => problem(`the field "${name}" ${reason}`),
+  });
 }
 
 /** Converts a JSON value to its field's type. @throws the `RECORD_MALFORMED` error that `problem` creates */

@@ -1,6 +1,13 @@
 /** Parses JSON values (RFC 8259), usually one per line. Blank lines are skipped. */
 
-import { FanfoldError, type FieldSpec, isDecimalType, isExactTime } from "@fanfold/job";
+import {
+  FanfoldError,
+  type FieldSpec,
+  isDecimalType,
+  isExactTime,
+  leavesOf,
+  withNumbersAsText,
+} from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
 import type { LineBlock } from "@fanfold/stores";
 import {
@@ -9,14 +16,13 @@ import {
   hasPlainNumbers,
   isPlainLine,
   severalValues,
-  withNumbersAsText,
 } from "../columns/json-values.js";
 import { objectMaker } from "../columns/record-makers.js";
 import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
 import { ColumnRecords } from "../text/column-records.js";
 import { type BlockContext, linesOf } from "../text/text-lines.js";
 import { absentJsonFields } from "./absent-fields.js";
-import { jsonField, valueAt } from "./json-field.js";
+import { jsonField, nestedJsonField, valueAt } from "./json-field.js";
 
 /**
  * Returns a parser that reads the declared fields of one object per line. The parser throws as
@@ -30,8 +36,9 @@ export function jsonFieldParser(
   const layout = { kind: "json", fields } as const;
   const make = objectMaker(fields);
   const columns = new ColumnRecords(layout, "object", session.reads);
-  const bigints = fields.some(({ type }) => type === "bigint" || isExactTime(type)) ? "all" : "needed";
-  const hasDecimals = fields.some(({ type }) => isDecimalType(type));
+  const leaves = fields.flatMap(leavesOf);
+  const bigints = leaves.some(({ type }) => type === "bigint" || isExactTime(type)) ? "all" : "needed";
+  const hasDecimals = leaves.some(({ type }) => isDecimalType(type));
   const format: BlockFormat = {
     layout,
     fallback: (block, context) =>
@@ -47,6 +54,13 @@ export function jsonFieldParser(
           const spelled = hasDecimals && /[\d.]{16}/.test(text) ? withNumbersAsText(text) : undefined;
           return make(
             fields.map((field) => {
+              if (field.nested !== undefined) {
+                const numbers = {
+                  spelled: spelled && valueAt(spelled, field),
+                  rounded: rounds ? rounded : undefined,
+                };
+                return nestedJsonField(valueAt(record, field), field, problem, numbers);
+              }
               const own = valueAt(
                 spelled !== undefined && isDecimalType(field.type) ? spelled : record,
                 field,

@@ -64,17 +64,13 @@ export class JsonLinesSink implements RecordSink {
   }
 
   /**
-   * Returns a value's JSON, with declared dates formatted. As for reading, declarations apply only to
-   * top-level fields.
+   * Returns a value's JSON, with declared dates formatted.
    */
   #textOf(value: unknown, name: string): string {
     const dates = this.#dates;
     if (dates === undefined) return jsonTextOf(value);
-    if (!isFields(value)) return jsonTextOf(dates.textOf(value, name) ?? value);
-    const fields = Object.entries(value).map(([field, inner]) => [
-      field,
-      dates.textOf(inner, field) ?? inner,
-    ]);
+    if (!isFields(value)) return jsonTextOf(dates.jsonOf(value, name));
+    const fields = Object.entries(value).map(([field, inner]) => [field, dates.jsonOf(inner, field)]);
     return jsonTextOf(Object.fromEntries(fields));
   }
 

@@ -214,6 +214,7 @@ function storedColumnsOf(
   const isPlain = (tree: SchemaTree, field: ColumnSpec | undefined): boolean =>
     isFlat(tree) &&
     field?.elements === undefined &&
+    field?.nested === undefined &&
     !(calendar.isJulian && ["date", "timestamp"].includes(meaningOf(tree.element)));
   const viewed = view?.columns(metadata.schema);
   const nameOf = ({ element: { name } }: SchemaTree): string =>
@@ -223,7 +224,7 @@ function storedColumnsOf(
     type: () => storedTypeOf(tree, metadata),
     hasDecimals: hasDecimals(tree),
     isInt64: tree.element.type === "INT64" && meaningOf(tree.element) === "plain",
-    conversion: (asText: boolean) => conversionOf(tree, { ...calendar, onCut }, asText),
+    conversion: (asText) => conversionOf(tree, { ...calendar, onCut }, asText),
     bulk: (field?: ColumnSpec) =>
       isPlain(tree, field) ? bulkConversionOf(tree.element, field?.type, onCut) : undefined,
     isValid: (field?: ColumnSpec) => isPlain(tree, field) && isAlwaysValid(metadata, tree, field),

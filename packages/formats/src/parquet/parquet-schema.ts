@@ -10,6 +10,7 @@ const schemaElements: Readonly<
   Record<Exclude<ColumnType["kind"], "list" | "object" | DecimalType>, Partial<SchemaElement>>
 > = {
   string: { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } },
+  json: { type: "BYTE_ARRAY", converted_type: "JSON", logical_type: { type: "JSON" } },
   int32: { type: "INT32" },
   float32: { type: "FLOAT" },
   number: { type: "DOUBLE" },

@@ -15,7 +15,7 @@
 
 import type { ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
 import { exactValue } from "../columns/json-values.js";
-import type { Conversion } from "../columns/stored-values.js";
+import type { AsText, Conversion } from "../columns/stored-values.js";
 import {
   converted,
   dateAt,
@@ -149,17 +149,17 @@ interface Times extends Calendar {
 }
 
 /** The conversion of a column, or of a part of it; `asText` keeps all digits of times. */
-export function conversionOf(tree: SchemaTree, times: Times, asText = false): Conversion {
+export function conversionOf(tree: SchemaTree, times: Times, asText: AsText = false): Conversion {
   const { element, children } = tree;
   const own =
     children.length > 0
       ? nested(tree, times, asText)
-      : rebased(element, times, leaf(element, asText, times.onCut));
+      : rebased(element, times, leaf(element, asText !== false, times.onCut));
   if (element.repetition_type !== "REPEATED" || own === undefined) return own;
   return (raw) => (Array.isArray(raw) ? raw.map((each) => converted(own, each)) : null);
 }
 
-function nested(tree: SchemaTree, times: Times, asText: boolean): Conversion {
+function nested(tree: SchemaTree, times: Times, asText: AsText): Conversion {
   const { element, children } = tree;
   const kind = element.converted_type ?? element.logical_type?.type;
   if (kind === "VARIANT") return undefined;
@@ -178,14 +178,15 @@ function nested(tree: SchemaTree, times: Times, asText: boolean): Conversion {
     return (raw) => itemsOf(raw).map((each) => converted(item, each));
   }
   if (isMap(element) && inner?.children.length === 2)
-    return mapConversion(inner.children[0]!, inner.children[1]!, times);
+    return mapConversion(inner.children[0]!, inner.children[1]!, times, asText === "deep" && asText);
   // A map without values is a set.
   if (isMap(element) && inner?.children.length === 1 && inner.element.repetition_type === "REPEATED") {
     const keys = inner.children[0]!;
     const key = conversionOf(keys, times, asText);
     return (raw) => entriesOf(raw).map((entry) => converted(key, entry[keys.element.name]));
   }
-  const fields = new Map(children.map((child) => [child.element.name, conversionOf(child, times)]));
+  const inFields = asText === "deep" && asText;
+  const fields = new Map(children.map((child) => [child.element.name, conversionOf(child, times, inFields)]));
   return (raw) =>
     Object.fromEntries(
       Object.entries(raw as object).map(([name, value]) => [name, converted(fields.get(name), value)]),
@@ -197,8 +198,8 @@ function entriesOf(raw: unknown): Readonly<Record<string, unknown>>[] {
   return Object.values(raw as object)[0] ?? [];
 }
 
-function mapConversion(keys: SchemaTree, values: SchemaTree, times: Times): Conversion {
-  const [key, value] = [conversionOf(keys, times, true), conversionOf(values, times)];
+function mapConversion(keys: SchemaTree, values: SchemaTree, times: Times, asText: AsText): Conversion {
+  const [key, value] = [conversionOf(keys, times, true), conversionOf(values, times, asText)];
   return (raw) =>
     Object.fromEntries(
       entriesOf(raw).map((entry) => [

@@ -104,7 +104,7 @@ function fitsKernels(layout: BlockLayout): boolean {
   const { fields, kind } = layout;
   return (
     fields.length <= kernelFieldsMax[kind] &&
-    fields.every(({ type, path }) => path === undefined && !isDecimalType(type))
+    fields.every(({ type, path }) => path === undefined && type !== "any" && !isDecimalType(type))
   );
 }
 

@@ -1,7 +1,7 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
 import type { ArrowSpec, Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
-import { type ColumnDeclaration, type ColumnRecord, columnSpecs } from "./schema.js";
+import { type ColumnRecord, columnSpecs, type NestedColumns } from "./schema.js";
 
 /** The options for writing Arrow files. Reading needs none, because the format and compression are detected. */
 export interface ArrowOptions {
@@ -11,7 +11,7 @@ export interface ArrowOptions {
   readonly stream?: boolean;
 }
 
-type AnyArrowOptions = ArrowOptions & { readonly fields?: ColumnDeclaration };
+type AnyArrowOptions = ArrowOptions & { readonly fields?: NestedColumns };
 
 const arrowOptions: OptionNames<AnyArrowOptions> = {
   fields: ["columns", "schema"],
@@ -29,7 +29,7 @@ const arrowOptions: OptionNames<AnyArrowOptions> = {
  * @example
  * arrow({ fields: { customer: "bigint", day: "date", amount: "number?" }, compression: "zstd" })
  */
-export function arrow<const F extends ColumnDeclaration>(
+export function arrow<const F extends NestedColumns>(
   options: ArrowOptions & { readonly fields: F },
 ): Reader<ColumnRecord<F>> & Writer;
 export function arrow<T = Readonly<Record<string, unknown>>>(options?: ArrowOptions): Reader<T> & Writer;

@@ -1,7 +1,7 @@
 /** The option `dateFormat` of `csv()` and `jsonLines()`: patterns with the letters of Unicode TR 35, as in Java and date-fns. */
 import { type ExactTimeType, type ExactType, isDecimalType, isExactTime } from "./exact-types.js";
 import { formatInvalid } from "./format-invalid.js";
-import { type FieldSpec, isDateType } from "./schema.js";
+import { type FieldSpec, isDateType, type NestedSpec } from "./schema.js";
 
 export interface DateOptions {
   /**
@@ -22,6 +22,7 @@ export interface DateColumn {
   readonly name: string;
   readonly type?: "date" | "timestamp" | ExactType;
   readonly dateFormat?: string;
+  readonly nested?: NestedSpec;
   /** Set for a `"date"` that the plan has inferred. A table that the job updates may have it in another form. */
   readonly isPlanned?: true;
 }
@@ -169,10 +170,13 @@ export function datedFields(
     // Released versions ignore a property of this name, and their jobs must keep working.
     return { fields, dates: undefined, warnings: [`${message}. It is ignored.`] };
   }
-  const columns = [...declared, ...decimals, ...others.map((name) => ({ name }))].map((column) => ({
-    ...column,
-    ...formatOf(column.name),
-  }));
+  const nestings = (fields ?? []).flatMap(({ name, nested }) => (nested ? { name, nested } : []));
+  const columns = [...declared, ...decimals, ...nestings, ...others.map((name) => ({ name }))].map(
+    (column) => ({
+      ...column,
+      ...formatOf(column.name),
+    }),
+  );
   const isShared = declared.length > 1 && /[yYu].*[dD].*M/.test(general.dateFormat ?? "");
   const sharing = isShared ? ({ sharesDateFormat: true } as const) : {};
   return {

@@ -2,9 +2,10 @@ import { type OptionNames, warned } from "../errors/option-names.js";
 import type { Reader, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { checkFolderNames } from "./in-folders.js";
-import { type ColumnDeclaration, type ColumnRecord, columnSpecs } from "./schema.js";
+import { withLeaves } from "./nested-values.js";
+import { type ColumnRecord, columnSpecs, type NestedColumns } from "./schema.js";
 
-export interface DeltaOptions<F extends ColumnDeclaration> {
+export interface DeltaOptions<F extends NestedColumns> {
   /** Reading: the columns to read, with partition columns like any other. Writing: all columns of the table. */
   readonly fields: F;
   /** Reading: the version of the table. Default: the latest when the job starts. */
@@ -18,7 +19,7 @@ export interface DeltaOptions<F extends ColumnDeclaration> {
   readonly partitionBy?: readonly (keyof F & string)[];
 }
 
-const deltaOptions: OptionNames<DeltaOptions<ColumnDeclaration>> = {
+const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
   fields: ["columns", "schema"],
   version: ["versionAsOf"],
   timeZone: ["tz"],
@@ -34,14 +35,14 @@ const deltaOptions: OptionNames<DeltaOptions<ColumnDeclaration>> = {
  * @example
  * delta({ fields: { day: "date", shop: "string", revenue: "number" }, partitionBy: ["day"] })
  */
-export function delta<const F extends ColumnDeclaration>(
+export function delta<const F extends NestedColumns>(
   options: DeltaOptions<F>,
 ): Reader<ColumnRecord<F>> & Writer;
 export function delta<T = Readonly<Record<string, unknown>>>(options?: {
   readonly version?: number | undefined;
   readonly timeZone?: string | undefined;
 }): Reader<T>;
-export function delta(options: Partial<DeltaOptions<ColumnDeclaration>> = {}): Reader<unknown> & Writer {
+export function delta(options: Partial<DeltaOptions<NestedColumns>> = {}): Reader<unknown> & Writer {
   const warnings = warned("delta", options, deltaOptions);
   const { version, timeZone, partitionBy: names = [] } = options;
   const fields = options.fields && columnSpecs("delta", options.fields);
@@ -55,7 +56,7 @@ export function delta(options: Partial<DeltaOptions<ColumnDeclaration>> = {}): R
     throw formatInvalid(`delta: partitionBy has "${unknown}", which is not in fields`);
   // Delta Lake stores times in microseconds.
   const written = fields?.map((field) =>
-    field.type === "timestamp" ? { ...field, type: "timestamp_us" as const } : field,
+    withLeaves(field, (leaf) => (leaf.type === "timestamp" ? { ...leaf, type: "timestamp_us" } : leaf)),
   );
   const table = { kind: "delta", ...(timeZone && { timeZone }) } as const;
   return {

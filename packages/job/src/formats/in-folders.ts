@@ -46,6 +46,12 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
       `inFolders: the format must be ${kinds.slice(0, -1).join("(), ")}() or ${kinds.at(-1)}()`,
     );
   }
+  const declared = "fields" in reader && reader.kind !== "splitFields" ? (reader.fields ?? []) : [];
+  const nested = declared.find(
+    (field) => field.nested !== undefined && names.some((name) => name === field.name),
+  );
+  if (nested !== undefined)
+    throw formatInvalid(`inFolders: "${nested.name}" is nested, so it cannot name a folder`);
   const unknown = Object.keys(only ?? {}).find((name) => !names.some((known) => known === name));
   if (unknown !== undefined)
     throw formatInvalid(`inFolders: the "only" option has "${unknown}", which is not a partition column`);

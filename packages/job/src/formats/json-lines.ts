@@ -3,12 +3,7 @@ import { type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import type { Reader, ReaderSpec, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
-import {
-  type DeclaredRecord,
-  type FieldOptions,
-  type JsonFieldDeclaration,
-  jsonFieldSpecs,
-} from "./schema.js";
+import { type DeclaredRecord, type FieldOptions, jsonFieldSpecs, type NestedFields } from "./schema.js";
 
 export interface JsonLinesOptions extends TextOptions, DateOptions {
   /**
@@ -42,12 +37,12 @@ const ownOptions: OptionNames<JsonLinesOptions> = {
  * jsonLines({ fields: { path: "string", status: "int32", referrer: "string?" } })
  * jsonLines({ fields: { repo: { path: "repo.name", type: "string" } } })
  */
-export function jsonLines<const F extends JsonFieldDeclaration>(
+export function jsonLines<const F extends NestedFields>(
   options: FieldOptions<F> & JsonLinesOptions,
 ): Reader<DeclaredRecord<F>> & Writer;
 export function jsonLines<T = unknown>(options?: JsonLinesOptions): Reader<T> & Writer;
 export function jsonLines(
-  options: Partial<FieldOptions<JsonFieldDeclaration>> & JsonLinesOptions = {},
+  options: Partial<FieldOptions<NestedFields>> & JsonLinesOptions = {},
 ): Reader<unknown> & Writer {
   const declared = options.fields === undefined ? undefined : jsonFieldSpecs("jsonLines", options.fields);
   const { fields, dates, warnings: odd } = datedFields("jsonLines", declared, options);

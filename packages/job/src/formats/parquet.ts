@@ -1,13 +1,13 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
 import type { ParquetSpec, Reader, Writer } from "./format.js";
-import { type ColumnDeclaration, type ColumnRecord, columnSpecs } from "./schema.js";
+import { type ColumnRecord, columnSpecs, type NestedColumns } from "./schema.js";
 
-export interface ParquetOptions<F extends ColumnDeclaration> {
+export interface ParquetOptions<F extends NestedColumns> {
   /** Reading: the columns to read; other columns are skipped. Writing: the columns of the file. */
   readonly fields: F;
 }
 
-const parquetOptions: OptionNames<ParquetOptions<ColumnDeclaration>> = { fields: ["columns", "schema"] };
+const parquetOptions: OptionNames<ParquetOptions<NestedColumns>> = { fields: ["columns", "schema"] };
 
 /**
  * Reads Parquet rows as objects by column name, splitting large files by row group. With `fields`, it reads only those
@@ -19,11 +19,11 @@ const parquetOptions: OptionNames<ParquetOptions<ColumnDeclaration>> = { fields:
  * @example
  * parquet({ fields: { customer: "bigint", day: "date", amount: "number?" } })
  */
-export function parquet<const F extends ColumnDeclaration>(
+export function parquet<const F extends NestedColumns>(
   options: ParquetOptions<F>,
 ): Reader<ColumnRecord<F>> & Writer;
 export function parquet<T = Readonly<Record<string, unknown>>>(): Reader<T> & Writer;
-export function parquet(options: Partial<ParquetOptions<ColumnDeclaration>> = {}): Reader<unknown> & Writer {
+export function parquet(options: Partial<ParquetOptions<NestedColumns>> = {}): Reader<unknown> & Writer {
   const warnings = warned("parquet", options, parquetOptions);
   const { fields } = options;
   const spec: ParquetSpec =

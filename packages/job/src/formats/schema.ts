@@ -57,14 +57,97 @@ export type ColumnDeclaration = Readonly<
   Record<string, Nullable<ColumnValueType | ExactType | `${Nullable<ColumnValueType | ExactType>}[]`>>
 >;
 
-type ValueOf<D> = D extends { readonly type: infer T }
-  ? ValueOf<T>
+type Listable<T extends string> = Nullable<T | `${Nullable<T>}[]`>;
+
+interface StructType<F> {
+  readonly kind: "struct";
+  readonly fields: F;
+}
+
+interface ListType<T> {
+  readonly kind: "list";
+  readonly item: T;
+}
+
+interface OptionalType<T> {
+  readonly kind: "optional";
+  readonly present: T;
+}
+
+/** A type whose scalar parts are among `S`. */
+type Nesting<S extends string> =
+  | Listable<S | "json">
+  | StructType<{ readonly [name: string]: Nesting<S> }>
+  | ListType<Nesting<S>>
+  | OptionalType<Nesting<S>>;
+
+type PartType = Nesting<Exclude<ColumnValueType, "any"> | ExactType>;
+type JsonType = Nesting<FieldType | ExactType>;
+
+/** Like `ColumnDeclaration`, with `struct`, `list`, `optional` and `"json"`. */
+export type NestedColumns = Readonly<Record<string, ColumnDeclaration[string] | PartType>>;
+
+/** Like `JsonFieldDeclaration`, with `struct`, `list`, `optional` and `"json"`. */
+export type NestedFields = Readonly<
+  Record<string, JsonType | { readonly path: string | readonly (string | number)[]; readonly type: JsonType }>
+>;
+
+/**
+ * Declares an object with these fields. Readers and writers leave out its other fields.
+ *
+ * @example
+ * jsonLines({ fields: { actor: struct({ login: "string", age: "int32?" }) } })
+ */
+export function struct<const F extends Readonly<Record<string, PartType>>>(fields: F): StructType<F> {
+  return { kind: "struct", fields };
+}
+
+/**
+ * Declares an array whose elements have this type.
+ *
+ * @example
+ * parquet({ fields: { items: list(struct({ sku: "string", count: "int32" })) } })
+ */
+export function list<const T extends PartType>(item: T): ListType<T> {
+  return { kind: "list", item };
+}
+
+/**
+ * Allows a value to be missing or null, as `?` does after the name of a type. It is then read as `undefined`.
+ *
+ * @example
+ * jsonLines({ fields: { address: optional(struct({ city: "string" })) } })
+ */
+export function optional<const T extends PartType>(present: T): OptionalType<T> {
+  return { kind: "optional", present };
+}
+
+type ValueOf<D> = D extends string
+  ? NamedValue<D>
+  : D extends { readonly type: infer T }
+    ? ValueOf<T>
+    : D extends StructType<infer F>
+      ? { readonly [N in keyof F]: ValueOf<F[N]> }
+      : D extends ListType<"float32">
+        ? Float32Array
+        : D extends ListType<infer T>
+          ? ValueOf<T>[]
+          : D extends OptionalType<infer T>
+            ? PartType extends T
+              ? unknown
+              : JsonType extends T
+                ? unknown
+                : ValueOf<T> | undefined
+            : never;
+
+type NamedValue<D> = D extends "json"
+  ? unknown
   : D extends `${infer T}?`
-    ? ValueOf<T> | undefined
+    ? NamedValue<T> | undefined
     : D extends "float32[]"
       ? Float32Array
       : D extends `${infer T}[]`
-        ? ValueOf<T>[]
+        ? NamedValue<T>[]
         : D extends ExactTimeType
           ? bigint
           : D extends DecimalType
@@ -72,7 +155,7 @@ type ValueOf<D> = D extends { readonly type: infer T }
             : ValueTypes[D & ColumnValueType];
 
 /** The row that a declaration of columns describes. */
-export type ColumnRecord<F extends ColumnDeclaration> = { readonly [N in keyof F]: ValueOf<F[N]> };
+export type ColumnRecord<F extends NestedColumns> = { readonly [N in keyof F]: ValueOf<F[N]> };
 
 export interface ColumnSpec {
   readonly name: string;
@@ -81,20 +164,78 @@ export interface ColumnSpec {
   readonly isOptional: boolean;
   /** Present for an array. */
   readonly elements?: { readonly areOptional: boolean };
+  /** Present for a nested type, except an array of scalars. `type` is then `any`. */
+  readonly nested?: NestedSpec;
 }
+
+/** The parts of a nested type. The `name` of a part is its whole path, such as `items[].price`. */
+export type NestedSpec =
+  | { readonly kind: "json" }
+  | { readonly kind: "list"; readonly item: ColumnSpec }
+  | { readonly kind: "struct"; readonly fields: readonly (readonly [key: string, part: ColumnSpec])[] };
 
 /** The maximum number of declared fields: as many columns as a spreadsheet can have. */
 export const declaredFieldsMax: number = 16_384;
 
 /** @throws `JOB_INVALID` for an unknown type, or too few or too many columns */
-export function columnSpecs(owner: string, fields: ColumnDeclaration): ColumnSpec[] {
-  return entriesOf(owner, fields).map(([name, declared]) => {
+export function columnSpecs(owner: string, fields: NestedColumns): ColumnSpec[] {
+  return entriesOf(owner, fields).map(([name, declared]) =>
+    specOf({ owner, types: valueTypes }, name, declared),
+  );
+}
+
+interface Declaring {
+  readonly owner: string;
+  /** The scalar types that are allowed, beside the exact ones. */
+  readonly types: readonly ColumnValueType[];
+}
+
+function specOf(at: Declaring, name: string, declared: NestedColumns[string]): ColumnSpec {
+  const { owner, types } = at;
+  // The type of an `any` part would depend on the rows.
+  const inside = { owner, types: types.filter((type) => type !== "any") };
+  const own = { name, type: "any", isOptional: false } as const;
+  if (typeof declared === "string") {
     const [, word = "", array, optional] = /^([^?[]+)(\??\[\])?(\?)?$/.exec(declared) ?? [];
-    const type = valueTypes.find((known) => known === word) ?? exactTypeOf(word);
-    if (type === undefined) throw unknownType(owner, name, valueTypes, '"[]" for an array and "?"');
+    const isOptional = optional !== undefined;
+    if (word === "json" && array === undefined) return { ...own, isOptional, nested: { kind: "json" } };
+    if (word === "json") return { ...specOf(at, name, list(array === "[]" ? "json" : "json?")), isOptional };
+    const type = types.find((known) => known === word) ?? exactTypeOf(word);
     const elements = array === undefined ? {} : { elements: { areOptional: array === "?[]" } };
-    return { name, type, isOptional: optional !== undefined, ...elements };
-  });
+    if (type !== undefined) return { name, type, isOptional, ...elements };
+  } else if (declared?.kind === "optional")
+    return { ...specOf(at, name, declared.present), isOptional: true };
+  else if (declared?.kind === "list") {
+    const item = specOf(inside, `${name}[]`, declared.item);
+    return nestingOf(item) === undefined
+      ? { ...own, type: item.type, elements: { areOptional: item.isOptional } }
+      : { ...own, nested: { kind: "list", item } };
+  } else if (declared?.kind === "struct") {
+    const fields = entriesOf(`${owner}: the struct "${name}"`, declared.fields ?? {}).map(
+      ([key, part]) => [key, specOf(inside, `${name}.${key}`, part)] as const,
+    );
+    return { ...own, nested: { kind: "struct", fields } };
+  }
+  throw unknownType(
+    owner,
+    name,
+    types,
+    '"[]" for an array and "?"',
+    '; or as struct({ … }), list(…) or "json"',
+  );
+}
+
+/** Returns the parts of a type, also for an array of scalars; undefined for a scalar. */
+export function nestingOf({ name, type, elements, nested }: ColumnSpec): NestedSpec | undefined {
+  return (
+    nested ??
+    (elements && { kind: "list", item: { name: `${name}[]`, type, isOptional: elements.areOptional } })
+  );
+}
+
+/** Whether a writer takes the column's type from its values. */
+export function isInferred({ type, nested }: ColumnSpec): boolean {
+  return type === "any" && nested === undefined;
 }
 
 /** The column's type as it is declared, without the `?` at its end. */
@@ -117,18 +258,20 @@ export type JsonFieldDeclaration = Readonly<
   >
 >;
 
-export interface FieldOptions<F extends JsonFieldDeclaration> {
+export interface FieldOptions<F extends NestedFields> {
   readonly fields: F;
 }
 
 /** The record that a declaration of fields describes. */
-export type DeclaredRecord<F extends JsonFieldDeclaration> = { readonly [N in keyof F]: ValueOf<F[N]> };
+export type DeclaredRecord<F extends NestedFields> = { readonly [N in keyof F]: ValueOf<F[N]> };
 
 /** The type of a declared field, and whether it may be missing. */
 export interface FieldSpec {
   readonly name: string;
-  readonly type: FieldType | ExactType;
+  /** `any` if the type is nested. */
+  readonly type: FieldType | ExactType | "any";
   readonly isOptional: boolean;
+  readonly nested?: NestedSpec;
   /** The path of a nested JSON value. Default: the field's name. */
   readonly path?: readonly string[];
   /** The pattern of a date or timestamp that is not written in ISO 8601. */
@@ -143,6 +286,10 @@ export interface FieldSpec {
 /** @throws `JOB_INVALID` for an unknown type, or too few or too many fields */
 export function fieldSpecs(owner: string, fields: FieldDeclaration): FieldSpec[] {
   return entriesOf(owner, fields).map(([name, declared]) => {
+    if (isNested(declared))
+      throw formatInvalid(
+        `${owner}: field "${name}" is nested, which this format cannot hold; declare it as "string" and use JSON.parse, or use jsonLines() or parquet()`,
+      );
     const type =
       fieldTypes.find((known) => declared === known || declared === `${known}?`) ??
       exactTypeOf(String(declared).replace(/\?$/, ""));
@@ -151,16 +298,21 @@ export function fieldSpecs(owner: string, fields: FieldDeclaration): FieldSpec[]
   });
 }
 
-/** Like `fieldSpecs`, for JSON fields, which may have paths. */
-export function jsonFieldSpecs(owner: string, fields: JsonFieldDeclaration): FieldSpec[] {
-  const entries = Object.entries(fields);
-  const types = entries.map(([name, declared]) => [
-    name,
-    typeof declared === "object" ? declared?.type : declared,
-  ]);
-  return fieldSpecs(owner, Object.fromEntries(types)).map((field, index) => {
-    const declared = entries[index]![1];
-    if (typeof declared !== "object") return field;
+function isNested(declared: unknown): boolean {
+  return typeof declared === "string" ? /^json\b/.test(declared) : Object.hasOwn(declared ?? {}, "kind");
+}
+
+/** Like `fieldSpecs`, for JSON fields, which may be nested and may have paths. */
+export function jsonFieldSpecs(owner: string, fields: NestedFields): FieldSpec[] {
+  return entriesOf(owner, fields).map(([name, declared]) => {
+    const hasPath = typeof declared === "object" && declared !== null && !("kind" in declared);
+    const spec = specOf({ owner, types: fieldTypes }, name, hasPath ? declared.type : declared);
+    const [{ type, isOptional }, nested] = [spec, nestingOf(spec)];
+    const field: FieldSpec =
+      nested === undefined
+        ? { name, type: type as FieldType, isOptional }
+        : { name, type: "any", isOptional, nested };
+    if (!hasPath) return field;
     const { path } = declared;
     const keys: unknown = typeof path === "string" && path !== "" ? path.split(".") : path;
     if (
@@ -184,16 +336,16 @@ export function isDateType(type: string): type is "date" | "timestamp" {
   return type === "date" || type === "timestamp";
 }
 
-function entriesOf(owner: string, fields: ColumnDeclaration): [string, string][] {
+function entriesOf<T>(owner: string, fields: Readonly<Record<string, T>>): [string, T][] {
   const entries = Object.entries(fields);
   if (entries.length < 1 || entries.length > declaredFieldsMax)
     throw formatInvalid(`${owner}: declare 1 to ${declaredFieldsMax} fields`);
   return entries;
 }
 
-function unknownType(owner: string, name: string, known: readonly string[], marks: string): Error {
+function unknownType(owner: string, name: string, known: readonly string[], marks: string, more = ""): Error {
   const all = known.map((type) => `"${type}"`).join(", ");
   return formatInvalid(
-    `${owner}: field "${name}" must be declared as one of ${all}, "timestamp_us", "timestamp_ns" or "decimal(12,2)" of up to ${decimalDigitsMax} digits, with ${marks} if it may be missing`,
+    `${owner}: field "${name}" must be declared as one of ${all}, "timestamp_us", "timestamp_ns" or "decimal(12,2)" of up to ${decimalDigitsMax} digits, with ${marks} if it may be missing${more}`,
   );
 }

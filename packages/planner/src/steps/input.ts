@@ -29,9 +29,9 @@ export const input: StepKind<InputStep> = {
     const { reader } = sources[source]!;
     const fields =
       schema === undefined || !("fields" in reader) ? [] : (reader.fields as readonly ColumnSpec[]);
-    return fields.map(({ name, type, elements }) => [
+    return fields.map(({ name, type, elements, nested }) => [
       name,
-      type === "any" ? undefined : { type, ...(elements && { elements }) },
+      type === "any" ? nested && { type, nested } : { type, ...(elements && { elements }) },
     ]);
   },
   size: undefined,

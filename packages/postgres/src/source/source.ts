@@ -1,6 +1,5 @@
 /** Tables and queries as the input of a job. */
 import {
-  type ColumnDeclaration,
   type ColumnRecord,
   type ColumnSpec,
   columnSpecs,
@@ -8,6 +7,7 @@ import {
   FanfoldError,
   generated,
   literalCode,
+  type NestedColumns,
   type OptionNames,
   type Source,
   type SourceContext,
@@ -45,7 +45,7 @@ export interface PostgresOptions extends ServerOptions {
   readonly splits?: number;
 }
 
-const optionNames: OptionNames<PostgresOptions & { readonly fields: ColumnDeclaration }> = {
+const optionNames: OptionNames<PostgresOptions & { readonly fields: NestedColumns }> = {
   table: ["from"],
   query: ["sql"],
   splitBy: ["partitionColumn", "key"],
@@ -64,13 +64,11 @@ const optionNames: OptionNames<PostgresOptions & { readonly fields: ColumnDeclar
  * @example
  * postgres({ table: "shop.orders", fields: { customer: "int32", amount: "number" } })
  */
-export function postgres<const F extends ColumnDeclaration>(
+export function postgres<const F extends NestedColumns>(
   options: PostgresOptions & { readonly fields: F },
 ): Source<ColumnRecord<F>>;
 export function postgres<T = Readonly<Record<string, unknown>>>(options: PostgresOptions): Source<T>;
-export function postgres(
-  options: PostgresOptions & { readonly fields?: ColumnDeclaration },
-): Source<unknown> {
+export function postgres(options: PostgresOptions & { readonly fields?: NestedColumns }): Source<unknown> {
   const warnings = warned("postgres", options, optionNames);
   checkServer("postgres", options);
   const { table, query, splits, fields } = options;

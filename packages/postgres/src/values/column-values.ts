@@ -13,12 +13,16 @@ import {
   type IsoSyntax,
   isDecimalType,
   isExactTime,
+  leavesOf,
+  nestedValue,
   parseIso,
   timeOf,
+  withNumbersAsText,
 } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import type { ResolvedType } from "../server/type-catalog.js";
 import type { Warn } from "./column-warnings.js";
+import { jsonParts } from "./json-parts.js";
 import { jsonValue } from "./json-text.js";
 
 /** Parses a column's text. */
@@ -190,7 +194,8 @@ const declarable: Readonly<Record<ColumnValueType, readonly number[] | undefined
 
 /** The parser of a column whose type the job declares. @throws `PostgresError` where the column is of another type */
 export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn: Warn): ColumnParser {
-  const { name, type, elements } = declared;
+  const { name, type, elements, nested } = declared;
+  if (nested !== undefined) return nestedParser(declared, column, warn);
   const valueType = elements === undefined ? column : column.element;
   if (
     valueType === undefined ||
@@ -215,6 +220,21 @@ export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn:
   if (type === "float32" && !elements.areOptional)
     return (text) => new Float32Array(parseArray(text).map(parseElement) as number[]);
   return (text) => parseArray(text).map(parseElement);
+}
+
+function nestedParser(declared: ColumnSpec, column: ResolvedType, warn: Warn): ColumnParser {
+  const isJson = column.id === typeIds.json || column.id === typeIds.jsonb;
+  if (!isJson)
+    throw new PostgresError(
+      `the column ${declared.name} is of type ${column.name}, and a nested type needs json or jsonb: select to_jsonb(${declared.name}) in a query`,
+    );
+  const leaves = leavesOf(declared);
+  // Decimals are read from their text, so only the other numbers can be rounded.
+  const hasDecimals = leaves.some(({ type }) => isDecimalType(type));
+  const mayRound = leaves.some(({ type }) => type === "any" || type === "number");
+  const parse = columnParser(column, mayRound ? warn : () => undefined);
+  return (text) =>
+    nestedValue(parse(text), declared, jsonParts(hasDecimals ? withNumbersAsText(text) : undefined));
 }
 
 /** Returns the parser for a declared type. `undeclared` is the column's parser when no type is declared. */

@@ -1,5 +1,5 @@
 /** The schema of a Delta table, and how its types correspond to declared fields. */
-import { type ColumnSpec, exactTypeOf, isDecimalType } from "@fanfold/job";
+import { type ColumnSpec, exactTypeOf, isDecimalType, nestingOf } from "@fanfold/job";
 import { logFolder } from "./actions.js";
 import { mappingOf } from "./features.js";
 import { damaged, type Snapshot } from "./snapshot.js";
@@ -93,19 +93,40 @@ export function declarationOf({ type, nullable }: DeltaColumn): string {
 }
 
 /** Converts a declared field to a field of a Delta schema; undefined for a type that Delta Lake lacks. */
-export function loggedFieldOf({ name, type, isOptional, elements }: ColumnSpec): LoggedField | undefined {
-  const scalar = isDecimalType(type)
-    ? type
-    : [...writtenTypes].find(([, declared]) => declared === type)?.[0];
-  if (scalar === undefined) return undefined;
-  const own =
-    elements === undefined
-      ? scalar
-      : { type: "array" as const, elementType: scalar, containsNull: elements.areOptional };
-  return { name, type: own, nullable: isOptional, metadata: {} };
+export function loggedFieldOf(field: ColumnSpec, name: string = field.name): LoggedField | undefined {
+  const type = loggedTypeOf(field);
+  return type === undefined ? undefined : { name, type, nullable: field.isOptional, metadata: {} };
 }
 
-export function typeText(type: DeltaType<unknown>): string {
+function loggedTypeOf(field: ColumnSpec): LoggedField["type"] | undefined {
+  const [{ type }, nested] = [field, nestingOf(field)];
+  if (nested?.kind === "list") {
+    const elementType = loggedTypeOf(nested.item);
+    return elementType === undefined
+      ? undefined
+      : { type: "array", elementType, containsNull: nested.item.isOptional };
+  }
+  if (nested?.kind === "struct") {
+    const fields = nested.fields.map(([key, part]) => loggedFieldOf(part, key));
+    return fields.every((part) => part !== undefined) ? { type: "struct", fields } : undefined;
+  }
+  return isDecimalType(type) ? type : [...writtenTypes].find(([, declared]) => declared === type)?.[0];
+}
+
+export function typeText(type: DeltaType<LoggedField>): string {
   if (typeof type === "string") return exactTypeOf(type) ?? type;
+  if (type.type === "struct")
+    return `struct<${type.fields.map((field) => `${field.name}: ${typeText(field.type)}`).join(", ")}>`;
   return type.type === "array" ? `array<${typeText(type.elementType)}>` : type.type;
+}
+
+/** Returns whether each part of a field allows nulls, in an order that depends only on `typeText`. */
+export function nullableParts({
+  type,
+  nullable,
+}: Pick<LoggedField, "type" | "nullable">): readonly boolean[] {
+  if (typeof type === "string" || type.type === "map") return [nullable];
+  const parts =
+    type.type === "array" ? [{ type: type.elementType, nullable: type.containsNull }] : type.fields;
+  return [nullable, ...parts.flatMap(nullableParts)];
 }

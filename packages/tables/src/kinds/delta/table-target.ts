@@ -2,12 +2,19 @@
  * A Delta table that a job writes: checks that the job's rows fit it, and builds the actions that add them.
  */
 import { randomUUID } from "node:crypto";
-import { type ColumnSpec, columnTypeText, FanfoldError, type OutputTable } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  columnTypeText,
+  FanfoldError,
+  leavesOf,
+  nestingOf,
+  type OutputTable,
+} from "@fanfold/job";
 import { visibleFilesBelow } from "@fanfold/stores";
 import type { Destination } from "../../output/committer.js";
 import type { PublishRequest } from "../../output/publish-request.js";
 import type { Action, AddAction, FileAction } from "./actions.js";
-import { columnsOf, type DeltaColumn, type LoggedField, loggedFieldOf, typeText } from "./delta-schema.js";
+import { columnsOf, type LoggedField, loggedFieldOf, nullableParts, typeText } from "./delta-schema.js";
 import { lacksToWrite } from "./features.js";
 import { partitionValue } from "./partition-values.js";
 import { inUtc } from "./partition-zones.js";
@@ -155,7 +162,8 @@ export class TableTarget {
       if (column === undefined) return `has no column "${field.name}"`;
       const [stored, own] = [typeText(column.type), typeText(field.type)];
       if (stored !== own) return `has "${field.name}" as ${stored}, but the job writes ${own}`;
-      if ((field.nullable && !column.nullable) || (hasNullElements(field) && !hasNullElements(column)))
+      const allowed = nullableParts(column);
+      if (nullableParts(field).some((isNullable, part) => isNullable && !allowed[part]))
         return `allows no nulls in "${field.name}", but the job declares it with "?"`;
     }
     const [stored, own] = [snapshot.metadata!.partitionColumns, this.partitions.map(({ name }) => name)].map(
@@ -171,24 +179,31 @@ export class TableTarget {
   }
 }
 
-function hasNullElements({ type }: LoggedField | DeltaColumn): boolean {
-  return typeof type !== "string" && type.type === "array" && type.containsNull;
-}
-
 function problemOf(fields: readonly ColumnSpec[], partitions: readonly ColumnSpec[]): string | undefined {
   if (fields.length === 0) return "declare the columns to write, as in delta({ fields })";
   if (fields.length === partitions.length) return "at least one column must not be in partitionBy";
-  const names = new Set<string>();
-  for (const field of fields) {
-    const { name, type, elements } = field;
-    if (loggedFieldOf(field) === undefined)
-      return `the column "${name}" cannot be written as "${columnTypeText(field)}"`;
-    if (/[ ,;{}()\n\t=]/.test(name))
+  const parts = fields.flatMap((field) => (field.nested === undefined ? field : leavesOf(field)));
+  const unfit = parts.find((part) => loggedFieldOf(part) === undefined);
+  if (unfit?.nested !== undefined)
+    return `the column "${unfit.name}" cannot be written as "json", which Delta Lake lacks; declare it as "string", and write the result of JSON.stringify`;
+  if (unfit !== undefined)
+    return `the column "${unfit.name}" cannot be written as "${columnTypeText(unfit)}"`;
+  const partition = partitions.find((field) => field.type === "bytes" || nestingOf(field) !== undefined);
+  if (partition !== undefined)
+    return `the column "${partition.name}" cannot be in partitionBy, because of its type`;
+  return problemOfNames(fields.map((field) => [field.name, field]));
+}
+
+function problemOfNames(fields: readonly (readonly [key: string, field: ColumnSpec])[]): string | undefined {
+  const keys = new Set<string>();
+  for (const [key, { name, nested }] of fields) {
+    if (/[ ,;{}()\n\t=]/.test(key))
       return `the column "${name}" cannot be written: Spark allows no blank and none of ,;{}()= in a name`;
-    if (names.has(name.toLowerCase())) return `the column "${name}" differs from another one only in case`;
-    names.add(name.toLowerCase());
-    if (partitions.includes(field) && (type === "bytes" || elements !== undefined))
-      return `the column "${name}" cannot be in partitionBy, because of its type`;
+    if (keys.has(key.toLowerCase())) return `the column "${name}" differs from another one only in case`;
+    keys.add(key.toLowerCase());
+    if (nested === undefined || nested.kind === "json") continue;
+    const problem = problemOfNames(nested.kind === "list" ? [["", nested.item]] : nested.fields);
+    if (problem !== undefined) return problem;
   }
   return undefined;
 }

@@ -14,6 +14,8 @@ interface Limit {
   readonly name: string;
   /** The type as Spark notes it, such as `varchar(3)` or `array<char(2)>`. */
   readonly type: string;
+  /** The fields that lead to the text, if it is in a struct. */
+  readonly keys: readonly string[];
   readonly lengthMax: number;
 }
 
@@ -23,8 +25,10 @@ export async function checkTextLengths(
   added: readonly AddAction[],
 ): Promise<void> {
   const limits = metadata === undefined ? [] : limitsOf(JSON.parse(metadata.schemaString).fields);
-  const check = (limit: Limit, value: unknown): void => {
-    if (Array.isArray(value)) for (const element of value) check(limit, element);
+  const check = (limit: Limit, value: unknown, depth = 0): void => {
+    if (Array.isArray(value)) for (const element of value) check(limit, element, depth);
+    else if (typeof value === "object" && value !== null && depth < limit.keys.length)
+      check(limit, Reflect.get(value, limit.keys[depth]!), depth + 1);
     if (typeof value !== "string" || value.length <= limit.lengthMax) return;
     // Spark counts code points, and cuts off blanks at the end.
     const { length } = [...value.replace(/(?<! ) +$/, "")];
@@ -36,7 +40,11 @@ export async function checkTextLengths(
     for (const limit of limits) check(limit, partitionValues[limit.name]);
     const stored = limits.filter(({ name }) => !Object.hasOwn(partitionValues, name));
     if (stored.length === 0) continue;
-    const fields = stored.map(({ name }) => ({ name, type: "any" as const, isOptional: true }));
+    const fields = [...new Set(stored.map(({ name }) => name))].map((name) => ({
+      name,
+      type: "any" as const,
+      isOptional: true,
+    }));
     const input = await openRange(await wholeFile(`${root}/${decodedPath(path)}`));
     try {
       for await (const { records } of parquetBatches(
@@ -54,7 +62,13 @@ export async function checkTextLengths(
 function limitsOf(fields: readonly LoggedField[]): Limit[] {
   return fields.flatMap(({ name, metadata }) => {
     const type = String(metadata?.["__CHAR_VARCHAR_TYPE_STRING"]);
-    const digits = /char\((\d+)\)/i.exec(type)?.[1];
-    return digits === undefined ? [] : { name, type, lengthMax: Number(digits) };
+    // For each open bracket, the name of the current field, if it belongs to a struct.
+    const open: string[][] = [];
+    return [...type.matchAll(/[<>]|`?([^<>,:`\s]+)`?:|char\((\d+)\)/gi)].flatMap(([text, key, digits]) => {
+      if (digits !== undefined) return { name, type, keys: open.flat(), lengthMax: Number(digits) };
+      if (text !== "<") open.pop();
+      if (text !== ">") open.push(key === undefined ? [] : [key]);
+      return [];
+    });
   });
 }

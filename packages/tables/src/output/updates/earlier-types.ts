@@ -7,7 +7,7 @@ import { extname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { ColumnType, SchemaNote } from "@fanfold/formats";
 import { lookIntoFile } from "@fanfold/formats";
-import { FanfoldError, type ReaderSpec, type Split } from "@fanfold/job";
+import { FanfoldError, isInferred, type ReaderSpec, type Split } from "@fanfold/job";
 import { filesAt, manifestName } from "@fanfold/stores";
 import { planSplits } from "../../input/plan-splits.js";
 import type { PublishRequest } from "../publish-request.js";
@@ -32,7 +32,7 @@ export async function schemasToTry(
   const schemaBy = (choose: typeof likeStored): SchemaNote => ({
     writer,
     columns: own.columns.map(({ name, type }) => {
-      const isDeclared = writer.fields?.some((field) => field.name === name && field.type !== "any");
+      const isDeclared = writer.fields?.some((field) => field.name === name && !isInferred(field));
       return { name, type: isDeclared ? type : choose(type, stored.get(name)) };
     }),
   });

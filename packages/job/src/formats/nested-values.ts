@@ -1,0 +1,99 @@
+/** Checks and converts values of nested types, in the same way for all readers and writers. */
+import { type ColumnSpec, nestingOf } from "./schema.js";
+
+/** The format's share of the work. */
+export interface PartRules {
+  /** The result for an optional part that is missing. */
+  readonly missing: null | undefined;
+  /** Converts a scalar that is present. `keys` lead to it from the whole value, and are valid only during the call. */
+  scalar(value: unknown, part: ColumnSpec, keys: readonly string[]): unknown;
+  /** Converts a `"json"` part, for which null is a value. */
+  json(value: unknown, part: ColumnSpec): unknown;
+  /** Creates the error for a part. `problem` continues a sentence that begins with its name. */
+  error(part: ColumnSpec, problem: string): Error;
+}
+
+/** Returns a copy of a value that has exactly the declared parts. */
+export function nestedValue(
+  value: unknown,
+  part: ColumnSpec,
+  rules: PartRules,
+  keys: string[] = [],
+): unknown {
+  const nested = nestingOf(part);
+  if (value === undefined || value === null) {
+    if (part.isOptional) return rules.missing;
+    if (value === undefined || nested?.kind !== "json")
+      throw rules.error(
+        part,
+        `is ${value === null ? "null" : "missing"}, but is not declared with "?" or optional()`,
+      );
+  }
+  if (nested === undefined) return rules.scalar(value, part, keys);
+  if (nested.kind === "json") return rules.json(value, part);
+  const inner = (key: string, own: unknown, spec: ColumnSpec): unknown => {
+    keys.push(key);
+    const result = nestedValue(own, spec, rules, keys);
+    keys.pop();
+    return result;
+  };
+  const isList =
+    Array.isArray(value) ||
+    (ArrayBuffer.isView(value) && "length" in value && !(value instanceof Uint8Array));
+  if (nested.kind === "list") {
+    if (!isList) throw rules.error(part, "is not an array, but is declared as a list");
+    const { item } = nested;
+    const items = Array.from(value as unknown[], (each, index) => inner(String(index), each, item));
+    return item.type === "float32" && !item.isOptional && nestingOf(item) === undefined
+      ? new Float32Array(items as number[])
+      : items;
+  }
+  if (
+    isList ||
+    typeof value !== "object" ||
+    [Date, Map, Set, Uint8Array].some((kind) => value instanceof kind)
+  )
+    throw rules.error(part, "is not an object with fields, but is declared as a struct");
+  return Object.fromEntries(
+    nested.fields.map(([key, field]) => [key, inner(key, ownField(value!, key), field)]),
+  );
+}
+
+/** Returns a field of an object. What all objects inherit, such as `constructor`, is not a field. */
+export function ownField(value: object, name: string): unknown {
+  const field = (value as Readonly<Record<string, unknown>>)[name];
+  return (typeof field === "function" || name === "__proto__") && !Object.hasOwn(value, name)
+    ? undefined
+    : field;
+}
+
+/** Returns the scalar and `"json"` parts of a type. A scalar is its own part. */
+export function leavesOf(spec: ColumnSpec): readonly ColumnSpec[] {
+  const nested = nestingOf(spec);
+  if (nested?.kind === "list") return leavesOf(nested.item);
+  return nested?.kind === "struct" ? nested.fields.flatMap(([, part]) => leavesOf(part)) : [spec];
+}
+
+/** Returns a type in which each part that is not a struct or a nested list is replaced. */
+export function withLeaves(spec: ColumnSpec, replace: (leaf: ColumnSpec) => ColumnSpec): ColumnSpec {
+  const { nested } = spec;
+  if (nested?.kind === "list")
+    return { ...spec, nested: { kind: "list", item: withLeaves(nested.item, replace) } };
+  if (nested?.kind !== "struct") return replace(spec);
+  const fields = nested.fields.map(([key, part]) => [key, withLeaves(part, replace)] as const);
+  return { ...spec, nested: { kind: "struct", fields } };
+}
+
+/** Parses valid JSON with each number as the string that spells it, so that a decimal keeps all digits. */
+export function withNumbersAsText(text: string): Record<string, unknown> {
+  return JSON.parse(
+    text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|-?Infinity|NaN/g, (part) =>
+      part[0] === '"' ? part : `"${part}"`,
+    ),
+  );
+}
+
+/** Returns the part of a value that `keys` lead to. It must exist. */
+export function partAt(value: unknown, keys: readonly string[]): unknown {
+  return keys.reduce((outer, key) => ownField(outer as object, key), value);
+}
