@@ -113,8 +113,38 @@ it("keeps any column name a string in the code, and out of the terminal", async 
   const names = ['a"b', "x\ny", "__proto__", "`\\`", "\u001b[31m", "\u2028\u202e*/", "2026"];
   const line = `{${names.map((name, n) => `${JSON.stringify(name)}:${n}`).join()},"list\\n\\u009b":[]}\n`;
   const { text, types } = await pasted(saved(line, "jsonl"));
-  expect(Object.keys(types).sort()).toEqual(names.toSorted());
+  expect(Object.keys(types).sort()).toEqual([...names, "list\n\u009b"].sort());
   expect(text).toMatch(/^[\n -~]*$/);
+});
+
+it("declares nested JSON, and says which fields are rare", async () => {
+  const event = (n: number) => ({
+    actor: { login: `u${n}`, ...(n < 2 && { address: { city: "Oslo" } }) },
+    items: [{ sizes: [[n]], tags: ["a", null] }],
+    payload: n % 2 === 0 ? "text" : { n },
+  });
+  const { text, rows } = await pasted(
+    saved(Array.from({ length: 50 }, (_, n) => JSON.stringify(event(n))).join("\n"), "jsonl"),
+  );
+  expect(
+    text
+      .split("\n")
+      .slice(3, -2)
+      .map((line) => line.slice(4)),
+  ).toEqual([
+    "actor: struct({",
+    '  login: "string",',
+    "  address: optional(struct({ // in 4% of the rows",
+    '    city: "string",',
+    "  })),",
+    "}),",
+    "items: list(struct({",
+    '  sizes: list("int32[]"),',
+    '  tags: "string?[]",',
+    "})),",
+    expect.stringMatching(/^payload: "json", \/\/ CHECK/),
+  ]);
+  expect(rows[1]).toEqual({ ...event(1), items: [{ sizes: [[1]], tags: ["a", undefined] }] });
 });
 
 it("reads lines of text, and a JSON document", async () => {
@@ -166,7 +196,7 @@ def answer(path):
         word: "string?",
         even: "boolean",
         list: "int32[]",
-        nested: "any",
+        nested: "struct",
         day: "date",
         part: "int32",
       };

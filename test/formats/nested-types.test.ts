@@ -113,6 +113,17 @@ it.runIf(hasOracles)(
       duckdb: ['STRUCT(price DECIMAL(20,2), "day" DATE, sizes INTEGER[])[]', "JSON", "9007199254740993"],
     });
 
+    for (const path of ["out/parquet", "out/arrow", "tables/delta"]) {
+      const { stdout } = await fanfold(["schema", path], { cwd: dir });
+      expect(stdout.replaceAll(/\s|\?|optional\(|\)/g, ""), path).toContain(
+        'items:list(struct({price:"decimal(20,2",day:"date",sizes:"int32[]",}',
+      );
+    }
+    await fanfold(["init", "first", "--from", "in.jsonl"], { cwd: dir });
+    expect(
+      await run(dir, readFileSync(join(dir, "first/summary.ts"), "utf8"), "in.jsonl", "--out", "report"),
+    ).toBe("");
+
     const append = (declared: string): Promise<string> =>
       run(dir, writeDelta(declared), "in.jsonl", "--out", "tables", "--mode", "append");
     expect(await append("typed")).toBe("");

@@ -6,6 +6,7 @@ export { DatePattern, readIso } from "./columns/date-pattern.js";
 export { patternsFitting } from "./columns/date-values.js";
 export { isFields, jsonTextOf } from "./columns/json-text.js";
 export { openShape } from "./columns/open-numbers.js";
+export { listOf, type StoredPart, storedPart } from "./columns/stored-parts.js";
 export { uuidText } from "./columns/stored-values.js";
 export type { StoredType } from "./columns/table-rows.js";
 export {

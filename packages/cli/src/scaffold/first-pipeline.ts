@@ -2,7 +2,7 @@
 
 import { jsonTextOf } from "@fanfold/formats";
 import { type FieldGuess, firstRows, type Survey } from "@fanfold/tables";
-import { keyOf, literal, readerLines, readerNotes } from "./reader-code.js";
+import { keyOf, literal, nestingCalls, readerLines, readerNotes } from "./reader-code.js";
 
 const rowsSeen = 1000;
 
@@ -21,6 +21,8 @@ const exampleValues: Readonly<Record<string, string>> = {
   decimal: '"0"',
   bytes: "new Uint8Array()",
   any: "null",
+  json: "null",
+  list: "[]",
 };
 
 /** Returns the text of each file, by its name. */
@@ -40,6 +42,7 @@ export async function firstPipeline(survey: Survey): Promise<ReadonlyMap<string,
     "csv",
     "definePipeline",
     format,
+    ...nestingCalls(fields),
     ...(folders ? ["inFolders"] : []),
     ...(summed ? ["sum"] : []),
   ]);
@@ -85,7 +88,7 @@ function groupFieldOf(fields: readonly FieldGuess[], rows: readonly unknown[]): 
 }
 
 function testOf({ fields, format }: Survey, rows: string): string {
-  const members = fields.map(({ name, type }) => `  ${keyOf(name)}: ${exampleOf(type)},\n`);
+  const members = fields.map((field) => `  ${keyOf(field.name)}: ${exampleOf(field)},\n`);
   const record = fields.length > 0 ? `{\n${members.join("")}}` : format === "splitFields" ? '["a"]' : '"a"';
   return `import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -101,8 +104,10 @@ test("counts equal records together", async () => {
 `;
 }
 
-function exampleOf(declared: string): string {
+function exampleOf({ type: declared, parts = [] }: FieldGuess): string {
   const type = declared.replace(/\?$/, "");
+  if (type === "struct")
+    return `{ ${parts.map((part) => `${keyOf(part.name)}: ${exampleOf(part)}`).join(", ")} }`;
   if (type === "float32[]") return "new Float32Array()";
   return type.endsWith("[]") ? "[]" : exampleValues[type.split("(")[0]!]!;
 }

@@ -2,7 +2,7 @@
  * Generates the TypeScript code of the reader for an inspected input. Names and values from the files appear in it
  * only as string literals.
  */
-import { optionsOf, type Survey } from "@fanfold/tables";
+import { type FieldGuess, optionsOf, type Survey } from "@fanfold/tables";
 import { counted } from "../display/figures.js";
 import { visibleText } from "../display/terminal-safe.js";
 
@@ -39,17 +39,44 @@ export function readerLines(survey: Survey): readonly string[] {
   const { format, fields, folders } = survey;
   const options = optionsOf(survey);
   if (fields.length === 0) return [`${format}(${Object.keys(options).length === 0 ? "" : literal(options)})`];
-  const { fields: declared, ...others } = options;
-  const fieldLines = fields.map(({ name, note }) => {
-    const comment = note === undefined ? "" : ` // ${visibleText(note)}`;
-    return `    ${keyOf(name)}: ${literal(Reflect.get(declared as object, name))},${comment}`;
-  });
+  const { fields: _, ...others } = options;
   return [
     `${folders === undefined ? "" : `inFolders(${literal(folders)}, `}${format}({`,
     "  fields: {",
-    ...fieldLines,
+    ...fieldLines(fields).map((line) => `  ${line}`),
     "  },",
     ...Object.entries(others).map(([name, value]) => `  ${name}: ${literal(value)},`),
     folders === undefined ? "})" : "}))",
   ];
+}
+
+function fieldLines(fields: readonly FieldGuess[]): readonly string[] {
+  return fields.flatMap((field) => {
+    const lines = `${keyOf(field.name)}: ${typeCode(field)},`.split("\n");
+    const note = noteOf(field);
+    if (note !== undefined) lines[0] += ` // ${visibleText(note)}`;
+    return lines.map((line) => `  ${line}`);
+  });
+}
+
+/** The element of a list has no line of its own for a note. */
+function noteOf({ type, parts, note }: FieldGuess): string | undefined {
+  return note ?? (type.startsWith("list") ? noteOf(parts![0]!) : undefined);
+}
+
+function typeCode({ type, parts }: FieldGuess): string {
+  if (parts === undefined) return literal(type);
+  const own = type.startsWith("list")
+    ? `list(${typeCode(parts[0]!)})`
+    : ["struct({", ...fieldLines(parts), "})"].join("\n");
+  return type.endsWith("?") ? `optional(${own})` : own;
+}
+
+/** Returns the functions that the declaration of some fields calls. */
+export function nestingCalls(fields: readonly FieldGuess[]): readonly string[] {
+  return fields.flatMap(({ type, parts }) =>
+    parts === undefined
+      ? []
+      : [type.replace("?", ""), ...(type.endsWith("?") ? ["optional"] : []), ...nestingCalls(parts)],
+  );
 }

@@ -6,6 +6,7 @@ import { exactTypeOf } from "@fanfold/job";
 import type { DataType, ExtractionOptions, Field } from "@uwdata/flechette";
 import { distinctNames } from "../columns/column-names.js";
 import { exactValue } from "../columns/json-values.js";
+import { listOf, type StoredPart, storedPart } from "../columns/stored-parts.js";
 import {
   type AsText,
   type Conversion,
@@ -46,7 +47,11 @@ export function storedColumnsOf(
     const type = plainType(fields[index]!.type, Type);
     return {
       name,
-      type: () => ({ declared: declarationOf(fields[index]!, Type), hasNulls: fields[index]!.nullable }),
+      type: () => ({
+        declared: declarationOf(fields[index]!, Type),
+        nested: nestedTypeOf(fields[index]!, Type),
+        hasNulls: fields[index]!.nullable,
+      }),
       hasDecimals: hasType(type, Type, Type.Decimal),
       isInt64: type.typeId === Type.Int && type.bitWidth >= 64,
       conversion(asText, declared) {
@@ -119,6 +124,19 @@ function declarationOf(field: Field, Type: TypeIds): string {
       return /^any$|\]$/.test(item) ? "any" : `${item}${type.children[0].nullable ? "?" : ""}[]`;
     }
   }
+}
+
+/** Returns undefined unless `declarationOf` gives `any`, and a nested type can say more. */
+function nestedTypeOf(field: Field, Type: TypeIds): Omit<StoredPart, "name"> | undefined {
+  const type = plainType(field.type, Type);
+  if (declarationOf(field, Type) !== "any") return undefined;
+  if (field.metadata?.get("ARROW:extension:name") === "arrow.json") return { type: "json" };
+  if (!("children" in type) || type.typeId === Type.Map || type.typeId === Type.Union) return undefined;
+  const parts = type.children.map((part) =>
+    storedPart(part.name, nestedTypeOf(part, Type) ?? { type: declarationOf(part, Type) }, part.nullable),
+  );
+  if (type.typeId !== Type.Struct) return listOf(parts[0]!);
+  return parts.length === 0 ? undefined : { type: "struct", parts };
 }
 
 interface ColumnContext {

@@ -5,6 +5,7 @@ import { type RecordBatch, rowsOf } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
 import type { Warn } from "../reader-warning.js";
 import { ColumnNames } from "./column-names.js";
+import type { StoredPart } from "./stored-parts.js";
 import type { AsText, Conversion } from "./stored-values.js";
 import { type BulkConversion, ColumnsBatch, type StoredCells, TableColumn } from "./table-columns.js";
 import type { TableSpec } from "./table-schema.js";
@@ -15,6 +16,8 @@ export const batchRows = 512;
 export interface StoredType {
   /** The declared type that can read all its values, without a trailing `?`. */
   readonly declared: string;
+  /** A more exact type than `any`, if the column has one. */
+  readonly nested?: Omit<StoredPart, "name"> | undefined;
   /** False only if the file's metadata proves that there are no nulls. */
   readonly hasNulls: boolean;
 }

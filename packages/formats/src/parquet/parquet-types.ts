@@ -1,10 +1,46 @@
 /** Determines the type with which a job would declare a Parquet column. */
 import { exactTypeOf } from "@fanfold/job";
 import type { FileMetaData, SchemaElement, SchemaTree } from "hyparquet";
+import { listOf, type StoredPart, storedPart } from "../columns/stored-parts.js";
 import type { StoredType } from "../columns/table-rows.js";
 import { isFlat, meaningOf, scaleOf, unitOf } from "./parquet-values.js";
 
-export function storedTypeOf(tree: SchemaTree, { row_groups: groups }: FileMetaData): StoredType {
+export function storedTypeOf(tree: SchemaTree, metadata: FileMetaData): StoredType {
+  const own = plainTypeOf(tree, metadata);
+  const nested = own.declared === "any" ? nestedTypeOf(tree, metadata) : undefined;
+  if (nested === undefined || nested.type === "any") return own;
+  return { ...own, nested, hasNulls: mayBeNull(tree, metadata) };
+}
+
+/** Maps, variants and the legacy layouts of lists have the type `any`. */
+function nestedTypeOf(tree: SchemaTree, metadata: FileMetaData): Omit<StoredPart, "name"> {
+  const { element, children } = tree;
+  if (isFlat(tree)) return { type: meaningOf(element) === "json" ? "json" : leafType(element) };
+  const partOf = (part: SchemaTree): StoredPart =>
+    storedPart(part.element.name, nestedTypeOf(part, metadata), mayBeNull(part, metadata));
+  const kind = element.converted_type ?? element.logical_type?.type;
+  if (kind === undefined && element.repetition_type !== "REPEATED")
+    return { type: "struct", parts: children.map(partOf) };
+  const [item, other] = kind === "LIST" ? (children[0]?.children ?? []) : [];
+  return item !== undefined && other === undefined && ["element", "item"].includes(item.element.name)
+    ? listOf(partOf(item))
+    : { type: "any" };
+}
+
+/** A part has no nulls if, in each row group, some leaf within it has none. */
+function mayBeNull({ element, path }: SchemaTree, { row_groups: groups }: FileMetaData): boolean {
+  return (
+    element.repetition_type !== "REQUIRED" &&
+    !groups.every(({ columns }) =>
+      columns.some(
+        ({ meta_data: chunk }) =>
+          chunk?.statistics?.null_count === 0n && path.every((name, n) => chunk.path_in_schema[n] === name),
+      ),
+    )
+  );
+}
+
+function plainTypeOf(tree: SchemaTree, { row_groups: groups }: FileMetaData): StoredType {
   const {
     name,
     repetition_type: repetition,

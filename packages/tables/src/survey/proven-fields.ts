@@ -26,11 +26,13 @@ export async function withProvenFields<F extends Findings>(
   return { ...found, fields, notes };
 }
 
-function widened({ name, type, path }: FieldGuess, format: ReaderCall["format"]): FieldGuess {
+function widened({ name, type, parts }: FieldGuess, format: ReaderCall["format"]): FieldGuess {
+  if (parts !== undefined || type.includes("["))
+    return fieldOf(name, { type: "json", note: "not all its values have one type" }, type.endsWith("?"));
   const refused = type.replace("?", "");
   const wider = format === "jsonLines" && /^(?:int32|bigint)$/.test(refused) ? "number" : "string";
   const note = `not all its values can be read as "${refused}"`;
-  return fieldOf(name, { type: wider, note, ...(path && { path }) }, type.endsWith("?"));
+  return fieldOf(name, { type: wider, note }, type.endsWith("?"));
 }
 
 async function refusalOf(call: ReaderCall, files: readonly InputRange[]): Promise<string | undefined> {

@@ -2,6 +2,7 @@
 
 import { filesIn } from "@fanfold/stores";
 import { logFolder } from "../kinds/delta/actions.js";
+import { fieldOf } from "./cell-types.js";
 import type { Survey } from "./survey.js";
 import { noteOn } from "./survey-table.js";
 
@@ -20,8 +21,8 @@ export async function surveyDelta(inputs: readonly string[]): Promise<Survey | u
   const splits = await deltaSplits(snapshot, input, { splitBytes: Number.MAX_SAFE_INTEGER });
   const files = splits.flatMap(({ ranges }) => ranges);
   const fields = columnsOf(snapshot).map((column) => {
-    const type = declarationOf(column);
-    return { name: column.name, type, ...noteOn(type.replace(/\?$/, "")) };
+    const own = declarationOf(column.type);
+    return fieldOf(column.name, { ...own, ...noteOn(own.type) }, column.nullable);
   });
   return {
     format: "delta",

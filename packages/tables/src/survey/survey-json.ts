@@ -1,6 +1,6 @@
 /** Finds the fields of JSON records. */
 
-import { beginningOf, ColumnNames, isFields } from "@fanfold/formats";
+import { beginningOf, isFields, listOf } from "@fanfold/formats";
 import type { InputRange } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
 import { type DateOrder, dateOrderOf, dateTypeOf } from "./date-types.js";
@@ -23,59 +23,89 @@ export async function surveyJson(
   const records = sample.records.flat();
   if (!records.every(isFields))
     return { ...call, notes: ["Not all records are objects, so no fields can be declared."] };
-  const leaves = leavesOf(records, []);
-  const taken = new Set(leaves.flatMap(({ keys }) => (keys.length === 1 ? keys : [])));
   const order = dateOrderOf(
-    leaves.flatMap(({ keys, present }) => (areTexts(present) ? [[keys.join("."), present] as const] : [])),
+    [...valuesByName(records)].flatMap(([name, values]) => {
+      const present = values.filter(isPresent);
+      return areTexts(present) ? [[name, present] as const] : [];
+    }),
   );
-  const rounded = await roundedNumbers(files);
-  const fields: FieldGuess[] = [];
-  const others: string[] = [];
-  for (const { keys, present } of leaves) {
-    const guess = typeOfValues(present, order ?? {}, rounded);
-    if (guess === undefined) others.push(keys.join("."));
-    else
-      fields.push(
-        fieldOf(nameOf(keys, taken), { ...guess, ...pathOf(keys) }, present.length < records.length),
-      );
-  }
-  const left = `Left out, because they hold arrays, objects or mixed types: ${new ColumnNames(others)}. jsonLines() without fields reads them.`;
-  return { ...call, fields, sample, notes: others.length === 0 ? [] : [left] };
+  const context = {
+    order: order ?? {},
+    rounded: await roundedNumbers(files),
+    rows: records.length,
+    depth: 0,
+  };
+  const fields = fieldsOf(
+    records.map((value, row) => ({ value, row })),
+    context,
+  );
+  return { ...call, fields, sample, notes: [] };
 }
 
-interface Leaf {
-  readonly keys: readonly string[];
-  readonly present: readonly unknown[];
+/** A value, and the number of the sampled row that it is part of. */
+interface Found {
+  readonly value: unknown;
+  readonly row: number;
 }
 
-/**
- * The limits for turning nested objects into fields. An object with more keys is more likely a map than a
- * record.
- */
-const nesting = { depthMax: 4, keysMax: 100 } as const;
+interface Context {
+  readonly order: DateOrder;
+  readonly rounded: ReadonlyMap<unknown, string>;
+  readonly rows: number;
+  /** The number of objects and arrays around the values, without the record. */
+  readonly depth: number;
+}
 
-function leavesOf(objects: readonly object[], above: readonly string[]): readonly Leaf[] {
-  return [...valuesByName(objects)].flatMap(([name, values]) => {
-    const [keys, present] = [
-      [...above, name],
-      values.filter((value) => value !== null && value !== undefined),
-    ];
-    if (!present.every(isFields) || keys.length >= nesting.depthMax) return { keys, present };
-    const { size } = new Set(present.flatMap(Object.keys));
-    return size === 0 || size > nesting.keysMax ? { keys, present } : leavesOf(present, keys);
+/** The limits for declaring the parts of a value. An object with more keys is more likely a map than a record. */
+const nesting = { depthMax: 6, keysMax: 100 } as const;
+/** A field is rare if at most this share of the rows have it. */
+const rareShare = 0.1;
+
+function isPresent(value: unknown): boolean {
+  return value !== null && value !== undefined;
+}
+
+function fieldsOf(objects: readonly Found[], context: Context): readonly FieldGuess[] {
+  return [...valuesByName(objects.map(({ value }) => value as object))].map(([name, values]) => {
+    const present = values.flatMap((value, n) => (isPresent(value) ? { value, row: objects[n]!.row } : []));
+    const [guess, isOptional] = [guessOf(present, context), present.length < objects.length];
+    const share = new Set(present.map(({ row }) => row)).size / context.rows;
+    if (!isOptional || share === 0 || share > rareShare) return fieldOf(name, guess, isOptional);
+    const rarity = `in ${Number((100 * share).toPrecision(2))}% of the rows`;
+    return fieldOf(
+      name,
+      { ...guess, note: guess.note === undefined ? rarity : `${guess.note}; ${rarity}` },
+      true,
+    );
   });
 }
 
-function nameOf(keys: readonly string[], taken: Set<string>): string {
-  let name = keys.join("_");
-  while (keys.length > 1 && taken.has(name)) name += "_";
-  taken.add(name);
-  return name;
-}
-
-function pathOf(keys: readonly string[]): Pick<FieldGuess, "path"> {
-  if (keys.length === 1) return {};
-  return { path: keys.some((key) => /[.$[]/.test(key)) ? keys : keys.join(".") };
+function guessOf(present: readonly Found[], context: Context): TypeGuess {
+  const values = present.map(({ value }) => value);
+  const inner = { ...context, depth: context.depth + 1 };
+  const hasParts = values.length > 0 && context.depth < nesting.depthMax;
+  if (hasParts && values.every(Array.isArray)) {
+    const all = present.flatMap(({ value, row }) =>
+      (value as unknown[]).map((item) => ({ value: item, row })),
+    );
+    const items = all.filter(({ value }) => isPresent(value));
+    const item = fieldOf("", guessOf(items, inner), items.length < all.length);
+    const own = listOf(item);
+    return own.parts === undefined && item.note !== undefined ? { ...own, note: item.note } : own;
+  }
+  if (hasParts && values.every(isFields)) {
+    const { size } = new Set(values.flatMap(Object.keys));
+    return size === 0 || size > nesting.keysMax
+      ? { type: "json" }
+      : { type: "struct", parts: fieldsOf(present, inner) };
+  }
+  if (values.length === 0 && context.depth > 0)
+    return { type: "json", note: "it has no value in these rows" };
+  const guess = typeOfValues(values, context.order, context.rounded);
+  if (guess === undefined)
+    return { type: "json", note: "CHECK: its values have different types, or are deeply nested" };
+  // A dateFormat applies only to the fields of the row.
+  return context.depth > 0 && guess.dateFormat !== undefined ? { type: "string" } : guess;
 }
 
 /** How much of each file is searched for numbers with too many digits. */

@@ -25,11 +25,33 @@ export async function surveyTable(
 }
 
 function commonType(types: readonly StoredType[]): TypeGuess {
+  const nested = types.map((type) => type.nested).reduce((one, other) => one && other && merged(one, other));
+  if (nested !== undefined) return nested;
   const all = [...new Set(types.map(({ declared }) => declared))];
   const widest = all.find((one) => all.every((other) => holds(one, other)));
   return widest === undefined
     ? { type: "any", note: `the files have different types: ${all.join(", ")}` }
     : { type: widest, ...noteOn(widest) };
+}
+
+/** Returns a nested type that reads the values of both; undefined if a part has different types. */
+function merged(one: TypeGuess, other: TypeGuess): TypeGuess | undefined {
+  const [type, otherType] = [one, other].map((each) => each.type.replace(/\?$/, "")) as [string, string];
+  const mark = one.type.endsWith("?") || other.type.endsWith("?") ? "?" : "";
+  if (one.parts === undefined || other.parts === undefined) {
+    const wide = holds(type, otherType) ? type : holds(otherType, type) ? otherType : undefined;
+    return wide === undefined ? undefined : { type: wide + mark };
+  }
+  if (type !== otherType) return undefined;
+  const names = type === "list" ? [""] : [...new Set([...one.parts, ...other.parts].map(({ name }) => name))];
+  const parts = names.map((name) => {
+    const [a, b] = [one, other].map((each) =>
+      each.parts!.find((part) => type === "list" || part.name === name),
+    );
+    const both = a && b ? merged(a, b) : { ...(a ?? b)!, type: (a ?? b)!.type.replace(/\??$/, "?") };
+    return both && { ...both, name };
+  });
+  return parts.every((part) => part !== undefined) ? { type: type + mark, parts } : undefined;
 }
 
 /** Lists of types from narrow to wide. Each type holds all values of those before it. */

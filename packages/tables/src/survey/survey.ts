@@ -9,20 +9,23 @@ import {
   type InputRange,
   inFolders,
   jsonLines,
+  list,
+  optional,
   parquet,
   type ReaderSpec,
   type Split,
   splitFields,
+  struct,
   textLines,
 } from "@fanfold/job";
 
 export interface FieldGuess {
   readonly name: string;
-  /** The type as a job would declare it, such as `"int32?"`. */
+  /** The type as a job would declare it, such as `"int32?"`, or else `struct` or `list`, also with a `?`. */
   readonly type: string;
+  /** The fields of a struct, or the one element of a list. */
+  readonly parts?: readonly FieldGuess[];
   readonly dateFormat?: string;
-  /** Set for a nested value of JSON. */
-  readonly path?: string | readonly string[];
   /** Why the field has this type, or which other reading is possible. */
   readonly note?: string;
 }
@@ -70,12 +73,17 @@ export function optionsOf({ options, fields }: ReaderCall): Readonly<Record<stri
   );
   const isOne = new Set(dates.map(({ dateFormat }) => dateFormat)).size === 1;
   return {
-    fields: Object.fromEntries(
-      fields.map(({ name, type, path }) => [name, path === undefined ? type : { path, type }]),
-    ),
+    fields: Object.fromEntries(fields.map((field) => [field.name, declarationOf(field)])),
     ...(patterns.length > 0 && { dateFormat: isOne ? patterns[0]![1] : Object.fromEntries(patterns) }),
     ...options,
   };
+}
+
+function declarationOf({ type, parts }: FieldGuess): unknown {
+  if (parts === undefined) return type;
+  const declared = Object.fromEntries(parts.map((part) => [part.name, declarationOf(part) as "json"]));
+  const own = type.startsWith("list") ? list(declared[parts[0]!.name]!) : struct(declared);
+  return type.endsWith("?") ? optional(own) : own;
 }
 
 export function readerOf(call: ReaderCall): ReaderSpec {

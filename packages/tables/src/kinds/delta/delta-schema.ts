@@ -1,4 +1,5 @@
 /** The schema of a Delta table, and how its types correspond to declared fields. */
+import { listOf, type StoredPart, storedPart } from "@fanfold/formats";
 import { type ColumnSpec, exactTypeOf, isDecimalType, nestingOf } from "@fanfold/job";
 import { logFolder } from "./actions.js";
 import { mappingOf } from "./features.js";
@@ -82,14 +83,13 @@ export function scalarTypeOf(type: DeltaType): ColumnSpec["type"] {
   return writtenTypes.get(readAlike.get(type) ?? type) ?? exactTypeOf(type) ?? "any";
 }
 
-/** Returns the field declaration that reads a column, such as `string?`. */
-export function declarationOf({ type, nullable }: DeltaColumn): string {
-  const isList =
-    typeof type !== "string" && type.type === "array" && scalarTypeOf(type.elementType) !== "any";
-  const own = isList
-    ? `${scalarTypeOf(type.elementType)}${type.containsNull ? "?" : ""}[]`
-    : scalarTypeOf(type);
-  return nullable ? `${own}?` : own;
+/** Returns the type that reads all values of a Delta type, without a `?`. */
+export function declarationOf(type: DeltaType): Omit<StoredPart, "name"> {
+  if (typeof type === "string" || type.type === "map") return { type: scalarTypeOf(type) };
+  if (type.type === "array")
+    return listOf(storedPart("", declarationOf(type.elementType), type.containsNull));
+  const parts = type.fields.map((field) => storedPart(field.name, declarationOf(field.type), field.nullable));
+  return parts.length === 0 ? { type: "any" } : { type: "struct", parts };
 }
 
 /** Converts a declared field to a field of a Delta schema; undefined for a type that Delta Lake lacks. */
