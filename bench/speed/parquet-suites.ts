@@ -1,9 +1,11 @@
-/** Suites of queries from Parquet to Parquet: the 15 questions of db-benchmark (github.com/duckdblabs/db-benchmark), windows, and jobs that strain the memory. */
+/** Suites of queries that write Parquet: the 15 questions of db-benchmark (github.com/duckdblabs/db-benchmark), windows, nested events, and jobs that strain the memory. */
+
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { repositoryRoot } from "./contender.js";
+import { dataFile } from "./data/data-file.js";
 import type { BenchOptions } from "./options.js";
 import { hasModule, pythonOf, type QuerySuite, queryNames, runSuite } from "./query-suite.js";
 
@@ -21,6 +23,7 @@ const suites = {
     tables: ["grouped", "x", "small", "medium", "big"],
   },
   windows: { queries: 2, rows: 2_000_000, generator: "window_tables.py", tables: ["trades", "quotes"] },
+  events: { queries: 7, rows: 400_000, generator: "stored_events.py", tables: ["events", "stored"] },
   bound: {
     queries: 3,
     rows: 1_000_000,
@@ -28,6 +31,9 @@ const suites = {
     tables: ["wide", "orders", "payments", "notes"],
   },
 } as const;
+
+/** The mean size of a generated event. */
+const eventBytes = 1230;
 
 type SuiteName = keyof typeof suites;
 
@@ -51,7 +57,7 @@ export async function parquetSuite(
     folder,
     data,
     tables: suites[name].tables,
-    format: "parquet",
+    onlyPeer: name === "events" ? "DuckDB" : undefined,
     resultFormat: "parquet",
     answerIn: (path) => JSON.parse(execFileSync(python, [digester, path], { encoding: "utf8" })) as Digest,
     isSame,
@@ -70,10 +76,15 @@ export function suiteData(name: SuiteName, options: BenchOptions, onRun: (text: 
   if (existsSync(data)) return data;
   onRun(`generating ${data}`);
   mkdirSync(`${data}.new`, { recursive: true });
+  if (name === "events")
+    renameSync(
+      dataFile({ kind: "events", bytes: rows * eventBytes, seed, dir }).path,
+      `${data}.new/events.jsonl`,
+    );
+  const generator = join(repositoryRoot, "bench/speed/data", suites[name].generator);
   execFileSync(pythonOf(options), [
-    join(repositoryRoot, "bench/speed/data", suites[name].generator),
-    `${rows}`,
-    `${seed}`,
+    generator,
+    ...(name === "events" ? [] : [`${rows}`, `${seed}`]),
     `${data}.new`,
   ]);
   renameSync(`${data}.new`, data);

@@ -1,7 +1,7 @@
 /** Times a suite of queries with Fanfold and with SQL engines, and compares their answers. */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { join, parse, resolve } from "node:path";
 import { commandIn, repositoryRoot } from "./contender.js";
 import { type BenchOptions, isChosen } from "./options.js";
 import { otherCheckout, type QueryRun, type SuiteRuns, suiteReport } from "./query-report.js";
@@ -13,10 +13,11 @@ export interface QuerySuite<Answer> {
   readonly sqlFile: string;
   /** Has a pipeline for each query, with the output `answer`. It is outside all checkouts, so that each command bundles its own library. */
   readonly folder: string;
-  /** Has a file for each of `tables`. */
+  /** Has a file for each of `tables`, as Parquet, CSV or JSON lines. */
   readonly data: string;
   readonly tables: readonly string[];
-  readonly format: "parquet" | "csv";
+  /** Set if the SQL is in the dialect of this engine. */
+  readonly onlyPeer?: string | undefined;
   readonly resultFormat: "parquet" | "jsonl";
   /** Reads a result from a file, or from a folder of part files. */
   answerIn(path: string, query: string): Answer;
@@ -82,7 +83,7 @@ function enginesOf<Answer>(
   const others = checkout === undefined ? [] : [fanfold(otherCheckout, resolve(checkout), suite, options)];
   const peers = Object.entries({ DuckDB: "duckdb", Polars: "polars", Spark: "pyspark" }).filter(
     ([name, module]) => {
-      if (!isChosen(name, only)) return false;
+      if (!isChosen(name, only) || name !== (suite.onlyPeer ?? name)) return false;
       const isThere = hasModule(pythonOf(options), module);
       if (!isThere) onRun(`left out: ${name} (pip install ${module})`);
       return isThere;
@@ -101,12 +102,13 @@ function fanfold<Answer>(
   suite: QuerySuite<Answer>,
   options: BenchOptions,
 ): Engine<Answer> {
-  const { folder, data, format } = suite;
+  const { folder, data } = suite;
+  const fileOf = (table: string): string => readdirSync(data).find((file) => parse(file).name === table)!;
   const run = async (query: string): Promise<QueryRun<Answer>> => {
     const [file, out] = [join(folder, `${query}.ts`), join(folder, "out")];
     const inputs = suite.tables
       .filter((table) => new RegExp(`\\b${table}\\b`).test(statementOf(suite.sqlFile, query)))
-      .map((table) => `--input=${table}=${join(data, `${table}.${format}`)}`);
+      .map((table) => `--input=${table}=${join(data, fileOf(table))}`);
     const memory = options.memory === undefined ? [] : ["--memory", options.memory];
     const words = [
       "run",
@@ -131,13 +133,13 @@ function fanfold<Answer>(
 }
 
 function peer<Answer>(name: string, suite: QuerySuite<Answer>, options: BenchOptions): Engine<Answer> {
-  const { folder, data, format, sqlFile, resultFormat } = suite;
+  const { folder, data, sqlFile, resultFormat } = suite;
   const hasSession = name === "Spark";
   const script = join(repositoryRoot, "bench/speed/peers/sql_engines.py");
   const run = async (queries: readonly string[]): Promise<readonly QueryRun<Answer>[]> => {
     const out = join(folder, name);
     mkdirSync(out);
-    const words = [name.toLowerCase(), `${options.workers}`, data, format, sqlFile, out, resultFormat];
+    const words = [name.toLowerCase(), `${options.workers}`, data, sqlFile, out, resultFormat];
     const whole = await runCommand([pythonOf(options), script, ...words, ...queries], out);
     if (whole.exitCode !== 0) console.error(whole.complaint);
     const runs = queries.map((query) => {

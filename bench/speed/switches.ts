@@ -39,7 +39,7 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "direct-encoding": ["h2o q15"],
   "dictionary-memo": ["h2o q02", "tpch q01"],
   "column-output": ["h2o q12"],
-  "json-paths": ["events events-by-repo"],
+  "json-paths": ["events events/q01"],
   "recalled-texts": ["stations csv", "json json-user"],
   "ascii-texts": ["h2o q10", "own rare-texts"],
 };

@@ -44,7 +44,6 @@ export async function tpch(options: BenchOptions, onRun: (text: string) => void)
     folder,
     data,
     tables: tpchTables,
-    format,
     resultFormat: "jsonl",
     answerIn(path, query) {
       // The released steps have no limit.

@@ -1,7 +1,7 @@
 """Prints a digest of a Parquet result as JSON: parquet_digest.py FILE_OR_FOLDER
 
-The digest does not depend on the order of rows or columns, or on the width of numbers. Columns with "id" in their name
-are keys, and are hashed exactly. The others are measures, which engines round differently. Each is summed with a weight
+The digest does not depend on the order of rows or columns, or on the width of numbers. Columns with "id" in their name,
+and nested ones, are keys, and are hashed exactly. The others are measures, which engines round differently. Each is summed with a weight
 that depends on the row's keys, so a value in the wrong row changes the sum.
 """
 import json
@@ -13,9 +13,21 @@ import duckdb
 path = pathlib.Path(sys.argv[1])
 files = [str(file) for file in path.glob("*.parquet")] if path.is_dir() else [str(path)]
 table = duckdb.connect(config={"autoinstall_known_extensions": False}).read_parquet(files)
-types = dict(sorted(zip(table.columns, map(str, table.types))))
-keys = [name if kind == "VARCHAR" else f"{name}::DOUBLE" for name, kind in types.items() if "id" in name]
-measures = [name for name in types if "id" not in name]
+types = dict(sorted(zip(table.columns, table.types)))
+
+
+def hash_of(value, kind, depth=0):
+    """Returns SQL for a hash of a nested value that ignores the order of its fields, and fields that are null."""
+    if kind.id == "struct":
+        parts = [f"coalesce(hash('{name}', {hash_of(f'struct_extract({value}, {name!r})', inner, depth)}) % 1000003 * (struct_extract({value}, '{name}') IS NOT NULL)::INTEGER, 0)" for name, inner in kind.children]
+        return f"({' + '.join(parts)})::BIGINT"
+    if kind.id == "list":
+        return f"list_transform({value}, lambda item{depth}: {hash_of(f'item{depth}', kind.children[0][1], depth + 1)})"
+    return value if kind.id in ("varchar", "boolean") else f"{value}::DOUBLE"
+
+
+keys = [hash_of(name, kind) for name, kind in types.items() if "id" in name or kind.id in ("struct", "list")]
+measures = [name for name, kind in types.items() if "id" not in name and kind.id not in ("struct", "list")]
 row_hash = f"hash({', '.join(keys)})"
 exact = ["count(*)", f"sum({row_hash})", *(f"count({name})" for name in measures)]
 # An undefined statistic, such as the deviation of one value, is NULL in some engines and not finite in others.

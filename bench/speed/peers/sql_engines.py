@@ -1,6 +1,6 @@
-"""Runs SQL queries on another engine: sql_engines.py ENGINE THREADS DATA FORMAT SQL OUT RESULT QUERY...
+"""Runs SQL queries on another engine: sql_engines.py ENGINE THREADS DATA SQL OUT RESULT QUERY...
 
-DATA has one file per table in FORMAT. Query q07 is the seventh statement of the file SQL. Its rows go to OUT/q07.RESULT,
+DATA has one file per table. Query q07 is the seventh statement of the file SQL. Its rows go to OUT/q07.RESULT,
 where RESULT is jsonl or parquet. OUT/q07.seconds gets its wall time without the engine's start, and for Spark its CPU time.
 """
 import decimal
@@ -11,9 +11,9 @@ import re
 import sys
 import time
 
-engine, threads, data, file_format, sql_file, out, result_format, *queries = sys.argv[1:]
+engine, threads, data, sql_file, out, result_format, *queries = sys.argv[1:]
 statements = pathlib.Path(sql_file).read_text().split(";\n")
-files = {path.stem: str(path) for path in pathlib.Path(data).glob(f"*.{file_format}")}
+files = {path.stem: str(path) for path in pathlib.Path(data).iterdir() if path.is_file()}
 # The process that does the work.
 engine_pid = os.getpid()
 
@@ -29,7 +29,7 @@ def start_duckdb():
 
     def run(sql, target):
         for name, path in tables_of(sql).items():
-            (db.read_parquet if file_format == "parquet" else db.read_csv)(path).create_view(name)
+            {".parquet": db.read_parquet, ".csv": db.read_csv, ".jsonl": db.read_json}[pathlib.Path(path).suffix](path).create_view(name)
         if target is not None:
             return db.sql(sql).write_parquet(target)
         result = db.execute(sql)
@@ -43,7 +43,7 @@ def start_polars():
     import polars
 
     def scan(path):
-        return polars.scan_parquet(path) if file_format == "parquet" else polars.scan_csv(path, try_parse_dates=True)
+        return polars.scan_parquet(path) if path.endswith(".parquet") else polars.scan_csv(path, try_parse_dates=True)
 
     def run(sql, target):
         frames = {name: scan(path) for name, path in tables_of(sql).items()}
@@ -65,7 +65,7 @@ def start_spark():
     spark = builder.config("spark.driver.bindAddress", "127.0.0.1").config("spark.driver.host", "127.0.0.1").getOrCreate()
     engine_pid = spark.sparkContext._gateway.proc.pid
     for name, path in files.items():
-        table = spark.read.parquet(path) if file_format == "parquet" else spark.read.csv(path, header=True, inferSchema=True)
+        table = spark.read.parquet(path) if path.endswith(".parquet") else spark.read.csv(path, header=True, inferSchema=True)
         table.createOrReplaceTempView(name)
 
     def run(sql, target):
