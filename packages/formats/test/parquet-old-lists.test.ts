@@ -49,7 +49,7 @@ function fileWith(column: readonly SchemaElement[]): Buffer {
     total_uncompressed_size: bytes,
     total_compressed_size: bytes,
   };
-  const place = { path_in_schema: column.map(({ name }) => name), data_page_offset: 4n };
+  const place = { path_in_schema: column.map(({ name = "" }) => name), data_page_offset: 4n };
   const meta_data = { type: "INT32", codec: "UNCOMPRESSED", ...sizes, ...place } as const;
   const group = {
     num_rows: 5n,
@@ -92,3 +92,12 @@ test.each(["array", "list_tuple"])(
     );
   },
 );
+
+test("a footer whose column has no name is refused as damaged", async () => {
+  const column = { type: "INT32", repetition_type: "REPEATED" } as SchemaElement;
+  const path = fileOf(folder, "nameless.parquet", fileWith([column]));
+  await expect(recordsOf(parquet().reader, [rangeOf(path)])).rejects.toMatchObject({
+    code: "INPUT_CORRUPT",
+    message: expect.stringContaining("a column has no name"),
+  });
+});

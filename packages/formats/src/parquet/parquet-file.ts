@@ -78,6 +78,8 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
   const buffer = { byteLength: fileBytes, slice: slicesOf(file) };
   try {
     const metadata = await footerOf(file, () => readFooter(library, buffer));
+    if (metadata.schema.slice(1).some(({ name }) => typeof name !== "string"))
+      throw new Error("a column has no name");
     const found = library.parquetSchema(metadata);
     const root = renameEqualColumns(metadata, found) ? library.parquetSchema(metadata) : found;
     const plainSchema = library.parquetSchema({ schema: plainElements(root) });
