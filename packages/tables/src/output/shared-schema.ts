@@ -131,9 +131,9 @@ function sharedSchema(output: string, texts: readonly string[], warn: Warn): Sch
     return undefined;
   }
   const { columns } = union;
-  for (const { name } of columns.filter(({ type }) => lacksType(type)))
+  for (const { name, type } of columns.filter(({ type }) => lacksType(type)))
     warn?.(
-      `the column "${name}" of the output "${output}" has no value, and so no type; pandas and DuckDB may refuse to read it with other files: declare it with ${writer.kind}({ fields })`,
+      `${type.kind === "nothing" ? "" : "a part of "}the column "${name}" of the output "${output}" has no value, and so no type; pandas and DuckDB may refuse to read it with other files: declare it with ${writer.kind}({ fields })`,
     );
   return { writer, columns };
 }
