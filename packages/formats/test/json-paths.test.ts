@@ -1,7 +1,7 @@
 /** A reader that makes only some paths of JSON lines, against one that parses them whole with `JSON.parse`. */
-import { jsonLines, type ReaderSpec } from "@fanfold/job";
+import { jsonLines, optional, type ReaderSpec } from "@fanfold/job";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { sweep } from "../../../test/sweeps.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
@@ -88,6 +88,13 @@ const damage = fc.option(
   { freq: 2, nil: undefined },
 );
 
+/** Their names are among the paths, so that `pruned` keeps them. */
+const declarations = fc.constantFrom<object>(
+  { b: optional("json") },
+  { b: { type: "bigint?", path: ["a", "a"] }, 7: optional("json") },
+  { b: { type: "number?", path: ["a", "b", "é"] }, 7: { type: "string?", path: ["a", "b"] } },
+);
+
 function pruned(value: unknown, within: readonly (readonly string[])[]): unknown {
   if (
     within.some(({ length }) => length === 0) ||
@@ -122,7 +129,8 @@ test("gives the values, offsets and errors of whole lines, also if the damage is
       damage,
       fc.constantFrom("\n", "\r\n"),
       fc.boolean(),
-      async (all, change, end, rounds) => {
+      fc.option(declarations, { nil: undefined, freq: 2 }),
+      async (all, change, end, rounds, fields) => {
         let bytes = Buffer.from(all.join(end));
         if (change !== undefined) {
           const at = change[0] % (bytes.length + 1);
@@ -133,13 +141,17 @@ test("gives the values, offsets and errors of whole lines, also if the damage is
           ]);
         }
         const path = fileOf(folder, "lines.jsonl", Buffer.concat([Buffer.from(first), bytes]));
-        const { reader } = jsonLines(rounds ? { longNumbers: "round" } : {});
-        expect(await outcome(reader, path, { ...request, blockBytes: 256 })).toEqual(
-          await outcome(reader, path, { blockBytes: 256 }),
-        );
+        const { reader } = jsonLines({
+          ...(rounds && { longNumbers: "round" }),
+          ...(fields && { fields }),
+        } as never);
+        vi.stubEnv("FANFOLD_OFF", "json-paths");
+        const expected = await outcome(reader, path, { blockBytes: 256, isQuiet: true });
+        vi.unstubAllEnvs();
+        expect(await outcome(reader, path, { ...request, blockBytes: 256, isQuiet: true })).toEqual(expected);
       },
     ),
-    { numRuns: sweep({ sample: 1000, full: 30_000 }) },
+    { numRuns: sweep({ sample: 600, full: 30_000 }) },
   );
 });
 

@@ -59,6 +59,11 @@ export function exactValue(line: string, bigints: Bigints = "needed"): unknown {
   }
 }
 
+/** Parses the valid text of one value of a line, with the result that it has within that line. */
+export function valueOfPart(json: string, bigints: Bigints = "needed"): unknown {
+  return json[0] === '"' || isPlainLine(json) ? JSON.parse(json) : exactValue(json, bigints);
+}
+
 /** Parses a text that holds several consecutive JSON values. Returns undefined if any of them is invalid. */
 export function severalValues(
   text: string,

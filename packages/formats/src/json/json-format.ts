@@ -1,7 +1,7 @@
 /** The reader and writer of `jsonLines()`. */
 
 import { RewrittenBytes } from "@fanfold/stores";
-import { exactValue, hasPlainNumbers, isPlainLine } from "../columns/json-values.js";
+import { hasPlainNumbers, valueOfPart } from "../columns/json-values.js";
 import { isWrittenAsDouble } from "../columns/whole-numbers.js";
 import type { FormatReader, FormatWriter, ReaderOf, WriterOf } from "../format.js";
 import type { OpenInput } from "../open-input.js";
@@ -15,7 +15,7 @@ import { isEarlierOutput } from "./earlier-numbers.js";
 import { documentToLines, isDocument } from "./json-document.js";
 import { jsonFieldParser, jsonLineBatch, rounded } from "./json-lines.js";
 import { JsonLinesSink } from "./json-sink.js";
-import { pickingParser } from "./picked-values.js";
+import { type Picking, pickingParser } from "./picked-values.js";
 
 type JsonSpec = ReaderOf<"jsonLines">;
 
@@ -47,12 +47,21 @@ function recordsOf({ fields, longNumbers }: JsonSpec, session: ReadSession): Blo
   let project = rounds ? (value: unknown): unknown => rounded(value) : undefined;
   let isDecided = rounds;
   const whole: BatchParser = (block, context) => jsonLineBatch(block, context, project);
-  const parse = (json: string): unknown => {
-    const value = json[0] === '"' || isPlainLine(json) ? JSON.parse(json) : exactValue(json);
-    return project === undefined ? value : project(value);
+  const { paths, unseen } = session;
+  const picking: Omit<Picking, "paths"> = {
+    parse: (json) => (project === undefined ? valueOfPart(json) : project(valueOfPart(json))),
+    // Lines stay whole while a field may be misspelled, because its error lists the fields that a row has.
+    recordsOf(objects) {
+      if (unseen.size === 0) return objects;
+      for (const name of unseen) if (objects.some((object) => name in object)) unseen.delete(name);
+      return undefined;
+    },
   };
   return {
-    ...lineRecords(pickingParser(whole, parse, session), session),
+    ...lineRecords(
+      paths === undefined ? whole : pickingParser(whole, { ...picking, paths }, session),
+      session,
+    ),
     prepare({ bytes, length }, path) {
       if (isDecided || hasPlainNumbers(bytes, length)) return undefined;
       isDecided = true;

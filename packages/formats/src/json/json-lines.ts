@@ -16,13 +16,16 @@ import {
   hasPlainNumbers,
   isPlainLine,
   severalValues,
+  valueOfPart,
 } from "../columns/json-values.js";
 import { objectMaker } from "../columns/record-makers.js";
-import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
+import { type BlockFormat, blockBatch, fitsKernels, type ReadSession } from "../text/block-batch.js";
 import { ColumnRecords } from "../text/column-records.js";
+import type { BatchParser } from "../text/text-batches.js";
 import { type BlockContext, linesOf } from "../text/text-lines.js";
 import { absentJsonFields } from "./absent-fields.js";
 import { jsonField, nestedJsonField, valueAt } from "./json-field.js";
+import { type Picking, pickingParser } from "./picked-values.js";
 
 /**
  * Returns a parser that reads the declared fields of one object per line. The parser throws as
@@ -39,46 +42,59 @@ export function jsonFieldParser(
   const leaves = fields.flatMap(leavesOf);
   const bigints = leaves.some(({ type }) => type === "bigint" || isExactTime(type)) ? "all" : "needed";
   const hasDecimals = leaves.some(({ type }) => isDecimalType(type));
+  const project: Projection = (value, problem, text) => {
+    if (typeof value !== "object" || value === null || Array.isArray(value)) {
+      throw problem("it is not an object, but fields are declared");
+    }
+    const record = value as Record<string, unknown>;
+    // Parse again with numbers as text if a double may have lost digits of a long decimal.
+    const spelled = hasDecimals && /[\d.]{16}/.test(text) ? withNumbersAsText(text) : undefined;
+    return make(
+      fields.map((field) => {
+        if (field.nested !== undefined) {
+          const numbers = {
+            spelled: spelled && valueAt(spelled, field),
+            rounded: rounds ? rounded : undefined,
+          };
+          return nestedJsonField(valueAt(record, field), field, problem, numbers);
+        }
+        const own = valueAt(spelled !== undefined && isDecimalType(field.type) ? spelled : record, field);
+        return jsonField(rounds && field.type === "number" ? rounded(own) : own, field, problem);
+      }),
+    );
+  };
   const format: BlockFormat = {
     layout,
-    fallback: (block, context) =>
-      jsonLineBatch(
-        block,
-        context,
-        (value, problem, text) => {
-          if (typeof value !== "object" || value === null || Array.isArray(value)) {
-            throw problem("it is not an object, but fields are declared");
-          }
-          const record = value as Record<string, unknown>;
-          // Parse again with numbers as text if a double may have lost digits of a long decimal.
-          const spelled = hasDecimals && /[\d.]{16}/.test(text) ? withNumbersAsText(text) : undefined;
-          return make(
-            fields.map((field) => {
-              if (field.nested !== undefined) {
-                const numbers = {
-                  spelled: spelled && valueAt(spelled, field),
-                  rounded: rounds ? rounded : undefined,
-                };
-                return nestedJsonField(valueAt(record, field), field, problem, numbers);
-              }
-              const own = valueAt(
-                spelled !== undefined && isDecimalType(field.type) ? spelled : record,
-                field,
-              );
-              return jsonField(rounds && field.type === "number" ? rounded(own) : own, field, problem);
-            }),
-          );
-        },
-        bigints,
-      ),
+    fallback: (block, context) => jsonLineBatch(block, context, project, bigints),
     make: (block, numberer) => columns.read(block, numberer),
     parts: (block, numberer, path) => columns.parts(block, numberer, path),
   };
+  // A decimal may need the text of its line.
+  const parse: BatchParser =
+    fitsKernels(layout) || hasDecimals
+      ? (block, context) => blockBatch(format, block, context, session)
+      : pickingParser(format.fallback, declaredPicking(fields, project, bigints), session);
   const hasOptional = fields.some(({ isOptional }) => isOptional);
   return (block, context) => {
     const absent = hasOptional && block.offset === 0 ? absentJsonFields(block, fields) : undefined;
     if (absent !== undefined) context.warn?.("fields", `${context.path}: ${absent}`);
-    return blockBatch(format, block, context, session);
+    return parse(block, context);
+  };
+}
+
+/** A line that does not fit the declarations is parsed again whole, for its error. */
+function declaredPicking(fields: readonly FieldSpec[], project: Projection, bigints: Bigints): Picking {
+  const problem = (reason: string): FanfoldError => new FanfoldError("RECORD_MALFORMED", reason);
+  return {
+    paths: fields.map(({ name, path }) => path ?? [name]),
+    parse: (json) => valueOfPart(json, bigints),
+    recordsOf(objects) {
+      try {
+        return objects.map((object) => project(object, problem, ""));
+      } catch {
+        return undefined;
+      }
+    },
   };
 }
 

@@ -1,88 +1,59 @@
-/** Reads JSON objects without declared fields, and makes only the values that the job uses. */
+/** Reads JSON objects with a kernel that makes only the values at some paths. */
 import { type FieldPath, isSwitchedOff } from "@fanfold/job";
-import {
-  canScan,
-  FallbackLines,
-  type RecordBatch,
-  type RecordBlock,
-  type TextNumberer,
-} from "@fanfold/records";
-import type { LineBlock } from "@fanfold/stores";
+import { canScan, FallbackLines, type RecordBlock, type TextNumberer } from "@fanfold/records";
 import { type BlockFormat, blockBatch, type MadeRecords, type ReadSession } from "../text/block-batch.js";
 import type { BatchParser } from "../text/text-batches.js";
-import type { BlockContext } from "../text/text-lines.js";
 
 const lineFeed = 10;
 
-/**
- * Returns a parser whose records have only the paths that the session reads; `whole` if it reads all.
- *
- * @param parse converts the text of one value as `whole` would
- */
-export function pickingParser(
-  whole: BatchParser,
-  parse: (json: string) => unknown,
-  session: ReadSession,
-): BatchParser {
-  const { paths } = session;
-  if (paths === undefined || !canScan(paths) || isSwitchedOff("json-paths")) return whole;
-  const picked = new PickedValues(paths, parse, session.unseen);
+export interface Picking {
+  readonly paths: readonly FieldPath[];
+  /** Converts the text of one value as the parser of whole lines would. */
+  parse(json: string): unknown;
+  /** Returns the records for objects that have only the paths; `undefined` if their lines must be parsed whole. */
+  recordsOf(objects: readonly Record<string, unknown>[]): readonly unknown[] | undefined;
+}
+
+/** Returns a parser that makes only the paths where it can, and otherwise uses `whole`. */
+export function pickingParser(whole: BatchParser, picking: Picking, session: ReadSession): BatchParser {
+  if (!canScan(picking.paths) || isSwitchedOff("json-paths")) return whole;
+  const fallbackLines = new FallbackLines();
   const format: BlockFormat = {
     layout: { kind: "json", fields: [] },
     fallback: whole,
-    make: (block, numberer) => picked.read(block, numberer),
+    make: (block, numberer) => pickedRecords(block, picking, numberer, fallbackLines),
   };
-  return (block: LineBlock, context: BlockContext): RecordBatch =>
-    blockBatch(format, block, context, session);
+  return (block, context) => blockBatch(format, block, context, session);
 }
 
-class PickedValues {
-  readonly #paths: readonly FieldPath[];
-  readonly #parse: (json: string) => unknown;
-  readonly #unseen: Set<string>;
-  readonly #fallbackLines = new FallbackLines();
-
-  constructor(paths: readonly FieldPath[], parse: (json: string) => unknown, unseen: Set<string>) {
-    this.#paths = paths;
-    this.#parse = parse;
-    this.#unseen = unseen;
-  }
-
-  read(block: RecordBlock, numberer: TextNumberer): MadeRecords {
-    const scanner = numberer.scannerOf(this.#paths);
-    const shift = numberer.load(block.bytes, block.start, block.end, lineFeed) - block.start;
-    const [records, starts]: [unknown[], (number | (() => number))[]] = [[], []];
-    for (let at = block.start; at < block.end; ) {
-      const scan = scanner.scan(at + shift, block.end + shift, this.#parse);
-      // Lines stay whole while a field may be misspelled, because its error lists the fields that a row has.
-      const isSure = this.#hasSeenAll(scan.records);
-      if (isSure) {
-        records.push(...scan.records);
-        for (const start of scan.starts) starts.push(start - shift);
-        at = scan.end - shift;
-        if (!scan.needsFallback) continue;
-      }
-      const count = scan.records.length;
-      const { batch, end } = block.linesAt(
-        at,
-        isSure || count === 0 ? this.#fallbackLines.next(count) : count,
-      );
-      for (const [index, record] of batch.records.entries()) {
-        records.push(record);
-        starts.push(() => batch.offsetOf(index) - block.offset);
-      }
-      at = end;
+function pickedRecords(
+  block: RecordBlock,
+  { paths, parse, recordsOf }: Picking,
+  numberer: TextNumberer,
+  fallbackLines: FallbackLines,
+): MadeRecords {
+  const scanner = numberer.scannerOf(paths);
+  const shift = numberer.load(block.bytes, block.start, block.end, lineFeed) - block.start;
+  const [records, starts]: [unknown[], (number | (() => number))[]] = [[], []];
+  for (let at = block.start; at < block.end; ) {
+    const scan = scanner.scan(at + shift, block.end + shift, parse);
+    const count = scan.records.length;
+    const picked = count === 0 ? [] : recordsOf(scan.records);
+    if (picked !== undefined) {
+      records.push(...picked);
+      for (const start of scan.starts) starts.push(start - shift);
+      at = scan.end - shift;
+      if (!scan.needsFallback) continue;
     }
-    return {
-      records,
-      starts: (index) => (typeof starts[index] === "function" ? starts[index]() : starts[index]!),
-    };
+    const { batch, end } = block.linesAt(at, picked === undefined ? count : fallbackLines.next(count));
+    for (const [index, record] of batch.records.entries()) {
+      records.push(record);
+      starts.push(() => batch.offsetOf(index) - block.offset);
+    }
+    at = end;
   }
-
-  /** Returns whether each wanted field has occurred before these records. */
-  #hasSeenAll(records: readonly object[]): boolean {
-    if (this.#unseen.size === 0) return true;
-    for (const name of this.#unseen) if (records.some((record) => name in record)) this.#unseen.delete(name);
-    return false;
-  }
+  return {
+    records,
+    starts: (index) => (typeof starts[index] === "function" ? starts[index]() : starts[index]!),
+  };
 }

@@ -99,7 +99,7 @@ export function blockBatch(
  */
 const kernelFieldsMax = { json: 64, delimited: 512 } as const;
 
-function fitsKernels(layout: BlockLayout): boolean {
+export function fitsKernels(layout: BlockLayout): boolean {
   if (!("fields" in layout)) return true;
   const { fields, kind } = layout;
   return (

@@ -36,10 +36,10 @@ export class PathScanner {
   readonly #cellsAt: number;
   readonly #recordWords: number;
 
-  /** @param paths none may lie within another */
   constructor(kernel: Kernel, paths: readonly FieldPath[]) {
     this.#kernel = kernel;
-    for (const path of paths) path.reduce(childOf, this.#root);
+    // A value that is wanted whole must be a leaf, even if another path leads into it.
+    for (const leaf of paths.map((path) => path.reduce(childOf, this.#root))) leaf.children.length = 0;
     const nodes = inPreorder(this.#root);
     this.#recordWords = nodes.length * cellWords;
     this.#rootAt = kernel.allocate(4 * this.#recordWords);
