@@ -116,7 +116,7 @@ it.runIf(hasOracles)(
     for (const path of ["out/parquet", "out/arrow", "tables/delta"]) {
       const { stdout } = await fanfold(["schema", path], { cwd: dir });
       expect(stdout.replaceAll(/\s|\?|optional\(|\)/g, ""), path).toContain(
-        'items:list(struct({price:"decimal(20,2",day:"date",sizes:"int32[]",}',
+        'items:list(struct({price:decimal(20,2,day:"date",sizes:"int32[]",}',
       );
     }
     await fanfold(["init", "first", "--from", "in.jsonl"], { cwd: dir });

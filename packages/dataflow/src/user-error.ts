@@ -1,6 +1,7 @@
 /** Formats errors of user code as one sentence that names the function, what it threw, and the record or key that it was given. */
 import { inspect } from "node:util";
 import {
+  Decimal,
   describeThrown,
   type ErrorDetails,
   FanfoldError,
@@ -111,6 +112,7 @@ function print(key: unknown): string {
   if (typeof key === "string")
     return JSON.stringify(key.length > printedMax ? key.slice(0, printedMax) : key);
   if (typeof key === "bigint") return `${key}n`;
+  if (key instanceof Decimal) return String(key);
   if (key instanceof Date) return Number.isNaN(key.getTime()) ? "Invalid Date" : key.toISOString();
   if (key instanceof Uint8Array) return `bytes ${Buffer.from(key.subarray(0, 32)).toString("hex")}`;
   if (Array.isArray(key)) return `[${key.slice(0, 10).map(print).join(", ")}]`;

@@ -1,4 +1,4 @@
-import type { ColumnDeclaration } from "@fanfold/job";
+import type { FlatColumns } from "@fanfold/job";
 
 /** The part of the `DuckDBConnection` of `@duckdb/node-api` that needs no types of that package. */
 export interface DuckdbConnection {
@@ -6,7 +6,7 @@ export interface DuckdbConnection {
   run(sql: string, values?: readonly unknown[] | Readonly<Record<string, unknown>>): Promise<unknown>;
 }
 
-export interface DuckdbOptions<F extends ColumnDeclaration> {
+export interface DuckdbOptions<F extends FlatColumns> {
   /** One query. `$name` stands for the job's parameter of that name, which is bound and never pasted into the text. */
   readonly query: string;
   /** The names and types of the columns to read from the query's result. */

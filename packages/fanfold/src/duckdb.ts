@@ -1,10 +1,10 @@
 /** The entry point of `fanfold/duckdb`, which makes a SQL query an input. */
 
 import {
-  type ColumnDeclaration,
   type ColumnRecord,
   columnSpecs,
   FanfoldError,
+  type FlatColumns,
   type OptionNames,
   type Source,
   type SourceFileContext,
@@ -15,7 +15,7 @@ import { copyQuery } from "./duckdb-query.js";
 
 export type { DuckdbConnection, DuckdbOptions } from "./duckdb-options.js";
 
-const duckdbOptions: OptionNames<DuckdbOptions<ColumnDeclaration>> = {
+const duckdbOptions: OptionNames<DuckdbOptions<FlatColumns>> = {
   query: ["sql"],
   fields: ["columns", "schema"],
   extensions: [],
@@ -30,9 +30,7 @@ const duckdbOptions: OptionNames<DuckdbOptions<ColumnDeclaration>> = {
  * @example
  * duckdb({ query: "SELECT shop, sum(amount) AS total FROM read_csv($file) GROUP BY shop", fields: { shop: "string", total: "number" } })
  */
-export function duckdb<const F extends ColumnDeclaration>(
-  options: DuckdbOptions<F>,
-): Source<ColumnRecord<F>> {
+export function duckdb<const F extends FlatColumns>(options: DuckdbOptions<F>): Source<ColumnRecord<F>> {
   const warnings = warned("duckdb", options, duckdbOptions);
   const { query, extensions = [], setup } = options;
   const invalid = (reason: string): FanfoldError => new FanfoldError("JOB_INVALID", `duckdb: ${reason}`);

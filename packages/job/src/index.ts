@@ -126,6 +126,7 @@ export { type SplitFieldsOptions, splitFields, tsv } from "./formats/delimited.j
 export { type DeltaOptions, delta } from "./formats/delta.js";
 export {
   type DecimalType,
+  decimalDigitsMax,
   decimalOf,
   digitsOf,
   type ExactTimeType,
@@ -184,10 +185,13 @@ export {
   columnSpecs,
   columnTypeText,
   type DeclaredRecord,
+  decimal,
+  decimalField,
   type FieldDeclaration,
   type FieldOptions,
   type FieldSpec,
   type FieldType,
+  type FlatColumns,
   isDateType,
   isInferred,
   list,
@@ -337,6 +341,7 @@ export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schem
 export { isSwitchedOff, type Switch, switchedOff, switches } from "./switches.js";
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
 export { copyOf, fieldsBesideElements } from "./values/copy-of.js";
+export { Decimal, hasDecimal, shortestText } from "./values/decimal.js";
 export type { Emit, Key } from "./values/key.js";
 export { KeyMap } from "./values/key-map.js";
 export {

@@ -3,6 +3,7 @@ import {
   type Aggregator,
   aggregatorFacts,
   type ColumnSpec,
+  decimalDigitsMax,
   digitsOf,
   isComposition,
   isDecimalType,
@@ -11,7 +12,7 @@ import {
 } from "@fanfold/job";
 import type { Schema } from "./schema.js";
 
-export type FieldType = Pick<ColumnSpec, "type" | "elements" | "nested">;
+export type FieldType = Pick<ColumnSpec, "type" | "elements" | "nested" | "isDecimal">;
 export type ColumnTypes = ReadonlyMap<string, FieldType>;
 export type TypeEntry = readonly [name: string, type: FieldType | undefined];
 /** A later entry replaces an earlier one with the same name. */
@@ -65,7 +66,7 @@ export function commonTypes(inputs: readonly ColumnTypes[], sides: readonly Side
 function holdingBoth(a: FieldType | undefined, b: FieldType | undefined): FieldType | undefined {
   if (a === undefined || b === undefined || a.elements?.areOptional !== b.elements?.areOptional)
     return undefined;
-  if (JSON.stringify(a.nested) !== JSON.stringify(b.nested)) return undefined;
+  if (JSON.stringify(a.nested) !== JSON.stringify(b.nested) || a.isDecimal !== b.isDecimal) return undefined;
   if (!isDecimalType(a.type) || !isDecimalType(b.type)) return a.type === b.type ? a : undefined;
   const [ofA, ofB] = [digitsOf(a.type), digitsOf(b.type)];
   if (ofA.scale !== ofB.scale) return undefined;
@@ -82,8 +83,12 @@ export function typeOfResult(
   if (others.length > 0 || (isComposition(aggregator) && aggregator.resultOf([0]) !== 0)) return undefined;
   const { field, by } = part!;
   if (by.inner !== undefined) return typeOfResult(by.inner, types);
+  const taken = field === undefined ? undefined : types.get(field);
+  // The values alone would not tell the type, because a sum without values is the number 0.
+  if (by.kind === "sum" && taken?.isDecimal === true && isDecimalType(taken.type))
+    return { ...taken, type: `decimal(${decimalDigitsMax},${digitsOf(taken.type).scale})` };
   const { result } = aggregatorFacts(by);
   if (result === "count") return counted;
   if (result === "number") return { type: "number" };
-  return field !== undefined && result === "value" ? types.get(field) : undefined;
+  return result === "value" ? taken : undefined;
 }

@@ -33,5 +33,5 @@ export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./outp
 export { recordsFileOf } from "./output/published-names.js";
 export { withEarlierDays } from "./output/updates/earlier-days.js";
 export { firstRows } from "./survey/first-rows.js";
-export { type FieldGuess, optionsOf, type Survey } from "./survey/survey.js";
+export { expanded, type FieldGuess, optionsOf, type Survey } from "./survey/survey.js";
 export { surveyInput } from "./survey/survey-input.js";

@@ -18,7 +18,7 @@ const exampleValues: Readonly<Record<string, string>> = {
   timestamp: "new Date(0)",
   timestamp_us: "0n",
   timestamp_ns: "0n",
-  decimal: '"0"',
+  decimal: 'Decimal.from("2")',
   bytes: "new Uint8Array()",
   any: "null",
   json: "null",
@@ -92,7 +92,7 @@ function testOf({ fields, format }: Survey, rows: string): string {
   const record = fields.length > 0 ? `{\n${members.join("")}}` : format === "splitFields" ? '["a"]' : '"a"';
   return `import assert from "node:assert/strict";
 import { test } from "node:test";
-import { testJob } from ${literal("fanfold/testing")};
+${record.includes("Decimal.from") ? `import { Decimal } from ${literal("fanfold")};\n` : ""}import { testJob } from ${literal("fanfold/testing")};
 import pipeline from "./summary.ts";
 
 const record = ${record};

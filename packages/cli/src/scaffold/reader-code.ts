@@ -2,7 +2,7 @@
  * Generates the TypeScript code of the reader for an inspected input. Names and values from the files appear in it
  * only as string literals.
  */
-import { type FieldGuess, optionsOf, type Survey } from "@fanfold/tables";
+import { expanded, type FieldGuess, optionsOf, type Survey } from "@fanfold/tables";
 import { counted } from "../display/figures.js";
 import { visibleText } from "../display/terminal-safe.js";
 
@@ -64,19 +64,24 @@ function noteOf({ type, parts, note }: FieldGuess): string | undefined {
   return note ?? (type.startsWith("list") ? noteOf(parts![0]!) : undefined);
 }
 
-function typeCode({ type, parts }: FieldGuess): string {
+function typeCode(field: FieldGuess): string {
+  const { type, parts, digits } = expanded(field);
   if (parts === undefined) return literal(type);
-  const own = type.startsWith("list")
-    ? `list(${typeCode(parts[0]!)})`
-    : ["struct({", ...fieldLines(parts), "})"].join("\n");
+  const own = digits
+    ? `decimal(${digits.join(", ")})`
+    : type.startsWith("list")
+      ? `list(${typeCode(parts[0]!)})`
+      : ["struct({", ...fieldLines(parts), "})"].join("\n");
   return type.endsWith("?") ? `optional(${own})` : own;
 }
 
 /** Returns the functions that the declaration of some fields calls. */
 export function nestingCalls(fields: readonly FieldGuess[]): readonly string[] {
-  return fields.flatMap(({ type, parts }) =>
-    parts === undefined
-      ? []
-      : [type.replace("?", ""), ...(type.endsWith("?") ? ["optional"] : []), ...nestingCalls(parts)],
-  );
+  return fields
+    .map(expanded)
+    .flatMap(({ type, parts }) =>
+      parts === undefined
+        ? []
+        : [type.replace("?", ""), ...(type.endsWith("?") ? ["optional"] : []), ...nestingCalls(parts)],
+    );
 }

@@ -1,5 +1,5 @@
 /** Turns the values of some fields into parts of a key, whose bytes sort as `orderBy` promises. */
-import { compareKeys, isMissing, type Key } from "@fanfold/job";
+import { compareKeys, Decimal, isMissing, type Key } from "@fanfold/job";
 import {
   descendingKey,
   descendingNumbers,
@@ -39,7 +39,10 @@ export function orderAppender(
       key.push(isMissing(value));
       if (isMissing(value)) continue;
       if (typeof value === "object") checkKeyField(value, step, fields[i]!);
-      keys?.seePart(typeof value === "bigint" ? 0 : value, getters.length === 1 ? -1 : i);
+      keys?.seePart(
+        typeof value === "bigint" || value instanceof Decimal ? 0 : value,
+        getters.length === 1 ? -1 : i,
+      );
       if (typeof value === "number" && Math.abs(value) <= Number.MAX_SAFE_INTEGER)
         key.push(reversers[i]?.(value) ?? value);
       // In descending order, encode `NaN` as an empty tuple. That sorts after the bytes of all other values,
@@ -82,9 +85,10 @@ export function orderEncoder(
 
 /**
  * Returns key elements by which numbers and bigints sort together: the nearest double and, for large values,
- * the remainder.
+ * the remainder. A Decimal follows its nearest double too.
  */
 function partsOf(value: unknown): readonly Key[] {
+  if (value instanceof Decimal) return [Number(value), value as unknown as Key];
   if (typeof value !== "number" && typeof value !== "bigint") return [value as Key];
   const nearest = Number(value);
   if (Math.abs(nearest) <= Number.MAX_SAFE_INTEGER) return [nearest];

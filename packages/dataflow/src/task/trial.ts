@@ -7,7 +7,7 @@
  * have this overhead.
  */
 
-import { FanfoldError } from "@fanfold/job";
+import { copyOf, FanfoldError, hasDecimal } from "@fanfold/job";
 import { decodeValueAt, isPlainScalar, trialBytesMax, ValueEncoder } from "@fanfold/records";
 import { Counters } from "../counters.js";
 import type { Guard } from "../guard.js";
@@ -149,7 +149,7 @@ export class Trial {
  */
 function cloneOf(value: unknown): unknown {
   try {
-    return structuredClone(value);
+    return hasDecimal(value) ? copyOf(value) : structuredClone(value);
   } catch {
     return value;
   }

@@ -10,6 +10,7 @@ import {
   type AnyPipeline,
   type CombineFunction,
   copyOf,
+  hasDecimal,
   type JobLog,
   type Split,
 } from "@fanfold/job";
@@ -199,7 +200,7 @@ function sourceOf(part: readonly Placed[]): AttemptPorts["source"] {
       yield {
         path: inputPath,
         // Each run gets a copy, because `map` may modify its record.
-        records: part.map(({ record }) => structuredClone(record)),
+        records: part.map(({ record }) => (hasDecimal(record) ? copyOf(record) : structuredClone(record))),
         offsetOf: (index) => part[index]?.offset ?? 0,
         inputBytes: part.length,
       };

@@ -4,6 +4,7 @@
  */
 
 import {
+  decimalField,
   decimalOf,
   type FanfoldError,
   type FieldSpec,
@@ -151,7 +152,7 @@ function typedValue(text: string, field: FieldSpec, { decimal, longNumbers }: Ce
     return /^f(?:alse)?$/i.test(text) ? false : undefined;
   }
   const plain = plainNumber(text, decimal);
-  if (isDecimalType(type)) return decimalOf(plain, type);
+  if (isDecimalType(type)) return decimalField(decimalOf(plain, type), field);
   if (type === "bigint") {
     const digits = wholeDigits(plain);
     return digits === undefined ? undefined : BigInt(digits);

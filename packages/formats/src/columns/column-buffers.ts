@@ -1,5 +1,6 @@
 /** Collects the values of one column of a row group in typed arrays, from which Parquet and Arrow are encoded. */
-import { type Column, storedAt } from "@fanfold/records";
+import { hasDecimal } from "@fanfold/job";
+import { type Column, decodeValue, encodeValue, storedAt } from "@fanfold/records";
 import { msPerDay } from "./whole-days.js";
 
 /** The initial capacity is small, because a partitioned table may have a million files of a few rows each. */
@@ -253,11 +254,15 @@ export class ValueBuffer extends ColumnBuffer {
   }
 
   content(): BufferContent {
-    return { bytes: new Uint8Array(), rest: this.#values };
+    // `v8.serialize` would turn a Decimal into a plain object.
+    return {
+      bytes: new Uint8Array(),
+      rest: hasDecimal(this.#values) ? encodeValue(this.#values) : this.#values,
+    };
   }
 
   addContent({ rest }: BufferContent): void {
-    for (const value of rest as unknown[]) this.add(value);
+    for (const value of (rest instanceof Uint8Array ? decodeValue(rest) : rest) as unknown[]) this.add(value);
   }
 
   override clear(freesMemory: boolean): void {

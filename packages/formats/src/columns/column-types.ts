@@ -6,6 +6,9 @@
 import {
   type ColumnSpec,
   type ColumnValueType,
+  Decimal,
+  decimalDigitsMax,
+  digitsOf,
   type ExactType,
   FanfoldError,
   isDecimalType,
@@ -40,6 +43,8 @@ export function isList(value: unknown): value is readonly unknown[] {
 function typeOf(value: unknown, name: string): ColumnType {
   if (value === null || value === undefined) return { kind: "nothing" };
   if (value instanceof Date) return { kind: "timestamp" };
+  if (value instanceof Decimal)
+    return { kind: `decimal(${decimalDigitsMax},${Math.min(value.scale, decimalDigitsMax)})` };
   if (value instanceof Uint8Array) return { kind: "bytes" };
   if (value instanceof Float32Array) return { kind: "list", item: { kind: "float32" } };
   if (isList(value)) return { kind: "list", item: typeOfAll(Array.from(value), `${name}[]`) };
@@ -74,6 +79,10 @@ export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnTy
     return { kind: "object", fields };
   }
   if (a.kind === b.kind) return a;
+  if (isDecimalType(a.kind) && isDecimalType(b.kind))
+    return {
+      kind: `decimal(${decimalDigitsMax},${Math.max(digitsOf(a.kind).scale, digitsOf(b.kind).scale)})`,
+    };
   if ([a, b].every(({ kind }) => ["number", "float32", "int32"].includes(kind))) return { kind: "number" };
   // Dates and timestamps can mix: a job that ran across an upgrade has some files with the types from its
   // plan, and some with inferred types.
@@ -103,7 +112,7 @@ class UnfitValue extends Error {
   }
 }
 
-/** The error for a value that only needs a column, a field or a type that the first rows did not have. */
+/** The error for a value that only needs a column, a field, a type or digits that the first rows did not have. */
 export class LateValue extends UnfitValue {}
 
 /** Creates an `UnfitValue`. A caller up the stack must convert it with `namingFormat`. */
@@ -190,6 +199,10 @@ export function storedValue(value: unknown, type: ColumnType, name: string): unk
     const stored = storedScalar(value, type.kind);
     if (stored !== undefined) return stored;
   }
+  if (isDecimalType(type.kind) && value instanceof Decimal) {
+    const problem = `is of type ${type.kind}, and cannot hold ${value}; round it with round(), or declare more digits`;
+    throw new LateValue(name, problem, true);
+  }
   if (type.kind === "string" && typeof value === "string") {
     const problem = `cannot hold ${described(value)}, which has a lone surrogate: half of a character such as an emoji, as slice() can leave it; repair the text with toWellFormed()`;
     throw new UnfitValue(name, problem, true);
@@ -215,6 +228,7 @@ function storedFields(value: object, fields: ReadonlyMap<string, ColumnType>, na
 
 function described(value: unknown): string {
   if (value instanceof Date) return isDate(value) ? "a date" : "an invalid date";
+  if (value instanceof Decimal) return `the Decimal ${value}`;
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object") return "an object";
   return typeof value === "string" ? `the text ${quotedStart(value)}` : `the ${typeof value} ${value}`;

@@ -4,6 +4,7 @@ import {
   type ColumnSpec,
   type ColumnValueType,
   columnTypeText,
+  decimalField,
   type FieldSpec,
   isDateType,
   isDecimalType,
@@ -56,7 +57,7 @@ function typedValue(value: unknown, column: ColumnSpec): unknown {
   const typed = isExactTime(type)
     ? exactTime(value, column, type)
     : isDecimalType(type)
-      ? decimalValue(value, type)
+      ? decimalField(decimalValue(value, type), column)
       : typedAs[type](value);
   if (type === "number" && typeof value === "string" && typed !== undefined) warnIfRounded(value, column);
   if (typed !== undefined) return typed;

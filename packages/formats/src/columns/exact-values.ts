@@ -4,6 +4,7 @@
  */
 import {
   type ColumnSpec,
+  Decimal,
   type DecimalType,
   decimalOf,
   type ExactTimeType,
@@ -52,10 +53,12 @@ export function exactTimeText(value: unknown, type: ExactTimeType): string | und
 }
 
 /**
- * Converts text, a bigint or a number to the text of a decimal. Only a number is rounded, and only if
+ * Converts text, a Decimal, a bigint or a number to the text of a decimal. Only a number is rounded, and only if
  * `rounds` is set.
  */
 export function decimalValue(value: unknown, type: DecimalType, rounds = false): string | undefined {
   if (typeof value === "number") return decimalOf(String(value), type, rounds);
-  return typeof value === "string" || typeof value === "bigint" ? decimalOf(String(value), type) : undefined;
+  return typeof value === "string" || typeof value === "bigint" || value instanceof Decimal
+    ? decimalOf(String(value), type)
+    : undefined;
 }

@@ -13,13 +13,13 @@
  * | other typed arrays | array of numbers |
  * | Map | array of `[key, value]` pairs |
  * | Set | array |
- * | RegExp, Error | string |
+ * | Decimal, RegExp, Error | string |
  * | an instance without fields of its own, such as a URL | the result of its `toJSON()`; without one `{}`, with a warning |
  *
  * Lone surrogates are escaped, and so preserved. No other value silently becomes `null` or is omitted.
  */
 
-import { FanfoldError, type JsonDialect, warnJob, writeJson } from "@fanfold/job";
+import { Decimal, FanfoldError, type JsonDialect, warnJob, writeJson } from "@fanfold/job";
 import { isPlainPrototype } from "@fanfold/records";
 import { isFirstWarning } from "../reader-warning.js";
 import { isHeldByDouble } from "./whole-numbers.js";
@@ -72,7 +72,7 @@ function isPlainJson(value: unknown, depth: number): boolean {
 }
 
 /**
- * Returns the text of an object that all text formats write as a single string: a date, bytes, a regular
+ * Returns the text of an object that all text formats write as a single string: a date, bytes, a Decimal, a regular
  * expression or an error.
  */
 export function simpleTextOf(value: object): string | undefined {
@@ -83,7 +83,7 @@ export function simpleTextOf(value: object): string | undefined {
   if (value instanceof ArrayBuffer) return Buffer.from(value).toString("base64");
   if (value instanceof DataView)
     return simpleTextOf(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
-  if (value instanceof RegExp || value instanceof Error) return String(value);
+  if (value instanceof Decimal || value instanceof RegExp || value instanceof Error) return String(value);
   return undefined;
 }
 

@@ -6,7 +6,15 @@
  */
 
 import { deserialize, serialize } from "node:v8";
-import { type ColumnSpec, type ColumnValueType, digitsOf, isDecimalType, isExactTime } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  type ColumnValueType,
+  digitsOf,
+  hasDecimal,
+  isDecimalType,
+  isExactTime,
+  copyOf as plainCopy,
+} from "@fanfold/job";
 import { AsciiTexts, type Column, storedAt } from "@fanfold/records";
 import type { SpilledPart, SpillFile } from "@fanfold/stores";
 import { BinaryBuffer } from "./binary-buffer.js";
@@ -268,7 +276,7 @@ function copyOf(value: unknown, name: string): unknown {
   }
   typeOfAll([value], name);
   try {
-    return structuredClone(value);
+    return hasDecimal(value) ? plainCopy(value) : structuredClone(value);
   } catch {
     throw unfit(name, "cannot hold an object that cannot be copied, such as a WeakMap or an iterator");
   }

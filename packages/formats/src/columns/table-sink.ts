@@ -8,7 +8,7 @@
  */
 
 import { dirname } from "node:path";
-import { type ColumnSpec, nestingOf } from "@fanfold/job";
+import { type ColumnSpec, isDecimalType, nestingOf } from "@fanfold/job";
 import { type ColumnBatch, MemoryBudget, type RecordSink, type SinkSummary } from "@fanfold/records";
 import { OutputFile, SpillFile } from "@fanfold/stores";
 import { warnOnce } from "../reader-warning.js";
@@ -96,7 +96,8 @@ export class TableSink implements RecordSink {
     const planned = plannedTypes(spec);
     for (const { name, type } of spec.earlier ?? []) {
       const own = columns.get(name);
-      const mayGrow = type.kind === "list" || type.kind === "object" || type.kind === "nothing";
+      const mayGrow =
+        type.kind === "list" || type.kind === "object" || type.kind === "nothing" || isDecimalType(type.kind);
       const fixed = own?.type ?? planned.get(name) ?? (mayGrow ? undefined : type);
       columns.set(name, new OutputColumn(own?.spec ?? { name, isOptional: true }, fixed));
     }

@@ -1,6 +1,6 @@
 /** Formats values as CSV cells that Fanfold and other programs read back as the same text. */
 
-import { type CsvWriterSpec, FanfoldError, isSwitchedOff } from "@fanfold/job";
+import { type CsvWriterSpec, Decimal, FanfoldError, isSwitchedOff } from "@fanfold/job";
 import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
 import type { LineFormat } from "../columns/line-writer.js";
 import { quotedStart } from "../quoted-start.js";
@@ -35,7 +35,7 @@ export class CellWriter {
   /** @throws `VALUE_UNSUPPORTED` for what a cell cannot hold, naming the file. */
   textOf(value: unknown, path: string): string {
     if (value === null || value === undefined) return "";
-    if (typeof value === "number" && this.#spec.decimal === ",") {
+    if ((typeof value === "number" || value instanceof Decimal) && this.#spec.decimal === ",") {
       return this.#quoted(String(value).replace(".", ","), path);
     }
     if (typeof value === "string") {

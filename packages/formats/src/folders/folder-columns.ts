@@ -2,6 +2,7 @@
 
 import {
   type ColumnSpec,
+  Decimal,
   FanfoldError,
   type FieldCondition,
   type FieldSpec,
@@ -169,6 +170,7 @@ function constantColumn(name: string, value: unknown, indices: Int32Array): Batc
 }
 
 function copyOf(value: unknown): unknown {
+  if (value instanceof Decimal) return value;
   return value instanceof Date ? new Date(value.getTime()) : Buffer.from(value as Uint8Array);
 }
 

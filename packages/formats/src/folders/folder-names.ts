@@ -1,6 +1,7 @@
 /** Formats and parses the names of partition folders, such as `country=de`, as Hive and Spark write them. */
 import { isUtf8 } from "node:buffer";
 import {
+  Decimal,
   FanfoldError,
   type FolderSpec,
   type FolderValue,
@@ -45,7 +46,12 @@ function valueText(column: string, value: unknown, isTimestamp: boolean): string
   // As in Hive, an empty string counts as null.
   if (value === null || value === undefined || value === "") return nullName;
   if (typeof value === "string" && value.isWellFormed()) return value;
-  if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean")
+  if (
+    typeof value === "number" ||
+    typeof value === "bigint" ||
+    typeof value === "boolean" ||
+    value instanceof Decimal
+  )
     return String(value);
   if (value instanceof Date && !Number.isNaN(value.getTime())) {
     // Spark accepts only this format for a timestamp.

@@ -1,7 +1,15 @@
 /** Extracts and converts the declared fields of a JSON object. */
 
-import type { FieldSpec } from "@fanfold/job";
-import { type FanfoldError, isDateType, isDecimalType, isExactTime, nestedValue, partAt } from "@fanfold/job";
+import {
+  decimalField,
+  type FanfoldError,
+  type FieldSpec,
+  isDateType,
+  isDecimalType,
+  isExactTime,
+  nestedValue,
+  partAt,
+} from "@fanfold/job";
 import { typeNamed } from "../columns/cell-values.js";
 import { dateAdvice, dateValue } from "../columns/date-values.js";
 import { decimalValue, exactTime } from "../columns/exact-values.js";
@@ -73,7 +81,7 @@ export function jsonField(
   } else if (isExactTime(field.type) || isDecimalType(field.type)) {
     const exact = isExactTime(field.type)
       ? exactTime(value, field, field.type)
-      : decimalValue(value, field.type);
+      : decimalField(decimalValue(value, field.type), field);
     if (exact !== undefined) return exact;
     if (typeof value === "string") {
       const advice = isExactTime(field.type) ? `: ${dateAdvice(value, field, "jsonLines")}` : "";

@@ -2,7 +2,8 @@
 
 import { FanfoldError } from "../errors/fanfold-error.js";
 import { copyOf } from "../values/copy-of.js";
-import type { Key } from "../values/key.js";
+import { Decimal } from "../values/decimal.js";
+import type { StepKey } from "../values/key.js";
 import { identityOf, isMissing, keyTypeOf } from "../values/key-order.js";
 import type {
   Aggregator,
@@ -16,16 +17,18 @@ import type {
 import { ofField, type Taken } from "./composition.js";
 import { ExactSum } from "./exact-sum.js";
 
-/** The exact sum of numbers and bigints, and their count. */
+/** The exact sum of numbers, bigints and Decimals, and their count. */
 class Total {
   readonly numbers: ExactSum = new ExactSum();
   bigints: bigint | undefined = undefined;
+  decimals: Decimal | undefined = undefined;
   count = 0;
 
   add(value: unknown, kind: string): this {
     if (typeof value === "number") this.numbers.add(value);
     else if (typeof value === "bigint") this.bigints = (this.bigints ?? 0n) + value;
     else if (isMissing(value)) return this;
+    else if (value instanceof Decimal) this.decimals = this.decimals?.plus(value) ?? value;
     else throw notNumeric(kind, value);
     this.count += 1;
     return this;
@@ -35,6 +38,16 @@ class Total {
     for (const part of sum) this.numbers.add(part);
     this.count += count;
     return this;
+  }
+
+  /** Returns the sum of the bigints and Decimals. */
+  get others(): bigint | Decimal | undefined {
+    return this.decimals?.plus(this.bigints ?? 0n) ?? this.bigints;
+  }
+
+  /** Returns the sum of all values if one of them is a Decimal. */
+  get decimal(): Decimal | undefined {
+    return this.decimals?.plus(this.bigints ?? 0n).plus(this.numbers.value);
   }
 
   /** Returns the sum of all values as doubles, without rounding. */
@@ -65,22 +78,28 @@ export type SumOf<V> = [V] extends [number]
   ? Combiner<number>
   : [V] extends [bigint]
     ? Combiner<bigint>
-    : Aggregator<V, NoInfer<V extends number ? number : V extends bigint ? bigint : never>>;
+    : Aggregator<
+        V,
+        NoInfer<
+          V extends number ? number : V extends bigint ? bigint : V extends Decimal ? Decimal | 0 : never
+        >
+      >;
 
-type SavedTotal = readonly [count: number, bigints: bigint | undefined, ...sum: number[]];
+type SavedTotal = readonly [count: number, others: bigint | Decimal | undefined, ...sum: number[]];
 
 function totalling(
   kind: "sum" | "mean",
-  finish: (total: Total) => number | bigint,
+  finish: (total: Total) => number | bigint | Decimal,
 ): Aggregator<never, unknown> {
   return {
     kind,
     initial: () => new Total(),
     add: (total: Total, value) => total.add(value, kind),
     addNumbers: (total: Total, numbers) => total.addNumbers(numbers),
-    save: ({ count, bigints, numbers }: Total): SavedTotal => [count, bigints, ...numbers.parts()],
-    merge: (total: Total, [count, bigints, ...sum]: SavedTotal) => {
-      if (bigints !== undefined) total.bigints = (total.bigints ?? 0n) + bigints;
+    save: ({ count, others, numbers }: Total): SavedTotal => [count, others, ...numbers.parts()],
+    merge: (total: Total, [count, others, ...sum]: SavedTotal) => {
+      if (typeof others === "bigint") total.bigints = (total.bigints ?? 0n) + others;
+      else if (others !== undefined) total.decimals = total.decimals?.plus(others) ?? others;
       return total.addNumbers({ count, sum });
     },
     finish,
@@ -89,14 +108,14 @@ function totalling(
 
 /**
  * Computes the exact sum of numbers and rounds it once to the nearest double, so the result does not depend
- * on their order. The sum of bigints is a bigint. Missing values are skipped, and the sum of no values is 0.
+ * on their order. The sum of bigints is a bigint, and that of Decimals a `Decimal`. Missing values are skipped, and the sum of no values is 0.
  * With a field or a function, it adds up that part of each value. Can be a combiner.
  *
  * @example
  * sales.total("result", sum("price"))
  * // 15
  */
-export function sum<V extends number | bigint | Missing = number>(): SumOf<V>;
+export function sum<V extends number | bigint | Decimal | Missing = number>(): SumOf<V>;
 // This overload lets callers choose an aggregator at run time, as in `{ sum, mean }[name]()`, which needs a
 // signature that all candidates share.
 export function sum(): Combiner<number>;
@@ -106,9 +125,13 @@ export function sum<V>(
 export function sum<V>(
   of: NoInfer<FieldOf<V, bigint>> | ((value: V) => bigint | Missing),
 ): Aggregator<V, bigint>;
+export function sum<V>(
+  of: NoInfer<FieldOf<V, Decimal>> | ((value: V) => Decimal | Missing),
+): Aggregator<V, Decimal | 0>;
 export function sum<F extends string>(field: F): Aggregator<WithField<F, number | Missing>, number>;
 export function sum(of?: Taken): Aggregator<never, unknown> {
   const by = totalling("sum", (total) => {
+    if (total.decimals !== undefined) return total.decimal!;
     if (total.bigints === undefined) return total.numbers.value;
     // JSON gives a bigint only for a long whole number, so one field can have both types.
     const parts = total.numbers.parts();
@@ -118,8 +141,11 @@ export function sum(of?: Taken): Aggregator<never, unknown> {
   return ofField(of, { ...by, combinable: true });
 }
 
+/** The digits that are added to the scale of a mean, so that it is as exact as a double can be. */
+const meanDigits = 40;
+
 /**
- * Computes the mean of numbers or bigints, from their exact sum. Missing values are skipped, and the mean of
+ * Computes the mean of numbers, bigints or Decimals, from their exact sum. Missing values are skipped, and the mean of
  * no values is `NaN`.
  *
  * @example
@@ -128,14 +154,18 @@ export function sum(of?: Taken): Aggregator<never, unknown> {
  */
 export function mean(): Aggregator<number | bigint | Missing, number>;
 export function mean<V>(
-  of: NoInfer<FieldOf<V, number | bigint>> | ((value: V) => number | bigint | Missing),
+  of: NoInfer<FieldOf<V, number | bigint | Decimal>> | ((value: V) => number | bigint | Decimal | Missing),
 ): Aggregator<V, number>;
 export function mean<F extends string>(field: F): Aggregator<WithField<F, number | bigint | Missing>, number>;
 export function mean<F extends string>(field: F): Aggregator<WithField<F, number | Missing>, number>;
 export function mean(of?: Taken): Aggregator<never, unknown> {
   return ofField(
     of,
-    totalling("mean", (total) => total.exact().dividedBy(total.count)),
+    totalling("mean", (total) =>
+      total.decimals === undefined
+        ? total.exact().dividedBy(total.count)
+        : Number(total.decimal!.dividedBy(total.count, total.decimal!.scale + meanDigits)),
+    ),
   );
 }
 
@@ -228,9 +258,9 @@ export function collect(of?: Taken): Aggregator<never, unknown[]> {
  * sales.total("result", distinct("shop"))
  * // ["a", "b"]
  */
-export function distinct<V extends Key>(): Aggregator<V, V[]>;
+export function distinct<V extends StepKey>(): Aggregator<V, V[]>;
 export function distinct<V, R>(of: (value: V) => R): Aggregator<V, R[]>;
-export function distinct<F extends string, T extends WithField<F, Key | undefined>>(
+export function distinct<F extends string, T extends WithField<F, StepKey | undefined>>(
   field: F,
 ): Aggregator<T, T[F][]>;
 export function distinct(of?: Taken): Aggregator<never, unknown[]> {

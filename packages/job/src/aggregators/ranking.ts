@@ -3,7 +3,7 @@
 import { FanfoldError } from "../errors/fanfold-error.js";
 import { warnJob } from "../errors/job-warnings.js";
 import { copyOf } from "../values/copy-of.js";
-import type { Key } from "../values/key.js";
+import type { Key, StepKey } from "../values/key.js";
 import { compareKeys, isMissing, isNumeric, keyTypeOf } from "../values/key-order.js";
 import type { Aggregator, Combiner, FieldOf, Missing, WithField } from "./aggregator.js";
 import { checkTaken, ofField, type Taken, takenOf } from "./composition.js";
@@ -19,12 +19,12 @@ export type Ordered = number | bigint | string | Date;
  * sales.total("result", min("price"))
  * // 2
  */
-export function min<V extends Key | undefined = number>(): Combiner<V>;
+export function min<V extends StepKey | undefined = number>(): Combiner<V>;
 export function min(): Combiner<number>;
-export function min<V, R extends Key | undefined>(of: (value: V) => R): Aggregator<V, R>;
+export function min<V, R extends StepKey | undefined>(of: (value: V) => R): Aggregator<V, R>;
 export function min<
   F extends string,
-  T extends Partial<WithField<F, Key | undefined>> = WithField<F, number>,
+  T extends Partial<WithField<F, StepKey | undefined>> = WithField<F, number>,
 >(field: F): Aggregator<T, T[F]>;
 export function min(of?: Taken): Aggregator<never, unknown> {
   return ofField(of, extreme("min"));
@@ -38,12 +38,12 @@ export function min(of?: Taken): Aggregator<never, unknown> {
  * sales.total("result", max("price"))
  * // 8
  */
-export function max<V extends Key | undefined = number>(): Combiner<V>;
+export function max<V extends StepKey | undefined = number>(): Combiner<V>;
 export function max(): Combiner<number>;
-export function max<V, R extends Key | undefined>(of: (value: V) => R): Aggregator<V, R>;
+export function max<V, R extends StepKey | undefined>(of: (value: V) => R): Aggregator<V, R>;
 export function max<
   F extends string,
-  T extends Partial<WithField<F, Key | undefined>> = WithField<F, number>,
+  T extends Partial<WithField<F, StepKey | undefined>> = WithField<F, number>,
 >(field: F): Aggregator<T, T[F]>;
 export function max(of?: Taken): Aggregator<never, unknown> {
   return ofField(of, extreme("max"));
@@ -77,7 +77,7 @@ function beats(value: Key, best: Key, kind: string, sign: number): boolean {
     return (sign > 0 ? value > best : value < best) || (Number.isNaN(best) && !Number.isNaN(value));
   if (isUnordered(value)) return false;
   if (isUnordered(best)) return true;
-  if (keyTypeOf(value) !== keyTypeOf(best) && !(isNumeric(value) && isNumeric(best))) {
+  if (keyTypeOf(value) !== keyTypeOf(best) && !areNumbers(value, best)) {
     const types = [keyTypeOf(value), keyTypeOf(best)].sort().join(" and ");
     const text = `${kind}() compares values of types ${types}, which are ordered by type and not by value. Convert them to one type.`;
     warnJob(text, `types of ${kind}`);
@@ -115,10 +115,10 @@ type Ranked = readonly [rank: Key, value: unknown];
  * sales.map((sale) => sale.price).total("result", topK(2))
  * // [8, 5]
  */
-export function topK<V extends Key | undefined>(k: number): Aggregator<V, V[]>;
+export function topK<V extends StepKey | undefined>(k: number): Aggregator<V, V[]>;
 export function topK<V>(
   k: number,
-  by: NoInfer<FieldOf<V, Key>> | ((value: V) => Key | Missing),
+  by: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),
 ): Aggregator<V, V[]>;
 export function topK(k: number, by?: Taken): Aggregator<never, unknown[]> {
   if (!Number.isSafeInteger(k) || k < 1) {
@@ -169,7 +169,7 @@ function insertRanked(top: Ranked[], entry: Ranked, k: number): void {
  * // { shop: "a", day: 2, price: 8 }
  */
 export function maxBy<V>(
-  key: NoInfer<FieldOf<V, Key>> | ((value: V) => Key | Missing),
+  key: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),
 ): Aggregator<V, V | undefined> {
   return extremeBy("maxBy", key);
 }
@@ -183,7 +183,7 @@ export function maxBy<V>(
  * // { shop: "a", day: 1, price: 2 }
  */
 export function minBy<V>(
-  key: NoInfer<FieldOf<V, Key>> | ((value: V) => Key | Missing),
+  key: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),
 ): Aggregator<V, V | undefined> {
   return extremeBy("minBy", key);
 }
@@ -208,4 +208,9 @@ function extremeBy<V>(kind: "minBy" | "maxBy", key: Taken): Aggregator<V, V | un
       later !== undefined && wins(later[0], best) ? later : best,
     finish: (best: Ranked | undefined) => best?.[1] as V | undefined,
   };
+}
+
+/** Whether two values of different types are still compared by value. */
+function areNumbers(a: Key, b: Key): boolean {
+  return (isNumeric(a) && isNumeric(b)) || [keyTypeOf(a), keyTypeOf(b)].sort().join() === "Decimal,number";
 }

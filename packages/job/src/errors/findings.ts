@@ -160,7 +160,7 @@ const consequences = {
 } as const;
 
 /** Key types that can represent the same id or day, so that a mixture of them is rarely intended. */
-const confusable: readonly string[] = ["boolean", "number", "bigint", "Date", "string"];
+const confusable: readonly string[] = ["Decimal", "boolean", "number", "bigint", "Date", "string"];
 
 function mixedKeys(stage: ObservedStage): readonly string[] {
   const keys = countedOf(stage, "keys");

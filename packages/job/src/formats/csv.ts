@@ -6,9 +6,9 @@ import type { Reader, TextDecoding, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import {
   type DeclaredRecord,
-  type FieldDeclaration,
   type FieldOptions,
   type FieldSpec,
+  type FlatFields,
   fieldSpecs,
 } from "./schema.js";
 
@@ -100,7 +100,7 @@ const headerless =
   'csv: header: false reads the names from the first row, as true does. For files without such a row, give the names: header: ["a", "b"].';
 const nullless = "csv: nulls is for declared fields, and has no effect without fields.";
 
-const csvOptions: OptionNames<CsvOptions & FieldOptions<FieldDeclaration>> = {
+const csvOptions: OptionNames<CsvOptions & FieldOptions<FlatFields>> = {
   delimiter: ["separator", "sep"],
   header: [],
   skip: ["skipRows", "skipLines"],
@@ -140,13 +140,11 @@ export type CsvRow = Readonly<Record<string, string>>;
  * csv({ fields: { shop: "string", day: "date", price: "number?" } })
  * csv({ delimiter: ";", decimal: ",", columns: ["shop", "price"] })
  */
-export function csv<const F extends FieldDeclaration>(
+export function csv<const F extends FlatFields>(
   options: CsvOptions & FieldOptions<F>,
 ): Reader<DeclaredRecord<F>> & Writer;
 export function csv<T extends CsvRow = CsvRow>(options?: CsvOptions): Reader<T> & Writer;
-export function csv(
-  options: CsvOptions & Partial<FieldOptions<FieldDeclaration>> = {},
-): Reader<unknown> & Writer {
+export function csv(options: CsvOptions & Partial<FieldOptions<FlatFields>> = {}): Reader<unknown> & Writer {
   checkValues(options);
   const header = headerOf(options.header ?? true);
   const odd = [

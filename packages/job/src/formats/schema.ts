@@ -2,6 +2,7 @@
  * The types that a job may declare. Formats that store types (Parquet, Arrow, databases) support all of them,
  * as *columns*. Text formats support a subset, as *fields*.
  */
+import { Decimal } from "../values/decimal.js";
 import {
   type DecimalType,
   decimalDigitsMax,
@@ -74,9 +75,22 @@ interface OptionalType<T> {
   readonly present: T;
 }
 
+interface DecimalField {
+  readonly kind: "decimal";
+  readonly precision: number;
+  readonly scale: number;
+}
+
+type Decimals = DecimalField | OptionalType<DecimalField>;
+/** Like `FieldDeclaration`, with `decimal`. */
+export type FlatFields = Readonly<Record<string, FieldDeclaration[string] | Decimals>>;
+/** Like `ColumnDeclaration`, with `decimal`. */
+export type FlatColumns = Readonly<Record<string, ColumnDeclaration[string] | Decimals>>;
+
 /** A type whose scalar parts are among `S`. */
 type Nesting<S extends string> =
   | Listable<S | "json">
+  | DecimalField
   | StructType<{ readonly [name: string]: Nesting<S> }>
   | ListType<Nesting<S>>
   | OptionalType<Nesting<S>>;
@@ -122,23 +136,43 @@ export function optional<const T extends PartType>(present: T): OptionalType<T> 
   return { kind: "optional", present };
 }
 
+/**
+ * Declares an exact number with `precision` digits, `scale` of them after the point. Its values are `Decimal`s.
+ *
+ * @example
+ * csv({ fields: { price: decimal(12, 2) } })
+ */
+export function decimal(precision: number, scale: number): DecimalField {
+  return { kind: "decimal", precision, scale };
+}
+
+/** Returns a decimal's text as the value that its field declares. */
+export function decimalField(
+  text: string | undefined,
+  { isDecimal }: Pick<ColumnSpec, "isDecimal">,
+): Decimal | string | undefined {
+  return isDecimal === true && text !== undefined ? Decimal.from(text) : text;
+}
+
 type ValueOf<D> = D extends string
   ? NamedValue<D>
-  : D extends { readonly type: infer T }
-    ? ValueOf<T>
-    : D extends StructType<infer F>
-      ? { readonly [N in keyof F]: ValueOf<F[N]> }
-      : D extends ListType<"float32">
-        ? Float32Array
-        : D extends ListType<infer T>
-          ? ValueOf<T>[]
-          : D extends OptionalType<infer T>
-            ? PartType extends T
-              ? unknown
-              : JsonType extends T
+  : D extends DecimalField
+    ? Decimal
+    : D extends { readonly type: infer T }
+      ? ValueOf<T>
+      : D extends StructType<infer F>
+        ? { readonly [N in keyof F]: ValueOf<F[N]> }
+        : D extends ListType<"float32">
+          ? Float32Array
+          : D extends ListType<infer T>
+            ? ValueOf<T>[]
+            : D extends OptionalType<infer T>
+              ? PartType extends T
                 ? unknown
-                : ValueOf<T> | undefined
-            : never;
+                : JsonType extends T
+                  ? unknown
+                  : ValueOf<T> | undefined
+              : never;
 
 type NamedValue<D> = D extends "json"
   ? unknown
@@ -164,6 +198,8 @@ export interface ColumnSpec {
   readonly isOptional: boolean;
   /** Present for an array. */
   readonly elements?: { readonly areOptional: boolean };
+  /** Set if the values of a decimal type are `Decimal`s, and not text. */
+  readonly isDecimal?: true;
   /** Present for a nested type, except an array of scalars. `type` is then `any`. */
   readonly nested?: NestedSpec;
 }
@@ -203,12 +239,18 @@ function specOf(at: Declaring, name: string, declared: NestedColumns[string]): C
     const type = types.find((known) => known === word) ?? exactTypeOf(word);
     const elements = array === undefined ? {} : { elements: { areOptional: array === "?[]" } };
     if (type !== undefined) return { name, type, isOptional, ...elements };
+  } else if (declared?.kind === "decimal") {
+    const type = exactTypeOf(`decimal(${declared.precision},${declared.scale})`);
+    if (type !== undefined) return { ...own, type, isDecimal: true };
+    throw formatInvalid(
+      `${owner}: field "${name}" needs a precision of 1 to ${decimalDigitsMax} digits, and a scale from 0 to the precision, as in decimal(12, 2)`,
+    );
   } else if (declared?.kind === "optional")
     return { ...specOf(at, name, declared.present), isOptional: true };
   else if (declared?.kind === "list") {
     const item = specOf(inside, `${name}[]`, declared.item);
     return nestingOf(item) === undefined
-      ? { ...own, type: item.type, elements: { areOptional: item.isOptional } }
+      ? { ...item, name, isOptional: false, elements: { areOptional: item.isOptional } }
       : { ...own, nested: { kind: "list", item } };
   } else if (declared?.kind === "struct") {
     const fields = entriesOf(`${owner}: the struct "${name}"`, declared.fields ?? {}).map(
@@ -226,11 +268,10 @@ function specOf(at: Declaring, name: string, declared: NestedColumns[string]): C
 }
 
 /** Returns the parts of a type, also for an array of scalars; undefined for a scalar. */
-export function nestingOf({ name, type, elements, nested }: ColumnSpec): NestedSpec | undefined {
-  return (
-    nested ??
-    (elements && { kind: "list", item: { name: `${name}[]`, type, isOptional: elements.areOptional } })
-  );
+export function nestingOf(spec: ColumnSpec): NestedSpec | undefined {
+  if (spec.elements === undefined) return spec.nested;
+  const { name, elements, ...item } = spec;
+  return { kind: "list", item: { ...item, name: `${name}[]`, isOptional: elements.areOptional } };
 }
 
 /** Whether a writer takes the column's type from its values. */
@@ -271,6 +312,8 @@ export interface FieldSpec {
   /** `any` if the type is nested. */
   readonly type: FieldType | ExactType | "any";
   readonly isOptional: boolean;
+  /** Set if the values of a decimal type are `Decimal`s, and not text. */
+  readonly isDecimal?: true;
   readonly nested?: NestedSpec;
   /** The path of a nested JSON value. Default: the field's name. */
   readonly path?: readonly string[];
@@ -284,9 +327,13 @@ export interface FieldSpec {
 }
 
 /** @throws `JOB_INVALID` for an unknown type, or too few or too many fields */
-export function fieldSpecs(owner: string, fields: FieldDeclaration): FieldSpec[] {
+export function fieldSpecs(owner: string, fields: FlatFields): FieldSpec[] {
   return entriesOf(owner, fields).map(([name, declared]) => {
-    if (isNested(declared))
+    const isNamed =
+      typeof declared === "string" ? !/^json\b/.test(declared) : !Object.hasOwn(declared ?? {}, "kind");
+    const spec = isNamed ? undefined : specOf({ owner, types: fieldTypes }, name, declared);
+    if (spec !== undefined && nestingOf(spec) === undefined) return spec as FieldSpec;
+    if (spec !== undefined)
       throw formatInvalid(
         `${owner}: field "${name}" is nested, which this format cannot hold; declare it as "string" and use JSON.parse, or use jsonLines() or parquet()`,
       );
@@ -294,12 +341,8 @@ export function fieldSpecs(owner: string, fields: FieldDeclaration): FieldSpec[]
       fieldTypes.find((known) => declared === known || declared === `${known}?`) ??
       exactTypeOf(String(declared).replace(/\?$/, ""));
     if (type === undefined) throw unknownType(owner, name, fieldTypes, '"?"');
-    return { name, type, isOptional: declared.endsWith("?") };
+    return { name, type, isOptional: String(declared).endsWith("?") };
   });
-}
-
-function isNested(declared: unknown): boolean {
-  return typeof declared === "string" ? /^json\b/.test(declared) : Object.hasOwn(declared ?? {}, "kind");
 }
 
 /** Like `fieldSpecs`, for JSON fields, which may be nested and may have paths. */
@@ -307,11 +350,9 @@ export function jsonFieldSpecs(owner: string, fields: NestedFields): FieldSpec[]
   return entriesOf(owner, fields).map(([name, declared]) => {
     const hasPath = typeof declared === "object" && declared !== null && !("kind" in declared);
     const spec = specOf({ owner, types: fieldTypes }, name, hasPath ? declared.type : declared);
-    const [{ type, isOptional }, nested] = [spec, nestingOf(spec)];
+    const nested = nestingOf(spec);
     const field: FieldSpec =
-      nested === undefined
-        ? { name, type: type as FieldType, isOptional }
-        : { name, type: "any", isOptional, nested };
+      nested === undefined ? (spec as FieldSpec) : { name, type: "any", isOptional: spec.isOptional, nested };
     if (!hasPath) return field;
     const { path } = declared;
     const keys: unknown = typeof path === "string" && path !== "" ? path.split(".") : path;

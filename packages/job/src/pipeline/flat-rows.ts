@@ -4,8 +4,10 @@
  * To compare two types of rows, the compiler replaces the type parameters of their methods with `any`. A conditional type of the row would
  * then stop `Rows<Sale>` from being assignable to `Rows<unknown>`, so such types begin with `unknown extends …`, which holds for `any`.
  */
+
 import type { FieldOf, Missing } from "../aggregators/aggregator.js";
-import type { Key } from "../values/key.js";
+import type { Decimal } from "../values/decimal.js";
+import type { Key, StepKey } from "../values/key.js";
 
 /** Shows an intersection as one object type, in editors and in errors. */
 export type Flat<T> = { [N in keyof T]: T[N] } & {};
@@ -15,9 +17,9 @@ export type JoinOnKind = "inner" | "left" | "right" | "full" | "semi" | "anti";
 
 /** A field that both sides have, several of them, or the right side's field for each field of the left side. */
 export type JoinFields<T, U> =
-  | (FieldOf<T, Key> & FieldOf<U, Key>)
-  | readonly (FieldOf<T, Key> & FieldOf<U, Key>)[]
-  | { readonly [N in FieldOf<T, Key>]?: FieldOf<U, Matching<Exclude<T[N], Missing>>> };
+  | (FieldOf<T, StepKey> & FieldOf<U, StepKey>)
+  | readonly (FieldOf<T, StepKey> & FieldOf<U, StepKey>)[]
+  | { readonly [N in FieldOf<T, StepKey>]?: FieldOf<U, Matching<Exclude<T[N], Missing>>> };
 
 /** Numbers match bigints, because one column is often `int32` and the other `int64`. */
 type Matching<V> = V extends number | bigint ? number | bigint : V extends string ? string : V;
@@ -38,13 +40,13 @@ export type JoinedRow<T, U, H extends JoinOnKind> = H extends "semi" | "anti"
     >;
 
 /** One field whose values can be keys, or several. */
-export type KeyFields<T> = FieldOf<T, Key> | readonly FieldOf<T, Key>[];
+export type KeyFields<T> = FieldOf<T, StepKey> | readonly FieldOf<T, StepKey>[];
 
 /** The fields to sort by. A leading `-` means descending. */
 export type Order<T> =
-  | FieldOf<T, Key>
-  | `-${FieldOf<T, Key>}`
-  | readonly (FieldOf<T, Key> | `-${FieldOf<T, Key>}`)[];
+  | FieldOf<T, StepKey>
+  | `-${FieldOf<T, StepKey>}`
+  | readonly (FieldOf<T, StepKey> | `-${FieldOf<T, StepKey>}`)[];
 
 /** The fields that every row is known to have. Optional fields and index signatures do not count. */
 type Named<T> = keyof {
@@ -127,5 +129,5 @@ type IsUnion<T, All = T> = T extends unknown ? ([All] extends [T] ? false : true
 
 /** The type of the key that `keyBy` makes from field `F`. `reduce` and `groups` get a missing value as `null`. */
 export type KeyIn<T, F extends keyof T> =
-  | (T[F] & Key)
+  | (T[F] & (Key | Decimal))
   | (unknown extends F ? never : undefined extends T[F] ? null : never);

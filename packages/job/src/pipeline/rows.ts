@@ -10,7 +10,7 @@ import type { AnyJob, OutputPair, TaskContext } from "../definition.js";
 import type { Writer } from "../formats/format.js";
 import type { ResourceNeeds } from "../resources.js";
 import type { TransactionalSink } from "../transactional-sink.js";
-import type { Key } from "../values/key.js";
+import type { StepKey } from "../values/key.js";
 import type { AsyncOptions, BatchOptions, CallContext, Duration, TextVersion } from "./async-steps.js";
 import type {
   Flat,
@@ -74,7 +74,8 @@ export type StepContext = Pick<TaskContext<unknown>, "counters" | "log" | "signa
 type StepOptions = { readonly name?: string };
 
 /** Fields of a row whose values can be keys. */
-type KeyField<T> = { [N in keyof T & string]: T[N] extends Key | undefined ? N : never }[keyof T & string];
+type KeyField<T> = { [N in keyof T & string]: T[N] extends StepKey | undefined ? N : never }[keyof T &
+  string];
 type KeysOf<T, F extends readonly KeyField<T>[]> = {
   readonly [I in keyof F]: F[I] extends keyof T ? KeyIn<T, F[I]> : never;
 };
@@ -168,8 +169,8 @@ export interface Rows<T> extends Planned {
     fields: F,
     value: W,
   ): Keyed<KeysOf<T, F>, T[W]>;
-  keyBy<const K extends Key>(key: (row: T) => K): Keyed<K, T>;
-  keyBy<const K extends Key, V>(key: (row: T) => K, value: (row: T) => V): Keyed<K, V>;
+  keyBy<const K extends StepKey>(key: (row: T) => K): Keyed<K, T>;
+  keyBy<const K extends StepKey, V>(key: (row: T) => K, value: (row: T) => V): Keyed<K, V>;
   /**
    * Aggregates all rows into one value.
    *
@@ -185,7 +186,11 @@ export interface Rows<T> extends Planned {
    * sales.sortBy("by price", (sale) => sale.price, "descending").map((sale) => sale.price)
    * // 8, 5, 2
    */
-  sortBy<const K extends Key>(name: string, key: (row: T) => K, order?: "ascending" | "descending"): Rows<T>;
+  sortBy<const K extends StepKey>(
+    name: string,
+    key: (row: T) => K,
+    order?: "ascending" | "descending",
+  ): Rows<T>;
   /**
    * Runs a job as a step. Its `map` is called with each row, and its output becomes the new rows.
    *
@@ -267,8 +272,8 @@ export interface Rows<T> extends Planned {
    */
   joinAsOf<
     U,
-    const On extends FieldOf<T, Key> & FieldOf<U, Key>,
-    const By extends FieldOf<T, Key> & FieldOf<U, Key> = never,
+    const On extends FieldOf<T, StepKey> & FieldOf<U, StepKey>,
+    const By extends FieldOf<T, StepKey> & FieldOf<U, StepKey> = never,
     const Prefix extends string = never,
   >(
     other: Rows<U>,
@@ -318,7 +323,7 @@ export interface Rows<T> extends Planned {
    * sales.groupBy("shop", { orders: count(), revenue: sum("price") })
    * // { shop: "a", orders: 2, revenue: 10 }, { shop: "b", orders: 1, revenue: 5 }
    */
-  groupBy<const F extends FieldOf<T, Key>, R = Record<never, never>>(
+  groupBy<const F extends FieldOf<T, StepKey>, R = Record<never, never>>(
     fields: F | readonly F[],
     aggregators?: { readonly [N in keyof R]: Aggregator<T, R[N]> },
     options?: StepOptions,
@@ -404,7 +409,7 @@ export interface Rows<T> extends Planned {
 }
 
 /** Rows that are pairs of key and value. */
-export interface Keyed<K extends Key, V> extends Rows<readonly [key: K, value: V]> {
+export interface Keyed<K extends StepKey, V> extends Rows<readonly [key: K, value: V]> {
   filter<S extends Sides = NoSides>(
     f: (row: readonly [key: K, value: V], side: Given<S>, context: StepContext) => boolean,
     side?: S,
@@ -444,7 +449,7 @@ export interface Keyed<K extends Key, V> extends Rows<readonly [key: K, value: V
   groups<U, S extends Sides = NoSides>(
     name: string,
     f: (key: K, values: Iterable<V>, side: Given<S>, context: StepContext) => Iterable<U>,
-    options?: { readonly order?: (value: V) => Key; readonly side?: S },
+    options?: { readonly order?: (value: V) => StepKey; readonly side?: S },
   ): Rows<U>;
   /**
    * Joins by key: pairs each value with each of the other side's values for the same key.

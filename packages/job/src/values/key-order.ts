@@ -1,8 +1,19 @@
 /** The order and equality of keys, for values that are not encoded. `dataflow` tests compare them with the encoded form. */
+import { Decimal, shortestText } from "./decimal.js";
 import type { Key } from "./key.js";
 
 /** The types of keys, in their order. */
-export const keyTypes = ["null", "boolean", "number", "bigint", "Date", "string", "bytes", "tuple"] as const;
+export const keyTypes = [
+  "null",
+  "boolean",
+  "number",
+  "bigint",
+  "Date",
+  "string",
+  "bytes",
+  "tuple",
+  "Decimal",
+] as const;
 export type KeyType = (typeof keyTypes)[number];
 
 /** Returns the type of a key; `undefined` if the value cannot be one. The elements of a tuple are not checked. */
@@ -12,6 +23,7 @@ export function keyTypeOf(value: unknown): KeyType | undefined {
   if (value === null || value === undefined) return "null";
   if (Array.isArray(value)) return "tuple";
   if (value instanceof Date) return "Date";
+  if (value instanceof Decimal) return "Decimal";
   return value instanceof Uint8Array ? "bytes" : undefined;
 }
 
@@ -20,13 +32,18 @@ export function isMissing(value: unknown): value is null | undefined {
 }
 
 /**
- * Compares two keys. Unlike a shuffle, it compares a number with a bigint by value: one JSON field can give both. `undefined` counts as
+ * Compares two keys. Unlike a shuffle, it compares a number with a bigint or a Decimal by value: one field can have both. `undefined` counts as
  * `null`, and an invalid date as the last one.
  */
 export function compareKeys(a: Key, b: Key): number {
   if (typeof a === "string" && typeof b === "string") return compareTexts(a, b);
   if (isNumeric(a) && isNumeric(b)) return compareNumbers(a, b);
   const [left, right] = [keyTypeOf(a), keyTypeOf(b)];
+  if (left === "Decimal" && right === "Decimal")
+    return (a as unknown as Decimal).compare(b as unknown as Decimal);
+  // A sum without values is the number 0, also among Decimals.
+  if ((left === "Decimal" && right === "number") || (left === "number" && right === "Decimal"))
+    return compareNumbers(Number(a), Number(b)) || (left === "number" ? -1 : 1);
   if (left !== right) return keyTypes.indexOf(left!) - keyTypes.indexOf(right!);
   if (left === "null" || left === undefined) return 0;
   if (left === "boolean" || left === "Date") return compareNumbers(Number(a), Number(b));
@@ -70,6 +87,7 @@ function canonicalText(value: unknown): string {
   if (isMissing(value)) return "n;";
   if (typeof value !== "object") return `${typeof value}:${String(value)};`;
   if (value instanceof Date) return `d${value.getTime()};`;
+  if (value instanceof Decimal) return `m${shortestText(value)};`;
   if (Array.isArray(value)) return `[${value.map(canonicalText).join("")}]`;
   if (value instanceof Map || value instanceof Set)
     return `<${[...value].map(canonicalText).sort().join("")}>`;

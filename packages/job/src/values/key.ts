@@ -1,3 +1,5 @@
+import type { Decimal } from "./decimal.js";
+
 /**
  * The types of keys and of `emit`.
  *
@@ -7,6 +9,9 @@
  * point, and a lone surrogate is a character of its own; `1`, `1n` and `"1"` are three keys.
  */
 export type Key = null | boolean | number | bigint | string | Uint8Array | Date | readonly Key[];
+
+/** The keys of a pipeline's steps. `Key` has no `Decimal`, because released programs distinguish all its cases. */
+export type StepKey = Key | Decimal | readonly StepKey[];
 
 /**
  * Emits one key–value pair. Throws a `FanfoldError` with `KEY_UNSUPPORTED` or `VALUE_UNSUPPORTED` if it

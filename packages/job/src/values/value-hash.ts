@@ -1,4 +1,5 @@
 /** A fast hash of values, the same on every machine. It is not cryptographic. */
+import { Decimal, shortestText } from "./decimal.js";
 
 const double = new Float64Array(1);
 const words = new Uint32Array(double.buffer);
@@ -26,6 +27,7 @@ export function hashOf(value: unknown, seed: number, depth = 6): number {
   if (typeof value === "function" || typeof value === "symbol") return mixBits(seed, 1);
   if (typeof value !== "object" || value === null) return hashOf(String(value), mixBits(seed, 2));
   if (value instanceof Date) return hashOf(value.getTime(), mixBits(seed, 3));
+  if (value instanceof Decimal) return hashOf(shortestText(value), mixBits(seed, 5));
   let hash = mixBits(seed, 4);
   if (depth === 0) return hash;
   const isList = Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value);

@@ -59,7 +59,10 @@ function placeOf(pipeline: PipelineSteps, certainty: Certainty): TypedPlace {
     typedFields: (of) => [...all[of]!.keys()],
     typeOf(of, field) {
       const found = all[of]!.get(field);
-      return found === undefined || found.elements !== undefined ? "any" : found.type;
+      // A `Decimal` knows its own type, so it needs no checks.
+      return found === undefined || found.elements !== undefined || found.isDecimal === true
+        ? "any"
+        : found.type;
     },
   };
 }

@@ -29,9 +29,11 @@ export const input: StepKind<InputStep> = {
     const { reader } = sources[source]!;
     const fields =
       schema === undefined || !("fields" in reader) ? [] : (reader.fields as readonly ColumnSpec[]);
-    return fields.map(({ name, type, elements, nested }) => [
+    return fields.map(({ name, type, elements, nested, isDecimal }) => [
       name,
-      type === "any" ? nested && { type, nested } : { type, ...(elements && { elements }) },
+      type === "any"
+        ? nested && { type, nested }
+        : { type, ...(elements && { elements }), ...(isDecimal && { isDecimal }) },
     ]);
   },
   size: undefined,

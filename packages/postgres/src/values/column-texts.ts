@@ -1,5 +1,6 @@
 /** Converts JavaScript values to the column text of COPY. */
 
+import { Decimal } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import { checkLimits, type LimitedColumn } from "./column-limits.js";
 import { jsonText } from "./json-text.js";
@@ -26,6 +27,7 @@ export function columnText(value: unknown, column: TableColumn): string | null {
       );
     return jsonText(value);
   }
+  if (value instanceof Decimal) return columnText(String(value), column);
   if (Array.isArray(value) && type.endsWith("[]"))
     return arrayText(value, { ...column, type: type.slice(0, -2) });
   if (Object.is(value, -0) && (type === "real" || type === "double precision")) return "-0";

@@ -7,6 +7,7 @@ import {
   type ColumnValueType,
   columnTypeText,
   type DecimalType,
+  decimalField,
   decimalOf,
   type ExactTimeType,
   exactTimeOf,
@@ -238,9 +239,10 @@ function nestedParser(declared: ColumnSpec, column: ResolvedType, warn: Warn): C
 }
 
 /** Returns the parser for a declared type. `undeclared` is the column's parser when no type is declared. */
-function valueParser({ name, type }: ColumnSpec, undeclared: ColumnParser): ColumnParser {
+function valueParser(declared: ColumnSpec, undeclared: ColumnParser): ColumnParser {
+  const { name, type } = declared;
   if (isExactTime(type)) return exactTimeParser(name, type);
-  if (isDecimalType(type)) return decimalParser(name, type);
+  if (isDecimalType(type)) return decimalParser(declared, type);
   switch (type) {
     case "string":
       return asText;
@@ -292,12 +294,12 @@ function exactTimeParser(name: string, type: ExactTimeType): ColumnParser {
   };
 }
 
-function decimalParser(name: string, type: DecimalType): ColumnParser {
+function decimalParser(declared: ColumnSpec, type: DecimalType): ColumnParser {
   return (text) => {
-    const value = decimalOf(text, type);
+    const value = decimalField(decimalOf(text, type), declared);
     if (value !== undefined) return value;
     throw new PostgresError(
-      `the column ${name} has ${text}, which a ${type} cannot hold: declare more digits, or "string"`,
+      `the column ${declared.name} has ${text}, which a ${type} cannot hold: declare more digits, or "string"`,
     );
   };
 }

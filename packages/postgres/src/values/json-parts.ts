@@ -1,6 +1,7 @@
 /** Converts the parts of a `json` or `jsonb` value to their declared types. It accepts the forms that `to_jsonb` writes. */
 import {
   type ColumnSpec,
+  decimalField,
   decimalOf,
   exactTimeOf,
   type IsoSyntax,
@@ -33,7 +34,7 @@ export function jsonParts(spelled: unknown): PartRules {
     missing: undefined,
     scalar(value, part, keys) {
       const typed = typedValue(isDecimalType(part.type) ? partAt(spelled, keys) : value, part.type);
-      if (typed !== undefined) return typed;
+      if (typed !== undefined) return isDecimalType(part.type) ? decimalField(typed as string, part) : typed;
       const shown = typeof value === "object" ? "an object or an array" : String(value).slice(0, 100);
       throw error(part, `has ${shown}, which is not of type "${part.type}"`);
     },

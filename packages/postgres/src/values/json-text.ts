@@ -1,6 +1,6 @@
 /** JSON in both directions, without the silent changes of `JSON.parse` and `JSON.stringify`. */
 import { randomUUID } from "node:crypto";
-import { type JsonDialect, writeJson } from "@fanfold/job";
+import { Decimal, type JsonDialect, writeJson } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 
 const inPostgres: JsonDialect = {
@@ -32,7 +32,8 @@ function builtInJson(value: object): string | undefined {
   if (value instanceof Promise) throw new PostgresError("a promise cannot be written as JSON: await it");
   if (value instanceof Uint8Array) return `"${Buffer.from(value).toString("base64")}"`;
   if (value instanceof ArrayBuffer) return builtInJson(new Uint8Array(value));
-  if (value instanceof RegExp || value instanceof Error) return JSON.stringify(String(value));
+  if (value instanceof Decimal || value instanceof RegExp || value instanceof Error)
+    return JSON.stringify(String(value));
   return value instanceof Date && Number.isNaN(value.getTime()) ? '"Invalid Date"' : undefined;
 }
 

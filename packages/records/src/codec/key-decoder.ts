@@ -2,6 +2,7 @@
 
 import { FanfoldError, type Key } from "@fanfold/job";
 import { keyDepthMax } from "../limits.js";
+import { decimalKeyAt } from "./decimal-key.js";
 import {
   bigintShortMax,
   bigintZero,
@@ -9,6 +10,7 @@ import {
   tagBigint,
   tagBytes,
   tagDate,
+  tagDecimal,
   tagEnd,
   tagFalse,
   tagNull,
@@ -69,6 +71,12 @@ function readElement(bytes: Buffer, start: number, end: number, depth: number): 
     }
     case tagBytes:
       return new Uint8Array(readEscaped(bytes, end));
+    case tagDecimal: {
+      const found = decimalKeyAt(bytes, position, end);
+      if (found === undefined) throw corrupt(start);
+      position = found[1];
+      return found[0] as unknown as Key;
+    }
     case tagTuple:
       return readTuple(bytes, end, depth);
     default:

@@ -9,8 +9,9 @@
  * Strings are UTF-8 generalised to lone surrogates (WTF-8), so that order is by code point and no two strings merge.
  */
 
-import { FanfoldError } from "@fanfold/job";
+import { Decimal, FanfoldError } from "@fanfold/job";
 import { keyBytesMax, keyDepthMax } from "../limits.js";
+import { decimalKey } from "./decimal-key.js";
 import {
   bigintShortMax,
   bigintZero,
@@ -18,6 +19,7 @@ import {
   tagBigint,
   tagBytes,
   tagDate,
+  tagDecimal,
   tagEnd,
   tagFalse,
   tagNull,
@@ -144,6 +146,9 @@ export class KeyEncoder {
     } else if (key instanceof Uint8Array) {
       this.#put(tagBytes);
       this.#writeBytes(key, depth > 0);
+    } else if (key instanceof Decimal) {
+      this.#put(tagDecimal);
+      this.#writeBytes(decimalKey(key), false);
     } else {
       throw unsupported(describe(key), path);
     }

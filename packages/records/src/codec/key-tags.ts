@@ -14,6 +14,7 @@ export const tagDate = 0x07;
 export const tagString = 0x08;
 export const tagBytes = 0x09;
 export const tagTuple = 0x0a;
+export const tagDecimal = 0x0b;
 
 /**
  * The byte that is written after a zero byte of data within a tuple, to tell it from a terminator. It is greater

@@ -1,6 +1,6 @@
 /** Decodes the values that `ValueEncoder` has encoded, and rejects any other bytes. */
 
-import { FanfoldError, KeyMap } from "@fanfold/job";
+import { Decimal, FanfoldError, KeyMap } from "@fanfold/job";
 import { valueDepthMax } from "../limits.js";
 import { magnitudeAt } from "./magnitudes.js";
 import { latin1Slice, ucs2Slice, utf8Slice } from "./native-text.js";
@@ -168,6 +168,11 @@ function readContainer(bytes: Buffer, head: number, depth: number): unknown {
       const set = new Set<unknown>();
       for (let left = readCount(bytes); left > 0; left--) set.add(read(bytes, depth + 1));
       return set;
+    }
+    case tag.valueDecimal: {
+      const [scale, units] = [readVarint(bytes), readScalar(bytes, readByte(bytes))];
+      if (typeof units !== "bigint" || scale < 0) throw corrupt();
+      return new Decimal(units, scale);
     }
     case tag.valueRegExp:
       return readRegExp(bytes);

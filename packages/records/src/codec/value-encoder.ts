@@ -7,12 +7,12 @@
  *
  * Supported: undefined, null, booleans, numbers (with -0 and NaN), bigints, strings (with lone surrogates),
  * dates (also invalid), ArrayBuffer, Buffer, typed arrays and DataView, arrays (holes become undefined),
- * plain and null-prototype objects (own enumerable string keys, in order), Map, Set, RegExp, and the built-in
+ * plain and null-prototype objects (own enumerable string keys, in order), Map, Set, RegExp, Decimal, and the built-in
  * errors (class, message, cause). An object that is referenced twice is decoded as two objects. Anything else
  * is rejected, with its path.
  */
 
-import { FanfoldError, KeyMap } from "@fanfold/job";
+import { Decimal, FanfoldError, KeyMap } from "@fanfold/job";
 import { valueBytesMax, valueDepthMax } from "../limits.js";
 import { copyBytes } from "./compare-bytes.js";
 import { copyMagnitude, loadMagnitude } from "./magnitudes.js";
@@ -302,6 +302,10 @@ export class ValueEncoder {
     if (prototype === Date.prototype) {
       this.#reserve(numberBytesMax);
       this.length = putDouble(this.bytes, this.length, tag.valueDate, (value as Date).getTime());
+    } else if (value instanceof Decimal) {
+      this.#put(tag.valueDecimal);
+      this.#writeVarint(value.scale);
+      this.#writeBigint(value.units);
     } else if (prototype === Map.prototype || prototype === KeyMap.prototype) {
       this.#writeMap(value as ReadonlyMap<unknown, unknown>, depth);
     } else if (prototype === Set.prototype) {

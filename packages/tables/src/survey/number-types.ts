@@ -116,7 +116,7 @@ export function isRounded(plain: string): boolean {
 }
 
 export function roundingNote(text: string): string {
-  return `CHECK: ${quotedStart(text)} is rounded; a type such as "decimal(38,2)" keeps all digits`;
+  return `CHECK: ${quotedStart(text)} is rounded; a type such as decimal(38, 2) keeps all digits`;
 }
 
 /** Returns a note if the column is ambiguous, because each of its points or commas is followed by three digits. */

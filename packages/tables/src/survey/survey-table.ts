@@ -2,7 +2,7 @@
 
 import type { FileLook, StoredType } from "@fanfold/formats";
 import { lookIntoFile } from "@fanfold/formats";
-import { type InputRange, isDecimalType, isExactTime } from "@fanfold/job";
+import { type InputRange, isExactTime } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
 import { type Findings, fieldNamesOf, readerOf, type TypeGuess } from "./survey.js";
 
@@ -67,6 +67,5 @@ function holds(wide: string, narrow: string): boolean {
 }
 
 export function noteOn(type: string): Pick<TypeGuess, "note"> {
-  if (isExactTime(type)) return { note: 'a bigint; "timestamp" gives a Date, in milliseconds' };
-  return isDecimalType(type) ? { note: 'exact text; "number" is easier to calculate with' } : {};
+  return isExactTime(type) ? { note: 'a bigint; "timestamp" gives a Date, in milliseconds' } : {};
 }

@@ -5,6 +5,7 @@ import { fileRecords } from "@fanfold/formats";
 import {
   arrow,
   csv,
+  decimal,
   delta,
   type InputRange,
   inFolders,
@@ -79,10 +80,25 @@ export function optionsOf({ options, fields }: ReaderCall): Readonly<Record<stri
   };
 }
 
-function declarationOf({ type, parts }: FieldGuess): unknown {
+/** Spells out a list of decimals, which has no name of its own, and gives the digits of a decimal. */
+export function expanded(field: FieldGuess): FieldGuess & { readonly digits?: readonly [number, number] } {
+  const [, item, precision, scale, array, mark = ""] =
+    /^(decimal\((\d+),(\d+)\)(?:\?(?=\[))?)(\[\])?(\?)?$/.exec(field.type) ?? [];
+  if (item === undefined) return field;
+  return array === undefined
+    ? { ...field, type: `decimal${mark}`, parts: [], digits: [Number(precision), Number(scale)] }
+    : { ...field, type: `list${mark}`, parts: [{ name: "", type: item }] };
+}
+
+function declarationOf(field: FieldGuess): unknown {
+  const { type, parts, digits } = expanded(field);
   if (parts === undefined) return type;
   const declared = Object.fromEntries(parts.map((part) => [part.name, declarationOf(part) as "json"]));
-  const own = type.startsWith("list") ? list(declared[parts[0]!.name]!) : struct(declared);
+  const own = digits
+    ? decimal(...digits)
+    : type.startsWith("list")
+      ? list(declared[parts[0]!.name]!)
+      : struct(declared);
   return type.endsWith("?") ? optional(own) : own;
 }
 
