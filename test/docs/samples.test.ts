@@ -109,6 +109,9 @@ const inputs: Readonly<Record<string, string | Buffer | Readonly<Record<string, 
     "base64",
   ),
   "sales-in-folders": "day,country,amount\n2026-12-21,de,2.5\n",
+  "revenue-by-shop": "shop,price,count\ns,19.90,3\n",
+  "orders-from-oslo":
+    '{"id":1,"actor":{"login":"a","address":{"city":"Oslo"}},"items":[{"sku":"s","price":2.5}],"payload":null}\n',
   "trades-in-order": "at,price\n2026-12-21T10:30:00.000001Z,19.90\n",
 };
 

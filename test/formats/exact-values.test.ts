@@ -182,9 +182,16 @@ def answer(request):
         }),
       );
       expect((await surveyInput([path])).fields).toEqual([
-        { name: "repo_name", path: "repo.name", type: "string" },
-        { name: "repo_stars", path: "repo.stars", type: "int32?" },
-        { name: "x.y_z", path: ["x.y", "z"], type: "boolean?" },
+        {
+          name: "repo",
+          type: "struct",
+          parts: [
+            { name: "name", type: "string" },
+            { name: "stars", type: "int32?" },
+          ],
+        },
+        { name: "commits", type: "json", note: expect.stringContaining("different types") },
+        { name: "x.y", type: "struct?", parts: [{ name: "z", type: "boolean" }] },
       ]);
       const missing = jsonLines({ fields: { n: { path: "repo.stars", type: "int32" } } });
       await expect(rowsIn(missing.reader, path)).rejects.toThrow('"n" at repo.stars is null');
