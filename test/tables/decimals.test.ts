@@ -1,7 +1,7 @@
 /** `Decimal` values through functions, shuffles and writers. DuckDB judges the results. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { csv, Decimal, decimal, definePipeline, max, mean, parquet, sum } from "fanfold";
+import { count, csv, Decimal, decimal, definePipeline, max, mean, optional, parquet, sum } from "fanfold";
 import { testJob } from "fanfold/testing";
 import fc from "fast-check";
 import { expect, it } from "vitest";
@@ -174,3 +174,22 @@ export default definePipeline({
   },
   120_000,
 );
+
+it("gives a group without values the same sum as one whose values cancel", async () => {
+  const pipeline = definePipeline({
+    name: "zeros",
+    inputs: { rows: csv({ fields: { shop: "string", price: optional(decimal(4, 2)) } }) },
+    plan: ({ rows }) => ({
+      totals: rows.groupBy("shop", { total: sum("price") }).groupBy("total", { shops: count() }),
+    }),
+  });
+  const rows = [
+    { shop: "closed", price: undefined },
+    { shop: "refunded", price: of("1.50") },
+    { shop: "refunded", price: of("-1.50") },
+  ];
+  const { outputs } = await testJob(pipeline, { records: { rows } });
+  expect(outputs.totals.map(({ total, shops }) => [total instanceof Decimal, Number(total), shops])).toEqual([
+    [true, 0, 2],
+  ]);
+});

@@ -5,15 +5,18 @@ import {
   aggregatesNumbers,
   composed,
   count,
+  Decimal,
+  digitsOf,
   fieldsTakenBy,
   isComposition,
+  isDecimalType,
   keyBy,
   partsOf,
   pick,
   takenOf,
   thrownInField,
 } from "@fanfold/job";
-import { fieldsOfAggregators, type StepOf } from "@fanfold/planner";
+import { columnsOfStep, fieldsOfAggregators, type StepOf } from "@fanfold/planner";
 import { Accumulators } from "../aggregate/accumulators.js";
 import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
 import { PartialGroups } from "../aggregate/partial-groups.js";
@@ -23,6 +26,7 @@ import { GroupedColumns } from "../codegen/grouped-columns.js";
 import { addCode } from "../codegen/grouping-code.js";
 import { checkKeyField, checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind, Place } from "../codegen/operator.js";
+import type { Operator } from "../codegen/row-code.js";
 import { type Cell, rowPusher } from "../codegen/row-code.js";
 import { type FieldValues, flatRow, getterOf } from "../codegen/row-literal.js";
 import { onlyResult, shuffleOfAggregator } from "./reduce.js";
@@ -47,7 +51,8 @@ export const groupBy: OperatorKind<Step> = {
    * Runs the step without a shuffle. This is used when the rows come from a `groupBy` with the same fields,
    * so that each row is a whole group.
    */
-  run({ fields, results, aggregators }, next) {
+  run(step, given, at) {
+    const [{ fields, results, aggregators }, next] = [step, withDecimalZeros(step, given, at)];
     const [getters, compiled] = [fields.map(getterOf), aggregators.map(compiledAggregator)];
     const sources = [...fields, ...results].map((name, field) => ({ name, from: 0 as const, field }));
     const push = rowPusher(sources, next);
@@ -110,8 +115,8 @@ export const groupBy: OperatorKind<Step> = {
       },
     };
   },
-  read(step, next, at) {
-    const { fields, results } = step;
+  read(step, given, at) {
+    const [{ fields, results }, next] = [step, withDecimalZeros(step, given, at)];
     const { by, hasMissingKeys, merges, project } = aggregatorOf(step, at);
     const cells = merges && project === undefined ? cellsOf(step.aggregators) : undefined;
     const isList = by.kind === "all";
@@ -145,6 +150,23 @@ export const groupBy: OperatorKind<Step> = {
     };
   },
 };
+
+/** The sum of no values is the number 0. In a column that is known to hold decimals, it must equal their zero. */
+function withDecimalZeros({ results }: Step, next: Operator, { pipeline, id }: Place): Operator {
+  const zeros = columnsOfStep(pipeline, id).flatMap(({ name, type, isDecimal }) =>
+    isDecimal === true && isDecimalType(type) && results.includes(name)
+      ? [[name, new Decimal(0n, digitsOf(type).scale)] as const]
+      : [],
+  );
+  if (zeros.length === 0) return next;
+  return {
+    push(given) {
+      const row = given as Record<string, unknown>;
+      for (const [name, zero] of zeros) if (row[name] === 0) row[name] = zero;
+      next.push(row);
+    },
+  };
+}
 
 interface StepAggregator {
   /**
