@@ -52,7 +52,8 @@ it("give DuckDB's groups and order, and do nearly all rows", async () => {
   const { outputs } = await resultOf(
     await query("from t"),
     (rows) => grouped(rows, ["name", "code", "day"], totals).orderBy(["-day", "-total", "code", "-name"]),
-    { isIncremental: true },
+    // The kernel decodes only groups that are one record, so all rows go to one map task.
+    { isIncremental: true, splitRecords: 15_000 },
   );
   deepStrictEqual(outputs["all"], expected);
   // The groups are read by three stages, of which two write a shuffle.
