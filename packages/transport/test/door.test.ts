@@ -49,12 +49,14 @@ const routePaths: Readonly<Record<string, Exclude<Access, "open" | "control" | "
 let listener: Listener;
 const peers: Peer[] = [];
 let closes = 0;
+/** Set while a test stops the clock by which the listener checks tokens. */
+let stoppedMs: number | undefined;
 const cuts: LinkCut[] = [];
 /** The rates that are tested. Those of the product are larger. */
 const rates = { read: { perSecond: 5, burst: 300 }, execute: { perSecond: 10_000, burst: 2_000 } };
 
 beforeAll(async () => {
-  const authenticator = new Authenticator({ secret, nowMs: () => Date.now() });
+  const authenticator = new Authenticator({ secret, nowMs: () => stoppedMs ?? Date.now() });
   const routes = Object.entries(routePaths).map(([path, access]) => ({
     path,
     token: secret,
@@ -217,10 +219,16 @@ describe("a signed token", () => {
   });
 
   it("ends at its time, here and on a link that it has opened", async () => {
-    const shortly = signer.create({ role: "client", ttlMs: 1_000, nowMs: Date.now() });
-    const closed = new Promise<string>((resolve) => {
+    // Expiry is rounded down to a second, so the token could end before the link is open.
+    stoppedMs = Date.now();
+    const shortly = signer.create({ role: "client", ttlMs: 1_000, nowMs: stoppedMs });
+    const closed = new Promise<string>((resolve, reject) => {
       const options = { url: listener.url, path: "/v1/client", token: shortly, frameBytesMax: 1_000 };
-      void dial(options, codec, { onMessage: () => undefined, onClose: resolve });
+      dial(options, codec, { onMessage: () => undefined, onClose: resolve })
+        .catch(reject)
+        .finally(() => {
+          stoppedMs = undefined;
+        });
     });
     expect(await closed).toBe("the token has expired");
   });
