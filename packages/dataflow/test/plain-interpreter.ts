@@ -122,6 +122,19 @@ class PlainRows {
   /** Other shares have no one right answer. */
   sample = (share: 0 | 1) => new PlainRows(share === 1 ? this.rows : []);
 
+  /** As for `sample`, a share is 0 or 1. */
+  split(branches: Record<string, UserFunction | 0 | 1>, { side }: { side?: Side } = {}) {
+    const takes = (name: string, row: unknown): unknown =>
+      typeof branches[name] === "function" ? call(branches[name], [row], side) : branches[name];
+    const names = Object.keys(branches);
+    const chosen = this.rows.map((row) => names.find((name) => takes(name, row)) ?? "rest");
+    return Object.fromEntries(
+      [...names, "rest"].map((name) => [name, new PlainRows(this.rows.filter((_, i) => chosen[i] === name))]),
+    );
+  }
+
+  shuffle = () => new PlainRows(this.rows.toReversed());
+
   withFields(fields: Record<string, UserFunction>, side?: Side): PlainRows {
     const added = (row: Row) => Object.entries(fields).map(([name, f]) => [name, call(f, [row], side)]);
     return new PlainRows(this.#flat.map((row) => ({ ...row, ...Object.fromEntries(added(row)) })));

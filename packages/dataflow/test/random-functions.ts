@@ -1,6 +1,7 @@
 /** Steps for random pipelines whose functions modify or keep their rows, in ways that are easy to overlook in their source. */
-import type { Aggregator, Key, Keyed, Rows } from "@fanfold/job";
+import type { Aggregator, Key, Keyed, Rows, Value } from "@fanfold/job";
 import { textOf } from "./plain-interpreter.js";
+import type { Random } from "./random-numbers.js";
 
 type Pairs = Keyed<Key, unknown>;
 type Cell = { key: Key; value: unknown; list: unknown[]; text: string; inner: { n: number } };
@@ -113,4 +114,23 @@ export function keepingAggregator(
 export function inReusedList(pairs: Pairs): Pairs {
   const list: unknown[] = [];
   return pairs.mapValues((value) => Object.assign(list, { 0: value, length: 1 }));
+}
+
+/** Splits rows by two tests and a share, and returns the branches in a random order. */
+export function someBranches(
+  rows: Pairs,
+  random: Random,
+  digest: (value: unknown) => number,
+  n: Value<unknown>,
+): readonly Rows<unknown>[] {
+  const { a, b, c, rest } = rows.split(
+    {
+      a: (row) => digest(row) % 4 === 0,
+      b: (row, side) => digest([row, side.n]) % 3 === 0,
+      c: random(4) === 0 ? 1 : 0,
+    },
+    { side: { n } },
+  );
+  const [all, first] = [[a, b, c, rest], random(4)];
+  return [...all.slice(first), ...all.slice(0, first)];
 }

@@ -14,7 +14,7 @@ import {
   type Value,
 } from "@fanfold/job";
 import { type ModelInputs, textOf } from "./plain-interpreter.js";
-import { branches, inReusedList, keepingAggregator } from "./random-functions.js";
+import { branches, inReusedList, keepingAggregator, someBranches } from "./random-functions.js";
 import { type Random, randomOf } from "./random-numbers.js";
 
 // No number equals a bigint: which of the two wins a tie would depend on an order that is not promised.
@@ -242,6 +242,13 @@ const rowSteps: readonly Maker[] = [
     return same(from, keyed(called));
   },
   (from, { random }) => same(from, keyed(from.pairs.sample(random(6) === 0 ? 0 : 1))),
+  (from, scope) => {
+    const all = someBranches(from.pairs, scope.random, digest, pick(scope, scope.values));
+    const [last, ...others] = all.map((rows) => same(from, perhapsModified(rows, scope)));
+    scope.rows.push(...others);
+    return last!;
+  },
+  (from, { random }) => shuffled(keyed(from.pairs.shuffle(random(9)))),
 ];
 
 /** Returns an aggregator of the values of pairs, or of the field `of`, whose result does not depend on an order that is not promised. */

@@ -266,19 +266,8 @@ export type {
   Readers,
   RecordIn,
 } from "./pipeline/pipeline-definition.js";
-export type {
-  Given,
-  Input,
-  Joined,
-  JoinKind,
-  Keyed,
-  Planned,
-  Rows,
-  Sides,
-  StepContext,
-  Value,
-  Written,
-} from "./pipeline/rows.js";
+export type { Given, Planned, Sides, StepContext, Value } from "./pipeline/planned.js";
+export type { Input, Joined, JoinKind, Keyed, Rows, Written } from "./pipeline/rows.js";
 export {
   lag,
   lead,

@@ -32,4 +32,5 @@ export { clashOf, isFilter, keepsUnmatched } from "./steps/join-on.js";
 export { functionsOf, kindOf, type StepOf, sidesOf, usedBy } from "./steps/known-steps.js";
 export { renamedFields } from "./steps/rename.js";
 export type { SortedGroups } from "./steps/sorted-groups.js";
+export { hasShares } from "./steps/split.js";
 export { fieldsOfWindow, type WindowField } from "./steps/window.js";

@@ -16,7 +16,9 @@ import { mapAsync, results } from "../steps/map-async.js";
 import { reduce, total } from "../steps/reduce.js";
 import { rename } from "../steps/rename.js";
 import { sample } from "../steps/sample.js";
+import { shuffle } from "../steps/shuffle.js";
 import { limit, orderBy, sortBy } from "../steps/sort.js";
+import { branch, split } from "../steps/split.js";
 import { through } from "../steps/through.js";
 import { union } from "../steps/union.js";
 import { constant, mapped, toMap } from "../steps/values.js";
@@ -57,6 +59,9 @@ const kinds: { readonly [T in Step["type"]]: OperatorKind<StepOf<T>> } = {
   distinctOn,
   joinAsOf,
   sample,
+  split,
+  branch,
+  shuffle,
   hint: { run: (_step, next) => next },
 };
 

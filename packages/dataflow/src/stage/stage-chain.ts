@@ -245,10 +245,12 @@ function storingIfPlain(emit: EmitFunction): EmitFunction {
  * Returns an operator that passes each row to all consumers. Each consumer that may modify or keep a row gets
  * its own copy.
  */
-function toAll(consumers: readonly Consumer[], { isPlain }: Step): Operator {
+function toAll(consumers: readonly Consumer[], { isPlain, type }: Step): Operator {
   if (consumers.length === 1) return consumers[0]!.operator;
   const operators = consumers.map(({ operator }) => operator);
-  const shared = consumers.some(({ mayModify }) => mayModify) ? sharedAmong("branches", isPlain) : undefined;
+  // Only one branch of a split takes a row.
+  const needsCopies = type !== "split" && consumers.some(({ mayModify }) => mayModify);
+  const shared = needsCopies ? sharedAmong("branches", isPlain) : undefined;
   const takers = consumers.map(({ operator: { push }, ...traits }) => ({ push, ...traits }));
   const push = (row: unknown): void => {
     if (shared === undefined) for (const taker of takers) taker.push(row);

@@ -46,8 +46,8 @@ export const filter: OperatorKind<StepOf<"filter">> = {
   },
 };
 
-function isKept(result: unknown): boolean {
-  if (isThenable(result)) throw promiseRefused("filter");
+export function isKept(result: unknown, step = "filter"): boolean {
+  if (isThenable(result)) throw promiseRefused(step);
   return Boolean(result);
 }
 

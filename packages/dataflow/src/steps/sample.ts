@@ -1,5 +1,5 @@
 import { hashOf, mixBits } from "@fanfold/job";
-import { type PipelineSteps, type StepOf, usedBy } from "@fanfold/planner";
+import { type PipelineSteps, type Step, type StepOf, usedBy } from "@fanfold/planner";
 import type { OperatorKind } from "../codegen/operator.js";
 
 /**
@@ -11,7 +11,10 @@ export const sample: OperatorKind<StepOf<"sample">> = {
   run({ share, seed }, { push }, { id, pipeline, taskIndex }) {
     // Mix the number of earlier `sample` steps into the seed, so that a sample of a sample does not repeat
     // the same draws.
-    const start = hashOf(seed, samplesUpTo(pipeline, id));
+    const start = hashOf(
+      seed,
+      countUpTo(pipeline, id, ({ type }) => type === "sample"),
+    );
     const repeats = new Repeats();
     return {
       push(row) {
@@ -25,11 +28,11 @@ export const sample: OperatorKind<StepOf<"sample">> = {
   },
 };
 
-/** Counts the `sample` steps among this step and all steps that it depends on. */
-function samplesUpTo({ steps }: PipelineSteps, id: number): number {
+/** Counts the matching steps among this step and all steps that it depends on. */
+export function countUpTo({ steps }: PipelineSteps, id: number, matches: (step: Step) => boolean): number {
   const ancestors = new Set([id]);
   for (const each of ancestors) for (const used of usedBy(steps[each]!)) ancestors.add(used);
-  return [...ancestors].filter((each) => steps[each]!.type === "sample").length;
+  return [...ancestors].filter((each) => matches(steps[each]!)).length;
 }
 
 /**

@@ -131,3 +131,10 @@ type IsUnion<T, All = T> = T extends unknown ? ([All] extends [T] ? false : true
 export type KeyIn<T, F extends keyof T> =
   | (T[F] & (Key | Decimal))
   | (unknown extends F ? never : undefined extends T[F] ? null : never);
+
+/** Fields of a row whose values can be keys. */
+export type KeyField<T> = { [N in keyof T & string]: T[N] extends StepKey | undefined ? N : never }[keyof T &
+  string];
+export type KeysOf<T, F extends readonly KeyField<T>[]> = {
+  readonly [I in keyof F]: F[I] extends keyof T ? KeyIn<T, F[I]> : never;
+};

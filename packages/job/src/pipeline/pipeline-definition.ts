@@ -2,7 +2,8 @@
 
 import type { Reader, Source } from "../formats/format.js";
 import type { StandardSchema } from "../standard-schema.js";
-import type { Input, Planned, Rows, Value, Written } from "./rows.js";
+import type { Planned, Value } from "./planned.js";
+import type { Input, Rows, Written } from "./rows.js";
 
 /** The record type of a reader or source. */
 export type RecordIn<R> = R extends Reader<infer T> | Source<infer T> ? T : never;

@@ -6,20 +6,23 @@
  */
 
 import type { Aggregator, FieldOf } from "../aggregators/aggregator.js";
-import type { AnyJob, OutputPair, TaskContext } from "../definition.js";
+import type { AnyJob, OutputPair } from "../definition.js";
 import type { Writer } from "../formats/format.js";
 import type { ResourceNeeds } from "../resources.js";
 import type { TransactionalSink } from "../transactional-sink.js";
 import type { StepKey } from "../values/key.js";
 import type { AsyncOptions, BatchOptions, CallContext, Duration, TextVersion } from "./async-steps.js";
+import type { BranchRows, BranchTests, SplitOptions } from "./branches.js";
 import type {
   Flat,
   IfFieldsDiffer,
   JoinedRow,
   JoinFields,
   JoinOnKind,
+  KeyField,
   KeyFields,
   KeyIn,
+  KeysOf,
   NewNames,
   OfKnownFields,
   Order,
@@ -28,35 +31,8 @@ import type {
   United,
   UnlessClashing,
 } from "./flat-rows.js";
+import type { Given, NoSides, Planned, planned, Sides, StepContext, Value } from "./planned.js";
 import type { WindowFunction } from "./window-functions.js";
-
-declare const planned: unique symbol;
-declare const made: unique symbol;
-
-/** The result of a step: rows or a value. */
-export interface Planned {
-  readonly [planned]: "rows" | "value";
-}
-
-/** One small value, made by an earlier step, which functions are given as a side input. */
-export interface Value<T> extends Planned {
-  readonly [planned]: "value";
-  readonly [made]: T;
-  /**
-   * Computes another value from this one. The function runs in every task that needs the result.
-   *
-   * @example
-   * sales.total("revenue", sum("price")).map((revenue) => revenue / 3)
-   * // 5
-   */
-  map<U, S extends Sides = NoSides>(f: (value: T, side: Given<S>) => U, side?: S): Value<U>;
-}
-
-/** Side inputs, by the names under which a function receives them. */
-export type Sides = Readonly<Record<string, Value<unknown>>>;
-export type NoSides = Readonly<Record<never, never>>;
-/** The values that a function receives for the side inputs `S`. */
-export type Given<S> = { readonly [N in keyof S]: S[N] extends { readonly [made]: infer T } ? T : never };
 
 /** Selects which unmatched keys a join keeps: none, those of one side, or all. */
 export type JoinKind = "inner" | "left" | "right" | "full";
@@ -67,18 +43,8 @@ export type Joined<V, W, H extends JoinKind> = readonly [
   H extends "left" | "full" ? W | undefined : W,
 ];
 
-/** The part of the task context that a step's functions receive. */
-export type StepContext = Pick<TaskContext<unknown>, "counters" | "log" | "signal">;
-
 /** Overrides the name of a step, which by default is derived from its fields. */
 type StepOptions = { readonly name?: string };
-
-/** Fields of a row whose values can be keys. */
-type KeyField<T> = { [N in keyof T & string]: T[N] extends StepKey | undefined ? N : never }[keyof T &
-  string];
-type KeysOf<T, F extends readonly KeyField<T>[]> = {
-  readonly [I in keyof F]: F[I] extends keyof T ? KeyIn<T, F[I]> : never;
-};
 
 /**
  * The rows at some point of a pipeline. Steps without a name run in the same tasks as their neighbours. A named step
@@ -374,6 +340,25 @@ export interface Rows<T> extends Planned {
    * sales.sample(0.01, 42)
    */
   sample(share: number, seed?: number): Rows<T>;
+  /**
+   * Gives each row to the first branch that takes it, or else to `rest`, and counts the rows of each. A branch
+   * is a test, or a share of the rows, which is chosen by their content. A type guard narrows its branch.
+   *
+   * @example
+   * sales.split({ cheap: (sale) => sale.price < 3, test: 0 }).rest.map((sale) => sale.price)
+   * // 5, 8
+   */
+  split<const B extends BranchTests<T, S>, S extends Sides = NoSides>(
+    branches: B,
+    options?: SplitOptions<S>,
+  ): { readonly [N in keyof B | "rest"]: Rows<BranchRows<T, B, N>> };
+  /**
+   * Puts the rows in a random order across all output files. The same rows and `seed` give the same order.
+   *
+   * @example
+   * sales.shuffle(42)
+   */
+  shuffle(seed?: number): Rows<T>;
   /**
    * Computes the rows once and stores them on the workers' disks for all later steps. They must be plain
    * data.

@@ -17,7 +17,7 @@ import {
   warningsOfPart,
 } from "@fanfold/job";
 import type { StepOutput } from "../pipeline-steps.js";
-import { checkFields, fieldList, StepMistake, shown } from "../schema.js";
+import { checkFields, fieldList, shown } from "../schema.js";
 import type { RowFunction } from "../step-kind.js";
 import { fieldsOf, whole } from "../step-options.js";
 import { distinctRowsMax } from "../steps/distinct-on.js";
@@ -34,9 +34,8 @@ import { fieldsOfWindow, windowFieldOf } from "../steps/window.js";
 import { callPolicyOf } from "./call-policy.js";
 import { pairsOf } from "./job-pairs.js";
 import { rightSideOf } from "./joined-side.js";
-import { type MethodsOf, Planned, PlannedValue } from "./planned.js";
-
-type KeyOf = (row: unknown) => Key;
+import { type KeyOf, type MethodsOf, Planned, PlannedValue } from "./planned.js";
+import { sharesOf, splitOptions } from "./split-arguments.js";
 
 const windowOptions = { by: ["partitionBy"], order: ["orderBy"], name: [] };
 const distinctOptions = { order: ["orderBy"], rows: ["limit"], name: [] };
@@ -64,7 +63,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 
   keyBy(key: unknown, value?: unknown): KeyedRows {
-    const given = typeof key === "function" ? this.#keyFunctions(key, value) : this.#keyFields(key, value);
+    const given = typeof key === "function" ? this.keyFunctions(key, value) : this.keyFields(key, value);
     return new KeyedRows(this.list, this.list.add({ type: "keyBy", of: this.step, ...given }));
   }
 
@@ -116,7 +115,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 
   withFields(given: unknown, side?: unknown): PlannedRows {
-    const entries = this.#entries("withFields", given, "functions, as in { net: (row) => … }");
+    const entries = this.entries("withFields", given, "functions, as in { net: (row) => … }");
     const runs = entries.map(([field, f]) =>
       this.function<RowFunction>(f, `withFields: the field ${shown(field)}`),
     );
@@ -131,7 +130,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 
   rename(given: unknown): PlannedRows {
-    const entries = this.#entries("rename", given, 'fields with their new names, as in { id: "customer" }');
+    const entries = this.entries("rename", given, 'fields with their new names, as in { id: "customer" }');
     const fields = this.#fields(
       "rename",
       entries.map(([field]) => field),
@@ -152,7 +151,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 
   window(over: unknown, given: unknown): PlannedRows {
-    const entries = this.#entries("window", given, "window functions, as in { n: rowNumber() }");
+    const entries = this.entries("window", given, "window functions, as in { n: rowNumber() }");
     return this.checked("window", () => {
       const groups = this.#groups("window", fieldsOf("the first argument", over, windowOptions));
       const computed = entries.map(([field, call]) => windowFieldOf(field, call, groups));
@@ -232,7 +231,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
 
   groupBy(given: unknown, by: unknown = {}, options?: unknown): PlannedRows {
     const fields = this.#fields("groupBy", given, 0);
-    const entries = this.#entries("groupBy", by, "aggregators, as in { orders: count() }");
+    const entries = this.entries("groupBy", by, "aggregators, as in { orders: count() }");
     const results = entries.map(([result]) => result);
     const aggregators = entries.map(([result, each]) => this.aggregator(result, each));
     this.checked("groupBy", () => {
@@ -288,9 +287,43 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   sample(share: unknown, seed: unknown = 0): PlannedRows {
     if (typeof share !== "number" || !(share >= 0 && share <= 1))
       throw this.list.invalid(`sample takes a fraction from 0 to 1, not ${shown(share)}`);
-    if (typeof seed !== "number" || !Number.isFinite(seed))
-      throw this.list.invalid(`the seed of sample must be a number, not ${shown(seed)}`);
-    return this.#then({ type: "sample", of: this.step, share, seed });
+    return this.#then({ type: "sample", of: this.step, share, seed: this.#seed("sample", seed) });
+  }
+
+  split(given: unknown, options: unknown = {}): Readonly<Record<string, PlannedRows>> {
+    const branches = this.entries("split", given, "branches, as in { short: (row) => …, test: 0.05 }");
+    const {
+      name,
+      seed = 0,
+      side,
+    } = this.checked("split", () =>
+      fieldsOf<typeof splitOptions>("the second argument", options, splitOptions),
+    );
+    const labels = [...branches.map(([label]) => label), "rest"];
+    // All rounds of a loop share their counters.
+    const prefix = this.#name("split", { name }, "split")
+      .replace(/#\d+(?=\/|$)/g, "")
+      .slice(-100);
+    const of = this.list.add({
+      type: "split",
+      of: this.step,
+      counters: labels.map((label) => `${prefix}.${label}`),
+      shares: this.checked("split", () => sharesOf(branches)),
+      runs: branches.flatMap(([label, f]) =>
+        typeof f === "function" ? this.function<RowFunction>(f, `split: the branch ${label}`) : [],
+      ),
+      seed: this.#seed("split", seed),
+      side: this.sides(side, "split"),
+    });
+    return Object.fromEntries(
+      labels.map((label, index) => [label, this.#same({ type: "branch", of, index, label })]),
+    );
+  }
+
+  shuffle(given: unknown = 0): PlannedRows {
+    const step = { type: "shuffle", seed: this.#seed("shuffle", given) } as const;
+    const of = this.list.add({ ...step, name: this.list.freeName("spread"), of: this.step, isSecond: false });
+    return this.#then({ ...step, name: this.list.freeName("shuffle"), of, isSecond: true });
   }
 
   write(to: unknown): WrittenRows {
@@ -354,6 +387,11 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return { ...groups, name: this.#name(stem, { name: options.name }, fallback) };
   }
 
+  #seed(method: string, seed: unknown): number {
+    if (typeof seed === "number" && Number.isFinite(seed)) return seed;
+    throw this.list.invalid(`the seed of ${method} must be a number, not ${shown(seed)}`);
+  }
+
   #rows(method: string, given: unknown): PlannedRows {
     if (given instanceof PlannedRows && given.list === this.list) return given;
     throw this.list.invalid(`${method} takes rows of this plan, not ${shown(given)}`);
@@ -365,37 +403,6 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       checkFields(this.schema, fields);
       return fields;
     });
-  }
-
-  #entries(method: string, given: unknown, what: string): readonly (readonly [string, unknown])[] {
-    return this.checked(method, () => {
-      const isObject = typeof given === "object" && given !== null && !Array.isArray(given);
-      if (!isObject || ("add" in given && typeof given.add === "function" && "kind" in given))
-        throw new StepMistake(`it takes an object of named ${what}`);
-      return Object.entries(given);
-    });
-  }
-
-  #keyFunctions(
-    key: unknown,
-    value: unknown,
-  ): { key: KeyOf; value: ((row: unknown) => unknown) | undefined } {
-    return {
-      key: this.function<KeyOf>(key, "keyBy"),
-      value: value === undefined ? undefined : this.function<KeyOf>(value, "the second argument of keyBy"),
-    };
-  }
-
-  #keyFields(key: unknown, value: unknown): { key: string | readonly string[]; value: string | undefined } {
-    const fields: readonly unknown[] = Array.isArray(key) ? key : [key];
-    if (fields.length === 0 || !fields.every((field) => typeof field === "string"))
-      throw this.list.invalid(`keyBy takes a function or names of fields, not ${shown(key)}`);
-    if (value !== undefined && typeof value !== "string")
-      throw this.list.invalid(`the second argument of keyBy must be a field too, not ${shown(value)}`);
-    this.checked("keyBy", () =>
-      checkFields(this.schema, [...(fields as readonly string[]), ...(value === undefined ? [] : [value])]),
-    );
-    return { key: key as string | readonly string[], value };
   }
 }
 

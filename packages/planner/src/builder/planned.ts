@@ -2,9 +2,9 @@
  * Defines `Planned`, the base class of the step handles that `plan` works with, and `PlannedValue`, the
  * handle to a step that produces a single value.
  */
-import { type Aggregator, isAsyncFunction, type Value, warningsOfPart } from "@fanfold/job";
+import { type Aggregator, isAsyncFunction, type Key, type Value, warningsOfPart } from "@fanfold/job";
 import { isRandom } from "../function-source.js";
-import { type Schema, StepMistake, shown } from "../schema.js";
+import { checkFields, type Schema, StepMistake, shown } from "../schema.js";
 import type { RowFunction, SideSteps } from "../step-kind.js";
 import type { StepList } from "./step-list.js";
 
@@ -13,6 +13,8 @@ import type { StepList } from "./step-list.js";
  * their arguments at run time, because JavaScript callers have no type checks.
  */
 export type MethodsOf<I> = { readonly [N in keyof I & string]: (...given: never) => unknown };
+
+export type KeyOf = (row: unknown) => Key;
 
 /** A handle to one step of a plan. */
 export class Planned {
@@ -69,6 +71,40 @@ export class Planned {
     } catch (thrown) {
       throw thrown instanceof StepMistake ? this.list.invalid(`${method}: ${thrown.message}`) : thrown;
     }
+  }
+
+  protected entries(method: string, given: unknown, what: string): readonly (readonly [string, unknown])[] {
+    return this.checked(method, () => {
+      const isObject = typeof given === "object" && given !== null && !Array.isArray(given);
+      if (!isObject || ("add" in given && typeof given.add === "function" && "kind" in given))
+        throw new StepMistake(`it takes an object of named ${what}`);
+      return Object.entries(given);
+    });
+  }
+
+  protected keyFunctions(
+    key: unknown,
+    value: unknown,
+  ): { key: KeyOf; value: ((row: unknown) => unknown) | undefined } {
+    return {
+      key: this.function<KeyOf>(key, "keyBy"),
+      value: value === undefined ? undefined : this.function<KeyOf>(value, "the second argument of keyBy"),
+    };
+  }
+
+  protected keyFields(
+    key: unknown,
+    value: unknown,
+  ): { key: string | readonly string[]; value: string | undefined } {
+    const fields: readonly unknown[] = Array.isArray(key) ? key : [key];
+    if (fields.length === 0 || !fields.every((field) => typeof field === "string"))
+      throw this.list.invalid(`keyBy takes a function or names of fields, not ${shown(key)}`);
+    if (value !== undefined && typeof value !== "string")
+      throw this.list.invalid(`the second argument of keyBy must be a field too, not ${shown(value)}`);
+    this.checked("keyBy", () =>
+      checkFields(this.schema, [...(fields as readonly string[]), ...(value === undefined ? [] : [value])]),
+    );
+    return { key: key as string | readonly string[], value };
   }
 }
 

@@ -12,8 +12,8 @@ const chainStepsMax = 2_500;
 
 /**
  * Stores rows that must be computed only once. These are rows marked by `persist()`, and rows that several
- * stages need and that come from a database or a function that uses random numbers. Other rows are computed
- * again by each stage, which needs no disk space and also works for rows that are not plain data.
+ * stages need and that come from a database, a split or a function that uses random numbers. Other rows are
+ * computed again by each stage, which needs no disk space and also works for rows that are not plain data.
  */
 export const storeRows: Rule = {
   name: "store-rows",
@@ -29,16 +29,32 @@ export const storeRows: Rule = {
     for (let size = -1; size < stored.size; ) {
       size = stored.size;
       const layout = new Layout(graph, { ...decided, stored: new Set(stored) });
+      // The rows of a split do not say which branch has taken them.
       for (const id of [
         ...longChains(graph, layout),
         ...volatile(graph, layout),
         ...sortedGroups(graph, layout),
+        ...lateBranches(graph, layout),
       ])
-        stored.add(id);
+        for (const each of graph.steps[id]!.type === "split" ? branchesOf(graph, id) : [id]) stored.add(each);
     }
     return { stored };
   },
 };
+
+function branchesOf({ needed, steps }: StepGraph, split: number): readonly number[] {
+  return needed.filter((id) => steps[id]!.type === "branch" && steps[id]!.of === split);
+}
+
+/** Returns the branches that a later stage would compute again, so that the steps before a split run once. */
+function lateBranches({ needed, steps, recomputesAll }: StepGraph, layout: Layout): readonly number[] {
+  return needed.filter((id) => {
+    const step = steps[id]!;
+    if (step.type !== "branch" || recomputesAll) return false;
+    const [first] = layout.stagesOf(step.of);
+    return layout.stagesOf(id).some((stage) => stage !== first || stage.isSampled);
+  });
+}
 
 function longChains({ needed }: StepGraph, layout: Layout): readonly number[] {
   const depths = new Map<number, number>();

@@ -134,7 +134,8 @@ class StageList {
    */
   #isRepeated(id: number, draft: Draft): boolean {
     const stages = this.#layout.stagesOf(id);
-    if (stages.length < 2 || this.#layout.isPureAt(id)) return false;
+    const mayCount = this.#graph.steps[id]!.type === "split" || !this.#layout.isPureAt(id);
+    if (stages.length < 2 || !mayCount) return false;
     return draft !== (stages.find(({ unless }) => unless === this.#graph.steps[id]!.unless) ?? stages[0]);
   }
 

@@ -21,7 +21,9 @@ import { type ReduceStep, reduce, type TotalStep, total } from "./reduce.js";
 import { type RenameStep, rename } from "./rename.js";
 import { type SampleStep, sample } from "./sample.js";
 import { type SelectStep, select } from "./select.js";
+import { type ShuffleStep, shuffle } from "./shuffle.js";
 import { type SortByStep, sortBy } from "./sort-by.js";
+import { type BranchStep, branch, type SplitStep, split } from "./split.js";
 import { type ThroughStep, through } from "./through.js";
 import { type UnionStep, union } from "./union.js";
 import { type ConstantStep, constant, type MappedStep, mapped, type ToMapStep, toMap } from "./values.js";
@@ -59,6 +61,9 @@ export type KindOfStep =
   | DistinctOnStep
   | JoinAsOfStep
   | SampleStep
+  | SplitStep
+  | BranchStep
+  | ShuffleStep
   | HintStep;
 
 export type StepOf<T extends KindOfStep["type"]> = Extract<KindOfStep, { readonly type: T }>;
@@ -98,6 +103,9 @@ const kinds: { readonly [T in KindOfStep["type"]]: StepKind<StepOf<T>> } = {
   distinctOn,
   joinAsOf,
   sample,
+  split,
+  branch,
+  shuffle,
   hint,
 };
 

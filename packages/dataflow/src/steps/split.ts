@@ -1,0 +1,75 @@
+/** The operators of `split` and its branches. A split passes each row to all branches, and only the chosen one passes it on. */
+import { hashOf, mixBits } from "@fanfold/job";
+import { hasShares, type StepOf } from "@fanfold/planner";
+import type { OperatorKind, RunningPlace } from "../codegen/operator.js";
+import { isKept } from "./map.js";
+import { countUpTo } from "./sample.js";
+
+interface Choice {
+  /** The branch of the row that is being passed on. */
+  index: number;
+}
+
+/** For each running task, the choice of each split. */
+const choices = new WeakMap<object, Map<number, Choice>>();
+
+function choiceOf({ task }: RunningPlace, split: number): Choice {
+  const ofTask = choices.get(task) ?? new Map<number, Choice>();
+  choices.set(task, ofTask);
+  if (!ofTask.has(split)) ofTask.set(split, { index: -1 });
+  return ofTask.get(split)!;
+}
+
+export const split: OperatorKind<StepOf<"split">> = {
+  run(step, { push }, at) {
+    const [choice, choose, { counters }] = [choiceOf(at, at.id), chooserOf(step, at), at.context];
+    // A branch without rows is reported too.
+    for (const name of step.counters) counters.add(name, 0);
+    return {
+      push(row) {
+        choice.index = choose(row);
+        counters.add(step.counters[choice.index]!);
+        push(row);
+      },
+    };
+  },
+};
+
+/** Returns a function that gives the index of a row's branch. All shares are ranges of one draw, so they do not overlap. */
+function chooserOf(
+  { shares, runs, seed, side }: StepOf<"split">,
+  at: RunningPlace,
+): (row: unknown) => number {
+  const [sides, { context }] = [at.sides(side), at];
+  // The draw must be independent of earlier splits and, by the sign, of samples.
+  const start = hashOf(
+    seed,
+    -countUpTo(at.pipeline, at.id, (step) => step.type === "split" && hasShares(step)),
+  );
+  return (row) => {
+    let draw: number | undefined;
+    let [tested, end] = [0, 0];
+    for (let index = 0; index < shares.length; index++) {
+      const share = shares[index]!;
+      if (share === null) {
+        if (isKept(runs[tested++]!(row, sides, context), "split")) return index;
+        continue;
+      }
+      draw ??= mixBits(hashOf(row, start), 0) >>> 0;
+      end += share;
+      if (draw < Math.round(end * 2 ** 32)) return index;
+    }
+    return shares.length;
+  };
+}
+
+export const branch: OperatorKind<StepOf<"branch">> = {
+  run({ of, index }, { push }, at) {
+    const choice = choiceOf(at, of);
+    return {
+      push(row) {
+        if (choice.index === index) push(row);
+      },
+    };
+  },
+};
