@@ -14,7 +14,7 @@ const misspelled = /all values of max\(\).* are undefined/;
 
 function write(name: string, plan: string): string {
   const code = `
-    import { count, definePipeline, jsonLines, max, sum } from "fanfold";
+    import { count, definePipeline, jsonLines, max, rowNumber, sum } from "fanfold";
     export default definePipeline({ name: "flat", inputs: { sales: jsonLines() }, plan({ sales }) { ${plan} } });`;
   writeFileSync(at(name), code);
   return at(name);
@@ -136,6 +136,30 @@ it("shows steps without a stage of their own, and repeats what a resume needs mo
   const module = write("repaired.ts", plan("row.double + row.sales"));
   await (await patiently(() => resumeJob<AnyPipeline>(run.id, { ...target, module }))).result();
   expect(rowsOf("out", "total")).toEqual([best.reduce((total, { price }) => total + 2 * price + 43, 0)]);
+});
+
+it("shows all fields of sorted rows, although later steps use only one", async () => {
+  const noted = sales.slice(0, 11).map((sale) => ({ ...sale, note: { text: "long ".repeat(200) } }));
+  writeFileSync(at("noted.jsonl"), noted.map((sale) => `${JSON.stringify(sale)}\n`).join(""));
+  const replicas = await Replicas.start(dir);
+  await replicas.leader();
+  await startWorker("w1", replicas.urls, at("w1"), ["--slots", "2"]);
+  const target = { coordinators: replicas.urls.split(","), token };
+  const steps = [
+    ['orderBy("price")', "order by price"],
+    ['orderBy("price").limit(11)', "limit 11"],
+    ['distinctOn("price", { order: "shop", name: "first" })', "first"],
+    ['window({ order: "price", name: "counted" }, { n: rowNumber() })', "counted"],
+  ] as const;
+  for (const [index, [call, step]] of steps.entries()) {
+    const job = write(`${index}.ts`, `return { rows: sales.${call}.map((row) => row.price.no.such) };`);
+    const options = { ...target, reducers: 1, inputs: at("noted.jsonl"), out: at(`out-${index}`) };
+    const run = await patiently(() => submitJob<AnyPipeline>(job, options));
+    await expect(run.result()).rejects.toMatchObject({ code: "USER_CODE_FAILED" });
+    const rows = [];
+    for await (const line of stepRows(run.id, step, { ...target, rows: 100 })) rows.push(JSON.parse(line));
+    expect(rows.sort((a, b) => a.price - b.price)).toMatchObject(noted);
+  }
 });
 
 it("shows the results of an async step, and names the row of an error after distinct()", async () => {

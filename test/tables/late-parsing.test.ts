@@ -85,24 +85,17 @@ it.each(cases)("reads only %s at first", async (paths, plan, expected) => {
   }
 });
 
-it("keeps a stored shuffle for changed code only if it has the fields that the code reads", () => {
+it("keeps a stored shuffle of unparsed lines for changed code, unless the new plan does not parse them", () => {
   const after = (f: (event: Event) => unknown) =>
     compile(
       pipelineOf((rows) => rows.distinctOn("type", { order: "id" }).map(f)),
       {},
     );
-  const redone = (before: ReturnType<typeof after>, next: typeof before) =>
-    stagesWithOtherShuffles(before.plan(), next.plan(), next.pipeline);
-  expect(
-    redone(
-      after((e) => e.repo.id),
-      after((e) => e.repo.id + 1),
-    ),
-  ).toEqual([]);
-  expect(
-    redone(
-      after((e) => e.repo.id),
-      after((e) => e.repo.name),
-    ),
-  ).toEqual([0]);
+  const [before, next] = [after((e) => e.repo.id), after((e) => e.repo.name)];
+  const stored = before.plan();
+  expect(stagesWithOtherShuffles(stored, next.plan(), next.pipeline)).toEqual([]);
+  vi.stubEnv("FANFOLD_OFF", "parse-late");
+  const whole = after((e) => e.repo.name).plan();
+  expect(stagesWithOtherShuffles(stored, whole, next.pipeline)).toEqual([0]);
+  expect(stagesWithOtherShuffles(whole, stored, before.pipeline)).toEqual([]);
 });

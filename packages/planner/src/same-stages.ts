@@ -26,8 +26,8 @@ export function sameStages(before: PlannedSteps, after: PlannedSteps): ReadonlyS
 }
 
 /**
- * Returns the stages whose shuffle for a join or a sort has other fields in the new plan, because a changed function uses
- * others. These stages have the same steps as before, but later stages cannot use their stored results.
+ * Returns the stages whose shuffle for a join has other fields in the new plan, because a changed function uses
+ * others, or whose shuffle holds unparsed lines that the new plan does not expect. These stages have the same steps as before, but later stages cannot use their stored results.
  */
 export function stagesWithOtherShuffles(
   before: Plan,
@@ -40,21 +40,17 @@ export function stagesWithOtherShuffles(
         ({ by, side = 0 }) => steps.joins?.find(({ step }) => step === by)?.fields[side],
       ) ?? [],
     );
-  const rowsOf = ({ steps }: Stage): string =>
-    plainText(
-      [steps?.reads, steps?.paths, steps?.early, steps?.parses, steps?.joins].filter(
-        (each) => each !== undefined,
-      ),
-    );
-  const whole = plainText([]);
+  const linesOf = ({ steps }: Stage): string => plainText([steps?.early, steps?.parses]);
   return after.stages.flatMap((stage) => {
     const earlier = before.stages[stage.id];
     if (earlier === undefined) return [];
     const sendsRows = stage.steps?.exchanges.some(
       ({ by }) => by !== undefined && shufflesRows(pipeline!.steps[by]!),
     );
-    const hasOtherRows = sendsRows === true && ![whole, rowsOf(stage)].includes(rowsOf(earlier));
-    return hasOtherRows || joinsOf(earlier) !== joinsOf(stage) ? [stage.id] : [];
+    const sentLines = sendsRows === true && earlier.steps?.early !== undefined;
+    return (sentLines && linesOf(earlier) !== linesOf(stage)) || joinsOf(earlier) !== joinsOf(stage)
+      ? [stage.id]
+      : [];
   });
 }
 

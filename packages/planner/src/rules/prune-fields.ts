@@ -16,7 +16,7 @@ const fieldsMax = 200;
 const nameCharsMax = 200;
 
 /**
- * Reads only the fields that later steps use, and of JSON and Parquet only their used parts. Sorts and joins shuffle only those fields too, joins as arrays without names.
+ * Reads only the fields that later steps use, and of JSON and Parquet only their used parts. Joins shuffle only those fields too, as arrays without names.
  * Every function still runs, so errors and counters stay the same.
  */
 export const pruneFields: Rule = {
@@ -47,7 +47,7 @@ export interface Uses {
   readonly joins: ReadonlyMap<number, JoinFields>;
 }
 
-/** @param end a step whose rows count as unused */
+/** @param end a step whose rows count as unused, because they carry their whole line up to it */
 export function usesOf(graph: StepGraph, decided: Decisions, end?: number): Uses {
   const { steps, needed, pipeline, top } = graph;
   const shapes = shapesOf(graph);
@@ -59,6 +59,8 @@ export function usesOf(graph: StepGraph, decided: Decisions, end?: number): Uses
   };
   const inputs = new Map<number, readonly FieldPath[]>();
   const joins = new Map<number, JoinFields>();
+  const last = end === undefined ? undefined : steps[end];
+  const folded = last?.type === "limit" ? last.of : undefined;
   for (const id of needed.toReversed()) {
     const step = steps[id]!;
     const kind = kindOf(step);
@@ -76,8 +78,9 @@ export function usesOf(graph: StepGraph, decided: Decisions, end?: number): Uses
     } else {
       const sources = kind.inputs(step);
       const isInOrder = sources.length === 1 && isInInputOrder(pipeline, sources[0]!);
-      // Only whole rows can be saved as bad records, or reused when a later step changes to read other fields.
-      const staysWhole = (graph.isIncremental || graph.skipsRecords) && shufflesRows(step);
+      // Users preview shuffled rows, so these keep all fields, at least as a line. A line cannot be cached, or saved as a bad record.
+      const hasLine = (id === end || id === folded) && !graph.isIncremental && !graph.skipsRecords;
+      const staysWhole = shufflesRows(step) && !hasLine;
       const place = { id, steps, decided, top, isInInputOrder: isInOrder };
       const fields = staysWhole ? undefined : kind.uses?.(step, own, place);
       const deep = fields && kind.paths?.(step, parts, top);

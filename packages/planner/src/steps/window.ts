@@ -1,7 +1,6 @@
 import { type Aggregator, aggregatorSignature, fieldsTakenBy, type WindowCall } from "@fanfold/job";
 import { type ColumnTypes, counted, type FieldType, type TypeEntry, typeOfResult } from "../field-types.js";
 import { functionsOfAggregator } from "../function-effects.js";
-import { fieldsOfAggregators, unionOf } from "../function-fields.js";
 import { fieldList, StepMistake, schemaOf, shown } from "../schema.js";
 import { sameSize } from "../size.js";
 import type { FieldUse, StepKind } from "../step-kind.js";
@@ -109,16 +108,6 @@ export const window: StepKind<WindowStep> = {
   ],
   functions: ({ computed }) =>
     computed.flatMap((each) => ("by" in each ? functionsOfAggregator(each.by) : [])),
-  // In any other order, ties are broken by the hash of the whole row.
-  uses: ({ by, order, fields, computed }, wanted, { top, isInInputOrder }) =>
-    unionOf(
-      isInInputOrder ? new Set([...by, ...order, ...fieldsOfWindow(computed)]) : undefined,
-      fieldsOfAggregators(
-        computed.flatMap((each) => ("by" in each ? [each.by] : [])),
-        top,
-      ),
-      wanted && new Set([...wanted].filter((field) => !fields.includes(field))),
-    ),
   schema: ({ fields }, [schema]) => schema && new Map([...schema, ...schemaOf(fields)]),
   operands: ({ of, order, computed }, { typeOf }) => ({
     ordered: [
