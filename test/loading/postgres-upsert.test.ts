@@ -97,7 +97,7 @@ describe.skipIf(!hasPostgres)("a load into PostgreSQL", () => {
     ];
     const project = writing("upsert: true");
     const given = [{}, ...bad].map((change, id) => ({ id, ...good, ...change }));
-    await expectFailure(project.runOn(given), "VALUE_UNSUPPORTED", /the row \(id\)=\(1\) for t: .*NUL/);
+    await expectFailure(project.runOn(given), "USER_CODE_FAILED", /the row \(id\)=\(1\) for t: .*NUL/);
     expect((await project.run({ skipBadRecords: 10 })).skippedRecords).toBe(bad.length);
     expect(rows("SELECT id, note, n, data ->> 'text' FROM t")).toEqual(["0|abc|-32768|\\u0000 😀"]);
   });

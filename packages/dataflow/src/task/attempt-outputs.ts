@@ -50,7 +50,7 @@ interface OpenOutput {
   readonly sink: RecordSink;
 }
 
-/** Checks each row as it is written, before a trial buffers it, so that a refused row makes its input record a bad one. */
+/** Checks each row as it is written, before a trial buffers it, so that a refused row makes its input record a bad one. The error has the code of any other failure of a sink. */
 export function withRowChecks(
   outputs: Pick<AttemptOutputs, "named">,
   checks: ReadonlyMap<string, (row: unknown) => void> | undefined,
@@ -65,7 +65,9 @@ export function withRowChecks(
           try {
             check(row);
           } catch (thrown) {
-            throw new FanfoldError("VALUE_UNSUPPORTED", (thrown as Error).message);
+            throw new FanfoldError("USER_CODE_FAILED", (thrown as Error).message, {
+              details: { retry: "once" },
+            });
           }
           output.write(row);
         },
