@@ -32,12 +32,12 @@ function install(dir: string, version: string): void {
 }
 
 it.runIf(canMount)(
-  "sends small inputs and the exact version of a package, and brings results back",
+  "sends small inputs, and a package unless the worker has a compatible one, and brings results back",
   async () => {
     const dir = tempFolder();
     const [laptop, server] = [join(dir, "laptop"), join(dir, "server")];
     install(laptop, "2.1.0");
-    install(server, "2.3.0");
+    install(server, "1.9.0");
     writeFileSync(join(laptop, "job.ts"), job);
     writeFileSync(join(laptop, "a.csv"), "word\ntea\nmilk\n");
     writeFileSync(join(laptop, "b.csv"), "word\nsugar\n");
@@ -54,7 +54,12 @@ it.runIf(canMount)(
     const submitted = (more: object = {}) =>
       submitJob<AnyPipeline>(join(laptop, "job.ts"), { ...options, ...more });
 
-    const rows = ["a.csv TEA", "a.csv MILK", "b.csv SUGAR"].map((row) => `${laptop}/${row} 2.1.0`);
+    const rowsWith = (version: string) =>
+      ["a.csv TEA", "a.csv MILK", "b.csv SUGAR"].map((row) => `${laptop}/${row} ${version}`);
+    expect((await submit("*.csv", "-")).stdout).toBe(`${rowsWith("2.1.0").join("\n")}\n`);
+
+    install(server, "2.3.0");
+    const rows = rowsWith("2.3.0");
     const printed = await submit("*.csv", "-");
     expect(printed.stdout, printed.stderr).toBe(`${rows.join("\n")}\n`);
     expect(readdirSync(join(dir, "w", "held"))).toEqual([]);

@@ -11,8 +11,8 @@ export interface OutsidePackage {
 
 export type WorkerQuestion =
   /**
-   * A worker answers with its platform, unless that is in `except`. With `lacking`, it answers only if it lacks the exact
-   * version of a package, and with `usable` only if it can run the job without being sent any.
+   * A worker answers with its platform, unless that is in `except`. With `lacking`, it answers only if it has no
+   * compatible version of a package, and with `usable` only if it has one of each.
    */
   | {
       readonly type: "findPackages";

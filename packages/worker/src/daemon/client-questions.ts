@@ -6,7 +6,7 @@ import { access, open, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { QuestionAnswered, QuestionAsked, WorkerQuestion } from "@fanfold/protocol";
 import type { JobFolders } from "../job-folders.js";
-import { lacksPackages, ownPlatform, usableCopyOf } from "../sent/own-packages.js";
+import { lacksPackages, ownPlatform } from "../sent/own-packages.js";
 import { type ProfileMeans, profileTask } from "./task-profile.js";
 
 const chunkBytes: number = 1024 * 1024;
@@ -31,9 +31,7 @@ async function bytesFor(
   switch (question.type) {
     case "findPackages": {
       const { packages, state, except } = question;
-      if (state === "lacking" && !lacksPackages(packages, cwd)) return undefined;
-      if (state === "usable" && packages.some((each) => usableCopyOf(each, cwd) === undefined))
-        return undefined;
+      if (state !== "any" && lacksPackages(packages, cwd) !== (state === "lacking")) return undefined;
       return except.includes(ownPlatform()) ? undefined : Buffer.from(ownPlatform());
     }
     case "seesPath":

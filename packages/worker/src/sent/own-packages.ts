@@ -34,9 +34,9 @@ export function usableCopyOf(wanted: OutsidePackage, cwd: string): OutsidePackag
   );
 }
 
-/** Whether one of the packages is not here in exactly its version. */
+/** Whether one of the packages has no usable copy here. */
 export function lacksPackages(packages: readonly OutsidePackage[], cwd: string): boolean {
-  return packages.some((wanted) => usableCopyOf(wanted, cwd)?.version !== wanted.version);
+  return packages.some((wanted) => usableCopyOf(wanted, cwd) === undefined);
 }
 
 /** Returns the version of the package in a folder; an empty string if it has none. */
