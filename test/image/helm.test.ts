@@ -174,7 +174,12 @@ describe.skipIf(!hasHelm)("the chart, rendered by Helm", () => {
       rendered("workers.yaml", "workers.resources.requests.ephemeral-storage=30Gi"),
       "Deployment",
     );
-    expect(containerOf(larger).args).toContain(`--disk-limit=${8 * 2 ** 30}`);
+    expect(containerOf(larger).args).toContain(`--disk-limit=${50 * 2 ** 30}`);
+    const usual = kind(rendered("workers.yaml"), "Deployment");
+    expect(containerOf(usual).resources.requests["ephemeral-storage"]).toBe("8Gi");
+    expect(usual.spec.template.spec.volumes[0].emptyDir).toEqual({ sizeLimit: "50Gi" });
+    const exponent = kind(rendered("workers.yaml", "workers.scratch=2e11"), "Deployment");
+    expect(containerOf(exponent).args).toContain("--disk-limit=200000000000");
     const onVolume = kind(rendered("workers.yaml", volumeValues), "Deployment");
     expect(containerOf(onVolume).args).toContain("--disk-limit=1500000000000");
     expect(containerOf(onVolume).resources.requests).toEqual({ cpu: "2", memory: "4Gi" });

@@ -1,10 +1,11 @@
 {{- $resources := deepCopy (default dict .Values.workers.resources) -}}
 {{- $volume := default dict .Values.workers.scratchVolume -}}
+{{- $scratch := default "50Gi" .Values.workers.scratch -}}
 {{- if not $volume.enabled -}}
-{{- $_ := set $resources "requests" (merge (default dict $resources.requests) (dict "ephemeral-storage" .Values.workers.scratch)) -}}
+{{- $_ := set $resources "requests" (merge (default dict $resources.requests) (dict "ephemeral-storage" (default "8Gi" .Values.workers.scratch))) -}}
 {{- end -}}
-{{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
-{{- $scratchBytes := mulf (regexFind "^[0-9.]+" .Values.workers.scratch) (get $units (regexFind "[A-Za-z]+$" .Values.workers.scratch)) | int64 -}}
+{{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624 -}}
+{{- $scratchBytes := mulf (regexFind "^[0-9.eE]+" $scratch) (get $units (regexFind "[A-Za-z]+$" $scratch)) | int64 -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -108,12 +109,12 @@ spec:
             volumeClaimTemplate:
               spec:
                 accessModes: [ReadWriteOnce]
-                resources: { requests: { storage: {{ quote .Values.workers.scratch }} } }
+                resources: { requests: { storage: {{ quote $scratch }} } }
 {{- with $volume.storageClass }}
                 storageClassName: {{ toJson . }}
 {{- end }}
 {{- else }}
-          emptyDir: { sizeLimit: {{ quote .Values.workers.scratch }} }
+          emptyDir: { sizeLimit: {{ quote $scratch }} }
 {{- end }}
 {{- if .Values.workers.dataClaim }}
         - name: data
