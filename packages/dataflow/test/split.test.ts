@@ -120,4 +120,16 @@ describe("shuffle", () => {
     // Two are expected.
     expect(order.filter((n, i) => n === order[i - 1]).length).toBeLessThan(10);
   });
+
+  it("tells long texts apart by any one character", async () => {
+    const places = [...range(300), ...range(300).map((n) => 8_000 + n)];
+    const texts = places.map((place) => `${"ж".repeat(place)}x`.padEnd(8_301, "ж"));
+    const orderOf = async (rows: string[]): Promise<number[]> =>
+      ((await run(rows, (all) => ({ rows: all.shuffle() }))).outputs["rows"] as string[]).map((text) =>
+        text.indexOf("x"),
+      );
+    const order = await orderOf(texts);
+    expect(await orderOf(texts.toReversed())).toEqual(order);
+    expectShare(order.filter((n, i) => n > order[i - 1]!).length, 600, 0.5);
+  });
 });

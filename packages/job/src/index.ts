@@ -366,4 +366,4 @@ export {
   type KeyType,
   keyTypeOf,
 } from "./values/key-order.js";
-export { hashOf, mixBits } from "./values/value-hash.js";
+export { hashOf, hashOfText, mixBits } from "./values/value-hash.js";

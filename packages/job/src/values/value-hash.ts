@@ -12,18 +12,25 @@ export function mixBits(hash: number, bits: number): number {
   return mixed ^ (mixed >>> 16);
 }
 
+export function hashOfText(text: string, seed: number): number {
+  let hash = mixBits(seed, text.length);
+  for (let i = 0; i < text.length; i += 2)
+    hash = mixBits(hash, text.charCodeAt(i) | (text.charCodeAt(i + 1) << 16));
+  return hash;
+}
+
 /** Returns a 32-bit hash of a value. `depth` limits how far objects are followed, so cycles are allowed. */
-export function hashOf(value: unknown, seed: number, depth = 6): number {
+export function hashOf(
+  value: unknown,
+  seed: number,
+  depth = 6,
+  ofText: typeof hashOfText = hashOfText,
+): number {
   if (typeof value === "number") {
     double[0] = Number.isNaN(value) ? Number.MIN_VALUE : value + 0;
     return mixBits(mixBits(seed, words[0]!), words[1]!);
   }
-  if (typeof value === "string") {
-    let hash = mixBits(seed, value.length);
-    for (let i = 0; i < value.length; i += 2)
-      hash = mixBits(hash, value.charCodeAt(i) | (value.charCodeAt(i + 1) << 16));
-    return hash;
-  }
+  if (typeof value === "string") return ofText(value, seed);
   if (typeof value === "function" || typeof value === "symbol") return mixBits(seed, 1);
   if (typeof value !== "object" || value === null) return hashOf(String(value), mixBits(seed, 2));
   if (value instanceof Date) return hashOf(value.getTime(), mixBits(seed, 3));
@@ -34,7 +41,7 @@ export function hashOf(value: unknown, seed: number, depth = 6): number {
   const parts = isList || value instanceof Map || value instanceof Set ? value : Object.values(value);
   let count = 0;
   for (const part of parts as Iterable<unknown>) {
-    hash = hashOf(part, hash, depth - 1);
+    hash = hashOf(part, hash, depth - 1, ofText);
     if (++count === partsMax) break;
   }
   return hash;
