@@ -219,7 +219,7 @@ function testJobs(cloud: Cloud, at: (key: string) => string): void {
     );
   });
 
-  it("on a cluster gives its whole output when a worker is killed, and nobody is told the credentials", async () => {
+  it("on a cluster gives its whole output when a worker is killed, and never shows the credentials", async () => {
     await cloud.put("long/a.txt", Buffer.from("all word\n".repeat(4000)));
     const dir = tempFolder();
     const { url, process: coordinator } = await startCoordinator(join(dir, "c"));

@@ -1,4 +1,4 @@
-/** The makers' libraries get tokens for a workload from a mock on loopback. Each is told which source to use, so it searches for no other. */
+/** The makers' libraries get tokens for a workload from a mock on loopback. Each test names the credential source, so the library tries no other. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";

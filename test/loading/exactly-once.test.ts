@@ -1,4 +1,4 @@
-/** Whatever is killed, and whoever else writes: after the same command has run again, every file counts once. */
+/** Every file counts once after the same command has run again, despite kills and concurrent writers. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";

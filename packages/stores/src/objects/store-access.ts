@@ -39,7 +39,7 @@ export function acceptAccess(text: string): void {
   for (const [scheme, access] of JSON.parse(text) as [string, object][]) useAccess(scheme, access);
 }
 
-/** What `Renewed` needs to know of an access. */
+/** The part of a store's settings that `Renewed` reads. */
 export interface Expiring {
   /** When a token expires, in milliseconds since 1970. */
   readonly expiresMs?: number | undefined;

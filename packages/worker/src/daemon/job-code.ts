@@ -28,7 +28,7 @@ export class JobCode {
     this.#clock = clock;
   }
 
-  /** The jobs whose secrets are held here. A leader is told, so that it can report their end. */
+  /** The jobs whose secrets are held here. The worker lists them to each leader, which reports when they end. */
   get jobIds(): string[] {
     return [...this.#secrets].flatMap(([jobId, { stopTimer }]) => (stopTimer === undefined ? jobId : []));
   }
