@@ -308,6 +308,21 @@ it("tells a warning of the tasks once, and calls map as the release did where ba
   expect(Object.values(contentOf(out))).toEqual(["warning\ttide\n", "warning\ttide\n"]);
 });
 
+it("warns that a timeout cannot end a blocked call", async () => {
+  const job = jobFile(
+    "timeouts",
+    `import { definePipeline, textLines } from "fanfold";
+     export default definePipeline({
+       name: "timeouts", inputs: { lines: textLines() },
+       plan: ({ lines }) => ({ rows: lines.mapAsync("free", (line) => line).mapAsync("limited", (line) => line, { timeout: "1m" }) }),
+     });`,
+  );
+  const told: string[] = [];
+  const options = { inputs: inputOf("limited", { "a.txt": "tide\n" }), out: join(dir, "limited-out") };
+  await runOnEngine(job, standInEngine(), { ...options, reducers: 1, onWarning: (text) => told.push(text) });
+  expect(told).toEqual([expect.stringContaining('a call of "limited" that crashes or blocks')]);
+});
+
 it("skips the rounds after the end of a loop, and reads the last one that ran", async () => {
   const job = jobFile(
     "halving",
