@@ -32,10 +32,12 @@ export default defineJob({
   },
 });`;
 
-/** Makes a daemon print its heap after a full collection, on SIGUSR2. */
+/** Makes a daemon print its live heap on SIGUSR2. V8 frees buffers in the background, so only a second collection is sure to find them gone. */
 const probe = `process.on("SIGUSR2", () => {
   require("node:v8").setFlagsFromString("--expose-gc");
-  require("node:vm").runInNewContext("gc")();
+  const collect = require("node:vm").runInNewContext("gc");
+  collect();
+  collect();
   const { heapUsed, arrayBuffers } = process.memoryUsage();
   console.error("live heap " + (heapUsed + arrayBuffers));
 });`;
