@@ -314,7 +314,9 @@ describe("under random faults", () => {
     let resumed = 0;
     // The counts below hold for the fixed seeds, whatever the drawn ones add.
     const fixed = Array.from({ length: 150 }, (_, index) => index + 1);
-    for (const seed of [...fixed, ...seeds({ sample: 50, full: 1_000 })]) {
+    // A winner whose output was lost reports again, and the log refuses that.
+    const regressions = [80_330_611];
+    for (const seed of [...fixed, ...regressions, ...seeds({ sample: 50, full: 1_000 })]) {
       const ordeal = new Ordeal(seed);
       try {
         ordeal.submit();

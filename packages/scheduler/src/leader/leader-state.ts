@@ -72,6 +72,11 @@ export class LeaderState {
     this.isGraceOver = [...this.runs.values()].every((run) => !run.isRecovering);
   }
 
+  /** Whether an attempt has won. This includes outputs that count as lost, and failed jobs that keep their results. */
+  hasWon(id: AttemptId): boolean {
+    return this.table.job(id.jobId)?.stages[id.stage]?.columns.isWinner(id) === true;
+  }
+
   /** Acknowledges an attempt's report, so that its worker stops repeating it. Nothing is sent if the worker is not connected. */
   settle(workerId: string, attempt: AttemptId, hasWon: boolean): void {
     if (!hasWon) this.runs.get(attempt.jobId)?.dropped.add(formatAttemptId(attempt));

@@ -309,7 +309,8 @@ export class LogEvents {
   #attemptEnded(id: AttemptId, workerId: string): void {
     const run = this.#leader.runs.get(id.jobId);
     const current = this.#leader.registry.current(id, run);
-    this.#leader.settle(workerId, id, false);
+    // The log may refuse the repeat of a result that has won.
+    this.#leader.settle(workerId, id, this.#leader.hasWon(id));
     if (run === undefined || current === undefined) return;
     this.#leader.registry.forget(current);
     // Requeue the task here, because the job table emits no `taskRequeued` event for a failure that it

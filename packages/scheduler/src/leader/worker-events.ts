@@ -89,13 +89,8 @@ export class WorkerEvents {
    */
   #stopStray(run: JobRun | undefined, id: AttemptId, workerId: string): void {
     const reason = run?.job.takesResults === true ? "superseded" : "jobOver";
-    if (this.#hasWon(id)) this.#leader.settle(workerId, id, true);
+    if (this.#leader.hasWon(id)) this.#leader.settle(workerId, id, true);
     else this.#leader.registry.stopStray(run, id, workerId, reason);
-  }
-
-  /** Whether an attempt has won. This includes failed jobs that keep their results. */
-  #hasWon(id: AttemptId): boolean {
-    return this.#leader.table.job(id.jobId)?.stages[id.stage]?.columns.isWinner(id) === true;
   }
 
   /**
@@ -106,6 +101,8 @@ export class WorkerEvents {
     const stage = run.stages[id.stage];
     if (stage === undefined || !run.job.takesResults || !stage.table.hasTask(id.task)) return false;
     if (stage.isDone(id.task) || run.dropped.has(formatAttemptId(id))) return false;
+    // A winner whose output counts as lost must not run again: stopping it would delete files that the job publishes.
+    if (this.#leader.hasWon(id)) return false;
     if (!stage.current.has(id.task)) return true;
     // Accept a second attempt only during recovery, when it is a backup that the previous leader started. After
     // recovery, it can only be an attempt that was abandoned.
@@ -234,7 +231,7 @@ export class WorkerEvents {
       const state = { hasReported: true, isPrefetching: false };
       return this.#leader.registry.adopt(run, id, workerId, inputsVersion, state);
     }
-    this.#leader.settle(workerId, id, report.type === "finished" && this.#hasWon(id));
+    this.#leader.settle(workerId, id, report.type === "finished" && this.#leader.hasWon(id));
     return undefined;
   }
 }
