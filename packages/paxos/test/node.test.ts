@@ -107,3 +107,28 @@ describe("a node", () => {
     expect(answers).toMatchObject([{ type: "decided", result: "old" }]);
   });
 });
+
+it("takes snapshots by the size of the commands, and fewer as the state grows", () => {
+  const taken: number[] = [];
+  let state = new Uint8Array(0);
+  let applied = 0;
+  const machine = {
+    apply: () => void applied++,
+    snapshot: () => {
+      taken.push(applied);
+      return state;
+    },
+    restore: () => undefined,
+  };
+  const network = new MemoryNetwork();
+  const node = new PaxosNode(
+    { id: "a", members: ["a"], seed: 1, bootstrap: true, snapshotBytes: 1_000 },
+    { machine, transport: network.transport("a"), storage: new MemoryStorage() },
+  );
+  for (let tick = 0; tick < 40; tick++) node.tick();
+  for (let n = 0; n < 100; n++) {
+    if (n === 25) state = new Uint8Array(1_500);
+    node.propose(new Uint8Array(100), () => undefined);
+  }
+  expect(taken).toEqual([10, 20, 30, 60, 90]);
+});

@@ -24,11 +24,20 @@ export interface LearnerDependencies {
   readonly onDecided: (index: number, slot: Slot, outcome: Outcome | undefined) => void;
 }
 
+/** The expansion factor of Ongaro's thesis, section 5.1.2: snapshots then take at most a third of what is written. */
+const logPerSnapshot = 2;
+
+function bytesOf(value: unknown): number {
+  return value instanceof Uint8Array ? value.length : 0;
+}
+
 export class Learner {
   readonly #with: LearnerDependencies;
   readonly log: Log;
   #decidedIndex = 0;
   #snapshot: LogSnapshot | undefined;
+  /** The size of the commands that were applied since the snapshot. */
+  #appliedBytes = 0;
 
   constructor(stored: DurableState, dependencies: LearnerDependencies) {
     this.#with = dependencies;
@@ -64,6 +73,7 @@ export class Learner {
       const { ballot, entry } = slot;
       this.#with.outbox.emit({ type: "decide", index: next, ballot, entry, outcome });
       this.#with.onDecided(next, slot, outcome);
+      if (entry.type === "command") this.#appliedBytes += bytesOf(entry.command);
       this.#snapshotIfDue();
     }
     return undefined;
@@ -101,6 +111,7 @@ export class Learner {
     applier.restore(snapshot);
     this.#decidedIndex = snapshot.index;
     this.#snapshot = snapshot;
+    this.#appliedBytes = 0;
     this.log.truncate(snapshot.index);
     outbox.record({ type: "snapshot", snapshot });
     outbox.emit({ type: "installSnapshot", snapshot });
@@ -110,9 +121,12 @@ export class Learner {
 
   #snapshotIfDue(): void {
     const { settings, outbox, applier, rules } = this.#with;
-    if (this.#decidedIndex - (this.#snapshot?.index ?? 0) < settings.snapshotEvery) return;
+    const bytesMax = Math.max(settings.snapshotBytes, logPerSnapshot * bytesOf(this.#snapshot?.state));
+    const entries = this.#decidedIndex - (this.#snapshot?.index ?? 0);
+    if (entries < settings.snapshotEvery && this.#appliedBytes < bytesMax) return;
     const snapshot = applier.snapshot();
     this.#snapshot = snapshot;
+    this.#appliedBytes = 0;
     const truncate = (): void => {
       const upTo = Math.min(snapshot.index, this.#decidedIndex - settings.entriesKept);
       if (upTo <= this.log.truncatedTo) return;

@@ -48,6 +48,11 @@ export interface ReplicaOptions {
   readonly pipelineMax?: number;
   /** A log snapshot is taken each time this many entries were applied. Default 10,000. */
   readonly snapshotEvery?: number;
+  /**
+   * If commands and snapshots are bytes, a snapshot is also taken once the commands since the last one have this size,
+   * and twice the size of that snapshot. The log then stays in proportion to the state. Default 1 MiB.
+   */
+  readonly snapshotBytes?: number;
   /** Entries kept below a snapshot, so that a replica a little behind needs no snapshot. Default 1000. */
   readonly entriesKept?: number;
   /** Client sessions remembered; the least recently used is evicted. Default 10,000. */
@@ -83,6 +88,7 @@ export function settingsOf(options: ReplicaOptions): Settings {
     batchMax: 256,
     pipelineMax: 4,
     snapshotEvery: 10_000,
+    snapshotBytes: 2 ** 20,
     entriesKept: 1000,
     sessionsMax: 10_000,
     outcomesPerSession: 16,
