@@ -56,14 +56,14 @@ export async function listInputFiles(
     const plan = async (path: string): Promise<PlannedFile | undefined> => {
       const real = found.realPathOf(path);
       if (real === undefined || seen.has(real)) return undefined;
-      seen.add(real);
-      added.push(real);
+      // Most paths have no link in them, and then one copy of the text is enough.
+      added.push(real === path ? path : real);
+      seen.add(added.at(-1)!);
       const opened = await found.open(path);
       if (opened === undefined) return undefined;
-      const { head, ...state } = opened;
-      if (options.acceptsAll) return { ...state, compression: undefined };
-      if (options.isText) checkIsText(path, head);
-      return { ...state, compression: compressionOf(path, head) };
+      if (options.acceptsAll) return plannedFile(opened, undefined);
+      if (options.isText) checkIsText(path, opened.head);
+      return plannedFile(opened, compressionOf(path, opened.head));
     };
     for await (const file of mapInParallel(paced(paths), found.opensAtATime, plan))
       if (file !== undefined) checkFileCount(files.push(file));
@@ -73,6 +73,16 @@ export async function listInputFiles(
   const unread = ignored.warning(files);
   if (unread !== undefined) options.warn?.(unread);
   return disk.withoutUncounted(files);
+}
+
+/** All files are in memory at once. V8 makes an object from a literal a third of the size of one from a spread. */
+function plannedFile(
+  { path, bytes, modifiedMs, inode, edgesCrc, version }: Omit<PlannedFile, "compression">,
+  compression: PlannedFile["compression"],
+): PlannedFile {
+  return version === undefined
+    ? { path, bytes, modifiedMs, inode: inode!, edgesCrc: edgesCrc!, compression }
+    : { path, bytes, modifiedMs, version, compression };
 }
 
 interface FoundInput {

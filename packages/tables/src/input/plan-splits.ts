@@ -230,8 +230,14 @@ function* rangesOf(file: PlannedFile, cuts: readonly number[]): Generator<InputR
   }
 }
 
-export function wholeOf({ path, bytes, compression: _, ...state }: PlannedFile): InputRange {
-  return { path, start: 0, end: bytes, fileBytes: bytes, ...state };
+export function wholeOf(file: PlannedFile): InputRange {
+  const { path, bytes, modifiedMs, inode, edgesCrc, version, details } = file;
+  // The ranges of all files are in memory at once, and literals are smaller than spreads.
+  const range =
+    inode === undefined || edgesCrc === undefined
+      ? { path, start: 0, end: bytes, fileBytes: bytes, modifiedMs }
+      : { path, start: 0, end: bytes, fileBytes: bytes, modifiedMs, inode, edgesCrc };
+  return Object.assign(range, version !== undefined && { version }, details !== undefined && { details });
 }
 
 function tooManySplits(count: number, splitBytes: number): FanfoldError {
