@@ -182,3 +182,17 @@ export const longLoop: TestJob = {
     });`,
   inputs: { "a.txt": "rounds\n" },
 };
+
+/** One line crashes `map`, and one blocks an async step. */
+export const harmful: TestJob = {
+  code: `
+    import { definePipeline, textLines } from ${api};
+    const crash = (line) => (line === "crash" && process.kill(process.pid, "SIGKILL"), line);
+    const loop = (line) => { while (line === "loop"); return line.toUpperCase(); };
+    export default definePipeline({
+      name: "harmful",
+      inputs: { lines: textLines() },
+      plan: ({ lines }) => ({ texts: lines.map(crash).mapAsync("decode", loop, { timeout: "1s" }).write(textLines()) }),
+    });`,
+  inputs: { "a.txt": "one\ncrash\nloop\ntwo\n" },
+};

@@ -15,6 +15,7 @@ import {
 import {
   asyncSteps,
   flatRows,
+  harmful,
   loops,
   numbers,
   shares,
@@ -86,7 +87,8 @@ export async function expectSameThoughKilled(
   const own = await resultOf(place.start([...options, "--out", "own"], ownWorkers));
   const run = place.start([...options, "--out", "there", "--set", `meet=${place.dir}`], engine);
   const first = await place.waitingTask(run);
-  process.kill(victimOf(first), "SIGKILL");
+  // A task that may skip records computes in a child process.
+  process.kill(victimOf(parentOf(first)!), "SIGKILL");
   await expect.poll(() => place.waitingTask(run), endWait).not.toBe(first);
   await expect.poll(() => processesWith("task.mjs"), endWait).not.toContain(first);
   writeFileSync(join(place.dir, "go"), "");
@@ -133,6 +135,19 @@ export async function expectFileSent(engine: EngineCommand): Promise<void> {
   writeFileSync(join(place.dir, "suffix.txt"), "ing");
   await resultOf(place.start(["in", "--out", "out", "--file", "suffix.txt"], engine));
   expect(Object.values(place.contentOf("out")).join("")).toBe("word\ting\n");
+}
+
+export async function expectHarmfulRowsSkipped(engine: EngineCommand): Promise<void> {
+  const place = new JobPlace(harmful);
+  const args = ["in", "--out", "out", "--reducers", "1", "--skip-bad-records", "2"];
+  expect(await resultOf(place.start(args, engine))).toMatchObject({ skippedRecords: 2 });
+  const text = Object.values(place.contentOf("out")).join("");
+  expect(text.match(/EXECUTOR_EXITED|TASK_STALLED|^[A-Z]+$/gm)?.sort()).toEqual([
+    "EXECUTOR_EXITED",
+    "ONE",
+    "TASK_STALLED",
+    "TWO",
+  ]);
 }
 
 export async function expectSameLoops(engine: EngineCommand): Promise<void> {

@@ -18,6 +18,7 @@ import {
   type EngineCommand,
   expectEndWithCommand,
   expectErrorOfUserCode,
+  expectHarmfulRowsSkipped,
   expectSamePipeline,
   expectSameThoughKilled,
   expectUnseenRefused,
@@ -173,6 +174,8 @@ export default definePipeline({ name: "sparse", inputs: { rows: jsonLines() }, p
 
   it("gives the same files as on Fanfold's workers, though a container is killed", () =>
     expectSameThoughKilled(command, (task) => parentOf(task)!));
+
+  it("skips rows that crash or block their process", () => expectHarmfulRowsSkipped(command));
 
   it("stores on HDFS what one job of Hadoop has for the next", () => expectSamePipeline(command));
 

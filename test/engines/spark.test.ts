@@ -14,6 +14,7 @@ import {
   expectEndWithCommand,
   expectErrorOfUserCode,
   expectFileSent,
+  expectHarmfulRowsSkipped,
   expectSameLoops,
   expectSamePipeline,
   expectSameThoughKilled,
@@ -82,6 +83,8 @@ describe.skipIf(!hasSpark)("a job on Spark", { timeout: 600_000 }, () => {
   it("sorts in total order", () => expectTotalOrder(spark()));
 
   it("brings its files", () => expectFileSent(spark()));
+
+  it("skips rows that crash or block their process", () => expectHarmfulRowsSkipped(spark()));
 
   it("runs a pipeline", () => expectSamePipeline(spark()));
 

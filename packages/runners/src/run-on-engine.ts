@@ -94,11 +94,6 @@ async function runFrom(
       `${engine.name} cannot run a pipeline with repeat(). Use Spark, or Fanfold's own workers.`,
     );
   checkHasNoBasis(spec, engine.name);
-  for (const step of prepared.steps?.steps ?? [])
-    if (step.type === "mapAsync" && (step.policy.timeoutMs ?? step.policy.onError) !== undefined)
-      options.onWarning?.(
-        `On ${engine.name}, a call of "${step.name}" that crashes or blocks its process fails the task, despite timeout and onError. Only Fanfold's own workers can find such a row.`,
-      );
   for (const folder of foldersOf(spec)) await checkDestination(folder, spec.options);
   const jobId = randomUUID();
   const bundlePath = join(dir, `${jobId}.mjs`);

@@ -78,6 +78,8 @@ const words = jobFile(
      map(line, emit, context) {
        context.counters.add("lines");
        if (line === "bad") throw new Error("a bad line");
+       if (line === "crash") process.kill(process.pid, "SIGKILL");
+       if (line === "loop") for (;;);
        for (const word of line.split(" ")) emit(word, 1);
      },
      reduce(word, values, emit) {
@@ -86,6 +88,26 @@ const words = jobFile(
        emit(word, sum);
      },
      output: tsv(),
+   });`,
+);
+
+const decoding = jobFile(
+  "decoding",
+  `import { appendFileSync } from "node:fs";
+   import { definePipeline, textLines } from "fanfold";
+   export default definePipeline({
+     name: "decoding",
+     inputs: { lines: textLines() },
+     plan: ({ lines }, { params }) => ({
+       texts: lines.mapAsync("decode", async (line) => {
+         appendFileSync(params.calls, line);
+         if (line === "crash") process.kill(process.pid, "SIGKILL");
+         if (line === "loop") for (;;);
+         // A journal is written at most every 20 ms, so only slower calls are sure to be kept.
+         await new Promise((resolve) => setTimeout(resolve, 30));
+         return line.toUpperCase();
+       }, { concurrency: 1, timeout: "2s", retries: 0, onError: (error) => error.code }).write(textLines()),
+     }),
    });`,
 );
 
@@ -121,6 +143,24 @@ describe.each(Object.entries(engines))("a job on %s", (name, engine) => {
     const inputs = inputOf("bad", { "a.txt": "one\nbad\ntwo\n" });
     const { result } = await bothOf(words, { inputs, reducers: 1, skipBadRecords: 2 }, engine());
     expect(result.skippedRecords).toBe(1);
+  });
+
+  it("gives up the calls that crash or loop, and repeats no finished call", async () => {
+    const calls = join(dir, `calls of ${name}`);
+    const inputs = inputOf("harmful", { "a.txt": "one\ncrash\ntwo\nloop\nthree\n" });
+    const options = { inputs, out: join(dir, `decoded by ${name}`), reducers: 1, params: { calls } };
+    await runOnEngine(decoding, engine(), options);
+    expect(Object.values(contentOf(options.out)).join("")).toBe(
+      "ONE\nEXECUTOR_EXITED\nTWO\nTASK_STALLED\nTHREE\n",
+    );
+    const sound = readFileSync(calls, "utf8").match(/one|two|three/g);
+    expect(sound?.sort()).toEqual(["one", "three", "two"]);
+  });
+
+  it.skipIf(isLeftOut)("skips a record that crashes map, like Fanfold's workers", async () => {
+    const inputs = inputOf("crashing", { "a.txt": "one\ncrash\ntwo\n" });
+    const { files, result } = await bothOf(words, { inputs, reducers: 1, skipBadRecords: 1 }, engine());
+    expect([result.skippedRecords, files["part-00000.tsv"]]).toEqual([1, "one\t1\ntwo\t1\n"]);
   });
 
   it("fails with the error of the user's code, and leaves nothing behind", async () => {
@@ -308,19 +348,17 @@ it("tells a warning of the tasks once, and calls map as the release did where ba
   expect(Object.values(contentOf(out))).toEqual(["warning\ttide\n", "warning\ttide\n"]);
 });
 
-it("warns that a timeout cannot end a blocked call", async () => {
-  const job = jobFile(
-    "timeouts",
-    `import { definePipeline, textLines } from "fanfold";
-     export default definePipeline({
-       name: "timeouts", inputs: { lines: textLines() },
-       plan: ({ lines }) => ({ rows: lines.mapAsync("free", (line) => line).mapAsync("limited", (line) => line, { timeout: "1m" }) }),
-     });`,
-  );
-  const told: string[] = [];
-  const options = { inputs: inputOf("limited", { "a.txt": "tide\n" }), out: join(dir, "limited-out") };
-  await runOnEngine(job, standInEngine(), { ...options, reducers: 1, onWarning: (text) => told.push(text) });
-  expect(told).toEqual([expect.stringContaining('a call of "limited" that crashes or blocks')]);
+it("skips a record that shows no progress for the stall timeout", async () => {
+  const [inputs, out] = [inputOf("stalling", { "a.txt": "one\nloop\n" }), join(dir, "stalled")];
+  await runOnEngine(words, standInEngine(), {
+    inputs,
+    out,
+    reducers: 1,
+    skipBadRecords: 1,
+    stallTimeoutMs: 3_000,
+  });
+  const [skipped, counts] = Object.values(contentOf(out));
+  expect([JSON.parse(skipped!), counts]).toMatchObject([{ code: "TASK_STALLED", offset: 4 }, "one\t1\n"]);
 });
 
 it("skips the rounds after the end of a loop, and reads the last one that ran", async () => {

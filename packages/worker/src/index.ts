@@ -1,14 +1,17 @@
 export { decodeValue as decodeParams } from "@fanfold/records";
 export { WorkerDaemon } from "./daemon/daemon.js";
 export { DiskWatch } from "./daemon/disk-watch.js";
+export { runInquired } from "./daemon/inquired-process.js";
 export { listInputs } from "./daemon/list-inputs.js";
 export { type OutputService, outputService, publishOutput } from "./daemon/output-service.js";
+export { RowInquiry } from "./daemon/row-inquiry.js";
 export { forecastOf, stageHashesOf } from "./executor/code-inspection.js";
 export { reportOf } from "./executor/error-report.js";
 export { Executor, type ExecutorMeans, strayError } from "./executor/executor.js";
 export { openedSplits } from "./executor/job-opening.js";
 export { defaultExportOf, loadDefinition, loadJob, resolveParams } from "./executor/load-job.js";
 export { performSinkStep } from "./executor/sink-step.js";
+export { watchedTask } from "./executor/watched-task.js";
 export { scrubbedEnvironment } from "./executor-environment.js";
 export { loadInlineExecutor } from "./pool/executor-code.js";
 export { startExecutorEarly } from "./pool/executor-launch.js";

@@ -7,7 +7,8 @@ import type { JobLog } from "@fanfold/job";
 import { type Address, type Block, readBlocks, type WrittenBlock } from "../blocks.js";
 import type { EngineStage } from "../engine-plan.js";
 import { JobFolder } from "../job-folder.js";
-import { runProgram, type TaskLinks, type TaskOrder } from "./run-program.js";
+import type { TaskOrder } from "./compute-task.js";
+import { runProgram, type TaskLinks } from "./run-program.js";
 
 /**
  * The roles of a task process. `map` runs a task of any stage, and `pass` reads blocks that a stage has

@@ -11,11 +11,14 @@ import type { JobLog } from "@fanfold/job";
 import { type Address, encodeBlock, readBlocks, type WrittenBlock } from "../blocks.js";
 import { JobFolder } from "../job-folder.js";
 import { refusalLine } from "../refusal.js";
+import { childPart, serveParent } from "./child-task.js";
 import { probe } from "./probe.js";
 import { runProgram } from "./run-program.js";
 import { isStreamingPart, runStreaming } from "./streaming.js";
 
 const parentCheckMs = 1_000;
+
+const [folder = "", first = "", ...rest] = process.argv.slice(2);
 
 process.setSourceMapsEnabled(true);
 watchParent();
@@ -28,10 +31,9 @@ const blocksOut =
 const writeBlocks = blocksOut.write.bind(blocksOut);
 process.stdout.write = process.stderr.write.bind(process.stderr) as typeof process.stdout.write;
 
-const [folder = "", first = "", ...rest] = process.argv.slice(2);
 const links = {
   send: (block: WrittenBlock, address?: Address): Promise<void> => print(encodeBlock(block, address)),
-  log: logTo(process.stderr),
+  log: jobLog(),
 };
 
 run().then(
@@ -43,6 +45,7 @@ run().then(
 );
 
 async function run(): Promise<void> {
+  if (first === childPart) return serveParent(jobLog);
   if (first === "probe") {
     // Hadoop fails a task that ends before it has taken its input.
     await text(process.stdin);
@@ -65,11 +68,15 @@ function print(data: Uint8Array | string): Promise<void> {
   });
 }
 
-function logTo(stream: NodeJS.WritableStream): JobLog {
+function jobLog(onLine?: () => void): JobLog {
   const write =
     (level: string) =>
-    (message: string, fields?: Readonly<Record<string, unknown>>): void =>
-      void stream.write(`${level}: ${message}${fields === undefined ? "" : ` ${JSON.stringify(fields)}`}\n`);
+    (message: string, fields?: Readonly<Record<string, unknown>>): void => {
+      process.stderr.write(
+        `${level}: ${message}${fields === undefined ? "" : ` ${JSON.stringify(fields)}`}\n`,
+      );
+      onLine?.();
+    };
   return { debug: write("debug"), info: write("info"), warn: write("warn"), error: write("error") };
 }
 
@@ -81,9 +88,11 @@ function watchParent(): void {
   const source = `
     const { workerData } = require("node:worker_threads");
     setInterval(() => {
-      if (process.ppid !== workerData.parent) process.kill(process.pid, "SIGKILL");
+      if (process.ppid !== workerData.parent) process.kill(workerData.target, "SIGKILL");
     }, workerData.intervalMs);
   `;
-  const workerData = { parent: process.ppid, intervalMs: parentCheckMs };
+  // A child leads a process group, which ends with it.
+  const target = first === childPart ? -process.pid : process.pid;
+  const workerData = { parent: process.ppid, target, intervalMs: parentCheckMs };
   new Worker(source, { eval: true, workerData }).unref();
 }

@@ -4,8 +4,8 @@
  * progress at two deaths, so neither a lost machine nor one stray signal costs a row. The leader sees none of this.
  */
 import type { Death, RowNote } from "@fanfold/dataflow";
+import type { Stage } from "@fanfold/job";
 import type { RowFindings } from "@fanfold/protocol";
-import type { TaskAssignment } from "@fanfold/scheduler";
 import type { ExecutorEnd } from "../pool/executor-end.js";
 
 /** After this many deaths in a row that no row is guilty of, the attempt fails, and another worker may try. */
@@ -13,6 +13,11 @@ const vainDeathsMax = 5;
 /** The time beyond a call's timeout in which a process that is merely busy ends the call itself. */
 const timeoutGraceMs = 1_000;
 const printedCharsMax = 300;
+
+interface InquiredTask {
+  readonly pipeline?: { readonly stage: Pick<Stage, "makesCalls"> } | undefined;
+  readonly options: { readonly skipBadRecords?: number | undefined };
+}
 
 export class RowInquiry {
   deaths = 0;
@@ -32,7 +37,7 @@ export class RowInquiry {
   }
 
   /** Returns `undefined` if a bad row would fail the task anyway, and the leader's retries can name it. */
-  static of({ pipeline, options }: TaskAssignment): RowInquiry | undefined {
+  static of({ pipeline, options }: InquiredTask): RowInquiry | undefined {
     const isAsync = pipeline?.stage.makesCalls === true;
     return isAsync || (options.skipBadRecords ?? 0) > 0 ? new RowInquiry(isAsync) : undefined;
   }

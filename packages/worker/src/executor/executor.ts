@@ -289,7 +289,7 @@ export class Executor {
         { inputs, index, workDir, onProgress }: TaskPlace,
         watch?: TaskWatch,
       ): Promise<TaskOutcome> =>
-        watchedTask(run, this.#means.exitsWhenTainted === true, async (changes, wrap) => {
+        watchedTask(this.#watchOf(run), async (changes, wrap) => {
           const told = { taskIndex: index, workDir, onProgress, onContextRead: watch?.onContextRead };
           const planned = taskOptionsOf(code, { ...settings, ...told, ...changes }, inputs);
           const task =
@@ -317,6 +317,15 @@ export class Executor {
     } catch (error) {
       throw fetchFailureOf(error, run, { segments, known }) ?? error;
     }
+  }
+
+  #watchOf({ assignment, workDir, findings }: Run): Parameters<typeof watchedTask>[0] {
+    return {
+      workDir,
+      findings: this.#means.exitsWhenTainted === true ? findings : undefined,
+      isAsync: assignment.pipeline?.stage.makesCalls === true,
+      tracesRecords: assignment.tracesRecords,
+    };
   }
 
   /**

@@ -2,26 +2,30 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { AttemptOptions, RowWatch } from "@fanfold/dataflow";
-import type { DaemonToExecutor } from "@fanfold/protocol";
+import type { RowFindings } from "@fanfold/protocol";
 import { RecordTrace, traced } from "../record-trace.js";
 
-type Run = Extract<DaemonToExecutor, { type: "run" }>;
+interface Watch {
+  readonly workDir: string;
+  /** Absent if nobody starts the task again after its process has died. */
+  readonly findings: RowFindings | undefined;
+  readonly isAsync: boolean;
+  readonly tracesRecords?: boolean | undefined;
+}
+
 type Changes = Partial<Pick<AttemptOptions, "rowWatch" | "workDir" | "outputDir">>;
 
 /** Runs a task with changed settings. `wrap` is applied to its options. */
 type Compute<T> = (changes: Changes, wrap?: <O extends AttemptOptions>(task: O) => O) => Promise<T>;
 
-/** @param isReplaceable false for an executor without a process of its own */
-export async function watchedTask<T>(run: Run, isReplaceable: boolean, compute: Compute<T>): Promise<T> {
-  const { assignment, workDir } = run;
-  const findings = isReplaceable ? run.findings : undefined;
-  const isAsync = assignment.pipeline?.stage.makesCalls === true;
-  if (findings === undefined && assignment.tracesRecords !== true) return await compute({});
+export async function watchedTask<T>(watch: Watch, compute: Compute<T>): Promise<T> {
+  const { workDir, findings, isAsync, tracesRecords } = watch;
+  if (findings === undefined && tracesRecords !== true) return await compute({});
   // Even an empty trace tells the daemon that the task has begun.
   const trace = new RecordTrace(workDir);
   try {
     if (findings === undefined) return await compute({}, (task) => traced(task, trace));
-    if (!isAsync && findings.deaths === 0 && assignment.tracesRecords !== true) return await compute({});
+    if (!isAsync && findings.deaths === 0 && tracesRecords !== true) return await compute({});
     const rowWatch: RowWatch = {
       suspects: new Set(findings.suspects),
       guilty: new Map(findings.guilty.map((row) => [row.id, row])),

@@ -1,6 +1,6 @@
 /** Builds the report for an attempt whose executor exited before the attempt finished. */
 import type { ErrorDetails, ErrorReport } from "@fanfold/job";
-import type { AttemptReport, TaskAssignment } from "@fanfold/scheduler";
+import type { AttemptId, AttemptReport, TaskAssignment } from "@fanfold/scheduler";
 import { recordText } from "../record-trace.js";
 
 export interface ExecutorEnd {
@@ -27,7 +27,10 @@ export function executorEnded(
   return { type, attempt: assignment.attempt, error };
 }
 
-export function executorEndReport({ kind, attempt }: TaskAssignment, end: ExecutorEnd): ErrorReport {
+export function executorEndReport(
+  { kind, attempt }: Pick<TaskAssignment, "kind"> & { readonly attempt: Pick<AttemptId, "task" | "attempt"> },
+  end: ExecutorEnd,
+): ErrorReport {
   const { how, printed, details, silentMs } = end;
   const what = `${kind} task ${attempt.task}`;
   const where = recordText(details);
