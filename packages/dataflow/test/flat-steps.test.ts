@@ -106,12 +106,43 @@ describe("steps on flat rows", () => {
     expect(outcomes[0]!.metrics.recordsOut).toBe(2);
   });
 
+  /** Alone, the aggregator is two groupings. Beside another one, one task merges all values. */
+  const distinctCounts: Plan<{ readonly id?: unknown }> = (rows) => ({
+    alone: rows.groupBy([], { n: countDistinct("id") }),
+    beside: rows.groupBy([], { n: countDistinct("id"), all: count() }).select("n"),
+    total: rows
+      .total(
+        "n",
+        countDistinct((row) => row.id),
+      )
+      .map((n) => ({ n })),
+  });
+  const allAre = (n: number) => ({ alone: [{ n }], beside: [{ n }], total: [{ n }] });
+
   it("count more distinct values than fit in memory", async () => {
     const rows = range(6_000).map((n) => ({ id: n % 3 === 0 ? `id ${n % 2_000}` : n % 2_500 }));
-    const { outputs } = await run(rows, (rows) => ({ r: rows.groupBy([], { n: countDistinct("id") }) }), {
-      memoryBytes: 20_000,
-    });
-    expect(outputs["r"]).toEqual([{ n: new Set(rows.map(({ id }) => id)).size }]);
+    const { outputs } = await run(rows, distinctCounts, { memoryBytes: 20_000 });
+    expect(outputs).toEqual(allAre(new Set(rows.map(({ id }) => id)).size));
+  });
+
+  it("count distinct values that cannot be keys", async () => {
+    const long = "x".repeat(2 ** 20);
+    const different = [
+      ...[0, Number.NaN, 1, 1n, "1", true, false, "", "\ud800", "\udc00", "\u0000#"],
+      ...[`${long}a`, `${long}b`, { a: 1 }, [1], new Date(1), new Map([[1, long]])],
+    ];
+    const ids = [...different, -0, null, undefined, { a: 1, b: null }, ...structuredClone(different)];
+    const rows = ids.map((id) => ({ id }));
+    expect((await run(rows, distinctCounts)).outputs).toEqual(allAre(different.length));
+    expect((await run([{ id: null }], distinctCounts)).outputs).toEqual(allAre(0));
+  });
+
+  it("send the task that finishes a distinct count only one number per partition", async () => {
+    const { outputs, outcomes } = await run(range(5_000), (rows) => ({
+      n: rows.total("n", countDistinct()),
+    }));
+    expect(outputs["n"]).toEqual([5_000]);
+    expect(outcomes.at(-1)!.metrics.bytesIn).toBeLessThan(500);
   });
 
   it("take null and undefined for equal inside an array too", async () => {

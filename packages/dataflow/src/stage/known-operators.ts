@@ -4,7 +4,7 @@ import type { OperatorKind } from "../codegen/operator.js";
 import { join } from "../join/join.js";
 import { joinAsOf } from "../join/join-as-of.js";
 import { joinOn } from "../join/join-on.js";
-import { distinct } from "../steps/distinct.js";
+import { distinct, identities } from "../steps/distinct.js";
 import { distinctOn } from "../steps/distinct-on.js";
 import { select, withFields } from "../steps/fields.js";
 import { groupBy } from "../steps/group-by.js";
@@ -55,6 +55,7 @@ const kinds: { readonly [T in Step["type"]]: OperatorKind<StepOf<T>> } = {
   limit,
   union,
   distinct,
+  identities,
   rename,
   drop: rename,
   window,

@@ -1,7 +1,11 @@
 import { createHash } from "node:crypto";
-import { first, identityOf } from "@fanfold/job";
+import { first, identityOf, isMissing, partsOf, takenOf } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
+import { encodeValue } from "@fanfold/records";
+import { checkOfShuffle } from "../checks/field-check.js";
+import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
+import { RowCode } from "../codegen/row-code.js";
 import { thrownByUser } from "../user-error.js";
 
 /**
@@ -10,17 +14,20 @@ import { thrownByUser } from "../user-error.js";
  */
 const keyCharsMax = 200;
 
+function isLong(key: unknown): key is string {
+  return typeof key === "string" && key.length > keyCharsMax;
+}
+
+function digestOf(text: string): Buffer {
+  return createHash("sha256").update(text, "utf16le").digest();
+}
+
 export const distinct: OperatorKind<StepOf<"distinct">> = {
   shuffle: () => ({ reduce: first(), combine: first() as never }),
   write: (_step, emit) => ({
     push(row) {
       const key = identityOf(row) ?? null;
-      emit(
-        typeof key === "string" && key.length > keyCharsMax
-          ? createHash("sha256").update(key, "utf16le").digest()
-          : key,
-        row,
-      );
+      emit(isLong(key) ? digestOf(key) : key, row);
     },
   }),
   read: (_step, { push }) => ({
@@ -34,3 +41,40 @@ export const distinct: OperatorKind<StepOf<"distinct">> = {
     },
   }),
 };
+
+export const identities: OperatorKind<StepOf<"identities">> = {
+  run({ of: rows, label, by }, next, at) {
+    const [{ field, of }, step] = [partsOf(by)[0]!, `"${label}"`];
+    const check =
+      field === undefined
+        ? checkOfShuffle(at.task.observer, { reduce: by, checks: { step } })
+        : checkOfFields(at, step, rows, [field]);
+    return {
+      push(row) {
+        if (check.isOpen) check.see(row);
+        const value = of ? of(row) : field === undefined ? row : takenOf(row, field);
+        if (!isMissing(value)) next.push({ value: keyOf(value) });
+      },
+      generate(row, code) {
+        code.check(row, check);
+        const cell = (name: string): string =>
+          row.cells ? row.cell(name).code : `${code.bind(takenOf)}(${code.whole(row)}, ${code.bind(name)})`;
+        const value = code.compute(
+          of ? code.call(of, row) : field === undefined ? code.whole(row) : cell(field),
+        );
+        code.block(`if (${value} !== null && ${value} !== undefined)`, () => {
+          const key = { code: code.compute(`${code.bind(keyOf)}(${value})`), isScalar: true };
+          code.pass(next, new RowCode({ cells: new Map([["value", key]]) }));
+        });
+      },
+    };
+  },
+};
+
+/** @throws `VALUE_UNSUPPORTED` */
+function keyOf(value: unknown): unknown {
+  if (typeof value === "function" || typeof value === "symbol") encodeValue(value);
+  const key = identityOf(value);
+  // No identity begins like this.
+  return isLong(key) ? `\u0000#${digestOf(key).toString("base64")}` : key;
+}

@@ -29,6 +29,11 @@ export interface Aggregator<in V, out R> {
    * run again.
    */
   readonly args?: readonly unknown[];
+  /**
+   * Whether the planner may count in two groupings. The bundles of earlier releases lack it, and so keep the steps
+   * that their stored plans name.
+   */
+  readonly isSpread?: true;
   /** The field or function by which the aggregator ranks values. */
   readonly rank?: string | ((value: never) => unknown) | undefined;
 }

@@ -289,6 +289,7 @@ export function countDistinct<F extends string>(field: F): Aggregator<WithField<
 export function countDistinct(of?: Taken): Aggregator<never, number> {
   return ofField(of, {
     kind: "countDistinct",
+    isSpread: true,
     initial: (room) => new Identities(room),
     add: (state: Identities, value) => (isMissing(value) ? state : state.add(identityOf(value))),
     save: ({ few, many }: Identities) => (many === undefined ? few : [...(many as Set<unknown>)]),

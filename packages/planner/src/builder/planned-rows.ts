@@ -2,6 +2,7 @@
  * The methods that `plan` can call on rows, such as `map` and `filter`. Each checks its arguments and records
  * one step.
  */
+
 import {
   type AnyJob,
   fieldsTakenBy,
@@ -32,6 +33,7 @@ import { renamedFields } from "../steps/rename.js";
 import { type SortedGroups, sortedGroupsOf } from "../steps/sorted-groups.js";
 import { fieldsOfWindow, windowFieldOf } from "../steps/window.js";
 import { callPolicyOf } from "./call-policy.js";
+import { withSpreadCount } from "./distinct-count.js";
 import { pairsOf } from "./job-pairs.js";
 import { rightSideOf } from "./joined-side.js";
 import { type KeyOf, type MethodsOf, Planned, PlannedValue } from "./planned.js";
@@ -75,7 +77,8 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       by: this.aggregator(name, by),
     } as const;
     this.checked(`total("${String(name)}")`, () => checkFields(this.schema, fieldsTakenBy(step.by)));
-    return new PlannedValue(this.list, this.list.add(step));
+    const { of, aggregators } = withSpreadCount(this.list, { ...step, aggregators: [step.by] });
+    return new PlannedValue(this.list, this.list.add({ ...step, of, by: aggregators[0]! }));
   }
 
   sortBy(name: unknown, key: unknown, order: unknown = "ascending"): PlannedRows {
@@ -239,7 +242,9 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       checkFields(this.schema, aggregators.flatMap(fieldsTakenBy));
     });
     const name = this.#name("groupBy", options, fields.length === 0 ? "total" : `by ${fields.join(", ")}`);
-    return this.#then({ type: "groupBy", name, of: this.step, fields, results, aggregators });
+    const own = { name, of: this.step, aggregators };
+    const planned = fields.length === 0 ? withSpreadCount(this.list, own) : own;
+    return this.#then({ type: "groupBy", ...planned, fields, results });
   }
 
   orderBy(given: unknown, options?: unknown): PlannedRows {

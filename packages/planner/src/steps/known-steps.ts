@@ -7,6 +7,7 @@ import { type DistinctOnStep, distinctOn } from "./distinct-on.js";
 import { type GroupByStep, groupBy } from "./group-by.js";
 import { type GroupsStep, groups } from "./groups.js";
 import { type HintStep, hint } from "./hint.js";
+import { type IdentitiesStep, identities } from "./identities.js";
 import { type InputStep, input } from "./input.js";
 import { type JoinStep, join } from "./join.js";
 import { type JoinAsOfStep, joinAsOf } from "./join-as-of.js";
@@ -65,6 +66,7 @@ export type KindOfStep =
   | LimitStep
   | UnionStep
   | DistinctStep
+  | IdentitiesStep
   | RenameStep
   | WindowStep
   | DistinctOnStep
@@ -110,6 +112,7 @@ const kinds: { readonly [T in KindOfStep["type"]]: StepKind<StepOf<T>> } = {
   limit,
   union,
   distinct,
+  identities,
   rename,
   drop: rename,
   window,

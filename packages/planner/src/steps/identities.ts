@@ -1,0 +1,35 @@
+import { type Aggregator, aggregatorSignature } from "@fanfold/job";
+import { functionsOfAggregator } from "../function-effects.js";
+import { fieldsOfAggregators } from "../function-fields.js";
+import { pathsOfAggregators } from "../function-paths.js";
+import { sameSize } from "../size.js";
+import type { StepKind } from "../step-kind.js";
+
+/**
+ * Gives a row `{ value }` for each value that a `countDistinct` would take. Those fields are valid keys, and are
+ * equal if the values are.
+ */
+export interface IdentitiesStep {
+  readonly type: "identities";
+  readonly of: number;
+  /** The name of the step that the user wrote. */
+  readonly label: string;
+  readonly by: Aggregator<unknown, unknown>;
+}
+
+export const identities: StepKind<IdentitiesStep> = {
+  rows: { fields: "listed", isDecoded: false, keepsOrder: true, keepsBroadcast: false, position: "none" },
+  hashed: ["of"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }) => ({ type: "sameTask", of }),
+  args: ({ by }) => aggregatorSignature(by),
+  functions: ({ by }) => functionsOfAggregator(by),
+  paths: ({ by }, _wanted, top) => pathsOfAggregators([by], top),
+  uses: ({ by }, _wanted, { top }) => fieldsOfAggregators([by], top),
+  schema: () => new Map([["value", { isOptional: false }]]),
+  operands: undefined,
+  types: undefined,
+  size: sameSize,
+  keepsGroups: undefined,
+  describe: () => "take the values to count",
+};
