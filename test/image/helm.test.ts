@@ -176,7 +176,7 @@ describe.skipIf(!hasHelm)("the chart, rendered by Helm", () => {
     );
     expect(containerOf(larger).args).toContain(`--disk-limit=${50 * 2 ** 30}`);
     const usual = kind(rendered("workers.yaml"), "Deployment");
-    expect(containerOf(usual).resources.requests["ephemeral-storage"]).toBe("8Gi");
+    expect(containerOf(usual).resources.requests["ephemeral-storage"]).toBe("50Gi");
     expect(usual.spec.template.spec.volumes[0].emptyDir).toEqual({ sizeLimit: "50Gi" });
     const exponent = kind(rendered("workers.yaml", "workers.scratch=2e11"), "Deployment");
     expect(containerOf(exponent).args).toContain("--disk-limit=200000000000");

@@ -37,8 +37,8 @@ workers:
   slots: 2
   executorMemory: 2G
   # Space for map outputs, temporary files, and the packages and files of jobs. It is requested as ephemeral-storage of the node.
-  # Empty: up to 50Gi, of which 8Gi are requested, so that workers fit on nodes with small disks.
-  scratch: ""
+  # On nodes with small disks, lower it, or set a smaller resources.requests.ephemeral-storage.
+  scratch: 50Gi
   # Takes that space from a volume that lives as long as the pod, instead of the node's disk. An empty class is the cluster's default.
   scratchVolume: { enabled: false, storageClass: "" }
   # A claim (ReadWriteMany) that holds inputs and outputs, mounted by all workers at /data. Set it to "" if they are on S3.

@@ -1,8 +1,8 @@
 {{- $resources := deepCopy (default dict .Values.workers.resources) -}}
 {{- $volume := default dict .Values.workers.scratchVolume -}}
-{{- $scratch := default "50Gi" .Values.workers.scratch -}}
+{{- $scratch := .Values.workers.scratch -}}
 {{- if not $volume.enabled -}}
-{{- $_ := set $resources "requests" (merge (default dict $resources.requests) (dict "ephemeral-storage" (default "8Gi" .Values.workers.scratch))) -}}
+{{- $_ := set $resources "requests" (merge (default dict $resources.requests) (dict "ephemeral-storage" $scratch)) -}}
 {{- end -}}
 {{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624 -}}
 {{- $scratchBytes := mulf (regexFind "^[0-9.eE]+" $scratch) (get $units (regexFind "[A-Za-z]+$" $scratch)) | int64 -}}
