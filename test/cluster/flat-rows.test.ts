@@ -12,10 +12,10 @@ const at = (name: string): string => join(dir, name);
 const sales = Array.from({ length: 300 }, (_, n) => ({ shop: `s${n % 7}`, price: n % 11 }));
 const misspelled = /all values of max\(\).* are undefined/;
 
-function write(name: string, plan: string): string {
+function write(name: string, plan: string, reader = "jsonLines"): string {
   const code = `
-    import { count, definePipeline, jsonLines, max, rowNumber, sum } from "fanfold";
-    export default definePipeline({ name: "flat", inputs: { sales: jsonLines() }, plan({ sales }) { ${plan} } });`;
+    import { count, definePipeline, jsonLines, max, parquet, rowNumber, sum } from "fanfold";
+    export default definePipeline({ name: "flat", inputs: { sales: ${reader}() }, plan({ sales }) { ${plan} } });`;
   writeFileSync(at(name), code);
   return at(name);
 }
@@ -151,9 +151,14 @@ it("shows all fields of sorted rows, although later steps use only one", async (
     ['distinctOn("price", { order: "shop", name: "first" })', "first"],
     ['window({ order: "price", name: "counted" }, { n: rowNumber() })', "counted"],
   ] as const;
-  for (const [index, [call, step]] of steps.entries()) {
-    const job = write(`${index}.ts`, `return { rows: sales.${call}.map((row) => row.price.no.such) };`);
-    const options = { ...target, reducers: 1, inputs: at("noted.jsonl"), out: at(`out-${index}`) };
+  const storing = write("store.ts", "return { rows: sales.write(parquet()) };");
+  expect((await fanfold(["run", storing, at("noted.jsonl"), "--out", at("stored")])).exitCode).toBe(0);
+  const inputs = { jsonLines: at("noted.jsonl"), parquet: at("stored/rows") };
+  const cases = Object.entries(inputs).flatMap((input) => steps.map((step) => [...input, ...step] as const));
+  for (const [index, [reader, inputs, call, step]] of cases.entries()) {
+    const plan = `return { rows: sales.${call}.map((row) => row.price.no.such) };`;
+    const job = write(`${index}.ts`, plan, reader);
+    const options = { ...target, reducers: 1, inputs, out: at(`out-${index}`) };
     const run = await patiently(() => submitJob<AnyPipeline>(job, options));
     await expect(run.result()).rejects.toMatchObject({ code: "USER_CODE_FAILED" });
     const rows = [];

@@ -88,6 +88,7 @@ const inputs: Readonly<Record<string, string | Buffer | Readonly<Record<string, 
     repos: "id,language\n1,C\n",
   },
   "best-towns": { sales: "shop,customer,price,discount\ns,1,2.5,0\n", shops: "shop,town\ns,Ulm\n" },
+  "sort-out": '{"url":"https://example.org","text":"short"}\n',
   "label-reviews": "id,text\n1,fine\n",
   "typical-price": "shop,price\ns,2\ns,8\n",
   "amounts-by-day": "day,amount\n24.12.2026,2.5\n",
@@ -253,7 +254,7 @@ async function runSample(index: number, sample: Sample): Promise<void> {
     workers: 1,
   });
   let pairs = 0;
-  for await (const _pair of run.output()) pairs += 1;
+  for await (const _pair of run.output(name === "sort-out" ? "short" : undefined)) pairs += 1;
   run.close();
   expect(pairs, `${sample.page}: ${name}`).toBeGreaterThan(0);
 }
