@@ -115,8 +115,9 @@ function testSet(name: string, include: string[], exclude: string[]): TestProjec
       name,
       include,
       exclude: [...defaultExclude, ...exclude],
-      // For what hangs, and not for what is slow: a busy machine takes ten times as long for the same.
-      testTimeout: 240_000,
+      // For what hangs, and not for what is slow: a busy machine takes ten times as long for the same, and a
+      // full sweep has up to a hundred times as many cases.
+      testTimeout: process.env["FANFOLD_SWEEPS"] === "full" ? 1_800_000 : 240_000,
       hookTimeout: 240_000,
       // Node loads what is built already, so Vite does not transform it for the tests.
       server: { deps: { external: [/\/packages\/[^/]+\/dist\//, builtLibrary] } },
