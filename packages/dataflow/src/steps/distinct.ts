@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { first, identityOf, isMissing, partsOf, takenOf } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
-import { encodeValue } from "@fanfold/records";
+import { encodeValue, type Utf8Texts } from "@fanfold/records";
 import { checkOfShuffle } from "../checks/field-check.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
-import { RowCode } from "../codegen/row-code.js";
+import { type Cell, RowCode, textsOf } from "../codegen/row-code.js";
 import { thrownByUser } from "../user-error.js";
 
 /**
@@ -57,19 +57,33 @@ export const identities: OperatorKind<StepOf<"identities">> = {
       },
       generate(row, code) {
         code.check(row, check);
-        const cell = (name: string): string =>
-          row.cells ? row.cell(name).code : `${code.bind(takenOf)}(${code.whole(row)}, ${code.bind(name)})`;
-        const value = code.compute(
-          of ? code.call(of, row) : field === undefined ? code.whole(row) : cell(field),
-        );
-        code.block(`if (${value} !== null && ${value} !== undefined)`, () => {
-          const key = { code: code.compute(`${code.bind(keyOf)}(${value})`), isScalar: true };
-          code.pass(next, new RowCode({ cells: new Map([["value", key]]) }));
-        });
+        const pass = (key: Cell): void => code.pass(next, new RowCode({ cells: new Map([["value", key]]) }));
+        const passKeyOf = (given: string): void => {
+          const value = code.compute(given);
+          code.block(`if (${value} !== null && ${value} !== undefined)`, () =>
+            pass({ code: code.compute(`${code.bind(keyOf)}(${value})`), isScalar: true }),
+          );
+        };
+        if (field === undefined) return passKeyOf(of ? code.call(of, row) : code.whole(row));
+        if (row.cells === undefined)
+          return passKeyOf(`${code.bind(takenOf)}(${code.whole(row)}, ${code.bind(field)})`);
+        const cell = row.cell(field);
+        const texts = textsOf(cell);
+        if (texts === undefined) return passKeyOf(cell.code);
+        code.block(`if (${code.bind(isOwnKey)}(${texts.values}, ${texts.index}))`, () => pass(cell));
+        code.block("else", () => passKeyOf(cell.code));
       },
     };
   },
 };
+
+/** Whether `keyOf` would return this text unchanged, so that it can stay bytes. */
+function isOwnKey({ length, bounds, bytes }: Utf8Texts, index: number): boolean {
+  if (index >= length) return false;
+  const start = bounds[2 * index]!;
+  const size = bounds[2 * index + 1]! - start;
+  return size === 0 || (size <= keyCharsMax && bytes[start] !== 0);
+}
 
 /** @throws `VALUE_UNSUPPORTED` */
 function keyOf(value: unknown): unknown {
