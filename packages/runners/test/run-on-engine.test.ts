@@ -79,6 +79,7 @@ const words = jobFile(
        context.counters.add("lines");
        if (line === "bad") throw new Error("a bad line");
        if (line === "crash") process.kill(process.pid, "SIGKILL");
+       if (line === "exit") process.exit(0);
        if (line === "loop") for (;;);
        for (const word of line.split(" ")) emit(word, 1);
      },
@@ -346,6 +347,17 @@ it("tells a warning of the tasks once, and calls map as the release did where ba
   });
   expect(told).toEqual(["low tide"]);
   expect(Object.values(contentOf(out))).toEqual(["warning\ttide\n", "warning\ttide\n"]);
+});
+
+it("fails a task whose code exits with 0", async () => {
+  const [inputs, out] = [inputOf("exiting", { "a.txt": "one\n", "b.txt": "exit\n" }), join(dir, "exited")];
+  const stages: number[][] = [];
+  const run = runOnEngine(words, standInEngine(), {
+    ...{ inputs, out, reducers: 1 },
+    onProgress: (job) => stages.push(job.stages.map(({ done }) => done)),
+  });
+  await expect(run).rejects.toMatchObject({ code: "JOB_FAILED" });
+  expect(stages.at(-1)).toEqual([1, 0]);
 });
 
 it("skips a record that shows no progress for the stall timeout", async () => {

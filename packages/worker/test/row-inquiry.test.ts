@@ -51,3 +51,10 @@ it("takes a silent process for blocked only if the same calls outlast their time
   expect([at(5_000, "b"), at(6_000, "b"), at(7_000, "b")]).toEqual([false, false, true]);
   expect(ofCalls().isBlocked(() => [{ ids: ["a"] }], 1e9, 1e9)).toBe(false);
 });
+
+it("quotes what a row printed, and not the stack of its abort", () => {
+  const inquiry = ofCalls();
+  const printed = "bad header\n----- JavaScript stack trace -----\n1: decode (file:///a1b2/job.mjs:7:2)";
+  for (const _ of [1, 2]) inquiry.died([{ ids: ["a"] }], { ...crash, printed });
+  expect(inquiry.findings.guilty[0]!.what).toMatch(/after it printed "bad header"$/);
+});

@@ -29,20 +29,33 @@ const blocksFd = process.env["FANFOLD_BLOCKS_FD"];
 const blocksOut =
   blocksFd === undefined ? process.stdout : new Socket({ fd: Number(blocksFd), readable: false });
 const writeBlocks = blocksOut.write.bind(blocksOut);
-process.stdout.write = process.stderr.write.bind(process.stderr) as typeof process.stdout.write;
+// A child's standard output has no blocks, and its parent quotes only its standard error.
+if (first !== childPart)
+  process.stdout.write = process.stderr.write.bind(process.stderr) as typeof process.stdout.write;
 
 const links = {
   send: (block: WrittenBlock, address?: Address): Promise<void> => print(encodeBlock(block, address)),
   log: jobLog(),
 };
 
+// The engine would take the exit code 0 for a finished task.
+process.on("exit", failIfUnfinished);
+
 run().then(
-  () => process.exit(0),
+  () => process.off("exit", failIfUnfinished).exit(0),
   (thrown: unknown) => {
     console.error(thrown);
     process.exit(1);
   },
 );
+
+function failIfUnfinished(code: number): void {
+  if (code !== 0 || first === childPart) return;
+  console.error(
+    "The process ended before its task: the job called process.exit(), or awaits what never happens.",
+  );
+  process.exitCode = 1;
+}
 
 async function run(): Promise<void> {
   if (first === childPart) return serveParent(jobLog);

@@ -13,6 +13,8 @@ const vainDeathsMax = 5;
 /** The time beyond a call's timeout in which a process that is merely busy ends the call itself. */
 const timeoutGraceMs = 1_000;
 const printedCharsMax = 300;
+/** The stack that Node prints at an abort. Its temporary paths would make the text of a row's error differ between runs. */
+const abortTrace = /^\s*\d+: |^-+ JavaScript stack trace -+$/;
 
 interface InquiredTask {
   readonly pipeline?: { readonly stage: Pick<Stage, "makesCalls"> } | undefined;
@@ -102,7 +104,8 @@ function deathOf({ how, printed, silentMs }: Omit<ExecutorEnd, "details">, excee
     };
   if (silentMs !== undefined)
     return { code: "TASK_STALLED", what: `showed no progress for ${Math.round(silentMs / 100) / 10} s` };
-  const last = printed.trim().split("\n").at(-1)!.slice(0, printedCharsMax);
+  const lines = printed.split("\n").filter((line) => line.trim() !== "" && !abortTrace.test(line));
+  const last = lines.at(-1)?.trim().slice(0, printedCharsMax) ?? "";
   const after = last === "" ? "" : ` after it printed ${JSON.stringify(last)}`;
   return { code: "EXECUTOR_EXITED", what: `crashed its process, which ${how}${after}` };
 }
