@@ -133,7 +133,9 @@ describe("steps on flat rows", () => {
     ];
     const ids = [...different, -0, null, undefined, { a: 1, b: null }, ...structuredClone(different)];
     const rows = ids.map((id) => ({ id }));
-    expect((await run(rows, distinctCounts)).outputs).toEqual(allAre(different.length));
+    const { outputs, outcomes } = await run(rows, distinctCounts);
+    expect(outputs).toEqual(allAre(different.length));
+    expect(JSON.stringify(outcomes.map(({ observed }) => observed))).not.toContain("keyType");
     expect((await run([{ id: null }], distinctCounts)).outputs).toEqual(allAre(0));
   });
 

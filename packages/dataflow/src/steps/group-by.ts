@@ -21,6 +21,7 @@ import { Accumulators } from "../aggregate/accumulators.js";
 import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
 import { PartialGroups } from "../aggregate/partial-groups.js";
 import { KeyCheck } from "../checks/key-check.js";
+import { Observer } from "../checks/observer.js";
 import { encodedCellsMax } from "../codegen/encoding-code.js";
 import { GroupedColumns } from "../codegen/grouped-columns.js";
 import { addCode } from "../codegen/grouping-code.js";
@@ -134,7 +135,9 @@ export const groupBy: OperatorKind<Step> = {
       part === null && hasMissingKeys && (result as readonly unknown[])[results.length + index] === 0
         ? undefined
         : part;
-    const keys = new KeyCheck(at.task.observer, `"${step.name}"`, "group");
+    // The types of identities are not those of the user's values, so nobody is told of a mixture.
+    const observer = at.pipeline.steps[step.of]!.type === "identities" ? new Observer() : at.task.observer;
+    const keys = new KeyCheck(observer, `"${step.name}"`, "group");
     const { decode } = at.task.path;
     const isDecoded = sources.length <= encodedCellsMax && decode !== "objects";
     return {

@@ -47,7 +47,9 @@ export function reduceStep({ reduce }: Shuffle, path: TaskPath): ExplainedStep {
   if (isIdentity(reduce))
     return builtIn(`pass pairs through${path.reduce === "undecoded" ? " as bytes" : ""}`);
   if (typeof reduce !== "object") return user("reduce");
-  return builtIn(`reduce by ${aggregatorText(reduce)}${path.reduce === "numbers" ? " in a flat table" : ""}`);
+  return builtIn(
+    `reduce by ${aggregatorText(reduce) || "key"}${path.reduce === "numbers" ? " in a flat table" : ""}`,
+  );
 }
 
 /** @param name the name of the step that reads the shuffle */
@@ -58,7 +60,8 @@ export function combineSteps(shuffle: Shuffle, name?: string): readonly Explaine
   const table = keeps === "numbers" ? " in a flat table, while values are numbers" : "";
   if (begun?.kind === "count" && keeps === "numbers")
     return [builtIn(`pre-aggregate${what} by count() in a flat table`)];
-  if (begun !== undefined) return [builtIn(`pre-aggregate${what} by ${aggregatorText(begun)}${table}`)];
+  if (begun !== undefined)
+    return [builtIn(`pre-aggregate${what} by ${aggregatorText(begun) || "key"}${table}`)];
   if (combine === undefined) return [];
   if (typeof combine === "function") return [user("combine")];
   return [builtIn(`combine${what} by ${combine.kind}()${table}`)];
