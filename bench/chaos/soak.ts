@@ -12,13 +12,13 @@ const usage = `pnpm bench:soak [--jobs 2000] [--history 20]
 
 Three coordinators and two workers run small jobs, two at a time. Each job brings a file and a secret of its own, and every tenth fails.
 Forty times, the command prints the disk, the live heap and the resident memory of each daemon.
-The log is compacted about every 1,000 jobs, so with 2,000 or more, each half of the run has a whole cycle.
+The log is compacted about every 350 jobs, so with 2,000 or more, each half of the run has several cycles.
 The command then exits with 1 if the peak of a disk or a heap in the second half is clearly above that in the first.`;
 const flags = flagsOf(usage, { jobs: "2000", history: "20" });
 const jobs = positive("--jobs", flags.jobs);
 const samples = 40;
 const judgedJobsMin = 2_000;
-/** The second cycle begins with a rest of the log, and with events that the first has yet to collect. */
+/** The bounded lists of events and tokens, and compiled code, still fill during the first half. */
 const noiseMiB = { disk: 4, heap: 6 } as const;
 
 const job = `import { readFileSync } from "node:fs";
