@@ -254,7 +254,7 @@ async function runSample(index: number, sample: Sample): Promise<void> {
     workers: 1,
   });
   let pairs = 0;
-  for await (const _pair of run.output(name === "sort-out" ? "short" : undefined)) pairs += 1;
+  for await (const _pair of name === "sort-out" ? run.output("short") : run.output()) pairs += 1;
   run.close();
   expect(pairs, `${sample.page}: ${name}`).toBeGreaterThan(0);
 }
