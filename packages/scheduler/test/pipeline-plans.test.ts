@@ -40,6 +40,29 @@ describe("a plan of many stages", () => {
     ]);
   });
 
+  it("lets a task of another branch finish, although an earlier stage has no slot", () => {
+    const splits = [0, 1].map((source) => ({ ranges: [], source }));
+    const driver = new Driver({ list: () => ({ splits }) });
+    const maps = [0, 1].map((id) => ({ ...joining.stages[1]!, id, input: joining.stages[id]!.input }));
+    const last = reader(4, [from(2), from(3)], { output: { type: "sink" } });
+    const stages = [...maps, reader(2, [from(0)]), reader(3, [from(1)]), last];
+    const stageOn = (workerId: string): number => driver.running(workerId)[0]!.attempt.stage;
+    const finishOn = (workerId: string): void => {
+      const assignment = driver.running(workerId)[0]!;
+      driver.finish(assignment, { segment: dataOf(assignment) });
+    };
+    driver.join("w1", 1);
+    driver.submit(specOf({ digest, stages }, ["1", "1"]));
+    driver.join("w2", 1);
+    finishOn("w2");
+    driver.send({ type: "workerDraining", workerId: "w1" });
+    expect([stageOn("w1"), stageOn("w2")]).toEqual([0, 3]);
+    finishOn("w1");
+    expect(driver.effectsOf("stopAttempt")).toEqual([]);
+    finishOn("w2");
+    expect(stageOn("w2")).toBe(2);
+  });
+
   it("skips the rounds of a loop after the one that ended it, and stops what they have begun", () => {
     const driver = new Driver();
     driver.join("w1", 4);

@@ -124,10 +124,17 @@ export class JobRun {
     return this.running >= (this.job.spec.options.maxSlots ?? Number.POSITIVE_INFINITY);
   }
 
-  /** The first stage that has tasks ready to start but none running, while a later stage occupies slots. */
+  /** The first stage that has tasks ready to start but none running, while a later stage waits in slots. */
   get starvedStage(): StageRun | undefined {
     const index = this.stages.findIndex((stage) => stage.running === 0 && this.canStart(stage));
-    return this.stages.findLastIndex(({ running }) => running > 0) > index ? this.stages[index] : undefined;
+    return this.stages.findLastIndex((stage) => this.isBlocked(stage)) > index
+      ? this.stages[index]
+      : undefined;
+  }
+
+  /** Whether a stage has attempts that may wait for missing inputs. Any other attempt frees its slot by itself. */
+  isBlocked(stage: StageRun): boolean {
+    return stage.running > 0 && !this.job.isReady(stage.table);
   }
 
   /** Whether some task can start now. */

@@ -122,7 +122,7 @@ export class Dispatcher {
   /**
    * Preempts an attempt to avoid a deadlock. Tasks of a later stage may occupy all available slots while they wait
    * for lost outputs, which then cannot be recomputed. So if an earlier stage has no slot and cannot get one, the
-   * newest attempt of a later stage is preempted.
+   * newest attempt of a later stage that lacks inputs is preempted.
    */
   #makeRoom(): boolean {
     const { isFull } = this.#pool;
@@ -153,6 +153,7 @@ function newestAfter(
 ): AttemptRun | undefined {
   for (const later of run.stages.toReversed()) {
     if (later.table.stage.id <= stage.table.stage.id) return undefined;
+    if (!run.isBlocked(later)) continue;
     const newest = [...later.current.values()].findLast(
       (attempt) => !attempt.hasReported && isOfUse(attempt),
     );
