@@ -69,9 +69,10 @@ export class Nemesis {
   }
 
   #leaveBroken(node: MachineNode): void {
-    const { network, nodes } = this.#world;
+    const { network, nodes, plan } = this.#world;
     const kind = this.#below(3);
-    if (kind === 0) node.crash();
+    // This theme promises that a replica whose disk was put back is told so, which a cut link would prevent.
+    if (kind === 0 || (node.isRolledBack && plan.theme === "rollback")) node.crash();
     else if (kind === 1) this.#cutOff(node);
     else {
       // It hears everybody and nobody hears it, or the other way round.
