@@ -54,7 +54,7 @@ describe.skipIf(isSample && built === undefined)("the release 0.4.0", () => {
     if (built === undefined) {
       mkdirSync(checkout);
       type(`git archive 2f100220 | tar -x -C ${checkout}`, root);
-      type("npx -y pnpm@10 install --frozen-lockfile", checkout);
+      type("npx -y pnpm@10 install --frozen-lockfile && npx -y pnpm@10 build", checkout);
     }
     type(`npm pack --ignore-scripts --pack-destination ${home}`, checkout);
     const files = {
