@@ -29,7 +29,7 @@ const env = {
   AWS_EC2_METADATA_DISABLED: "true",
 };
 /** More than the number of requests by which a run changes something. */
-const changesMax = 48;
+const changesMax = 80;
 
 let server: S3Server;
 let proxy: FaultyProxy;
@@ -103,7 +103,7 @@ async function endOf(processes: readonly FanfoldProcess[]): Promise<(number | nu
 
 describe.skipIf(s3Problem !== undefined || !hasPython(["deltalake", "pyarrow"], "loads on S3"))(
   "a load on S3",
-  { timeout: 1_800_000 },
+  { timeout: 3_600_000 },
   () => {
     beforeAll(async () => {
       server = await startS3();
@@ -122,7 +122,7 @@ describe.skipIf(s3Problem !== undefined || !hasPython(["deltalake", "pyarrow"], 
       const lake = new RemoteLake();
       for (const fatal of sampled(
         Array.from({ length: changesMax }, (_, index) => index + 1),
-        12,
+        20,
       )) {
         await lake.arrive();
         const run = lake.start("run");
