@@ -84,7 +84,10 @@ function writeFallback(dir: string): void {
     writeFileSync(join(dir, `${name}.js`), `export * from "../../${name}.js";\n`);
 }
 
-/** Copies the declarations that the entries reach, with paths in place of the workspace packages' names. */
+/**
+ * Copies the declarations that the entries reach, with paths in place of the workspace packages' names. An export
+ * statement that is marked `@internal` is left out.
+ */
 function copyTypes(root: string, target: string): void {
   const packages = join(root, "packages");
   const copied = new Set<string>();
@@ -93,12 +96,17 @@ function copyTypes(root: string, target: string): void {
     copied.add(file);
     const place = (declaration: string): string =>
       join(target, relative(packages, declaration).replace("/dist/", "/"));
-    const text = readFileSync(file, "utf8").replace(/\n\/\/# sourceMappingURL=.*\s*$/, "\n");
-    const rewritten = withoutBundled(text, file).replaceAll(
+    const text = readFileSync(file, "utf8")
+      .replace(/\n\/\/# sourceMappingURL=.*\s*$/, "\n")
+      .replaceAll(/^\/\*\* @internal \*\/\nexport \{.*\n/gm, "");
+    const rewritten = withoutBundled(text).replaceAll(
       /(\bfrom |\bimport\()"([^"]+)"/g,
       (whole, before: string, name: string) => {
         const declaration = declarationOf(name, file, packages);
-        if (declaration === undefined) return whole;
+        if (declaration === undefined) {
+          if (/^(node:|fanfold(\/|$))/.test(name)) return whole;
+          throw new Error(`${file} has types of ${name}, which is not installed`);
+        }
         copy(declaration);
         const path = relative(dirname(place(file)), place(declaration)).replace(/\.d\.ts$/, ".js");
         return `${before}"${path.startsWith(".") ? path : `./${path}`}"`;
@@ -113,14 +121,9 @@ function copyTypes(root: string, target: string): void {
 }
 
 /** Without what users lack: other packages than Node's, and what only newer compilers know of typed arrays. */
-function withoutBundled(text: string, file: string): string {
+function withoutBundled(text: string): string {
   return text
-    .replaceAll(/^import \* as \w+ from "([^".@][^"]*)";$/gm, (whole, name: string) => {
-      if (name.startsWith("node:")) return whole;
-      const types = bundledTypes[name];
-      if (types === undefined) throw new Error(`${file} has types of ${name}, which is not installed`);
-      return types;
-    })
+    .replaceAll(/^import \* as \w+ from "([^"]+)";$/gm, (whole, name: string) => bundledTypes[name] ?? whole)
     .replaceAll(/\b(\w+Array)<ArrayBuffer(?:Like)?>/g, "$1");
 }
 

@@ -42,6 +42,7 @@ export { retryJob } from "./client/retry-job.js";
 export { type RemoteOptions, type RunOptions, runJob, submitJob } from "./client/run-job.js";
 export { changeSchedule, listSchedules, type ScheduleOptions, scheduleJob } from "./client/schedules.js";
 export { stepRows } from "./client/step-rows.js";
+/** @internal */
 export { broughtToEngine } from "./client/uploads.js";
 export {
   type CoordinatorConfig,

@@ -7,6 +7,7 @@ import {
   type AnyNode,
   type FunctionNode,
   forEachChild,
+  isReadAt,
   nameOf,
   perFunction,
   sourceOf,
@@ -188,22 +189,6 @@ function factsOf(f: UserFunction): Partial<ReturnType<typeof factsOfSource>> {
 }
 
 /**
- * The positions in a syntax tree where `row.field` is not just read: it is assigned, or called with the row
- * as `this`.
- */
-const notReads: ReadonlySet<string> = new Set([
-  "AssignmentExpression.left",
-  "AssignmentPattern.left",
-  "UpdateExpression.argument",
-  "ForInStatement.left",
-  "ForOfStatement.left",
-  "ArrayPattern.elements",
-  "RestElement.argument",
-  "CallExpression.callee",
-  "TaggedTemplateExpression.tag",
-]);
-
-/**
  * The maximum depth to which calls of helper functions are followed. It also stops the analysis of recursive
  * helpers.
  */
@@ -257,12 +242,6 @@ function readsOf(
   const isPlain = (name: string | undefined): name is string =>
     name !== undefined && !(name in Object.prototype);
   return names.every(isPlain) ? new Set(names) : undefined;
-}
-
-export function isReadAt(parent: AnyNode, place: string, isParentRead: boolean): boolean {
-  if (parent.type === "ChainExpression" || parent.type === "Property") return isParentRead;
-  if (parent.type === "UnaryExpression") return parent.operator !== "delete";
-  return parent.type !== "ObjectPattern" && !notReads.has(`${parent.type}.${place}`);
 }
 
 /** Returns the fields that a destructuring pattern reads, with `undefined` for each unknown one. */

@@ -237,3 +237,25 @@ export function nameOf(key: AnyNode, isComputed: boolean): string | undefined {
   if (key.type === "Literal") return typeof key.value === "string" ? key.value : undefined;
   return key.type === "Identifier" && !isComputed ? key.name : undefined;
 }
+
+/**
+ * The positions in a syntax tree where `row.field` is not just read: it is assigned, or called with the row
+ * as `this`.
+ */
+const notReads: ReadonlySet<string> = new Set([
+  "AssignmentExpression.left",
+  "AssignmentPattern.left",
+  "UpdateExpression.argument",
+  "ForInStatement.left",
+  "ForOfStatement.left",
+  "ArrayPattern.elements",
+  "RestElement.argument",
+  "CallExpression.callee",
+  "TaggedTemplateExpression.tag",
+]);
+
+export function isReadAt(parent: AnyNode, place: string, isParentRead: boolean): boolean {
+  if (parent.type === "ChainExpression" || parent.type === "Property") return isParentRead;
+  if (parent.type === "UnaryExpression") return parent.operator !== "delete";
+  return parent.type !== "ObjectPattern" && !notReads.has(`${parent.type}.${place}`);
+}

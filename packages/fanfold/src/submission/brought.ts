@@ -18,14 +18,7 @@ import {
 import type { Bundle, BundleOptions } from "./bundle-job.js";
 import { isNamed, packageNames } from "./outside-packages.js";
 import { manifestAt, nearest, PackageTree, type TreeOptions } from "./package-tree.js";
-
-export interface SecretOptions {
-  /**
-   * Environment variables for this job's processes only: the names of variables of this process, or names with their
-   * values. They are masked in the job's log and errors, and a cluster keeps them out of its log and backups.
-   */
-  readonly secrets?: readonly string[] | Readonly<Record<string, string | undefined>>;
-}
+import type { SecretOptions } from "./secret-options.js";
 
 /** Bytes to store on the coordinators. */
 export type Upload = ArchivePart | { readonly digest: string; readonly code: Uint8Array };

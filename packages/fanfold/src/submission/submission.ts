@@ -38,7 +38,6 @@ import type { JobSpec } from "@fanfold/scheduler";
 import { builtInSchemes, isWithin, outputError, resolveLocation } from "@fanfold/stores";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";
-import type { SecretOptions } from "./brought.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
 import { bundleOptions } from "./bundle-job.js";
 import { withCombinedInputs } from "./combined-inputs.js";
@@ -47,6 +46,7 @@ import { type GivenRecords, onlyRecords, type RecordInputs, recordInputsOf } fro
 import { withMappedStacks } from "./mapped-stacks.js";
 import { loadingOf, outputTablesOf } from "./output-tables.js";
 import { pipelinePart } from "./pipeline-spec.js";
+import type { SecretOptions } from "./secret-options.js";
 
 export interface SubmitOptions extends BundleOptions, JobOptions, SecretOptions {
   /**
