@@ -1,4 +1,4 @@
-/** This is apart from `brought.ts`, whose types reach packages that users do not install. */
+// Separate from `brought.ts`, whose types import packages that users do not install.
 export interface SecretOptions {
   /**
    * Environment variables for this job's processes only: the names of variables of this process, or names with their

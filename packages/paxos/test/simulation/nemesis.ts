@@ -71,7 +71,7 @@ export class Nemesis {
   #leaveBroken(node: MachineNode): void {
     const { network, nodes, plan } = this.#world;
     const kind = this.#below(3);
-    // This theme promises that a replica whose disk was put back is told so, which a cut link would prevent.
+    // The rollback scenario assumes that peers can notify a rolled-back replica, so crash it instead of cutting its links.
     if (kind === 0 || (node.isRolledBack && plan.theme === "rollback")) node.crash();
     else if (kind === 1) this.#cutOff(node);
     else {
