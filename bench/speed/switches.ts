@@ -19,6 +19,7 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   kernels: ["zipf words-kernel"],
   "generated-code": ["tpch q01"],
   analysis: ["tpch q14"],
+  "split-distinct": ["clicks q02", "clicks q03"],
   "partial-aggregation": ["h2o q02"],
   "keep-partitions": ["own regroup"],
   "reduce-in-join": ["own reduced-sides"],

@@ -8,6 +8,7 @@ export const switches = [
   "kernels",
   "generated-code",
   "analysis",
+  "split-distinct",
   // The planner's rules.
   "partial-aggregation",
   "keep-partitions",

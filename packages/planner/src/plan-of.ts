@@ -23,7 +23,8 @@ export function planOf(
 ): PlannedStages {
   const graph = new StepGraph(pipeline, hints);
   let decided = noDecisions;
-  const applied: string[] = [];
+  // This optimization adds steps, so the builder has already applied it.
+  const applied = graph.needed.some((id) => graph.steps[id]!.type === "identities") ? ["split-distinct"] : [];
   const off = switchedOff();
   for (const rule of rules.filter(({ name }) => !off.includes(name))) {
     const before = decided;

@@ -105,7 +105,7 @@ class Run {
 
   async all(splits: readonly Split[], calls: CallPorts | undefined): Promise<SequentialRun> {
     const { plan } = this.#spec;
-    const code = compile(this.#job, this.#params);
+    const code = compile(this.#job, this.#params, plan.digest);
     const run = new PlanRun(
       { plan, splits, partitions: this.#partitions(), code, canFallBack: plan.fallback !== undefined },
       {

@@ -10,6 +10,7 @@ import {
   FanfoldError,
   type InputSpec,
   isPipeline,
+  isSwitchedOff,
   jsonLines,
   type Plan,
   type Stage,
@@ -42,6 +43,8 @@ export interface Compiled {
   /** The definition of a job, or the steps of a pipeline, for tools that describe them. */
   readonly job?: AnyJob;
   readonly pipeline?: PipelineSteps;
+  /** The digest of a pipeline's steps, which its plans carry. */
+  readonly digest?: string;
   /**
    * Groups the code into stages. Workers do not call this; they run the plan in the log. @throws
    * `JOB_INVALID`
@@ -60,10 +63,11 @@ export interface Compiled {
 
 /**
  * @param params the parameters, after the definition's schema has resolved them
+ * @param digest the digest of a stored plan; pass it to get the steps that this plan refers to
  * @throws `JOB_INVALID` for an invalid plan
  */
-export function compile(definition: AnyJob | AnyPipeline, params: unknown): Compiled {
-  if (isPipeline(definition)) return compileSteps(() => stepsOfPipeline(definition, params));
+export function compile(definition: AnyJob | AnyPipeline, params: unknown, digest?: string): Compiled {
+  if (isPipeline(definition)) return compilePipeline(definition, params, digest);
   return {
     name: definition.name,
     sources: [{ reader: definition.input.reader }],
@@ -73,6 +77,18 @@ export function compile(definition: AnyJob | AnyPipeline, params: unknown): Comp
     check: () => undefined,
     programOf: ({ kind }) => programOfJob(definition, kind),
   };
+}
+
+/**
+ * `split-distinct` adds steps, and a plan names steps by number. So a process follows the client that made the
+ * plan, whatever its own switches are. The digest shows what the client chose.
+ */
+function compilePipeline(definition: AnyPipeline, params: unknown, digest: string | undefined): Compiled {
+  const compiled = (splitsDistinct: boolean): Compiled =>
+    compileSteps(() => stepsOfPipeline(definition, params, splitsDistinct));
+  const isOn = !isSwitchedOff("split-distinct");
+  const own = compiled(isOn);
+  return digest === undefined || own.digest === digest ? own : compiled(!isOn);
 }
 
 /**
@@ -90,6 +106,7 @@ function compileSteps(stepsOf: () => PipelineSteps, allowsRounds = false): Compi
       pipeline.outputs.flatMap(({ name, sink }) => (sink === undefined ? [] : [[name, sink]])),
     ),
     pipeline,
+    digest,
     plan(hints) {
       const sourceBytes = hints?.sourceBytes;
       if (!allowsRounds) checkRounds(pipeline);

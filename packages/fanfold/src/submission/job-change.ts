@@ -188,7 +188,8 @@ async function stagesThatStay({ spec, load }: FailedJob, next: Changed): Promise
   if (bundle === spec.bundle && plainText(plan) === plainText(spec.plan))
     return new Set(plan.stages.map(({ id }) => id));
   const definition = await load();
-  const before = compile(definition, await resolveParams(definition, decodeValue(spec.params as Uint8Array)));
+  const params = await resolveParams(definition, decodeValue(spec.params as Uint8Array));
+  const before = compile(definition, params, spec.plan.digest);
   if (next.steps !== undefined && before.pipeline !== undefined)
     return sameStages({ steps: before.pipeline, plan: spec.plan }, { steps: next.steps, plan });
   const isSame =

@@ -51,7 +51,7 @@ export async function replayTask(job: ReplayedJob, options: ReplayOptions): Prom
   writeFileSync(bundlePath, job.code);
   const definition = await loadDefinition(bundlePath, job.spec.name);
   const params = await resolveParams(definition, decodeValue(job.spec.params as Uint8Array));
-  const code = compile(definition, params);
+  const code = compile(definition, params, job.spec.plan.digest);
   const splits = await splitsOf(job, code, params);
   const replay = { stage, job, splits, code, params, options };
   const { counters, metrics } = await planRun(replay).task(stage, options.task);

@@ -22,11 +22,16 @@ import { StepList } from "./step-list.js";
 /**
  * Returns the steps of a pipeline for these parameters.
  *
+ * @param splitsDistinct whether a `countDistinct` of all rows becomes two groupings
  * @throws `JOB_INVALID`, naming the step, for an invalid plan.
  */
-export function stepsOfPipeline(pipeline: AnyPipeline, params: unknown): PipelineSteps {
+export function stepsOfPipeline(
+  pipeline: AnyPipeline,
+  params: unknown,
+  splitsDistinct = true,
+): PipelineSteps {
   const sources = Object.entries(pipeline.inputs).map(([name, { reader }]) => ({ name, reader }));
-  const list = new StepList({ name: pipeline.name, sources });
+  const list = new StepList({ name: pipeline.name, sources }, splitsDistinct);
   const inputs = Object.fromEntries(
     sources.map(({ name }, source) => [
       name,

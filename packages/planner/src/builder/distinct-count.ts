@@ -15,6 +15,7 @@ interface Total {
 
 /** Returns the rows and the aggregators with which the step `name` gets the same result. */
 export function withSpreadCount(list: StepList, total: Total): Total {
+  if (!list.splitsDistinct) return total;
   const [by, ...others] = total.aggregators;
   // A loop would pay for another stage in each round.
   if (by === undefined || others.length > 0 || list.scope.round !== undefined || !isSpread(by)) return total;

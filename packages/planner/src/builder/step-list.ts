@@ -18,12 +18,15 @@ export class StepList {
   readonly warnings: Set<string> = new Set();
   /** The loop round that is being planned, and the condition for skipping its steps (see `Step.unless`). */
   scope: { readonly round?: Round | undefined; readonly unless?: number | undefined } = {};
+  /** Whether a `countDistinct` of all rows becomes two groupings. */
+  readonly splitsDistinct: boolean;
   readonly #pipeline: Pick<PipelineSteps, "name" | "sources">;
   readonly #names = new Set<string>();
   #isOver = false;
 
-  constructor(pipeline: Pick<PipelineSteps, "name" | "sources">) {
+  constructor(pipeline: Pick<PipelineSteps, "name" | "sources">, splitsDistinct: boolean) {
     this.#pipeline = pipeline;
+    this.splitsDistinct = splitsDistinct;
   }
 
   /** Returns the number of the new step. */

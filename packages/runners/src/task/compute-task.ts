@@ -92,7 +92,7 @@ async function compute(job: EngineJob, task: SpooledTask, links: ComputeLinks): 
   const stage = job.plan.stages[order.stage]!;
   const definition = await loadDefinition(await new JobFolder(order.folder).unpacked(job, taskDir), job.name);
   const params = await resolveParams(definition, decodeValue(job.params as Uint8Array));
-  const planned = { ...job, code: compile(definition, params) };
+  const planned = { ...job, code: compile(definition, params, job.plan.digest) };
   const settings = { ...attemptOptions(job, task, links), params };
   const { jobId, out } = job;
   const attempt = `${order.stage}-${order.task}-${order.id}`;

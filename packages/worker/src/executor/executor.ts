@@ -266,7 +266,7 @@ export class Executor {
     const segments = await this.#fetchAll(run, known, signal);
     try {
       const { pipeline } = assignment;
-      const code = compiledHere(loaded, { resolved: params, encoded });
+      const code = compiledHere(loaded, { resolved: params, encoded }, pipeline?.digest);
       code.check(pipeline?.digest);
       const compression = run.isLocal === true ? "none" : "auto";
       const inputs = {

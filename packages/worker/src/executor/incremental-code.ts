@@ -47,8 +47,12 @@ export async function incrementalJobOf(
   const { jobId } = assignment.attempt;
   const name = `${jobStartOf(assignment)} ${bundle} ${cacheDir}`;
   const encoded = params as Uint8Array;
-  const load = async (): Promise<ObservedJob> =>
-    (await takePreloaded(bundlePath, encoded)) ?? (await observedJobOf(bundlePath, jobName, encoded));
+  const digest = assignment.pipeline?.digest;
+  const load = async (): Promise<ObservedJob> => {
+    const early = await takePreloaded(bundlePath, encoded);
+    const fits = early !== undefined && early.code.compiled.digest === digest;
+    return fits ? early : await observedJobOf(bundlePath, jobName, encoded, digest);
+  };
   const job = jobs.get(name) ?? new IncrementalJob(await load(), { jobId, bundle, cacheDir });
   jobs.delete(name);
   jobs.set(name, job);
@@ -65,6 +69,7 @@ export function observedJobOf(
   bundlePath: string,
   jobName: string,
   encoded: Uint8Array,
+  digest?: string,
 ): Promise<ObservedJob> {
   loads += 1;
   useBroughtFiles(existsSync(rootDirOf(bundlePath)) ? rootDirOf(bundlePath) : undefined);
@@ -72,7 +77,7 @@ export function observedJobOf(
   return ObservedJob.load(bundlePath, async () => {
     const definition = await loadDefinition(bundlePath, jobName, query);
     const params = await resolveParams(definition, decodeValue(encoded));
-    const compiled = compiledHere(definition, { resolved: params, encoded });
+    const compiled = compiledHere(definition, { resolved: params, encoded }, digest);
     return { definition, params, compiled, packages: packagesOf(bundlePath) };
   });
 }
