@@ -1,5 +1,5 @@
 import { count, countDistinct, defineAggregator, max, sum } from "@fanfold/job";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Plan, range, run } from "./small-runs.js";
 
 describe("a long plan", () => {
@@ -138,6 +138,40 @@ describe("steps on flat rows", () => {
     expect(JSON.stringify(outcomes.map(({ observed }) => observed))).not.toContain("keyType");
     expect((await run([{ id: null }], distinctCounts)).outputs).toEqual(allAre(0));
   });
+
+  describe.each(["", "split-distinct", "generated-code"])(
+    "count distinct values with FANFOLD_OFF=%s",
+    (off) => {
+      const runWith: typeof run = (...given) => {
+        vi.stubEnv("FANFOLD_OFF", off);
+        onTestFinished(() => void vi.unstubAllEnvs());
+        return run(...given);
+      };
+
+      it("and refuse a row without fields only in groupBy", async () => {
+        const rows = [{ id: 1 }, 7, { id: 2 }, null, "s"];
+        const grouped: Plan<unknown> = (rows) => ({ r: rows.groupBy([], { n: countDistinct() }) });
+        await expect(runWith(rows, grouped)).rejects.toThrow("takes rows with fields");
+        expect((await runWith(rows, grouped, { skipBadRecords: 3 })).outputs).toEqual({ r: [{ n: 2 }] });
+        const { outputs } = await runWith(rows, (rows) => ({ n: rows.total("n", countDistinct()) }));
+        expect(outputs).toEqual({ n: [4] });
+      });
+
+      it("and skip a row whose value is a function", async () => {
+        const colors: Record<string, unknown> = { r: "red", g: "green" };
+        const colorOf = ({ code }: { code: string }) => colors[code];
+        const { outputs } = await runWith(
+          ["r", "toString", "g", "r"].map((code) => ({ code })),
+          (rows) => ({
+            total: rows.total("n", countDistinct(colorOf)),
+            beside: rows.groupBy([], { n: countDistinct(colorOf), all: count() }),
+          }),
+          { skipBadRecords: 1 },
+        );
+        expect(outputs).toEqual({ total: [2], beside: [{ n: 2, all: 3 }] });
+      });
+    },
+  );
 
   it("send the task that finishes a distinct count only one number per partition", async () => {
     const { outputs, outcomes } = await run(range(5_000), (rows) => ({

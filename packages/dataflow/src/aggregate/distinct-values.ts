@@ -123,9 +123,14 @@ export class DistinctPairs extends DistinctValues {
     this.#latest.fill(0, from, to);
   }
 
+  /** @throws `VALUE_UNSUPPORTED` if `append` would */
+  check(value: unknown): void {
+    if (typeof value === "function" || typeof value === "symbol") this.#encoder.encode(value);
+  }
+
   /** Takes the value of a row, whose group `place` gives later. @throws `VALUE_UNSUPPORTED` */
   append(value: unknown, place: number): void {
-    if (typeof value === "function" || typeof value === "symbol") this.#encoder.encode(value);
+    this.check(value);
     this.#places[this.#waiting.push(identityOf(value)) - 1] = place;
   }
 

@@ -200,8 +200,11 @@ export class PartialGroups {
 
   check(key: unknown, value: unknown): void {
     this.#collector.check(key);
-    if (!this.#lists.some((list) => list instanceof ValueLists))
-      this.#by.add(this.#by.initial() as never, value);
+    if (this.#lists.some((list) => list instanceof ValueLists)) return;
+    this.#by.add(this.#by.initial() as never, value);
+    if (this.#lists.length === 0) return;
+    for (const [n, states] of this.#states.parts.entries())
+      if (states instanceof DistinctPairs) states.check(takenBy(this.#parts[n]!, value));
   }
 
   /**

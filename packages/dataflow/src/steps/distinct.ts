@@ -6,6 +6,7 @@ import { checkOfShuffle } from "../checks/field-check.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
 import { type Cell, RowCode, textsOf } from "../codegen/row-code.js";
+import { flatRow } from "../codegen/row-literal.js";
 import { thrownByUser } from "../user-error.js";
 
 /**
@@ -43,7 +44,7 @@ export const distinct: OperatorKind<StepOf<"distinct">> = {
 };
 
 export const identities: OperatorKind<StepOf<"identities">> = {
-  run({ of: rows, label, by }, next, at) {
+  run({ of: rows, label, by, needsFields }, next, at) {
     const [{ field, of }, step] = [partsOf(by)[0]!, `"${label}"`];
     const check =
       field === undefined
@@ -51,12 +52,14 @@ export const identities: OperatorKind<StepOf<"identities">> = {
         : checkOfFields(at, step, rows, [field]);
     return {
       push(row) {
+        if (needsFields) flatRow(row, step);
         if (check.isOpen) check.see(row);
         const value = of ? of(row) : field === undefined ? row : takenOf(row, field);
         if (!isMissing(value)) next.push({ value: keyOf(value) });
       },
       generate(row, code) {
-        code.check(row, check);
+        if (needsFields) code.flat(row, step, check);
+        else code.check(row, check);
         const pass = (key: Cell): void => code.pass(next, new RowCode({ cells: new Map([["value", key]]) }));
         const passKeyOf = (given: string): void => {
           const value = code.compute(given);

@@ -8,21 +8,23 @@ import type { StepList } from "./step-list.js";
 type AnyAggregator = Aggregator<unknown, unknown>;
 
 interface Total {
+  readonly type: "total" | "groupBy";
   readonly name: string;
   readonly of: number;
   readonly aggregators: readonly AnyAggregator[];
 }
 
 /** Returns the rows and the aggregators with which the step `name` gets the same result. */
-export function withSpreadCount(list: StepList, total: Total): Total {
+export function withSpreadCount<T extends Total>(list: StepList, total: T): T {
   if (!list.splitsDistinct) return total;
   const [by, ...others] = total.aggregators;
   // A loop would pay for another stage in each round.
   if (by === undefined || others.length > 0 || list.scope.round !== undefined || !isSpread(by)) return total;
+  const needsFields = total.type === "groupBy";
   const of = list.add({
     type: "groupBy",
     name: list.freeName(`values of ${total.name}`),
-    of: list.add({ type: "identities", of: total.of, label: total.name, by }),
+    of: list.add({ type: "identities", of: total.of, label: total.name, by, needsFields }),
     fields: ["value"],
     results: [],
     aggregators: [],

@@ -242,9 +242,9 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       checkFields(this.schema, aggregators.flatMap(fieldsTakenBy));
     });
     const name = this.#name("groupBy", options, fields.length === 0 ? "total" : `by ${fields.join(", ")}`);
-    const own = { name, of: this.step, aggregators };
+    const own = { type: "groupBy", name, of: this.step, aggregators } as const;
     const planned = fields.length === 0 ? withSpreadCount(this.list, own) : own;
-    return this.#then({ type: "groupBy", ...planned, fields, results });
+    return this.#then({ ...planned, fields, results });
   }
 
   orderBy(given: unknown, options?: unknown): PlannedRows {

@@ -15,6 +15,8 @@ export interface IdentitiesStep {
   /** The name of the step that the user wrote. */
   readonly label: string;
   readonly by: Aggregator<unknown, unknown>;
+  /** Whether that step refuses rows that are not objects. `groupBy` does, and `total` does not. */
+  readonly needsFields: boolean;
 }
 
 export const identities: StepKind<IdentitiesStep> = {
@@ -22,7 +24,7 @@ export const identities: StepKind<IdentitiesStep> = {
   hashed: ["of"],
   inputs: ({ of }) => [of],
   needs: ({ of }) => ({ type: "sameTask", of }),
-  args: ({ by }) => aggregatorSignature(by),
+  args: ({ by, needsFields }) => [aggregatorSignature(by), needsFields],
   functions: ({ by }) => functionsOfAggregator(by),
   paths: ({ by }, _wanted, top) => pathsOfAggregators([by], top),
   uses: ({ by }, _wanted, { top }) => fieldsOfAggregators([by], top),
