@@ -1,15 +1,11 @@
-/**
- * The packed 0.4.0 and this version, each as the client of the other's cluster. Building that release takes a minute, so
- * only full runs do it. `FANFOLD_RELEASED=CHECKOUT` names a folder in which it is already built.
- */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+/** The packed 0.4.0 and this version, each as the client of the other's cluster. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { freePort } from "../../scripts/free-ports.js";
 import { type } from "../npm.js";
-import { isSample } from "../sweeps.js";
+import { builtRelease } from "../released/built-release.js";
 import {
   FanfoldProcess,
   fanfold,
@@ -20,8 +16,6 @@ import {
   token,
 } from "./fanfold-process.js";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
-const built = process.env["FANFOLD_RELEASED"];
 let home = "";
 const old = (): { readonly cwd: string; readonly command: string } => ({
   cwd: home,
@@ -47,16 +41,10 @@ const rows = [
 ];
 const submit = ["submit", "job.ts", "--input", "sales=sales.csv", "--input", "shops=shops.csv"];
 
-describe.skipIf(isSample && built === undefined)("the release 0.4.0", () => {
+describe("the release 0.4.0", () => {
   beforeAll(() => {
     home = mkdtempSync(join(tmpdir(), "fanfold-released-"));
-    const checkout = built ?? join(home, "checkout");
-    if (built === undefined) {
-      mkdirSync(checkout);
-      type(`git archive 2f100220 | tar -x -C ${checkout}`, root);
-      type("npx -y pnpm@10 install --frozen-lockfile && npx -y pnpm@10 build", checkout);
-    }
-    type(`npm pack --ignore-scripts --pack-destination ${home}`, checkout);
+    type(`npm pack --ignore-scripts --pack-destination ${home}`, builtRelease("2f100220"));
     const files = {
       "package.json": "{}",
       "job.ts": job,

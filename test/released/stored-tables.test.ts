@@ -1,76 +1,30 @@
 /** The cluster, tables and caches that 2f100220 stored, under today's command, against DuckDB: see `README.md` beside this file. */
-import { appendFileSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { appendFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { DuckDBInstance } from "@duckdb/node-api";
-import { beforeEach, expect, it } from "vitest";
-import { FanfoldProcess, fanfold, outputLines, startWorker, token } from "../cluster/fanfold-process.js";
-import { essence, unpack, unpackedForTests } from "./stored-cluster.js";
+import { expect, it } from "vitest";
+import { startWorker } from "../cluster/fanfold-process.js";
+import { essence } from "./stored-cluster.js";
+import { storedRecord } from "./stored-record.js";
 
-/** The stored jobs name their files here. */
-const dir = "/tmp/fanfold-compat-2f100220";
-const urls = ["ws://127.0.0.1:17131", "ws://127.0.0.1:17132", "ws://127.0.0.1:17133"].join();
+const {
+  dir,
+  urls,
+  text,
+  written,
+  idsOf,
+  rowsOf,
+  succeed,
+  onCluster,
+  startCoordinator,
+  startStored,
+  expectMembersAndHistory,
+} = await storedRecord("2f100220", 17131);
 
-unpackedForTests("2f100220", dir);
-beforeEach(() => unpack("2f100220", dir));
-
-const text = (name: string): string => readFileSync(join(dir, name), "utf8");
-const written = (name: string): string[] => outputLines(join(dir, "out", name)).sort();
-const idsOf = (job: string): string[] =>
-  essence(text("jobs.json")).flatMap(({ id, name }) => (name === job ? id : []));
-
-const duckdb = await (
-  await DuckDBInstance.create(":memory:", { autoinstall_known_extensions: "false", file_search_path: dir })
-).connect();
-
-/** The rows of a query, as sorted lines of JSON arrays. */
-async function expected(sql: string): Promise<string[]> {
+function expected(sql: string): Promise<string[]> {
   const tables = `with orders as (from 'in/orders.jsonl'), customers as (from 'in/customers.csv'),
     trades as (from read_csv('in/trades.csv', types = {'at': 'timestamp', price: 'varchar'})),
     quotes as (from read_csv('in/quotes.csv', types = {'at': 'timestamp', bid: 'varchar'}))`;
-  const rows = (await duckdb.runAndReadAll(`${tables} from (${sql})`)).getRowsJS();
-  expect(rows).not.toEqual([]);
-  return rows
-    .map((row) => JSON.stringify(row, (_, value) => (typeof value === "bigint" ? Number(value) : value)))
-    .sort();
-}
-
-async function succeed(line: string): Promise<string> {
-  for (;;) {
-    const { exitCode, stdout, stderr } = await fanfold(line.split(" "), { cwd: dir });
-    // On a busy machine, an election may outlast the patience of a client.
-    if (stderr.includes("NO_LEADER")) continue;
-    expect(exitCode, stderr).toBe(0);
-    return stdout;
-  }
-}
-
-const onCluster = (line: string): Promise<string> => succeed(`${line} --coordinators ${urls}`);
-
-async function startCoordinator(options: string): Promise<{ started: FanfoldProcess; url: string }> {
-  const started = new FanfoldProcess(["coordinator", ...options.split(" ")], { cwd: dir });
-  return { started, url: (await started.printed(/"url":"(ws:[^"]+)"/))[1]! };
-}
-
-async function startStored(): Promise<FanfoldProcess[]> {
-  const all = await Promise.all(
-    ["a", "b", "c"].map((id, n) =>
-      startCoordinator(`--id ${id} --data-dir data/${id} --listen 127.0.0.1:${17131 + n}`),
-    ),
-  );
-  expect(essence(await onCluster("jobs --json"))).toEqual(essence(text("jobs.json")));
-  return all.map(({ started }) => started);
-}
-
-async function expectHistory(leaderUrl: string): Promise<void> {
-  const history = JSON.parse(text("history.json"));
-  for (const { id } of essence(text("jobs.json")).filter(({ state }) => state !== "paused")) {
-    const url = new URL(`/v1/jobs/${id}/events`, leaderUrl.replace("ws:", "http:"));
-    const shown = await (await fetch(url, { headers: { authorization: `Bearer ${token}` } })).json();
-    const events = history[id].events.events.map(({ atMs, text }: { atMs: number; text: string }) =>
-      expect.objectContaining({ atMs, text }),
-    );
-    expect(shown).toMatchObject({ events: expect.arrayContaining(events) });
-  }
+  return rowsOf(`${tables} from (${sql})`);
 }
 
 async function expectTrend(): Promise<void> {
@@ -101,14 +55,7 @@ it("opens twice with its members, jobs and history, and finishes the paused and 
     await finished;
   }
   await startStored();
-  const { clusterId, replicas } = JSON.parse(text("cluster.json"));
-  const members: { id: string; url: string }[] = replicas.map(({ id, url }: Record<string, string>) => ({
-    id,
-    url,
-  }));
-  const cluster = JSON.parse(await onCluster("cluster --json"));
-  expect(cluster).toMatchObject({ clusterId, replicas: members });
-  await expectHistory(members.find(({ id }) => id === cluster.leader)!.url);
+  await expectMembersAndHistory();
 
   await startWorker("w", urls, join(dir, "w"));
   const fourth =

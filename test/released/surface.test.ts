@@ -69,7 +69,7 @@ async function helpOf(command: string): Promise<string> {
   return help;
 }
 
-describe.each(["e699c5b", "0f7a39b", "1a45e431", "2f100220"])("the surface of %s", (release) => {
+describe.each(["e699c5b", "0f7a39b", "1a45e431", "2f100220", "5007397e"])("the surface of %s", (release) => {
   const surface = JSON.parse(
     readFileSync(new URL(`${release}/surface.json`, import.meta.url), "utf8"),
   ) as Surface;

@@ -1,0 +1,24 @@
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type } from "../npm.js";
+
+export const lastRelease = "5007397e";
+export const root: string = fileURLToPath(new URL("../../", import.meta.url));
+
+/** Returns a folder with the commit's files and their build. A commit never changes, so all test files and later runs share it. */
+export function builtRelease(commit: string): string {
+  if (!/^[0-9a-f]{7,40}$/.test(commit)) throw new Error(`"${commit}" is not the id of a commit`);
+  const dir = join(tmpdir(), `fanfold-release-${commit}`);
+  const build = [
+    'rm -rf "$0"',
+    'mkdir "$0"',
+    `git archive ${commit} | tar -x -C "$0"`,
+    'cd "$0"',
+    "npx -y pnpm@10 install --frozen-lockfile",
+    "npx -y pnpm@10 build",
+    "touch .built",
+  ].join(" && ");
+  type(`flock "${dir}.lock" sh -c '[ -e "$0/.built" ] || { ${build}; }' "${dir}"`, root);
+  return dir;
+}

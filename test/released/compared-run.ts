@@ -1,0 +1,148 @@
+/** Runs the same commands on two builds, and lists what a user would find changed. */
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { DuckDBInstance } from "@duckdb/node-api";
+import { FanfoldProcess, type Finished, token } from "../cluster/fanfold-process.js";
+import { differences, type Likeness } from "./differences.js";
+import { UserProject } from "./user-project.js";
+
+export interface Step {
+  readonly run: string;
+  /** Unset if the commands print for people, whose wording may change. */
+  readonly prints?: Likeness;
+  /** Other steps must succeed on the release, because two failures would be equal and show nothing. */
+  readonly mayFail?: boolean;
+}
+
+export interface Program {
+  readonly name: string;
+  readonly files?: Readonly<Record<string, string | Uint8Array>>;
+  readonly steps: readonly Step[];
+  readonly needsCluster?: boolean;
+}
+
+interface OutputFile {
+  readonly name: string;
+  readonly content: string;
+}
+
+export const duckdb = await (
+  await DuckDBInstance.create(":memory:", { autoinstall_known_extensions: "false" })
+).connect();
+
+/** The builds take turns in one folder, because rows can contain its path, and `split` draws by their content. */
+export async function compareRuns(program: Program, release: string, build: string): Promise<string[]> {
+  const project = new UserProject(release);
+  try {
+    const before = await runProgram(program, project);
+    const tables = before.files
+      .filter(({ name }) => /\.(parquet|arrow)$/.test(name))
+      .map(({ name }) => dirname(name).replace(/\/[^/]*=.*/, ""));
+    const looks = [...new Set(tables)].flatMap(looksAt);
+    const seenBefore = await runSteps(looks, project);
+    project.use(build);
+    const seenAfter = await runSteps(looks, project);
+    project.remove();
+    project.use(build);
+    const after = await runProgram(program, project);
+    return [
+      ...compareSteps(program.steps, before.steps, after.steps),
+      ...compareFiles(before.files, after.files),
+      ...compareSteps(looks, seenBefore, seenAfter),
+    ];
+  } finally {
+    project.remove();
+  }
+}
+
+async function runProgram(program: Program, project: UserProject) {
+  for (const [name, content] of Object.entries(program.files ?? {})) project.write(name, content);
+  const steps = await (program.needsCluster ? runOnCluster : runSteps)(program.steps, project);
+  const files: OutputFile[] = [];
+  for (const name of outputFiles(project.dir))
+    files.push({ name: masked(name), content: masked(await contentOf(join(project.dir, name))) });
+  return { steps, files };
+}
+
+async function runSteps(steps: readonly Step[], project: UserProject, env = {}): Promise<Finished[]> {
+  const results: Finished[] = [];
+  for (const { run } of steps) results.push(await project.run(run, env));
+  return results;
+}
+
+async function runOnCluster(steps: readonly Step[], project: UserProject): Promise<Finished[]> {
+  const start = (words: string) =>
+    new FanfoldProcess(words.split(" "), { cwd: project.home, command: "bin/fanfold" });
+  const coordinator = start("coordinator --id a --listen 127.0.0.1:0 --data-dir a");
+  const [, url] = await coordinator.printed(/"url":"(ws:[^"]+)"/);
+  const worker = start(`worker --name w --slots 1 --coordinators ${url} --data-dir w`);
+  await worker.printed(/worker is up/);
+  const results = await runSteps(steps, project, { FANFOLD_COORDINATORS: url, FANFOLD_TOKEN: token });
+  for (const { child, finished } of [worker, coordinator]) {
+    child.kill("SIGKILL");
+    await finished;
+  }
+  return results;
+}
+
+function compareSteps(steps: readonly Step[], old: readonly Finished[], now: readonly Finished[]): string[] {
+  return steps.flatMap(({ run, prints, mayFail }, index) => {
+    const [before, after] = [old[index]!, now[index]!];
+    if (before.exitCode !== 0)
+      return mayFail ? [] : `${run}: fails on the release: ${before.stderr || before.stdout}`;
+    if (after.exitCode !== 0) return `${run}: exits with ${after.exitCode}: ${after.stderr || after.stdout}`;
+    return prints
+      ? differences(masked(before.stdout), masked(after.stdout), prints).map((text) => `${run}: ${text}`)
+      : [];
+  });
+}
+
+export function looksAt(path: string): Step[] {
+  return [
+    { run: `fanfold schema '${path}' --json`, prints: "answer", mayFail: true },
+    { run: `fanfold head '${path}' --json`, prints: "rows", mayFail: true },
+  ];
+}
+
+function masked(text: string): string {
+  return text.replaceAll(/\bj[0-9a-z]{8}[0-9a-f]{10}\b/g, "JOB");
+}
+
+/** Lists the files in and below the folders with a manifest. Job ids begin with their time, so the order is that of the runs. */
+function outputFiles(dir: string, folder = "", isInOutput = false): string[] {
+  const entries = readdirSync(join(dir, folder), { withFileTypes: true }).filter(
+    ({ name }) => !/^(\.|_loads$|node_modules$)/.test(name),
+  );
+  const isOutput = isInOutput || entries.some(({ name }) => name === "_SUCCESS");
+  return entries
+    .flatMap((entry) => {
+      const path = join(folder, entry.name);
+      return entry.isDirectory() ? outputFiles(dir, path, isOutput) : isOutput ? [path] : [];
+    })
+    .sort();
+}
+
+function compareFiles(before: readonly OutputFile[], after: readonly OutputFile[]): string[] {
+  const listOf = (files: readonly OutputFile[]): string => files.map(({ name }) => name).join("\n");
+  const [renamed] = differences(listOf(before), listOf(after), "rows");
+  if (renamed !== undefined) return [`the list of output files: ${renamed}`];
+  return before.flatMap(({ name, content }, index) => {
+    const likeness = /(^|\/)_(SUCCESS|delta_log|skipped)/.test(name) ? "report" : "rows";
+    return differences(content, after[index]!.content, likeness).map((text) => `${name}: ${text}`);
+  });
+}
+
+/** Returns what another program reads from the file, so that its encoding and compression may change. */
+async function contentOf(path: string): Promise<string> {
+  if (path.endsWith(".gz")) return gunzipSync(readFileSync(path)).toString("latin1");
+  if (path.endsWith(".zst")) return execFileSync("zstd", ["-dc", path], { encoding: "latin1" });
+  if (!path.endsWith(".parquet")) return readFileSync(path, "latin1");
+  const types = await duckdb.runAndReadAll(
+    "select name, type, repetition_type, logical_type::varchar from parquet_schema($1)",
+    [path],
+  );
+  const rows = await duckdb.runAndReadAll("select whole::varchar from read_parquet($1) whole", [path]);
+  return [...types.getRowsJS(), ...rows.getRowsJS()].join("\n");
+}
