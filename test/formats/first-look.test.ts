@@ -9,9 +9,10 @@ import * as library from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";
 import { rowTable } from "../../packages/cli/src/display/row-table.js";
 import { readerLines, readerNotes } from "../../packages/cli/src/scaffold/reader-code.js";
+import { jsonTextOf } from "../../packages/formats/src/index.js";
 import { rowsIn } from "../../packages/formats/test/files.js";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
-import { surveyInput } from "../../packages/tables/src/index.js";
+import { firstRows, surveyInput } from "../../packages/tables/src/index.js";
 import { fanfold, outputLines } from "../cluster/fanfold-process.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -284,4 +285,51 @@ it("warns about ignored files, also in the rows of JSON", async () => {
   expect((await fanfold(["head", "events"], { cwd: dir })).stderr).toMatch(
     /^warning: .*_late\.jsonl is not read/,
   );
+});
+
+describe.runIf(hasPython(["pyarrow", "deltalake"], "the first rows of nested tables"))(
+  "nested tables of pyarrow",
+  () => {
+    const python = pythonAnswers<string, string>(`
+import datetime, decimal, deltalake, json, pyarrow, pyarrow.feather, pyarrow.parquet
+def answer(path):
+    price, day = decimal.Decimal("1.50"), datetime.date(2026, 3, 4)
+    row = {"shop": {"name": "a", "place": {"zip": "01"}}, "items": [{"share": 0.5}, None], "grid": [[1.5], []],
+      "tags": ["x", None], "day": day, "days": [day], "sale": {"day": day, "price": price}, "prices": [price]}
+    table = pyarrow.Table.from_pylist([row, {}])
+    pyarrow.parquet.write_table(table, f"{path}/t.parquet")
+    pyarrow.feather.write_feather(table, f"{path}/t.arrow")
+    deltalake.write_deltalake(f"{path}-delta", table)
+    return json.dumps(table.to_pylist(), default=str)
+`);
+
+    it("show their first rows, and a folder with several formats gets a glob for each", async () => {
+      const folder = join(dir, "nested");
+      mkdirSync(folder);
+      const expected = JSON.parse(await python(folder));
+      for (const path of [`${folder}/*.parquet`, `${folder}/*.arrow`, `${folder}-delta`]) {
+        const rows = (await firstRows(await surveyInput([path]), 5)) as Record<string, unknown>[];
+        const filled = rows.map((row) =>
+          Object.fromEntries(Object.keys(expected[0]).map((name) => [name, row[name] ?? null])),
+        );
+        expect(JSON.parse(jsonTextOf(filled).replaceAll("T00:00:00.000Z", "")), path).toEqual(expected);
+      }
+      writeFileSync(join(folder, "a.csv.gz"), gzipSync("n\n1\n"));
+      await expect(surveyInput([folder])).rejects.toThrow(
+        `CSV ('${folder}/*.csv.gz'), Arrow ('${folder}/*.arrow'), Parquet ('${folder}/*.parquet').`,
+      );
+    });
+  },
+);
+
+it("warns about another format among many files, but not about another name of the same format", async () => {
+  const folder = join(dir, "many");
+  mkdirSync(folder);
+  for (let n = 10; n < 40; n += 1)
+    writeFileSync(join(folder, `${n}.${["json", "ndjson", "log"][n % 3]}`), '{"n":1}\n');
+  expect((await surveyInput([folder])).warnings).toEqual([]);
+  writeFileSync(join(folder, "11.csv"), "n\n1\n");
+  expect((await surveyInput([folder])).warnings).toEqual([
+    expect.stringContaining(`CSV ('${folder}/*.csv')`),
+  ]);
 });

@@ -13,7 +13,6 @@ interface HeadOptions {
 
 export async function head(paths: readonly string[], options: HeadOptions): Promise<void> {
   const survey = await surveyInput(paths.map(resolveLocation));
-  const rows = await firstRows(survey, options.rows);
   // Dates are shown as the file has them, so warnings about their format do not apply.
   const warnings = survey.fields.flatMap(({ name, note, dateFormat }) =>
     note?.startsWith("CHECK") && dateFormat === undefined ? `${name}: ${note}` : [],
@@ -21,6 +20,8 @@ export async function head(paths: readonly string[], options: HeadOptions): Prom
   const isWhole = survey.format === "jsonLines";
   for (const note of isWhole ? (survey.warnings ?? []) : [...survey.notes, ...warnings])
     process.stderr.write(`warning: ${visibleText(note.replace("CHECK: ", ""))}\n`);
+  // The warnings come first, because they may explain why a row cannot be read.
+  const rows = await firstRows(survey, options.rows);
   const names = isWhole ? [] : survey.fields.map(({ name }) => name);
   const lines = options.json ? rows.map((row) => visibleText(jsonTextOf(row))) : rowTable(rows, names);
   process.stdout.write(lines.map((line) => `${line}\n`).join(""));

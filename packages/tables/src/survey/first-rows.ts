@@ -3,11 +3,14 @@ import { collectWarnings } from "@fanfold/job";
 import { createRecordSource } from "../kinds/known-tables.js";
 import { type ReaderCall, readerOf, type Survey } from "./survey.js";
 
-/** Returns up to `count` records. Dates and times are read as text, and JSON records with all their fields. */
+/**
+ * Returns up to `count` records. Columns of dates and times are read as text, nested ones as they are stored, and JSON
+ * records with all their fields.
+ */
 export async function firstRows(survey: Survey, count: number): Promise<unknown[]> {
-  const asText = survey.fields.map(({ name, type }) => ({
+  const asText = survey.fields.map(({ name, type, parts }) => ({
     name,
-    type: type.replace(/^(?:date|timestamp)\w*/, "string"),
+    type: parts === undefined ? type.replace(/^(?:date|timestamp)\w*/, "string") : "any?",
   }));
   const call: ReaderCall = { ...survey, fields: survey.format === "jsonLines" ? [] : asText };
   const rows: unknown[] = [];

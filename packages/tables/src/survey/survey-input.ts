@@ -7,6 +7,7 @@ import { listInputFiles } from "../input/input-files.js";
 import { checkManagedTables } from "../input/managed-tables.js";
 import { wholeOf } from "../input/plan-splits.js";
 import { fieldOf, typeOfTexts } from "./cell-types.js";
+import { jsonStart, mixedFormatsIn, signatureBytes, withoutQuery } from "./mixed-formats.js";
 import { withProvenFields } from "./proven-fields.js";
 import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.js";
 import { surveyCsv } from "./survey-csv.js";
@@ -15,7 +16,6 @@ import { surveyJson } from "./survey-json.js";
 import { surveyTable } from "./survey-table.js";
 
 const filesSeenMax = 8;
-const signatureBytes = 1024;
 /** The number of lines that are inspected. It is enough for a title, the header and some rows. */
 const startLines = 200;
 
@@ -42,10 +42,16 @@ export async function surveyInput(inputs: readonly string[]): Promise<Survey> {
     { length: count },
     (_, n) => files[Math.round((n * (files.length - 1)) / Math.max(1, count - 1))]!,
   );
+  const mixed = await mixedFormatsIn(files, seen);
+  if (mixed !== undefined) warn(mixed);
+  // A reader would call a sound file of another format malformed.
+  const explain = (error: unknown): never => {
+    throw mixed === undefined ? error : new FanfoldError("INPUT_UNSUPPORTED", mixed);
+  };
   const takeWarnings = collectWarnings();
-  const found = await surveyFiles(seen).finally(() =>
-    warnings.push(...takeWarnings().map(({ text }) => text)),
-  );
+  const found = await surveyFiles(seen)
+    .catch(explain)
+    .finally(() => warnings.push(...takeWarnings().map(({ text }) => text)));
   if (found.format === "parquet") await checkManagedTables(listed, inputs, warn);
   const partitions = found.fields.length === 0 ? [] : partitionsOf(files, inputs);
   const folders = partitions.map(({ name }) => name);
@@ -58,7 +64,7 @@ export async function surveyInput(inputs: readonly string[]): Promise<Survey> {
     files,
     filesSeen: count,
   };
-  return await withProvenFields(survey, seen);
+  return await withProvenFields(survey, seen).catch(explain);
 }
 
 async function surveyFiles(files: readonly InputRange[]): Promise<Findings> {
@@ -80,10 +86,7 @@ async function mayBeText(file: InputRange): Promise<boolean> {
 
 async function surveyText(files: readonly InputRange[], options: Findings["options"]): Promise<Findings> {
   const asLines: Findings = { format: "textLines", options, fields: [], notes: [] };
-  const name = basename(files[0]!.path.replace(/^(https?:[^?]*)\?.*/s, "$1")).replace(
-    /\.(?:gz|zst|bz2)$/i,
-    "",
-  );
+  const name = basename(withoutQuery(files[0]!)).replace(/\.(?:gz|zst|bz2)$/i, "");
   if (/\.json$/i.test(name)) return await surveyJson(files, options);
   const lines = (await sampleOf(asLines, files.slice(0, 1))).records[0]!.slice(0, startLines) as string[];
   // The output of `tsv()` has no header, and uses backslash escapes instead of quotes.
@@ -95,7 +98,7 @@ async function surveyText(files: readonly InputRange[], options: Findings["optio
   const isJson = /\.(?:jsonl|ndjson)$/i.test(name);
   const isCsv = /\.[ct]sv$/i.test(name);
   try {
-    if (isJson || /^\s*(?:\{\s*["}]|\[\s*[[{"])/.test(start)) return await surveyJson(files, options);
+    if (isJson || jsonStart.test(start)) return await surveyJson(files, options);
     const table = await surveyCsv(files, start, options);
     return isCsv || isTable(table) ? table : asLines;
   } catch (error) {
