@@ -9,7 +9,7 @@ import { postgres } from "fanfold/postgres";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { freePorts } from "../../scripts/free-ports.js";
 import { notTested } from "../oracles.js";
-import { hasPostgres, leftoversQuery, PostgresServer, password } from "./postgres-server.js";
+import { hasPostgres, leftoversQuery, PostgresServer, password, psql } from "./postgres-server.js";
 import { collectWarnings, rowsOf, write } from "./steps.js";
 
 let server: PostgresServer;
@@ -155,4 +155,96 @@ describe.skipIf(!hasMysql)("a foreign table of mysql_fdw, which cannot roll back
       expect(warnings).toEqual([expect.stringMatching(/sales uses mysql_fdw.*not atomic/)]);
     },
   );
+});
+
+describe.skipIf(!hasPostgres)("an upsert with deletions", () => {
+  const stored = (table: string): string[] =>
+    psql(server.url, `TABLE ${table} ORDER BY 1`).stdout.trim().split("\n");
+  const merge = { upsert: "id", deleteIf: "gone" } as const;
+
+  beforeAll(async () => {
+    await server.query(`CREATE COLLATION "any case" (provider = icu, locale = 'und-u-ks-level1', deterministic = false);
+      CREATE DOMAIN caseless AS text COLLATE "any case"`);
+  });
+
+  it.each([
+    ["by_column", 'text COLLATE "any case"', "id"],
+    ["by_domain", "caseless", "id"],
+    ["by_index", 'text COLLATE "C"', 'id COLLATE "any case"'],
+  ])("compares keys as the table does: %s", async (table, type, indexed) => {
+    await server.query(`CREATE TABLE ${table} (id ${type}, v int); CREATE UNIQUE INDEX ON ${table} (${indexed}) INCLUDE (v);
+      INSERT INTO ${table} VALUES ('a', 0), ('b', 0)`);
+    await write({ table, ...merge, newer: "v" }, [
+      { id: "a", v: 1 },
+      { id: "A", v: 2, gone: true },
+      { id: "B", v: 5 },
+      { id: "b", v: 4 },
+    ]);
+    expect(stored(table)).toEqual(["b|5"]);
+  });
+
+  it("warns if a deleted and a new key differ only in what their collation ignores", async () => {
+    const table = "respelt";
+    await server.query(
+      `CREATE TABLE ${table} (id text COLLATE "any case" PRIMARY KEY, v int); INSERT INTO ${table} VALUES ('b', 0)`,
+    );
+    const warnings = collectWarnings();
+    await write({ table, ...merge }, [
+      { id: "b", gone: true },
+      { id: "B", v: 6 },
+    ]);
+    expect(stored(table)).toEqual(["B|6"]);
+    expect(warnings.join()).toContain("2 rows have the key");
+  });
+
+  it("needs no values for the domains of a deleted row, and works if all tables are published", async () => {
+    await server.query(`CREATE DOMAIN code AS char(2) NOT NULL; CREATE DOMAIN land AS code CHECK (VALUE <> 'xx');
+      CREATE DOMAIN lands AS land[] CHECK (VALUE IS NOT NULL);
+      CREATE TABLE ports (id int PRIMARY KEY, v int, land land, near lands); INSERT INTO ports VALUES (1, 0, 'de', '{}');
+      CREATE PUBLICATION everything FOR ALL TABLES`);
+    try {
+      const [options, row] = [
+        { table: "ports", ...merge, newer: "v" },
+        { id: 2, v: 1, land: "fr", near: ["be"] },
+      ];
+      await write(options, [row, { ...row, v: 0 }, { id: 1, v: 1, gone: true }]);
+      for (const land of [null, "xx", "long"])
+        await expect(write(options, [{ ...row, land }])).rejects.toThrow(/domain|too long/);
+      expect(stored("ports")).toEqual(["2|1|fr|{be}"]);
+    } finally {
+      await server.query("DROP PUBLICATION everything");
+    }
+  });
+
+  const plant = (action: string) =>
+    server.query(`DROP TABLE IF EXISTS tree;
+      CREATE TABLE tree (id int PRIMARY KEY, parent int REFERENCES tree ON DELETE ${action}, name text UNIQUE, size int NOT NULL);
+      INSERT INTO tree VALUES (1, NULL, 'root', 7), (2, 1, 'branch', 7), (3, 2, 'leaf', 7)`);
+
+  it.each(["NO ACTION", "RESTRICT", "CASCADE", "SET NULL"])(
+    "moves rows away from a deleted parent, and reuses its name: %s",
+    async (action) => {
+      await plant(action);
+      await write({ table: "tree", ...merge }, [
+        { id: 1, gone: true },
+        { id: 2, parent: 4, name: "branch", size: 8 },
+        { id: 4, parent: null, name: "root", size: 9 },
+      ]);
+      expect(stored("tree")).toEqual(["2|4|branch|8", "3|2|leaf|7", "4||root|9"]);
+      await write({ table: "tree", ...merge }, [
+        { id: 4, gone: true },
+        { id: 2, parent: null, name: "root" },
+      ]);
+      expect(stored("tree")).toEqual(["2||root|8", "3|2|leaf|7"]);
+    },
+  );
+
+  it("reuses the name of a row that a cascade deletes", async () => {
+    await plant("CASCADE");
+    await write({ table: "tree", ...merge }, [
+      { id: 2, gone: true },
+      { id: 5, parent: 1, name: "leaf", size: 1 },
+    ]);
+    expect(stored("tree")).toEqual(["1||root|7", "5|1|leaf|1"]);
+  });
 });

@@ -3,7 +3,7 @@
  * exists if and only if its output is prepared. The table's comment contains the statements that publish it,
  * so that a later job can complete the commit of a job that was killed.
  */
-import type { Load } from "@fanfold/job";
+import { type Load, warnJob } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { codeOf } from "../server/server-errors.js";
@@ -11,8 +11,16 @@ import { PostgresError } from "../server/server-options.js";
 import { type Entry, stagingPrefix } from "./ledger.js";
 import { LoadMarks } from "./load-marks.js";
 import type { RowStream } from "./row-stream.js";
-import { deletion, emptying, insertion, keepingNewest, updateThenInsertion } from "./statements.js";
-import { checkHasKey, type TargetTable } from "./target-table.js";
+import {
+  collatedKeysOf,
+  emptying,
+  isPartial,
+  keepingNewest,
+  keysOf,
+  type Move,
+  moving,
+} from "./statements.js";
+import { checkHasKey, type TargetColumn, type TargetTable } from "./target-table.js";
 
 /** The comment of a staging table, as JSON. Later versions have to read it. */
 export interface StagedOutput {
@@ -32,6 +40,8 @@ export interface StagedOutput {
  * The SQLSTATEs of NOT NULL and CHECK violations, which the server tests on each row that an INSERT proposes.
  */
 const rowViolations: ReadonlySet<unknown> = new Set(["23502", "23514"]);
+/** The SQLSTATEs of UNIQUE and EXCLUDE violations. */
+const indexViolations: ReadonlySet<unknown> = new Set(["23505", "23P01"]);
 
 export class StagingTables {
   readonly #client: Client;
@@ -63,32 +73,47 @@ export class StagingTables {
 
   /** Stores the rows within the current transaction, and tries out their publication. */
   async stage(entry: Entry, table: TargetTable, rows: RowStream, load: StagedOutput["load"]): Promise<void> {
-    const name = this.nameOf(entry);
     const given = await this.#fill(entry, table, rows);
-    const hasRows = given.length > 0;
-    const first = [...table.creation, ...emptying(table), ...(hasRows ? deletion(table, name) : [])];
+    const move = { staging: this.nameOf(entry), given, isJoint: false, updatesFirst: false };
     const staged: StagedOutput = {
       job: entry.job,
       output: entry.output,
       target: table.sqlName,
       isAppend: !table.isReplaced && table.key === undefined,
-      statements: [...first, ...(hasRows ? [insertion(table, given, name)] : [])],
+      statements: statementsOf(table, move),
       stagedMs: Date.now(),
       ...(load && { load }),
     };
     const others = await this.#othersOf(staged);
+    const isJoint = table.deleteIf !== undefined && table.refersToItself && !table.hasRules;
     // Skip the rehearsal if a foreign table ignores rollbacks, because it would write the rows twice.
     const statements = table.foreignTables.every(({ rollsBack }) => rollsBack)
-      ? await this.#rehearse(others, staged.statements).catch(async (error: unknown) => {
-          const upsert = hasRows ? updateThenInsertion(table, given, name) : undefined;
-          if (upsert === undefined || !rowViolations.has(codeOf(error))) throw error;
-          await this.#client.query("ROLLBACK TO SAVEPOINT rehearsal");
-          return await this.#rehearse(others, [...first, ...upsert]);
-        })
+      ? await this.#workingStatements(table, { ...move, isJoint }, others)
       : staged.statements;
     await this.#client.query(
-      `COMMENT ON TABLE ${name} IS ${quotedText(JSON.stringify({ ...staged, statements }))}`,
+      `COMMENT ON TABLE ${move.staging} IS ${quotedText(JSON.stringify({ ...staged, statements }))}`,
     );
+  }
+
+  /** Rehearses a move, and returns its statements. If a constraint refuses it, the other ways to move the rows are tried. */
+  async #workingStatements(
+    table: TargetTable,
+    move: Move,
+    others: readonly StagedOutput[],
+  ): Promise<readonly string[]> {
+    try {
+      return await this.#rehearse(others, statementsOf(table, move));
+    } catch (error) {
+      const code = codeOf(error);
+      const needsUpdate = !move.updatesFirst && rowViolations.has(code) && isPartial(table, move.given);
+      // A new row may take the unique value of a row that only a cascade deletes.
+      if (!needsUpdate && !(move.isJoint && indexViolations.has(code))) throw error;
+      await this.#client.query("ROLLBACK TO SAVEPOINT rehearsal");
+      if (needsUpdate) return await this.#workingStatements(table, { ...move, updatesFirst: true }, others);
+      return await this.#workingStatements(table, { ...move, isJoint: false }, others).catch(() =>
+        Promise.reject(error),
+      );
+    }
   }
 
   /** Creates the staging table with one row per key. Returns the target's columns that the rows give; none if there are no rows. */
@@ -97,11 +122,12 @@ export class StagingTables {
     if (rows.columns.length > 0) checkHasKey(table, rows.columns);
     const columns = table.columns
       .filter((column) => table.deleteIf !== undefined || rows.columns.includes(column.name))
-      .map((column) => `${quotedIdentifier(column.name)} ${column.declared}`);
+      .map((column) => `${quotedIdentifier(column.name)} ${stagedTypeOf(table, column)}`);
     // Enable row-level security without a policy, to hide the staged rows from other roles. Some roles, such
-    // as those of a REST API, are granted access to every new table.
+    // as those of a REST API, are granted access to every new table. A publication may include every
+    // new table too, and `newer` could then not delete from one without a replica identity.
     await this.#client.query(
-      `CREATE TABLE ${name} (${columns.join(", ")}); ALTER TABLE ${name} ENABLE ROW LEVEL SECURITY`,
+      `CREATE TABLE ${name} (${columns.join(", ")}); ALTER TABLE ${name} ENABLE ROW LEVEL SECURITY, REPLICA IDENTITY FULL`,
     );
     await rows.copyTo(this.#client, name).catch((error: { where?: string }) => {
       // Name the target table in the error instead of the staging table, which the user does not know.
@@ -111,7 +137,7 @@ export class StagingTables {
     if (rows.columns.length === 0 || table.key === undefined) return rows.columns;
     checkHasKey(table, rows.columns);
     if (table.newer !== undefined) await this.#client.query(keepingNewest(table, name));
-    await this.#checkKeys(name, table.name, table.key);
+    await this.#checkKeys(name, table);
     return rows.columns.filter((column) => column !== table.deleteIf);
   }
 
@@ -141,19 +167,26 @@ export class StagingTables {
    * Rejects duplicate and null keys. If two rows share a key, either might win. A row with null in its key
    * matches none, and would be added again by every run.
    */
-  async #checkKeys(name: string, table: string, key: readonly string[]): Promise<void> {
-    const keys = key.map(quotedIdentifier).join(", ");
+  async #checkKeys(name: string, table: TargetTable): Promise<void> {
+    const problem = await this.#keyProblem(name, table, keysOf(table));
+    if (problem !== undefined) throw new PostgresError(problem);
+    if (table.keyCollations.size === 0 || table.newer !== undefined) return;
+    // Only a warning, because a job may change the spelling of a key by deleting the old one.
+    const doubt = await this.#keyProblem(name, table, collatedKeysOf(table));
+    if (doubt !== undefined)
+      warnJob(`postgresSink: ${doubt} by its collation; use newer to choose between them`);
+  }
+
+  async #keyProblem(name: string, table: TargetTable, keys: string): Promise<string | undefined> {
     const { rows } = await this.#client.query<[string, string, boolean]>({
       text: `SELECT ROW(${keys})::text, count(*), num_nulls(${keys}) > 0 FROM ${name}
              GROUP BY ${keys} HAVING count(*) > 1 OR num_nulls(${keys}) > 0 LIMIT 1`,
       rowMode: "array",
     });
-    for (const [value, count, hasNull] of rows) {
-      const what = hasNull ? "a row has null in its key" : `${count} rows have the key`;
-      throw new PostgresError(
-        `an upsert into ${table} needs one row per key, and ${what} (${key.join(", ")})=${value}`,
-      );
-    }
+    if (rows[0] === undefined) return undefined;
+    const [value, count, hasNull] = rows[0];
+    const what = hasNull ? "a row has null in its key" : `${count} rows have the key`;
+    return `an upsert into ${table.name} needs one row per key, and ${what} (${table.key!.join(", ")})=${value}`;
   }
 
   /**
@@ -187,4 +220,13 @@ export class StagingTables {
     await this.#client.query("SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO SAVEPOINT rehearsal");
     return own;
   }
+}
+
+function statementsOf(table: TargetTable, move: Move): readonly string[] {
+  return [...table.creation, ...emptying(table), ...moving(table, move)];
+}
+
+/** A deletion has nulls outside its key, which a domain may forbid. The target checks the domains of the other rows. */
+function stagedTypeOf({ deleteIf, key }: TargetTable, column: TargetColumn): string {
+  return deleteIf === undefined || key!.includes(column.name) ? column.declared : column.underlying;
 }

@@ -17,31 +17,69 @@ export function keepingNewest(table: TargetTable, staging: string): string {
   const deletions = table.deleteIf === undefined ? "" : `${quotedIdentifier(table.deleteIf)} IS TRUE DESC, `;
   const order = `${ageOf(table, "staged")} DESC NULLS LAST, ${deletions}ROW(staged.*)::text COLLATE "C" DESC`;
   return `DELETE FROM ${staging} WHERE ctid IN (SELECT place FROM (
-    SELECT ctid AS place, row_number() OVER (PARTITION BY ${keysOf(table)} ORDER BY ${order}) AS rank FROM ${staging} staged) ranked WHERE rank > 1)`;
+    SELECT ctid AS place, row_number() OVER (PARTITION BY ${collatedKeysOf(table)} ORDER BY ${order}) AS rank FROM ${staging} staged) ranked WHERE rank > 1)`;
 }
 
-/** Returns the statements that delete the keys for which `deleteIf` is true. */
-export function deletion(table: TargetTable, staging: string): readonly string[] {
-  if (table.deleteIf === undefined) return [];
+/** The rows of a staging table, and how to move them. */
+export interface Move {
+  readonly staging: string;
+  /** The target's columns that the rows give. */
+  readonly given: readonly string[];
+  /**
+   * Deletes in the statement that upserts. Foreign keys act at the end of a statement, so they then see a row's new
+   * parent, while unique indexes are already free of the deleted rows.
+   */
+  readonly isJoint: boolean;
+  /**
+   * Updates the existing rows with `UPDATE`. `ON CONFLICT` checks the row that it would insert before it looks for the
+   * key, and so fails if a constraint needs a column that is not given.
+   */
+  readonly updatesFirst: boolean;
+}
+
+/** The last statement of a move, with its `WITH` queries and the statements that take its locks. */
+interface Writing {
+  readonly locks?: readonly string[];
+  readonly queries?: readonly string[];
+  readonly insert: string;
+}
+
+/** Returns the statements that insert, update and delete the staged rows. */
+export function moving(table: TargetTable, move: Move): readonly string[] {
+  if (move.given.length === 0) return [];
+  // A WITH query runs first only if its result is needed.
+  const condition = move.isJoint ? "(SELECT count(*) FROM deleted) >= 0" : "true";
+  const writing = move.updatesFirst
+    ? updateThenInsertion(table, move, condition)
+    : { insert: insertion(table, move, condition) };
+  const { locks = [], queries = [], insert } = writing;
+  const last = (all: readonly string[]): string =>
+    all.length === 0 ? insert : `WITH ${all.join(", ")} ${insert}`;
+  if (table.deleteIf === undefined) return [...locks, last(queries)];
+  const deleting = deletion(table, move.staging);
+  // Two jobs that delete and upsert the same rows would lock them in different orders.
+  return move.isJoint
+    ? [lockOf(table), ...locks, last([`deleted AS (${deleting} RETURNING 1)`, ...queries])]
+    : [lockOf(table), deleting, ...locks, last(queries)];
+}
+
+/** Whether an upsert leaves some columns as they are. */
+export function isPartial({ key, columns, deleteIf }: TargetTable, given: readonly string[]): boolean {
+  return key !== undefined && columns.some(({ name }) => !given.includes(name) && name !== deleteIf);
+}
+
+/** Returns the statement that deletes the keys for which `deleteIf` is true. */
+function deletion(table: TargetTable, staging: string): string {
   const conditions = [
     matching(table),
-    `staged.${quotedIdentifier(table.deleteIf)}`,
+    `staged.${quotedIdentifier(table.deleteIf!)}`,
     isNotOlder(table, "staged"),
   ];
-  // Two jobs that delete and upsert the same rows would lock them in different orders.
-  return [
-    lockOf(table),
-    `DELETE FROM ${table.sqlName} present USING ${staging} staged WHERE ${conditions.join(" AND ")}`,
-  ];
+  return `DELETE FROM ${table.sqlName} present USING ${staging} staged WHERE ${conditions.join(" AND ")}`;
 }
 
 /** Returns the statement that inserts or upserts the `given` columns of the staged rows that meet a condition. */
-export function insertion(
-  table: TargetTable,
-  given: readonly string[],
-  staging: string,
-  condition = "true",
-): string {
+function insertion(table: TargetTable, { given, staging }: Move, condition: string): string {
   const names = given.map(quotedIdentifier).join(", ");
   const rows = `SELECT ${names} FROM ${staging} staged WHERE ${isKept(table)} AND ${condition}`;
   const insert = `INSERT INTO ${table.sqlName} AS present (${names}) OVERRIDING SYSTEM VALUE ${rows}`;
@@ -52,40 +90,42 @@ export function insertion(
   return `${insert} ORDER BY ${keysOf(table)} ON CONFLICT (${keysOf(table)}) DO ${action}`;
 }
 
-/**
- * Returns statements that upsert by updating the existing rows first. `ON CONFLICT` checks the row that it would insert before it looks
- * for the key, and so fails if a constraint needs a column that is not given. Returns undefined if that cannot be the case.
- */
-export function updateThenInsertion(
-  table: TargetTable,
-  given: readonly string[],
-  staging: string,
-): readonly string[] | undefined {
-  const { sqlName, key, columns, deleteIf, newer } = table;
-  if (key === undefined || columns.every(({ name }) => given.includes(name) || name === deleteIf))
-    return undefined;
+function updateThenInsertion(table: TargetTable, move: Move, condition: string): Writing {
+  const [{ sqlName, key, newer }, { given, staging }] = [table, move];
   const matches = matching(table);
   const insertMissing = (existing: string): string =>
-    insertion(table, given, staging, `NOT EXISTS (SELECT FROM ${existing} present WHERE ${matches})`);
+    insertion(table, move, `${condition} AND NOT EXISTS (SELECT FROM ${existing} present WHERE ${matches})`);
   const updates = assignments(table, given, "staged");
-  if (updates === "") return [insertMissing(sqlName)];
-  const stagedKeys = key.map((name) => `staged.${quotedIdentifier(name)}`).join(", ");
-  const update = `UPDATE ${sqlName} present SET ${updates} FROM ${staging} staged WHERE ${matches} AND ${isKept(table)} AND ${isNotOlder(table, "staged")}`;
-  return [
+  if (updates === "") return { insert: insertMissing(sqlName) };
+  const stagedKeys = key!.map((name) => `staged.${quotedIdentifier(name)}`).join(", ");
+  const update = `UPDATE ${sqlName} present SET ${updates} FROM ${staging} staged WHERE ${condition} AND ${matches} AND ${isKept(table)} AND ${isNotOlder(table, "staged")}`;
+  return {
     // Lock the rows in key order first, because UPDATE locks them in no particular order.
-    `SELECT count(*) FROM (SELECT FROM ${sqlName} present JOIN ${staging} staged ON ${matches} ORDER BY ${stagedKeys} FOR NO KEY UPDATE OF present) locked`,
+    locks: [
+      `SELECT count(*) FROM (SELECT FROM ${sqlName} present JOIN ${staging} staged ON ${matches} ORDER BY ${stagedKeys} FOR NO KEY UPDATE OF present) locked`,
+    ],
+    queries: [`updated AS (${update} RETURNING ${stagedKeys})`],
     // A stored row that is newer is not updated, and must not be inserted either.
-    `WITH updated AS (${update} RETURNING ${stagedKeys}) ${insertMissing(newer === undefined ? "updated" : sqlName)}`,
-  ];
+    insert: insertMissing(newer === undefined ? "updated" : sqlName),
+  };
 }
 
-function keysOf({ key }: TargetTable): string {
+export function keysOf({ key }: TargetTable): string {
   return key!.map(quotedIdentifier).join(", ");
 }
 
-function matching({ key }: TargetTable): string {
-  return key!
-    .map((name) => `present.${quotedIdentifier(name)} = staged.${quotedIdentifier(name)}`)
+/** Returns the columns of the key, as the table compares them. */
+export function collatedKeysOf(table: TargetTable): string {
+  return table.key!.map((name) => collated(table, name)).join(", ");
+}
+
+function collated({ keyCollations }: TargetTable, name: string): string {
+  return `${quotedIdentifier(name)}${keyCollations.has(name) ? ` COLLATE ${keyCollations.get(name)}` : ""}`;
+}
+
+function matching(table: TargetTable): string {
+  return table
+    .key!.map((name) => `present.${quotedIdentifier(name)} = staged.${collated(table, name)}`)
     .join(" AND ");
 }
 

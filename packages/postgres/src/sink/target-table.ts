@@ -13,6 +13,8 @@ import type { PostgresSinkOptions } from "./sink-options.js";
 export interface TargetColumn extends TableColumn {
   /** The column's type as it was declared, such as `numeric(10,2)`. */
   readonly declared: string;
+  /** Like `declared`, but for a domain it is the underlying type, which allows null. */
+  readonly underlying: string;
   /** Whether the column is `GENERATED ALWAYS AS IDENTITY`, so that no UPDATE may set it. */
   readonly isFixed: boolean;
   readonly isRequired: boolean;
@@ -25,6 +27,10 @@ export interface TargetTable extends Table {
   readonly sqlName: string;
   /** The columns of an upsert's key. */
   readonly key: readonly string[] | undefined;
+  /** The quoted collation of each column of the key in which different texts can be equal, as when case is ignored. */
+  readonly keyCollations: ReadonlyMap<string, string>;
+  /** Whether a foreign key of the table refers to the table itself. */
+  readonly refersToItself: boolean;
   readonly newer: string | undefined;
   readonly deleteIf: string | undefined;
   readonly isReplaced: boolean;
@@ -43,7 +49,10 @@ export interface TargetTable extends Table {
 
 const notNullViolation = "23502";
 
-type Facts = Pick<TargetTable, "sqlName" | "hasTriggers" | "hasRules" | "hasRowSecurity" | "isPlainView">;
+type Facts = Pick<
+  TargetTable,
+  "sqlName" | "hasTriggers" | "hasRules" | "hasRowSecurity" | "isPlainView" | "refersToItself"
+>;
 
 /**
  * Creates the table if the options ask for that, and describes it. @throws `PostgresError` if the options do
@@ -85,6 +94,7 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
     name,
     columns,
     key,
+    keyCollations: key === undefined ? new Map() : await keyCollationsOf(client, facts.sqlName, key),
     isReplaced: isReplaced === true,
     newer,
     deleteIf,
@@ -103,6 +113,7 @@ function flagColumn(name: string, table: Table): TargetColumn {
     name,
     type: "boolean",
     declared: "boolean",
+    underlying: "boolean",
     delimiter: ",",
     hasDefault: false,
     isFixed: false,
@@ -177,6 +188,7 @@ async function factsOf(client: Client, name: string): Promise<Facts> {
     `WITH RECURSIVE ${partsOfTable}
      SELECT format('%s.%I', relnamespace::regnamespace, relname) AS "sqlName", row_security_active(oid) AS "hasRowSecurity", relhasrules AS "hasRules",
        EXISTS (SELECT FROM pg_trigger WHERE tgrelid IN (TABLE parts) AND NOT tgisinternal AND tgenabled <> 'D') AS "hasTriggers",
+       EXISTS (SELECT FROM pg_constraint WHERE conrelid IN (TABLE parts) AND confrelid IN (TABLE parts)) AS "refersToItself",
        relkind = 'v' AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgtype & ${insteadOfInsert} = ${insteadOfInsert}) AS "isPlainView"
      FROM pg_class c WHERE oid = $1::regclass`,
     [name],
@@ -185,11 +197,17 @@ async function factsOf(client: Client, name: string): Promise<Facts> {
 }
 
 async function columnsOf(client: Client, table: string): Promise<readonly TargetColumn[]> {
-  type Row = Pick<TargetColumn, "name" | "declared" | "hasDefault" | "isFixed" | "isRequired"> &
+  type Row = Pick<
+    TargetColumn,
+    "name" | "declared" | "underlying" | "hasDefault" | "isFixed" | "isRequired"
+  > &
     Readonly<Record<"id" | "own" | "cents", number>>;
   const { rows } = await client.query<Row>(
     `SELECT attname AS name, atttypid AS id, atttypmod AS own, format_type(atttypid, atttypmod) AS declared, attidentity = 'a' AS "isFixed", attnotnull AS "isRequired",
-       atthasdef OR attidentity <> '' OR typdefault IS NOT NULL AS "hasDefault", scale(0::money::numeric) AS cents
+       atthasdef OR attidentity <> '' OR typdefault IS NOT NULL AS "hasDefault", scale(0::money::numeric) AS cents,
+       (WITH RECURSIVE bases (id, modifier, depth) AS (SELECT atttypid, atttypmod, 0 UNION ALL
+          SELECT d.typbasetype, d.typtypmod, depth + 1 FROM bases JOIN pg_type d ON d.oid = id AND d.typtype = 'd')
+        SELECT format_type(id, modifier) FROM bases ORDER BY depth DESC LIMIT 1) AS underlying
      FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
      WHERE attrelid = $1::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`,
     [quotedName(table)],
@@ -209,6 +227,26 @@ async function columnsOf(client: Client, table: string): Promise<readonly Target
       warn: columnWarnings(`postgresSink(${table})`, column.name),
     };
   });
+}
+
+/** The unique indexes on the key decide which texts are equal. A view has none, so its columns do. */
+async function keyCollationsOf(
+  client: Client,
+  sqlName: string,
+  key: readonly string[],
+): Promise<TargetTable["keyCollations"]> {
+  const { rows } = await client.query<[string, string]>({
+    text: `WITH parts AS (SELECT attname, attnum, attcollation FROM pg_attribute WHERE attrelid = $1::regclass AND attname = ANY ($2)),
+       indexed AS (SELECT attnum, id FROM pg_index, unnest(indkey::int2[], indcollation::oid[]) AS part (attnum, id)
+         WHERE indrelid = $1::regclass AND indisunique AND indisvalid AND indpred IS NULL
+           AND indnkeyatts = cardinality($2) AND indkey[0:indnkeyatts - 1] @> ARRAY(SELECT attnum FROM parts))
+     SELECT attname, format('%s.%I', collnamespace::regnamespace, collname)
+     FROM parts LEFT JOIN indexed USING (attnum) JOIN pg_collation c ON c.oid = coalesce(id, attcollation)
+     WHERE NOT collisdeterministic ORDER BY c.oid`,
+    values: [sqlName, key],
+    rowMode: "array",
+  });
+  return new Map(rows);
 }
 
 async function keyOf(
