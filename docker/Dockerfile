@@ -8,7 +8,7 @@ RUN npm pack && npm install --global --prefix /app --omit=peer ./fanfold-*.tgz @
 
 FROM node:24-bookworm-slim
 # The image's own unprivileged user; the folders it writes to exist beforehand, so that volumes get its rights.
-RUN mkdir -p /var/lib/fanfold /certs /data && chown node:node /var/lib/fanfold /certs /data
+RUN install -d -o node -g node /var/lib/fanfold /certs /data /roles/coordinator /roles/worker /roles/client
 COPY --from=build --chown=root:root /app /app
 RUN ln -s /app/bin/fanfold /usr/local/bin/fanfold
 USER node

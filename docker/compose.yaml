@@ -8,7 +8,7 @@ x-node: &node
   init: true
   restart: unless-stopped
   depends_on:
-    certs:
+    role-certs:
       condition: service_completed_successfully
 
 x-coordinator-environment: &coordinator
@@ -46,6 +46,25 @@ services:
     depends_on:
       certs:
         condition: service_completed_successfully
+  # Gives each role only its own files, because a job can read whatever its worker can. No role gets the authority's key.
+  role-certs:
+    image: fanfold
+    entrypoint: [sh, -ec]
+    command:
+      - |
+        cd /certs
+        cp -pu ca.pem secret coordinator-*.pem /roles/coordinator
+        cp -pu ca.pem worker-*.pem /roles/worker
+        cp -pu ca.pem secret /roles/client
+    volumes:
+      - certs:/certs:ro
+      - coordinator-certs:/roles/coordinator
+      - worker-certs:/roles/worker
+      - client-certs:/roles/client
+    healthcheck: { disable: true }
+    depends_on:
+      worker-certs:
+        condition: service_completed_successfully
 
   coordinator-a:
     <<: *node
@@ -55,7 +74,7 @@ services:
       FANFOLD_TLS_CERT: /certs/coordinator-a.pem
       FANFOLD_TLS_KEY: /certs/coordinator-a-key.pem
     ports: ["127.0.0.1:7101:7101"]
-    volumes: [certs:/certs:ro, coordinator-a:/var/lib/fanfold]
+    volumes: [coordinator-certs:/certs:ro, coordinator-a:/var/lib/fanfold]
   coordinator-b:
     <<: *node
     command: [coordinator, --id, b]
@@ -63,7 +82,7 @@ services:
       <<: *coordinator
       FANFOLD_TLS_CERT: /certs/coordinator-b.pem
       FANFOLD_TLS_KEY: /certs/coordinator-b-key.pem
-    volumes: [certs:/certs:ro, coordinator-b:/var/lib/fanfold]
+    volumes: [coordinator-certs:/certs:ro, coordinator-b:/var/lib/fanfold]
   coordinator-c:
     <<: *node
     command: [coordinator, --id, c]
@@ -71,7 +90,7 @@ services:
       <<: *coordinator
       FANFOLD_TLS_CERT: /certs/coordinator-c.pem
       FANFOLD_TLS_KEY: /certs/coordinator-c-key.pem
-    volumes: [certs:/certs:ro, coordinator-c:/var/lib/fanfold]
+    volumes: [coordinator-certs:/certs:ro, coordinator-c:/var/lib/fanfold]
 
   worker-1:
     <<: *node
@@ -80,12 +99,9 @@ services:
       <<: *worker
       FANFOLD_TLS_CERT: /certs/worker-1.pem
       FANFOLD_TLS_KEY: /certs/worker-1-key.pem
-    volumes: [certs:/certs:ro, worker-1:/var/lib/fanfold, data:/data]
+    volumes: [worker-certs:/certs:ro, worker-1:/var/lib/fanfold, data:/data]
     # Long enough to finish what it runs and to serve what it holds.
     stop_grace_period: 6m
-    depends_on:
-      worker-certs:
-        condition: service_completed_successfully
   worker-2:
     <<: *node
     command: [worker, --name, worker-2, --advertise, "worker-2:7200"]
@@ -93,12 +109,9 @@ services:
       <<: *worker
       FANFOLD_TLS_CERT: /certs/worker-2.pem
       FANFOLD_TLS_KEY: /certs/worker-2-key.pem
-    volumes: [certs:/certs:ro, worker-2:/var/lib/fanfold, data:/data]
+    volumes: [worker-certs:/certs:ro, worker-2:/var/lib/fanfold, data:/data]
     # Long enough to finish what it runs and to serve what it holds.
     stop_grace_period: 6m
-    depends_on:
-      worker-certs:
-        condition: service_completed_successfully
   worker-3:
     <<: *node
     command: [worker, --name, worker-3, --advertise, "worker-3:7200"]
@@ -106,12 +119,9 @@ services:
       <<: *worker
       FANFOLD_TLS_CERT: /certs/worker-3.pem
       FANFOLD_TLS_KEY: /certs/worker-3-key.pem
-    volumes: [certs:/certs:ro, worker-3:/var/lib/fanfold, data:/data]
+    volumes: [worker-certs:/certs:ro, worker-3:/var/lib/fanfold, data:/data]
     # Long enough to finish what it runs and to serve what it holds.
     stop_grace_period: 6m
-    depends_on:
-      worker-certs:
-        condition: service_completed_successfully
   worker-4:
     <<: *node
     command: [worker, --name, worker-4, --advertise, "worker-4:7200"]
@@ -119,12 +129,9 @@ services:
       <<: *worker
       FANFOLD_TLS_CERT: /certs/worker-4.pem
       FANFOLD_TLS_KEY: /certs/worker-4-key.pem
-    volumes: [certs:/certs:ro, worker-4:/var/lib/fanfold, data:/data]
+    volumes: [worker-certs:/certs:ro, worker-4:/var/lib/fanfold, data:/data]
     # Long enough to finish what it runs and to serve what it holds.
     stop_grace_period: 6m
-    depends_on:
-      worker-certs:
-        condition: service_completed_successfully
 
   # For one command at a time: docker compose run --rm client jobs
   client:
@@ -134,11 +141,14 @@ services:
       FANFOLD_COORDINATORS: wss://coordinator-a:7101,wss://coordinator-b:7101,wss://coordinator-c:7101
       FANFOLD_TOKEN_FILE: /certs/secret
       FANFOLD_TLS_CA: /certs/ca.pem
-    volumes: [certs:/certs:ro, data:/data]
+    volumes: [client-certs:/certs:ro, data:/data]
     healthcheck: { disable: true }
 
 volumes:
   certs:
+  coordinator-certs:
+  worker-certs:
+  client-certs:
   data:
   coordinator-a:
   coordinator-b:

@@ -3,6 +3,7 @@
  * name and on the ports the file says, with its volumes at the very paths, in a root of its own made of binds. The
  * commands and variables are those of the file, to the letter. What the image adds (its user, its packages) is not tried.
  */
+import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { FanfoldProcess } from "../cluster/fanfold-process.js";
@@ -10,6 +11,7 @@ import { HostNetwork } from "../hosts/host-network.js";
 
 export interface Service {
   readonly image?: string;
+  readonly entrypoint?: readonly string[];
   readonly command?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
   readonly volumes?: readonly string[];
@@ -59,6 +61,22 @@ export class ComposeHosts {
   /** Starts the service's command, or another in its place, as `docker compose run` does. */
   start(name: string, command?: readonly string[]): FanfoldProcess {
     const service = this.#services[name] ?? {};
+    const env = { FANFOLD_TOKEN: "", ...service.environment };
+    return new FanfoldProcess([...(command ?? service.command ?? [])], {
+      through: this.#entering(name),
+      env,
+    });
+  }
+
+  /** Runs a service with an entry point of its own to its end, or another program in a service. Returns its output. */
+  run(name: string, program?: readonly string[]): string {
+    const { entrypoint = [], command = [] } = this.#services[name] ?? {};
+    const [first, ...args] = [...this.#entering(name), ...(program ?? [...entrypoint, ...command])];
+    return execFileSync(first!, args, { encoding: "utf8" });
+  }
+
+  #entering(name: string): string[] {
+    const service = this.#services[name] ?? {};
     const binds = (service.volumes ?? []).flatMap((mount) => {
       const [volume = "", at = ""] = mount.split(":");
       return [this.volume(volume), at];
@@ -66,9 +84,7 @@ export class ComposeHosts {
     const root = join(this.#dir, "roots", name);
     mkdirSync(root, { recursive: true });
     const inRoot = ["sh", "-c", ownRoot, "sh", root, join(this.#dir, "hosts"), ...binds, "--"];
-    const through = [...this.#network.host(name).namespace.through, "unshare", "--mount", ...inRoot];
-    const env = { FANFOLD_TOKEN: "", ...service.environment };
-    return new FanfoldProcess([...(command ?? service.command ?? [])], { through, env });
+    return [...this.#network.host(name).namespace.through, "unshare", "--mount", ...inRoot];
   }
 
   /** The network is gone when the processes on it are. */

@@ -81,6 +81,18 @@ async function runAsComposed(hosts: ComposeHosts): Promise<void> {
     const done = await hosts.start(once).finished;
     expect([once, done.exitCode], done.stderr).toEqual([once, 0]);
   }
+  for (const _up of [1, 2]) hosts.run("role-certs");
+  const pairsOf = (role: string, ids: string): string[] =>
+    [...ids].flatMap((id) => [`${role}-${id}.pem`, `${role}-${id}-key.pem`]);
+  const filesOf: Readonly<Record<string, string[]>> = {
+    coordinator: ["ca.pem", "secret", ...pairsOf("coordinator", "abc")],
+    worker: ["ca.pem", ...pairsOf("worker", "1234")],
+    client: ["ca.pem", "secret"],
+  };
+  for (const name of Object.keys(compose.services).filter((each) => !each.endsWith("certs"))) {
+    const seen = hosts.run(name, ["ls", "/certs"]).trim().split("\n");
+    expect(seen.sort(), name).toEqual(filesOf[name.split("-")[0]!]!.sort());
+  }
   const coordinators = ["coordinator-a", "coordinator-b", "coordinator-c"].map((name) => hosts.start(name));
   await Promise.all(coordinators.map((each) => each.printed(/coordinator is listening/)));
   const workers = [1, 2, 3, 4].map((n) => hosts.start(`worker-${n}`));
