@@ -3,6 +3,17 @@ import { protocolVersion } from "@fanfold/protocol";
 import { expect, it } from "vitest";
 import { ClientService } from "../src/clients/client-service.js";
 
+function ask(
+  service: ClientService,
+  { request, peer }: { request: object; peer: object },
+  send: (reply: unknown) => void,
+): void {
+  const link = { bufferedBytes: 0, pendingBytes: () => 0, send };
+  const upgrade = (_codec: unknown, accept: (link: unknown) => { onMessage(message: unknown): void }) =>
+    accept(link).onMessage({ requestId: 1, protocolVersion, request });
+  service.route().accept(upgrade as never, peer as never);
+}
+
 it.each([{ type: "getJob", jobId: "j" }, { type: "watchJob", jobId: "j" }, { type: "listJobs" }])(
   "refuses $type if the term ends just after the lead was confirmed",
   async (request) => {
@@ -18,12 +29,30 @@ it.each([{ type: "getJob", jobId: "j" }, { type: "watchJob", jobId: "j" }, { typ
       describeJob: () => undefined,
       describeJobs: () => [],
     } as never);
-    const reply = await new Promise((send) => {
-      const link = { bufferedBytes: 0, pendingBytes: () => 0, send };
-      const upgrade = (_codec: unknown, accept: (link: unknown) => { onMessage(message: unknown): void }) =>
-        accept(link).onMessage({ requestId: 1, protocolVersion, request });
-      service.route().accept(upgrade as never, { role: "admin" } as never);
-    });
+    const reply = await new Promise((send) => ask(service, { request, peer: { role: "admin" } }, send));
     expect(reply).toMatchObject({ error: { code: "NOT_LEADER" } });
   },
 );
+
+it("shows the rows of a job with secrets only to its owner and to admins, even if jobs are not protected", () => {
+  const outcomes: unknown[] = [];
+  const note = (outcome: unknown): void => void outcomes.push(outcome);
+  const service = new ClientService("token", {
+    owners: "recorded",
+    assertLeading: () => undefined,
+    specOf: (jobId: string) => ({ owner: "ida", ...(jobId === "secret" && { secrets: { digest: "d" } }) }),
+    handle: note,
+  } as never);
+  const [ida, max] = [
+    { role: "client", name: "ida" },
+    { role: "client", name: "max" },
+  ];
+  for (const [jobId, peer] of [
+    ["secret", max],
+    ["secret", ida],
+    ["secret", { role: "admin" }],
+    ["plain", max],
+  ] as const)
+    ask(service, { request: { type: "showRows", jobId }, peer }, note);
+  expect(outcomes).toMatchObject([{ error: { code: "NOT_OWNER" } }, ...Array(3).fill({ type: "showRows" })]);
+});

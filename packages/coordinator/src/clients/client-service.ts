@@ -173,6 +173,12 @@ export class ClientService {
     return owners === "none" ? {} : { by: nameOf(caller) };
   }
 
+  /** The rows of a step may hold the job's secrets, in forms that no mask recognizes. @throws `NOT_OWNER` */
+  #assertMaySee(caller: Caller, jobId: string): void {
+    const spec = this.#dependencies.specOf(jobId);
+    if (spec?.secrets !== undefined) assertOwner(caller, jobId, spec);
+  }
+
   /** Tells workers to drain and returns their ids. @throws `NOT_LEADER`, `WORKER_UNKNOWN` */
   drainWorker(nameOrId: string, caller: Caller): readonly string[] {
     this.#dependencies.assertLeading();
@@ -304,6 +310,7 @@ export class ClientService {
         return;
       }
       case "showRows":
+        this.#assertMaySee(caller, request.jobId);
         this.#dependencies.handle({ ...request, requestId: this.#await(link, requestId) });
         return;
       case "getJob":
