@@ -63,20 +63,23 @@ it("one script defines a pipeline on values() and range(), and runs it", () => {
   writeFileSync(
     join(dir, "sweep.mjs"),
     `import { definePipeline, isMain, range, runJob, sum, values } from "fanfold";
+    let factor = 1;
     export default definePipeline({
       name: "sweep",
       inputs: { rates: values((params) => params.rates), down: range(10, 0, -4), none: range(0) },
       plan: ({ rates, down, none }) => ({
-        scaled: rates.mapAsync("scale", (rate, { side }) => rate * side.total, { side: { total: down.total("total", sum()) } }),
+        scaled: rates.mapAsync("scale", (rate, { side }) => factor * rate * side.total, { side: { total: down.total("total", sum()) } }),
         down,
         none,
       }),
     });
     if (isMain(import.meta)) {
+      factor = 2;
       const run = await runJob(import.meta.url, { params: { rates: [1, 0.5] }, workers: 1 });
       for (const name of ["scaled", "down", "none"]) for await (const row of run.output(name)) console.log(name, row);
     }`,
   );
   const { stdout, stderr } = spawnSync(process.execPath, ["sweep.mjs"], { cwd: dir, encoding: "utf8" });
   expect(stdout, stderr).toBe("scaled 18\nscaled 9\ndown 10\ndown 6\ndown 2\n");
+  expect(stderr).toContain("The job uses factor, which the isMain block changes");
 });

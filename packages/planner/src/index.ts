@@ -24,6 +24,7 @@ export { knownRules } from "./rules/known-rules.js";
 export type { Rule } from "./rules/rule.js";
 export { sameStages, stagesWithOtherShuffles } from "./same-stages.js";
 export type { Schema } from "./schema.js";
+export { scriptWarnings } from "./script-state.js";
 export { foldedChain, type StageWork, workOf } from "./stage-work.js";
 export type { PlanHints } from "./step-graph.js";
 export type { RowFacts, SideSteps, SideValues } from "./step-kind.js";

@@ -31,7 +31,7 @@ import {
   warningsMax,
   warningsOfPart,
 } from "@fanfold/job";
-import type { PipelineSteps } from "@fanfold/planner";
+import { type PipelineSteps, scriptWarnings } from "@fanfold/planner";
 import { encodeValue, memoryBytesDefault } from "@fanfold/records";
 import { cacheDirOf } from "@fanfold/reuse";
 import type { JobSpec } from "@fanfold/scheduler";
@@ -167,7 +167,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   if (place.hidesOutput && common.options.loading !== undefined) throw needsOut();
   if (code.job !== undefined) {
     const { job } = code;
-    const spec = { ...common, ...jobPart(job, options, records), ...toldPart(warningsOf(job)) };
+    const spec = { ...common, ...jobPart(job, options, records), ...toldPart(bundle, warningsOf(job)) };
     return { bundle, job, spec: withCombinedInputs(withInputMarks(spec), code) };
   }
   if (Object.keys(options.folders ?? {}).length > 0)
@@ -190,7 +190,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   );
   const sinks = sinkPart(code.sinks);
   if (sinks.sinks !== undefined) checkHasOut(options);
-  const whole = { ...common, ...spec, ...sinks, ...toldPart(steps.warnings) };
+  const whole = { ...common, ...spec, ...sinks, ...toldPart(bundle, steps.warnings) };
   return { bundle, pipeline, steps, spec: withCombinedInputs(withInputMarks(whole), code) };
 }
 
@@ -257,7 +257,8 @@ function cachePart(
  * Prints the warnings, and returns them for the job's spec. They are printed now because the job may have to wait,
  * or nobody may watch it.
  */
-function toldPart(all: readonly string[]): Pick<JobSpec, "warnings"> {
+function toldPart({ code }: Bundle, ofPlan: readonly string[]): Pick<JobSpec, "warnings"> {
+  const all = [...scriptWarnings(new TextDecoder().decode(code), process.argv.length > 2), ...ofPlan];
   all.forEach(warnOnce);
   const warnings = [...new Set(all)].slice(0, warningsMax).map((text) => text.slice(0, warningCharsMax));
   return warnings.length === 0 ? {} : { warnings };

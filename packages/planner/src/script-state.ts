@@ -1,0 +1,258 @@
+/**
+ * Finds state that a job uses, but that only the submitting process has: its command line, and the variables that the
+ * `isMain` block of a script changes. Tasks load the file again without both. The result is only used for warnings.
+ *
+ * The bundler gives each top-level variable a name that nothing shadows, so a path such as `config.limit` identifies a value.
+ */
+import { parse } from "acorn";
+import { bundleParts } from "./bundle-parts.js";
+import {
+  type AnyNode,
+  declarationsOf,
+  type FunctionNode,
+  forEachChild,
+  nameOf,
+  nodesOf,
+  sourceCharsMax,
+} from "./syntax-tree.js";
+
+/** Top-level code, with the paths to which it gives a value. */
+interface Definition {
+  readonly paths: readonly string[];
+  readonly node: AnyNode;
+}
+
+const mentions = /\bisMain|Meta\.main|\bargv\b|\bparseArgs|Deno\.args|\.parse(?:Sync|Async)?\(\)/;
+const builtInMutators = /^(?:add|set|delete|clear|push|pop|shift|unshift|splice|sort|reverse|fill)$/;
+const advice = "Pass the value in params.";
+
+/** Returns the warnings for a job's bundle. @param hasArguments whether this process has command-line arguments */
+export function scriptWarnings(bundle: string, hasArguments: boolean): readonly string[] {
+  const statements = statementsOf(bundle);
+  const script = new Script(statements);
+  const exported = statements
+    .flatMap((node) => (node.type === "ExportNamedDeclaration" ? node.specifiers : []))
+    .filter((each) => nameOf(each.exported, false) === "default");
+  const job = script.reachedFrom(exported.map(({ local }) => local));
+  const used = [...job].flatMap(pathsIn);
+  // Code that the job reaches too, such as a function that fills a cache, also runs in the tasks.
+  const changed = [...script.reachedFrom(script.mainBlocks, job)]
+    .filter((node) => script.mainBlocks.includes(node) || "params" in node)
+    .flatMap((node) => script.changedBy(node, job))
+    .filter((path) => used.some((other) => overlap(path, other)));
+  const warnings = [...new Set(changed)].map(
+    (path) =>
+      `The job uses ${path}, which the isMain block changes. Tasks do not run that block, so they do not see the change. ${advice}`,
+  );
+  if (hasArguments && [...job].some(readsArguments))
+    warnings.push(
+      `The job uses a value from the command line (process.argv), but tasks load it without those arguments. ${advice}`,
+    );
+  return warnings;
+}
+
+/** Returns the top-level statements of the user's own modules; none if there is nothing to look for. */
+function statementsOf(bundle: string): readonly AnyNode[] {
+  const modules = bundleParts(bundle).users.split(/(?=\n\/\/ )/);
+  const source = modules
+    .filter((text) => !/^\n\/\/ .*(?:node_modules\/|dist\/(?:postgres|duckdb)\.js)/.test(text))
+    .join("");
+  if (source.length > sourceCharsMax || !mentions.test(source)) return [];
+  try {
+    return parse(source, { ecmaVersion: "latest", sourceType: "module" }).body;
+  } catch {
+    return [];
+  }
+}
+
+class Script {
+  readonly mainBlocks: AnyNode[] = [];
+  readonly #definitions: Definition[];
+  /** The names of the user's methods that change their object. */
+  readonly #mutators = new Set<string | undefined>();
+
+  constructor(statements: readonly AnyNode[]) {
+    this.#definitions = statements.flatMap(definitionsIn);
+    for (const node of statements.flatMap(nodesOf))
+      if ((node.type === "MethodDefinition" || node.type === "Property") && changes(node.value, "this"))
+        this.#mutators.add(nameOf(node.key, node.computed));
+    for (const node of statements.filter(({ type }) => !type.endsWith("Declaration"))) {
+      const block = this.#mainBlockOf(node);
+      if (block) this.mainBlocks.push(block);
+      else this.#definitions.push({ paths: this.changedBy(node, new Set()), node });
+    }
+  }
+
+  /** Returns the roots, and the definitions of all that they use. */
+  reachedFrom(roots: readonly AnyNode[], except?: ReadonlySet<AnyNode>): ReadonlySet<AnyNode> {
+    const [reached, seen] = [new Set(roots), new Set<string>()];
+    for (const from of reached) {
+      const used = pathsIn(from).filter((path) => !seen.has(path) && seen.add(path));
+      for (const { paths, node } of this.#definitions)
+        if (!except?.has(node) && paths.some((path) => used.some((other) => overlap(path, other))))
+          reached.add(node);
+    }
+    return reached;
+  }
+
+  /** Returns the top-level values that some code changes, apart from calls of methods that `job` calls too. */
+  changedBy(code: AnyNode, job: ReadonlySet<AnyNode>): readonly string[] {
+    const locals = declarationsOf(code as FunctionNode);
+    const isOwnMutator = (name: string | undefined): boolean =>
+      name !== undefined &&
+      this.#mutators.has(name) &&
+      ![...job].flatMap(nodesOf).some((node) => methodOf(node)?.name === name);
+    const targets = nodesOf(code).flatMap((node) => {
+      const method = methodOf(node);
+      return isOwnMutator(method?.name) ? method!.object : [...targetsOf(node), ...this.#filledBy(node)];
+    });
+    return (
+      targets
+        .filter((target) => !locals.has(rootOf(target)))
+        .flatMap((target) => pathsIn(target).slice(0, 1))
+        // Local tasks inherit the environment.
+        .filter((path) => !/^(?:this|process\d*|console|JSON)(?:\.|$)/.test(path))
+    );
+  }
+
+  /** Returns the arguments that a call of a top-level function changes. */
+  #filledBy(call: AnyNode): readonly AnyNode[] {
+    if (call.type !== "CallExpression") return [];
+    const called = this.#valueOf(call.callee);
+    if (called === undefined || !("params" in called)) return [];
+    return call.arguments.filter((_, at) => changes(called, called.params[at] && pathOf(called.params[at])));
+  }
+
+  #valueOf(node: AnyNode): AnyNode | undefined {
+    const path = pathOf(node);
+    return path === undefined ? undefined : this.#definitions.find(({ paths }) => paths.includes(path))?.node;
+  }
+
+  #mainBlockOf(node: AnyNode): AnyNode | null | undefined {
+    if (node.type === "ExpressionStatement") return this.#isGuard(node.expression) ? node : undefined;
+    if (node.type !== "IfStatement") return undefined;
+    if (this.#isGuard(node.test)) return node.consequent;
+    return node.test.type === "UnaryExpression" && this.#isGuard(node.test.argument)
+      ? node.alternate
+      : undefined;
+  }
+
+  #isGuard(test: AnyNode): boolean {
+    if (test.type === "LogicalExpression")
+      return test.operator === "&&" && (this.#isGuard(test.left) || this.#isGuard(test.right));
+    return [test, this.#valueOf(test) ?? test].some((node) =>
+      /\bisMain\d*$|^fanfoldMeta\d*\.main$/.test(
+        pathOf(node.type === "CallExpression" ? node.callee : node) ?? "",
+      ),
+    );
+  }
+}
+
+function definitionsIn(node: AnyNode): Definition[] {
+  if (node.type === "FunctionDeclaration" || node.type === "ClassDeclaration")
+    return [{ paths: [node.id!.name], node }];
+  if (node.type === "ImportDeclaration")
+    return node.specifiers.map((each) => ({ paths: [each.local.name], node: each }));
+  if (node.type !== "VariableDeclaration") return [];
+  return node.declarations.flatMap((declarator) => {
+    const { id, init } = declarator;
+    if (id.type !== "Identifier" || init?.type !== "ObjectExpression")
+      return init
+        ? { paths: leavesOf(id).flatMap(pathsIn), node: id.type === "Identifier" ? init : declarator }
+        : [];
+    // One object often holds the settings of both the script and the job.
+    return init.properties.map((each): Definition => {
+      const name = each.type === "Property" ? nameOf(each.key, each.computed) : undefined;
+      return { paths: [name === undefined ? id.name : `${id.name}.${name}`], node: each };
+    });
+  });
+}
+
+/** Returns the expressions whose values a node assigns or modifies. */
+function targetsOf(node: AnyNode): readonly AnyNode[] {
+  if (node.type === "AssignmentExpression") return leavesOf(node.left);
+  if (node.type === "UpdateExpression" || (node.type === "UnaryExpression" && node.operator === "delete"))
+    return [node.argument];
+  if (
+    node.type === "CallExpression" &&
+    /^(?:Object\.(?:assign|defineProperty)|Reflect\.set)$/.test(pathOf(node.callee) ?? "")
+  )
+    return node.arguments.slice(0, 1);
+  const method = methodOf(node);
+  if (method === undefined) return [];
+  // A parser of the command line keeps its result, as in `program.option(…).parse()`.
+  if (method.name?.startsWith("parse") && readsArguments(node)) return [method.object];
+  return builtInMutators.test(method.name ?? "") && pathOf(rootOf(method.object)) ? [method.object] : [];
+}
+
+/** Whether a function modifies the object that `name` holds. */
+function changes(f: AnyNode, name: string | undefined): boolean {
+  if (!("params" in f) || name === undefined) return false;
+  return nodesOf(f).some((node) =>
+    targetsOf(node).some(
+      (target) =>
+        pathOf(rootOf(target)) === name && (target.type !== "Identifier" || node.type === "CallExpression"),
+    ),
+  );
+}
+
+/** Returns the variables and fields that a pattern assigns. */
+function leavesOf(pattern: AnyNode): readonly AnyNode[] {
+  if (pattern.type === "Identifier" || pattern.type === "MemberExpression") return [pattern];
+  const leaves: AnyNode[] = [];
+  forEachChild(pattern, (child, place) => {
+    if (place !== "right" && place !== "key") leaves.push(...leavesOf(child));
+  });
+  return leaves;
+}
+
+function readsArguments(code: AnyNode): boolean {
+  return nodesOf(code).some((node) => {
+    if (node.type === "ImportSpecifier") return nameOf(node.imported, false) === "argv";
+    if (node.type === "VariableDeclarator")
+      return node.init && pathOf(node.init) === "process" && /\bargv/.test(pathsIn(node.id).join());
+    if (node.type === "CallExpression")
+      return node.arguments.length === 0
+        ? /^parse(?:Sync|Async)?$/.test(methodOf(node)?.name ?? "")
+        : /\bparseArgs\d*$/.test(pathOf(node.callee) ?? "");
+    return /^(?:(?:process\d*|Bun)\.argv|Deno\.args)$/.test(pathOf(node) ?? "");
+  });
+}
+
+function methodOf(
+  node: AnyNode,
+): { readonly object: AnyNode; readonly name: string | undefined } | undefined {
+  if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return undefined;
+  return { object: node.callee.object, name: nameOf(node.callee.property, node.callee.computed) };
+}
+
+function rootOf(node: AnyNode): AnyNode {
+  const method = methodOf(node);
+  // A map returns its own value, while methods such as `slice` return a copy.
+  if (method?.name === "get") return rootOf(method.object);
+  return node.type === "MemberExpression" ? rootOf(node.object) : node;
+}
+
+/** Returns the text of an expression such as `a.b.c`; undefined for any other. */
+function pathOf(node: AnyNode): string | undefined {
+  if (node.type === "ThisExpression") return "this";
+  if (node.type !== "MemberExpression") return node.type === "Identifier" ? node.name : undefined;
+  const [object, name] = [pathOf(node.object), nameOf(node.property, node.computed)];
+  return object === "globalThis" || object === "global" ? name : object && name && `${object}.${name}`;
+}
+
+/** Returns the paths that some code uses. A call of a method uses its whole object. */
+function pathsIn(code: AnyNode): readonly string[] {
+  const paths: string[] = [];
+  const visit = (node: AnyNode, place = ""): void => {
+    const path = place === "callee" && node.type === "MemberExpression" ? undefined : pathOf(node);
+    if (path === undefined) forEachChild(node, visit);
+    else paths.push(path);
+  };
+  visit(code);
+  return paths;
+}
+
+function overlap(a: string, b: string): boolean {
+  return a.length <= b.length ? b.startsWith(a) && (b[a.length] ?? ".") === "." : overlap(b, a);
+}
