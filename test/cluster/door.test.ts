@@ -202,6 +202,25 @@ describe("a job's code on a worker", () => {
       expect(bomb.exitCode, what).toBe(1);
       expect(bomb.stderr).toMatch(why);
     }
+    // A program of a program is only reported. It holds its memory until then.
+    const hold = `const held = Buffer.alloc(400 << 20, 1); setInterval(() => fs.existsSync("${dir}/told") && process.exit(held[0] - 1), 20)`;
+    writeFileSync(
+      join(dir, "starts.ts"),
+      `import { execSync } from "node:child_process"; import { defineJob, textLines } from "fanfold";
+      export default defineJob({ name: "starts", input: textLines(), map() { execSync(\`"\${process.execPath}" -e '${hold}' && true\`); } });`,
+    );
+    const starting = fanfold([
+      ...submit.with(1, join(dir, "starts.ts")),
+      join(dir, "in.txt"),
+      "--out",
+      join(dir, "started"),
+      "--json",
+    ]);
+    await worker.printed(/programs that it started/);
+    writeFileSync(join(dir, "told"), "");
+    expect(JSON.parse((await starting).stdout).warnings).toContainEqual(
+      expect.stringContaining("more than its limit of 256 MiB"),
+    );
     const next = await fanfold([...submit, join(dir, "in.txt"), "--out", join(dir, "out")]);
     expect(next.exitCode, next.stderr).toBe(0);
     expect(worker.child.exitCode).toBeNull();

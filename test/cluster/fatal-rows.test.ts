@@ -64,3 +64,10 @@ it("gives onError the rows that crash or loop, and calls only those in the next 
   expect(second.exitCode, second.stderr).toBe(0);
   expect(second.calls).toEqual(["crash", "crash"]);
 });
+
+it("gives a call that may not be skipped as many processes as any task gets", async () => {
+  writeFileSync(join(dir, "once"), "");
+  const { exitCode, stderr } = await run("mapBatches", ["busy"]);
+  expect(exitCode, stderr).toBe(0);
+  expect(done()).toEqual(["busy", ...sound]);
+});

@@ -2,9 +2,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { ArchiveBuilder, ownPlatform, unpackArchive } from "@fanfold/worker";
+import { ArchiveBuilder, abiMark, ownPlatform, unpackArchive } from "@fanfold/worker";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { answerQuestion } from "../../worker/src/daemon/client-questions.js";
 import { PackageTree } from "../src/submission/package-tree.js";
+import { copyAddon } from "./native-addon.js";
 
 let dir: string;
 
@@ -60,4 +62,50 @@ it("refuses an addon that was compiled here for another platform, unless it has 
   );
   expect(await add(compiled, true)).toBeUndefined();
   expect(await add(install("prebuilt", {}, { "prebuilds/linux-riscv64/addon.node": "" }))).toBeDefined();
+});
+
+async function warningsFor(platform: string, folder: string): Promise<string> {
+  const [tree] = treeFor(platform);
+  expect(await tree.add("addon", folder, false)).toBeDefined();
+  return tree.warnings.join("\n");
+}
+
+it("warns of an addon for another processor, although its package allows the system", async () => {
+  const files = { "build/Release/addon.node": "" };
+  const of = (manifest: object) => warningsFor("linux-riscv64-glibc", install("a", manifest, files));
+  expect(await of({ os: ["linux", process.platform] })).toContain(
+    "cannot be loaded by workers on linux-riscv64",
+  );
+  expect(await of({ os: ["linux"], cpu: ["riscv64"] })).toBe("");
+});
+
+it("warns of an addon for another version of Node, unless it uses Node-API or has a build for that version", async () => {
+  const [own, other] = [process.versions.modules, "999"].map((abi) => ownPlatform() + abiMark + abi) as [
+    string,
+    string,
+  ];
+  for (const symbol of [`node_register_module_v${process.versions.modules}`, "node_module_register"]) {
+    const folder = install(symbol, {}, { "build/Release/a.node": `\0${symbol}\0` });
+    expect(await warningsFor(other, folder)).toContain("workers with another (ABI 999)");
+    expect([await warningsFor(own, folder), await warningsFor(ownPlatform(), folder)]).toEqual(["", ""]);
+    expect(
+      await warningsFor(other, install(symbol, {}, { "node.abi999.node": "node_module_register" })),
+    ).toBe("");
+  }
+  const portable = install("portable", {}, {});
+  copyAddon(join(portable, "a.node"));
+  expect(await warningsFor(other, portable)).toBe("");
+});
+
+it("learns a worker's ABI only by asking for it, which clients of 0.5.0 do not", async () => {
+  const answerTo = async (...except: string[]): Promise<string | undefined> => {
+    const question = { type: "findPackages", packages: [], state: "any", except };
+    return (await answerQuestion({ question } as never, {} as never, {} as never)).bytes?.toString();
+  };
+  const full = ownPlatform() + abiMark + process.versions.modules;
+  expect([await answerTo(), await answerTo(abiMark), await answerTo(abiMark, full)]).toEqual([
+    ownPlatform(),
+    full,
+    undefined,
+  ]);
 });

@@ -13,6 +13,7 @@ export { defaultExportOf, loadDefinition, loadJob, resolveParams } from "./execu
 export { performSinkStep } from "./executor/sink-step.js";
 export { watchedTask } from "./executor/watched-task.js";
 export { scrubbedEnvironment } from "./executor-environment.js";
+export { installationProblem } from "./executor-program.js";
 export { loadInlineExecutor } from "./pool/executor-code.js";
 export { startExecutorEarly } from "./pool/executor-launch.js";
 export type { PoolDependencies } from "./pool/executor-pool.js";
@@ -21,7 +22,7 @@ export { readHostLoad, rssOf } from "./pool/host-load.js";
 export { availableCores } from "./pool/machine-share.js";
 export type { NodeLog } from "./ports.js";
 export { recordText } from "./record-trace.js";
-export { ownPlatform, packagesListedIn, packagesMark, versionAt } from "./sent/own-packages.js";
+export { abiMark, ownPlatform, packagesListedIn, packagesMark, versionAt } from "./sent/own-packages.js";
 export { ArchiveBuilder, type ArchivePart, type SentTotals } from "./sent/pack-archive.js";
 export {
   archiveDirOf,

@@ -24,13 +24,23 @@ function killMembers({ pid }: ChildProcess): void {
   }
 }
 
+interface GroupEnd {
+  readonly clock: Clock;
+  /** Returns whether the rest of the group may run on. It is called when all messages of the process have arrived. */
+  readonly keepsRest?: () => boolean;
+}
+
 /**
  * Kills the rest of the group when the process exits, and calls `then` once its last output has arrived.
  * `how` reads like "exited with code 1".
  */
-export function whenGroupEnded(child: ChildProcess, clock: Clock, then: (how: string) => void): void {
+export function whenGroupEnded(
+  child: ChildProcess,
+  { clock, keepsRest }: GroupEnd,
+  then: (how: string) => void,
+): void {
   child.once("exit", () => {
-    killMembers(child);
+    if (keepsRest === undefined) killMembers(child);
     const giveUp = (): void => {
       for (const stream of child.stdio) stream?.destroy();
     };
@@ -38,7 +48,10 @@ export function whenGroupEnded(child: ChildProcess, clock: Clock, then: (how: st
     const cancel = clock.after(lastOutputMs, () => clock.after(1, giveUp));
     child.once("close", () => cancel());
   });
-  child.once("close", (code, signal) => then(signal === null ? `exited with code ${code}` : endedBy(signal)));
+  child.once("close", (code, signal) => {
+    if (keepsRest?.() === false) killMembers(child);
+    then(signal === null ? `exited with code ${code}` : endedBy(signal));
+  });
 }
 
 /** Describes death by a signal. The sender of a SIGKILL is unknown, so the text names the likely one. */

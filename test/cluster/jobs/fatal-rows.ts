@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { count, definePipeline, textLines } from "fanfold";
 
 /** Rows that end their process, in the kind of step that `params.step` names. */
@@ -11,6 +11,8 @@ export default definePipeline({
       appendFileSync(`${params["dir"]}/calls`, `${name}\n`);
       if (name.startsWith("crash")) process.kill(process.pid, "SIGKILL");
       if (name.startsWith("loop")) for (;;);
+      if (name === "busy" && readFileSync(`${params["dir"]}/calls`, "utf8").match(/busy/g)!.length < 10)
+        process.exit(4);
       if (name === "once" && !existsSync(`${params["dir"]}/once`)) {
         writeFileSync(`${params["dir"]}/once`, "");
         process.exit(3);

@@ -55,6 +55,14 @@ const drainMs = 10_000;
 /** The maximum size of a skipped row that is saved in full. The long values of a larger one are shortened. */
 const skippedRowBytesMax: number = 64 * 1024;
 
+/**
+ * Says how to retry a task that a row has failed. A call that threw has had its retries. One that ended its process has
+ * had only two tries, and may work later or on another machine. Hangs are slow to repeat.
+ */
+function retryAfter(code: string): { readonly retry?: string } {
+  return code === "EXECUTOR_EXITED" ? {} : { retry: code === "TASK_STALLED" ? "once" : "never" };
+}
+
 /** Whether a row has a result. That of a failed row comes from `onError`. */
 function isAnswered({ result }: Entry): boolean {
   return result.length > 0;
@@ -252,9 +260,7 @@ export class CallFeed extends PartitionFeed {
     const { positions } = row;
     const error = entry.note?.error;
     if (error !== undefined && !isAnswered(entry) && this.attempt.skips === undefined) {
-      // Fail without retrying the task. The call has already been retried, and another attempt would only
-      // repeat those retries.
-      this.#failure ??= FanfoldError.fromReport({ ...error, details: { retry: "never" } });
+      this.#failure ??= FanfoldError.fromReport({ ...error, details: retryAfter(error.code) });
       return;
     }
     this.#journal?.append(entry);

@@ -5,10 +5,16 @@
 
 import { rmSync } from "node:fs";
 import { Coordinator, type NodeLog } from "@fanfold/coordinator";
-import type { OptionNames } from "@fanfold/job";
+import { FanfoldError, type OptionNames } from "@fanfold/job";
 import { discardStaging, makeTemporaryFolder } from "@fanfold/tables";
 import { createToken, nearNetwork, type Surroundings, systemSurroundings } from "@fanfold/transport";
-import { availableCores, ExecutorsAhead, loadInlineExecutor, WorkerDaemon } from "@fanfold/worker";
+import {
+  availableCores,
+  ExecutorsAhead,
+  installationProblem,
+  loadInlineExecutor,
+  WorkerDaemon,
+} from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import type { Bundle } from "../submission/bundle-job.js";
 import type { ClientOptions } from "./coordinator-client.js";
@@ -80,6 +86,8 @@ export class LocalCluster {
 
   static async start(options: LocalClusterOptions = {}): Promise<LocalCluster> {
     checkCall("LocalCluster.start", options, localClusterOptions);
+    const problem = options.isInline ? undefined : installationProblem();
+    if (problem !== undefined) throw new FanfoldError("USAGE", problem);
     const dataDir = makeTemporaryFolder("fanfold-", options.tempDir);
     const token = createToken();
     const log = options.log ?? silent;

@@ -1,7 +1,7 @@
 /** Decides which packages a cluster needs for a job, and stores what the job brings on the coordinators. */
 import { FanfoldError } from "@fanfold/job";
 import type { WorkerQuestion } from "@fanfold/protocol";
-import { type ArchivePart, ownPlatform, packagesListedIn } from "@fanfold/worker";
+import { type ArchivePart, abiMark, ownPlatform, packagesListedIn } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";
 import { Brought, type Upload } from "../submission/brought.js";
 import type { Bundle, BundleOptions } from "../submission/bundle-job.js";
@@ -74,7 +74,7 @@ function warnOfPackages(error: unknown): void {
 async function platformsOf(asker: WorkerAsker, question: PackageQuestion): Promise<string[] | undefined> {
   const except: string[] = [];
   for (;;) {
-    const { found, refusals } = await asker.ask({ ...question, except });
+    const { found, refusals } = await asker.ask({ ...question, except: [abiMark, ...except] });
     const platform = found && Buffer.from(found.bytes).toString();
     if (platform === undefined || except.includes(platform))
       return except.length + refusals === 0 ? undefined : except.sort();

@@ -15,6 +15,7 @@ import {
   type SentTotals,
   withSentList,
 } from "@fanfold/worker";
+import { warnOnce } from "../call-options.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
 import { isNamed, packageNames } from "./outside-packages.js";
 import { manifestAt, nearest, PackageTree, type TreeOptions } from "./package-tree.js";
@@ -69,6 +70,7 @@ export class Brought {
       const path = await tree.add(name, folder, !isNamed(name, wanted));
       if (path !== undefined) folders.push([folder, path]);
     }
+    tree.warnings.forEach(warnOnce);
     this.#packages = { folders, parts: await this.#pack(archive) };
   }
 

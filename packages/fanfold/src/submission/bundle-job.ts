@@ -7,6 +7,7 @@ import { dirname, relative, resolve as resolvePath } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { OptionNames } from "@fanfold/job";
 import { FanfoldError } from "@fanfold/job";
+import { installationProblem } from "@fanfold/worker";
 import type { BuildFailure, BuildOptions, BuildResult, Message, Metafile, Plugin } from "esbuild";
 import { filesBySyntax, wasTakenForModule } from "./commonjs-job.js";
 import { missingFiles, missingIn, missingInPackages, missingModules } from "./missing-modules.js";
@@ -87,6 +88,9 @@ export async function bundleJob(file: string, options: BundleOptions = {}): Prom
   if (found === undefined) throw new FanfoldError("JOB_NOT_FOUND", `There is no job file ${jobFile}.`);
   if (!found.isFile()) throw new FanfoldError("JOB_NOT_FOUND", `${jobFile} is not a file.`);
   const { outputFiles, metafile } = await build(jobFile, options).catch(async (error: BuildFailure) => {
+    // A bundled copy of Fanfold can still submit jobs, if it finds these packages.
+    const problem = /["'](?:esbuild|fanfold)["'/]/.test(error.message) ? installationProblem() : undefined;
+    if (problem !== undefined) throw new FanfoldError("JOB_BUNDLE_FAILED", problem, { cause: error });
     throw Array.isArray(error.errors) ? await bundleFailure(jobFile, error.errors) : error;
   });
   const code = withInlineMap(

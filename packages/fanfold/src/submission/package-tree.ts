@@ -4,19 +4,12 @@
  * finds here. Packages with the binaries of other platforms are fetched with npm.
  */
 import { execFile } from "node:child_process";
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { FanfoldError } from "@fanfold/job";
-import { type ArchiveBuilder, ownPlatform } from "@fanfold/worker";
+import { type ArchiveBuilder, abiMark, ownPlatform } from "@fanfold/worker";
+import { abiOf, addonsIn, isPrebuiltFor, leftOut } from "./native-addons.js";
 
 type Ranges = Readonly<Record<string, string>>;
 
@@ -28,7 +21,7 @@ interface Manifest extends Partial<Readonly<Record<"os" | "cpu" | "libc", string
 }
 
 export interface TreeOptions {
-  /** As `ownPlatform` names them. */
+  /** As `ownPlatform` names them, followed by `abiMark` and the ABI version if that is known. */
   readonly platforms: readonly string[];
   /** The job's folder, whose `.npmrc` names the registry. */
   readonly project: string;
@@ -36,12 +29,16 @@ export interface TreeOptions {
   readonly dir: string;
 }
 
-const leftOut: readonly string[] = ["node_modules", ".git"];
+const remedy =
+  "Submit the job from such a machine, or install the package in the workers' working directory.";
 const npmTimeoutMs = 600_000;
 
 export class PackageTree {
+  /** One for each package that is sent, although some workers cannot load its addon. It may work without it. */
+  readonly warnings: string[] = [];
   readonly #archive: ArchiveBuilder;
   readonly #options: TreeOptions;
+  readonly #platforms: readonly string[];
   readonly #foreign: readonly string[];
   /** The path in the archive of each package, by its real folder. */
   readonly #paths = new Map<string, string>();
@@ -51,7 +48,8 @@ export class PackageTree {
   constructor(archive: ArchiveBuilder, options: TreeOptions) {
     this.#archive = archive;
     this.#options = options;
-    this.#foreign = options.platforms.filter((platform) => platform !== ownPlatform());
+    this.#platforms = [...new Set(options.platforms.map((each) => each.split(abiMark)[0]!))];
+    this.#foreign = this.#platforms.filter((platform) => platform !== ownPlatform());
   }
 
   /**
@@ -64,14 +62,20 @@ export class PackageTree {
     const folder = realpathSync(given);
     if (this.#paths.has(folder)) return this.#paths.get(folder);
     const manifest = manifestAt(folder);
-    const unfit = this.#options.platforms.filter((platform) => !this.#runsOn(platform, folder, manifest));
-    if (isOptional && unfit.length === this.#options.platforms.length) return undefined;
+    const unfit = this.#platforms.filter((platform) => !this.#runsOn(platform, folder, manifest));
+    if (isOptional && unfit.length === this.#platforms.length) return undefined;
     if (!isOptional && unfit.length > 0) {
       const why = isForPlatform(manifest)
         ? "it is made for another platform"
         : `it has to be compiled, and was compiled for ${ownPlatform()}`;
       throw noBuild(name, manifest, unfit[0]!, why);
     }
+    const [problem] = this.#options.platforms.flatMap((each) => {
+      const [platform = "", abi] = each.split(abiMark);
+      return unfit.includes(platform) ? [] : (addonProblem(folder, manifest, { platform, abi }) ?? []);
+    });
+    if (problem !== undefined)
+      this.warnings.push(`The addon of the package ${name} ${manifest.version} ${problem}. ${remedy}`);
     const modules = `${this.#paths.size}/node_modules`;
     const path = `${modules}/${name}`;
     this.#paths.set(folder, path);
@@ -91,10 +95,8 @@ export class PackageTree {
   #runsOn(platform: string, folder: string, manifest: Manifest): boolean {
     if (!this.#foreign.includes(platform)) return this.#foreign.length === 0 || fits(manifest, platform);
     if (isForPlatform(manifest)) return fits(manifest, platform);
-    // Prebuilt addons have their platform in their path, as in `prebuilds/linux-x64/a.node`.
-    const [os, cpu] = platform.split("-") as [string, string];
     const addons = addonsIn(folder);
-    return addons.length === 0 || addons.some((path) => path.includes(os) && path.includes(cpu));
+    return addons.length === 0 || addons.some((path) => isPrebuiltFor(platform, path));
   }
 
   /** Returns the folders of a package's dependencies by name: the installed ones, and those for other platforms. */
@@ -190,16 +192,25 @@ function fits({ os, cpu, libc }: Manifest, platform: string): boolean {
   });
 }
 
-/** Returns the paths of a package's native addons, relative to its folder. */
-function addonsIn(folder: string, below = ""): string[] {
-  return readdirSync(join(folder, below), { withFileTypes: true }).flatMap((entry) => {
-    const path = join(below, entry.name);
-    if (entry.isDirectory()) return leftOut.includes(path) ? [] : addonsIn(folder, path);
-    return path.endsWith(".node") ? path : [];
-  });
+/** Returns why a worker can load none of a package's addons, whatever platforms its manifest allows. */
+function addonProblem(
+  folder: string,
+  manifest: Manifest,
+  { platform, abi }: { readonly platform: string; readonly abi: string | undefined },
+): string | undefined {
+  const own = ownPlatform();
+  if (platform === own && (abi ?? process.versions.modules) === process.versions.modules) return undefined;
+  const all = addonsIn(folder);
+  if (all.length === 0) return undefined;
+  // A package that cannot be installed here was not compiled here.
+  const addons =
+    platform === own || !fits(manifest, own) ? all : all.filter((path) => isPrebuiltFor(platform, path));
+  if (addons.length === 0) return `was compiled for ${own}, and cannot be loaded by workers on ${platform}`;
+  if (abi === undefined || addons.some((path) => (abiOf(folder, path) ?? abi) === abi)) return undefined;
+  return `was compiled for one version of Node (ABI ${abiOf(folder, addons[0]!)}), and cannot be loaded by workers with another (ABI ${abi})`;
 }
 
 function noBuild(name: string, { version }: Manifest, platform: string, why: string): FanfoldError {
-  const message = `The package ${name} ${version} cannot be sent to workers on ${platform}: ${why}. Submit the job from such a machine, or install the package in the workers' working directory.`;
+  const message = `The package ${name} ${version} cannot be sent to workers on ${platform}: ${why}. ${remedy}`;
   return new FanfoldError("JOB_BUNDLE_FAILED", message);
 }

@@ -2,7 +2,7 @@
  * Runs the assigned attempts in the worker's executors, and keeps the report of each until the leader has
  * acknowledged (*settled*) it.
  */
-import { type ErrorReport, FanfoldError } from "@fanfold/job";
+import { type ErrorReport, FanfoldError, type JobWarning, warningsMax } from "@fanfold/job";
 import type { WorkerToCoordinator } from "@fanfold/protocol";
 import {
   type AttemptId,
@@ -68,6 +68,7 @@ export class AttemptRunner {
         onBegun: (assignment) => this.#watchForStall(assignment),
         onMessage: (message) => this.#heard(message),
         onDeath: (attempt, how, printed, wasStopped) => this.#died(attempt, how, printed, wasStopped),
+        onOverLimit: (attempt, how) => this.#overLimit(attempt, how),
         onStopped: (attempt) => this.#stopped(attempt),
         onPrinted: (attempt, stream, line) =>
           attempt === undefined
@@ -176,7 +177,7 @@ export class AttemptRunner {
         this.#with.lines.addLogged(message);
         return;
       case "finished":
-        void this.#finished(key, live, message.result);
+        void this.#finished(key, live, withWarning(message.result, live.warning));
         return;
       case "failed":
         this.#failed(message.attempt, message.error);
@@ -211,7 +212,20 @@ export class AttemptRunner {
     if (live === undefined) return;
     this.#with.lines.addFailure(attempt, error);
     void this.#files.remove(live.assignment);
-    this.#report(live.assignment, { type: "failed", attempt, error });
+    // A row that has crashed earlier processes of the attempt counts against the limit for deaths.
+    const type = error.code === "EXECUTOR_EXITED" ? "exited" : "failed";
+    this.#report(live.assignment, { type, attempt, error });
+  }
+
+  #overLimit(attempt: AttemptId, how: string): void {
+    const key = formatAttemptId(attempt);
+    const live = this.live.get(key);
+    if (live === undefined || live.warning !== undefined) return;
+    const text = `A task and the programs that it started ${how} (--executor-memory). Programs are not killed for that, so the whole worker may run out of memory. Raise the limit and use fewer --slots.`;
+    live.warning = { topic: "memory of programs", text };
+    // Log it now, because the worker may not live until the task's result.
+    this.#with.log.warn({ attempt: key }, text);
+    this.#with.lines.addLogged({ type: "log", attempt, level: "warn", message: text });
   }
 
   /** Kills the process of user code that hangs, because it cannot be asked to stop. `#died` reports the attempt. */
@@ -307,4 +321,9 @@ export class AttemptRunner {
     this.unsettled.delete(key);
     if (ended !== undefined && !states.keepsSegment(ended)) this.#with.folders.removeWorkDir(attempt);
   }
+}
+
+function withWarning(result: TaskResult, warning: JobWarning | undefined): TaskResult {
+  if (warning === undefined) return result;
+  return { ...result, warnings: [...(result.warnings ?? []), warning].slice(0, warningsMax) };
 }

@@ -1,4 +1,5 @@
 /** Describes a daemon's attempts, for a new leader and for snapshots of the cluster. */
+import type { JobWarning } from "@fanfold/job";
 import type { WorkerState } from "@fanfold/protocol";
 import {
   type AttemptProgress,
@@ -18,6 +19,8 @@ export interface LiveAttempt {
   isStopping: boolean;
   /** Set if the attempt starts again when a row ends its process. */
   readonly inquiry?: RowInquiry | undefined;
+  /** The daemon's own warning, which is added to the result. */
+  warning?: JobWarning;
   metrics: Readonly<Record<string, number>>;
 }
 

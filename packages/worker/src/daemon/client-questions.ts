@@ -6,7 +6,7 @@ import { access, open, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { QuestionAnswered, QuestionAsked, WorkerQuestion } from "@fanfold/protocol";
 import type { JobFolders } from "../job-folders.js";
-import { lacksPackages, ownPlatform } from "../sent/own-packages.js";
+import { abiMark, lacksPackages, ownPlatform } from "../sent/own-packages.js";
 import { type ProfileMeans, profileTask } from "./task-profile.js";
 
 const chunkBytes: number = 1024 * 1024;
@@ -32,7 +32,8 @@ async function bytesFor(
     case "findPackages": {
       const { packages, state, except } = question;
       if (state !== "any" && lacksPackages(packages, cwd) !== (state === "lacking")) return undefined;
-      return except.includes(ownPlatform()) ? undefined : Buffer.from(ownPlatform());
+      const platform = ownPlatform() + (except.includes(abiMark) ? abiMark + process.versions.modules : "");
+      return except.includes(platform) ? undefined : Buffer.from(platform);
     }
     case "seesPath":
       await access(question.path);

@@ -26,26 +26,29 @@ export interface InquiredProcess<Message> {
   /** Without it, only the timeouts of calls end a process. */
   readonly stallTimeoutMs: number | undefined;
   /** Returns the message that a new process gets. */
-  orderOf(own: { readonly workDir: string; readonly findings: RowFindings }): object;
+  orderOf(own: { readonly workDir: string; readonly findings: RowFindings | undefined }): object;
   /** Takes a message of the process, which is a sign of life. Returns true for its last. */
   onMessage(message: Message): boolean;
   /** Called about once a second. */
   onWaiting(): void;
 }
 
-/** Resolves when a process has sent its last message. @throws `EXECUTOR_EXITED`, `TASK_STALLED` */
+/**
+ * Resolves when a process has sent its last message. Without an inquiry, the first death is final.
+ * @throws `EXECUTOR_EXITED`, `TASK_STALLED`
+ */
 export async function runInquired<Message>(
-  inquiry: RowInquiry,
+  inquiry: RowInquiry | undefined,
   given: InquiredProcess<Message>,
 ): Promise<void> {
   for (;;) {
-    const workDir = join(given.dir, `process-${inquiry.deaths}`);
+    const workDir = join(given.dir, `process-${inquiry?.deaths ?? 0}`);
     mkdirSync(workDir);
     const death = await runOnce(inquiry, given, workDir);
     if (death === undefined) return;
     const notes = readRecordTrace(workDir);
     const report = executorEndReport(given.task, { ...death, details: notes?.[0]?.place });
-    if (!inquiry.died(notes, death)) throw FanfoldError.fromReport(report);
+    if (!inquiry?.died(notes, death)) throw FanfoldError.fromReport(report);
     console.error(`${report.message}\nThe task starts again in a new process, to find the row.`);
     rmSync(workDir, { recursive: true, force: true });
   }
@@ -53,7 +56,7 @@ export async function runInquired<Message>(
 
 /** Returns how the process died; `undefined` if it has sent its last message. */
 function runOnce<Message>(
-  inquiry: RowInquiry,
+  inquiry: RowInquiry | undefined,
   { program, args, env, stallTimeoutMs = Number.POSITIVE_INFINITY, ...given }: InquiredProcess<Message>,
   workDir: string,
 ): Promise<Omit<ExecutorEnd, "details"> | undefined> {
@@ -81,15 +84,15 @@ function runOnce<Message>(
     given.onWaiting();
     const nowMs = clock.elapsedMs();
     if (nowMs - heardMs >= stallTimeoutMs) silentMs = stallTimeoutMs;
-    else if (inquiry.isBlocked(() => readRecordTrace(workDir), nowMs - heardMs, nowMs))
+    else if (inquiry?.isBlocked(() => readRecordTrace(workDir), nowMs - heardMs, nowMs))
       silentMs = inquiry.exceededMs;
     if (silentMs !== undefined) killGroup(child);
   });
   // If the process is gone already, its end tells why.
-  child.send(given.orderOf({ workDir, findings: inquiry.findings }), () => undefined);
+  child.send(given.orderOf({ workDir, findings: inquiry?.findings }), () => undefined);
   return new Promise<Omit<ExecutorEnd, "details"> | undefined>((resolve, reject) => {
     child.once("error", reject);
-    whenGroupEnded(child, clock, (how) => {
+    whenGroupEnded(child, { clock }, (how) => {
       lines.end();
       resolve(isOver ? undefined : { how, printed: tail.text, silentMs });
     });

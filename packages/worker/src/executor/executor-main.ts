@@ -37,6 +37,7 @@ process.on("SIGINT", () => undefined);
 const parentCheckMs = 1_000;
 
 goFirstWhenMemoryRunsOut();
+noteWorkingDirectory();
 // Every job needs Node's module loader and its clock, so load them while the worker is still starting.
 const clockModule: string = "node:perf_hooks";
 void import(clockModule);
@@ -71,6 +72,15 @@ async function answer(work: Promise<UserAnswer>): Promise<void> {
   watchParent();
   const told = await work.catch((thrown: unknown) => ({ error: reportOf(thrown) }));
   process.send?.(told, () => process.exit(0));
+}
+
+/** Node caches the answer of `process.cwd()`, which otherwise throws if the folder is removed while a spare waits. */
+function noteWorkingDirectory(): void {
+  try {
+    process.cwd();
+  } catch {
+    process.chdir("/");
+  }
 }
 
 /**

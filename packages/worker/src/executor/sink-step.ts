@@ -126,7 +126,9 @@ export class SinkSteps {
     const { step, name, main: out, jobId, participant, winners } = order;
     const what = `${step} of sink "${name}"`;
     const onPrinted = (line: string): void => this.#warn(jobId, `${what}: ${line}`);
-    const options = { ...this.#options, secrets, what, stopped: signal, onPrinted };
+    // The last step may start a notification or an upload. A program of `prepare` could write after the abort.
+    const keepsPrograms = step !== "prepare";
+    const options = { ...this.#options, secrets, what, stopped: signal, onPrinted, keepsPrograms };
     const ownerPid = this.#options.isAlone === true ? process.pid : undefined;
     const runWith = (paths: readonly string[]): Promise<UserAnswer> =>
       inUserProcess({ ...stepOf(order, bundlePath, paths), ownerPid }, options);

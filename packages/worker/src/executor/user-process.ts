@@ -4,10 +4,10 @@
  * affects nothing else.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { fileURLToPath } from "node:url";
 import type { ErrorReport } from "@fanfold/job";
 import type { Clock, Secrets } from "@fanfold/transport";
 import { withoutOwnVariables } from "../executor-environment.js";
+import { executorMain, existingFolder, installationProblem } from "../executor-program.js";
 import { PrintedLines } from "../printed-lines.js";
 import { inOwnGroup, killGroup, whenGroupEnded } from "../process-group.js";
 
@@ -40,6 +40,8 @@ interface Work extends UserProcessOptions, Pick<LoadableCode, "secrets"> {
   readonly what: string;
   /** Set for work that may take as long as a stage does, such as a query. */
   readonly hasNoTimeLimit?: boolean;
+  /** Lets the programs that the work has started run on, if it succeeds. */
+  readonly keepsPrograms?: boolean;
   /** Ends the process. */
   readonly stopped: AbortSignal;
   /** Called with each of the first lines that the process prints to standard error. */
@@ -52,26 +54,14 @@ export interface UserAnswer {
   readonly error?: ErrorReport;
 }
 
-const executorMain: string = fileURLToPath(import.meta.resolve("@fanfold/worker/executor"));
-
 /**
  * Starts a process that reads `order` as one line of JSON and carries it out. Returns its answer, and never
  * rejects.
  */
-export function inUserProcess<A extends UserAnswer>(
-  order: object,
-  {
-    cwd = process.cwd(),
-    env = withoutOwnVariables(process.env),
-    secrets,
-    clock,
-    what,
-    stopped,
-    onPrinted,
-    onProgress,
-    hasNoTimeLimit,
-  }: Work,
-): Promise<A | UserAnswer> {
+export function inUserProcess<A extends UserAnswer>(order: object, work: Work): Promise<A | UserAnswer> {
+  const { env = withoutOwnVariables(process.env), clock, what, stopped, onPrinted, onProgress } = work;
+  const problem = installationProblem();
+  if (problem !== undefined) return Promise.resolve({ error: { code: "USAGE", message: problem } });
   return new Promise((resolve) => {
     if (stopped.aborted) {
       resolve({ error: { code: "JOB_CANCELLED", message: `${what} was not started` } });
@@ -79,15 +69,15 @@ export function inUserProcess<A extends UserAnswer>(
     }
     const child: ChildProcess = spawn(process.execPath, [executorMain], {
       ...inOwnGroup,
-      cwd,
-      env: { ...env, ...secrets },
+      cwd: existingFolder(work.cwd),
+      env: { ...env, ...work.secrets },
       stdio: ["pipe", "ignore", "pipe", "ipc"],
     });
     let answer: A | undefined;
     let printed = "";
     let hasTimedOut = false;
     const cancel = clock.after(userProcessMs, () => {
-      if (hasNoTimeLimit) return;
+      if (work.hasNoTimeLimit) return;
       hasTimedOut = true;
       killGroup(child);
     });
@@ -115,13 +105,15 @@ export function inUserProcess<A extends UserAnswer>(
       cancel();
       resolve(failed(`could not be started: ${error.message}`));
     });
-    whenGroupEnded(child, clock, (how) => {
+    const ended = (how: string): void => {
       cancel();
       lines.end();
       if (answer !== undefined) resolve(answer);
       else if (hasTimedOut) resolve(failed(`took over ${userProcessMs / 60_000} minutes`));
       else resolve(failed(how));
-    });
+    };
+    const hasSucceeded = (): boolean => answer !== undefined && answer.error === undefined;
+    whenGroupEnded(child, { clock, ...(work.keepsPrograms && { keepsRest: hasSucceeded }) }, ended);
     child.stdin?.write(`${JSON.stringify(order)}\n`);
   });
 }

@@ -1,7 +1,7 @@
 /** Spawns executor processes. The command loads this file before its other code, so it imports almost nothing. */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { fileURLToPath } from "node:url";
 import { withoutOwnVariables } from "../executor-environment.js";
+import { executorMain, existingFolder } from "../executor-program.js";
 import { inOwnGroup } from "../process-group.js";
 
 export interface Launch {
@@ -13,9 +13,6 @@ export interface Launch {
   /** The memory limit, including heap and buffers. */
   readonly bytesMax?: number | undefined;
 }
-
-/** The executor's entry point. The build bundles it into one file, which starts in half the time. */
-const executorMain: string = fileURLToPath(import.meta.resolve("@fanfold/worker/executor"));
 
 /** Returns V8's heap limit in megabytes. Near this limit, V8 collects more aggressively before it fails. */
 export function heapLimitOf(bytesMax: number): number {
@@ -56,7 +53,7 @@ export function launch(
   const flags = bytesMax === undefined ? sizes : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
   return spawn(process.execPath, [...engineFlags(hasProfiler), ...nodeFlags, ...flags, executorMain], {
     ...inOwnGroup,
-    cwd,
+    cwd: existingFolder(cwd),
     env,
     stdio: hasProfiler ? ["pipe", "pipe", "pipe", "pipe"] : ["pipe", "pipe", "pipe"],
   });

@@ -92,6 +92,7 @@ export interface PoolHandlers {
   onDeath(attempt: AttemptId, how: string, lastPrinted: string, wasStopped: boolean): void;
   /** Called when an attempt that was told to stop has ended. */
   onStopped(attempt: AttemptId): void;
+  onOverLimit?(attempt: AttemptId, how: string): void;
   onPrinted(attempt: AttemptId | undefined, stream: "stdout" | "stderr", line: string): void;
 }
 
@@ -290,6 +291,7 @@ export class ExecutorPool {
           if (stream === "stderr") executor.stderrTail.add(line);
           this.#handlers.onPrinted(executor.running?.attempt, stream, line);
         },
+        onOverLimit: (how) => executor.running && this.#handlers.onOverLimit?.(executor.running.attempt, how),
         onExit: (how) => {
           removeFolder(ownTemp);
           this.#exited(executor, how);

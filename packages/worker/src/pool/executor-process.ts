@@ -14,7 +14,7 @@ import { type PrintedBytes, PrintedLines } from "../printed-lines.js";
 import { killGroup, whenGroupEnded } from "../process-group.js";
 import { ExecutorGuard } from "./executor-guard.js";
 import { heapLimitOf, type Launch, launch, launchAhead } from "./executor-launch.js";
-import { rssOf } from "./host-load.js";
+import { descendantsOf, rssOf } from "./host-load.js";
 import { ProfilerPipe } from "./profiler-pipe.js";
 
 export interface ExecutorProcessOptions extends Launch {
@@ -24,6 +24,8 @@ export interface ExecutorProcessOptions extends Launch {
 export interface ExecutorProcessHandlers {
   /** A line that user code printed. */
   onPrinted(stream: "stdout" | "stderr", line: string): void;
+  /** Called repeatedly while the process is within its memory limit, but not together with its programs. */
+  onOverLimit?(how: string): void;
   /**
    * Called exactly once, when the process and its output have ended. `how` reads like "exited with code 1".
    */
@@ -97,6 +99,26 @@ export class ExecutorsAhead {
   }
 }
 
+/** Watches the resident size, because V8's heap limit covers neither buffers nor other programs. */
+function watchMemory(
+  pid: number | undefined,
+  bytesMax: number | undefined,
+  onOver: Readonly<Record<"alone" | "withPrograms", (how: string) => void>>,
+): NodeJS.Timeout | undefined {
+  if (pid === undefined || bytesMax === undefined) return undefined;
+  const used = (bytes: number): string =>
+    `used ${Math.round(bytes / 2 ** 20)} MiB of memory, more than its limit of ${heapLimitOf(bytesMax)} MiB`;
+  let earlierBytes = 0;
+  return setInterval(() => {
+    const bytes = rssOf(pid);
+    const allBytes = descendantsOf(pid).reduce((sum, each) => sum + rssOf(each), bytes);
+    if (bytes > bytesMax + ownBytes) onOver.alone(used(bytes));
+    // One check is not enough: between fork and exec, a child seems as large as its parent.
+    else if (Math.min(allBytes, earlierBytes) > bytesMax + ownBytes) onOver.withPrograms(used(allBytes));
+    earlierBytes = allBytes;
+  }, memoryCheckMs).unref();
+}
+
 class ExecutorProcess {
   readonly profiler: ProfilerPipe | undefined;
   readonly #child: ChildProcess;
@@ -111,17 +133,13 @@ class ExecutorProcess {
     this.#child = child;
     this.#printed = new PrintedLines((stream, line) => handlers.onPrinted(stream, line));
     let wasTooLarge: string | undefined;
-    // V8's heap limit does not cover buffers, so the resident size is watched as well.
-    const watch =
-      bytesMax === undefined
-        ? undefined
-        : setInterval(() => {
-            const bytes = rssOf(child.pid ?? 0);
-            if (bytes <= bytesMax + ownBytes) return;
-            wasTooLarge = `was killed because it used ${Math.round(bytes / 2 ** 20)} MiB of memory, more than its limit of ${heapLimitOf(bytesMax)} MiB`;
-            this.kill();
-          }, memoryCheckMs);
-    watch?.unref();
+    const watch = watchMemory(child.pid, bytesMax, {
+      alone: (how) => {
+        wasTooLarge = `was killed because it ${how}`;
+        this.kill();
+      },
+      withPrograms: (how) => handlers.onOverLimit?.(how),
+    });
     const ended = (how: string): void => {
       if (this.#hasEnded) return;
       this.#hasEnded = true;
@@ -139,7 +157,7 @@ class ExecutorProcess {
       child.once("exit", () => guard.remove(pid));
     }
     child.once("error", (error) => ended(`could not be started: ${error.message}`));
-    whenGroupEnded(child, systemSurroundings.clock, ended);
+    whenGroupEnded(child, systemSurroundings, ended);
     child.stdin.on("error", () => {
       // Ignore a write error. It means that the executor died before it read its handshake, which the `close`
       // event reports.

@@ -1,6 +1,6 @@
 /** Measures the load of a worker's machine, for display. */
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import type { HostLoad } from "@fanfold/protocol";
 import { availableCores, memoryShare } from "./machine-share.js";
@@ -32,6 +32,18 @@ export function rssOf(pid: number): number {
     return Number(/^VmRSS:\s*(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0) * 1024;
   } catch {
     return 0;
+  }
+}
+
+/** Returns the processes that a process has started, at any depth; none on systems without Linux's /proc. */
+export function descendantsOf(pid: number): readonly number[] {
+  try {
+    // Each thread lists its own children.
+    return readdirSync(`/proc/${pid}/task`)
+      .flatMap((thread) => readFileSync(`/proc/${pid}/task/${thread}/children`, "utf8").match(/\d+/g) ?? [])
+      .flatMap((child) => [Number(child), ...descendantsOf(Number(child))]);
+  } catch {
+    return [];
   }
 }
 

@@ -62,3 +62,9 @@ export function ownPlatform(): string {
   const loaded = existsSync("/proc/self/maps") ? readFileSync("/proc/self/maps", "latin1") : "";
   return `linux-${arch}-${loaded.includes("/ld-musl-") ? "musl" : "glibc"}`;
 }
+
+/**
+ * Separates a platform from Node's ABI version, as in `linux-x64-glibc+abi115`. Clients of 0.5.0 would take that for
+ * another platform, so a client asks for it by listing the mark itself in the `except` of its question.
+ */
+export const abiMark = "+abi";
