@@ -1,11 +1,11 @@
 /** Jobs on a real Spark: a standalone cluster on loopback, with two executors. Needs Java, and the commands of the package `pyspark`. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { s3Problem } from "../../packages/stores/test/s3-server.js";
-import { parentOf, processesWith } from "../cluster/fanfold-process.js";
+import { fanfold, jobs, parentOf, processesWith } from "../cluster/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { expectDeltaUpdate } from "../tables/delta-runs.js";
 import { longLoop, shares } from "./engine-jobs.js";
@@ -70,6 +70,22 @@ describe.skipIf(!hasSpark)("a job on Spark", { timeout: 600_000 }, () => {
     await worker?.stop();
     await master?.stop();
     rmSync(dir, { recursive: true, force: true });
+  });
+
+  it("names the signal of a task that has only one attempt, and does not blame the machines", async () => {
+    writeFileSync(join(dir, "fatal.txt"), "crash\n");
+    const job = [
+      join(jobs, "fatal-rows.ts"),
+      join(dir, "fatal.txt"),
+      "--set",
+      `dir=${dir}`,
+      "--set",
+      "step=flatMap",
+    ];
+    const { args } = spark("spark.task.maxFailures=1");
+    const { stderr } = await fanfold(["run", ...job, "--out", join(dir, "fatal"), ...args], { env });
+    expect(stderr).toContain("its process was killed by SIGKILL");
+    expect(stderr).not.toContain("Does each machine");
   });
 
   it("gives the same partitions, named outputs, counters and skipped records, though an executor is killed", () =>

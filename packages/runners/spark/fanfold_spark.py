@@ -7,6 +7,7 @@ blocks from standard input and writes blocks to descriptor 3. A block is bytes t
 import json
 import os
 import shutil
+import signal
 import socket
 import struct
 import subprocess
@@ -81,6 +82,13 @@ def check_version(node):
         raise NodeMissing("The host %s has Node %s. %s" % (socket.gethostname(), version, remedy))
 
 
+def end_of(code):
+    """Describes the end of a process, which leaves no report of its own if it crashes."""
+    names = {each.value: each.name for each in signal.Signals}
+    how = "exited with code %d" % code if code > 0 else "was killed by %s" % names.get(-code, "signal %d" % -code)
+    return how + ". If a row ends the process, --skip-bad-records finds it."
+
+
 def run_task(program, stage, task, blocks):
     """Yields what the task writes for others. `blocks`: (read, (key, value))."""
     context = TaskContext.get()
@@ -100,9 +108,13 @@ def run_task(program, stage, task, blocks):
 
     try:
         feed()
-        yield from blocks_of(process.stdout)
+        try:
+            yield from blocks_of(process.stdout)
+        except EOFError:
+            if process.wait() == 0:
+                raise
         if process.wait() != 0:
-            raise RuntimeError("task %d of stage %d failed" % (task, stage))
+            raise RuntimeError("task %d of stage %d failed: its process %s" % (task, stage, end_of(process.returncode)))
     finally:
         if process.poll() is None:
             process.kill()

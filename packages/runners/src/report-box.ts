@@ -36,6 +36,7 @@ export class ReportBox {
   readonly #files: Files;
   readonly #isStaged: boolean;
   readonly #seen = new Set<string>();
+  #wasReached = false;
 
   static async open({ out, jobId }: { readonly out: string; readonly jobId: string }): Promise<ReportBox> {
     const staging = sharedStagingOf(out, jobId);
@@ -66,11 +67,16 @@ export class ReportBox {
     return this.#files.write(`${randomUUID()}${probeSuffix}`, new Uint8Array());
   }
 
+  async hasReportOf({ stage, task }: Pick<AttemptReport, "stage" | "task">): Promise<boolean> {
+    return (await listAll(this.#files, `${stage}-${task}-`).catch(this.#fail)).length > 0;
+  }
+
   /** Returns the reports that no earlier call has returned: those of one stage, or of all. */
   async unread(stage?: number): Promise<readonly AttemptReport[]> {
     // The folder is gone if the job was discarded, which must not look like a job without reports.
     if (this.#isStaged) await this.#files.stat("").catch(this.#fail);
     const listed = await listAll(this.#files, stage === undefined ? "" : `${stage}-`).catch(this.#fail);
+    this.#wasReached ||= listed.length > 0;
     const files = listed.filter(
       ({ name }) => !this.#seen.has(name) && !name.endsWith(probeSuffix) && !name.endsWith(unfinishedEnding),
     );
@@ -92,8 +98,9 @@ export class ReportBox {
     return this.#isStaged ? 250 : 1_000;
   }
 
-  get hasReadAny(): boolean {
-    return this.#seen.size > 0;
+  /** Whether `unread` has found a report or a probe, which shows that a machine has Node and sees the output. */
+  get wasReached(): boolean {
+    return this.#wasReached;
   }
 
   /**

@@ -231,7 +231,7 @@ async function follow(
       throw new FanfoldError("USAGE", `${engine.name} cannot run the job. ${end.refusal}`);
     const { lastError } = reports;
     if (lastError !== undefined) throw FanfoldError.fromReport(lastError);
-    const advice = box.hasReadAny ? "" : `\n${adviceWithoutReports(job)}`;
+    const advice = box.wasReached ? "" : `\n${adviceWithoutReports(job)}`;
     throw new FanfoldError("JOB_FAILED", `${engine.name} did not run the job: ${end.how}${advice}`);
   } finally {
     // Stop the engine first, because running tasks would write into folders that are being removed.

@@ -164,6 +164,12 @@ describe.each(Object.entries(engines))("a job on %s", (name, engine) => {
     expect([result.skippedRecords, files["part-00000.tsv"]]).toEqual([1, "one\t1\ntwo\t1\n"]);
   });
 
+  it("names the signal and the record if map crashes, and the record may not be skipped", async () => {
+    const inputs = inputOf("fatal", { "a.txt": "one\ncrash\n" });
+    const run = runOnEngine(words, engine(), { inputs, out: join(dir, "fatal-out"), reducers: 1 });
+    await expect(run).rejects.toThrow(/killed by SIGKILL.*a\.txt byte 4/);
+  });
+
   it("fails with the error of the user's code, and leaves nothing behind", async () => {
     const inputs = inputOf("failing", { "a.txt": "one\nbad\n" });
     const out = join(dir, "failed");
@@ -356,7 +362,10 @@ it("fails a task whose code exits with 0", async () => {
     ...{ inputs, out, reducers: 1 },
     onProgress: (job) => stages.push(job.stages.map(({ done }) => done)),
   });
-  await expect(run).rejects.toMatchObject({ code: "JOB_FAILED" });
+  await expect(run).rejects.toMatchObject({
+    code: "EXECUTOR_EXITED",
+    message: expect.stringMatching(/exited with code 0 .*b\.txt byte 0/),
+  });
   expect(stages.at(-1)).toEqual([1, 0]);
 });
 

@@ -1,6 +1,6 @@
 /**
- * Computes a task in a child process, if it can give up single rows. The engine sees only the parent, which outlives
- * the rows that crash or block a process.
+ * Computes a task in a child process, if it can give up single rows or must name one. The engine sees only the parent,
+ * which outlives the rows that crash or block a process.
  */
 import { once } from "node:events";
 import { type ErrorReport, FanfoldError, type JobLog } from "@fanfold/job";
@@ -18,12 +18,13 @@ type Message =
   | { readonly type: "failed"; readonly error: ErrorReport };
 
 export async function computeInChild(
-  { plan, options: { stallTimeoutMs } }: EngineJob,
+  { plan, options }: EngineJob,
   task: SpooledTask,
-  inquiry: RowInquiry,
+  inquiry: RowInquiry | undefined,
   links: ComputeLinks,
 ): Promise<Computed> {
   const { FANFOLD_BLOCKS_FD: _, ...env } = process.env;
+  const stallTimeoutMs = inquiry && options.stallTimeoutMs;
   const ends: (Computed | FanfoldError)[] = [];
   const warnings = new Set<string>();
   let recordsIn = 0;
@@ -34,7 +35,7 @@ export async function computeInChild(
     env,
     dir: task.taskDir,
     stallTimeoutMs,
-    orderOf: (own): SpooledTask => ({ ...task, ...own }),
+    orderOf: (own): SpooledTask => ({ ...task, ...own, tracesRecords: inquiry === undefined }),
     onMessage(message) {
       if (message.type === "computed") ends.push(message.computed);
       if (message.type === "failed") ends.push(FanfoldError.fromReport(message.error));

@@ -36,7 +36,8 @@ export interface SpooledTask {
   /** The folder of all processes that run the attempt, and that of this one. */
   readonly taskDir: string;
   readonly workDir: string;
-  readonly findings?: RowInquiry["findings"];
+  readonly findings?: RowInquiry["findings"] | undefined;
+  readonly tracesRecords?: boolean;
 }
 
 export interface ComputeLinks {
@@ -88,7 +89,7 @@ function strayErrors(order: TaskOrder): { readonly error: Promise<never>; forget
 }
 
 async function compute(job: EngineJob, task: SpooledTask, links: ComputeLinks): Promise<Computed> {
-  const { order, segments, boundaries, taskDir, workDir, findings } = task;
+  const { order, segments, boundaries, taskDir, workDir, findings, tracesRecords } = task;
   const stage = job.plan.stages[order.stage]!;
   const definition = await loadDefinition(await new JobFolder(order.folder).unpacked(job, taskDir), job.name);
   const params = await resolveParams(definition, decodeValue(job.params as Uint8Array));
@@ -102,10 +103,14 @@ async function compute(job: EngineJob, task: SpooledTask, links: ComputeLinks): 
   const calls = { journals, link: ownLedger(job.partitions) };
   // Segments are not compressed, because the engine compresses the data that it moves.
   const inputs = { segments, boundaries, compression: "none" } as const;
-  return await watchedTask({ workDir, findings, isAsync: stage.makesCalls === true }, async (changes) => {
+  const watch = { workDir, findings, tracesRecords, isAsync: stage.makesCalls === true };
+  return await watchedTask(watch, async (changes, wrap) => {
     const own = plannedTaskOf(planned, { stage, task: order.task }, { ...settings, ...changes }, inputs);
     const options = job.options.mode === undefined ? own : await withEarlierDays(own, job);
-    const { segment, ...outcome } = await runTask(options, { ...taskPorts(options), calls });
+    const { segment, ...outcome } = await runTask(wrap?.(options) ?? options, {
+      ...taskPorts(options),
+      calls,
+    });
     const { sinks } = own.program.outputs;
     return { ...outcome, sinks, ...(segment && { segment: { path: segment.path, digest: segment.digest } }) };
   });

@@ -31,6 +31,12 @@ interface TaskSetting extends TaskLinks, ComputeLinks {
   readonly workDir: string;
 }
 
+/**
+ * After this many attempts without a report, a task is traced to name the row that ends its process. Tracing is slow, and
+ * one such attempt may only have lost its machine, or still be running.
+ */
+const silentAttemptsMax = 2;
+
 /** Runs the task, and reports how it went. Returns its counters. @throws what the task has failed with, which is reported too */
 export async function runProgram(order: TaskOrder, links: TaskLinks): Promise<TaskOutcome["counters"]> {
   const folder = new JobFolder(order.folder);
@@ -79,7 +85,8 @@ async function run(job: EngineJob, order: TaskOrder, links: TaskSetting): Promis
     workDir,
   };
   const inquiry = RowInquiry.of({ pipeline: { stage }, options: job.options });
-  const { sinks, ...outcome } = await (inquiry === undefined
+  const hasCrashed = order.attempt > silentAttemptsMax && !(await links.box.hasReportOf(order));
+  const { sinks, ...outcome } = await (inquiry === undefined && !hasCrashed
     ? computeTask(job, task, links)
     : computeInChild(job, task, inquiry, links));
   if (outcome.segment !== undefined)
