@@ -2,7 +2,7 @@
  * The compressors of writers. Each call gives a whole gzip member or zstd frame, so a file is a sequence of them, as
  * parallel compressors write it. Writers stay synchronous that way, and their files can be concatenated.
  */
-import { gzipSync } from "node:zlib";
+import { constants, crc32, deflateRawSync, gzipSync } from "node:zlib";
 import { type CompressionOption, FanfoldError } from "@fanfold/job";
 import { hasRoomForWasm } from "@fanfold/records";
 import { type Compress, noAddressSpace } from "@fanfold/stores";
@@ -35,6 +35,26 @@ export function compressorOf(compression: "gzip" | "zstd"): Compress {
   return compressZstd;
 }
 
+/**
+ * Returns the compressor of one file that is a single gzip member (RFC 1952). Each piece is deflated by itself, and ends on
+ * a byte boundary without a final block, so the pieces form one stream.
+ */
+function oneGzipMember(): Compress {
+  let [isFirst, crc, length] = [true, 0, 0];
+  const compress = (bytes: Uint8Array): Uint8Array => {
+    const piece = (isFirst ? gzipSync : deflateRawSync)(bytes, { finishFlush: constants.Z_SYNC_FLUSH });
+    [isFirst, crc, length] = [false, crc32(bytes, crc), length + bytes.length];
+    return piece;
+  };
+  const end = (): Uint8Array => {
+    const trailer = Buffer.alloc(8);
+    trailer.writeUInt32LE(crc);
+    trailer.writeUInt32LE(length % 2 ** 32, 4);
+    return Buffer.concat([deflateRawSync(""), trailer]);
+  };
+  return Object.assign(compress, { end });
+}
+
 /** Returns the path and the compressor of a file that is compressed as a whole. */
 export function compressedFile(
   path: string,
@@ -42,5 +62,7 @@ export function compressedFile(
 ): readonly [path: string, compress: Compress | undefined] {
   const { compression } = spec as CompressionOption;
   if (compression === undefined) return [path, undefined];
+  // Python's `tarfile` reads only the first member of a stream, and WebDataset opens every shard as a stream.
+  if (compression === "gzip" && path.endsWith(".tar")) return [`${path}.gz`, oneGzipMember()];
   return [path + (compression === "gzip" ? ".gz" : ".zst"), compressorOf(compression)];
 }

@@ -27,7 +27,11 @@ const unsyncedBytesMax = 16 * 1024 * 1024;
 const bytesPerUnitMax = 3;
 
 /** Compresses a piece of a file. The results of several calls, concatenated, must form a valid file. */
-export type Compress = (bytes: Uint8Array) => Uint8Array;
+export interface Compress {
+  (bytes: Uint8Array): Uint8Array;
+  /** Returns the bytes that must follow the last piece. */
+  end?(): Uint8Array;
+}
 
 export class OutputFile {
   readonly path: string;
@@ -104,6 +108,7 @@ export class OutputFile {
       this.#flush();
       // An empty file is not valid compressed data.
       if (this.#bytes === 0) this.#write(nothing);
+      this.#store(this.#compress?.end?.() ?? nothing);
       fsyncSync(this.#descriptor);
     } catch (error) {
       throw outputError(this.path, error);
@@ -146,7 +151,10 @@ export class OutputFile {
   }
 
   #write(plain: Buffer): void {
-    const bytes = this.#compress?.(plain) ?? plain;
+    this.#store(this.#compress?.(plain) ?? plain);
+  }
+
+  #store(bytes: Uint8Array): void {
     this.#bytes += bytes.length;
     this.#hash.update(bytes);
     try {
