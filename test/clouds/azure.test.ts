@@ -6,7 +6,8 @@ import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js"
 import { outputStoreOf, useAccess } from "../../packages/stores/dist/index.js";
 import { findAzureAccess } from "../../packages/stores/dist/objects/azure-access.js";
 import { AzureStore, azure } from "../../packages/stores/dist/objects/azure-store.js";
-import { readTable, writeTable } from "../../packages/tables/test/delta-jobs.js";
+import { publish } from "../../packages/tables/dist/index.js";
+import { readTable, stagedJob, writeTable } from "../../packages/tables/test/delta-jobs.js";
 import { fanfold, jobs, tempFolder } from "../cluster/fanfold-process.js";
 import { bucket, testCloud } from "./cloud-suite.js";
 import { account, accountKey, azurite, type Emulator, isInstalled, startAzurite } from "./emulators.js";
@@ -97,6 +98,36 @@ describe.skipIf(!isInstalled(azurite) || !hasPython(["azure.storage.blob", "delt
       expect(((await readTable(paths[1]!, table)) as { id: number }[]).map(({ id }) => id).sort()).toEqual(
         ids,
       );
+    });
+
+    it("removes a blob with its snapshots, and takes no folder for a file", async () => {
+      await python(
+        'lake.upload_blob("marked/a/b", b"b").create_snapshot(); lake.upload_blob("marked/a", b"", metadata={"HDI_IsFolder": "True"})',
+      );
+      const store = new AzureStore(bucket);
+      await store.remove("marked/a/b");
+      expect([(await store.list("marked/").next()).value, await store.find("marked/a")]).toEqual([
+        [],
+        undefined,
+      ]);
+    });
+
+    it("writes no name that ends with a dot, and leaves no directories of a job", async () => {
+      const [out, rows] = [
+        `az://${bucket}/dots`,
+        ["etc", "etc.", "etc..."].map((word, id) => ({ id, word })),
+      ];
+      const table = delta({ fields: { id: "int32", word: "string" }, partitionBy: ["word"] }) as never;
+      const request = await stagedJob(out, table, rows);
+      // Azurite has no hierarchical namespace, which would make these.
+      await python(
+        `for end in ["", "/values"]: lake.upload_blob("dots/.fanfold-${request.jobId}" + end, b"", metadata={"hdi_isfolder": "true"})`,
+      );
+      await publish(request as never);
+      expect(Object.keys(await objects("dots/")).filter((key) => /\.\/|\/\./.test(key))).toEqual([]);
+      const query = `result = pa.table(QueryBuilder().register("t", DeltaTable(path, storage_options=options)).execute("select * from t order by id").read_all()).to_pylist()`;
+      expect(await python(query, { path: out })).toEqual(rows);
+      await expect(new AzureStore(bucket).beginUpload("dots/etc.", "job")).rejects.toThrow("drops the dot");
     });
 
     it("a job runs with a SAS token, on a path with the account", async () => {

@@ -19,7 +19,7 @@ export { openInput, statOf, unsupportedInput } from "./bytes/local-file.js";
 export { type Compress, OutputFile } from "./bytes/output-file.js";
 export { PeekedBytes } from "./bytes/peeked-bytes.js";
 export { type Rewrite, RewrittenBytes, returnsToLineFeeds } from "./bytes/rewritten-bytes.js";
-export { inputName, spoolStandardInput } from "./bytes/standard-input.js";
+export { inputName, isStandardInput, spoolStandardInput } from "./bytes/standard-input.js";
 export { encodingOf, singleBytes, type TextEncoding, type Units } from "./bytes/text-encoding.js";
 export {
   encodingWarning,
@@ -118,6 +118,7 @@ export {
   objectInputError,
   objectOutputError,
 } from "./objects/store-errors.js";
+export { partitionEscapeAt, removeEmptyFolders } from "./objects/store-folders.js";
 export type { WebFile } from "./objects/web-store.js";
 export { bytesOf, type FolderFiles, filesIn, visibleFilesBelow, wholeFile } from "./objects/whole-files.js";
 export { inputError, osCodeOf, outputError } from "./os-error.js";

@@ -5,6 +5,7 @@
  * cannot wait under that key itself, because any write to a blob discards its uncommitted blocks, also those of another job.
  */
 import { setTimeout } from "node:timers/promises";
+import { FanfoldError } from "@fanfold/job";
 import { azureAccess, azureVariables } from "./azure-access.js";
 import { type AzureRequest, askAzure } from "./azure-requests.js";
 import { hiddenKeyOf, isUnfinished, newUpload, ownerIn } from "./hidden-uploads.js";
@@ -19,7 +20,7 @@ import {
 import { elementsOf, textOf } from "./s3-xml.js";
 import { ServiceError } from "./service-error.js";
 import type { Answer } from "./service-requests.js";
-import type { BuiltInStore } from "./store-access.js";
+import type { BuiltInStore, StoreFolders } from "./store-access.js";
 
 export const azure: BuiltInStore = {
   scheme: "az",
@@ -34,7 +35,8 @@ const blockBlob = { "x-ms-blob-type": "BlockBlob" } as const;
 const copyPollMs = 200;
 const copiesMax = 5;
 
-export class AzureStore implements ObjectStore {
+export class AzureStore implements ObjectStore, StoreFolders {
+  readonly dropsFinalDots = true;
   readonly #bucket: string;
   readonly #keysPerPage: number;
 
@@ -44,6 +46,29 @@ export class AzureStore implements ObjectStore {
   }
 
   async *list(prefix: string): AsyncGenerator<readonly StoredObject[], void, undefined> {
+    for await (const blobs of this.#pages(prefix))
+      yield blobs
+        .filter((blob) => !isFolder(blob))
+        .map(objectOf)
+        .filter(({ key }) => !isUnfinished(key));
+  }
+
+  async removeEmptyFolders(key: string): Promise<void> {
+    const found: string[] = [];
+    for await (const blobs of this.#pages(key))
+      found.push(...blobs.filter(isFolder).map((blob) => objectOf(blob).key));
+    // A folder that cannot be removed does no harm.
+    for (const folder of found
+      .filter((each) => `${each}/`.startsWith(`${key}/`))
+      .sort()
+      .reverse())
+      await this.remove(folder).catch((error: unknown) => {
+        if (!(error instanceof ServiceError)) throw error;
+      });
+  }
+
+  /** Yields the XML of the blobs with a prefix. */
+  async *#pages(prefix: string): AsyncGenerator<readonly string[], void, undefined> {
     const query = {
       restype: "container",
       comp: "list",
@@ -59,16 +84,14 @@ export class AzureStore implements ObjectStore {
         root: "EnumerationResults",
       });
       const xml = body.toString();
-      // With a hierarchical namespace, each folder is listed as an empty blob.
-      const blobs = [...elementsOf(xml, "Blob")].filter((each) => textOf(each, "hdi_isfolder") !== "true");
-      yield blobs.map(objectOf).filter(({ key }) => !isUnfinished(key));
+      yield [...elementsOf(xml, "Blob")];
       marker = textOf(xml.slice(xml.lastIndexOf("<NextMarker")), "NextMarker") ?? "";
     } while (marker !== "");
   }
 
   async find(key: string): ReturnType<ObjectStore["find"]> {
     const headers = key === "" ? undefined : await this.#head(key);
-    if (headers === undefined || headers["x-ms-meta-hdi_isfolder"] === "true") return undefined;
+    if (headers === undefined || /^true$/i.test(String(headers["x-ms-meta-hdi_isfolder"]))) return undefined;
     return {
       key,
       bytes: Number(headers["content-length"]),
@@ -94,6 +117,7 @@ export class AzureStore implements ObjectStore {
   }
 
   async write(key: string, body: Uint8Array, beforeRetry?: () => Promise<void>): Promise<void> {
+    checkKey(key);
     await askAzure(this.#bucket, { method: "PUT", key, headers: blockBlob, body, beforeRetry });
   }
 
@@ -103,15 +127,23 @@ export class AzureStore implements ObjectStore {
     version: string | undefined,
     beforeRetry?: () => Promise<void>,
   ): Promise<void> {
+    checkKey(key);
     const headers = { ...blockBlob, ...conditionOf(version) };
     await this.#unlessOvertaken({ method: "PUT", key, headers, body, beforeRetry });
   }
 
+  /** Snapshots are named only if there are some, because the service refuses that header for a directory. */
   async remove(key: string, beforeRetry?: () => Promise<void>): Promise<void> {
-    await this.#unlessMissing({ method: "DELETE", key, beforeRetry });
+    const request = { method: "DELETE", key, beforeRetry } as const;
+    await this.#unlessMissing(request).catch(async (error: unknown) => {
+      if (!(error instanceof ServiceError) || error.code !== "SnapshotsPresent") throw error;
+      await beforeRetry?.();
+      return this.#unlessMissing({ ...request, headers: { "x-ms-delete-snapshots": "include" } });
+    });
   }
 
   async beginUpload(key: string, owner: string): Promise<Upload> {
+    checkKey(key);
     return newUpload(key, owner);
   }
 
@@ -234,6 +266,18 @@ export class AzureStore implements ObjectStore {
       throw error;
     });
   }
+}
+
+/** The service would report success, and store the blob under another name, which may be that of another file. */
+function checkKey(key: string): void {
+  if (!/\.(?:\/|$)/.test(key)) return;
+  const message = `cannot write ${key}: Azure drops the dot at the end of a file's or folder's name; choose another name`;
+  throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: key, retry: "never" } });
+}
+
+/** A hierarchical namespace lists each folder as an empty blob, and some programs write such blobs. Names of metadata ignore case. */
+function isFolder(blob: string): boolean {
+  return /<hdi_isfolder>true<|<ResourceType>directory</i.test(blob);
 }
 
 function isMissingBlob(error: unknown): boolean {

@@ -1,11 +1,13 @@
 /**
  * A bucket of Google Cloud Storage. The version of an object is its generation.
  *
- * An upload is a hidden object for each part, which the service composes in one atomic step. A resumable upload would be
+ * An upload is a hidden object for each part, which the service composes or copies in one atomic step. A resumable upload would be
  * invisible, but its parts must come in order, and it becomes visible with the last of them.
  */
+import { FanfoldError } from "@fanfold/job";
 import { requestsAtATime } from "../files.js";
 import { inParallel } from "../in-parallel.js";
+import { shellWord } from "../shell-words.js";
 import { googleAccess, googleVariables } from "./google-access.js";
 import { askGoogle, type GoogleRequest } from "./google-requests.js";
 import { hiddenKeyOf, isUnfinished, newUpload, ownerIn } from "./hidden-uploads.js";
@@ -39,16 +41,19 @@ interface Resource {
 
 /** The most objects that one request composes. */
 const sourcesMax = 32;
+const apiRoot = "/storage/v1";
 const composesMax = 5;
 const contentType = "application/octet-stream";
 const [missing, overtaken] = [404, 412];
 
 export class GoogleStore implements ObjectStore {
+  readonly #bucket: string;
   readonly #objects: string;
   readonly #keysPerPage: number;
 
   constructor(bucket: string, keysPerPage: number = 1_000) {
-    this.#objects = `/storage/v1/b/${encodeURIComponent(bucket)}/o`;
+    this.#bucket = bucket;
+    this.#objects = `${apiRoot}/b/${encodeURIComponent(bucket)}/o`;
     this.#keysPerPage = keysPerPage;
   }
 
@@ -70,8 +75,12 @@ export class GoogleStore implements ObjectStore {
       query: { alt: "media" },
       headers,
     });
-    if (answer?.headers["x-goog-generation"] === version && answer.body.length === end - start)
-      return answer.body;
+    if (answer?.headers["x-goog-generation"] === version) {
+      if (isTranscoded(answer)) throw transcoded(`gs://${this.#bucket}/${key}`);
+      const bytes =
+        answer.status === 200 && answer.body.length >= end ? answer.body.subarray(start, end) : answer.body;
+      if (bytes.length === end - start) return bytes;
+    }
     if (answer === undefined && (await this.#resource(key))?.generation === undefined)
       throw new ObjectMissing(`${key} is gone`);
     throw new ObjectReplaced(`${key} was replaced`);
@@ -157,17 +166,38 @@ export class GoogleStore implements ObjectStore {
     { query, id }: { readonly query: Readonly<Record<string, string>>; readonly id?: string },
   ): Promise<number> {
     const destination = { contentType, ...(id !== undefined && { metadata: { fanfold: id } }) };
-    const body = Buffer.from(
-      JSON.stringify({ destination, sourceObjects: sources.map((name) => ({ name })) }),
-    );
-    const [path, headers] = [`${this.#pathOf(key)}/compose`, { "content-type": "application/json" }];
+    // A single part is copied. A composite object has no MD5, and gsutil downloads it only with a compiled crcmod.
+    const [path, content] =
+      sources.length === 1
+        ? [`${this.#pathOf(sources[0]!)}/rewriteTo${this.#pathOf(key).slice(apiRoot.length)}`, destination]
+        : [`${this.#pathOf(key)}/compose`, { destination, sourceObjects: sources.map((name) => ({ name })) }];
+    const [body, headers] = [Buffer.from(JSON.stringify(content)), { "content-type": "application/json" }];
     // Fails as `missing` once the upload is dropped. The emulator reports a server error for a missing source.
     const beforeRetry = async (): Promise<void> =>
       void (await askGoogle({ method: "GET", path: this.#pathOf(sources[0]!) }));
-    return askGoogle({ method: "POST", path, query, headers, body, hasResult: true, beforeRetry }).then(
-      ({ status }) => status,
-      (error: unknown) => (hasStatus(error, [missing, overtaken]) ? error.status : Promise.reject(error)),
-    );
+    try {
+      for (let more = {}; ; ) {
+        const answer = await askGoogle({
+          method: "POST",
+          path,
+          query: { ...query, ...more },
+          headers,
+          body,
+          hasResult: true,
+          beforeRetry,
+        });
+        // A copy may take several requests, as in a dual-region bucket.
+        const { done, rewriteToken } = JSON.parse(answer.body.toString()) as {
+          done?: boolean;
+          rewriteToken?: string;
+        };
+        if (done === true || !rewriteToken) return answer.status;
+        more = { rewriteToken };
+      }
+    } catch (error) {
+      if (hasStatus(error, [missing, overtaken])) return error.status;
+      throw error;
+    }
   }
 
   #insertion(name: string, body: Uint8Array, conditions: Readonly<Record<string, string>>): GoogleRequest {
@@ -219,6 +249,20 @@ export class GoogleStore implements ObjectStore {
 /** Has no slash after the hidden name, because a bucket with a hierarchical namespace would keep the folder. */
 function partKey(upload: Upload, part: number | string): string {
   return `${hiddenKeyOf(upload)}-${part}`;
+}
+
+/** The service decompresses an object whose type and encoding both say gzip, whatever the request accepts. */
+function isTranscoded({ status, headers }: Answer): boolean {
+  return (
+    status === 200 &&
+    headers["x-goog-stored-content-encoding"] === "gzip" &&
+    headers["content-encoding"] !== "gzip"
+  );
+}
+
+function transcoded(path: string): FanfoldError {
+  const message = `cannot read ${path}: it has "Content-Encoding: gzip", and Google Cloud Storage sends it decompressed, without ranges. Remove that header: gcloud storage objects update ${shellWord(path)} --clear-content-encoding`;
+  return new FanfoldError("INPUT_UNREADABLE", message, { details: { path, retry: "never" } });
 }
 
 function unless(statuses: readonly number[], request: GoogleRequest): Promise<Answer | undefined> {

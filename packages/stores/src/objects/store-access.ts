@@ -84,3 +84,11 @@ export class Renewed<T extends Expiring> {
     return access;
   }
 }
+
+/** A built-in store whose service has rules for folders. */
+export interface StoreFolders {
+  /** Whether the service drops the dots at the end of each part of a key. */
+  readonly dropsFinalDots: boolean;
+  /** Removes the folder with this key and those within it, as far as they are empty. */
+  removeEmptyFolders(key: string): Promise<void>;
+}

@@ -26,6 +26,7 @@ import {
   outputStoreOf,
   paced,
   partBytesLeast,
+  removeEmptyFolders,
   requestsAtATime,
   type StoredObject,
   type Upload,
@@ -291,6 +292,7 @@ export async function removeStaging(
   // job needs the owner to clean up.
   for (const name of [planName, markName, ownerName])
     if (last.includes(staging + name)) await store.remove(staging + name);
+  await removeEmptyFolders(store, staging);
 }
 
 /**

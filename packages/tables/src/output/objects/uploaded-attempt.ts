@@ -3,7 +3,7 @@
 import { FileList, isFileList, listedFiles } from "@fanfold/formats";
 import { isMergeOutput } from "@fanfold/job";
 import { twinOf } from "@fanfold/records";
-import { objectOutputError, outputStoreOf } from "@fanfold/stores";
+import { objectOutputError, outputStoreOf, partitionEscapeAt } from "@fanfold/stores";
 import type { WinningFile } from "../publish-request.js";
 import { publishedName } from "../published-names.js";
 import {
@@ -35,6 +35,12 @@ export async function uploadOutputs<F extends WinningFile>(
   const { store, key } = await outputStoreOf(out);
   const staging = stagingPrefix(key, jobId);
   const naming = { ...finished, tag: finished.isUpdate ? jobId : undefined };
+  const escaped = await partitionEscapeAt(out);
+  const nameOf = (file: WinningFile): string => {
+    const name = publishedName(task, file, naming);
+    // Readers would not decode a name that a row has given.
+    return file.ownName === undefined ? escaped(name) : name;
+  };
   const target: UploadTarget = {
     ...finished,
     store,
@@ -42,7 +48,7 @@ export async function uploadOutputs<F extends WinningFile>(
     keyOf: (file) =>
       sinks.includes(file.name) || isFileList(file)
         ? `${staging}${valuesFolder}${attempt}-${file.name}`
-        : below(key, publishedName(task, file, naming)),
+        : below(key, nameOf(file)),
   };
   try {
     const copies: (TableCopy | undefined)[] = [];
