@@ -15,7 +15,9 @@ import {
 } from "fanfold";
 import { beforeEach, describe, expect, it } from "vitest";
 import { loadTarWriter, TarSink } from "../../packages/formats/dist/folders/tar-sink.js";
+import { createSinkFactory } from "../../packages/formats/dist/index.js";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
+import { withWarnings } from "../../packages/formats/test/warnings.js";
 import { createRecordSource, planSplits } from "../../packages/tables/dist/index.js";
 import { tempFolder } from "../cluster/fanfold-process.js";
 
@@ -54,9 +56,25 @@ async function read<T>(format: Reader<T>, name: string, { splitBytes = 0, skipsB
   return { rows, bad, splits: splits.length };
 }
 
+async function namesIn(name: string, only?: string[], splitBytes = 0) {
+  const { result, warnings } = await withWarnings(() =>
+    read(inArchives(wholeFiles(), only && { only }), name, { splitBytes }),
+  );
+  return { names: result.rows.map(({ path }) => path.slice(at(name).length + 2)), warnings };
+}
+
+/** Paths that have a slash, a line break or a long character at each place where a header cuts them. */
+const oddNames = [
+  "007",
+  "1e3",
+  ...[88, 89, 90, 91, 97, 98, 99, 100, 101, 154, 155, 156].flatMap((length) =>
+    ["/x", "\nx", "é/x", "\n11 path=y\nx", " GNU.sparse.x"].map((end) => "n".repeat(length) + end),
+  ),
+];
+
 describe.runIf(hasPython(["pyarrow"], "archives of other programs"))("inArchives", () => {
   const python = pythonAnswers<{ dir: string; code: string }, null>(`
-import os, zipfile, pyarrow as pa, pyarrow.parquet as pq
+import io, os, tarfile, warnings, zipfile, pyarrow as pa, pyarrow.parquet as pq
 def zipped(name, method=zipfile.ZIP_DEFLATED, zip64=False):
     with zipfile.ZipFile(name, "w", method) as archive:
         for folder, _, names in sorted(os.walk("in")):
@@ -64,6 +82,17 @@ def zipped(name, method=zipfile.ZIP_DEFLATED, zip64=False):
                 path = os.path.join(folder, each)
                 if os.path.islink(path): continue
                 with archive.open(path[3:], "w", force_zip64=zip64) as member: member.write(open(path, "rb").read())
+warnings.simplefilter("ignore")
+def packed(names):
+    for name, format in [("gnu.tar", tarfile.GNU_FORMAT), ("pax.tar", tarfile.PAX_FORMAT)]:
+        with tarfile.open(name, "w", format=format) as archive:
+            for each in names:
+                member = tarfile.TarInfo(each)
+                member.size, member.pax_headers = 1, {"comment": "ü\\n12 size=999\\n"}
+                archive.addfile(member, io.BytesIO(b"x"))
+    with zipfile.ZipFile("a.zip", "w") as archive:
+        archive.comment = b"a comment"
+        for each in names: archive.writestr(each, "x")
 def answer(asked):
     os.chdir(asked["dir"])
     exec(asked["code"])`);
@@ -142,6 +171,59 @@ def answer(asked):
     await fails("in/a", "INPUT_UNSUPPORTED");
   });
 
+  it("finds the names that Python has stored", async () => {
+    await py(`packed(${JSON.stringify(oddNames)})`);
+    for (const name of ["gnu.tar", "pax.tar", "a.zip"]) {
+      expect(await namesIn(name)).toEqual({ names: oddNames, warnings: "" });
+      expect(await namesIn(name, ["**"], 9_000)).toEqual({ names: oddNames, warnings: "" });
+    }
+  });
+
+  it("ignores bytes after a zip archive, but takes no member's end for its own", async () => {
+    await py(
+      "zipfile.ZIP_FILECOUNT_LIMIT = 1; packed(['a', 'b']); zipfile.ZIP_FILECOUNT_LIMIT = 65535; os.rename('a.zip', '64.zip'); packed(['a', 'b'])",
+    );
+    write({ "a.zip": readFileSync(at("a.zip")), z: "z" });
+    for (const name of ["a.zip", "64.zip"])
+      for (const padding of [`echo >> ${name}`, `truncate -s 1M ${name}`]) {
+        sh(padding);
+        expect((await namesIn(name)).names).toEqual(["a", "b"]);
+      }
+    await py("zipped('outer.zip', zipfile.ZIP_STORED)");
+    sh("truncate -s -30 outer.zip; cat in/a.zip in/a.zip | head -c -40 > joined.zip");
+    for (const name of ["outer.zip", "joined.zip"])
+      await expect(namesIn(name)).rejects.toMatchObject({ code: "INPUT_CORRUPT" });
+  });
+
+  it("leaves out markers and exclusions, and names hidden and repeated members", async () => {
+    await py(
+      "packed(['o/a.txt', 'o/_b.txt', 'o/c.log', 'o/_SUCCESS', 'o/._a.txt', 'o/.d.txt', 'o/_skipped/e.txt', './o/c.log'])",
+    );
+    for (const name of ["gnu.tar", "a.zip"]) {
+      for (const only of [["**/*.txt"], ["!**/*.log"], ["!**/c.*", "**"], ["o/!(c*)"]])
+        expect((await namesIn(name, only)).names, only.join()).toEqual(["o/a.txt", "o/_b.txt"]);
+      expect(await namesIn(name, ["*/_S*", "*/.*", "!*/._*"])).toEqual({
+        names: ["o/_SUCCESS", "o/.d.txt"],
+        warnings: "",
+      });
+      for (const splitBytes of [0, 150])
+        expect((await namesIn(name, undefined, splitBytes)).warnings).toMatch(
+          /^.*hidden.* o\/\.d\.txt.*\n.* o\/c\.log more than once.*$/,
+        );
+    }
+  });
+
+  it("is the advice for an archive that is read as text, which is not tried again", async () => {
+    write({ text: "a", binary: Buffer.of(0xff, 0xfe, 0x80) });
+    sh("tar -cf text.tar in/text; tar -czf binary.tgz in/binary");
+    await py("zipped('a.zip')");
+    for (const name of ["text.tar", "binary.tgz", "a.zip"])
+      await expect(read(wholeFiles(), name)).rejects.toMatchObject({
+        message: expect.stringContaining("inArchives()"),
+        details: { retry: "never" },
+      });
+  });
+
   it("refuses an archive beyond its limits", async () => {
     write({ a: "x".repeat(5_000), b: "y", c: "z" });
     sh("tar -czf a.tgz -C in a b c");
@@ -187,4 +269,26 @@ it("a tar shard keeps paths of every length", async () => {
   sink.writeValue(paths.map((each) => ({ path: each, text: "text" })));
   sink.close();
   expect(execFileSync("tar", ["-tf", path], { encoding: "utf8" }).trim().split("\n")).toEqual(paths);
+});
+
+describe.runIf(hasPython(["webdataset"], "tar shards"))("WebDataset", () => {
+  const samplesOf = pythonAnswers<string, string[]>(`
+import hashlib, webdataset
+def answer(path):
+    return [each["__key__"] + ".bin " + hashlib.sha1(each["bin"]).hexdigest() for each in webdataset.WebDataset(path, shardshuffle=False)]`);
+
+  it("reads every sample of a compressed shard", async () => {
+    const [{ writer }, sinks] = [inArchives(wholeFiles(), { compression: "gzip" }), createSinkFactory()];
+    const rows = oddNames
+      .filter((name) => !/\s/.test(name))
+      .map((name, n) => ({ path: `${name}.bin`, bytes: Buffer.alloc(n * 6_007, digest(name)) }));
+    await sinks.load?.([writer]);
+    const sink = sinks.open(writer, at("shard"));
+    for (const row of rows) sink.writeValue(row);
+    expect(await samplesOf(sink.close().path)).toEqual(
+      rows.map(({ path, bytes }) => `${path} ${digest(bytes)}`),
+    );
+    sh("gzip -t shard.tar.gz");
+    expect((await namesIn("shard.tar.gz")).names).toEqual(rows.map(({ path }) => path));
+  });
 });

@@ -39,6 +39,7 @@ export type { FileLook } from "./format.js";
 export { type Compression, checkIsText, compressionOf } from "./input-content.js";
 export { formatReader } from "./known-formats.js";
 export { readListedFile } from "./listed-files.js";
+export { isMarker } from "./marker-names.js";
 export { beginningOf, type OpenInput, openRange } from "./open-input.js";
 export { SourceRecords, sourceFailed, withoutFunctions } from "./own/source-records.js";
 export type { Constant, FileView, ViewColumn } from "./parquet/file-view.js";

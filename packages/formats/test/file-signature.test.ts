@@ -43,11 +43,11 @@ describe("an input that is not text", () => {
       const archive = execFileSync("tar", ["-C", folder, `--format=${format}`, "-c", "words.txt"]);
       const plain = fileOf(folder, `${format}.data`, archive);
       expect(await refusalOf(plain)).toContain(
-        `is a tar archive, not text; convert it to text first: tar -xf ${plain}`,
+        `is a tar archive, not text; read its members with inArchives(), or convert it to text first: tar -xf ${plain}`,
       );
       const packed = fileOf(folder, `${format}.gz`, gzipSync(archive));
       expect(await refusalOf(packed)).toContain(
-        `is a tar archive, not text; convert it to text first: tar -xf ${packed}`,
+        `is a tar archive, not text; read its members with inArchives(), or convert it to text first: tar -xf ${packed}`,
       );
     }
     const twice = fileOf(folder, "twice.xz.gz", gzipSync(Buffer.from(samples.xz, "base64")));

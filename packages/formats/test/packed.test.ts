@@ -122,7 +122,7 @@ describe.each(programs)("input packed by %s", (program) => {
     expect(await refusalOf(path)).toMatchObject({
       code: "INPUT_UNSUPPORTED",
       message: expect.stringContaining(
-        `is a tar archive, not text; convert it to text first: tar -xf ${path}`,
+        `is a tar archive, not text; read its members with inArchives(), or convert it to text first: tar -xf ${path}`,
       ),
     });
     const table = fileOf(folder, "table", packed("town,people\nUlm,12\n"));

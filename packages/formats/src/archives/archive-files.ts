@@ -3,8 +3,9 @@ import { setImmediate as endOfTurn } from "node:timers/promises";
 import { type ArchiveSpec, type InputRange, type ReaderSpec, readerFacts } from "@fanfold/job";
 import { inputName, recordBytesMax } from "@fanfold/stores";
 import { inputOf, type OpenInput, openRange } from "../open-input.js";
-import type { Warn } from "../reader-warning.js";
+import { isFirstWarning, type Warn } from "../reader-warning.js";
 import { fill, type Member, memberPath } from "./archive-member.js";
+import { memberChoice, plainName } from "./member-choice.js";
 import { MemberFile } from "./member-file.js";
 import { tarMembers } from "./tar-members.js";
 import { isZip, zipMembers } from "./zip-members.js";
@@ -30,13 +31,18 @@ export async function* archivedFiles(
   const spec = reader.archives!;
   const { range } = archive.file;
   const { unit } = readerFacts[reader.kind];
-  const isChosen = await choiceOf(spec);
+  const choice = await memberChoice(range.path, spec, warn);
+  const [isZipped, isWhole] = [isZip(archive.head), range.end - range.start === range.fileBytes];
   let [example, chosen]: [string | undefined, number] = [undefined, 0];
-  const members = isZip(archive.head) ? zipMembers(archive.file, spec) : tarMembers(archive, spec, warn);
+  const members = isZipped
+    ? zipMembers(archive.file, spec, range.start === 0 ? choice.see : undefined)
+    : tarMembers(archive, spec, warn);
   for await (const member of members) {
-    const name = member?.name.replace(/^(?:\.?\/)+/, "");
+    const name = member && plainName(member.name);
+    // `archiveCuts` has seen the names of a tar file that is divided.
+    if (name !== undefined && !isZipped && isWhole) choice.see(name);
     example ??= name;
-    if (member === undefined || !isChosen(name!)) {
+    if (member === undefined || !choice.has(name!)) {
       yield undefined;
       continue;
     }
@@ -46,18 +52,13 @@ export async function* archivedFiles(
     const path = memberPath(range.path, name!);
     yield { path, use: (read) => using({ archive, member, path, reader }, read) };
   }
-  if (chosen === 0 && example !== undefined && range.end - range.start === range.fileBytes)
+  if (chosen > 0 || !isWhole) return;
+  if (example === undefined) warn("no members", `${inputName(range.path)} has no files`);
+  else
     warn(
       "no members",
       `inArchives reads no member of ${inputName(range.path)}, which has paths such as ${example}; a glob for any depth looks like "**/*.html"`,
     );
-}
-
-async function choiceOf({ only }: ArchiveSpec): Promise<(name: string) => boolean> {
-  // macOS adds a file whose name starts with "._" for each member.
-  if (only === undefined) return (name) => !/(?:^|\/)\.(?!\.\/)/.test(name);
-  const { default: picomatch } = await import("picomatch");
-  return picomatch([...only], { windows: false });
 }
 
 interface Opening {
@@ -100,6 +101,7 @@ export async function archiveCuts(
     wanted,
     mayWalk,
   }: { readonly file: InputRange; readonly wanted: readonly number[]; readonly mayWalk: boolean },
+  warn: (message: string) => void,
 ): Promise<readonly number[]> {
   const archive = await openRange(file);
   try {
@@ -107,13 +109,17 @@ export async function archiveCuts(
     if (isZip(archive.head)) return wanted.filter((_, index) => (index + 1) % stride === 0);
     if (!mayWalk) return [];
     const cuts: number[] = [];
+    const choice = await memberChoice(file.path, spec, (kind, message) => {
+      if (isFirstWarning(file, kind)) warn(message);
+    });
     let [next, count] = [0, 0];
     for await (const member of tarMembers(archive, spec)) {
       if (++count % membersPerTurn === 0) await endOfTurn();
-      if (member === undefined || member.start < wanted[next]!) continue;
+      if (member === undefined) continue;
+      choice.see(member.name);
+      if (next === wanted.length || member.start < wanted[next]!) continue;
       cuts.push(member.start);
       while (wanted[next]! <= member.start) next += 1;
-      if (next === wanted.length) break;
     }
     return cuts;
   } finally {

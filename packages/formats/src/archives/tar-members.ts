@@ -22,7 +22,7 @@ export interface TarMember extends Member {
   readonly start: number;
 }
 
-type Extension = { path?: string | undefined; size?: number | undefined; isSparse?: boolean };
+type Extension = { path?: string; size?: number; isSparse?: boolean };
 
 /** Yields the regular files that begin in the input's range, which must start at a header. */
 export async function* tarMembers(
@@ -30,7 +30,7 @@ export async function* tarMembers(
   spec: ArchiveSpec,
   warn?: Warn,
 ): AsyncGenerator<TarMember | undefined, void, undefined> {
-  const [{ Header }, { Pax }] = await Promise.all([import("tar/header"), import("tar/pax")]);
+  const { Header } = await import("tar/header");
   const { path, end, fileBytes } = input.file.range;
   const tape = new Tape(input, new ArchiveLimits(input.file.range, spec));
   const block = Buffer.allocUnsafe(tarBlockBytes);
@@ -46,17 +46,18 @@ export async function* tarMembers(
       if (start % passedBytes === 0) yield undefined;
       continue;
     }
-    const header = tape.checked(() => new Header(block));
+    // The header needs the whole path, because one that is cut after a slash would make a file a folder.
+    const header = tape.checked(() => new Header(block, 0, extension));
     const isExtension = /^(?:.*ExtendedHeader|NextFileHas.*|OldGnuLongPath)$/.test(header.type);
-    const bytes = (isExtension ? undefined : extension.size) ?? header.size ?? 0;
+    const bytes =
+      (isExtension || header.type === "Directory" ? undefined : extension.size) ?? header.size ?? 0;
     const next = tape.position + Math.ceil(bytes / tarBlockBytes) * tarBlockBytes;
     tape.limits.add(isExtension ? 0 : 1, bytes + (isExtension ? tarBlockBytes : 0));
     if (isExtension) {
-      const text = await tape.text(bytes);
-      if (/^(?:Old)?ExtendedHeader$/.test(header.type)) {
-        const { path: name = extension.path, size } = Pax.parse(text);
-        extension = { path: name, size, isSparse: text.includes(" GNU.sparse.") };
-      } else if (header.type.endsWith("LongPath")) extension.path = text.split("\0")[0];
+      const content = await tape.content(bytes);
+      if (/^(?:Old)?ExtendedHeader$/.test(header.type))
+        extension = { ...extension, ...paxExtension(content) };
+      else if (header.type.endsWith("LongPath")) extension.path = content.toString().split("\0")[0]!;
       yield* tape.passTo(next);
       continue;
     }
@@ -73,6 +74,22 @@ export async function* tarMembers(
     yield* tape.passTo(next);
     [start, extension] = [next, {}];
   }
+}
+
+/** Parses the records `LENGTH KEY=VALUE\n` of a pax header. Only its length in bytes ends a record, because a value may hold any bytes. */
+function paxExtension(content: Buffer): Extension {
+  const [text, start] = [content.toString("latin1"), /^(\d+) ([^=\n]+)=/gm];
+  const extension: Extension = {};
+  for (let found = start.exec(text); found !== null; found = start.exec(text)) {
+    const [key, end] = [found[2]!, found.index + Number(found[1])];
+    if (end <= start.lastIndex || text[end - 1] !== "\n") continue;
+    const value = content.toString("utf8", start.lastIndex, end - 1).split("\0")[0]!;
+    if (key === "path" && value !== "") extension.path = value;
+    else if (key === "size" && /^\d+$/.test(value)) extension.size = Number(value);
+    else if (key.startsWith("GNU.sparse.")) extension.isSparse = true;
+    start.lastIndex = end;
+  }
+  return extension;
 }
 
 /** The decompressed bytes of an archive, and the position in them. */
@@ -110,11 +127,11 @@ class Tape {
     throw at === 0 ? this.#noArchive() : damaged(this.#path, `there is no valid tar header at byte ${at}`);
   }
 
-  async text(bytes: number): Promise<string> {
+  async content(bytes: number): Promise<Buffer> {
     if (bytes > extensionBytesMax) throw damaged(this.#path, `a header has ${bytes} bytes`);
     const buffer = Buffer.allocUnsafe(bytes);
     await fill(this.reader(bytes), buffer);
-    return buffer.toString();
+    return buffer;
   }
 
   /** Returns a reader of the next `bytes` bytes. */

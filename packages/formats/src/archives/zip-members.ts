@@ -4,13 +4,17 @@ import { pipeline } from "node:stream";
 import { crc32, createInflateRaw, inflateRawSync } from "node:zlib";
 import { type ArchiveSpec, FanfoldError } from "@fanfold/job";
 import { type ByteReader, bytesAt, HeldBytes, type InputFile, openFile } from "@fanfold/stores";
-import type { Entry } from "yauzl";
+import type { Entry, ZipFile } from "yauzl";
 import { unsupported } from "../file-errors.js";
 import { ArchiveLimits, damaged, type Members, memberPath } from "./archive-member.js";
 
 const methods = { stored: 0, deflated: 8 } as const;
 const flags = { encrypted: 1, utf8: 0x800 } as const;
 const localHeader = { bytes: 30, signature: 0x04034b50, nameLengthAt: 26, extraLengthAt: 28 } as const;
+const endRecord = { bytes: 22, directoryBytesAt: 12, directoryAt: 16, commentLengthAt: 20 } as const;
+const zip64End = { bytes: 56, locatorBytes: 20 } as const;
+/** The end record is searched in this many final bytes, which hold its comment and the padding to a large block. */
+const tailBytesMax = 2 * 1024 * 1024;
 /** Members up to this size are inflated in one call, which is much faster than a stream. */
 const atOnceBytesMax = 4 * 1024 * 1024;
 const chunkBytes = 256 * 1024;
@@ -25,14 +29,15 @@ export function isZip(head: Buffer): boolean {
   return ["PK\x03\x04", "PK\x05\x06", "PK\x07\x08"].includes(head.toString("latin1", 0, 4));
 }
 
-/** Yields the regular files that begin in the file's range. */
-export async function* zipMembers(file: InputFile, spec: ArchiveSpec): Members {
+/** Yields the regular files that begin in the file's range. Before that, `see` gets the names of all. */
+export async function* zipMembers(file: InputFile, spec: ArchiveSpec, see?: (name: string) => void): Members {
   const listed: Listed[] = [];
   // The directory is read through a file of its own, so that it does not count as progress.
   const directory = await openFile({ ...file.range, start: 0, end: file.range.fileBytes });
   try {
     let count = 0;
     for await (const entry of entriesOf(directory, spec)) {
+      see?.(entry.name);
       if (entry.start >= file.range.start && entry.start < file.range.end) listed.push(entry);
       if (++count % entriesPerTurn === 0) yield undefined;
     }
@@ -52,9 +57,16 @@ async function* entriesOf(file: InputFile, spec: ArchiveSpec): AsyncGenerator<Li
   const { path, fileBytes } = file.range;
   const limits = new ArchiveLimits(file.range, spec);
   try {
-    const reader = Object.assign(Reflect.construct(yauzl.RandomAccessReader, []), { read: readerOf(file) });
     const options = { lazyEntries: true, decodeStrings: false, autoClose: false };
-    const zip = await yauzl.fromRandomAccessReaderPromise(reader, fileBytes, options);
+    const open = (bytes: number): Promise<ZipFile> => {
+      const reader = Object.assign(Reflect.construct(yauzl.RandomAccessReader, []), { read: readerOf(file) });
+      return yauzl.fromRandomAccessReaderPromise(reader, bytes, options);
+    };
+    const zip = await open(fileBytes).catch(async (error: unknown) => {
+      const bytes = error instanceof FanfoldError ? undefined : await unpaddedBytes(file);
+      if (bytes === undefined) throw error;
+      return open(bytes);
+    });
     limits.add(zip.entryCount, 0);
     for await (const entry of zip.eachEntry()) {
       const { compressedSize, uncompressedSize, crc32, compressionMethod, generalPurposeBitFlag } = entry;
@@ -82,6 +94,24 @@ async function* entriesOf(file: InputFile, spec: ArchiveSpec): AsyncGenerator<Li
   } catch (error) {
     throw error instanceof FanfoldError ? error : damaged(path, (error as Error).message);
   }
+}
+
+/** Returns the size of the archive without the bytes that follow it, which `yauzl` refuses; undefined if it has no sound end. */
+async function unpaddedBytes(file: InputFile): Promise<number | undefined> {
+  const start = Math.max(0, file.range.fileBytes - tailBytesMax);
+  const tail = await bytesAt(file, start, file.range.fileBytes - start);
+  const at = tail.lastIndexOf("PK\x05\x06");
+  if (at < 0 || at + endRecord.bytes > tail.length) return undefined;
+  const end = at + endRecord.bytes + tail.readUInt16LE(at + endRecord.commentLengthAt);
+  const locator = at - zip64End.locatorBytes;
+  const statedAt =
+    tail.toString("latin1", locator, locator + 4) === "PK\x06\x07"
+      ? Number(tail.readBigUInt64LE(locator + 8)) + zip64End.bytes + zip64End.locatorBytes
+      : tail.readUInt32LE(at + endRecord.directoryAt) + tail.readUInt32LE(at + endRecord.directoryBytesAt);
+  // In a truncated archive, the record may belong to a member that is an archive too, or further members may follow it.
+  return statedAt === start + at && end <= tail.length && !tail.includes("PK\x03\x04", end)
+    ? start + end
+    : undefined;
 }
 
 type Done = (error: unknown, count?: number) => void;

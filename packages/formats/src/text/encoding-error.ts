@@ -22,9 +22,11 @@ const nearBytes = 32 * 1024;
 
 /** Returns the error for `bytes`, which start at `offset` in the file and contain invalid UTF-8. */
 export function invalidText(path: string, bytes: Buffer, offset: number, rules: TextRules): FanfoldError {
-  const refused = (message: string, place: number): FanfoldError =>
-    new FanfoldError("INPUT_ENCODING", message, { details: { path, offset: place } });
   const signature = offset === 0 ? signatureOf(bytes) : undefined;
+  const refused = (message: string, place: number): FanfoldError =>
+    new FanfoldError("INPUT_ENCODING", message, {
+      details: { path, offset: place, ...(signature && { retry: "never" }) },
+    });
   if (signature !== undefined) return refused(notText(path, signature).message, offset);
   const { start, line } = firstInvalidLine(bytes);
   const column = line.toString().indexOf("\uFFFD") + 1;

@@ -152,8 +152,9 @@ export function insideCompressed(inner: Signature, program: string): Signature {
 
 /** Returns the error for a binary file that was to be read as text. */
 export function notText(path: string, signature: Signature): FanfoldError {
-  const message = `${inputName(path)} is ${signature.is}, not text; ${adviceFor(path, signature)}`;
-  return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path } });
+  const members = signature === tar || signature === zip ? "read its members with inArchives(), or " : "";
+  const message = `${inputName(path)} is ${signature.is}, not text; ${members}${adviceFor(path, signature)}`;
+  return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path, retry: "never" } });
 }
 
 function adviceFor(path: string, { filter, extract, reader }: Signature): string {

@@ -3,20 +3,8 @@
  * is meant for markers such as `_SUCCESS`, but data has such names too: cameras write `_DSC0002.JPG`.
  */
 import { extname, sep } from "node:path";
+import { isMarker } from "@fanfold/formats";
 import { inputFilesMax } from "./file-finder.js";
-
-/** Names that hold no data of an input. A marker that is missing here only causes a warning. */
-const markers: readonly RegExp[] = [
-  // Fanfold
-  /^_(?:SUCCESS|PENDING|skipped|loads)$|^(?:\..+)?\.fanfold(?:-|$)|^\.storage-check-/,
-  // Hadoop, Spark, Hive and Parquet
-  /^_(?:temporary|metadata|common_metadata|spark_metadata|(?:started|committed)_\w+)$/,
-  /^\..+\.crc$|^\.(?:spark|hive)-staging/,
-  // Delta Lake and Hudi
-  /^_(?:delta_log|change_data|symlink_format_manifest)$|^\.hoodie/,
-  // macOS, Git and Jupyter
-  /^\._|^\.(?:DS_Store|git|gitignore|gitattributes|gitkeep|keep|ipynb_checkpoints)$/,
-];
 
 const namesShownMax = 3;
 const hiddenName = /(?<=^|[\\/])[._][^\\/]*/g;
@@ -41,7 +29,7 @@ export class IgnoredNames {
     if (found === undefined || this.#paths.size >= inputFilesMax) return;
     const end = found.index + found[0].length;
     const path = root + below.slice(0, end);
-    if (this.#paths.has(path) || markers.some((marker) => marker.test(found[0])) || !isChosen(path)) return;
+    if (this.#paths.has(path) || isMarker(found[0]) || !isChosen(path)) return;
     this.#paths.set(path, end < below.length);
   }
 

@@ -67,6 +67,9 @@ export async function listInputFiles(
     };
     for await (const file of mapInParallel(paced(paths), found.opensAtATime, plan))
       if (file !== undefined) checkFileCount(files.push(file));
+    // A share that is not mounted looks like this, and the job would replace its output with nothing.
+    if (paths.length === 0 && options.selection === undefined && options.isChosen === undefined)
+      options.warn?.(`the input ${input} has no files, so it gives no rows`);
     const mixed = mixedOutputWarning(input, added, found.outputs);
     if (mixed !== undefined) options.warn?.(mixed);
   }

@@ -17,7 +17,7 @@ import {
   type ScanRequest,
   type Split,
 } from "@fanfold/job";
-import { inTurns, type Steps } from "@fanfold/stores";
+import { inputName, inTurns, isStandardInput, type Steps } from "@fanfold/stores";
 import { chosenFiles } from "./chosen-files.js";
 import type { FileSelection, PlannedFile } from "./file-finder.js";
 import { checkManagedTables } from "./managed-tables.js";
@@ -113,6 +113,8 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
     warn,
   });
   const files = listed.filter((file) => keepsEmpty || file.bytes > 0);
+  if (files.length === 0 && listed.some(({ path }) => !isStandardInput(path)))
+    warn(`the input has no rows, because all its files are empty, such as ${inputName(listed[0]!.path)}`);
   if (reader.kind === "parquet") await checkManagedTables(files, inputs, warn);
   if (isArchived || acceptsAll) return await splitsOfFiles(files, request);
   const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));
@@ -151,7 +153,7 @@ export async function splitsOfFiles(
   const cuts = new Map<PlannedFile, readonly number[]>();
   for (const file of files) {
     const parts = partsOf(file);
-    if (parts > 1) cuts.set(file, await cutsOf(file, parts, { reader, mayWalk }));
+    if (parts > 1) cuts.set(file, await cutsOf(file, parts, { reader, mayWalk, warn: request.warn }));
   }
   const splits = await inTurns(
     stable?.pack(files, (file) => rangesOf(file, cuts.get(file) ?? [])) ??
@@ -170,13 +172,17 @@ function lookedAt(files: readonly PlannedFile[]): readonly PlannedFile[] {
 async function cutsOf(
   file: PlannedFile,
   parts: number,
-  { reader, mayWalk }: { readonly reader: ReaderSpec; readonly mayWalk: boolean },
+  {
+    reader,
+    mayWalk,
+    warn = console.warn,
+  }: Pick<SplitRequest, "reader" | "warn"> & { readonly mayWalk: boolean },
 ): Promise<readonly number[]> {
   const even = Array.from({ length: parts - 1 }, (_, index) =>
     Math.floor((file.bytes / parts) * (index + 1)),
   );
   if (reader.archives !== undefined)
-    return await archiveCuts(reader.archives, { file: wholeOf(file), wanted: even, mayWalk });
+    return await archiveCuts(reader.archives, { file: wholeOf(file), wanted: even, mayWalk }, warn);
   const starts = (await formatReader(reader).cuts?.(reader, wholeOf(file), even)) ?? even;
   return starts.filter((start) => start < file.bytes);
 }
