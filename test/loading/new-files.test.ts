@@ -68,6 +68,17 @@ describe("newFiles()", () => {
     expect(project.lines("a")).toEqual(["1", "1", "2", "2", "3"]);
   });
 
+  it("loads a new file with several hard links once", async () => {
+    const project = loading("{ maxFiles: 2 }");
+    linkSync(project.put("a.jsonl", [1]), join(project.input, "b.jsonl"));
+    project.put("c.jsonl", [2]);
+    const result = await project.run();
+    expect(result.newFiles).toEqual({ loaded: 2, waiting: 0 });
+    expect(warningsOf(result)).toMatch(/hard links.*b\.jsonl/);
+    expect(warningsOf(await project.run())).toBe("");
+    expect(project.lines("a")).toEqual(["1", "2"]);
+  });
+
   it("knows a loaded file under another path", async () => {
     const project = loading();
     const one = project.put("1.jsonl", [1]);

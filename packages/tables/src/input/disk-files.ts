@@ -345,9 +345,10 @@ class Search {
   brokenLink: string | undefined;
 }
 
-function foundFileOf(path: string, { size, mtimeMs, ino, birthtimeMs }: Stats): FoundFile {
+function foundFileOf(path: string, { size, mtimeMs, dev, ino, nlink, birthtimeMs }: Stats): FoundFile {
   // The time of birth tells a file from an earlier one with the same inode number.
-  return { path, bytes: size, modifiedMs: mtimeMs, identity: `${ino}-${birthtimeMs}` };
+  const file = { path, bytes: size, modifiedMs: mtimeMs, identity: `${ino}-${birthtimeMs}` };
+  return nlink > 1 ? { ...file, linkKey: `${dev} ${file.identity} ${size} ${mtimeMs}` } : file;
 }
 
 function opened(path: string, { isText }: ListOptions): Awaited<ReturnType<FoundFiles["open"]>> {

@@ -26,6 +26,8 @@ export interface PlannedFile {
 export interface FoundFile extends Pick<PlannedFile, "path" | "bytes" | "modifiedMs" | "version"> {
   /** Set on a disk. It is the same under each path of a file, and after a rename. */
   readonly identity?: string;
+  /** Set for a file with several hard links, and equal for all of them. */
+  readonly linkKey?: string;
 }
 
 /** Chooses among all files of the inputs. The others are never opened. */

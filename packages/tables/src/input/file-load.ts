@@ -212,7 +212,27 @@ export class FileLoad {
       warn(
         `These files were loaded under other paths, and are not read again: ${listOf(moved)}. To read one again, use --reload.`,
       );
-    return result;
+    return {
+      ...result,
+      fresh: this.#oneLinkEach(result.fresh, result.again),
+      again: this.#oneLinkEach(result.again, []),
+    };
+  }
+
+  /** Keeps the first path of each file. Later runs recognize its other links by their identity. */
+  #oneLinkEach(files: readonly FoundFile[], taken: readonly FoundFile[]): FoundFile[] {
+    const seen = new Set(taken.map(({ linkKey }) => linkKey));
+    const [kept, links]: [FoundFile[], string[]] = [[], []];
+    for (const file of files) {
+      if (file.linkKey !== undefined && seen.has(file.linkKey)) links.push(file.path);
+      else kept.push(file);
+      seen.add(file.linkKey);
+    }
+    if (links.length > 0)
+      this.#options.warn(
+        `These paths are hard links to other files of the input, and a file is loaded only once: ${listOf(links)}.`,
+      );
+    return kept;
   }
 
   /** Finds the latest record of each file: by its path, or else by its identity. */
