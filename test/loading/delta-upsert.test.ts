@@ -52,6 +52,61 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow"], "merges into Delta tables")
     },
   );
 
+  it.each(["[]", '["code"]'])(
+    "ignores final blanks only in a key of CHAR(n), with partitionBy %s",
+    async (partitionBy) => {
+      const project = new Project().define(
+        "jsonLines()",
+        `t: rows.write(delta({ fields: { code: "string", tag: "string", n: "bigint" },
+      upsert: ["code", "tag"], newer: "n", deleteIf: "gone", partitionBy: ${partitionBy} }))`,
+      );
+      await python(
+        project.table,
+        `
+schema = pa.schema([pa.field(name, pa.string(), metadata={"__CHAR_VARCHAR_TYPE_STRING": type}) for name, type in [("code", "char(4)"), ("tag", "varchar(4)")]] + [("n", pa.int64())])
+for code in ["a   ", "b", "c   "]: write_deltalake(path, pa.table([[code], ["x"], [1]], schema=schema), mode="append", partition_by=${partitionBy})`,
+      );
+      const changes = [
+        ["a", "x", 3],
+        ["a ", "x", 2],
+        ["a", "x ", 4],
+        ["b  ", "x", 5],
+        ["c", "x", 6, true],
+      ];
+      await project.runOn(
+        changes.map(([code, tag, n, gone]) => ({ code, tag, n, gone })),
+        { reducers: 3 },
+      );
+      expect(
+        await python(project.table, 'result = sorted(row["n"] for row in query(path, "select n from t"))'),
+      ).toEqual([3, 4, 5]);
+    },
+  );
+
+  it("writes and rewrites required fields of missing structs so that pyarrow reads them", async () => {
+    const fields = `{ id: "int32", day: "int32", box: optional(struct({ size: struct({ w: "int32", h: "int32?" }), tags: "string[]",
+      parts: list(optional(struct({ no: "int32" }))), named: mapOf(optional(struct({ no: "int32" }))) })) }`;
+    const project = new Project().define(
+      "jsonLines()",
+      `t: rows.write(delta({ fields: ${fields}, upsert: "id" })),
+      p: rows.write(delta({ fields: ${fields}, partitionBy: ["day"] }))`,
+    );
+    const full = {
+      size: { w: 1, h: 2 },
+      tags: ["a", "b"],
+      parts: [null, { no: 3 }],
+      named: { a: { no: 4 }, b: null },
+    };
+    const bare = { size: { w: 5, h: null }, tags: [], parts: [], named: {} };
+    const rows = [full, null, bare, null].map((box, id) => ({ id, day: 1, box }));
+    await project.runOn(rows, { reducers: 1 });
+    await project.runOn([rows[3]]);
+    const read =
+      'result = DeltaTable(path).to_pyarrow_table().sort_by("id").to_pylist(maps_as_pydicts="strict")';
+    expect(await python(project.table, read)).toEqual(rows);
+    expect(await python(join(project.out, "p"), read)).toEqual([...rows, rows[3]]);
+  });
+
   it("rewrites only the files that hold a key, and does not open those that the statistics rule out", async () => {
     const project = upserting();
     await python(

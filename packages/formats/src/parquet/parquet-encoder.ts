@@ -1,5 +1,6 @@
 /** Writes each group of rows as a row group: for each leaf of each column, a chunk of pages in version 2, compressed with Snappy or zstd. */
 
+import type { ColumnSpec } from "@fanfold/job";
 import type {
   ColumnChunk,
   ColumnMetaData,
@@ -11,12 +12,14 @@ import type {
 import type { ColumnBuffer } from "../columns/column-buffers.js";
 import type { TypedColumn } from "../columns/table-schema.js";
 import type { TableEncoder } from "../columns/table-sink.js";
+import type { WriterOf } from "../format.js";
 import { compressorOf } from "../output-compression.js";
 import { type ChunkValues, chunkValuesOf, wideDecimalsOf, widthOf } from "./chunk-values.js";
 import { type Leaf, leavesOf } from "./column-leaves.js";
 import { repeatedRun, runsOf } from "./hybrid-runs.js";
 import { type ThriftWriters, thriftWriters } from "./parquet-library.js";
 import { schemaOf } from "./parquet-schema.js";
+import { withoutRequiredLevels } from "./required-fields.js";
 import { snappyCompress } from "./snappy-compress.js";
 
 type Statistics = NonNullable<ColumnMetaData["statistics"]>;
@@ -39,15 +42,22 @@ export class ParquetEncoder implements TableEncoder {
   readonly #columns: readonly TypedColumn[];
   readonly #schemas: readonly (readonly SchemaElement[])[];
   readonly #append: (bytes: Uint8Array) => void;
+  /** The columns that the log of a table describes too. */
+  readonly #logged: ReadonlyMap<string, ColumnSpec>;
   readonly #isZstd: boolean;
   readonly #groups: RowGroup[] = [];
   readonly #indexes: { readonly chunk: ColumnChunk; readonly offsetIndex: OffsetIndex }[] = [];
 
   /** @throws `UnfitValue` for a type that Parquet cannot store */
-  constructor(columns: readonly TypedColumn[], append: (bytes: Uint8Array) => void, compression?: string) {
+  constructor(
+    columns: readonly TypedColumn[],
+    append: (bytes: Uint8Array) => void,
+    { compression, table, fields }: WriterOf<"parquet">,
+  ) {
+    this.#logged = new Map(table && fields?.map((field) => [field.name, field]));
     this.#isZstd = compression === "zstd";
     this.#columns = columns;
-    this.#schemas = columns.map(({ name, type }) => schemaOf(name, type));
+    this.#schemas = columns.map(({ name, type }) => schemaOf(name, type, this.#logged.get(name)));
     this.#append = append;
     this.#put(magic);
   }
@@ -56,7 +66,7 @@ export class ParquetEncoder implements TableEncoder {
     const start = this.#thrift.offset;
     const columns = this.#columns.flatMap(({ name }, index) => {
       const elements = this.#schemas[index]!.filter((element) => element.type !== undefined);
-      const leaves = leavesOf(name, buffers[index]!);
+      const leaves = withoutRequiredLevels(leavesOf(name, buffers[index]!), this.#logged.get(name));
       const values = leaves.map(({ buffer }, n) =>
         elements[n]!.type === "BYTE_ARRAY" && elements[n]!.converted_type === "DECIMAL"
           ? wideDecimalsOf(buffer)

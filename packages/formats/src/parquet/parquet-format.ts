@@ -27,7 +27,7 @@ export const parquetWriter: FormatWriter<WriterOf<"parquet">> = {
   load: loadThriftWriters,
   open: (spec, fileStem, memory) =>
     new TableSink(`${fileStem}.parquet`, spec, {
-      begin: (columns, append) => new ParquetEncoder(columns, append, spec.compression),
+      begin: (columns, append) => new ParquetEncoder(columns, append, spec),
       memory,
     }),
 };

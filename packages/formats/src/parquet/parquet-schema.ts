@@ -1,6 +1,6 @@
 /** Builds the schema of a Parquet output file. */
 
-import { type DecimalType, digitsOf, isDecimalType } from "@fanfold/job";
+import { type ColumnSpec, type DecimalType, digitsOf, isDecimalType } from "@fanfold/job";
 import type { SchemaElement } from "hyparquet";
 import { int64DigitsMax } from "../columns/buffer-kinds.js";
 import type { ColumnType } from "../columns/column-types.js";
@@ -34,28 +34,35 @@ const schemaElements: Readonly<
   nothing: { type: "INT32", logical_type: { type: "NULL" } },
 };
 
-/** Returns the schema elements of a column and all its nested parts. */
-export function schemaOf(name: string, type: ColumnType): SchemaElement[] {
+/** Returns the schema elements of a column and all its nested parts. The structs in `declared` may have required fields. */
+export function schemaOf(name: string, type: ColumnType, declared?: ColumnSpec): SchemaElement[] {
+  const nested = declared?.nested;
+  const item = nested?.kind === "list" ? nested.item : undefined;
   const optional = { name, repetition_type: "OPTIONAL" } as const;
   if (type.kind === "list" && type.isMap && type.item.kind === "object") {
     return [
       { ...optional, num_children: 1, converted_type: "MAP", logical_type: { type: "MAP" } },
       { name: "key_value", repetition_type: "REPEATED", num_children: 2 },
       { name: "key", repetition_type: "REQUIRED", ...schemaElements.string },
-      ...schemaOf("value", type.item.fields.get("value")!),
+      ...schemaOf("value", type.item.fields.get("value")!, item),
     ];
   }
   if (type.kind === "list") {
     return [
       { ...optional, num_children: 1, converted_type: "LIST", logical_type: { type: "LIST" } },
       { name: "list", repetition_type: "REPEATED", num_children: 1 },
-      ...schemaOf("element", type.item),
+      ...schemaOf("element", type.item, item),
     ];
   }
   if (type.kind === "object") {
     if (type.fields.size === 0)
       throw unfit(name, "has only objects without fields, which Parquet cannot store");
-    const fields = [...type.fields].flatMap(([field, inner]) => schemaOf(field, inner));
+    const parts = new Map(nested?.kind === "struct" ? nested.fields : []);
+    const fields = [...type.fields].flatMap(([field, inner]) => {
+      const elements = schemaOf(field, inner, parts.get(field));
+      if (parts.get(field)?.isOptional === false) elements[0]!.repetition_type = "REQUIRED";
+      return elements;
+    });
     return [{ ...optional, num_children: type.fields.size }, ...fields];
   }
   return [

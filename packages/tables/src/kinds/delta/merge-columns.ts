@@ -9,6 +9,7 @@ import {
   type UpsertSpec,
   type WriterSpec,
 } from "@fanfold/job";
+import type { DeltaType } from "./delta-schema.js";
 
 /** A row of the job: the values of `MergeColumns.fields` or, if it deletes its key, those of `compared`. */
 export type Change = readonly [isDeletion: boolean, cells: readonly unknown[]];
@@ -37,7 +38,10 @@ export class MergeColumns {
     this.compared = newer === undefined ? this.keys : [...this.keys, named(newer)];
   }
 
-  /** Returns a function that checks a row of the job, and returns it with its key. @throws `VALUE_UNSUPPORTED` */
+  /**
+   * Returns a function that checks a row of the job, and returns it with its key for the shuffle. That key has no final blanks,
+   * because the table may ignore them. @throws `VALUE_UNSUPPORTED`
+   */
   changes(): (row: unknown) => readonly [key: unknown, change: Change] {
     const { key, deleteIf } = this.upsert;
     const layoutOf = (
@@ -57,18 +61,33 @@ export class MergeColumns {
         throw unfit(`the field "${deleteIf}" of deleteIf must be true, false or missing`);
       const { cellsOf, keyAt } = isDeletion ? deletions : upserts;
       const cells = cellsOf(row);
-      return [keyFrom(keyAt.map((at) => cells[at])), [isDeletion, cells]];
+      return [keyFrom(keyAt.map((at) => unpadded(cells[at]))), [isDeletion, cells]];
     };
   }
 
-  /** Returns a function that gives the key of a stored row, in the form of `changes`; undefined if a part of it is null. */
-  storedKeys(): (row: Row) => unknown {
+  /** Returns the values of a change's key, as the job gave them. */
+  keyCells([isDeletion, cells]: Change): unknown[] {
+    return this.keys.map((field, index) => cells[isDeletion ? index : this.fields.indexOf(field)]);
+  }
+
+  /** Returns the key with these values. Final blanks do not count in the `padded` columns. */
+  keyOf(cells: readonly unknown[], padded: readonly string[]): unknown {
+    return keyFrom(
+      cells.map((cell, index) => (padded.includes(this.upsert.key[index]!) ? unpadded(cell) : cell)),
+    );
+  }
+
+  /** Returns a function that gives the key of a stored row, in the form of `keyOf`; undefined if a part of it is null. */
+  storedKeys(padded: readonly string[]): (row: Row) => unknown {
     const names = this.upsert.key;
     const [first] = names;
-    if (names.length === 1) return (row) => withoutNegativeZero(row[first!]) ?? undefined;
+    if (names.length === 1 && !padded.includes(first!))
+      return (row) => withoutNegativeZero(row[first!]) ?? undefined;
     return (row) => {
       const parts = names.map((name) => row[name]);
-      return parts.some((part) => part === undefined || part === null) ? undefined : keyFrom(parts);
+      return parts.some((part) => part === undefined || part === null)
+        ? undefined
+        : this.keyOf(parts, padded);
     };
   }
 
@@ -101,6 +120,33 @@ export function withNulls({ isDecimal: _, ...field }: ColumnSpec): ColumnSpec {
     ...own,
     nested: { kind: "struct", fields: nested.fields.map(([key, part]) => [key, withNulls(part)]) },
   };
+}
+
+/** Returns the type with those fields of its structs required that are NOT NULL in the table. */
+export function withRequiredFields(field: ColumnSpec, logged: DeltaType | undefined): ColumnSpec {
+  const { nested } = field;
+  if (typeof logged !== "object") return field;
+  if (nested?.kind === "list" && logged.type !== "struct") {
+    const item = withRequiredFields(
+      nested.item,
+      logged.type === "map" ? logged.valueType : logged.elementType,
+    );
+    return { ...field, nested: { ...nested, item } };
+  }
+  if (nested?.kind !== "struct" || logged.type !== "struct") return field;
+  const fields = nested.fields.map(([key, part]) => {
+    const { type, nullable = true } = logged.fields.find(({ name }) => name === key) ?? {};
+    return [key, { ...withRequiredFields(part, type), isOptional: nullable }] as const;
+  });
+  return { ...field, nested: { kind: "struct", fields } };
+}
+
+export function hasPadding(value: unknown): value is string {
+  return typeof value === "string" && value.endsWith(" ");
+}
+
+function unpadded(value: unknown): unknown {
+  return hasPadding(value) ? value.replace(/(?<! ) +$/, "") : value;
 }
 
 function keyFrom(parts: readonly unknown[]): unknown {

@@ -9,13 +9,14 @@ import { join, posix, relative } from "node:path";
 import { createSinkFactory, isFileList, listedFiles, parquetBatches } from "@fanfold/formats";
 import type { ColumnSpec, WriterSpec } from "@fanfold/job";
 import type { MemoryBudget, RecordBatch, RecordSink, SinkSummary } from "@fanfold/records";
+import { partitionEscapeAt } from "@fanfold/stores";
 import { placeFile } from "../../output/destination.js";
 import { type AddAction, decodedPath, encodedPath } from "./actions.js";
 import { addedFile } from "./added-file.js";
 import { located } from "./deletion-vector.js";
 import { openTableFile } from "./delta-records.js";
-import { columnOfField } from "./delta-schema.js";
-import { type MergeColumns, withNulls } from "./merge-columns.js";
+import { columnOfField, type DeltaColumn } from "./delta-schema.js";
+import { type MergeColumns, withNulls, withRequiredFields } from "./merge-columns.js";
 import { locationOf } from "./snapshot.js";
 
 export type MergeFile = StoredFile | NewFile;
@@ -114,13 +115,24 @@ export class MergeFiles {
     });
   }
 
-  /** Copies a file without some of its rows. Returns no file if no row is left. */
-  async rewrite(file: MergeFile, label: string, isDropped: (row: number) => boolean): Promise<NewFile[]> {
+  /** Copies a file without some of its rows. Returns no file if no row is left. `logged` has at least the table's nested columns. */
+  async rewrite(
+    file: MergeFile,
+    label: string,
+    isDropped: (row: number) => boolean,
+    logged: readonly DeltaColumn[],
+  ): Promise<NewFile[]> {
     const { path, partitionValues } = file.add;
     const fields = this.columns.fields.filter(({ name }) => !this.columns.partitions.includes(name));
     // The log, and not the folder, gives a file its partition. So a file in an unusual place is replaced by one in the root.
     const folder = /^(?:[^/:]+=[^/]*\/)+(?=[^/]+$)/.exec(decodedPath(path))?.[0] ?? ".";
-    const { sink, end } = await this.#begin({ fields: fields.map(withNulls) }, async (dir, written) => {
+    const copied = fields.map((field) =>
+      withRequiredFields(
+        withNulls(field),
+        (logged.find(({ name }) => name === field.name) ?? columnOfField(field, false)).type,
+      ),
+    );
+    const { sink, end } = await this.#begin({ fields: copied }, async (dir, written) => {
       const add = { ...(await addedFile(dir, relative(dir, written.path), [])), partitionValues };
       return this.#placed({ role: "rows", add }, written, folder, label);
     });
@@ -165,7 +177,8 @@ export class MergeFiles {
     label: string,
   ): Promise<NewFile> {
     const tag = createHash("sha256").update(`${label} ${sha256}`).digest("hex").slice(0, 20);
-    const name = posix.join(folder, `part-${this.#jobId}-${tag}-00000.parquet`);
+    const escaped = await partitionEscapeAt(this.root);
+    const name = escaped(posix.join(folder, `part-${this.#jobId}-${tag}-00000.parquet`));
     await placeFile({ path, bytes }, this.root, name, this.#place.rest);
     return { role, add: { ...add, path: encodedPath(name) }, records, sha256 };
   }

@@ -15,15 +15,17 @@
  *
  * The phases run as stages of the job. After a conflict, the worker that commits runs all but the first again (`table-merge.ts`).
  */
+import type { FieldBounds } from "@fanfold/formats";
 import { compareKeys, FanfoldError, hashOf, type Key } from "@fanfold/job";
 import type { AddAction } from "./actions.js";
 import { columnOfField, columnsOf } from "./delta-schema.js";
 import { boundsOfFile } from "./file-choice.js";
 import { KeySummaries, type KeySummary, mayHaveKey, mayHoldKeys } from "./key-summary.js";
-import type { Change, MergeColumns, Row } from "./merge-columns.js";
+import { type Change, hasPadding, type MergeColumns, type Row } from "./merge-columns.js";
 import type { MergeFile, MergeFiles, NewFile, NewRows } from "./merge-files.js";
 import { inUtc } from "./partition-zones.js";
 import type { Snapshot } from "./snapshot.js";
+import { paddedColumnsOf } from "./text-lengths.js";
 
 export interface PhaseTask {
   readonly groups: Iterable<readonly [key: unknown, values: Iterable<unknown>]>;
@@ -56,6 +58,8 @@ interface Share {
   readonly outcomes: readonly Numbered[];
   /** False if no file of the table may hold the keys, so that all new rows win. */
   readonly isContested: boolean;
+  /** The table's `CHAR(n)` columns. */
+  readonly padded?: readonly string[];
 }
 
 type Place = readonly [file: number, row: number, isStored: boolean, rank: unknown];
@@ -64,14 +68,14 @@ type Place = readonly [file: number, row: number, isStored: boolean, rank: unkno
 const fileRowsMax = 1_000_000;
 const rowsPerRest = 256;
 
-async function changes({ groups, emit, index, partitions, rest, files }: PhaseTask): Promise<void> {
+async function changes(task: PhaseTask): Promise<void> {
+  const { emit, index, partitions, rest, files } = task;
   const { columns } = files;
   const summary = new KeySummaries(columns.keys.length);
   const written: NewFile[] = [];
   const open = new Map<NewFile["role"], NewRows & { rows: number }>();
   let keys = 0;
-  for (const [key, values] of groups) {
-    const [isDeletion, cells] = newestOf(columns, key, values as Iterable<Change>);
+  for await (const [key, [isDeletion, cells]] of newestChanges(task)) {
     const [role, fields] = isDeletion
       ? (["deletions", columns.compared] as const)
       : (["rows", columns.fields] as const);
@@ -90,8 +94,36 @@ async function changes({ groups, emit, index, partitions, rest, files }: PhaseTa
   if (keys > 0) emit(null, { index, files: written, summary: summary.end(partitions) } satisfies Changes);
 }
 
+/** Yields each key with its newest row. The keys in one group differ at most in final blanks. */
+async function* newestChanges({
+  groups,
+  files: { columns },
+  snapshot,
+}: PhaseTask): AsyncGenerator<readonly [key: unknown, change: Change]> {
+  let padded: readonly string[] | undefined;
+  for (const [unpadded, changes] of groups) {
+    const newest = new Map<string, readonly [key: unknown, change: Change]>();
+    for (const change of changes as Iterable<Change>) {
+      const cells = columns.keyCells(change);
+      let [key, name] = [unpadded, ""];
+      // Few keys end with a blank, so most tasks need not read the log.
+      if (cells.some(hasPadding)) {
+        padded ??= paddedColumnsOf(await snapshot());
+        key = columns.keyOf(cells, padded);
+        name = [key]
+          .flat()
+          .map((part, at) => (hasPadding(part) ? `${at}:${part.length} ` : ""))
+          .join("");
+      }
+      const rival = newest.get(name)?.[1];
+      newest.set(name, [key, rival === undefined ? change : newerOf(columns, key, [rival, change])]);
+    }
+    for (const each of newest.values()) yield each;
+  }
+}
+
 /** Among rows of the same age, a deletion wins, and otherwise the row with the greater hash, whatever their order. */
-function newestOf(columns: MergeColumns, key: unknown, rows: Iterable<Change>): Change {
+function newerOf(columns: MergeColumns, key: unknown, [one, other]: readonly [Change, Change]): Change {
   const { newer, key: names } = columns.upsert;
   const rankOf = ([isDeletion, cells]: Change): Key => {
     const rank = columns.rankOf(
@@ -99,16 +131,12 @@ function newestOf(columns: MergeColumns, key: unknown, rows: Iterable<Change>): 
     );
     return [rank as Key, isDeletion, hashOf(cells, 1), hashOf(cells, 2)];
   };
-  let newest: Change | undefined;
-  for (const row of rows) {
-    if (newest !== undefined && newer === undefined) {
-      const shown = [key].flat().map((part) => (part instanceof Date ? part.toISOString() : String(part)));
-      const message = `delta(): several rows have the key (${names.join(", ")})=(${shown.join(", ")}). Keep one row per key, or say with newer which one wins`;
-      throw new FanfoldError("VALUE_UNSUPPORTED", message, { details: { retry: "never" } });
-    }
-    if (newest === undefined || compareKeys(rankOf(row), rankOf(newest)) > 0) newest = row;
+  if (newer === undefined) {
+    const shown = [key].flat().map((part) => (part instanceof Date ? part.toISOString() : String(part)));
+    const message = `delta(): several rows have the key (${names.join(", ")})=(${shown.join(", ")}). Keep one row per key, or say with newer which one wins`;
+    throw new FanfoldError("VALUE_UNSUPPORTED", message, { details: { retry: "never" } });
   }
-  return newest!;
+  return compareKeys(rankOf(other), rankOf(one)) > 0 ? other : one;
 }
 
 async function chooseFiles({
@@ -138,7 +166,12 @@ async function chooseFiles({
   shares[0]!.push([0, { summary }]);
   for (const [index, file] of all.entries()) shares[index % shares.length]!.push([index + 1, { file }]);
   for (const [index, outcomes] of shares.entries())
-    emit(index, { summary, outcomes, isContested: stored.length > 0 } satisfies Share);
+    emit(index, {
+      summary,
+      outcomes,
+      isContested: stored.length > 0,
+      padded: paddedColumnsOf(table),
+    } satisfies Share);
 }
 
 /** Returns the files of a table version that may hold one of the keys, by their partition values and statistics. */
@@ -152,22 +185,32 @@ export function storedFilesOf(
     field,
     column: columnOfField(field, columns.partitions.includes(field.name)),
   }));
+  const padded = paddedColumnsOf(snapshot);
   return [...snapshot.files]
     .sort(([one], [other]) => compareKeys(one, other))
     .flatMap(([, logged]): MergeFile[] => {
       const file = adjust(logged);
       const boundsOf = boundsOfFile(file, declared);
-      if (!mayHoldKeys(ranges, columns.upsert.key.map(boundsOf))) return [];
+      const bounds = columns.upsert.key.map((name) =>
+        padded.includes(name) ? unpaddedBounds(boundsOf(name)) : boundsOf(name),
+      );
+      if (!mayHoldKeys(ranges, bounds)) return [];
       const { stats: _stats, tags: _tags, ...add }: AddAction = logged;
       return [{ role: "stored", add, partition: file.partitionValues }];
     });
 }
 
+/** Lowers the minimum of texts so that it holds without their final blanks. A control character sorts before a blank. */
+function unpaddedBounds(bounds: FieldBounds): FieldBounds {
+  return typeof bounds === "object" ? [String(bounds[0]).split(/[ \p{Cc}]/u)[0]!, bounds[1]] : bounds;
+}
+
 async function readKeys({ groups, emit, files }: PhaseTask): Promise<void> {
   const { columns } = files;
-  const [keyOf, { newer }] = [columns.storedKeys(), columns.upsert];
+  const { newer } = columns.upsert;
   for (const [, shares] of groups) {
-    for (const { summary, outcomes, isContested } of shares as Iterable<Share>) {
+    for (const { summary, outcomes, isContested, padded = [] } of shares as Iterable<Share>) {
+      const keyOf = columns.storedKeys(padded);
       for (const [number, outcome] of outcomes) {
         emit(null, [number, outcome] satisfies Numbered);
         if (!isContested || !("file" in outcome)) continue;
@@ -204,7 +247,7 @@ async function findLosers({ groups, emit, rest }: PhaseTask): Promise<void> {
   }
 }
 
-async function rewrite({ groups, emit, files }: PhaseTask): Promise<void> {
+async function rewrite({ groups, emit, files, snapshot }: PhaseTask): Promise<void> {
   for (const [number, values] of groups) {
     let [outcome, losers]: [Outcome | undefined, Uint8Array] = [undefined, new Uint8Array()];
     for (const value of values as Iterable<Outcome | number>) {
@@ -220,7 +263,12 @@ async function rewrite({ groups, emit, files }: PhaseTask): Promise<void> {
     if (losers.length > 0 && "file" in outcome && outcome.file.role !== "deletions") {
       const isDropped = (row: number): boolean =>
         ((losers[Math.floor(row / 8)] ?? 0) & (1 << (row % 8))) !== 0;
-      outcome = { ...outcome, kept: await files.rewrite(outcome.file, `rewritten ${number}`, isDropped) };
+      const table = files.columns.fields.some(({ nested }) => nested) ? await snapshot() : undefined;
+      const logged = table === undefined ? [] : columnsOf(table);
+      outcome = {
+        ...outcome,
+        kept: await files.rewrite(outcome.file, `rewritten ${number}`, isDropped, logged),
+      };
     }
     emit(number, outcome);
   }

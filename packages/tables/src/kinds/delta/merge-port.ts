@@ -29,8 +29,11 @@ export function mergePortOf(out: string, jobId: string, { basis, force }: Output
       const root = tableRoot(out, output);
       const { version } = basis!.tables.find((table) => table.root === root)!;
       const files = new MergeFiles({ root, jobId, columns: new MergeColumns(writer) }, task);
-      const snapshot: PhaseTask["snapshot"] = async () =>
-        force || version < 0 ? undefined : Snapshot.of(root, version);
+      let loading: ReturnType<PhaseTask["snapshot"]> | undefined;
+      const snapshot: PhaseTask["snapshot"] = async () => {
+        if (!force && version >= 0) loading ??= Snapshot.of(root, version);
+        return loading;
+      };
       await phases[phase]({ ...task, files, snapshot }).finally(() => files.close());
     },
   };

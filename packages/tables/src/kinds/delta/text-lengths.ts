@@ -59,6 +59,13 @@ export async function checkTextLengths(
   }
 }
 
+/** Returns the names of the `CHAR(n)` columns. Spark pads their values with blanks, and ignores those in comparisons. */
+export function paddedColumnsOf(snapshot: Snapshot | undefined): string[] {
+  const limits =
+    snapshot?.metadata === undefined ? [] : limitsOf(JSON.parse(snapshot.metadata.schemaString).fields);
+  return limits.filter(({ type }) => /^char\(/i.test(type)).map(({ name }) => name);
+}
+
 function limitsOf(fields: readonly LoggedField[]): Limit[] {
   return fields.flatMap(({ name, metadata }) => {
     const type = String(metadata?.["__CHAR_VARCHAR_TYPE_STRING"]);
