@@ -343,6 +343,7 @@ export {
   type ScanRequest,
   unparsedField,
 } from "./scan-request.js";
+export { type SkipDigest, skipDigestsIn, withoutSkipDigests, withSkipDigests } from "./skip-digests.js";
 export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
 export { isSwitchedOff, type Switch, switchedOff, switches } from "./switches.js";

@@ -2,7 +2,8 @@
  * Counts, saves and limits the bad records that an attempt skips. As with all output, only those of the
  * winning attempt count.
  */
-import { FanfoldError, userStack, withoutQuery } from "@fanfold/job";
+import { createHash } from "node:crypto";
+import { FanfoldError, type SkipDigest, userStack, withoutQuery, withSkipDigests } from "@fanfold/job";
 import type { LineNumbers } from "@fanfold/records";
 import { skipMessageMax, skipsNamedMax } from "@fanfold/records";
 import type { AttemptOutputs } from "./attempt-outputs.js";
@@ -50,6 +51,7 @@ export class Skips {
    * first.
    */
   #unsaved: (FilePlace & { readonly code: string })[] = [];
+  readonly #digests = new Map<string, SkipDigest>();
   #count = 0;
   #files = 0;
 
@@ -62,7 +64,9 @@ export class Skips {
     return {
       count: this.#count + this.#files,
       ...(this.#files > 0 && { files: this.#files }),
-      first: this.#first,
+      first: this.#first.map((text, n) =>
+        n === 0 ? withSkipDigests(text, [...this.#digests.values()]) : text,
+      ),
     };
   }
 
@@ -77,6 +81,7 @@ export class Skips {
     if (this.#first.length < skipsNamedMax) this.#first.push(`${error.code}: ${message}`);
     const { max, task } = this.#options;
     if (this.#count > max) throw this.#tooMany(stage, { what: "records", count: this.#count, max });
+    if ("path" in place) this.#addToDigest("records", error.code, `${place.path} ${place.offset} ${message}`);
     const at = this.#userLine(error);
     const reason = { code: error.code, message, ...(at === undefined ? {} : { at }) };
     if ("path" in place) this.#unsaved.push({ ...place, ...reason });
@@ -87,6 +92,7 @@ export class Skips {
   addFile(path: string, { code, message: text }: FanfoldError): void {
     if (this.#outputs === undefined) return;
     this.#files += 1;
+    this.#addToDigest("files", "", path);
     const message = withoutQuery(path, text).slice(0, skipMessageMax);
     if (this.#first.length < skipsNamedMax) this.#first.push(`${code}: ${message}`);
     const { filesMax: max = 0, stage, task } = this.#options;
@@ -107,6 +113,15 @@ export class Skips {
       const place = { path: withoutQuery(path), offset, ...(line === undefined ? {} : { line }) };
       this.#outputs!.writeSkipped({ stage, task, ...place, ...reason });
     }
+  }
+
+  #addToDigest(unit: SkipDigest["unit"], code: string, place: string): void {
+    const { count = 0, hash = "" } = this.#digests.get(code) ?? {};
+    const next = createHash("sha256")
+      .update(hash + place)
+      .digest("hex")
+      .slice(0, 16);
+    this.#digests.set(code, { unit, count: count + 1, hash: next });
   }
 
   #messageOf(place: SkipPlace, { message }: FanfoldError): string {

@@ -1,8 +1,14 @@
 /**
  * Counts the bad records that a job has skipped. Only winning attempts count, so a record counts once however
- * often its task runs. The job fails when the count exceeds its limit.
+ * often its task runs, and however many stages read it. The job fails when the count exceeds its limit.
  */
-import type { ErrorReport, JobOptions } from "@fanfold/job";
+import {
+  type ErrorReport,
+  type JobOptions,
+  type SkipDigest,
+  skipDigestsIn,
+  withoutSkipDigests,
+} from "@fanfold/job";
 import { skippedNamedMax } from "../limits.js";
 import type { SkippedRecords } from "./task-result.js";
 
@@ -25,10 +31,26 @@ export function skippedCounts(skips: Skips): {
   readonly skippedRecords: number;
   readonly skippedFiles?: number;
 } {
-  let [count, files] = [0, 0];
-  for (const skipped of skips.values())
-    [count, files] = [count + skipped.count, files + (skipped.files ?? 0)];
-  return { skippedRecords: count - files, ...(files > 0 && { skippedFiles: files }) };
+  const totals = { records: 0, files: 0 };
+  /** The stage in which each digest counts. */
+  const stages = new Map<string, number>();
+  for (const [name, skipped] of skips) {
+    const [stage, { count, files = 0 }] = [Number.parseInt(name, 10), skipped];
+    totals.records += count - files;
+    totals.files += files;
+    for (const digest of digestsOf(skipped))
+      if (!stages.has(digest.hash)) stages.set(digest.hash, stage);
+      else if (stages.get(digest.hash) !== stage) totals[digest.unit] -= digest.count;
+  }
+  return { skippedRecords: totals.records, ...(totals.files > 0 && { skippedFiles: totals.files }) };
+}
+
+/** The totals are computed after every task, so each description is parsed only once. */
+const parsedDigests = new WeakMap<SkippedRecords, readonly SkipDigest[]>();
+
+function digestsOf(skipped: SkippedRecords): readonly SkipDigest[] {
+  if (!parsedDigests.has(skipped)) parsedDigests.set(skipped, skipDigestsIn(skipped.first[0] ?? ""));
+  return parsedDigests.get(skipped)!;
 }
 
 /** Drops the per-task counts and keeps only the total. Call it when the job has ended. */
@@ -50,7 +72,10 @@ export function skipError(
       ? ["files", skippedFiles, skipBadFiles]
       : ["records", skippedRecords, skipBadRecords];
   if (count <= max) return undefined;
-  const first = [...skips.values()].flatMap((skipped) => skipped.first).slice(0, skippedNamedMax);
+  const first = [...new Set([...skips.values()].flatMap(({ first }) => first.map(withoutSkipDigests)))].slice(
+    0,
+    skippedNamedMax,
+  );
   const message =
     `found ${count} bad ${what}, but the job may skip only ${max}; the first ones are\n` +
     first.map((text) => `  ${text}`).join("\n");
