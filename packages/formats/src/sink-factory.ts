@@ -1,6 +1,6 @@
 /** Opens the output files of tasks. */
 
-import { FanfoldError, type WriterSpec } from "@fanfold/job";
+import { FanfoldError, type WriterSpec, warnJob } from "@fanfold/job";
 import type {
   InternalWriterSpec,
   MemoryBudget,
@@ -53,6 +53,7 @@ const noFile: RecordSink = {
 
 function openSink(writer: InternalWriterSpec, fileStem: string, memory?: MemoryBudget): RecordSink {
   if (isMerged(writer)) return noFile;
+  if ("warning" in writer) warnJob(String(writer.warning));
   if ("folders" in writer && writer.folders !== undefined)
     return new FolderSink(fileStem, writer, { open: openSink, memory });
   if ("isNumbered" in writer)

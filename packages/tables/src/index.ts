@@ -34,7 +34,7 @@ export { valuesLocation } from "./output/objects/object-staging.js";
 export { uploadOutputs } from "./output/objects/uploaded-attempt.js";
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";
 export { recordsFileOf } from "./output/published-names.js";
-export { withEarlierDays } from "./output/updates/earlier-days.js";
+export { withEarlierForms } from "./output/updates/earlier-forms.js";
 export { firstRows } from "./survey/first-rows.js";
 export { expanded, type FieldGuess, optionsOf, type Survey } from "./survey/survey.js";
 export { surveyInput } from "./survey/survey-input.js";

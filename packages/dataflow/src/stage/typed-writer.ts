@@ -25,7 +25,9 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
     if (elements !== undefined || own?.type !== undefined || own?.nested !== undefined) return [];
     if (nested !== undefined) return writer.kind === "jsonLines" ? [{ name, nested }] : [];
     if (isExactType(type))
-      return [{ ...(dates?.dateFormat && { dateFormat: dates.dateFormat }), ...own, name, type }];
+      return [
+        { ...(dates?.dateFormat && { dateFormat: dates.dateFormat }), ...own, name, type, isPlanned: true },
+      ];
     return type === "date" && shortensDays && own === undefined ? [{ name, type, isPlanned: true }] : [];
   });
   if (spelled.length === 0) return writer;

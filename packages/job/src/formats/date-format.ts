@@ -23,7 +23,7 @@ export interface DateColumn {
   readonly type?: "date" | "timestamp" | ExactType;
   readonly dateFormat?: string;
   readonly nested?: NestedSpec;
-  /** Set for a `"date"` that the plan has inferred. A table that the job updates may have it in another form. */
+  /** Set for a type that the plan has inferred. A table that the job updates may have it in another form. */
   readonly isPlanned?: true;
 }
 

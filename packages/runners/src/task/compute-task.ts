@@ -15,7 +15,7 @@ import {
 import type { JobLog } from "@fanfold/job";
 import { decodeValue } from "@fanfold/records";
 import { journalsAt } from "@fanfold/reuse";
-import { prepareAttemptOutputDir, sharedStagingOf, taskPorts, withEarlierDays } from "@fanfold/tables";
+import { prepareAttemptOutputDir, sharedStagingOf, taskPorts, withEarlierForms } from "@fanfold/tables";
 import { loadDefinition, type RowInquiry, resolveParams, strayError, watchedTask } from "@fanfold/worker";
 import { type EngineJob, JobFolder } from "../job-folder.js";
 
@@ -106,7 +106,7 @@ async function compute(job: EngineJob, task: SpooledTask, links: ComputeLinks): 
   const watch = { workDir, findings, tracesRecords, isAsync: stage.makesCalls === true };
   return await watchedTask(watch, async (changes, wrap) => {
     const own = plannedTaskOf(planned, { stage, task: order.task }, { ...settings, ...changes }, inputs);
-    const options = job.options.mode === undefined ? own : await withEarlierDays(own, job);
+    const options = job.options.mode === undefined ? own : await withEarlierForms(own, job);
     const { segment, ...outcome } = await runTask(wrap?.(options) ?? options, {
       ...taskPorts(options),
       calls,

@@ -147,7 +147,7 @@ export function publishedName(
 }
 
 /** Returns a file's extension, such as `.csv`, or `.csv.gz` for one that a writer has compressed. */
-function extensionOf(path: string): string {
+export function extensionOf(path: string): string {
   return /\.[\w-]+\.(?:gz|zst)$/.exec(path)?.[0] ?? extname(path);
 }
 

@@ -26,7 +26,7 @@ import {
   taskCacheOf,
 } from "@fanfold/scheduler";
 import { acceptAccess, isAttached, useAttachedFiles } from "@fanfold/stores";
-import { holdFiles, taskPorts, withEarlierDays } from "@fanfold/tables";
+import { holdFiles, taskPorts, withEarlierForms } from "@fanfold/tables";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
 import { jobStartOf } from "../job-start.js";
 import type { PrintedBytes } from "../printed-lines.js";
@@ -293,7 +293,9 @@ export class Executor {
           const told = { taskIndex: index, workDir, onProgress, onContextRead: watch?.onContextRead };
           const planned = taskOptionsOf(code, { ...settings, ...told, ...changes }, inputs);
           const task =
-            update === null ? planned : await withEarlierDays(planned, { out: update, jobId: attempt.jobId });
+            update === null
+              ? planned
+              : await withEarlierForms(planned, { out: update, jobId: attempt.jobId, options });
           const calls = this.#calls.portsOf(run);
           const ports = { ...taskPorts(task, sampleBytes), ...outputPorts(assignment, code), calls };
           return this.#means.runTask(wrap?.(task) ?? task, watch?.begin(ports) ?? ports);

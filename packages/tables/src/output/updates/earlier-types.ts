@@ -3,16 +3,11 @@
  * use the schema of one file for all. They differ from the job's own types if the table was written by a
  * release that stored all numbers as doubles and all dates as timestamps.
  */
-import { extname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { ColumnType, SchemaNote } from "@fanfold/formats";
-import { lookIntoFile } from "@fanfold/formats";
-import { FanfoldError, isInferred, type ReaderSpec, type Split } from "@fanfold/job";
-import { filesAt, manifestName } from "@fanfold/stores";
-import { planSplits } from "../../input/plan-splits.js";
+import { isInferred } from "@fanfold/job";
 import type { PublishRequest } from "../publish-request.js";
-import { filesOf } from "../short-manifest.js";
-import { tableOf } from "./table-change.js";
+import { storedTable } from "./stored-table.js";
 
 /** The types within each list can hold the same values. */
 const families: readonly (readonly ColumnType["kind"][])[] = [
@@ -27,7 +22,7 @@ export async function schemasToTry(
   own: SchemaNote,
 ): Promise<readonly SchemaNote[]> {
   const { writer } = own;
-  const stored = request.mode === undefined ? undefined : await storedTypes(request, output, writer.kind);
+  const stored = request.mode === undefined ? undefined : (await storedTable(request, output, writer))?.types;
   if (stored === undefined) return [own];
   const schemaBy = (choose: typeof likeStored): SchemaNote => ({
     writer,
@@ -36,6 +31,8 @@ export async function schemasToTry(
       return { name, type: isDeclared ? type : choose(type, stored.get(name)) };
     }),
   });
+  if (request.mode === "append" && !request.isWhole)
+    warnOfOtherTypes(request, output, schemaBy(likeStored), stored);
   // Try first to keep the null type of a column that had no values in the table, because pyarrow cannot
   // convert any other type to it.
   const untyped = schemaBy((type, earlier) =>
@@ -56,65 +53,18 @@ function likeStored(type: ColumnType, stored: ColumnType | undefined): ColumnTyp
   return families.some((kinds) => kinds.includes(type.kind) && kinds.includes(stored.kind)) ? stored : type;
 }
 
-function storedTypes(
-  request: PublishRequest,
+/** Other programs refuse a table in which a column has two types, and Fanfold's reader gives values of both. */
+function warnOfOtherTypes(
+  { warn }: PublishRequest,
   output: string,
-  kind: string,
-): Promise<ReadonlyMap<string, ColumnType> | undefined> {
-  return fromEarlierFiles(request, output, async (paths) => {
-    for await (const path of paths)
-      return extname(path).startsWith(`.${kind}`) ? typesIn(path, kind) : undefined;
-    return undefined;
-  });
-}
-
-/** Calls `read` with the files of an output that have rows, except the job's own. Returns `undefined` if there is no such table. */
-export async function fromEarlierFiles<T>(
-  { out, jobId }: Pick<PublishRequest, "out" | "jobId">,
-  output: string,
-  read: (paths: AsyncIterable<string>) => Promise<T>,
-): Promise<T | undefined> {
-  const files = await filesAt(out);
-  async function* paths(): AsyncGenerator<string> {
-    for await (const file of filesOf(files.parts(manifestName)))
-      if (tableOf(file.name) === output && file.records > 0 && file.jobId !== jobId)
-        yield `${out}/${file.name}`;
+  { columns }: SchemaNote,
+  stored: ReadonlyMap<string, ColumnType>,
+): void {
+  for (const { name, type } of columns) {
+    const earlier = stored.get(name)?.kind ?? "nothing";
+    if (earlier !== type.kind && earlier !== "nothing" && type.kind !== "nothing")
+      warn?.(
+        `the output "${output}" has the column "${name}" as ${earlier} in earlier files, but as ${type.kind} in those of this job; convert its values, or write the whole table again`,
+      );
   }
-  for (let head = await files.head(manifestName); head !== undefined; ) {
-    try {
-      return await read(paths());
-    } catch (error) {
-      // Retry if another job has replaced the manifest or the file meanwhile.
-      const before = head.jobId;
-      head = await files.head(manifestName);
-      if (head?.jobId !== before) continue;
-      // A damaged old file is no reason to refuse new ones.
-      const damage = /^(INPUT_(NOT_FOUND|CORRUPT|UNSUPPORTED|ENCODING)|RECORD_\w+)$/;
-      if (error instanceof FanfoldError && damage.test(error.code)) break;
-      throw error;
-    }
-  }
-  return undefined;
-}
-
-export async function splitOfFile(path: string, reader: ReaderSpec): Promise<Split | undefined> {
-  return (await planSplits({ inputs: [path], reader, splitBytes: undefined, warn: () => undefined }))[0];
-}
-
-async function typesIn(path: string, kind: string): Promise<ReadonlyMap<string, ColumnType> | undefined> {
-  const reader = { kind } as ReaderSpec;
-  const range = (await splitOfFile(path, reader))?.ranges[0];
-  const { columns, types } = range === undefined ? {} : await lookIntoFile(reader, range);
-  return types && new Map(types.map(({ declared }, index) => [columns!.names[index]!, typeOf(declared)]));
-}
-
-/**
- * Converts a declared type to a column type. `any` becomes the null type, because that is how a column
- * without a type is reported. A column of objects is reported as `any` too, but keeps the job's type in any
- * case.
- */
-function typeOf(declared: string): ColumnType {
-  const item = /^(.*?)\??\[\]$/.exec(declared)?.[1];
-  if (item !== undefined) return { kind: "list", item: typeOf(item) };
-  return { kind: declared === "any" ? "nothing" : declared } as ColumnType;
 }

@@ -20,6 +20,7 @@ import {
 import { outputExists } from "../disk/output-target.js";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { manifestOf, type PublishRequest } from "../publish-request.js";
+import { extensionOf } from "../published-names.js";
 import { filesOf } from "../short-manifest.js";
 
 /**
@@ -285,7 +286,7 @@ export function tableOf(name: string): string {
 
 function layoutOf(name: string): string {
   const columns = [...folderValues(name).keys()];
-  return `${posix.extname(name)} files ${columns.length === 0 ? "without folders" : `partitioned by ${columns.join(", ")}`}`;
+  return `${extensionOf(name)} files ${columns.length === 0 ? "without folders" : `partitioned by ${columns.join(", ")}`}`;
 }
 
 /**

@@ -1,0 +1,134 @@
+/** Finds out how the table that a job updates stores its rows: its files' extension, and the types and texts of its columns. */
+import { type ColumnType, fileRecords, folderValues, lookIntoFile } from "@fanfold/formats";
+import { FanfoldError, ownField, type ReaderSpec, type Split, type WriterSpec } from "@fanfold/job";
+import { filesAt, manifestName } from "@fanfold/stores";
+import { planSplits } from "../../input/plan-splits.js";
+import type { PublishRequest } from "../publish-request.js";
+import { extensionOf } from "../published-names.js";
+import { filesOf } from "../short-manifest.js";
+import { tableOf } from "./table-change.js";
+
+export type Update = Pick<PublishRequest, "out" | "jobId">;
+
+export interface StoredTable {
+  /** Such as `.csv.gz`. */
+  readonly extension: string;
+  /** The columns of Parquet or Arrow files. */
+  readonly types: Map<string, ColumnType>;
+  /** The first value of each wanted column that is stored as text, in a file or in a folder's name. */
+  readonly texts: Map<string, string>;
+}
+
+/** The number of files in which a value of each wanted column is searched. */
+const filesMax = 32;
+
+/** Looks at the output's first file, and at further ones until each `wanted` column has had a value. Undefined if it has no rows. */
+export function storedTable(
+  update: Update,
+  output: string,
+  writer: { readonly kind: string },
+  wanted: readonly string[] = [],
+): Promise<StoredTable | undefined> {
+  return fromEarlierFiles(update, output, async (paths) => {
+    const open = new Set(wanted);
+    let [table, files]: [StoredTable | undefined, number] = [undefined, 0];
+    for await (const path of paths) {
+      table ??= { extension: extensionOf(path), types: new Map(), texts: new Map() };
+      for (const [name, text] of folderValues(path.slice(update.out.length)))
+        if (text !== null && open.delete(name)) table.texts.set(name, text);
+      if (!table.extension.startsWith(writer.kind === "jsonLines" ? ".jsonl" : `.${writer.kind}`)) break;
+      if (writer.kind === "parquet" || writer.kind === "arrow") {
+        for (const [name, type] of (await typesIn(path, writer.kind)) ?? [])
+          if ((type.kind !== "nothing" && open.delete(name)) || files === 0) table.types.set(name, type);
+      } else if (open.size > 0) await findTexts(path, writer as WriterSpec, open, table.texts);
+      if (open.size === 0 || ++files === filesMax) break;
+    }
+    return table;
+  });
+}
+
+/** Moves the `open` columns that have a value in a CSV or JSON file to `texts`. */
+async function findTexts(
+  path: string,
+  writer: WriterSpec,
+  open: Set<string>,
+  texts: Map<string, string>,
+): Promise<void> {
+  const reader = (
+    writer.kind === "csv"
+      ? {
+          kind: "csv",
+          header: true,
+          isMultiline: true,
+          delimiter: writer.delimiter,
+          quote: writer.quote,
+          escape: writer.escape,
+        }
+      : { kind: "jsonLines", lines: true }
+  ) as ReaderSpec;
+  const split = await splitOfFile(path, reader);
+  if (split === undefined) return;
+  for await (const { records } of fileRecords(reader, { skipsMalformed: true, isQuiet: true }).batches(
+    split,
+  )) {
+    for (const row of records.map(Object))
+      for (const name of open) {
+        // JSON has the fields of a pair within its value.
+        const text = String(ownField(row, name) ?? ownField(Object(row.value), name) ?? "");
+        // A text without digits stands for a missing value.
+        if (/\d/.test(text) && open.delete(name)) texts.set(name, text);
+      }
+    if (open.size === 0) return;
+  }
+}
+
+/** Calls `read` with the files of an output that have rows, except the job's own. Returns `undefined` if there is no such table. */
+async function fromEarlierFiles<T>(
+  { out, jobId }: Update,
+  output: string,
+  read: (paths: AsyncIterable<string>) => Promise<T>,
+): Promise<T | undefined> {
+  const files = await filesAt(out);
+  async function* paths(): AsyncGenerator<string> {
+    for await (const file of filesOf(files.parts(manifestName)))
+      if (tableOf(file.name) === output && file.records > 0 && file.jobId !== jobId)
+        yield `${out}/${file.name}`;
+  }
+  for (let head = await files.head(manifestName); head !== undefined; ) {
+    try {
+      return await read(paths());
+    } catch (error) {
+      // Retry if another job has replaced the manifest or the file meanwhile.
+      const before = head.jobId;
+      head = await files.head(manifestName);
+      if (head?.jobId !== before) continue;
+      // A damaged old file is no reason to refuse new ones.
+      const damage = /^(INPUT_(NOT_FOUND|CORRUPT|UNSUPPORTED|ENCODING)|RECORD_\w+)$/;
+      if (error instanceof FanfoldError && damage.test(error.code)) break;
+      throw error;
+    }
+  }
+  return undefined;
+}
+
+async function splitOfFile(path: string, reader: ReaderSpec): Promise<Split | undefined> {
+  return (await planSplits({ inputs: [path], reader, splitBytes: undefined, warn: () => undefined }))[0];
+}
+
+async function typesIn(path: string, kind: string): Promise<ReadonlyMap<string, ColumnType> | undefined> {
+  const reader = { kind } as ReaderSpec;
+  const range = (await splitOfFile(path, reader))?.ranges[0];
+  const { columns, types } = range === undefined ? {} : await lookIntoFile(reader, range);
+  return types && new Map(types.map(({ declared }, index) => [columns!.names[index]!, typeOf(declared)]));
+}
+
+/**
+ * Converts a declared type to a column type. `any` becomes the null type, because that is how a column
+ * without a type is reported. A column of objects is reported as `any` too, but keeps the job's type in any
+ * case.
+ */
+function typeOf(declared: string): ColumnType {
+  const item = /^(.*?)\??\[\]$/.exec(declared)?.[1];
+  if (item !== undefined) return { kind: "list", item: typeOf(item) };
+  return { kind: declared === "any" ? "nothing" : declared } as ColumnType;
+}
