@@ -77,5 +77,5 @@ it("a warning of the worker that lists the input is shown to the user who submit
     "--coordinators",
     url,
   ]);
-  expect(stderr.match(/\[planning warn\] csv: .*2\.csv begins with/g), stderr).toHaveLength(1);
+  expect(stderr.match(/\[planning warning\] csv: .*2\.csv begins with/g), stderr).toHaveLength(1);
 });

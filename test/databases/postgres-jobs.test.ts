@@ -241,7 +241,7 @@ describe.skipIf(!hasPostgres)("what a job says", () => {
       `hold=${at("hold")}`,
     ]);
     await running.printed(
-      /\[publishing warn\] prepare of sink "totals": waiting .* ROLLBACK PREPARED 'fanfold:left:rows'/,
+      /\[publishing warning\] prepare of sink "totals": waiting .* ROLLBACK PREPARED 'fanfold:left:rows'/,
     );
     await server.query("ROLLBACK PREPARED 'fanfold:left:rows'");
     expect(await running.finished).toMatchObject({ exitCode: 0 });

@@ -83,7 +83,7 @@ async function runOnce(
     inline,
     tempDir: dir,
     sampleBytes: sample,
-    warn: (message) => print(terminalSafe(`[planning warn] ${message}`)),
+    warn: (message) => print(terminalSafe(`[planning warning] ${message}`)),
   });
   try {
     const { counters, stages, skippedRecords } = await followRun(run, { ...noDisplay, print });

@@ -75,7 +75,9 @@ export function logText(entry: JobLogEntry, job: JobSummary | undefined): string
   if (entry.leftOut !== undefined) return entry.message;
   if (entry.source === "warning") return terminalSafe(`warning: ${entry.message}`);
   if (entry.source === "planning" || entry.source === "publishing")
-    return terminalSafe(`[${entry.source} ${entry.level}] ${entry.message}`);
+    return terminalSafe(
+      `[${entry.source} ${entry.level === "warn" ? "warning" : entry.level}] ${entry.message}`,
+    );
   const { stage, task, attempt } = entry.attempt;
   const name = taskName(job?.stages ?? [], stage, task);
   const level = entry.source === "stdout" || entry.source === "stderr" ? entry.source : entry.level;
