@@ -108,9 +108,4 @@ it("bad files and records count once if two stages read them", async () => {
     skippedFiles: 2,
     skippedRecords: 8,
   });
-  await expectFailure(
-    project.run({ skipBadFiles: 1, skipBadRecords: 8 }),
-    "SKIP_LIMIT_EXCEEDED",
-    /^found 2 bad files[^#]*$/,
-  );
 });

@@ -1,5 +1,6 @@
+import { withSkipDigests } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
-import { describeJob, JobTable } from "../src/index.js";
+import { describeJob, JobTable, skipError } from "../src/index.js";
 import { failed, finished, jobId, tableOf, theJob } from "./table-commands.js";
 
 const skipped = (count: number, ...first: string[]) => ({ result: { skipped: { count, first } } });
@@ -50,6 +51,17 @@ describe("bad records that are skipped", () => {
     const table = tableOf(2, 1, { skipBadRecords: 3 });
     table.apply(failed(0, 0, 1, { error: { code: "SKIP_LIMIT_EXCEEDED", message: "more than 3" } }));
     expect(theJob(table).error?.code).toBe("SKIP_LIMIT_EXCEEDED");
+  });
+
+  it("count once in several stages only if their digests say that they are the same", () => {
+    const errorOf = (...texts: string[]) =>
+      skipError(new Map(texts.map((text, stage) => [`${stage}/0`, { count: 1, files: 1, first: [text] }])), {
+        skipBadFiles: 1,
+      });
+    const file = (hash: string): string => withSkipDigests(hash, [{ unit: "files", count: 1, hash }]);
+    expect(errorOf(file("a"), file("a"))).toBeUndefined();
+    expect(errorOf(file("a"), file("a"), file("b"))?.message).toMatch(/^found 2 bad files.*\n {2}a\n {2}b$/);
+    expect(errorOf("a", "a")?.code).toBe("SKIP_LIMIT_EXCEEDED");
   });
 
   it("are refused from a job that skips none", () => {
