@@ -12,48 +12,9 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { linkedPath, linkPackages } from "./test/linked-packages.js";
 import { runSeed } from "./test/run-seed.js";
 import { RunSummary } from "./test/run-summary.js";
-import { leftOutOf } from "./test/tiers.js";
+import { testSets } from "./test/test-sets.js";
 
-const root = fileURLToPath(new URL(".", import.meta.url));
-const seed = runSeed(root, process.env["FANFOLD_TEST_SEED"]);
-const leftOut = leftOutOf(process.env["FANFOLD_TIER"], root, seed);
-
-// Every test file is in exactly one of two sets, by its folder: `pnpm test` runs "quick", and `pnpm test:slow` runs "slow".
-const unitTests = ["{packages,examples}/*/test/**/*.test.ts", "scripts/test/**/*.test.ts"];
-const systemTests = ["test/**/*.test.ts", "bench/test/**/*.test.ts"];
-
-/** System tests that are in the quick set, so that it runs the command on real jobs and kills a real leader. */
-const smokeTests = ["test/cluster/run.test.ts", "test/cluster/failover.test.ts"];
-
-/**
- * Unit tests that are in the slow set, because they start a server or need more than five seconds of CPU time. Those of
- * `stores`, `formats` and `tables` work on real files and take a quarter of the time of all unit tests.
- */
-const slowUnitTests = Object.entries({
-  "examples/{databases,graphs,own-store,sales-lake,tpch,web-pages}": ["*"],
-  "packages/dataflow": [
-    "collector",
-    "column-shuffle",
-    "exact-sums",
-    "full-tables",
-    "kernel-{entries,folds,records}",
-    "partial-aggregation",
-    "partition-piece",
-    "pipeline",
-    "random-pipelines",
-    "repeated-keys",
-    "typed-rows",
-  ],
-  "packages/fanfold": ["bundle-job", "contracts", "laws", "pipeline-laws"],
-  "packages/placement": ["hash-ring"],
-  "packages/runners": ["run-on-engine"],
-  "packages/scheduler": ["elastic-placement", "random-faults"],
-  "packages/simulation": ["planted-bugs", "schedules", "simulation"],
-  "packages/{formats,stores,tables}": ["*"],
-  "packages/reuse": ["journals"],
-  "packages/transport": ["door", "folder-lock"],
-  "packages/worker": ["coordinator-link"],
-}).flatMap(([folder, names]) => names.map((name) => `${folder}/test/**/${name}.test.ts`));
+const seed = runSeed(process.env["FANFOLD_TEST_SEED"]);
 
 /**
  * Starts the tests of whole systems and of many seeds first, because they take longest. Vitest goes by size where it has not run the files
@@ -123,6 +84,8 @@ function testSet(name: string, include: string[], exclude: string[]): TestProjec
       server: { deps: { external: [/\/packages\/[^/]+\/dist\//, builtLibrary] } },
       env: {
         FANFOLD_TEST_SEED: String(seed),
+        // `pnpm test` needs only Node, also in a CI job that has not installed the other programs.
+        FANFOLD_ORACLES: process.env["FANFOLD_ORACLES"] ?? (name === "quick" ? "optional" : ""),
         // Every Node process would parse these certificates as it starts. Only npm needs them.
         NODE_EXTRA_CA_CERTS: "",
         REGISTRY_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] ?? "",
@@ -133,10 +96,7 @@ function testSet(name: string, include: string[], exclude: string[]): TestProjec
 
 export default defineConfig({
   test: {
-    projects: [
-      testSet("quick", [...unitTests, ...smokeTests], slowUnitTests),
-      testSet("slow", [...systemTests, ...slowUnitTests], [...smokeTests, ...leftOut]),
-    ],
+    projects: Object.entries(testSets).map(([name, { include, exclude }]) => testSet(name, include, exclude)),
     reporters: ["default", new RunSummary(seed)],
     // The reporter lists every test that takes longer than this.
     slowTestThreshold: 20_000,

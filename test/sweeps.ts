@@ -1,14 +1,11 @@
-/**
- * Broad sweeps run a sample, so that CI ends in time. The sample depends on the commit, so that it covers more with each one.
- * `FANFOLD_SWEEPS=full` runs all of each.
- */
+/** Broad sweeps run a fixed sample, so that CI ends in time. `FANFOLD_SWEEPS=full` runs all of each. */
 import { env } from "node:process";
 
 const extent = env["FANFOLD_SWEEPS"] || "sample";
 if (extent !== "sample" && extent !== "full")
   throw new Error(`FANFOLD_SWEEPS must be "sample" or "full", not "${extent}"`);
 
-/** The seed of this run, from which every test draws. `vitest.config.ts` derives it from the commit, unless it is given. */
+/** The seed of this run, from which every test draws. */
 export const testSeed: number = Number(env["FANFOLD_TEST_SEED"] || 1);
 
 export function sweep<T>(choices: { readonly sample: T; readonly full: T }): T {

@@ -1,15 +1,12 @@
 /** A run of the tests must say what went wrong. This file runs Vitest on itself, with `FAILING` set. */
 
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { readdirSync } from "node:fs";
+import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AnyJob, runJob } from "fanfold";
 import { expect, it } from "vitest";
 import { hasPython } from "../../packages/formats/test/python.js";
-import { tempFolder } from "../cluster/fanfold-process.js";
-import { runSeed } from "../run-seed.js";
-import { leftOutOf } from "../tiers.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const file = "test/ci/reports.test.ts";
@@ -41,29 +38,25 @@ if (process.env["FAILING"] === "error") {
     expect(vitest({ FAILING: "oracle", CI: "" })).toEqual({ status: 0, printed });
   });
 
-  it("has another seed for each commit, and the same for one", () => {
-    const dir = tempFolder();
-    const git = (line: string) =>
-      execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@a.example", ...line.split(" ")], {
-        cwd: dir,
-      });
-    git("init -q");
-    const seeds = [1, 2].map((n) => {
-      git(`commit -q --allow-empty --no-gpg-sign -m ${n}`);
-      return runSeed(dir, undefined);
-    });
-    expect(seeds[0]).not.toBe(seeds[1]);
-    expect(runSeed(dir, "")).toBe(seeds[1]);
-  });
-
-  it("leaves only the tests with long installations out of the first tier for every seed", () => {
-    const leftOut = Array.from({ length: 20 }, (_, seed) => leftOutOf("first", root, seed));
-    expect(leftOut[0]!.filter((path) => leftOut.every((paths) => paths.includes(path)))).toEqual([
-      "test/clouds/google.test.ts",
+  it("has every test file in one set, and quick tests for every package", () => {
+    const options = { cwd: root, encoding: "utf8" } as const;
+    const listed: { file: string; projectName: string }[] = JSON.parse(
+      execFileSync("node_modules/.bin/vitest", ["list", "--filesOnly", "--json"], options),
+    );
+    const filesOf = (set: RegExp) =>
+      listed.flatMap(({ file, projectName }) => (set.test(projectName) ? relative(root, file) : [])).sort();
+    const all = execFileSync(
+      "git",
+      ["ls-files", "-co", "--exclude-standard", "*.test.ts", ":!packages/cli/templates"],
+      options,
+    );
+    expect(filesOf(/./)).toEqual(all.trim().split("\n").sort());
+    expect(filesOf(/external/).filter((path) => !path.startsWith("test/hosts/"))).toEqual([
       "test/engines/hadoop.test.ts",
       "test/engines/spark.test.ts",
-      "test/hosts/brought.test.ts",
+      "test/loading/spark.test.ts",
     ]);
-    expect(leftOut.flat().filter((path) => !existsSync(join(root, path)))).toEqual([]);
+    const tested = filesOf(/quick/).map((path) => path.split("/")[1]);
+    expect(readdirSync(join(root, "packages")).filter((name) => !tested.includes(name))).toEqual([]);
   });
 }

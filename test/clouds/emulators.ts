@@ -22,7 +22,7 @@ export interface Emulator {
 
 export function isInstalled(program: string): boolean {
   if (!existsSync(program))
-    notTested(`a cloud's store. Run .ci/install --all, and source .ci/environment: ${program} is missing.`);
+    notTested(`a cloud's store. Run .ci/install, and source .ci/environment: ${program} is missing.`);
   return existsSync(program);
 }
 

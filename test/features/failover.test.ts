@@ -2,8 +2,15 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import { FanfoldProcess, fanfold, jobs, outputLines, startWorker, tempFolder } from "./fanfold-process.js";
-import { Replicas } from "./replicas.js";
+import {
+  FanfoldProcess,
+  fanfold,
+  jobs,
+  outputLines,
+  startWorker,
+  tempFolder,
+} from "../cluster/fanfold-process.js";
+import { Replicas } from "../cluster/replicas.js";
 
 let dir: string;
 let input: string;

@@ -12,7 +12,7 @@ import {
   parentOf,
   processesWith,
   tempFolder,
-} from "./fanfold-process.js";
+} from "../cluster/fanfold-process.js";
 
 let dir: string;
 let input: string;
