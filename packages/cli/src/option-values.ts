@@ -1,5 +1,5 @@
 /** Parses the values of command-line options. */
-import { FanfoldError, type Resources, resourcesOf } from "@fanfold/job";
+import { FanfoldError, msOfDuration, type Resources, resourcesOf } from "@fanfold/job";
 import { InvalidArgumentError } from "commander";
 
 const unitBytes: Readonly<Record<string, number>> = {
@@ -29,21 +29,12 @@ export function parseWhole(text: string, least = 1): number {
   return value;
 }
 
-const unitMs: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
-
 /**
  * Parses a duration such as `500ms`, `30s`, `10m`, `2h` or `7d` into milliseconds. A bare number means
  * seconds.
  */
 export function parseDuration(text: string, least = 1): number {
-  const match = /^(\d+(?:\.\d+)?)\s*(ms|s|m|h|d)?$/.exec(text.trim());
-  const ms = Math.round(Number(match?.[1]) * (unitMs[match?.[2] ?? "s"] ?? 1));
+  const ms = Math.round(msOfDuration(text, "s"));
   if (!Number.isSafeInteger(ms) || ms < least) {
     throw new InvalidArgumentError("It must be a time, such as 500ms, 30s, 10m, 2h or 7d.");
   }

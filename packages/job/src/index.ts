@@ -357,6 +357,7 @@ export {
 } from "./transactional-sink.js";
 export { copyOf, fieldsBesideElements } from "./values/copy-of.js";
 export { Decimal, hasDecimal, shortestText } from "./values/decimal.js";
+export { inSmallerUnit, msOfDuration } from "./values/duration.js";
 export type { Emit, Key } from "./values/key.js";
 export { KeyMap } from "./values/key-map.js";
 export {

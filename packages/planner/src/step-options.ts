@@ -2,14 +2,20 @@
  * Checks the options of steps. Unknown options are rejected, because silently ignoring a misspelled one could
  * change the result.
  */
-import { isExactTime, nearestName, type OptionNames, unitsPerMs } from "@fanfold/job";
+import {
+  inSmallerUnit,
+  isExactTime,
+  msOfDuration,
+  nearestName,
+  type OptionNames,
+  unitsPerMs,
+} from "@fanfold/job";
 import { StepMistake, shown } from "./schema.js";
 
 type Unchecked<T> = { readonly [N in keyof T]?: unknown };
 
 const countMax = 1_000_000;
 export const dayMs = 86_400_000;
-const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: dayMs };
 
 /** @throws {StepMistake} if the arguments are invalid */
 export function fieldsOf<T>(what: string, given: unknown, names: Partial<OptionNames<T>>): Unchecked<T> {
@@ -27,20 +33,6 @@ export function fieldsOf<T>(what: string, given: unknown, names: Partial<OptionN
 export function whole(name: string, value: unknown, least: number, most: number = countMax): number {
   if (typeof value === "number" && Number.isInteger(value) && value >= least && value <= most) return value;
   throw new StepMistake(`${name} must be a whole number from ${least} to ${most}, not ${shown(value)}`);
-}
-
-/** Returns the milliseconds of a text such as `"30s"`; `NaN` for anything else. */
-export function msOfDuration(value: unknown): number {
-  const [, amount, unit = ""] = (typeof value === "string" && /^([\d.]+) ?([a-z]+)$/.exec(value)) || [];
-  return Object.hasOwn(unitsMs, unit) ? inSmallerUnit(Number(amount), BigInt(unitsMs[unit]!)) : Number.NaN;
-}
-
-/** Multiplies an amount as it is written in decimal. With doubles, 2.3 hours would be 8279999.999999999 ms. */
-function inSmallerUnit(amount: number, factor: bigint): number {
-  if (!Number.isFinite(amount)) return amount;
-  const [mantissa = "", exponent] = amount.toExponential().split("e");
-  const [whole, fraction = ""] = mantissa.split(".");
-  return Number(`${BigInt(whole + fraction) * factor}e${Number(exponent) - fraction.length}`);
 }
 
 /** A maximum difference between two values of a field, such as the range of a window frame. */

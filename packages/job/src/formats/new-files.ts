@@ -1,4 +1,5 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
+import { msOfDuration } from "../values/duration.js";
 import type { Reader } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 
@@ -14,8 +15,6 @@ const optionNames: OptionNames<NewFilesOptions> = {
   maxFiles: ["limit", "maxFilesPerTrigger"],
 };
 
-const unitsMs: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-
 /**
  * Reads only the files that no earlier run of this job has loaded into its outputs. The record of the files commits with
  * their rows, so each file counts exactly once, even if a run is killed. Run the job with `--mode append`.
@@ -30,11 +29,10 @@ export function newFiles<T>(format: Reader<T>, options: NewFilesOptions = {}): R
     throw formatInvalid("newFiles: it takes a reader of plain files, such as jsonLines() or parquet()");
   const warnings = warned("newFiles", options, optionNames, others);
   const { minAge = "0s", maxFiles } = options;
-  const [, amount, unit = ""] = /^(\d+(?:\.\d+)?) ?([smhd])$/.exec(String(minAge)) ?? [];
-  if (amount === undefined)
+  const minAgeMs = msOfDuration(String(minAge));
+  if (Number.isNaN(minAgeMs))
     throw formatInvalid('newFiles: minAge must be a time with a unit, such as "30s" or "1m"');
   if (maxFiles !== undefined && !(Number.isSafeInteger(maxFiles) && maxFiles >= 1))
     throw formatInvalid("newFiles: maxFiles must be a whole number of at least 1");
-  const minAgeMs = Number(amount) * unitsMs[unit]!;
   return { reader: { ...reader, newFiles: { minAgeMs, ...(maxFiles && { maxFiles }) } }, ...warnings };
 }

@@ -2,9 +2,9 @@
  * Checks the options of `mapAsync` and `mapBatches`. Unknown options are rejected, because silently ignoring
  * a misspelled limit on calls to a paid service could cost money.
  */
-import type { BatchOptions, OptionNames } from "@fanfold/job";
+import { type BatchOptions, msOfDuration, type OptionNames } from "@fanfold/job";
 import { StepMistake, shown } from "../schema.js";
-import { dayMs, fieldsOf, msOfDuration, whole } from "../step-options.js";
+import { dayMs, fieldsOf, whole } from "../step-options.js";
 import type { CallPolicy } from "../steps/map-async.js";
 
 type Options = BatchOptions<unknown>;
