@@ -1,10 +1,13 @@
 /** Steps on exact times and decimals, which are bigints and text at run time. */
+
+import { inspect } from "node:util";
 import {
   type AnyPipeline,
   corr,
   count,
   countDistinct,
   csv,
+  Decimal,
   definePipeline,
   max,
   min,
@@ -129,4 +132,28 @@ it("decimals of different lengths in one field get the longer type", () => {
   const pipeline = compile(definition as AnyPipeline, {}).pipeline!;
   const types = pipeline.outputs.map(({ of }) => columnsOfStep(pipeline, of).map(({ type }) => type));
   expect(types).toEqual([["decimal(12,2)"], ["decimal(12,2)"], ["decimal(12,2)"]]);
+});
+
+it("adds up sums of Decimals, also an empty one, and prints them readably", async () => {
+  const totals = await answerOf((rows) =>
+    rows
+      .map(({ price }) => ({ n: Number(price), paid: price === "9.00" ? undefined : Decimal.from(price) }))
+      .groupBy("n", { paid: sum("paid") })
+      .window(
+        { order: "n" },
+        {
+          all: running(sum("paid")),
+          two: rolling(
+            sum((row) => row.paid),
+            { rows: 2 },
+          ),
+        },
+      )
+      .map(({ all, two }) => inspect([all, two])),
+  );
+  expect(totals).toEqual([
+    "[ Decimal(0.10), Decimal(0.10) ]",
+    "[ Decimal(0.10), Decimal(0.10) ]",
+    "[ Decimal(10.10), Decimal(10.00) ]",
+  ]);
 });

@@ -1,8 +1,12 @@
 /** The types of the steps on tables. `tsc -p tsconfig.test.json` checks them; nothing here runs. */
 import { expectTypeOf, it } from "vitest";
 import {
+  type Aggregator,
   corr,
   count,
+  type Decimal,
+  distinct,
+  type Key,
   lag,
   lead,
   maxBy,
@@ -16,6 +20,9 @@ import {
   running,
   stddev,
   sum,
+  topK,
+  tsv,
+  type Writer,
 } from "../src/index.js";
 
 interface Sale {
@@ -146,4 +153,27 @@ compiles("code that is generic in its rows compiles as with released versions", 
   const widened = <T extends Sale>(rows: Rows<T>): Rows<Sale> => rows;
   const any: Rows<unknown> = sales;
   void [both, joined, wider, widened, any];
+});
+
+it("takes a shared aggregator for keys, and for decimals", () => {
+  const [unique, best, shops] = [distinct(), topK(2), distinct("shop")];
+  unique satisfies Aggregator<Key, Key[]>;
+  best satisfies Aggregator<Key | undefined, (Key | undefined)[]>;
+  shops satisfies Aggregator<Shop, (Key | undefined)[]>;
+  void ((prices: Rows<Decimal>, towns: Rows<Shop>) => {
+    prices.total("unique", unique);
+    prices.total("best", best);
+    prices.total("own", topK(2)).map((top) => expectTypeOf(top).toEqualTypeOf<Decimal[]>());
+    prices.total("all", distinct()).map((all) => expectTypeOf(all).toEqualTypeOf<Decimal[]>());
+    towns.groupBy("town", { shops }).map((row) => row.shops satisfies (Key | undefined)[]);
+    towns
+      .groupBy("town", { ids: distinct("id") })
+      .map(({ ids }) => expectTypeOf(ids).toEqualTypeOf<number[]>());
+  });
+  void (<K extends Key>(keys: Rows<K>) => keys.total("generic", distinct()).map((all): K[] => all));
+});
+
+it("takes tsv and write as callbacks that get other arguments", () => {
+  tsv satisfies (options: { header: boolean }) => Writer;
+  void (({ sales }: Tables) => ["a"].map(tsv).map(sales.write, sales));
 });

@@ -108,6 +108,7 @@ function bytesOf(value: unknown): Uint8Array | string {
   try {
     return encodeForHash(value);
   } catch {
-    return inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
+    const options = { depth: null, maxArrayLength: null, maxStringLength: null, showsUnits: true };
+    return inspect(value, options);
   }
 }

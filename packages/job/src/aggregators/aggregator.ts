@@ -3,6 +3,7 @@
 import { FanfoldError } from "../errors/fanfold-error.js";
 import { checkOptions, type OptionNames } from "../errors/option-names.js";
 import { copyOf } from "../values/copy-of.js";
+import type { Key, StepKey } from "../values/key.js";
 
 /**
  * Computes one result from the values of a key. For each key, the engine calls `initial`, then `add` for each
@@ -169,3 +170,11 @@ function returned<S>(name: string, before: S, after: S): S {
 export function isAsyncFunction(given: unknown): boolean {
   return typeof given === "function" && Object.prototype.toString.call(given).startsWith("[object Async");
 }
+
+/**
+ * The type that released programs expect of an aggregator that lists values `V`, without `Decimal`. It applies only
+ * where nothing determines `V`, as in a constant that several pipelines share.
+ */
+export type ListsKeys<T, V> = NoInfer<
+  unknown extends V ? unknown : StepKey extends V ? Aggregator<T, (Key | Extract<V, undefined>)[]> : unknown
+>;

@@ -10,6 +10,7 @@ import type {
   AggregatorRoom,
   Combiner,
   FieldOf,
+  ListsKeys,
   Missing,
   NumberSummary,
   WithField,
@@ -126,7 +127,7 @@ export function sum<V>(
   of: NoInfer<FieldOf<V, bigint>> | ((value: V) => bigint | Missing),
 ): Aggregator<V, bigint>;
 export function sum<V>(
-  of: NoInfer<FieldOf<V, Decimal>> | ((value: V) => Decimal | Missing),
+  of: NoInfer<FieldOf<V, Decimal | 0>> | ((value: V) => Decimal | 0 | Missing),
 ): Aggregator<V, Decimal | 0>;
 export function sum<F extends string>(field: F): Aggregator<WithField<F, number | Missing>, number>;
 export function sum(of?: Taken): Aggregator<never, unknown> {
@@ -258,11 +259,11 @@ export function collect(of?: Taken): Aggregator<never, unknown[]> {
  * sales.total("result", distinct("shop"))
  * // ["a", "b"]
  */
-export function distinct<V extends StepKey>(): Aggregator<V, V[]>;
+export function distinct<V extends StepKey>(): Aggregator<V, V[]> & ListsKeys<V, V>;
 export function distinct<V, R>(of: (value: V) => R): Aggregator<V, R[]>;
 export function distinct<F extends string, T extends WithField<F, StepKey | undefined>>(
   field: F,
-): Aggregator<T, T[F][]>;
+): Aggregator<T, T[F][]> & ListsKeys<T, T[F]>;
 export function distinct(of?: Taken): Aggregator<never, unknown[]> {
   return ofField(of, {
     kind: "distinct",

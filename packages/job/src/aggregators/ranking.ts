@@ -5,7 +5,7 @@ import { warnJob } from "../errors/job-warnings.js";
 import { copyOf } from "../values/copy-of.js";
 import type { Key, StepKey } from "../values/key.js";
 import { compareKeys, isMissing, isNumeric, keyTypeOf } from "../values/key-order.js";
-import type { Aggregator, Combiner, FieldOf, Missing, WithField } from "./aggregator.js";
+import type { Aggregator, Combiner, FieldOf, ListsKeys, Missing, WithField } from "./aggregator.js";
 import { checkTaken, ofField, type Taken, takenOf } from "./composition.js";
 
 /** The usual types of values that are compared. Booleans, bytes and tuples have the order of keys too. */
@@ -115,7 +115,7 @@ type Ranked = readonly [rank: Key, value: unknown];
  * sales.map((sale) => sale.price).total("result", topK(2))
  * // [8, 5]
  */
-export function topK<V extends StepKey | undefined>(k: number): Aggregator<V, V[]>;
+export function topK<V extends StepKey | undefined>(k: number): Aggregator<V, V[]> & ListsKeys<V, V>;
 export function topK<V>(
   k: number,
   by: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),

@@ -68,6 +68,9 @@ const splitFieldsMax = 10_000;
  * @example
  * defineJob({ name: "words", input: words(), map: countEach(), reduce: sum(), output: tsv() })
  */
+export function tsv(): Writer;
+// The first overload lets `tsv` stand for a function with any parameters, as in `names.map(tsv)`.
+export function tsv(options?: CompressionOption): Writer;
 export function tsv(options: CompressionOption = {}): Writer {
   const warnings = warned("tsv", options, { compression: [] }, compressionWarnings("tsv", Object(options)));
   return { writer: { kind: "tsv", ...compressionPart(Object(options)) }, ...warnings };

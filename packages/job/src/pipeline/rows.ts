@@ -392,6 +392,7 @@ export interface Rows<T> extends Planned {
    * @example
    * sales.write(inFolders(["shop"], parquet()))
    */
+  write(to: Writer | TransactionalSink<T>): Written<T>;
   write(to: Writer | TransactionalSink<T>, sizes?: FileSizes): Written<T>;
 }
 

@@ -98,6 +98,12 @@ export class Decimal {
     });
     Object.defineProperties(Decimal.prototype, {
       [mark]: { value: true },
+      [Symbol.for("nodejs.util.inspect.custom")]: {
+        // `showsUnits` is for the keys of cached calls, which must not change.
+        value(this: Decimal, _depth: number, options?: { readonly showsUnits?: boolean }) {
+          return options?.showsUnits ? this : `Decimal(${this.toString()})`;
+        },
+      },
       [Symbol.toPrimitive]: {
         value(this: Decimal, hint: string) {
           // `+` would silently join texts or round.
