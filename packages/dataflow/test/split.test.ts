@@ -1,4 +1,4 @@
-import { count, type Rows } from "@fanfold/job";
+import { count, hashOf, type Rows, wholeHasher } from "@fanfold/job";
 import { describe, expect, expectTypeOf, it } from "vitest";
 import type { TaskOutcome } from "../src/index.js";
 import { ascending, range, run } from "./small-runs.js";
@@ -14,6 +14,13 @@ function countersOf(outcomes: readonly TaskOutcome[]): Record<string, number> {
     for (const [name, n] of Object.entries(counters)) all[name] = (all[name] ?? 0) + n;
   return all;
 }
+
+const largeRows: Readonly<Record<string, (n: number) => unknown>> = {
+  "at the end of a list": (n) => [...range(256), n],
+  "in their last byte": (n) => ({ image: Uint8Array.from([...range(256), n]) }),
+  "in their last field": (n) => ({ ...range(256), n }),
+  "at the seventh level": (n) => [[[[[[{ n }]]]]]],
+};
 
 describe("split", () => {
   it("gives each row to the first branch that takes it, and counts unused and empty branches too", async () => {
@@ -75,6 +82,60 @@ describe("split", () => {
     expect(await testOf(range(100), 1)).not.toEqual(few);
   });
 
+  it.each(Object.entries(largeRows))("draws rows that differ only %s", async (_, rowOf) => {
+    const { outputs } = await run(range(200).map(rowOf), (rows) => rows.split({ half: 0.5 }));
+    expectShare(outputs["half"]!.length, 200, 0.5);
+  });
+
+  it("keeps the released draw of a row at the limits, and of one with a cycle", () => {
+    const ring: unknown[] = [1];
+    ring.push(ring, ring);
+    for (const row of [range(256), [[[[[[1, []]]]]]], ring]) expect(wholeHasher(7)(row)).toBe(hashOf(row, 7));
+  });
+
+  it("reads a large table that all rows refer to only once", () => {
+    let reads = 0;
+    const table = [
+      ...range(20_000),
+      {
+        get last() {
+          return reads++;
+        },
+      },
+    ];
+    range(5)
+      .map((n) => ({ n, table }))
+      .map(wholeHasher(0));
+    expect(reads).toBe(1);
+  });
+
+  it("keeps the rows of a key together, however the key is given", async () => {
+    const visits = range(200).flatMap((user) => [
+      { user, page: 1 },
+      { page: 2, user: BigInt(user) },
+    ]);
+    const { outputs } = await run(visits, (rows) => {
+      const ways = ["user", ["user"], (row: { user: unknown }) => row.user] as const;
+      return Object.fromEntries(
+        ways.map((by, n) => [`by${n}`, rows.split({ a: 0.5 }, { by }).a.map((row) => Number(row.user))]),
+      );
+    });
+    const users = [...new Set(outputs["by0"])];
+    expectShare(users.length, 200, 0.5);
+    for (const rows of Object.values(outputs)) expect(rows).toEqual(users.flatMap((user) => [user, user]));
+  });
+
+  it("ignores the order of fields in the result of by", async () => {
+    const twins = range(50).flatMap((n) => [
+      { n, m: -1 },
+      { m: -1, n },
+    ]);
+    const { outputs } = await run(twins, (rows) => ({
+      a: rows.split({ a: 0.5 }, { by: (row) => row }).a.map(({ n }) => n),
+    }));
+    expect(outputs["a"]).toEqual([...new Set(outputs["a"])].flatMap((n) => [n, n]));
+  });
+
   it("narrows its branches by type guards", async () => {
     await run<string | number | null>([1], (rows) => {
       const { text, some, rest } = rows.split({ text: (row) => typeof row === "string", some: 0.5 });
@@ -92,6 +153,8 @@ describe("split", () => {
     [{ a: 0.6, b: 0.6 }, {}, /add up to 1.2/],
     [{ a: async () => true }, {}, /cannot take an async function/],
     [{ a: 0.1 }, { sede: 1 }, /did you mean "seed"/],
+    [{ a: 0.1 }, { by: "user" }, /no field "user"/],
+    [{ a: 0.1 }, { by: 0 }, /takes field names/],
     [[0.5], {}, /an object of named branches/],
   ])("refuses %o with %o", async (branches, options, message) => {
     await expect(run([1], (rows) => rows.split(branches as never, options as never))).rejects.toThrow(
@@ -119,6 +182,11 @@ describe("shuffle", () => {
     expectShare(order.filter((n, i) => n > order[i - 1]!).length, 1_800, 0.5);
     // Two are expected.
     expect(order.filter((n, i) => n === order[i - 1]).length).toBeLessThan(10);
+  });
+
+  it("orders large rows independently of the input", async () => {
+    const rows = Object.values(largeRows).flatMap((rowOf) => range(10).map(rowOf)) as number[];
+    expect(await shuffledBy(rows.toReversed(), 1)).toEqual(await shuffledBy(rows, 1));
   });
 
   it("tells long texts apart by any one character", async () => {

@@ -368,4 +368,4 @@ export {
   type KeyType,
   keyTypeOf,
 } from "./values/key-order.js";
-export { hashOf, hashOfText, mixBits } from "./values/value-hash.js";
+export { hashOf, hashOfText, mixBits, wholeHasher } from "./values/value-hash.js";

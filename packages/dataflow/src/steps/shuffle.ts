@@ -1,4 +1,4 @@
-import { hashOf, hashOfText, identity, mixBits } from "@fanfold/job";
+import { hashOf, hashOfText, identity, mixBits, wholeHasher } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { ucs2Write } from "@fanfold/records";
 import type { OperatorKind } from "../codegen/operator.js";
@@ -37,11 +37,12 @@ export const shuffle: OperatorKind<StepOf<"shuffle">> = {
   }),
   write({ seed, isSecond }, emit) {
     const start = hashOf(seed, 0x5f3759df);
+    const [highOf, lowOf] = [wholeHasher(start, hashOfLongText), wholeHasher(~start, hashOfLongText)];
     let [lastHigh, lastLow, repeat] = [0, 0, 0];
     return {
       push(row) {
-        const high = hashOf(row, start, undefined, hashOfLongText);
-        const low = hashOf(row, ~start, undefined, hashOfLongText);
+        const high = highOf(row);
+        const low = lowOf(row);
         if (isSecond) repeat = high === lastHigh && low === lastLow ? repeat + 1 : 1;
         lastHigh = high;
         lastLow = low;

@@ -1,6 +1,7 @@
 /** The operators of `split` and its branches. A split passes each row to all branches, and only the chosen one passes it on. */
-import { hashOf, mixBits } from "@fanfold/job";
+import { fieldOf, hashOf, identityOf, mixBits, wholeHasher } from "@fanfold/job";
 import { hasShares, type StepOf } from "@fanfold/planner";
+import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind, RunningPlace } from "../codegen/operator.js";
 import { isKept } from "./map.js";
 import { countUpTo } from "./sample.js";
@@ -36,16 +37,10 @@ export const split: OperatorKind<StepOf<"split">> = {
 };
 
 /** Returns a function that gives the index of a row's branch. All shares are ranges of one draw, so they do not overlap. */
-function chooserOf(
-  { shares, runs, seed, side }: StepOf<"split">,
-  at: RunningPlace,
-): (row: unknown) => number {
+function chooserOf(step: StepOf<"split">, at: RunningPlace): (row: unknown) => number {
+  const { shares, runs, side } = step;
   const [sides, { context }] = [at.sides(side), at];
-  // The draw must be independent of earlier splits and, by the sign, of samples.
-  const start = hashOf(
-    seed,
-    -countUpTo(at.pipeline, at.id, (step) => step.type === "split" && hasShares(step)),
-  );
+  const hashOfRow = hasherOf(step, at);
   return (row) => {
     let draw: number | undefined;
     let [tested, end] = [0, 0];
@@ -55,12 +50,33 @@ function chooserOf(
         if (isKept(runs[tested++]!(row, sides, context), "split")) return index;
         continue;
       }
-      draw ??= mixBits(hashOf(row, start), 0) >>> 0;
+      draw ??= mixBits(hashOfRow(row), 0) >>> 0;
       end += share;
       if (draw < Math.round(end * 2 ** 32)) return index;
     }
     return shares.length;
   };
+}
+
+function hasherOf({ of, by, seed }: StepOf<"split">, at: RunningPlace): (row: unknown) => number {
+  // The draw must be independent of earlier splits and, by the sign, of samples.
+  const start = hashOf(
+    seed,
+    -countUpTo(at.pipeline, at.id, (step) => step.type === "split" && hasShares(step)),
+  );
+  if (by === undefined) return wholeHasher(start);
+  const hashOfKey = (parts: readonly unknown[]): number => hashOf(identityOf(parts.map(asDrawn)), start);
+  if (typeof by === "function") return (row) => hashOfKey([by(row)].flat());
+  const check = checkOfFields(at, "split", of, by);
+  return (row) => {
+    if (check.isOpen) check.see(row);
+    return hashOfKey(by.flatMap((field) => fieldOf(Object(row), field)));
+  };
+}
+
+/** An id must stay in its branch whether it is read as a number or as a bigint. */
+function asDrawn(part: unknown): unknown {
+  return Number.isInteger(part) ? BigInt(part as number) : part;
 }
 
 export const branch: OperatorKind<StepOf<"branch">> = {

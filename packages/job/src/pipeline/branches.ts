@@ -6,6 +6,11 @@ export type BranchTests<T, S> = {
   readonly [name: string]: number | ((row: T, side: Given<S>, context: StepContext) => boolean);
 };
 
+export interface SplitBy<T> {
+  /** Draws the shares by these fields, or by the result of a function, so that rows with equal values stay together. Default: the whole row. */
+  readonly by?: (keyof T & string) | readonly (keyof T & string)[] | ((row: T) => unknown);
+}
+
 export interface SplitOptions<S> {
   /** The prefix of the counters, as in `quality.short`. Default: `split`. */
   readonly name?: string;

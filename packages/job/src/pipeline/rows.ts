@@ -12,7 +12,7 @@ import type { ResourceNeeds } from "../resources.js";
 import type { TransactionalSink } from "../transactional-sink.js";
 import type { StepKey } from "../values/key.js";
 import type { AsyncOptions, BatchOptions, CallContext, Duration, TextVersion } from "./async-steps.js";
-import type { BranchRows, BranchTests, SplitOptions } from "./branches.js";
+import type { BranchRows, BranchTests, SplitBy, SplitOptions } from "./branches.js";
 import type { FileSizes } from "./file-sizes.js";
 import type {
   Flat,
@@ -343,7 +343,8 @@ export interface Rows<T> extends Planned {
   sample(share: number, seed?: number): Rows<T>;
   /**
    * Gives each row to the first branch that takes it, or else to `rest`, and counts the rows of each. A branch
-   * is a test, or a share of the rows, which is chosen by their content. A type guard narrows its branch.
+   * is a test, or a share of the rows, which is chosen by their content, or by the fields or the function in the
+   * option `by`. A type guard narrows its branch.
    *
    * @example
    * sales.split({ cheap: (sale) => sale.price < 3, test: 0 }).rest.map((sale) => sale.price)
@@ -351,7 +352,7 @@ export interface Rows<T> extends Planned {
    */
   split<const B extends BranchTests<T, S>, S extends Sides = NoSides>(
     branches: B,
-    options?: SplitOptions<S>,
+    options?: SplitOptions<S> & SplitBy<T>,
   ): { readonly [N in keyof B | "rest"]: Rows<BranchRows<T, B, N>> };
   /**
    * Puts the rows in a random order across all output files. The same rows and `seed` give the same order.

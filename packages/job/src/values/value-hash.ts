@@ -19,12 +19,17 @@ export function hashOfText(text: string, seed: number): number {
   return hash;
 }
 
-/** Returns a 32-bit hash of a value. `depth` limits how far objects are followed, so cycles are allowed. */
+/**
+ * Returns a 32-bit hash of a value. `depth` limits how far objects are followed, so cycles are allowed.
+ *
+ * @param onCut called if a part of the value is left out
+ */
 export function hashOf(
   value: unknown,
   seed: number,
   depth = 6,
   ofText: typeof hashOfText = hashOfText,
+  onCut?: () => void,
 ): number {
   if (typeof value === "number") {
     double[0] = Number.isNaN(value) ? Number.MIN_VALUE : value + 0;
@@ -36,15 +41,23 @@ export function hashOf(
   if (value instanceof Date) return hashOf(value.getTime(), mixBits(seed, 3));
   if (value instanceof Decimal) return hashOf(shortestText(value), mixBits(seed, 5));
   let hash = mixBits(seed, 4);
-  if (depth === 0) return hash;
-  const isList = Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value);
-  const parts = isList || value instanceof Map || value instanceof Set ? value : Object.values(value);
+  if (depth === 0 && onCut === undefined) return hash;
   let count = 0;
-  for (const part of parts as Iterable<unknown>) {
-    hash = hashOf(part, hash, depth - 1, ofText);
-    if (++count === partsMax) break;
+  for (const part of partsOf(value)) {
+    if (depth === 0 || count++ === partsMax) {
+      onCut?.();
+      break;
+    }
+    hash = hashOf(part, hash, depth - 1, ofText, onCut);
   }
   return hash;
+}
+
+function partsOf(value: object): Iterable<unknown> {
+  const isList = Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value);
+  return isList || value instanceof Map || value instanceof Set
+    ? (value as Iterable<unknown>)
+    : Object.values(value);
 }
 
 /**
@@ -52,3 +65,53 @@ export function hashOf(
  * be read for each row.
  */
 const partsMax = 256;
+
+/** A value with more levels is taken for a cycle. */
+const levelsMax = 500;
+/** The hash of an object with this many parts is remembered, because it may be a table that all rows refer to. */
+const tablePartsMin = 10_000;
+
+/**
+ * Returns a function that hashes all parts of a value. Its result is that of `hashOf` for a value within the limits
+ * of that function, and for one with a cycle.
+ */
+export function wholeHasher(
+  seed: number,
+  ofText: typeof hashOfText = hashOfText,
+): (value: unknown) => number {
+  const tables = new WeakMap<object, number>();
+  let [isCut, parts] = [false, 0];
+  const onCut = (): void => {
+    isCut = true;
+  };
+  const wholeHashOf = (value: unknown, level: number): number | undefined => {
+    parts += 1;
+    if (typeof value !== "object" || value === null || value instanceof Date || value instanceof Decimal)
+      return hashOf(value, seed, 0, ofText);
+    if (value instanceof Uint8Array) return hashOfBytes(value, seed);
+    if (level === levelsMax || tables.has(value)) return tables.get(value);
+    const before = parts;
+    let hash = Symbol.iterator in value ? seed : ofText(Object.keys(value).join(), seed);
+    for (const part of partsOf(value)) {
+      const own = wholeHashOf(part, level + 1);
+      if (own === undefined) return undefined;
+      hash = mixBits(hash, own);
+    }
+    // A function may fill the same row or typed array again.
+    if (parts - before >= tablePartsMin && level > 0 && !ArrayBuffer.isView(value)) tables.set(value, hash);
+    return hash;
+  };
+  return (value) => {
+    isCut = false;
+    const hash = hashOf(value, seed, undefined, ofText, onCut);
+    return isCut ? (wholeHashOf(value, 0) ?? hash) : hash;
+  };
+}
+
+function hashOfBytes(bytes: Uint8Array, seed: number): number {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  let [hash, at] = [mixBits(seed, bytes.length), 0];
+  for (; at + 4 <= bytes.length; at += 4) hash = mixBits(hash, view.getInt32(at, true));
+  for (; at < bytes.length; at++) hash = mixBits(hash, bytes[at]!);
+  return hash;
+}

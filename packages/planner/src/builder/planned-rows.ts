@@ -297,11 +297,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
 
   split(given: unknown, options: unknown = {}): Readonly<Record<string, PlannedRows>> {
     const branches = this.entries("split", given, "branches, as in { short: (row) => …, test: 0.05 }");
-    const {
-      name,
-      seed = 0,
-      side,
-    } = this.checked("split", () =>
+    const { by, name, seed, side } = this.checked("split", () =>
       fieldsOf<typeof splitOptions>("the second argument", options, splitOptions),
     );
     const labels = [...branches.map(([label]) => label), "rest"];
@@ -317,6 +313,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       runs: branches.flatMap(([label, f]) =>
         typeof f === "function" ? this.function<RowFunction>(f, `split: the branch ${label}`) : [],
       ),
+      by: by === undefined ? by : this.#fieldsOrFunction("split: by", by),
       seed: this.#seed("split", seed),
       side: this.sides(side, "split"),
     });
@@ -392,9 +389,13 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return { ...groups, name: this.#name(stem, { name: options.name }, fallback) };
   }
 
-  #seed(method: string, seed: unknown): number {
+  #seed(method: string, seed: unknown = 0): number {
     if (typeof seed === "number" && Number.isFinite(seed)) return seed;
     throw this.list.invalid(`the seed of ${method} must be a number, not ${shown(seed)}`);
+  }
+
+  #fieldsOrFunction(what: string, given: unknown): readonly string[] | KeyOf {
+    return typeof given === "function" ? this.function<KeyOf>(given, what) : this.#fields(what, given);
   }
 
   #rows(method: string, given: unknown): PlannedRows {

@@ -2,7 +2,8 @@
 import { StepMistake, shown } from "../schema.js";
 import type { SplitStep } from "../steps/split.js";
 
-export const splitOptions: Readonly<Record<"name" | "seed" | "side", readonly string[]>> = {
+export const splitOptions: Readonly<Record<"by" | "name" | "seed" | "side", readonly string[]>> = {
+  by: ["key", "groups"],
   name: [],
   seed: [],
   side: [],

@@ -15,6 +15,8 @@ export interface SplitStep {
   readonly shares: readonly (number | null)[];
   /** The tests of the branches without a share, in order. */
   readonly runs: readonly RowFunction[];
+  /** The fields or the function that the shares are drawn by. Default: the whole row. */
+  readonly by: readonly string[] | ((row: unknown) => unknown) | undefined;
   readonly seed: number;
   readonly side: SideSteps;
 }
@@ -41,15 +43,37 @@ export function hasShares({ shares }: SplitStep): boolean {
   return shares.some((share) => share !== null);
 }
 
+function functionsOf({ runs, by }: SplitStep): readonly RowFunction[] {
+  return typeof by === "function" ? [...runs, by] : runs;
+}
+
+function drawnFields({ by }: SplitStep): readonly string[] {
+  return typeof by === "object" ? by : [];
+}
+
 export const split: StepKind<SplitStep> = {
   ...passesRows,
-  hashed: ["of", "counters", "shares", "seed"],
-  args: ({ counters, shares, seed }) => [counters, shares, seed],
-  functions: ({ runs }) => runs,
-  // A share is chosen by the hash of the whole row.
+  hashed: ["of", "counters", "shares", "seed", "by"],
+  args: ({ counters, shares, seed, by }) => [
+    counters,
+    shares,
+    seed,
+    ...(by ? [typeof by === "function" || by] : []),
+  ],
+  functions: functionsOf,
   uses: (step, wanted, { top }) =>
-    hasShares(step) ? undefined : unionOf(wanted, ...step.runs.map((run) => fieldsReadBy(run, top))),
-  paths: ({ runs }, wanted, top) => [...runs.flatMap((run) => pathsReadBy(run, top)), ...wanted],
+    hasShares(step) && step.by === undefined
+      ? undefined
+      : unionOf(
+          wanted,
+          new Set(drawnFields(step)),
+          ...functionsOf(step).map((run) => fieldsReadBy(run, top)),
+        ),
+  paths: (step, wanted, top) => [
+    ...drawnFields(step).map((field) => [field]),
+    ...functionsOf(step).flatMap((run) => pathsReadBy(run, top)),
+    ...wanted,
+  ],
   describe: ({ counters }) => `split into ${counters.length} branches`,
 };
 
