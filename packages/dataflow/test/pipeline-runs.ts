@@ -18,6 +18,8 @@ export interface PipelineRunOptions {
   readonly rules?: readonly Rule[];
   /** Default: a batch for each record. */
   readonly batchesOf?: (rows: ModelInputs[string]) => AsyncIterable<RecordBatch>;
+  /** Told of each row that is written, also of skipped ones. */
+  readonly onRow?: (name: string, row: unknown) => void;
   readonly onWarning?: (text: string) => void;
   /** Told how each task has ended. */
   readonly onOutcome?: (outcome: TaskOutcome) => void;
@@ -60,7 +62,10 @@ export async function runPipeline(
           const sink = open(writer, stem);
           const name = stem.slice(stem.lastIndexOf("/") + 1);
           onOpen?.(name, writer.kind);
-          const writeValue = (value: unknown): void => void outputs[name]?.push(structuredClone(value));
+          const writeValue = (value: unknown): void => {
+            given.onRow?.(name, value);
+            outputs[name]?.push(structuredClone(value));
+          };
           return { ...sink, writeValue, writePair: (...pair) => writeValue(pair) };
         };
         return {

@@ -1,7 +1,13 @@
 /** Calls the function of an async step for rows: in batches, within the limits, with timeouts and retries. */
 import { access } from "node:fs";
 import { inspect } from "node:util";
-import { describeThrown, FanfoldError, isTransientError, missingModuleAdvice } from "@fanfold/job";
+import {
+  describeThrown,
+  type ErrorReport,
+  FanfoldError,
+  isTransientError,
+  missingModuleAdvice,
+} from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { decodeValue, encodeValue } from "@fanfold/records";
 import { errorOfDeath, type RowWatch } from "../row-watch.js";
@@ -20,6 +26,8 @@ export interface CallRow {
 
 /** The outcome of a row: its result, or the error that makes it a bad record. */
 export interface Settled<Row> {
+  /** The error for `onError`, if the calls have failed. */
+  readonly thrown?: Error | undefined;
   readonly row: Row;
   readonly entry: Entry;
 }
@@ -295,16 +303,13 @@ export class Caller<Row extends CallRow> {
     { error, thrown }: { readonly error: FanfoldError; readonly thrown: unknown },
     counters: Call<Row>["counters"],
   ): void {
-    const { name, policy } = this.#step;
     const given = thrown instanceof Error ? thrown : new Error(describeThrown(thrown), { cause: thrown });
-    try {
-      const result = policy.onError && encodeValue(policy.onError(given, decodeValue(row.bytes)));
-      this.#giveUp(row, error, counters, result);
-    } catch (own) {
-      const message = `onError of "${name}" threw ${describeThrown(own)}, at row ${rowText(row)}`;
-      const ofHandler = new FanfoldError("USER_CODE_FAILED", message, { cause: own });
-      this.#giveUp(row, own === given ? error : ofHandler, counters);
-    }
+    const { result, report } = handledFailure(this.#step, row, { given, report: error.toReport() });
+    this.#settled.push({
+      row,
+      entry: { key: row.key, result, note: { error: report, counters } },
+      thrown: given,
+    });
   }
 
   #deservesRetry({ isHalf }: Call<Row>, thrown: unknown, asksForPause: boolean): boolean {
@@ -319,8 +324,11 @@ export class Caller<Row extends CallRow> {
     }
   }
 
-  #giveUp(row: Row, error: FanfoldError, counters: Call<Row>["counters"], result = noResult): void {
-    this.#settled.push({ row, entry: { key: row.key, result, note: { error: error.toReport(), counters } } });
+  #giveUp(row: Row, error: FanfoldError, counters: Call<Row>["counters"]): void {
+    this.#settled.push({
+      row,
+      entry: { key: row.key, result: noResult, note: { error: error.toReport(), counters } },
+    });
   }
 
   #refuse(message: string, cause?: unknown): void {
@@ -360,4 +368,22 @@ function shown(value: unknown): string {
     maxArrayLength: 10,
   });
   return text.length <= rowCharsMax ? text : `${text.slice(0, rowCharsMax)}…`;
+}
+
+/** Passes a failed row to `onError`. The result is empty if the step has none, or if it throws. */
+export function handledFailure(
+  { name, policy }: StepOf<"mapAsync">,
+  row: CallRow,
+  { given, report }: { readonly given: Error; readonly report: ErrorReport },
+): { readonly result: Uint8Array; readonly report: ErrorReport } {
+  try {
+    return {
+      result: policy.onError ? encodeValue(policy.onError(given, decodeValue(row.bytes))) : noResult,
+      report,
+    };
+  } catch (own) {
+    const message = `onError of "${name}" threw ${describeThrown(own)}, at row ${rowText(row)}`;
+    const ofHandler = new FanfoldError("USER_CODE_FAILED", message, { cause: own });
+    return { result: noResult, report: own === given ? report : ofHandler.toReport() };
+  }
 }

@@ -11,10 +11,11 @@ import { Alarm } from "../calls/alarm.js";
 import { ownLedger } from "../calls/call-gate.js";
 import { digestOfCode, digestOfSides, prefixOf } from "../calls/call-keys.js";
 import type { CallPorts } from "../calls/call-ports.js";
-import { Caller, type CallRow, rowText, sortedBatches } from "../calls/caller.js";
+import { Caller, type CallRow, rowText, type Settled, sortedBatches } from "../calls/caller.js";
 import type { Entry } from "../calls/journal-format.js";
 import { Resources } from "../calls/resources.js";
 import { type Origin, TaskJournal } from "../calls/task-journal.js";
+import { twinOutcome } from "../calls/twin-outcome.js";
 import { GroupStream } from "../group/group-stream.js";
 import type { CallChain } from "../program/program.js";
 import { thrownByUser } from "../user-error.js";
@@ -31,13 +32,18 @@ interface Row extends CallRow {
    * two array elements: the `place` and `index` arguments of `CallChain.take`.
    */
   readonly positions: number[];
+  /** The waiting twins (see `twin-outcome.ts`), by their index in `positions`. */
+  twins?: Map<number, CallRow>;
   outcome: Entry | undefined;
+  thrown?: Error | undefined;
   /**
    * Whether the metrics count this row's next occurrence as `called` rather than `cached`. Only the first
    * occurrence can count as `called`.
    */
   isCalled: boolean;
 }
+
+type Position = readonly [place: number, index: number];
 
 /** The maximum number of rows that the main loop reads before it checks for finished calls again. */
 const rowsPerTurn = 256;
@@ -164,7 +170,7 @@ export class CallFeed extends PartitionFeed {
     for (;;) {
       this.options.signal.throwIfAborted();
       const caller = this.#caller;
-      for (const { row, entry } of caller?.takeSettled() ?? []) this.#settle(row, entry);
+      for (const settled of caller?.takeSettled() ?? []) this.#settle(settled);
       const hasRead = this.#failure === undefined && this.#read();
       if (this.#first !== undefined) {
         // Open the step's resource at the first row that needs a call, so that a task whose results are all
@@ -221,15 +227,25 @@ export class CallFeed extends PartitionFeed {
       if (isNew) this.#row = this.#begin(input.keyOfGroup() as string, row);
       input.advance();
       this.#counts.read += 1;
-      if (this.#row!.outcome !== undefined) this.#deliver(this.#row!, place, index);
-      else if (this.#ports.ifMissing === undefined) {
-        this.#row!.positions.push(place, index);
-        waiting.bytes += positionBytes;
-      }
+      this.#occur(this.#row!, [place, index], row);
     }
     // Run an incomplete batch if there is no memory for more rows.
     if (waiting.bytes > bytesMax && this.#caller?.batched === waiting.rows) this.#caller.endBatch();
     return count > 0;
+  }
+
+  /** Delivers one occurrence of a row's key, or lets it wait for the call. */
+  #occur(row: Row, position: Position, bytes: Uint8Array): void {
+    const { key, onError } = this.#calls.step.policy;
+    // Twins matter only if the job goes on after a failed call.
+    const needsTwins = key !== undefined && (onError ?? this.attempt.skips) !== undefined;
+    const twin = needsTwins && Buffer.compare(bytes, row.bytes) !== 0 ? { key: row.key, bytes } : undefined;
+    if (row.outcome !== undefined) this.#deliver(row, position, twin);
+    else if (this.#ports.ifMissing === undefined) {
+      if (twin !== undefined) row.twins = (row.twins ?? new Map()).set(row.positions.length, twin);
+      row.positions.push(...position);
+      this.#waiting.bytes += positionBytes + (twin === undefined ? 0 : rowBytes + bytes.length);
+    }
   }
 
   #begin(key: string, bytes: Uint8Array): Row {
@@ -256,8 +272,8 @@ export class CallFeed extends PartitionFeed {
     );
   }
 
-  #settle(row: Row, entry: Entry): void {
-    const { positions } = row;
+  #settle({ row, entry, thrown }: Settled<Row>): void {
+    const { positions, twins } = row;
     const error = entry.note?.error;
     if (error !== undefined && !isAnswered(entry) && this.attempt.skips === undefined) {
       this.#failure ??= FanfoldError.fromReport({ ...error, details: retryAfter(error.code) });
@@ -266,26 +282,31 @@ export class CallFeed extends PartitionFeed {
     this.#journal?.append(entry);
     this.#count(entry);
     row.outcome = entry;
+    row.thrown = thrown;
+    for (const { bytes } of twins?.values() ?? []) this.#waiting.bytes -= rowBytes + bytes.length;
     this.#waiting.rows -= 1;
     this.#waiting.bytes -= rowBytes + row.bytes.length + (positions.length / 2) * positionBytes;
-    for (let i = 0; i < positions.length; i += 2) this.#deliver(row, positions[i]!, positions[i + 1]!);
+    for (let i = 0; i < positions.length; i += 2)
+      this.#deliver(row, [positions[i]!, positions[i + 1]!], twins?.get(i));
   }
 
-  #deliver(row: Row, place: number, index: number): void {
+  #deliver(row: Row, [place, index]: Position, twin: CallRow | undefined): void {
     if (this.#failure !== undefined) return;
-    const { result, note } = row.outcome!;
+    const entry = row.outcome!;
+    const outcome = twin ? twinOutcome(this.#calls.step, { row, entry, thrown: row.thrown }, twin) : entry;
+    const { result, note } = outcome;
     this.#counts.done += 1;
     this.#counts[row.isCalled ? "called" : "cached"] += 1;
     row.isCalled = false;
     try {
-      if (note?.error === undefined || isAnswered(row.outcome!)) this.#calls.take(place, index, result);
-      else this.#skip(row, FanfoldError.fromReport(note.error));
+      if (note?.error === undefined || isAnswered(outcome)) this.#calls.take(place, index, result);
+      else this.#skip(twin ?? row, FanfoldError.fromReport(note.error));
     } catch (thrown) {
       this.#failure = FanfoldError.from(thrown);
     }
   }
 
-  #skip(row: Row, error: FanfoldError): void {
+  #skip(row: CallRow, error: FanfoldError): void {
     if (this.attempt.skips === undefined) throw error;
     const key = decodeValue(row.bytes);
     const saved =
