@@ -18,7 +18,7 @@ export { segmentFileName } from "./segment/segment-format.js";
 export { readSegmentIndex, type SegmentIndex } from "./segment/segment-index.js";
 export type { SegmentSummary } from "./segment/segment-writer.js";
 export type { Shuffle } from "./shuffle-spec.js";
-export { type Compiled, compile, type StageOfTask } from "./stage/compile.js";
+export { type Compiled, compile, compileAccepted, type StageOfTask } from "./stage/compile.js";
 export { withComputed } from "./stage/stage-values.js";
 export type {
   AttemptOptions,

@@ -51,6 +51,8 @@ export interface SinkState {
 
 /** The abilities of built-in sinks beyond the public interface. */
 export interface SinkExtension {
+  /** The fields that the options of an upsert name, for the planner to check. */
+  readonly upsert?: Readonly<Record<"newer" | "deleteIf", string | undefined>>;
   /** Runs in place of `check`. @throws also if the job loads new files, and the sink could not take each exactly once */
   open(transaction: SinkTransaction, loadsFiles: boolean): Promise<SinkState>;
   /** Returns a function that throws for a row that the sink is certain to refuse. It needs no connection. */

@@ -63,11 +63,15 @@ export interface Compiled {
 
 /**
  * @param params the parameters, after the definition's schema has resolved them
- * @param digest the digest of a stored plan; pass it to get the steps that this plan refers to
+ * @param digest the digest of a stored plan. With it, this is `compileAccepted`.
  * @throws `JOB_INVALID` for an invalid plan
  */
 export function compile(definition: AnyJob | AnyPipeline, params: unknown, digest?: string): Compiled {
-  if (isPipeline(definition)) return compilePipeline(definition, params, digest);
+  if (digest !== undefined && isPipeline(definition)) return compileAccepted(definition, params, digest);
+  if (isPipeline(definition)) {
+    const splitsDistinct = !isSwitchedOff("split-distinct");
+    return compileSteps(() => stepsOfPipeline(definition, params, { splitsDistinct }));
+  }
   return {
     name: definition.name,
     sources: [{ reader: definition.input.reader }],
@@ -80,15 +84,27 @@ export function compile(definition: AnyJob | AnyPipeline, params: unknown, diges
 }
 
 /**
- * `split-distinct` adds steps, and a plan names steps by number. So a process follows the client that made the
- * plan, whatever its own switches are. The digest shows what the client chose.
+ * Compiles a job that is already submitted, without the checks that only judge a plan.
+ *
+ * A plan names steps by number, and the steps depend on the client's release and switches. So a process follows
+ * the client that made the plan. The digest shows what the client chose.
  */
-function compilePipeline(definition: AnyPipeline, params: unknown, digest: string | undefined): Compiled {
-  const compiled = (splitsDistinct: boolean): Compiled =>
-    compileSteps(() => stepsOfPipeline(definition, params, splitsDistinct));
+export function compileAccepted(
+  definition: AnyJob | AnyPipeline,
+  params: unknown,
+  digest?: string,
+): Compiled {
+  if (!isPipeline(definition)) return compile(definition, params);
+  const compiled = (splitsDistinct: boolean, isLegacy = false): Compiled =>
+    compileSteps(
+      () => stepsOfPipeline(definition, params, { splitsDistinct, isLegacy, isAccepted: true }),
+      true,
+    );
   const isOn = !isSwitchedOff("split-distinct");
   const own = compiled(isOn);
-  return digest === undefined || own.digest === digest ? own : compiled(!isOn);
+  if (digest === undefined || own.digest === digest) return own;
+  const other = compiled(!isOn);
+  return other.digest === digest ? other : compiled(false, true);
 }
 
 /**

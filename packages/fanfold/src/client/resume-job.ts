@@ -152,6 +152,7 @@ async function changeFor(
     dir,
     collectRecords: false,
     earlier: plan,
+    accepted: code.digest === bundle ? plan.digest : undefined,
     isRepeated: schedule !== undefined,
   });
   const change = await changeOf(

@@ -54,7 +54,7 @@ export async function pipelinePart(
   const plan: Plan = hasFallenBack
     ? { ...code.plan({ ...hints, shufflesAll: true, recomputesAll }), hasFallenBack: true }
     : withFallback(code, hints);
-  compile(pipeline, params).check(plan.digest);
+  compile(pipeline, params, earlier && plan.digest).check(plan.digest);
   const listed = skipsRecords ? sources : sources.map((source, index) => withConditions(source, index, plan));
   return { name: pipeline.name, plan, ...sources[0]!, sources: listed };
 }

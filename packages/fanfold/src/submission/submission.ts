@@ -114,6 +114,8 @@ interface Place {
   readonly hidesOutput?: boolean;
   /** The plan of a job that is resumed. */
   readonly earlier?: Plan;
+  /** The digest of that plan, if the job is resumed with the same code. */
+  readonly accepted?: string | undefined;
   /** The plan serves all runs of a schedule. */
   readonly isRepeated?: boolean;
   /** Records in place of input files. They are written to `dir`. */
@@ -145,7 +147,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   const params = options.params ?? {};
   const resolved = await resolveParams(definition, params);
   checkOutput(options);
-  const code = await withMappedStacks(() => compile(definition, resolved));
+  const code = await withMappedStacks(() => compile(definition, resolved, place.accepted));
   checkNamesOfFiles(code, options);
   const records = await recordInputsOf(definition, place.records, place);
   const common = {

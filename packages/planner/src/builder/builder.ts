@@ -14,24 +14,25 @@ import { needsOf } from "../steps/known-steps.js";
 import { mergePhases } from "../steps/merge.js";
 import { withExactFields } from "./exact-fields.js";
 import { Planned, PlannedValue } from "./planned.js";
-import { InputRows, WrittenRows } from "./planned-rows.js";
+import { InputRows } from "./planned-rows.js";
 import { type Loop, repeat } from "./repeat.js";
 import { fileSizeOf, sizedOutput } from "./sized-output.js";
-import { StepList } from "./step-list.js";
+import { type BuildOptions, StepList } from "./step-list.js";
+import { unusedStepWarnings } from "./unused-steps.js";
+import { checkUpsertFields, WrittenRows } from "./written-rows.js";
 
 /**
  * Returns the steps of a pipeline for these parameters.
  *
- * @param splitsDistinct whether a `countDistinct` of all rows becomes two groupings
  * @throws `JOB_INVALID`, naming the step, for an invalid plan.
  */
 export function stepsOfPipeline(
   pipeline: AnyPipeline,
   params: unknown,
-  splitsDistinct = true,
+  options: BuildOptions = {},
 ): PipelineSteps {
   const sources = Object.entries(pipeline.inputs).map(([name, { reader }]) => ({ name, reader }));
-  const list = new StepList({ name: pipeline.name, sources }, splitsDistinct);
+  const list = new StepList({ name: pipeline.name, sources }, options);
   const inputs = Object.fromEntries(
     sources.map(({ name }, source) => [
       name,
@@ -54,7 +55,9 @@ export function stepsOfPipeline(
     ...list.warnings,
   ];
   const { steps, rounds } = list;
-  return withExactFields({ name: pipeline.name, sources, steps, outputs, rounds, warnings, origin }, list);
+  const built = { name: pipeline.name, sources, steps, outputs, rounds, warnings, origin };
+  if (options.isAccepted !== true) warnings.push(...unusedStepWarnings(built, [...list.written.values()]));
+  return withExactFields(built, list);
 }
 
 /** Returns the values of the parameters, with each Date replaced by its timestamp. */
@@ -85,15 +88,18 @@ function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
     if (!(rows instanceof Planned))
       throw list.invalid(`the output ${name} must be rows or a value, not ${shown(given)}`);
     const to = given instanceof WrittenRows ? given.to : { writer: jsonLines().writer };
+    const output = { name, of: stepOfOutput(list, name, rows), ...to };
     try {
-      const size = given instanceof WrittenRows ? fileSizeOf(given.sizes, to) : undefined;
-      return { name, of: stepOfOutput(list, name, rows), ...to, size };
+      const size = given instanceof WrittenRows ? fileSizeOf(list, name, given) : undefined;
+      return { ...output, size };
     } catch (error) {
-      throw error instanceof StepMistake
-        ? list.invalid(`write of the output ${name}: ${error.message}`)
-        : error;
+      if (!(error instanceof StepMistake)) throw error;
+      list.refuse(`write of the output ${name}: ${error.message}`);
+      return output;
     }
   });
+  for (const output of asked) checkUpsertFields(list, output);
+  for (const given of Object.values(planned)) list.written.delete(given);
   const outputs = asked.map((output) => sizedOutput(list, output, asked));
   if (outputs.length === 0) throw list.invalid("plan returns no outputs");
   return [...outputs, ...outputs.flatMap((output) => mergeOf(list, output))];
@@ -102,9 +108,6 @@ function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
 /** Adds the steps that merge an output into its table, if it has a key. Returns the output with their result. */
 function mergeOf(list: StepList, { name: output, of: rows, writer }: StepOutput): readonly StepOutput[] {
   if (writer.table?.upsert === undefined) return [];
-  const { deleteIf } = writer.table.upsert;
-  if (deleteIf !== undefined && new Planned(list, rows).schema?.has(deleteIf) === false)
-    throw list.invalid(`the rows of the output ${output} have no field "${deleteIf}", which deleteIf names`);
   const of = mergePhases.reduce(
     (of, phase) =>
       list.add({ type: "merge", name: list.freeName(`${output}: ${phase}`), of, phase, output, writer }),

@@ -16,7 +16,7 @@ interface Total {
 
 /** Returns the rows and the aggregators with which the step `name` gets the same result. */
 export function withSpreadCount<T extends Total>(list: StepList, total: T): T {
-  if (!list.splitsDistinct) return total;
+  if (list.options.splitsDistinct === false) return total;
   const [by, ...others] = total.aggregators;
   // A loop would pay for another stage in each round.
   if (by === undefined || others.length > 0 || list.scope.round !== undefined || !isSpread(by)) return total;

@@ -40,7 +40,7 @@ export function withExactFields(pipeline: PipelineSteps, list: StepList): Pipeli
       decimal === undefined
         ? mixedIn([...matched, ...exactKeys], written)
         : `cannot order or compute with the decimal ${shown(decimal)}, because its values are text. ${numberAdvice(decimal)}`;
-    if (problem !== undefined) throw list.invalid(`"${nameOf(step)}" ${problem}`);
+    if (problem !== undefined) list.refuse(`"${nameOf(step)}" ${problem}`);
     const doubt = doubtAbout(operandsIn(step.type === "union" ? kept : named), inUnits, named);
     // The steps of a loop would repeat the warning for each round.
     if (doubt !== undefined && (step.round?.number ?? 1) === 1)

@@ -30,7 +30,7 @@ export function rightSideOf(
       own ?? [],
       others ?? [],
     );
-    if (clash === undefined) return { other, right };
+    if (clash === undefined || list.options.isAccepted) return { other, right };
     if ([of, other].every((id) => list.steps[id]!.schema !== undefined)) throw new StepMistake(clash);
     // Only warn, because earlier releases accept this plan: they fail at the first match, and there may be
     // none.

@@ -7,17 +7,12 @@ import {
   type AnyJob,
   fieldsTakenBy,
   type Input,
-  isSink,
   type JoinKind,
-  jsonLines,
   type Key,
   type Keyed,
   type Rows,
   resourcesOf,
-  type WriterSpec,
-  warningsOfPart,
 } from "@fanfold/job";
-import type { StepOutput } from "../pipeline-steps.js";
 import { checkFields, fieldList, shown } from "../schema.js";
 import type { RowFunction } from "../step-kind.js";
 import { fieldsOf, whole } from "../step-options.js";
@@ -38,6 +33,7 @@ import { pairsOf } from "./job-pairs.js";
 import { rightSideOf } from "./joined-side.js";
 import { type KeyOf, type MethodsOf, Planned, PlannedValue } from "./planned.js";
 import { sharesOf, splitOptions } from "./split-arguments.js";
+import { WrittenRows } from "./written-rows.js";
 
 const windowOptions = { by: ["partitionBy"], order: ["orderBy"], name: [] };
 const distinctOptions = { order: ["orderBy"], rows: ["limit"], name: [] };
@@ -329,15 +325,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 
   write(to: unknown, sizes?: unknown): WrittenRows {
-    for (const warning of warningsOfPart(to)) this.list.warnings.add(warning);
-    if (isSink(to)) return new WrittenRows(this, { writer: jsonLines().writer, sink: to }, sizes);
-    const writer = (to as { readonly writer?: WriterSpec } | undefined)?.writer;
-    if (writer === undefined) throw this.list.invalid("write() takes a writer such as tsv(), or a sink");
-    if (this.list.steps[this.step]!.hasVaryingFields === true && takesColumnsFromRows(writer))
-      throw this.list.invalid(
-        `the columns of ${writer.kind}() are not known: in an outer join of undeclared fields, rows without a match lack the other side's fields. Name them with select() before write()`,
-      );
-    return new WrittenRows(this, { writer }, sizes);
+    return new WrittenRows(this, to, sizes);
   }
 
   protected each(type: "map" | "flatMap" | "filter" | "mapValues", f: unknown, side: unknown): KindOfStep {
@@ -412,11 +400,6 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 }
 
-function takesColumnsFromRows(writer: WriterSpec): boolean {
-  if (writer.kind === "csv") return writer.columns === undefined;
-  return writer.kind === "parquet" && writer.fields === undefined;
-}
-
 export class KeyedRows extends PlannedRows implements MethodsOf<Keyed<Key, unknown>> {
   mapValues(f: unknown, side?: unknown): KeyedRows {
     return new KeyedRows(this.list, this.list.add(this.each("mapValues", f, side)));
@@ -440,7 +423,7 @@ export class KeyedRows extends PlannedRows implements MethodsOf<Keyed<Key, unkno
     const what = `groups("${String(name)}")`;
     const unknown = Object.keys(options).find((option) => option !== "order" && option !== "side");
     if (unknown !== undefined)
-      throw this.list.invalid(`${what} has no option ${unknown}; its options are { order, side: { … } }`);
+      this.list.refuse(`${what} has no option ${unknown}; its options are { order, side: { … } }`);
     const step: GroupsStep = {
       type: "groups",
       name: this.list.name(name),
@@ -480,17 +463,5 @@ export class InputRows extends PlannedRows implements MethodsOf<Input<unknown>> 
   withPath(): PlannedRows {
     // The first steps are the inputs, in the order of their sources.
     return new PlannedRows(this.list, this.list.add({ type: "input", source: this.step, withPath: true }));
-  }
-}
-
-export class WrittenRows {
-  readonly rows: PlannedRows;
-  readonly to: Pick<StepOutput, "writer" | "sink">;
-  readonly sizes: unknown;
-
-  constructor(rows: PlannedRows, to: Pick<StepOutput, "writer" | "sink">, sizes: unknown) {
-    this.rows = rows;
-    this.to = to;
-    this.sizes = sizes;
   }
 }

@@ -26,16 +26,16 @@ export class Planned {
     this.step = step;
   }
 
-  /** The fields of the step's rows, if the complete list is known. */
+  /** The fields of the step's rows, if the complete list is known. It serves checks, so an accepted job has none. */
   get schema(): Schema | undefined {
     const { schema, mayHaveMoreFields } = this.list.steps[this.step]!;
-    return mayHaveMoreFields === true ? undefined : schema;
+    return mayHaveMoreFields === true || this.list.options.isAccepted ? undefined : schema;
   }
 
   protected function<F>(f: unknown, what: string): F {
     if (typeof f !== "function") throw this.list.invalid(`${what} takes a function, not ${shown(f)}`);
     if (isAsyncFunction(f))
-      throw this.list.invalid(
+      this.list.refuse(
         `${what} cannot take an async function: its result would be a promise. Use mapAsync("name", f) or mapBatches() for a function that awaits`,
       );
     return f as F;

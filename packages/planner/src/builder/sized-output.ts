@@ -1,11 +1,12 @@
 /** Adds the steps for the second argument of `write`. */
-import type { FileSizes, OptionNames } from "@fanfold/job";
+import { type FileSizes, nearestName, type OptionNames } from "@fanfold/job";
 import type { StepOutput } from "../pipeline-steps.js";
 import { StepMistake, shown } from "../schema.js";
-import { fieldsOf, whole } from "../step-options.js";
+import { whole } from "../step-options.js";
 import { usedBy } from "../steps/known-steps.js";
 import type { FileSize } from "../steps/sized-files.js";
 import type { StepList } from "./step-list.js";
+import type { WrittenRows } from "./written-rows.js";
 
 const options: OptionNames<FileSizes> = {
   rowsPerFile: ["maxRecordsPerFile", "maxRowsPerFile", "rows"],
@@ -19,11 +20,12 @@ const rereadable: readonly string[] = ["shuffle", "results", "sortBy", "orderBy"
 
 /** Returns `undefined` if no size is asked for. @throws {StepMistake} */
 export function fileSizeOf(
-  given: unknown,
-  { writer, sink }: Pick<StepOutput, "writer" | "sink">,
+  list: StepList,
+  name: string,
+  { sizes, to: { writer, sink } }: WrittenRows,
 ): FileSize | undefined {
-  const entries = Object.entries(fieldsOf<FileSizes>("the second argument", given ?? {}, options));
-  const [chosen, other] = entries.filter(([, value]) => value !== undefined);
+  if (list.options.isLegacy) return undefined;
+  const [chosen, other] = knownOptions(list, `write of the output ${name}`, sizes ?? {});
   if (chosen === undefined) return undefined;
   const [unit, value] = chosen as [FileSize["unit"], unknown];
   if (other !== undefined) throw new StepMistake(`give either ${unit} or ${other[0]}, not both`);
@@ -35,6 +37,22 @@ export function fileSizeOf(
     unit,
     amount: unit === "files" ? whole(unit, value, 1) : whole(unit, value, 1, Number.MAX_SAFE_INTEGER),
   };
+}
+
+/** Earlier releases ignored the argument, so only a size with a misspelled name is refused. */
+function knownOptions(list: StepList, owner: string, given: unknown): readonly [string, unknown][] {
+  if (typeof given !== "object") {
+    list.warnings.add(`${owner}: ${shown(given)} is not an object of options, and is ignored.`);
+    return [];
+  }
+  const entries = Object.entries(given!).filter(([, value]) => value !== undefined);
+  for (const [name, value] of entries.filter(([name]) => !Object.hasOwn(options, name))) {
+    const [problem, meant] = [`${owner}: ${shown(name)} is not an option`, nearestName(name, options)];
+    if (meant !== undefined && /^"?\d/.test(shown(value)))
+      list.refuse(`${problem}; did you mean "${meant}"?`);
+    else list.warnings.add(`${problem}, and is ignored.`);
+  }
+  return entries.filter(([name]) => Object.hasOwn(options, name));
 }
 
 function bytesOf(value: unknown): number {

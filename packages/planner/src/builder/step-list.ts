@@ -12,21 +12,31 @@ import { listedFieldsOf } from "./listed-fields.js";
 const stepsMax = 20_000;
 const nameCharsMax = 100;
 
+export interface BuildOptions {
+  /** Whether a `countDistinct` of all rows becomes two groupings. Default: true. */
+  readonly splitsDistinct?: boolean;
+  /** Whether the job is already submitted. It is not judged again, because an earlier release may have accepted it. */
+  readonly isAccepted?: boolean;
+  /** Builds the steps of a plan that 0.4.0 or an earlier release has stored: without file sizes, and with all keys as they are. */
+  readonly isLegacy?: boolean;
+}
+
 export class StepList {
   readonly steps: Step[] = [];
   readonly rounds: number[] = [];
   readonly warnings: Set<string> = new Set();
   /** The loop round that is being planned, and the condition for skipping its steps (see `Step.unless`). */
   scope: { readonly round?: Round | undefined; readonly unless?: number | undefined } = {};
-  /** Whether a `countDistinct` of all rows becomes two groupings. */
-  readonly splitsDistinct: boolean;
+  readonly options: BuildOptions;
+  /** The results of `write()`, with the steps of their rows. */
+  readonly written: Map<object, number> = new Map();
   readonly #pipeline: Pick<PipelineSteps, "name" | "sources">;
   readonly #names = new Set<string>();
   #isOver = false;
 
-  constructor(pipeline: Pick<PipelineSteps, "name" | "sources">, splitsDistinct: boolean) {
+  constructor(pipeline: Pick<PipelineSteps, "name" | "sources">, options: BuildOptions) {
     this.#pipeline = pipeline;
-    this.splitsDistinct = splitsDistinct;
+    this.options = options;
   }
 
   /** Returns the number of the new step. */
@@ -107,6 +117,12 @@ export class StepList {
     this.#isOver = true;
   }
 
+  /** Refuses a plan that could run, but is probably a mistake. It does nothing after submission. */
+  refuse(message: string): void {
+    if (this.options.isAccepted !== true) throw this.invalid(message);
+  }
+
+  /** Returns the error for arguments from which no step can be built. For any other check, use `refuse`. */
   invalid(message: string): FanfoldError {
     return new FanfoldError(
       "JOB_INVALID",

@@ -69,6 +69,7 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
   const extension: SinkExtension = {
     open: (transaction, loadsFiles) => sink.stateOf(transaction, loadsFiles),
     rowCheck: rowCheckOf,
+    upsert: { newer: options.newer, deleteIf: options.deleteIf },
   };
   // A sink that is built from this one with a spread may change its rows or its steps, so it must not inherit the extension.
   return Object.assign(Object.defineProperty(sink, sinkExtension, { value: extension }), warnings);

@@ -3,7 +3,7 @@
  * output, and sources list their splits. This is called opening the job.
  */
 import { isDeepStrictEqual } from "node:util";
-import { compile } from "@fanfold/dataflow";
+import { compileAccepted } from "@fanfold/dataflow";
 import {
   describeThrown,
   type ErrorReport,
@@ -146,7 +146,7 @@ export async function performOpening(
   const { bundlePath, jobId, jobName, splitBytes } = order;
   const definition = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(definition, decodeValue(Buffer.from(order.params, "base64")));
-  const { sinks, sources } = compile(definition, params);
+  const { sinks, sources } = compileAccepted(definition, params);
   const states: Record<string, SinkState> = {};
   for (const [output, sink] of order.skipsSinks ? [] : Object.entries(sinks)) {
     try {

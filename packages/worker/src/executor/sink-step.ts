@@ -3,7 +3,7 @@
  * The process ends with the step, so a sink that leaks or hangs affects nothing else.
  */
 import { rm } from "node:fs/promises";
-import { compile } from "@fanfold/dataflow";
+import { compileAccepted } from "@fanfold/dataflow";
 import { readRecords } from "@fanfold/formats";
 import {
   describeThrown,
@@ -164,7 +164,7 @@ export async function performSinkStep(order: SinkStepOrder): Promise<void> {
   const { sinkStep, bundlePath, jobId, jobName, output, paths, ownerPid, load } = order;
   const job = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(job, decodeValue(Buffer.from(order.params, "base64")));
-  const sink = compile(job, params).sinks[output];
+  const sink = compileAccepted(job, params).sinks[output];
   if (sink === undefined) throw new FanfoldError("JOB_INVALID", `the job has no sink "${output}"`);
   const transaction = {
     jobId,

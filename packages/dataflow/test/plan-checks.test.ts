@@ -1,0 +1,77 @@
+import { count, csv, delta, sum } from "@fanfold/job";
+import { expect, it } from "vitest";
+import { compile, compileAccepted } from "../src/index.js";
+import { type Plan, pipelineOf, run } from "./small-runs.js";
+
+type Row = { id: number; v: number };
+const warningsOf = (plan: Plan<Row>) => compile(pipelineOf(plan), {}).pipeline!.warnings;
+const table = (options: object) =>
+  delta({ fields: { id: "int32", v: "int32?" }, upsert: ["id"], ...options });
+
+it.each<Plan<Row>>([
+  (rows) => ({ a: rows.select("id").total("t", sum("v" as never)) }),
+  (rows) => ({ a: rows.select("id", "v").joinOn(rows.select("id", "v") as never, "id" as never) }),
+  (rows) => ({ a: rows.select("id").write(table({ deleteIf: "gone" })) }),
+  (rows) => ({ a: rows.write(csv(), { files: 0 }) }),
+])("refuses a plan only at its submission (%#)", (plan) => {
+  expect(() => compile(pipelineOf(plan), {})).toThrow(expect.objectContaining({ code: "JOB_INVALID" }));
+  const { digest } = compileAccepted(pipelineOf(plan), {});
+  compile(pipelineOf(plan), {}, digest).check(digest);
+});
+
+it("follows a stored plan whose release ignored the second argument of write", () => {
+  const { digest } = compile(
+    pipelineOf((rows) => ({ a: rows.write(csv()) })),
+    {},
+  );
+  expect(
+    compile(
+      pipelineOf((rows) => ({ a: rows.write(csv(), { files: 2 }) })),
+      {},
+      digest,
+    ).digest,
+  ).toBe(digest);
+});
+
+it.each([0, "utf8", { delimiter: ";" }, { file: "a.csv" }])("warns that write ignores %j", (given) => {
+  expect(warningsOf((rows) => ({ a: rows.write(csv(), given as never) }))).toEqual([
+    expect.stringContaining("is ignored"),
+  ]);
+});
+
+it.each<[RegExp, Plan<Row>]>([
+  [/"v", which newer/, (rows) => ({ a: rows.select("id").write(table({ newer: "v" })) })],
+  [
+    /"v", which newer/,
+    (rows) => ({
+      a: rows
+        .map(({ id }) => ({ id }))
+        .limit(1)
+        .write(table({ newer: "v" })),
+    }),
+  ],
+  [
+    /"gone", which deleteIf/,
+    (rows) => ({ a: rows.map(({ id }) => ({ id })).write(table({ deleteIf: "gone" })) }),
+  ],
+  [/them: "size", map\(\) after "size"\./, (rows) => rows.total("size", count()).map(String) && { rows }],
+  [/them: filter\(\) after "rows"\./, (rows) => rows.filter(Boolean) && { rows }],
+  [/them: write\(\) after "rows"\./, (rows) => rows.write(csv()) && { rows }],
+])("warns %s", (warning, plan) => {
+  expect(warningsOf(plan)).toEqual([expect.stringMatching(warning)]);
+});
+
+it("warns if no undeclared row has the field that newer names", async () => {
+  const { warnings } = await run([{ id: 1, V: 2 }], (rows) => ({ a: rows.write(table({ newer: "v" })) }));
+  expect(warnings).toEqual([expect.stringMatching(/newer of the output a: .* no field "v"/)]);
+});
+
+it.each<Plan<Row>>([
+  (rows) => ({ a: rows.split({ odd: ({ id }) => id % 2 === 1 }).rest.write(csv(), { files: 2 }) }),
+  (rows) => ({ a: rows.select("id", "v").write(table({ newer: "v" })) }),
+  (rows, { repeat }) => ({
+    a: repeat("r", rows.select("id"), 3, (next) => ({ next, done: next.total("n", count()).map(Boolean) })),
+  }),
+])("does not warn about branches, loops or added steps (%#)", (plan) => {
+  expect(warningsOf(plan)).toEqual([]);
+});

@@ -1,0 +1,34 @@
+/** Warns about steps that no output depends on. They never run, which is a surprise if they check or save something. */
+import { nameOf, type PipelineSteps } from "../pipeline-steps.js";
+import { StepGraph } from "../step-graph.js";
+import { functionsOf, kindOf } from "../steps/known-steps.js";
+
+const stepsShownMax = 5;
+
+/** @param written the steps whose `write()` is not returned as an output */
+export function unusedStepWarnings(pipeline: PipelineSteps, written: readonly number[]): readonly string[] {
+  const needed = new Set(new StepGraph(pipeline).needed);
+  const unused = pipeline.steps.flatMap((step, id) => {
+    // A loop adds steps of its own, and its later rounds would repeat the warning.
+    if (needed.has(id) || step.type === "kept" || (step.round?.number ?? 1) > 1) return [];
+    if (nameOf(step) !== undefined) return originOf(pipeline, id);
+    return functionsOf(step).length === 0
+      ? []
+      : `${step.type === "mapped" ? "map" : step.type}() after ${originOf(pipeline, id)}`;
+  });
+  const all = [...new Set([...unused, ...written.map((id) => `write() after ${originOf(pipeline, id)}`)])];
+  if (all.length === 0) return [];
+  const more = all.length > stepsShownMax ? `, and ${all.length - stepsShownMax} more` : "";
+  return [
+    `These steps do not run, because no output uses them: ${all.slice(0, stepsShownMax).join(", ")}${more}. Return their results from plan(), or remove them.`,
+  ];
+}
+
+/** Returns the name of a step, or of the nearest one before it that has a name. */
+function originOf({ steps, sources }: PipelineSteps, id: number): string {
+  for (let step = steps[id]; step !== undefined; step = steps[kindOf(step).inputs(step)[0] ?? -1]) {
+    const name = step.type === "input" ? sources[step.source]!.name : nameOf(step);
+    if (name !== undefined) return `"${name}"`;
+  }
+  return "value()";
+}

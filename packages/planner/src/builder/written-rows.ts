@@ -1,0 +1,54 @@
+import { extensionOf, isSink, jsonLines, type WriterSpec, warningsOfPart } from "@fanfold/job";
+import type { StepOutput } from "../pipeline-steps.js";
+import type { Planned } from "./planned.js";
+import type { StepList } from "./step-list.js";
+
+/** The result of `write()`. */
+export class WrittenRows {
+  readonly rows: Planned;
+  readonly to: Pick<StepOutput, "writer" | "sink">;
+  readonly sizes: unknown;
+
+  constructor(rows: Planned, to: unknown, sizes: unknown) {
+    for (const warning of warningsOfPart(to)) rows.list.warnings.add(warning);
+    this.rows = rows;
+    this.to = isSink(to) ? { writer: jsonLines().writer, sink: to } : { writer: writerOf(rows, to) };
+    this.sizes = sizes;
+    rows.list.written.set(this, rows.step);
+  }
+}
+
+function writerOf({ list, step }: Planned, to: unknown): WriterSpec {
+  const writer = (to as { readonly writer?: WriterSpec } | undefined)?.writer;
+  if (writer === undefined) throw list.invalid("write() takes a writer such as tsv(), or a sink");
+  if (list.steps[step]!.hasVaryingFields === true && takesColumnsFromRows(writer))
+    list.refuse(
+      `the columns of ${writer.kind}() are not known: in an outer join of undeclared fields, rows without a match lack the other side's fields. Name them with select() before write()`,
+    );
+  return writer;
+}
+
+function takesColumnsFromRows(writer: WriterSpec): boolean {
+  if (writer.kind === "csv") return writer.columns === undefined;
+  return writer.kind === "parquet" && writer.fields === undefined;
+}
+
+const effects = {
+  newer: "no row counts as newer than a stored one",
+  deleteIf: "nothing is deleted",
+} as const;
+
+/** Checks that an output's rows can have the fields that the options of its upsert name. */
+export function checkUpsertFields(list: StepList, { name, of, writer, sink }: StepOutput): void {
+  const { schema, mayHaveMoreFields, listed } = list.steps[of]!;
+  const declared = mayHaveMoreFields ? undefined : schema && [...schema.keys()];
+  const fields = declared ?? (listed?.isComplete ? listed.names : undefined);
+  for (const option of ["newer", "deleteIf"] as const) {
+    const field = (writer.table?.upsert ?? extensionOf(sink)?.upsert)?.[option];
+    if (field === undefined || fields?.includes(field) !== false) continue;
+    const problem = `rows of the output ${name} have no field "${field}", which ${option} names`;
+    // Releases accept the other cases, and a job that only inserts is right in them.
+    if (option === "deleteIf" && declared !== undefined && sink === undefined) list.refuse(`the ${problem}`);
+    else list.warnings.add(`The ${problem}, so ${effects[option]}.`);
+  }
+}
