@@ -2,9 +2,22 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type AnyPipeline, arrow, csv, definePipeline, max, parquet, type Rows, type Writer } from "fanfold";
+import {
+  type AnyPipeline,
+  arrow,
+  csv,
+  definePipeline,
+  jsonLines,
+  max,
+  maxBy,
+  parquet,
+  type Rows,
+  struct,
+  type Writer,
+} from "fanfold";
 import { testJob } from "fanfold/testing";
 import { afterAll, describe, expect, it } from "vitest";
+import { compile } from "../../packages/dataflow/dist/index.js";
 import { typedWriter, withAllFields } from "../../packages/dataflow/dist/stage/typed-writer.js";
 import { createSinkFactory, writtenRows } from "../../packages/formats/dist/index.js";
 import { stepsOfPipeline } from "../../packages/planner/dist/builder/builder.js";
@@ -37,7 +50,14 @@ async function written(writer: Writer["writer"], rows: Iterable<unknown>): Promi
 }
 
 it.each<[string, Plan]>([
-  ["a tuple", (rows) => rows.sortBy("s", (row) => [row.shop, row.price])],
+  [
+    "a tuple",
+    (rows) =>
+      rows.total(
+        "s",
+        maxBy((row) => [row.price, row.shop]),
+      ),
+  ],
   [
     "a block",
     (rows) =>
@@ -86,7 +106,91 @@ it.each<[RegExp, Plan]>([
   expect(stepsOf(plan).warnings).toEqual([expect.stringMatching(warning)]);
 });
 
+it.each(["ascending", "descending"] as const)(
+  "sorts a decimal in a tuple by its value, %s",
+  async (order) => {
+    const prices = ["7.00", "-3.50", "120.00", "-20.00", "0.00", "15.25"];
+    const rows = prices.map((price) => ({ shop: "s", at: 1n, price, fine: "0.000" }));
+    const plan: Plan = (all) =>
+      all.sortBy("s", (row) => [row.shop, row.price], order).map((row) => row.price);
+    const { outputs } = await testJob(pipelineOf(plan), { records: { rows } });
+    const sign = order === "ascending" ? 1 : -1;
+    expect(outputs["answer"]).toEqual(prices.toSorted((a, b) => sign * (Number(a) - Number(b))));
+  },
+);
+
+it("keeps the keys of a sort that an earlier release has begun", () => {
+  const { digest } = compile(
+    pipelineOf((rows) => rows.sortBy("s", (row) => row.shop)),
+    {},
+  );
+  const stored = compile(
+    pipelineOf((rows) => rows.sortBy("s", (row) => [row.shop, row.price])),
+    {},
+    digest,
+  );
+  stored.check(digest);
+  expect(stored.pipeline!.steps[1]).not.toHaveProperty("decimals");
+});
+
 it.each<Plan>([
+  (rows) =>
+    rows.total(
+      "n",
+      maxBy((row) => [row.at, row.price]),
+    ),
+  (rows) =>
+    rows
+      .map((row) => {
+        return { shop: row.shop, price: row.price };
+      })
+      .orderBy(["shop", "price"]),
+  (rows) => rows.keyBy("shop").groups("g", () => [], { order: ({ at, price }) => [at, price] }),
+  (rows) => rows.keyBy("shop", "price").groups("g", () => [], { order: (value) => value }),
+  (rows) =>
+    rows
+      .keyBy("shop")
+      .mapValues((row) => row.price)
+      .reduce("n", max<string>()),
+  (rows) => rows.keyBy("shop").sortBy("s", ([, row]) => row.price),
+  (rows) => rows.map((row) => row.price).total("n", max<string>()),
+  (rows) => rows.withFields({ cost: (row) => row.price ?? "0.00" }).orderBy("cost"),
+  (rows) =>
+    rows
+      .select("price")
+      .union(rows.map(({ shop }) => ({ shop })))
+      .orderBy("price"),
+  (rows) =>
+    rows
+      .select("shop", "price")
+      .joinOn(
+        rows.map(({ shop }) => ({ shop })),
+        "shop",
+        "full",
+      )
+      .orderBy("price"),
+])("warns about a decimal that is ordered as text (%#)", (plan) => {
+  expect(stepsOf(plan).warnings).toEqual([expect.stringMatching(/orders or computes with "price"/)]);
+});
+
+it("warns about a nested decimal that is ordered as text", () => {
+  const pipeline = definePipeline({
+    name: "p",
+    inputs: { rows: jsonLines({ fields: { item: struct({ price: "decimal(6,2)" }) } }) },
+    plan: ({ rows }) => ({ rows: rows.sortBy("s", ({ item }) => item.price) }),
+  });
+  expect(stepsOfPipeline(pipeline as AnyPipeline, {}).warnings).toEqual([
+    expect.stringContaining('"item.price"'),
+  ]);
+});
+
+it.each<Plan>([
+  (rows) =>
+    rows
+      .keyBy("shop", "price")
+      .mapValues((price) => Number(price))
+      .reduce("n", max()),
+  (rows) => rows.keyBy("shop").groups("g", () => [], { order: (row) => Number(row.price) }),
   (rows) => rows.orderBy("at").write(parquet()),
   (rows) =>
     rows

@@ -80,7 +80,11 @@ export function fieldsReturnedBy(f: UserFunction): readonly (string | undefined)
   const result = tree && resultOf(tree);
   if (result === undefined || assigns(tree!.body)) return [];
   const parts = result.type === "ArrayExpression" ? result.elements : [result];
-  return parts.map((part) => (part === null ? undefined : copiedField(part, tree!)));
+  // The positions of the parts after a spread are not known.
+  const spread = parts.findIndex((part) => part?.type === "SpreadElement");
+  return parts.map((part, n) =>
+    part === null || (spread >= 0 && n > spread) ? undefined : copiedField(part, tree!),
+  );
 }
 
 export interface ReturnedObject {

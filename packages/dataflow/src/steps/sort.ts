@@ -1,6 +1,6 @@
 /** `sortBy`, `orderBy` and `limit`: steps whose rows come out of a shuffle in the order of its keys. */
 
-import { identity } from "@fanfold/job";
+import { Decimal, identity, type Key } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { descendingKey } from "@fanfold/records";
 import { KeyCheck } from "../checks/key-check.js";
@@ -17,8 +17,8 @@ import type { TaskPath } from "../program/task-path.js";
 
 export const sortBy: OperatorKind<StepOf<"sortBy">> = {
   shuffle: () => ({ reduce: identity() }),
-  write({ name, key: given, isDescending }, emit, at) {
-    const keyOf = withNumericOrder(given, name);
+  write({ name, key: given, isDescending, decimals }, emit, at) {
+    const keyOf = withNumericOrder(decimals === undefined ? given : withDecimals(given, decimals), name);
     const keys = new KeyCheck(at.task.observer, `"${name}"`, "sort");
     return {
       push(row) {
@@ -30,6 +30,13 @@ export const sortBy: OperatorKind<StepOf<"sortBy">> = {
   },
   read: (_step, { push }) => ({ push }),
 };
+
+function withDecimals(keyOf: (row: unknown) => Key, positions: readonly number[]): (row: unknown) => Key {
+  return (row) =>
+    (keyOf(row) as readonly Key[]).map((part, n) =>
+      typeof part === "string" && positions.includes(n) ? (Decimal.from(part) as unknown as Key) : part,
+    );
+}
 
 export const orderBy: OperatorKind<StepOf<"orderBy">> = {
   shuffle: () => ({ reduce: identity() }),

@@ -6,11 +6,12 @@
 
 import { digitsOf, isDecimalType, isExactTime, isExactType } from "@fanfold/job";
 import { type Certainty, typesOfAll } from "../column-types.js";
-import { fieldsReturnedBy } from "../function-fields.js";
+import { fieldsReturnedBy, mayAddFields } from "../function-fields.js";
 import { nameOf, type PipelineSteps, type Step, type StepOutput } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
 import type { FieldMatch, FieldUse, Operands, TypedPlace } from "../step-kind.js";
 import { kindOf } from "../steps/known-steps.js";
+import { decimalsIn, textDecimalsOf } from "../text-decimals.js";
 import type { StepList } from "./step-list.js";
 
 /**
@@ -28,20 +29,33 @@ export function withExactFields(pipeline: PipelineSteps, list: StepList): Pipeli
     (certainty) => placeOf(pipeline, certainty),
   ) as [TypedPlace, TypedPlace, TypedPlace, TypedPlace];
   const warnings = new Set(pipeline.warnings);
+  const textDecimalOf = textDecimalsOf(pipeline);
   const steps = pipeline.steps.map((step) => {
+    const decimals = list.options.isLegacy ? [] : decimalsInTuple(step, certain);
+    if (decimals.length > 0) return { ...step, decimals };
     const operandsIn = (place: TypedPlace) => kindOf(step).operands?.(step, place) ?? {};
     const { ordered = [], matched = [], matchedKeys = [], inUnits } = operandsIn(written);
     // Other types can equal an exact one, as a string does a decimal.
     const exactKeys = matchedKeys.filter((match) =>
       match.every(([of, field]) => isExactType(written.typeOf(of, field))),
     );
-    const decimal = decimalIn(ordered, certain);
+    // A decimal that only breaks ties may leave the order right, so it is refused only where all releases did.
+    const decimal =
+      decimalIn(ordered, written) ??
+      decimalIn(
+        ordered.filter(([, , breaksTies]) => !breaksTies),
+        certain,
+      );
     const problem =
       decimal === undefined
         ? mixedIn([...matched, ...exactKeys], written)
         : `cannot order or compute with the decimal ${shown(decimal)}, because its values are text. ${numberAdvice(decimal)}`;
     if (problem !== undefined) list.refuse(`"${nameOf(step)}" ${problem}`);
-    const doubt = doubtAbout(operandsIn(step.type === "union" ? kept : named), inUnits, named);
+    const likely = ordered.map(textDecimalOf).find((name) => name !== undefined);
+    const doubt =
+      likely !== undefined
+        ? `orders or computes with ${shown(likely)}, which was declared as a decimal. If it still is one, its values are text, and "10.00" comes before "9.00". ${numberAdvice(likely)}`
+        : doubtAbout(operandsIn(step.type === "union" ? kept : named), inUnits, named);
     // The steps of a loop would repeat the warning for each round.
     if (doubt !== undefined && (step.round?.number ?? 1) === 1)
       warnings.add(`The step "${nameOf(step)}" ${doubt}.`);
@@ -69,13 +83,10 @@ function placeOf(pipeline: PipelineSteps, certainty: Certainty): TypedPlace {
 
 /** Describes what is wrong with a step if its fields still have the types that the plan has lost. */
 function doubtAbout(
-  { ordered = [], matched = [], matchedKeys = [], inUnits }: Operands<Step>,
+  { matched = [], matchedKeys = [], inUnits }: Operands<Step>,
   actualUnits: object | undefined,
   place: TypedPlace,
 ): string | undefined {
-  const decimal = decimalIn(ordered, place);
-  if (decimal !== undefined)
-    return `orders or computes with ${shown(decimal)}, which was declared as a decimal. If it still is one, its values are text, and "10.00" comes before "9.00". ${numberAdvice(decimal)}`;
   const mixed = mixedIn([...matched, ...matchedKeys], place);
   if (mixed !== undefined) return `probably ${mixed}`;
   const [likely, actual] = [inUnits, actualUnits].map((units) =>
@@ -106,13 +117,28 @@ function lostInOutput(
 }
 
 function hasExactType(fields: unknown): boolean {
-  return Array.isArray(fields) && fields.some(({ type }) => isExactType(String(type)));
+  return (
+    Array.isArray(fields) &&
+    fields.some(
+      (field) =>
+        typeof field.type === "string" && (isExactType(field.type) || decimalsIn("", field).length > 0),
+    )
+  );
 }
 
-/** Returns the first of the fields that is a decimal. */
+/** Returns the positions of the decimals in the key of a `sortBy`, if that has several parts. */
+function decimalsInTuple(step: Step, { typeOf }: TypedPlace): readonly number[] {
+  if (step.type !== "sortBy" || mayAddFields(step.key)) return [];
+  const parts = fieldsReturnedBy(step.key);
+  return parts.length < 2
+    ? []
+    : parts.flatMap((field, n) => (field !== undefined && isDecimalType(typeOf(step.of, field)) ? n : []));
+}
+
+/** Returns the first of the fields that is a decimal. In a tuple, only the first part counts. */
 function decimalIn(uses: readonly FieldUse[], { typeOf }: TypedPlace): string | undefined {
   return uses.flatMap(([of, given]) =>
-    (typeof given === "function" ? fieldsReturnedBy(given) : [given]).filter(
+    (typeof given === "function" ? fieldsReturnedBy(given).slice(0, 1) : [given]).filter(
       (field) => field !== undefined && isDecimalType(typeOf(of, field)),
     ),
   )[0];

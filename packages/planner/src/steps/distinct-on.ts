@@ -30,7 +30,7 @@ export const distinctOn: StepKind<DistinctOnStep> = {
   paths: ({ by, order }, wanted) => [...[...by, ...order].map((field) => [field]), ...wanted],
   schema: (_step, [schema]) => schema,
   functions: undefined,
-  operands: ({ of, order }) => ({ ordered: order.map((field) => [of, field]) }),
+  operands: ({ of, order }) => ({ ordered: order.map((field, n) => [of, field, n > 0]) }),
   types: sameTypes,
   size: sameSize,
   keepsGroups: undefined,

@@ -27,7 +27,7 @@ export const groups: StepKind<GroupsStep> = {
       : { type: "shuffle", sides: [byKey(of, id)], tasks: "partitions" },
   args: ({ order }) => order !== undefined,
   functions: ({ run, order }) => (order === undefined ? [run] : [run, order]),
-  operands: undefined,
+  operands: ({ of, order }) => (order === undefined ? {} : { ordered: [[of, order]] }),
   schema: undefined,
   types: undefined,
   size: groupedSize,

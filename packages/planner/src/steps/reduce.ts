@@ -74,10 +74,10 @@ export const reduce: StepKind<ReduceStep> = {
     cut: "keys",
   }),
   operands({ of, by }, { steps }) {
-    if (steps[of]!.type !== "keyBy") return {};
+    if (steps[of]!.type !== "keyBy") return { ordered: orderedBy(by, of) };
     const { of: rows, value } = steps[of] as KeyByStep;
     const ordered = orderedBy(by, rows).flatMap(([, field]): FieldUse[] =>
-      field === undefined || value === undefined ? [[rows, field ?? value]] : [],
+      field === undefined || value === undefined ? [[rows, field ?? value]] : [[of, field]],
     );
     return { ordered };
   },

@@ -10,6 +10,8 @@ export interface SortByStep {
   readonly of: number;
   readonly key: (row: unknown) => Key;
   readonly isDescending: boolean;
+  /** The positions in a tuple key that hold decimals as text. They are ordered by value. */
+  readonly decimals?: readonly number[];
 }
 
 export function inOrder(of: number, by: number): Needs {
@@ -23,10 +25,10 @@ export function inOrder(of: number, by: number): Needs {
 
 export const sortBy: StepKind<SortByStep> = {
   rows: { fields: "kept", isDecoded: true, keepsOrder: false, keepsBroadcast: false, position: "none" },
-  hashed: ["name", "of", "isDescending"],
+  hashed: ["name", "of", "isDescending", "decimals"],
   inputs: ({ of }) => [of],
   needs: ({ of }, { id }) => inOrder(of, id),
-  args: ({ isDescending }) => isDescending,
+  args: ({ isDescending, decimals }) => (decimals === undefined ? isDescending : [isDescending, decimals]),
   functions: ({ key }) => [key],
   schema: (_step, [schema]) => schema,
   operands: ({ of, key }) => ({ ordered: [[of, key]] }),

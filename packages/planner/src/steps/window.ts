@@ -111,7 +111,7 @@ export const window: StepKind<WindowStep> = {
   schema: ({ fields }, [schema]) => schema && new Map([...schema, ...schemaOf(fields)]),
   operands: ({ of, order, computed }, { typeOf }) => ({
     ordered: [
-      ...order.map((field): FieldUse => [of, field]),
+      ...order.map((field, n): FieldUse => [of, field, n > 0]),
       ...computed.flatMap((each) => ("by" in each ? orderedBy(each.by, of) : [])),
     ],
     inUnits: {
