@@ -1,4 +1,5 @@
 export { boundariesOf } from "@fanfold/placement";
+export { noteBundle } from "@fanfold/planner";
 export { aggregationOf, keepsNumbers } from "./aggregate/aggregation.js";
 export type { AttemptProgress, AttemptSettings, ContextField } from "./attempt-settings.js";
 export { targetOf } from "./calls/bound-function.js";

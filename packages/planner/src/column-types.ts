@@ -38,7 +38,7 @@ export function typesOfAll(pipeline: PipelineSteps, certainty: Certainty): reado
     const kind = kindOf(step);
     const given = kind
       .inputs(step)
-      .map((input) => (trustsFunctions ? all[input]! : unchangedBy(step, all[input]!)));
+      .map((input) => (trustsFunctions ? all[input]! : unchangedBy(step, all[input]!, pipeline)));
     const inputs = kind.inputs(step).map((input) => pipeline.steps[input]!);
     const place = { schema: step.schema, inputs, sources: pipeline.sources };
     const entries = [...new Map(assumedTypes(step, given, certainty) ?? kind.types?.(step, given, place))];
@@ -74,10 +74,12 @@ function assumedTypes(
  * Returns the field types that the step's functions cannot have changed. A function may assign to a field. It
  * may also modify a `Date`, an array or an object in place, without assigning to its field.
  */
-function unchangedBy(step: Step, types: ColumnTypes): ColumnTypes {
+function unchangedBy(step: Step, types: ColumnTypes, { helpers }: PipelineSteps): ColumnTypes {
   const functions = types.size === 0 ? [] : functionsOf(step);
   if (functions.some(mayAddFields)) return new Map();
-  const exposed = functions.filter(mayModifyObjects).flatMap((f) => [...fieldsNamedIn(f)!]);
+  const exposed = functions
+    .filter((f) => mayModifyObjects(f) || helpers.passesModifier(f))
+    .flatMap((f) => [...fieldsNamedIn(f)!]);
   const isFragile = ({ type, elements, nested }: FieldType): boolean =>
     type === "date" || (elements ?? nested) !== undefined;
   return new Map([...types].filter(([name, type]) => !isFragile(type) || !exposed.includes(name)));

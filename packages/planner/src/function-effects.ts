@@ -3,7 +3,8 @@
  *
  * Only the syntax and the built-in functions on this file's allowlists count as harmless. A function that
  * uses anything else is assumed to modify its arguments, to keep references to them, and to have state. A
- * listed method counts as built-in only if it is called on plain data.
+ * listed method counts as built-in only if it is called on plain data. The names of globals are reserved in a
+ * bundle (see `job/pipeline/pipeline.ts`), so a new one must be listed there too.
  */
 import { type Aggregator, aggregatorFacts, isSwitchedOff, partsWithin } from "@fanfold/job";
 import { type AnyNode, declarationsOf, type FunctionNode, forEachChild, perFunction } from "./syntax-tree.js";

@@ -3,7 +3,6 @@
  * `(row) => noteOf(row)`, the helper may use the row as the key of a `Map`. Such functions must get the
  * original row, not a copy.
  */
-import { parse } from "acorn";
 import {
   type AnyNode,
   calledName,
@@ -14,6 +13,7 @@ import {
   perFunction,
   sourceCharsMax,
   treeOf,
+  valuesByName,
 } from "./syntax-tree.js";
 import type { UserFunction } from "./user-function.js";
 
@@ -107,29 +107,4 @@ const keepsRow = perFunction((tree) => {
 
 function isPrimitive(node: AnyNode): boolean {
   return node.type === "Literal" || node.type === "UnaryExpression" || calledName(node) === "undefined";
-}
-
-/**
- * Maps each name to all values that the source assigns to it: as a variable, a parameter, a member or a
- * method.
- */
-function valuesByName(source: string): ReadonlyMap<string, readonly AnyNode[]> {
-  const values = new Map<string, AnyNode[]>();
-  const note = (target: AnyNode | null | undefined, value: AnyNode | null | undefined): void => {
-    const name = target && calledName(target).split(".").at(-1)!;
-    if (name && value) values.get(name)?.push(value) ?? values.set(name, [value]);
-  };
-  try {
-    for (const node of nodesOf(parse(source, { ecmaVersion: "latest", sourceType: "module" }))) {
-      if ("params" in node) for (const param of node.params) note(param, param);
-      if (node.type === "FunctionDeclaration") note(node.id, node);
-      else if (node.type === "VariableDeclarator") note(node.id, node.init);
-      else if (node.type === "AssignmentExpression") note(node.left, node.right);
-      else if ("key" in node) note(node.key, node.value);
-    }
-  } catch {
-    // If the source cannot be analyzed, all helpers count as unknown.
-    values.clear();
-  }
-  return values;
 }

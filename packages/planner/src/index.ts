@@ -15,6 +15,7 @@ export {
   usesIdentity,
   usesParameter,
 } from "./function-source.js";
+export { helperWritesOf, noteBundle } from "./helper-writes.js";
 export { importsIn } from "./imports-in.js";
 export { type OuterNames, outerNamesIn, outerNamesOf } from "./outer-names.js";
 export { nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";

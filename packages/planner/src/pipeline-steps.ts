@@ -4,6 +4,7 @@
  */
 
 import type { TransactionalSink, WriterSpec } from "@fanfold/job";
+import type { HelperWrites } from "./helper-writes.js";
 import type { RecordedStep, Round, Sources } from "./step-kind.js";
 import type { KindOfStep } from "./steps/known-steps.js";
 import type { UserFunction } from "./user-function.js";
@@ -26,6 +27,7 @@ export interface PipelineSteps {
   readonly outputs: readonly StepOutput[];
   /** The steps whose results one round of a loop passes to the next. */
   readonly rounds: readonly number[];
+  readonly helpers: HelperWrites;
   /** Warnings about the plan, which are shown when it is submitted. */
   readonly warnings: readonly string[];
   /**

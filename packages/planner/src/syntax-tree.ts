@@ -259,3 +259,28 @@ export function isReadAt(parent: AnyNode, place: string, isParentRead: boolean):
   if (parent.type === "UnaryExpression") return parent.operator !== "delete";
   return parent.type !== "ObjectPattern" && !notReads.has(`${parent.type}.${place}`);
 }
+
+/**
+ * Maps each name to all values that the source assigns to it: as a variable, a parameter, a member or a
+ * method.
+ */
+export function valuesByName(source: string): ReadonlyMap<string, readonly AnyNode[]> {
+  const values = new Map<string, AnyNode[]>();
+  const note = (target: AnyNode | null | undefined, value: AnyNode | null | undefined): void => {
+    const name = target && calledName(target).split(".").at(-1)!;
+    if (name && value) values.get(name)?.push(value) ?? values.set(name, [value]);
+  };
+  try {
+    for (const node of nodesOf(parse(source, { ecmaVersion: "latest", sourceType: "module" }))) {
+      if ("params" in node) for (const param of node.params) note(param, param);
+      if (node.type === "FunctionDeclaration") note(node.id, node);
+      else if (node.type === "VariableDeclarator") note(node.id, node.init);
+      else if (node.type === "AssignmentExpression") note(node.left, node.right);
+      else if ("key" in node) note(node.key, node.value);
+    }
+  } catch {
+    // If the source cannot be analyzed, all helpers count as unknown.
+    values.clear();
+  }
+  return values;
+}

@@ -6,7 +6,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Compiled, compile, keepsNumbers } from "@fanfold/dataflow";
-import type { OptionNames } from "@fanfold/job";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -18,6 +17,7 @@ import {
   jobOptions,
   loggedReader,
   mapperSpecOf,
+  type OptionNames,
   type OutputMode,
   outputModes,
   type Plan,
@@ -31,7 +31,7 @@ import {
   warningsMax,
   warningsOfPart,
 } from "@fanfold/job";
-import { type PipelineSteps, scriptWarnings } from "@fanfold/planner";
+import { helperWritesOf, type PipelineSteps, scriptWarnings } from "@fanfold/planner";
 import { encodeValue, memoryBytesDefault } from "@fanfold/records";
 import { cacheDirOf } from "@fanfold/reuse";
 import type { JobSpec } from "@fanfold/scheduler";
@@ -169,7 +169,11 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   if (place.hidesOutput && common.options.loading !== undefined) throw needsOut();
   if (code.job !== undefined) {
     const { job } = code;
-    const spec = { ...common, ...jobPart(job, options, records), ...toldPart(bundle, warningsOf(job)) };
+    const spec = {
+      ...common,
+      ...jobPart(job, options, records),
+      ...toldPart(bundle, [...warningsOf(job), ...sampleWarnings(job)]),
+    };
     return { bundle, job, spec: withCombinedInputs(withInputMarks(spec), code) };
   }
   if (Object.keys(options.folders ?? {}).length > 0)
@@ -212,6 +216,15 @@ function withInputMarks(spec: JobSpec): JobSpec {
     ...(spec.sources && { sources: spec.sources.map((source) => ({ ...source, reader: marked(source) })) }),
     ...(listed.length > 0 && { options: { ...spec.options, listedFiles } }),
   };
+}
+
+/** A pipeline stores the rows of such a function, but a job cannot. Its hooks may reset the state. */
+function sampleWarnings(job: AnyJob): readonly string[] {
+  const isSampled = compilePlan(job).stages.some(({ kind }) => kind === "sample");
+  if (!isSampled || job.setup || job.teardown || !helperWritesOf(job).hasState(job.map)) return [];
+  return [
+    "map seems to change a variable outside itself, and runs more than once for the records that are sampled for the sort. If that changes what it emits, reset the variable in setup.",
+  ];
 }
 
 function needsOut(): FanfoldError {

@@ -73,3 +73,11 @@ export function checkPipeline<P extends AnyPipeline>(definition: P): P {
 function invalid(message: string): FanfoldError {
   return new FanfoldError("JOB_INVALID", `Not a pipeline: ${message}${message.endsWith("?") ? "" : "."}`);
 }
+
+/**
+ * The globals that the planner recognizes by name in a function's source. The bundler renames any variable that has
+ * the name of a global which some module uses, so with this list in a bundle, these names always mean the built-ins.
+ */
+Object.freeze([Array, BigInt, Boolean, Date, JSON, Map, Math, Number, Object, Reflect, Set, String]);
+// biome-ignore lint/suspicious: only the names matter
+Object.freeze([isFinite, isNaN, parseFloat, parseInt]);

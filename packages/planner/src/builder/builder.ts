@@ -8,6 +8,7 @@ import {
   jsonLines,
   mergeOutputOf,
 } from "@fanfold/job";
+import { helperWritesOf } from "../helper-writes.js";
 import type { PipelineSteps, StepOutput } from "../pipeline-steps.js";
 import { StepMistake, shown } from "../schema.js";
 import { needsOf } from "../steps/known-steps.js";
@@ -55,7 +56,8 @@ export function stepsOfPipeline(
     ...list.warnings,
   ];
   const { steps, rounds } = list;
-  const built = { name: pipeline.name, sources, steps, outputs, rounds, warnings, origin };
+  const helpers = helperWritesOf(pipeline);
+  const built = { name: pipeline.name, sources, steps, outputs, rounds, warnings, origin, helpers };
   if (options.isAccepted !== true) warnings.push(...unusedStepWarnings(built, [...list.written.values()]));
   return withExactFields(built, list);
 }

@@ -33,6 +33,7 @@ export const storeRows: Rule = {
       for (const id of [
         ...longChains(graph, layout),
         ...volatile(graph, layout),
+        ...statefulSamples(graph, layout),
         ...sortedGroups(graph, layout),
         ...lateBranches(graph, layout),
       ])
@@ -54,6 +55,18 @@ function lateBranches({ needed, steps, recomputesAll }: StepGraph, layout: Layou
     const [first] = layout.stagesOf(step.of);
     return layout.stagesOf(id).some((stage) => stage !== first || stage.isSampled);
   });
+}
+
+/**
+ * Returns the inputs of sorts that come from a function with state, which the sort's sample would change. These rows
+ * are shuffled anyway, so they can be stored.
+ */
+function statefulSamples({ pipeline, recomputesAll }: StepGraph, layout: Layout): readonly number[] {
+  const hasState = (id: number): boolean =>
+    !layout.isPureAt(id) && layout.functionsAt(id).some((f) => pipeline.helpers.hasState(f));
+  return layout.drafts.flatMap(({ isSampled, within, exchanges }) =>
+    isSampled && !recomputesAll && within.some(hasState) ? exchanges.map(({ of }) => of) : [],
+  );
 }
 
 function longChains({ needed }: StepGraph, layout: Layout): readonly number[] {

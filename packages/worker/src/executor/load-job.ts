@@ -1,5 +1,8 @@
 /** Loads a bundle from disk and validates its job definition. */
+
+import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
+import { noteBundle } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -68,7 +71,9 @@ export async function loadDefinition(
     const message = `${jobFile} has no default export. A job file must end with: export default defineJob({ … }).`;
     throw new FanfoldError("JOB_NO_DEFAULT_EXPORT", message);
   }
-  return isPipeline(definition) ? checkPipeline(definition) : checkJob(definition as AnyJob);
+  const checked = isPipeline(definition) ? checkPipeline(definition) : checkJob(definition as AnyJob);
+  noteBundle(checked, () => readFileSync(bundlePath, "utf8"));
+  return checked;
 }
 
 /** Returns the names and versions of the external packages that a loaded bundle imports. */

@@ -1,0 +1,48 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { runJob } from "fanfold";
+import { expect, it, onTestFinished } from "vitest";
+
+const job = `
+import { definePipeline, jsonLines, list, struct } from "fanfold";
+const parseFloat = (row) => (row.id += 10);
+const known = [];
+const isNew = (id) => !known.includes(id) && known.push(id) > 0;
+const flag = (leg) => (leg.isLate = true);
+const isKnown = (leg) => leg.on !== undefined;
+const reader = jsonLines({ fields: { id: "int32", legs: list(struct({ on: "date" })) } });
+export default definePipeline({
+  name: "trips",
+  inputs: { a: reader, b: reader },
+  plan({ a, b }) {
+    const isNaN = (row) => (row.id += 100);
+    return {
+      raised: a.map((row) => parseFloat(row)),
+      higher: a.map((row) => isNaN(row)),
+      ids: a.map((row) => row.id),
+      first: b.filter((row) => isNew(row.id)).orderBy("id").map((row) => row.id),
+      flagged: b.filter((row) => row.id === 1 && row.legs.every(flag)),
+      dated: b.filter((row) => row.id === 1 && row.legs.every(isKnown)),
+    };
+  },
+});`;
+
+it("sees through helpers that have state, are passed by name, or are named like globals", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "fanfold-helpers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [file, input, out] = [join(folder, "job.mjs"), join(folder, "in.jsonl"), join(folder, "out")];
+  writeFileSync(file, job);
+  writeFileSync(input, [2, 1, 2].map((id) => `{"id":${id},"legs":[{"on":"2024-05-06"}]}\n`).join(""));
+  const run = await runJob(file, { inputs: { a: input, b: input }, out, workers: 1, reducers: 2 });
+  await run.result();
+  const textOf = (name: string): string =>
+    readdirSync(join(out, name))
+      .filter((part) => part.startsWith("part-"))
+      .map((part) => readFileSync(join(out, name, part), "utf8"))
+      .join("");
+  expect(["ids", "first"].map(textOf)).toEqual(["2\n1\n2\n", "1\n2\n"]);
+  expect(textOf("flagged")).toContain('"isLate":true');
+  // A helper that only reads leaves the declared types to the writer.
+  expect(textOf("dated")).toBe('{"id":1,"legs":[{"on":"2024-05-06"}]}\n');
+});
