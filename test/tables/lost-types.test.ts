@@ -8,6 +8,7 @@ import {
   csv,
   definePipeline,
   jsonLines,
+  list,
   max,
   maxBy,
   parquet,
@@ -22,6 +23,7 @@ import { typedWriter, withAllFields } from "../../packages/dataflow/dist/stage/t
 import { createSinkFactory, writtenRows } from "../../packages/formats/dist/index.js";
 import { stepsOfPipeline } from "../../packages/planner/dist/builder/builder.js";
 import { columnsOfStep } from "../../packages/planner/dist/index.js";
+import { runOnFiles } from "./run-on-files.js";
 
 const folder = mkdtempSync(join(tmpdir(), "fanfold-lost-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -276,3 +278,20 @@ describe.each([parquet(), arrow()])("an undeclared $writer.kind output", ({ writ
     );
   });
 });
+
+it.each([jsonLines, parquet, arrow] as (typeof parquet)[])(
+  "warns about a misspelled optional field of a struct (%#)",
+  async (format) => {
+    const path = await written(format().writer, [{ stops: [{ place: { zip: "1", town: "a" } }] }]);
+    const warningsWith = async (place: Record<string, "string?">): Promise<readonly string[]> => {
+      const inputs = { rows: format({ fields: { stops: list(struct({ place: struct(place) })) } }) };
+      const pipeline = definePipeline({ name: "p", inputs, plan: ({ rows }) => ({ rows }) });
+      return (await runOnFiles(pipeline as AnyPipeline, [path], folder)).warnings;
+    };
+    expect(await warningsWith({ Zip: "string?" })).toEqual([
+      expect.stringContaining('no field "Zip" in "stops[].place"; its fields are "zip", "town"'),
+    ]);
+    expect(await warningsWith({ zip: "string?" })).toEqual([]);
+    expect(await warningsWith({ zip: "string?", town: "string?", rare: "string?" })).toEqual([]);
+  },
+);

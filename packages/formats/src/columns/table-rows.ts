@@ -4,6 +4,7 @@ import { type ColumnSpec, FanfoldError, type FieldPath, isExactTime } from "@fan
 import { type RecordBatch, rowsOf } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
 import type { Warn } from "../reader-warning.js";
+import { AbsentParts } from "./absent-parts.js";
 import { ColumnNames } from "./column-names.js";
 import type { StoredPart } from "./stored-parts.js";
 import type { AsText, Conversion } from "./stored-values.js";
@@ -184,6 +185,12 @@ export class TableRows {
       const which = absent.map(({ name }) => `"${name}"`).join(" or ");
       warn("fields", `undefined in all rows: there is no column ${which}; the columns are ${names}`);
     }
+    const parts = new AbsentParts(hasRows ? fields : []);
+    for (const field of fields)
+      if (parts.isOpen && field.nested !== undefined)
+        parts.seeType(field, columns[names.indexOf(field.name)]?.type().nested);
+    const { problems } = parts;
+    if (problems.length > 0) warn("parts", `undefined in all rows: there is ${problems.join("; and ")}`);
     return fields.map((field) => {
       const index = names.indexOf(field.name);
       const stored = columns[index];

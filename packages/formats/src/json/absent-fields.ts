@@ -1,6 +1,7 @@
 /** Warns about optional fields that no record seems to have, since their names are probably misspelt. */
 import type { FieldSpec } from "@fanfold/job";
 import type { LineBlock } from "@fanfold/stores";
+import { AbsentParts } from "../columns/absent-parts.js";
 import { ColumnNames } from "../columns/column-names.js";
 import { valueAt } from "./json-field.js";
 
@@ -17,8 +18,9 @@ export function absentJsonFields(
 ): string | undefined {
   let absent = fields.filter(({ isOptional }) => isOptional);
   const names = new Set<string>();
+  const parts = new AbsentParts(fields);
   let records = 0;
-  for (let start = 0; records < recordsMax && start < length && absent.length > 0; ) {
+  for (let start = 0; records < recordsMax && start < length && (absent.length > 0 || parts.isOpen); ) {
     const found = bytes.indexOf("\n", start);
     const end = found < 0 ? length : Math.min(found, length);
     const record = objectIn(bytes.toString("utf8", start, end));
@@ -26,15 +28,18 @@ export function absentJsonFields(
     if (record === undefined) continue;
     records += 1;
     for (const name of Object.keys(record)) names.add(name);
+    if (parts.isOpen)
+      for (const field of fields) parts.seeValue(field, valueAt(record as Record<string, unknown>, field));
     absent = absent.filter((field) => valueAt(record as Record<string, unknown>, field) === undefined);
   }
   // If the job declares every field that the records have, none of its names is misspelt.
   const hasOthers =
     absent.some(({ path }) => path !== undefined) ||
     [...names].some((name) => !fields.some((field) => field.name === name));
-  if (absent.length === 0 || !hasOthers) return undefined;
+  const own = `no field ${absent.map(({ name, path }) => `"${path?.join(".") ?? name}"`).join(" or ")}; the fields are ${new ColumnNames([...names])}`;
+  const problems = [...(absent.length > 0 && hasOthers ? [own] : []), ...parts.problems];
   const which = records === 1 ? "the first record has" : `the first ${records} records have`;
-  return `${which} no field ${absent.map(({ name, path }) => `"${path?.join(".") ?? name}"`).join(" or ")}; the fields are ${new ColumnNames([...names])}`;
+  return problems.length === 0 ? undefined : `${which} ${problems.join("; and ")}`;
 }
 
 /** Parses a line as an object. Anything else gives undefined, and is reported when it is read. */

@@ -74,9 +74,8 @@ export function jsonFieldParser(
     fitsKernels(layout) || hasDecimals
       ? (block, context) => blockBatch(format, block, context, session)
       : pickingParser(format.fallback, declaredPicking(fields, project, bigints), session);
-  const hasOptional = fields.some(({ isOptional }) => isOptional);
   return (block, context) => {
-    const absent = hasOptional && block.offset === 0 ? absentJsonFields(block, fields) : undefined;
+    const absent = block.offset === 0 ? absentJsonFields(block, fields) : undefined;
     if (absent !== undefined) context.warn?.("fields", `${context.path}: ${absent}`);
     return parse(block, context);
   };
