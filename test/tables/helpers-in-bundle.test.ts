@@ -46,3 +46,17 @@ it("sees through helpers that have state, are passed by name, or are named like 
   // A helper that only reads leaves the declared types to the writer.
   expect(textOf("dated")).toBe('{"id":1,"legs":[{"on":"2024-05-06"}]}\n');
 });
+
+it("warns if the sample of a plain job changes the state of its map", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "fanfold-helpers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "job.mjs");
+  writeFileSync(
+    file,
+    `import { count, defineJob, range, rangePartitioner } from "fanfold";
+    let number = 0;
+    export default defineJob({ name: "n", input: range(3), map: (_, emit) => emit(number++, 1), reduce: count(), partitioner: rangePartitioner() });`,
+  );
+  const run = await runJob(file, { out: join(folder, "out"), workers: 1 });
+  expect((await run.result()).warnings).toEqual([expect.stringContaining("more than once")]);
+});

@@ -16,6 +16,7 @@ import {
   struct,
   type Writer,
 } from "fanfold";
+import { postgresSink } from "fanfold/postgres";
 import { testJob } from "fanfold/testing";
 import { afterAll, describe, expect, it } from "vitest";
 import { compile } from "../../packages/dataflow/dist/index.js";
@@ -295,3 +296,10 @@ it.each([jsonLines, parquet, arrow] as (typeof parquet)[])(
     expect(await warningsWith({ zip: "string?", town: "string?", rare: "string?" })).toEqual([]);
   },
 );
+
+it("warns if an object literal lacks the field that deleteIf of a sink names", () => {
+  const sink = postgresSink({ table: "shops", upsert: ["shop"], deleteIf: "closed" });
+  expect(stepsOf((rows) => rows.map(({ shop }) => ({ shop })).write(sink)).warnings).toEqual([
+    expect.stringContaining('"closed", which deleteIf'),
+  ]);
+});
