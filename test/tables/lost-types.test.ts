@@ -14,6 +14,7 @@ import {
   parquet,
   type Rows,
   struct,
+  topK,
   type Writer,
 } from "fanfold";
 import { postgresSink } from "fanfold/postgres";
@@ -155,6 +156,8 @@ it.each<Plan>([
       .keyBy("shop")
       .mapValues((row) => row.price)
       .reduce("n", max<string>()),
+  (rows) => rows.groupBy("shop", { last: maxBy("at") }).sortBy("s", (row) => row.last!.price),
+  (rows) => rows.groupBy("shop", { top: topK(2, "at") }).sortBy("s", (row) => row.top[0]!.price),
   (rows) => rows.keyBy("shop").sortBy("s", ([, row]) => row.price),
   (rows) => rows.map((row) => row.price).total("n", max<string>()),
   (rows) => rows.withFields({ cost: (row) => row.price ?? "0.00" }).orderBy("cost"),

@@ -2,8 +2,14 @@
  * Guesses which values are decimals that were declared as strings. It follows names through any step or function,
  * so it serves only warnings.
  */
-import { type ColumnSpec, isDecimalType, nestingOf } from "@fanfold/job";
-import type { ColumnTypes, FieldType, TypeEntries, TypeEntry } from "./field-types.js";
+import { type Aggregator, type ColumnSpec, isDecimalType, nestingOf, partsWithin } from "@fanfold/job";
+import {
+  type ColumnTypes,
+  type FieldType,
+  type TypeEntries,
+  type TypeEntry,
+  typeOfResult,
+} from "./field-types.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import type { FieldUse } from "./step-kind.js";
 import { kindOf } from "./steps/known-steps.js";
@@ -64,11 +70,29 @@ function guessedTypes(step: Step, types: ColumnTypes): TypeEntries | undefined {
       return [...types, ...step.fields.map((name, n): TypeEntry => [name, typeOfUse(step.runs[n], types)])];
     case "joinOn":
       return step.kind === "right" || step.kind === "full" ? types : undefined;
+    case "groupBy": {
+      const fields = [...types].map(([name, type]) => [name, type as ColumnSpec] as const);
+      const rows: FieldType = { type: "any", nested: { kind: "struct", fields } };
+      return [
+        ...step.fields.map((name): TypeEntry => [name, types.get(name)]),
+        ...step.aggregators.map(
+          (by, n): TypeEntry => [step.results[n]!, keepsRows(by) ? rows : typeOfResult(by, types)],
+        ),
+      ];
+    }
     case "union":
       return types;
     default:
       return undefined;
   }
+}
+
+/** Whether an aggregator's result holds whole rows of its input. */
+function keepsRows(aggregator: Aggregator<unknown, unknown>): boolean {
+  return partsWithin(aggregator).some(
+    ({ by, field, of }) =>
+      (field ?? of) === undefined && ["maxBy", "minBy", "topK", "first", "collect"].includes(by.kind),
+  );
 }
 
 function typesAfter(f: UserFunction, types: ColumnTypes): TypeEntries {
