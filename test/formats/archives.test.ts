@@ -195,6 +195,16 @@ def answer(asked):
       await expect(namesIn(name)).rejects.toMatchObject({ code: "INPUT_CORRUPT" });
   });
 
+  it("matches globs against paths with dots as parts", async () => {
+    await py("packed(['a/./b.md', '../c.md', 'a/../d.md', '../old.md', '../._c.md'])");
+    for (const name of ["gnu.tar", "a.zip"])
+      expect((await namesIn(name, ["**/*.md", "!**/old*"])).names).toEqual([
+        "a/./b.md",
+        "../c.md",
+        "a/../d.md",
+      ]);
+  });
+
   it("leaves out markers and exclusions, and names hidden and repeated members", async () => {
     await py(
       "packed(['o/a.txt', 'o/_b.txt', 'o/c.log', 'o/_SUCCESS', 'o/._a.txt', 'o/.d.txt', 'o/_skipped/e.txt', './o/c.log'])",

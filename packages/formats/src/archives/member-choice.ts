@@ -54,8 +54,11 @@ async function verdictsOf({
 }: ArchiveSpec): Promise<(name: string) => "read" | "hidden" | "unwanted"> {
   const { default: picomatch } = await import("picomatch");
   // The flag lets wildcards match a line break.
-  const matcher = (glob: string, dot: boolean): ((name: string) => boolean) =>
-    picomatch(glob, { windows: false, flags: "s", dot });
+  const matcher = (glob: string, dot: boolean): ((name: string) => boolean) => {
+    const matches = picomatch(glob, { windows: false, flags: "s", dot });
+    // No wildcard matches the parts "." and "..", which unzip drops too.
+    return (name) => matches(name) || matches(name.replace(/(?<=^|\/)\.\.?\/+/g, ""));
+  };
   // "!(a|b)" is a pattern for a name, and no exclusion.
   const isExclusion = (glob: string): boolean => /^![^(]/.test(glob);
   const exclusions = only.filter(isExclusion).map((glob) => matcher(glob.slice(1), true));
