@@ -56,6 +56,20 @@ describe("an update", () => {
     await expectFailure(run("csv()"), "OUTPUT_EXISTS", ".jsonl.gz files");
   });
 
+  it("warns of another delimiter or column order in CSV", async () => {
+    const project = new Project();
+    const run = (a: string, b: string) =>
+      project
+        .define(
+          "jsonLines()",
+          `a: rows.write(csv(${a})), b: rows.write(csv(${b})), c: rows.write(inFolders(["x"], csv({ compression: "gzip" })))`,
+        )
+        .runOn([{ x: 1, y: 2 }]);
+    await run("", "");
+    const warnings = warningsOf(await run('{ delimiter: "|" }', '{ columns: ["y", "x"] }'));
+    expect(warnings.match(/\w+(?=" has the header "x,y")|"c"/g)?.sort()).toEqual(["a", "b"]);
+  });
+
   it("replaces a partition whose time is an integer", async () => {
     const project = new Project();
     for (const source of [untyped, "rows"])

@@ -16,7 +16,7 @@
  * `tsv()`, without its escapes. A lone surrogate is an error, because neither UTF-8 nor CSV can represent it.
  */
 
-import type { CsvWriterSpec } from "@fanfold/job";
+import { type CsvWriterSpec, warnJob } from "@fanfold/job";
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
 import { OutputFile } from "@fanfold/stores";
 import { DateWriter } from "../columns/date-writer.js";
@@ -29,7 +29,11 @@ import { compressedFile } from "../output-compression.js";
 import { CellWriter } from "./cell-writer.js";
 
 /** `planned` lists the fields of all rows, if a pipeline's plan knows that some rows lack some of them. */
-type Spec = CsvWriterSpec & { readonly planned?: readonly string[] };
+type Spec = CsvWriterSpec & {
+  readonly planned?: readonly string[];
+  /** The first line of the table that this file is added to. */
+  readonly earlier?: { readonly output: string; readonly header: string };
+};
 
 const pairColumns: readonly string[] = ["key", "value"];
 
@@ -135,7 +139,22 @@ export class CsvSink implements RecordSink {
     this.#lines = format && { columns, writer: new LineWriter(this.#file, format) };
   }
 
+  /** Many programs read all files of a table with the delimiter and the columns of the first. */
+  #warnOfOtherHeader(columns: readonly string[]): void {
+    if (this.#spec.earlier === undefined) return;
+    const { output, header } = this.#spec.earlier;
+    const [before, now] = [header, this.#row(columns).split("\n")[0]!].map((line) =>
+      line.replace(/["\r\uFEFF]/g, ""),
+    );
+    if (before !== now)
+      warnJob(
+        `the output "${output}" has the header ${JSON.stringify(before)} in earlier files, but ${JSON.stringify(now)} in those of this job; use the same delimiter and columns, or write the whole table again`,
+        `header of ${output}`,
+      );
+  }
+
   #writeRow(cells: readonly unknown[], columns: readonly string[]): void {
+    if (!this.#hasHeader) this.#warnOfOtherHeader(columns);
     this.#writeHeader(columns);
     if (this.#lines?.columns === columns && this.#lines.writer.writeCells(cells)) return;
     this.#lines?.writer.flush();

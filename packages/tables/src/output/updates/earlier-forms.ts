@@ -96,6 +96,7 @@ async function writerFor(job: UpdatingJob, output: string, writer: PlannedWriter
     ...(stored !== compression && { compression: stored }),
     ...(types.length > 0 && { planned: types }),
     ...(dates && { dates: { ...dates, columns: forms } }),
+    ...(keepsFiles && table.header !== undefined && { earlier: { output, header: table.header } }),
     ...(kept.length > 0 && { warning }),
   } as PlannedWriter;
 }

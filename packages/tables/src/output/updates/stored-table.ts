@@ -1,6 +1,13 @@
 /** Finds out how the table that a job updates stores its rows: its files' extension, and the types and texts of its columns. */
 import { type ColumnType, fileRecords, folderValues, lookIntoFile } from "@fanfold/formats";
-import { FanfoldError, ownField, type ReaderSpec, type Split, type WriterSpec } from "@fanfold/job";
+import {
+  FanfoldError,
+  ownField,
+  type ReaderSpec,
+  type Split,
+  textLines,
+  type WriterSpec,
+} from "@fanfold/job";
 import { filesAt, manifestName } from "@fanfold/stores";
 import { planSplits } from "../../input/plan-splits.js";
 import type { PublishRequest } from "../publish-request.js";
@@ -13,6 +20,8 @@ export type Update = Pick<PublishRequest, "out" | "jobId">;
 export interface StoredTable {
   /** Such as `.csv.gz`. */
   readonly extension: string;
+  /** The first line of the first CSV file. */
+  header?: string | undefined;
   /** The columns of Parquet or Arrow files. */
   readonly types: Map<string, ColumnType>;
   /** The first value of each wanted column that is stored as text, in a file or in a folder's name. */
@@ -37,6 +46,7 @@ export function storedTable(
       for (const [name, text] of folderValues(path.slice(update.out.length)))
         if (text !== null && open.delete(name)) table.texts.set(name, text);
       if (!table.extension.startsWith(writer.kind === "jsonLines" ? ".jsonl" : `.${writer.kind}`)) break;
+      if (writer.kind === "csv") table.header ??= await firstLineOf(path);
       if (writer.kind === "parquet" || writer.kind === "arrow") {
         for (const [name, type] of (await typesIn(path, writer.kind)) ?? [])
           if ((type.kind !== "nothing" && open.delete(name)) || files === 0) table.types.set(name, type);
@@ -45,6 +55,15 @@ export function storedTable(
     }
     return table;
   });
+}
+
+async function firstLineOf(path: string): Promise<string | undefined> {
+  const reader = textLines().reader as ReaderSpec;
+  const split = await splitOfFile(path, reader);
+  if (split === undefined) return undefined;
+  for await (const { records } of fileRecords(reader, { skipsMalformed: true, isQuiet: true }).batches(split))
+    if (records.length > 0) return String(records[0]);
+  return undefined;
 }
 
 /** Moves the `open` columns that have a value in a CSV or JSON file to `texts`. */
