@@ -201,3 +201,14 @@ describe("shuffle", () => {
     expectShare(order.filter((n, i) => n > order[i - 1]!).length, 600, 0.5);
   });
 });
+
+it("warns if the function that a split draws by gives no value for any row", async () => {
+  const { warnings } = await run<{ n: number; shop?: string }>(
+    [{ n: 1 }, { n: 2 }, { n: 3, shop: "a" }],
+    (rows) => ({
+      a: rows.split({ some: 0.5 }, { by: (row) => row.shop }).some,
+      b: rows.split({ none: 0.5 }, { by: (row) => row.shop?.[1] }).none,
+    }),
+  );
+  expect(warnings).toEqual([expect.stringMatching(/none.* undefined, so all rows get the same share/)]);
+});

@@ -1,6 +1,7 @@
 /** The operators of `split` and its branches. A split passes each row to all branches, and only the chosen one passes it on. */
 import { fieldOf, hashOf, identityOf, mixBits, wholeHasher } from "@fanfold/job";
 import { hasShares, type StepOf } from "@fanfold/planner";
+import { FieldCheck } from "../checks/field-check.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind, RunningPlace } from "../codegen/operator.js";
 import { isKept } from "./map.js";
@@ -58,7 +59,7 @@ function chooserOf(step: StepOf<"split">, at: RunningPlace): (row: unknown) => n
   };
 }
 
-function hasherOf({ of, by, seed }: StepOf<"split">, at: RunningPlace): (row: unknown) => number {
+function hasherOf({ of, by, seed, counters }: StepOf<"split">, at: RunningPlace): (row: unknown) => number {
   // The draw must be independent of earlier splits and, by the sign, of samples.
   const start = hashOf(
     seed,
@@ -66,7 +67,16 @@ function hasherOf({ of, by, seed }: StepOf<"split">, at: RunningPlace): (row: un
   );
   if (by === undefined) return wholeHasher(start);
   const hashOfKey = (parts: readonly unknown[]): number => hashOf(identityOf(parts.map(asDrawn)), start);
-  if (typeof by === "function") return (row) => hashOfKey([by(row)].flat());
+  if (typeof by === "function") {
+    // The name tells the splits of one stage apart.
+    const probe = { field: `by() for "${counters[0]}"`, of: (part: unknown) => part, isError: false };
+    const keys = new FieldCheck(at.task.observer, "split", [probe]);
+    return (row) => {
+      const parts = [by(row)].flat();
+      if (keys.isOpen) keys.see(parts.find((part) => part !== undefined));
+      return hashOfKey(parts);
+    };
+  }
   const check = checkOfFields(at, "split", of, by);
   return (row) => {
     if (check.isOpen) check.see(row);

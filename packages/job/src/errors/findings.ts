@@ -130,8 +130,9 @@ function lackingFields(stage: ObservedStage): readonly Counted<"lacks">[] {
 }
 
 function lackText({ step, field, others }: Counted<"lacks">): string {
+  const outcome = step === "split" ? "all rows get the same share" : "they were skipped";
   if (others === undefined)
-    return `${step}: all values of ${field} are undefined, so they were skipped. Is the name of a field misspelled?`;
+    return `${step}: all values of ${field} are undefined, so ${outcome}. Is the name of a field misspelled?`;
   return `${step}: ${noSuchField(field, others)}`;
 }
 
