@@ -1,8 +1,11 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runJob } from "fanfold";
+import { definePipeline, jsonLines, runJob } from "fanfold";
+import { testJob } from "fanfold/testing";
 import { expect, it, onTestFinished } from "vitest";
+import { compile } from "../../packages/dataflow/dist/index.js";
+import { pipelinePart } from "../../packages/fanfold/dist/submission/pipeline-spec.js";
 
 const job = `
 import { definePipeline, jsonLines, list, struct } from "fanfold";
@@ -59,4 +62,28 @@ it("warns if the sample of a plain job changes the state of its map", async () =
   );
   const run = await runJob(file, { out: join(folder, "out"), workers: 1 });
   expect((await run.result()).warnings).toEqual([expect.stringContaining("more than once")]);
+});
+
+const met = new Set<number>();
+const firsts = definePipeline({
+  name: "firsts",
+  inputs: { ids: jsonLines<number>() },
+  plan: ({ ids }) => ({ ids: ids.filter((id) => met.size < met.add(id).size).sortBy("s", (id) => id) }),
+});
+
+it("runs a filter with state once before a sort, without a bundle", async () => {
+  expect((await testJob(firsts, { records: { ids: [2, 1, 2] } })).outputs.ids).toEqual([1, 2]);
+});
+
+it.each([true, false])("keeps the stages of a resumed sort (recomputed: %s)", async (recomputesAll) => {
+  const code = compile(firsts, {});
+  const earlier = code.plan({ recomputesAll });
+  const given = { inputs: "in", records: new Map(), params: {}, bundle: new Uint8Array() };
+  const { plan } = await pipelinePart(firsts, code, {
+    ...given,
+    earlier,
+    skipsRecords: false,
+    isIncremental: false,
+  });
+  expect(plan.stages).toEqual(earlier.stages);
 });

@@ -1,9 +1,10 @@
 /**
  * Finds out what a function and its helpers write to. It follows names through the job's own files, and takes every
  * value that a name has anywhere in them. Packages are assumed to leave rows alone, and to have no state that
- * changes a result.
+ * changes a result. Only `isStateless` assumes the worst of unknown code.
  */
 import { bundleParts } from "./bundle-parts.js";
+import { StatelessCode } from "./stateless-code.js";
 import {
   type AnyNode,
   calledName,
@@ -39,6 +40,7 @@ const containers: readonly string[] = ["ArrayExpression", "NewExpression", "Obje
 export class HelperWrites {
   readonly #read: () => string;
   #found: ReadonlyMap<string, readonly AnyNode[]> | undefined;
+  #stateless: StatelessCode | undefined;
 
   constructor(read: () => string) {
     this.#read = read;
@@ -85,17 +87,29 @@ export class HelperWrites {
     const reached = tree === undefined || this.#values.size === 0 ? [] : this.#reached([tree as AnyNode]);
     // A helper may get the state as an argument.
     const isPassed = reached.some(({ type }) => containers.includes(type));
-    return reached.some((value) =>
-      writesIn(value).some((to) => to === "outside" || (isPassed && value !== tree)),
+    return reached.some(
+      (value) =>
+        isBoundWriter(value) ||
+        writesIn(value).some(
+          (to) => to === "outside" || isOuterAlias(to, value) || (isPassed && value !== tree),
+        ),
     );
   }
 
+  /** Whether `f` and its helpers are shown to have no state. Use this for plans, and `hasState` for warnings. */
+  isStateless(f: UserFunction, ownsRow = false): boolean {
+    this.#stateless ??= new StatelessCode(this.#ownSource());
+    return this.#stateless.has(f, ownsRow);
+  }
+
+  #ownSource(): string {
+    const modules = bundleParts(this.#read()).users.split(/(?=\n\/\/ )/);
+    const own = modules.filter((text) => !/^\n\/\/ .*node_modules\//.test(text)).join("");
+    return own.length <= sourceCharsMax ? own : "";
+  }
+
   get #values(): ReadonlyMap<string, readonly AnyNode[]> {
-    if (this.#found === undefined) {
-      const modules = bundleParts(this.#read()).users.split(/(?=\n\/\/ )/);
-      const own = modules.filter((text) => !/^\n\/\/ .*node_modules\//.test(text)).join("");
-      this.#found = valuesByName(own.length <= sourceCharsMax ? own : "");
-    }
+    this.#found ??= valuesByName(this.#ownSource());
     return this.#found;
   }
 
@@ -138,6 +152,26 @@ function writesIn(value: AnyNode): readonly (AnyNode | "outside")[] {
         (root.type === "Identifier" || root.type === "ThisExpression" ? "outside" : root),
     ];
   });
+}
+
+/** Whether a variable of `f` is set to an outer object or a part of one, as in `const { seen } = state`. */
+function isOuterAlias(variable: AnyNode, f: AnyNode): boolean {
+  return nodesOf(f).some((node) => {
+    if (node.type !== "VariableDeclarator" || !node.init || !nodesOf(node.id).includes(variable))
+      return false;
+    if (node.init.type === "CallExpression" && !/\.(at|find|get)$/.test(calledName(node.init.callee)))
+      return false;
+    const root = rootOf(node.init);
+    const declared = declarationsOf(f as FunctionNode).get(root);
+    return declared === undefined
+      ? root.type === "Identifier"
+      : declared.end <= node.start && isOuterAlias(declared, f);
+  });
+}
+
+function isBoundWriter(node: AnyNode): boolean {
+  if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return false;
+  return lastName(node.callee) === "bind" && writesReceiver.test(calledName(node.callee.object));
 }
 
 function isMade(node: AnyNode | null | undefined): boolean {

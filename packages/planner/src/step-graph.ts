@@ -20,6 +20,8 @@ export interface PlanHints {
    * when they are not plain data.
    */
   readonly recomputesAll?: boolean | undefined;
+  /** Whether the rows of a step may be stored to keep a sort's sample from computing them. Default: always. */
+  readonly mayStoreForSort?: ((step: number) => boolean) | undefined;
   /** Whether later runs may reuse the results of this run's stages. */
   readonly isIncremental?: boolean | undefined;
   /** Whether bad rows are skipped and saved. */
@@ -34,6 +36,7 @@ export class StepGraph {
   readonly sourceBytes: SourceBytes;
   readonly shufflesAll: boolean;
   readonly recomputesAll: boolean;
+  readonly mayStoreForSort: (step: number) => boolean;
   readonly isIncremental: boolean;
   readonly skipsRecords: boolean;
   readonly isRepeated: boolean;
@@ -51,6 +54,7 @@ export class StepGraph {
       bundle = "",
       shufflesAll = false,
       recomputesAll = false,
+      mayStoreForSort = () => true,
       isIncremental = false,
       skipsRecords = false,
       isRepeated = false,
@@ -58,6 +62,7 @@ export class StepGraph {
   ) {
     this.shufflesAll = shufflesAll;
     this.recomputesAll = recomputesAll;
+    this.mayStoreForSort = mayStoreForSort;
     this.isIncremental = isIncremental;
     this.skipsRecords = skipsRecords;
     this.isRepeated = isRepeated;

@@ -7,6 +7,7 @@ const source = `
   var isNewIn = (set, id) => !set.has(id) && !!set.add(id);
   function hasChanged(id) { const old = last; last = id; return old !== id; }
   function counter() { let n = 0; return () => n++; }
+  var state = { ids }, note = ids.add.bind(ids), digit = /\\d/g;
   var tick = counter();
   var Gate = class { constructor() { this.left = 1; } passes() { return this.left-- > 0; } }, gate = new Gate();
   function mark(part) { part.mark = 1; }
@@ -18,12 +19,17 @@ const source = `
 const made = (body: string) =>
   new Function(`${source}; return (row) => ${body}`)() as (row: unknown) => unknown;
 const writes = new HelperWrites(() => source);
+const isStateless = (f: (row: unknown) => unknown) =>
+  new HelperWrites(() => `${source}; use(${f})`).isStateless(f);
 
 it.each([
   "isNew(row.a)",
   "isNewIn(ids, row.a)",
   "hasChanged(row.a)",
   "tick()",
+  "{ const own = rates; return own.a++; }",
+  "{ const { ids: own } = state; return !own.has(1) && !!own.add(1); }",
+  "!ids.has(1) && !!note(1)",
   "gate.passes()",
   "[row.a].some(isNew)",
   "copied(row).a",
@@ -32,6 +38,23 @@ it.each([
   const f = made(body);
   const first = f({ a: 1 });
   expect(writes.hasState(f)).toBe(first !== f({ a: 1 }));
+  if (writes.hasState(f))
+    expect([isStateless(f), new HelperWrites(() => "").isStateless(f)]).toEqual([false, false]);
+});
+
+it.each([
+  ["copied(row).a", true],
+  ["row.parts.map(rated).sort()", true],
+  ["ids.has(row.a) && rates[row.b] > Math.abs(row.c)", true],
+  ["imported(row)", false],
+  ["imported.has(row)", false],
+  ["row.parts.some(imported)", false],
+  ["row.parts.some(tick)", false],
+  ["row.parts.forEach(ids.add, ids)", false],
+  ["digit.test(row.a)", false],
+  ["{ let own = {}; own = rates; return own.a++; }", false],
+])("tells whether %s is shown to have no state", (body, expected) => {
+  expect(isStateless(made(body))).toBe(expected);
 });
 
 it.each([

@@ -240,7 +240,7 @@ function storingIfPlain(emit: EmitFunction): EmitFunction {
     } catch (thrown) {
       const { code, details } = FanfoldError.from(thrown, "VALUE_UNSUPPORTED");
       if (code !== "VALUE_UNSUPPORTED") throw thrown;
-      const message = `A function uses random numbers or the time, but its rows cannot be stored because they hold ${details["what"]}. Each stage that needs them computes them again.`;
+      const message = `A function may give other results when it runs again, but its rows cannot be stored because they hold ${details["what"]}. Each stage that needs them computes them again.`;
       // Setting `function` keeps the error from being wrapped as a failure of the user's code.
       throw new FanfoldError(code, message, { details: { fallsBack: true, function: "setup" } });
     }

@@ -47,6 +47,7 @@ export async function pipelinePart(
     isIncremental,
     isRepeated,
     skipsRecords,
+    mayStoreForSort: earlier && storingLike(earlier),
     bundle: new TextDecoder().decode(bundle),
   };
   const hasFallenBack = earlier === undefined ? skipsRecords && hasJoin : earlier.hasFallenBack;
@@ -82,6 +83,17 @@ async function sourceBytesOf(sources: readonly JobSource[]): Promise<SourceBytes
   const sizes: (number | null)[] = [];
   for (const source of sources) sizes.push((await tableOf(source).statistics()).bytes ?? null);
   return sizes;
+}
+
+/** A resumed job must keep its stages, and releases up to 0.5.0 stored no rows for a sort's sample. */
+function storingLike({ stages }: Plan): (step: number) => boolean {
+  const samples = stages.flatMap(({ kind, steps }) => (kind === "sample" && steps ? [steps] : []));
+  const computed = samples.filter(
+    ({ head, isStored, exchanges }) => !isStored || exchanges.some(({ of }) => of !== head),
+  );
+  // Changed code may have other step numbers, so they are used only if the sorts differ.
+  if (samples.length > 0 && computed.length === samples.length) return () => false;
+  return (step) => !computed.some(({ exchanges }) => exchanges.some(({ of }) => of === step));
 }
 
 /** Whether the planner has chosen to store rows without a `persist()`. That fails at run time if the rows are not plain data. */

@@ -58,14 +58,23 @@ function lateBranches({ needed, steps, recomputesAll }: StepGraph, layout: Layou
 }
 
 /**
- * Returns the inputs of sorts that come from a function with state, which the sort's sample would change. These rows
+ * Returns the inputs of sorts that come from a function that may have state, which the sort's sample would change. These rows
  * are shuffled anyway, so they can be stored.
  */
-function statefulSamples({ pipeline, recomputesAll }: StepGraph, layout: Layout): readonly number[] {
-  const hasState = (id: number): boolean =>
-    !layout.isPureAt(id) && layout.functionsAt(id).some((f) => pipeline.helpers.hasState(f));
+function statefulSamples(
+  { pipeline, steps, recomputesAll, mayStoreForSort }: StepGraph,
+  layout: Layout,
+): readonly number[] {
+  const mayHaveState = (id: number): boolean => {
+    const ownsRow = steps[layout.parentOf(id) ?? -1]?.isPlain === true;
+    return (
+      !layout.isPureAt(id) && !layout.functionsAt(id).every((f) => pipeline.helpers.isStateless(f, ownsRow))
+    );
+  };
   return layout.drafts.flatMap(({ isSampled, within, exchanges }) =>
-    isSampled && !recomputesAll && within.some(hasState) ? exchanges.map(({ of }) => of) : [],
+    isSampled && !recomputesAll && within.some(mayHaveState)
+      ? exchanges.map(({ of }) => of).filter(mayStoreForSort)
+      : [],
   );
 }
 
