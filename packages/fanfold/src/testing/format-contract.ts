@@ -186,7 +186,7 @@ class TriedFormat<T> {
 
   #splits(path: string, splitBytes?: number): Promise<readonly Split[]> {
     const reader = loggedReader(this.#options.format.reader);
-    return planSplits({ inputs: [path], reader, splitBytes });
+    return planSplits({ inputs: [path], reader, splitBytes, warn: () => undefined });
   }
 
   #newFolder(): string {
