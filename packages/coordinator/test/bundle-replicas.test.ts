@@ -5,6 +5,7 @@ import type { Clock } from "@fanfold/transport";
 import { beforeEach, describe, expect, it } from "vitest";
 import { BundleReplicas } from "../src/bundles/bundle-replicas.js";
 import { BundleStore } from "../src/bundles/bundle-store.js";
+import { BundleUpkeep } from "../src/bundles/bundle-upkeep.js";
 
 const code = Buffer.from("export default {};");
 const digest = createHash("sha256").update(code).digest("hex");
@@ -138,6 +139,12 @@ describe("a bundle that nothing refers to", () => {
 
   it("is deleted when its last job is forgotten", async () => {
     expect([await isKeptAfter(20_000, [digest]), await isKeptAfter(0)]).toEqual([true, false]);
+  });
+
+  it("is deleted soon if it is the new secret of a resumed job that has ended between two sweeps", async () => {
+    const change = { bundle: "", secrets: { digest } };
+    new BundleUpkeep(bench.bundles, {} as Clock).decided({ type: "jobResumed", change } as never);
+    expect(await isKeptAfter(20_000)).toBe(false);
   });
 
   it("is deleted soon if its job has ended between two sweeps, unless another client asks for it", async () => {

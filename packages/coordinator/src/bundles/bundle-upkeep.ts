@@ -29,9 +29,11 @@ export class BundleUpkeep {
 
   /** A short job can end between two sweeps, and a submission can be refused. Their secrets must not stay for long. */
   decided(command: Command): void {
-    if (command.type !== "jobSubmitted") return;
-    const { secrets } = command.spec;
-    this.#bundles.noteUsed([...codeOf(command.spec), ...(secrets ? [secrets.digest] : [])]);
+    const spec =
+      command.type === "jobResumed" ? command.change : "spec" in command ? command.spec : undefined;
+    if (spec === undefined) return;
+    const { secrets } = spec;
+    this.#bundles.noteUsed([...codeOf(spec), ...(secrets ? [secrets.digest] : [])]);
   }
 
   /** Call it regularly, but only while the table is up to date. An older one lacks jobs whose code is stored. */
