@@ -47,9 +47,12 @@ export async function compareRuns(program: Program, release: string, build: stri
     project.remove();
     project.use(build);
     const after = await runProgram(program, project);
+    // A step that failed on the release left no output there.
+    const isFixed = before.steps.some(({ exitCode }, n) => exitCode !== 0 && after.steps[n]!.exitCode === 0);
+    const files = after.files.filter(({ name }) => !isFixed || before.files.some((old) => old.name === name));
     return [
       ...compareSteps(program.steps, before.steps, after.steps),
-      ...compareFiles(before.files, after.files),
+      ...compareFiles(before.files, files),
       ...compareSteps(looks, seenBefore, seenAfter),
     ];
   } finally {
