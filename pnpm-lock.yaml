@@ -115,6 +115,12 @@ importers:
         specifier: workspace:@fanfold/api@^
         version: link:../../packages/fanfold
 
+  examples/from-script:
+    dependencies:
+      fanfold:
+        specifier: workspace:@fanfold/api@^
+        version: link:../../packages/fanfold
+
   examples/graphs:
     dependencies:
       fanfold:

@@ -5,8 +5,8 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
+import { hideFromBundlers, libraryBanner } from "./bundler-proof.js";
 import { bundleLazyPackages, lazyPackages } from "./lazy-packages.js";
-import { resolverFrom } from "./published-files.js";
 
 /** By the name of the file in `dist`. The root's `package.json` exports them. */
 const entries: Readonly<Record<string, string>> = {
@@ -43,11 +43,9 @@ export async function bundleLibrary(
     external: [...external],
     legalComments: "external",
     logLevel: "warning",
-    define: { "import.meta.resolve": "fanfoldResolve" },
+    define: { "import.meta.resolve": "fanfoldResolve", "import.meta.url": "fanfoldUrl" },
     plugins: [lazyPackages("dist"), notices],
-    banner: {
-      js: `import{createRequire as fanfoldRequire}from"node:module";const require=fanfoldRequire(import.meta.url),fanfoldResolve=${resolverFrom("dist", "import.meta.url")};`,
-    },
+    banner: { js: libraryBanner },
   } satisfies BuildOptions;
   const { "job-entry": jobEntry = "", postgres = "", duckdb = "", ...others } = entries;
   await Promise.all([
@@ -70,6 +68,7 @@ export async function bundleLibrary(
     build({ ...options, entryPoints: { duckdb }, external: [...external, "@duckdb/node-api"], banner: {} }),
     bundleLazyPackages(root, { ...options, plugins: [notices] }),
   ]);
+  hideFromBundlers(outdir);
   for (const dir of [outdir, join(root, "packages/fanfold/dist")])
     writeFallback(join(dir, "fallback/fanfold"));
   copyTypes(root, join(outdir, "types"));

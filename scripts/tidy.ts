@@ -107,7 +107,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
     "display",
     "files",
   ],
-  planner: ["builder", "rules", "stages", "steps"],
+  planner: ["chain", "builder", "rules", "stages", "steps"],
   records: ["scan", "hash", "kernel", "codec"],
   stores: ["objects", "bytes", "disk"],
   tables: ["survey", "kinds", "output", "input"],
@@ -134,7 +134,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
   monitor: ["http", "metrics"],
   postgres: ["sink", "source", "values", "server"],
   worker: ["daemon", "pool", "executor", "sent", "shuffle"],
-  fanfold: ["workbench", "client", "submission", "testing", "laws"],
+  fanfold: ["workbench", "client", "library", "submission", "testing", "laws"],
 };
 /** Packages whose code decides and does nothing else. */
 const pure: ReadonlySet<string> = new Set([
@@ -169,6 +169,7 @@ const knowsStores: ReadonlySet<string> = new Set([
   "packages/tables/src/output/file-committer.ts",
   "packages/tables/src/output/pending-folder.ts",
   "packages/tables/src/output/publish-request.ts",
+  "packages/tables/src/output/single-file.ts",
   // Appending to a journal.
   "packages/reuse/src/journals/journal-places.ts",
 ]);

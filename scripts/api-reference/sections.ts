@@ -11,7 +11,7 @@ export interface Section {
 }
 
 /** The interfaces whose methods are the steps of a pipeline. */
-export const stepInterfaces: readonly string[] = ["Rows", "Keyed", "Input", "Value", "PlanTools"];
+export const stepInterfaces: readonly string[] = ["Rows", "Keyed", "Input", "Value", "PlanTools", "Runnable"];
 
 /** Functions are sorted by their return type, so a new one needs no entry here. */
 const byReturnType: readonly (readonly [heading: string, type: RegExp])[] = [
@@ -43,6 +43,8 @@ export function sectionsOf(all: readonly PublicName[]): readonly Section[] {
 export function stepsOf(all: readonly PublicName[]): readonly PublicName[] {
   return stepInterfaces.flatMap((owner) => {
     const members = all.find(({ name }) => name === owner)?.declarations[0]?.members;
+    // `pnpm released` also reads the declarations of 0.5.0.
+    if (members === undefined && owner === "Runnable") return [];
     if (members === undefined) throw new Error(`${owner} is not exported`);
     const methods = members.flatMap(({ name, method }) => (method === undefined ? [] : [{ name, method }]));
     return methods

@@ -35,14 +35,15 @@ ${expected === undefined ? "assert.ok(outputs.result);" : `assert.deepEqual<unkn
 
 /** Returns the names that the code uses as variables, and not in strings or as fields. */
 function usedIn(code: string, names: readonly string[]): readonly string[] {
-  const bare = code.replaceAll(/"[^"]*"/g, '""');
+  const bare = code.replaceAll(/(from )?"[^"]*"/g, '""');
   return names.filter((name) => new RegExp(`(?<![.\\w]|const )${name}\\b(?!:)`).test(bare));
 }
 
 function withImports(code: string, all: readonly PublicName[]): string {
   const names = usedIn(
     code,
-    all.map(({ name }) => name),
+    // A plan gets these two as arguments.
+    all.map(({ name }) => name).filter((name) => name !== "repeat" && name !== "value"),
   );
   const imports = [...new Set(all.map(({ module }) => module))].flatMap((module) => {
     const used = all

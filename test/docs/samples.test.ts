@@ -32,6 +32,7 @@ const pages = [
   "docs/dates.md",
   "docs/extending.md",
   "docs/files.md",
+  "docs/library.md",
   "docs/nested.md",
   "docs/parquet.md",
   "docs/partitioned-tables.md",
@@ -161,7 +162,7 @@ describe("the documentation's samples", () => {
   it("are found", () => {
     expect(samples.filter((sample) => sample.kind === "job").length).toBeGreaterThanOrEqual(5);
     expect(samples.filter((sample) => sample.kind === "program")).toHaveLength(3);
-    expect(samples.filter(({ kind, page }) => kind === "check" && page !== docstrings)).toHaveLength(8);
+    expect(samples.filter(({ kind, page }) => kind === "check" && page !== docstrings)).toHaveLength(9);
     expect(guidePrograms.length).toBeGreaterThanOrEqual(7);
     expect(docstringChecks.length).toBeGreaterThanOrEqual(80);
   });

@@ -7,12 +7,13 @@ import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import * as library from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";
-import { rowTable } from "../../packages/cli/src/display/row-table.js";
-import { readerLines, readerNotes } from "../../packages/cli/src/scaffold/reader-code.js";
+import { readerNotes } from "../../packages/cli/src/scaffold/reader-notes.js";
 import { jsonTextOf } from "../../packages/formats/src/index.js";
 import { rowsIn } from "../../packages/formats/test/files.js";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { firstRows, surveyInput } from "../../packages/tables/src/index.js";
+import { readerLines } from "../../packages/tables/src/survey/reader-code.js";
+import { rowTable } from "../../packages/tables/src/survey/row-table.js";
 import { fanfold, outputLines } from "../cluster/fanfold-process.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));

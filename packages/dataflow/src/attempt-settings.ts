@@ -28,6 +28,10 @@ export interface AttemptSettings {
   readonly rowWatch?: RowWatch | undefined;
   /** The job's limit on the number of attempts per task, if it sets one. */
   readonly maxAttempts?: number | undefined;
+  /** Set if the attempt runs inside the user's program. It then retries no record, and ignores the process's other work. */
+  readonly isGuest?: boolean | undefined;
+  /** Returns a promise while the consumer of the rows is behind. The attempt waits for it. */
+  readonly backlog?: (() => Promise<void> | undefined) | undefined;
   readonly log: JobLog;
   readonly signal: AbortSignal;
   /** Receives progress reports, at most about every 100 ms. */

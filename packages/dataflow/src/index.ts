@@ -1,5 +1,5 @@
 export { boundariesOf } from "@fanfold/placement";
-export { noteBundle } from "@fanfold/planner";
+export { noteBundle, provideChains } from "@fanfold/planner";
 export { aggregationOf, keepsNumbers } from "./aggregate/aggregation.js";
 export type { AttemptProgress, AttemptSettings, ContextField } from "./attempt-settings.js";
 export { targetOf } from "./calls/bound-function.js";
@@ -19,7 +19,8 @@ export { segmentFileName } from "./segment/segment-format.js";
 export { readSegmentIndex, type SegmentIndex } from "./segment/segment-index.js";
 export type { SegmentSummary } from "./segment/segment-writer.js";
 export type { Shuffle } from "./shuffle-spec.js";
-export { type Compiled, compile, compileAccepted, type StageOfTask } from "./stage/compile.js";
+export { chainBindingOf, definitionOf, withChainBinding } from "./stage/chain-binding.js";
+export { type Compiled, compile, compileAccepted, compileOnce, type StageOfTask } from "./stage/compile.js";
 export { withComputed } from "./stage/stage-values.js";
 export type {
   AttemptOptions,
@@ -31,7 +32,8 @@ export type {
 export type { OutputFile } from "./task/attempt-outputs.js";
 export { canCombineParts, combineParts } from "./task/combined-parts.js";
 export { LateCall, noteOwnResources } from "./task/late-calls.js";
-export { type PlannedJob, PlanRun, plannedTaskOf, sliceOf } from "./task/plan-run.js";
+export { localAttempts } from "./task/local-attempts.js";
+export { type PlanHost, type PlannedJob, PlanRun, plannedTaskOf, sliceOf } from "./task/plan-run.js";
 export {
   type PathOptions,
   recordPathOf,

@@ -4,7 +4,7 @@
  */
 
 import { progressIntervalMs, yieldIntervalMs } from "@fanfold/records";
-import type { AttemptProgress } from "./attempt-settings.js";
+import type { AttemptProgress, AttemptSettings } from "./attempt-settings.js";
 
 /** A check counts as overdue after this many times `yieldIntervalMs`. */
 const overdueFactor = 2;
@@ -12,6 +12,7 @@ const rowsAtOnceMax = 1024;
 
 export interface PaceOptions {
   readonly signal: AbortSignal;
+  readonly backlog?: AttemptSettings["backlog"];
   readonly onProgress: (progress: AttemptProgress) => void;
 }
 
@@ -29,7 +30,7 @@ export class Pace {
 
   /** Whether it is time to call `rest`. */
   isDue(): boolean {
-    return performance.now() - this.#restedAt >= yieldIntervalMs;
+    return performance.now() - this.#restedAt >= yieldIntervalMs || this.#options.backlog?.() !== undefined;
   }
 
   /**
@@ -58,6 +59,7 @@ export class Pace {
       this.#reportedAt = now;
       this.#options.onProgress(this.#progress());
     }
+    if (this.#options.backlog !== undefined) await this.#options.backlog();
     await new Promise<void>((resolve) => setImmediate(resolve));
     this.#options.signal.throwIfAborted();
     this.#restedAt = performance.now();

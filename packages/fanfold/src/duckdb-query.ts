@@ -7,7 +7,7 @@ import { columnOf, convertedTypes, type ResultColumns, refusal } from "./duckdb-
 import type { DuckdbConnection, DuckdbOptions } from "./duckdb-options.js";
 
 interface Query extends Required<Pick<DuckdbOptions<never>, "query" | "extensions">>, SourceFileContext {
-  readonly fields: readonly ColumnSpec[];
+  readonly fields: readonly ColumnSpec[] | undefined;
   readonly setup: DuckdbOptions<never>["setup"];
 }
 
@@ -18,9 +18,10 @@ interface Query extends Required<Pick<DuckdbOptions<never>, "query" | "extension
 const groupRows = 16_384;
 /** The pause between two progress lines. It doubles each time, so that a long query does not fill the job's log. */
 const progressMs = { first: 2_000, most: 60_000 } as const;
+const abortCheckMs = 50;
 
 export async function copyQuery(
-  { query, fields, extensions, setup, params, threads, memoryBytes, onProgress }: Query,
+  { query, fields, extensions, setup, params, threads, memoryBytes, onProgress, signal }: Query,
   path: string,
 ): Promise<void> {
   const api = await loadDuckdb();
@@ -31,6 +32,8 @@ export async function copyQuery(
     ...(memoryBytes !== undefined && { memory_limit: `${Math.floor(memoryBytes)}B` }),
   });
   const connection = await instance.connect();
+  // An interrupt between two statements is lost, so it is repeated.
+  const watch = signal && setInterval(() => signal.aborted && connection.interrupt(), abortCheckMs);
   const stopProgress = onProgress && reportProgress(connection, onProgress);
   try {
     await connection.run(
@@ -41,12 +44,15 @@ export async function copyQuery(
     // The line break ends any SQL comment at the end of the query.
     const source = `(${await onlyStatement(connection, query)}\n)`;
     const [session, types] = await described({ api, connection, params, bigintBits: 128 }, source);
-    const columns = fields.map((field) => columnOf(api, field, types)).join(", ");
+    const wanted =
+      fields ?? [...types.keys()].map((name): ColumnSpec => ({ name, type: "any", isOptional: true }));
+    const columns = wanted.map((field) => columnOf(api, field, types)).join(", ");
     await run(
       session,
       `COPY (SELECT ${columns} FROM ${source}) TO '${path.replaceAll("'", "''")}' (FORMAT parquet, ROW_GROUP_SIZE ${groupRows})`,
     );
   } finally {
+    clearInterval(watch);
     stopProgress?.();
     connection.closeSync();
     instance.closeSync();

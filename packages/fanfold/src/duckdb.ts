@@ -1,6 +1,7 @@
 /** The entry point of `fanfold/duckdb`, which makes a SQL query an input. */
 
 import {
+  type AnyRow,
   type ColumnRecord,
   columnSpecs,
   FanfoldError,
@@ -24,13 +25,19 @@ const duckdbOptions: OptionNames<DuckdbOptions<FlatColumns>> = {
 
 /**
  * Makes the result of a DuckDB query an input. The query runs once, on one worker, and the tasks then read its result in parallel. It
- * needs the package `@duckdb/node-api`.
+ * needs the package `@duckdb/node-api`. Without `fields`, it gives all columns, as `parquet()` without `fields` does.
  *
  * @throws `JOB_INVALID` for invalid options; `USER_CODE_FAILED` if the query fails or does not fit `fields`.
  * @example
  * duckdb({ query: "SELECT shop, sum(amount) AS total FROM read_csv($file) GROUP BY shop", fields: { shop: "string", total: "number" } })
  */
-export function duckdb<const F extends FlatColumns>(options: DuckdbOptions<F>): Source<ColumnRecord<F>> {
+export function duckdb<T = AnyRow>(
+  options: Omit<DuckdbOptions<never>, "fields"> & { readonly fields?: undefined },
+): Source<T>;
+export function duckdb<const F extends FlatColumns>(options: DuckdbOptions<F>): Source<ColumnRecord<F>>;
+export function duckdb(
+  options: Omit<DuckdbOptions<never>, "fields"> & { readonly fields?: FlatColumns | undefined },
+): Source<unknown> {
   const warnings = warned("duckdb", options, duckdbOptions);
   const { query, extensions = [], setup } = options;
   const invalid = (reason: string): FanfoldError => new FanfoldError("JOB_INVALID", `duckdb: ${reason}`);
@@ -38,15 +45,17 @@ export function duckdb<const F extends FlatColumns>(options: DuckdbOptions<F>): 
   if (!Array.isArray(extensions) || !extensions.every((name) => /^\w+$/.test(name)))
     throw invalid("extensions must be an array of names");
   if (setup !== undefined && typeof setup !== "function") throw invalid("setup must be a function");
-  if (!options.fields)
-    throw invalid('declare the columns to take, as in duckdb({ query, fields: { id: "int32" } })');
-  const fields = columnSpecs("duckdb", options.fields);
-  const nested = fields.find((field) => field.nested !== undefined);
+  const fields = options.fields ? columnSpecs("duckdb", options.fields) : undefined;
+  const nested = fields?.find((field) => field.nested !== undefined);
   if (nested !== undefined) throw invalid(`field "${nested.name}" is nested; declare it as "any"`);
   const write = (path: string, context: SourceFileContext): Promise<void> =>
     copyQuery({ query, fields, extensions, setup, ...context }, path);
   return {
-    reader: { kind: "source", name: "duckdb", file: { reader: { kind: "parquet", fields }, write } },
+    reader: {
+      kind: "source",
+      name: "duckdb",
+      file: { reader: { kind: "parquet", ...(fields && { fields }) }, write },
+    },
     ...warnings,
   };
 }

@@ -53,6 +53,7 @@ export {
 } from "./config.js";
 export * from "./definitions.js";
 export { isMain } from "./is-main.js";
+export { from, repeat, saveAll, value } from "./library/from.js";
 export {
   type Bundle,
   type BundleOptions,

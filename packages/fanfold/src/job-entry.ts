@@ -62,3 +62,27 @@ export function changeSchedule(): never {
 
 /** Its `start` throws `JOB_API_IN_JOB`. */
 export const LocalCluster: { start(): never } = { start: () => refuse("LocalCluster.start") };
+
+/** The process that loads a job provides the functions that begin a chain (`provideChains` in `planner`). */
+function begin(name: "from" | "repeat" | "value", given: readonly unknown[]): unknown {
+  const provided = Reflect.get(globalThis, Symbol.for("fanfold.chains"));
+  if (provided !== undefined) return provided[name](...given);
+  throw new FanfoldError("JOB_LOAD_FAILED", `${name}() needs Fanfold 0.6.0 or later on every worker.`);
+}
+
+export function from(...given: readonly unknown[]): unknown {
+  return begin("from", given);
+}
+
+export function repeat(...given: readonly unknown[]): unknown {
+  return begin("repeat", given);
+}
+
+export function value(constant: unknown): unknown {
+  return begin("value", [constant]);
+}
+
+/** @throws `JOB_API_IN_JOB` always. */
+export function saveAll(): never {
+  refuse("saveAll");
+}

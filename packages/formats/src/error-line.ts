@@ -15,7 +15,7 @@ export async function withLineNumber(
   if (typeof path !== "string" || typeof offset !== "number") return error;
   const place = `${path} byte ${offset}`;
   const facts = readerFacts[reader.kind];
-  if (facts.place === "row") return naming(error, place, `row ${offset + 1} of ${path}`, {});
+  if (facts.place === "row") return withRowNumber(error);
   if (facts.place !== "line" && error.code !== "INPUT_ENCODING") return error;
   const lines = new SplitLineNumbers(reader, split);
   try {
@@ -25,6 +25,12 @@ export async function withLineNumber(
   } finally {
     lines.close();
   }
+}
+
+/** For an input whose offsets count rows. */
+export function withRowNumber(error: FanfoldError): FanfoldError {
+  const { path, offset } = error.details;
+  return naming(error, `${path} byte ${offset}`, `row ${Number(offset) + 1} of ${path}`, {});
 }
 
 /** Returns a copy of the error in which `place` is replaced by `name`. */

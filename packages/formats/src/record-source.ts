@@ -21,6 +21,7 @@ import { withBigintAdvice } from "./bigint-advice.js";
 import { withLineNumber } from "./error-line.js";
 import { FolderColumns, fileReader } from "./folders/folder-columns.js";
 import type { FileLook, ReadContext } from "./format.js";
+import { checkGuessedColumns, withGuessAdvice } from "./guessed-fields.js";
 import { formatReader } from "./known-formats.js";
 import { listedFileBatch } from "./listed-files.js";
 import { type OpenInput, openRange } from "./open-input.js";
@@ -140,9 +141,10 @@ class FileRecordSource implements RecordSource {
     }
   }
 
-  withLine(error: FanfoldError, split: Split): Promise<FanfoldError> {
+  async withLine(error: FanfoldError, split: Split): Promise<FanfoldError> {
     const advice = formatReader(this.#reader).bigintAdvice?.(this.#reader);
-    return withLineNumber(withBigintAdvice(error, advice, this.#latest), this.#reader, split);
+    const placed = await withLineNumber(withBigintAdvice(error, advice, this.#latest), this.#reader, split);
+    return withGuessAdvice(placed, this.#given);
   }
 
   lineNumbers(split: Split): LineNumbers | undefined {
@@ -168,6 +170,10 @@ class FileRecordSource implements RecordSource {
     const reader = this.#reader;
     const read = (opened: OpenInput): AsyncIterable<RecordBatch> =>
       formatReader(reader).read(reader, opened, context);
+    if (this.#given.guessed !== undefined && this.#reads === undefined && range.start === 0) {
+      const { columns } = await lookIntoFile(this.#given, range);
+      if (columns !== undefined) checkGuessedColumns(this.#given.guessed.names, columns, range.path);
+    }
     const input = await openRange(range, "as" in reader && reader.archives === undefined);
     try {
       if (reader.archives === undefined) yield { path: range.path, batches: () => read(input) };

@@ -101,6 +101,7 @@ export {
 export {
   collectWarnings,
   type JobWarning,
+  separateWarnings,
   warningCharsMax,
   warningsMax,
   warnJob,
@@ -285,6 +286,7 @@ export type {
 } from "./pipeline/pipeline-definition.js";
 export type { Given, Planned, Sides, StepContext, Value } from "./pipeline/planned.js";
 export type { Input, Joined, JoinKind, Keyed, Rows, Written } from "./pipeline/rows.js";
+export type { AnyRow, ChainOptions, Runnable, SaveOptions, SaveResult } from "./pipeline/runnable.js";
 export {
   lag,
   lead,

@@ -2,6 +2,15 @@ export { adviceOn } from "./advice.js";
 export { stepsOfPipeline } from "./builder/builder.js";
 export { mapperBehind, promiseRefused } from "./builder/job-pairs.js";
 export { bundleParts } from "./bundle-parts.js";
+export { Chain, type ChainInput, type ChainRunner, chainFrom, chainLoop } from "./chain/chain.js";
+export {
+  type BoundInput,
+  type ChainBinding,
+  exportedChains,
+  pipelineOfChains,
+  provideChains,
+} from "./chain/chain-job.js";
+export { ChainPipeline } from "./chain/chain-pipeline.js";
 export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep } from "./column-types.js";
 export { builtInEqualTo } from "./emitted-fields.js";

@@ -28,6 +28,11 @@ export interface PipelineSteps {
   /** The steps whose results one round of a loop passes to the next. */
   readonly rounds: readonly number[];
   readonly helpers: HelperWrites;
+  /**
+   * Set for a chain in the calling process, whose functions may have state. Each stage has one task, so sorts need no
+   * sample, and no function is called twice for a row.
+   */
+  readonly runsOnce?: boolean;
   /** Warnings about the plan, which are shown when it is submitted. */
   readonly warnings: readonly string[];
   /**

@@ -4,6 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { type Compiled, compileAccepted } from "@fanfold/dataflow";
 import { FanfoldError, type Split, splitsPerSource } from "@fanfold/job";
 import { foldersOf, type JobSpec, type JobSummary } from "@fanfold/scheduler";
 import { builtInSchemes, storeVariables } from "@fanfold/stores";
@@ -15,12 +16,11 @@ import {
   prepareDestination,
   withStagedSources,
 } from "@fanfold/tables";
-import { openedSplits } from "@fanfold/worker";
+import { openJob, type Publication, publishAll, resolveParams } from "@fanfold/worker";
 import { broughtToEngine, bundleJob, type JobResult, prepareRun, type SubmitOptions } from "fanfold";
 import type { Engine, EngineEnd } from "./engine.js";
 import { enginePlan } from "./engine-plan.js";
 import { type EngineJob, JobFolder } from "./job-folder.js";
-import { type Publication, publishAll } from "./publication.js";
 import { ReportBox } from "./report-box.js";
 import { sparkProgram } from "./spark.js";
 import { TaskReports } from "./task-reports.js";
@@ -96,10 +96,11 @@ async function runFrom(
   checkHasNoBasis(spec, engine.name);
   for (const folder of foldersOf(spec)) await checkDestination(folder, spec.options);
   const jobId = randomUUID();
-  const bundlePath = join(dir, `${jobId}.mjs`);
-  writeFileSync(bundlePath, bundle.code);
+  const definition = prepared.steps === undefined ? prepared.job : prepared.pipeline;
+  const params = await resolveParams(definition, options.params ?? {});
+  const code = compileAccepted(definition, params);
   try {
-    const splits = await splitsOf(spec, { jobId, bundlePath });
+    const splits = await splitsOf(spec, { jobId, code, params });
     for (const folder of foldersOf(spec)) await prepareDestination(folder, jobId, true);
     const job = await jobOf(prepared, { jobId, splits });
     const stages = enginePlan(job.plan, {
@@ -118,10 +119,10 @@ async function runFrom(
         [sparkProgram]: fileOf("spark"),
       },
     );
-    for (const { digest, code } of brought.parts) writeFileSync(folder.partPath(digest), await code());
+    for (const part of brought.parts) writeFileSync(folder.partPath(part.digest), await part.code());
     const reports = new TaskReports(job, stages, submittedMs);
     await follow(engine, folder, reports, options);
-    return await published(reports, spec, { jobId, bundlePath, createdMs: submittedMs });
+    return await published(reports, spec, { jobId, sinks: code.sinks, params, dir, createdMs: submittedMs });
   } catch (error) {
     for (const folder of foldersOf(spec)) await discardDestination(folder, jobId);
     throw error;
@@ -133,15 +134,16 @@ async function runFrom(
  */
 async function splitsOf(
   spec: JobSpec,
-  { jobId, bundlePath }: { readonly jobId: string; readonly bundlePath: string },
+  { jobId, code, params }: { readonly jobId: string; readonly code: Compiled; readonly params: unknown },
 ): Promise<readonly Split[]> {
   const { splitBytes, keepsNumbers, tables } = spec.options;
   const sources = spec.sources ?? [{ inputs: spec.inputs, reader: spec.reader }];
   const hasCode = spec.checksSinks === true || sources.some(({ reader }) => reader.kind === "source");
-  const params = Buffer.from(spec.params as Uint8Array).toString("base64");
-  const opening = { opensJob: true, bundlePath, jobId, jobName: spec.name, params, splitBytes } as const;
+  const opening = { jobId, jobName: spec.name, params, splitBytes } as const;
   const job = { jobId, sources, out: spec.out, splitBytes, keepsNumbers, isAlone: true };
-  const known = hasCode ? await withStagedSources(job, (files) => openedSplits({ ...opening, files })) : [];
+  const known = hasCode
+    ? await withStagedSources(job, async (files) => (await openJob(code, { ...opening, files })).splits)
+    : [];
   return (
     await listSplits(sources, { splitBytes, keepsNumbers, excludes: foldersOf(spec), tables }, known)
   ).flat();
@@ -248,7 +250,7 @@ function adviceWithoutReports({ out }: EngineJob): string {
 async function published(
   reports: TaskReports,
   spec: JobSpec,
-  publication: Pick<Publication, "jobId" | "bundlePath" | "createdMs">,
+  publication: Pick<Publication, "jobId" | "sinks" | "params" | "dir" | "createdMs">,
 ): Promise<JobResult> {
   const { jobId, createdMs } = publication;
   const summary = reports.summary("succeeded", spec.out);

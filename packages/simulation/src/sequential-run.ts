@@ -2,9 +2,8 @@
  * Computes the expected output by running each task once, in order, in this process. It uses no coordinators,
  * workers, scheduler or network, so it cannot share their bugs.
  */
-import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type AttemptSettings, type CallPorts, compile, PlanRun, type TaskOutcome } from "@fanfold/dataflow";
+import { type CallPorts, compile, localAttempts, PlanRun } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -12,9 +11,7 @@ import {
   fileReaderOf,
   isInProgram,
   isPipelinePlan,
-  type JobLog,
   type Split,
-  type Stage,
 } from "@fanfold/job";
 import { decodeValue } from "@fanfold/records";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
@@ -33,7 +30,13 @@ export interface SequentialRun {
 }
 
 const jobId = "sequential";
-const silent: JobLog = { debug: nothing, info: nothing, warn: nothing, error: nothing };
+
+interface Given {
+  readonly dir: string;
+  readonly params: unknown;
+  readonly splits: readonly Split[];
+  readonly calls: CallPorts | undefined;
+}
 
 /** @throws what the job's own code throws, and what reading its input does. */
 export async function runSequentially(
@@ -46,12 +49,12 @@ export async function runSequentially(
   const splits = await splitsOf(spec, ownSplits);
   const { fallback, ...plan } = spec.plan;
   try {
-    return await new Run(job, spec, dir, params).all(splits, calls);
+    return await runPlan(job, spec, { dir, params, splits, calls });
   } catch (error) {
     if (fallback === undefined || FanfoldError.from(error).details["fallsBack"] !== true) throw error;
     // Switch to the plan without broadcasts, as a cluster does. Its stages write rows in another order.
     const shuffling = { ...spec, plan: { ...plan, stages: fallback } };
-    const run = await new Run(job, shuffling, join(dir, "fallback"), params).all(splits, calls);
+    const run = await runPlan(job, shuffling, { dir: join(dir, "fallback"), params, splits, calls });
     return { ...run, hasFallenBack: true };
   }
 }
@@ -86,97 +89,38 @@ export function sourcesOf({ sources, inputs, reader }: JobSpec): readonly JobSou
   return sources ?? [{ inputs, reader }];
 }
 
-class Run {
-  readonly #job: AnyJob | AnyPipeline;
-  readonly #spec: JobSpec;
-  readonly #dir: string;
-  readonly #params: unknown;
-  readonly #tasks: WinningTask[] = [];
-  readonly #counters: Record<string, number> = {};
-  #recordsIn = 0;
-  #attempts = 0;
-
-  constructor(job: AnyJob | AnyPipeline, spec: JobSpec, dir: string, params: unknown) {
-    this.#job = job;
-    this.#spec = spec;
-    this.#dir = dir;
-    this.#params = params;
-  }
-
-  async all(splits: readonly Split[], calls: CallPorts | undefined): Promise<SequentialRun> {
-    const { plan } = this.#spec;
-    const code = compile(this.#job, this.#params, plan.digest);
-    const run = new PlanRun(
-      { plan, splits, partitions: this.#partitions(), code, canFallBack: plan.fallback !== undefined },
-      {
-        attempt: (stage, task) => this.#options(stage.kind, task),
-        ports: (task) => ({ ...taskPorts(task), calls }),
-        onWarning: () => undefined,
-        onOutcome: (stage, task, outcome) => this.#add(stage, task, outcome),
+async function runPlan(
+  job: AnyJob | AnyPipeline,
+  { plan, options }: JobSpec,
+  { dir, params, splits, calls }: Given,
+): Promise<SequentialRun> {
+  const code = compile(job, params, plan.digest);
+  const partitions = plan.stages.some(({ output }) => output.type === "shuffle")
+    ? (options.reducers ?? 1)
+    : 0;
+  const [out, inFolders] = [join(dir, "expected"), isPipelinePlan(plan)];
+  const folders = {
+    workDir: join(dir, "sequential-work"),
+    outputDir: join(dir, `.expected.fanfold-${jobId}`, "attempts"),
+  };
+  const tasks: WinningTask[] = [];
+  let recordsIn = 0;
+  const run = new PlanRun(
+    { plan, splits, partitions, code, canFallBack: plan.fallback !== undefined },
+    {
+      attempt: localAttempts({ ...options, ...folders, jobId, params, attempt: 0 }),
+      ports: (task) => ({ ...taskPorts(task), calls }),
+      onWarning: () => undefined,
+      onOutcome({ kind, id }, index, { metrics, outputs }) {
+        if (kind === "map") recordsIn += metrics.recordsIn ?? 0;
+        if (kind !== "sample")
+          tasks.push({ stage: kind, ...(inFolders && { stageId: id }), index, attempt: 0, outputs });
       },
-    );
-    await run.all();
-    const out = join(this.#dir, "expected");
-    await publish({
-      out,
-      jobId,
-      jobName: this.#job.name,
-      force: false,
-      tasks: this.#tasks,
-      inFolders: isPipelinePlan(this.#spec.plan),
-      counters: this.#counters,
-      totals: {},
-      fanfoldVersion: "",
-      createdAt: "",
-    });
-    return { out, splits, counters: this.#counters, recordsIn: this.#recordsIn };
-  }
-
-  #partitions(): number {
-    const hasShuffle = this.#spec.plan.stages.some(({ output }) => output.type === "shuffle");
-    return hasShuffle ? (this.#spec.options.reducers ?? 1) : 0;
-  }
-
-  #add({ kind, id }: Stage, index: number, { counters, metrics, outputs }: TaskOutcome): void {
-    if (kind === "sample") return;
-    this.#count(counters);
-    if (kind === "map") this.#recordsIn += metrics.recordsIn ?? 0;
-    this.#tasks.push({
-      stage: kind,
-      ...(isPipelinePlan(this.#spec.plan) ? { stageId: id } : {}),
-      index,
-      attempt: 0,
-      outputs,
-    });
-  }
-
-  #count(counters: Readonly<Record<string, number>>): void {
-    for (const [name, n] of Object.entries(counters)) this.#counters[name] = (this.#counters[name] ?? 0) + n;
-  }
-
-  #options(stage: Stage["kind"], taskIndex: number): AttemptSettings {
-    this.#attempts += 1;
-    const workDir = join(this.#dir, "sequential-work", String(this.#attempts));
-    const outputDir = join(this.#dir, `.expected.fanfold-${jobId}`, "attempts", String(this.#attempts));
-    mkdirSync(workDir, { recursive: true });
-    mkdirSync(outputDir, { recursive: true });
-    return {
-      jobId,
-      stage,
-      taskIndex,
-      attempt: 0,
-      params: this.#params,
-      ...this.#spec.options,
-      workDir,
-      outputDir,
-      collectRecords: false,
-      log: silent,
-      signal: new AbortController().signal,
-      onProgress: nothing,
-    };
-  }
-}
-
-function nothing(): void {
-  // Logs and progress are ignored.
+    },
+  );
+  await run.all();
+  const counters = Object.fromEntries(run.counters);
+  const manifest = { jobId, jobName: job.name, counters, totals: {}, fanfoldVersion: "", createdAt: "" };
+  await publish({ ...manifest, out, force: false, tasks, inFolders });
+  return { out, splits, counters, recordsIn };
 }

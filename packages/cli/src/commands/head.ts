@@ -2,9 +2,7 @@
 
 import { jsonTextOf } from "@fanfold/formats";
 import { resolveLocation } from "@fanfold/stores";
-import { firstRows, surveyInput } from "@fanfold/tables";
-import { rowTable } from "../display/row-table.js";
-import { visibleText } from "../display/terminal-safe.js";
+import { firstRows, rowTable, surveyInput, visibleText } from "@fanfold/tables";
 
 interface HeadOptions {
   readonly rows: number;

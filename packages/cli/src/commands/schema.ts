@@ -1,9 +1,8 @@
 /** `fanfold schema`: prints the code of a reader for an input, ready to paste. */
 
 import { resolveLocation } from "@fanfold/stores";
-import { optionsOf, surveyInput } from "@fanfold/tables";
-import { visibleText } from "../display/terminal-safe.js";
-import { readerLines, readerNotes } from "../scaffold/reader-code.js";
+import { optionsOf, readerLines, surveyInput, visibleText } from "@fanfold/tables";
+import { readerNotes } from "../scaffold/reader-notes.js";
 
 export async function schema(paths: readonly string[], options: { readonly json: boolean }): Promise<void> {
   const survey = await surveyInput(paths.map(resolveLocation));

@@ -1,8 +1,16 @@
 /** The files of a project that `fanfold init --from` writes for a user's own data. */
 
 import { jsonTextOf } from "@fanfold/formats";
-import { type FieldGuess, firstRows, type Survey } from "@fanfold/tables";
-import { keyOf, literal, nestingCalls, readerLines, readerNotes } from "./reader-code.js";
+import {
+  type FieldGuess,
+  firstRows,
+  keyOf,
+  literal,
+  nestingCalls,
+  readerLines,
+  type Survey,
+} from "@fanfold/tables";
+import { readerNotes } from "./reader-notes.js";
 
 const rowsSeen = 1000;
 

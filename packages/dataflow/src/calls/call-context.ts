@@ -5,7 +5,7 @@
 import type { CallContext, JobLog } from "@fanfold/job";
 import type { SideValues } from "@fanfold/planner";
 import { Counters } from "../counters.js";
-import { digestOf } from "./call-keys.js";
+import { digestOf, keyBytes } from "./call-keys.js";
 
 /** The part of the context that is the same for all calls of a task. */
 export interface StepFacts {
@@ -45,7 +45,8 @@ export class TryContext implements CallContext<unknown, SideValues> {
   }
 
   get idempotencyKey(): string {
-    return digestOf([this.#scope, ...this.#keys].join());
+    // Leave out the position that `keysInRowOrder` adds, which differs between runs.
+    return digestOf([this.#scope, ...this.#keys.map((key) => key.slice(-2 * keyBytes))].join());
   }
 
   static abort(context: TryContext, reason: unknown): void {

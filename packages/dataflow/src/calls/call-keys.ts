@@ -112,3 +112,20 @@ function bytesOf(value: unknown): Uint8Array | string {
     return inspect(value, options);
   }
 }
+
+/** The number of distinct rows that `keysInRowOrder` remembers, in about 15 MB. */
+const rememberedMax = 100_000;
+
+/**
+ * Returns a function that puts the position of a row's first occurrence before its key. The calls of one task are then
+ * made in the order of the rows, and equal rows still share one. Such keys cannot be journaled.
+ */
+export function keysInRowOrder(): (key: string) => string {
+  const positions = new Map<string, number>();
+  let next = 0;
+  return (key) => {
+    const position = positions.get(key) ?? next++;
+    if (positions.size < rememberedMax) positions.set(key, position);
+    return position.toString(16).padStart(14, "0") + key;
+  };
+}

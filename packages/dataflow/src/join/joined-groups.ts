@@ -35,6 +35,11 @@ export interface JoinOptions {
 
 export type TakeJoined = (key: unknown, pair: readonly [unknown, unknown]) => void;
 
+/** Gives more pairs of a frequent key. Between two calls, the task may yield to the event loop. */
+export type Remainder = (() => Remainder) | undefined;
+
+const valuesAtOnce = 256;
+
 export class JoinedGroups {
   /** Number of the current key, from 1. */
   group = 0;
@@ -95,7 +100,7 @@ export class JoinedGroups {
    * Passes each joined pair of the current key to `take`. If the key has several matching pairs, they go to
    * `takeShared` instead, because they share the key and some values with each other.
    */
-  give(take: TakeJoined, takeShared: TakeJoined): void {
+  give(take: TakeJoined, takeShared: TakeJoined): Remainder {
     const { kind } = this.#options;
     const left = this.#left;
     const right = this.#right;
@@ -104,46 +109,64 @@ export class JoinedGroups {
         this.#order < 0
           ? kind === "left" || kind === "full" || kind === "anti"
           : kind === "semi" && this.#order === 0;
-      while (isKept && left.groups.isInGroup) take(this.#givenKey(), [nextValue(left), undefined]);
-      return;
+      return isKept ? this.#giveUnmatched(left, take) : undefined;
     }
     if (this.#order > 0) {
-      if (kind !== "right" && kind !== "full") return;
-      while (right.groups.isInGroup) take(this.#givenKey(), [undefined, nextValue(right)]);
-      return;
+      if (kind !== "right" && kind !== "full") return undefined;
+      return this.#giveUnmatched(right, take);
     }
     const key = this.#givenKey();
     if (typeof key === "object") this.#options.keys.seeMatch(key);
     const first = nextValue(left);
     const other = nextValue(right);
-    if (!left.groups.isInGroup && !right.groups.isInGroup) take(key, [first, other]);
-    else if (!left.groups.isInGroup) {
-      takeShared(key, [first, other]);
-      while (right.groups.isInGroup) takeShared(key, [first, nextValue(right)]);
-    } else if (!right.groups.isInGroup) {
-      takeShared(key, [first, other]);
-      while (left.groups.isInGroup) takeShared(key, [nextValue(left), other]);
-    } else this.#giveProduct(first, other, (pair) => takeShared(key, pair));
+    if (left.groups.isInGroup || right.groups.isInGroup)
+      return this.#giveSeveral(key, [first, other], takeShared);
+    take(key, [first, other]);
+    return undefined;
+  }
+
+  #giveUnmatched(side: JoinSide, take: TakeJoined): Remainder {
+    const isLeft = side === this.#left;
+    return forEachValue(side, (value) =>
+      take(this.#givenKey(), isLeft ? [value, undefined] : [undefined, value]),
+    );
+  }
+
+  #giveSeveral(key: unknown, pair: readonly [unknown, unknown], take: TakeJoined): Remainder {
+    const [first, other] = pair;
+    const hasLefts = this.#left.groups.isInGroup;
+    if (hasLefts && this.#right.groups.isInGroup)
+      return this.#giveProduct(first, other, (each) => take(key, each));
+    take(key, pair);
+    return forEachValue(hasLefts ? this.#left : this.#right, (value) =>
+      take(key, hasLefts ? [value, other] : [first, value]),
+    );
   }
 
   /**
    * Emits the cross product of both sides. `first` and `other` are their first values, which have been read
    * already.
    */
-  #giveProduct(first: unknown, other: unknown, take: (pair: readonly [unknown, unknown]) => void): void {
+  #giveProduct(first: unknown, other: unknown, take: (pair: readonly [unknown, unknown]) => void): Remainder {
     const { workDir, heldBytesMax: bytesMax } = this.#options;
     const pathOf = (): string => join(workDir, `join-${this.group}.values`);
     const rights = new RepeatedValues(other, this.#right.groups, { pathOf, bytesMax });
-    try {
-      for (const right of rights) take([first, right]);
-      while (this.#left.groups.isInGroup) {
-        const left = nextValue(this.#left);
-        for (const right of rights) take([left, right]);
-      }
-    } finally {
-      rights.close();
-    }
+    const withAll = (left: unknown): void => {
+      for (const right of rights) take([left, right]);
+    };
+    // After an error, a spill is removed with the attempt's folder.
+    withAll(first);
+    return forEachValue(this.#left, withAll, () => rights.close());
   }
+}
+
+function forEachValue(side: JoinSide, take: (value: unknown) => void, end?: () => void): Remainder {
+  for (let count = 0; side.groups.isInGroup; count++) {
+    if (count === valuesAtOnce) return () => forEachValue(side, take, end);
+    take(nextValue(side));
+  }
+  end?.();
+  return undefined;
 }
 
 /** Returns the next value of the group, which must have one. With a fold, returns the fold of all values. */

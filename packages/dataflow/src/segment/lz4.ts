@@ -12,3 +12,15 @@ export function lz4(): Lz4 {
   loaded ??= createRequire(import.meta.url)("lz4-napi") as Lz4;
   return loaded;
 }
+
+let isInstalled: boolean | undefined;
+
+/** A program that has bundled Fanfold may lack the addon. */
+export function hasLz4(): boolean {
+  try {
+    isInstalled ??= lz4() !== undefined;
+  } catch {
+    isInstalled = false;
+  }
+  return isInstalled;
+}

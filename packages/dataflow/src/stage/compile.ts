@@ -107,6 +107,13 @@ export function compileAccepted(
   return other.digest === digest ? other : compiled(false, true);
 }
 
+/** Compiles a chain for the calling process. All its tasks share the same functions. @throws `JOB_INVALID` */
+export function compileOnce(pipeline: AnyPipeline, params: unknown): Compiled {
+  // The second grouping of a distinct count only spreads work over tasks.
+  const steps = stepsOfPipeline(pipeline, params, { runsOnce: true, splitsDistinct: false });
+  return compileSteps(() => steps);
+}
+
 /**
  * Compiles the steps that `stepsOf` returns. After a task whose functions may have changed variables in their
  * closures, `stepsOf` is called again, so that the next task gets fresh functions.

@@ -1,7 +1,13 @@
 /** The shuffles before and after the calls of an async step. `task/call-feed.ts` makes the calls. */
 import type { StepOf } from "@fanfold/planner";
 import { bufferClass, decodeValue, encodeForHash, encodeValue } from "@fanfold/records";
-import { digestOf, digestOfKey, partitionOfKey, rangeOfPartition } from "../calls/call-keys.js";
+import {
+  digestOf,
+  digestOfKey,
+  keysInRowOrder,
+  partitionOfKey,
+  rangeOfPartition,
+} from "../calls/call-keys.js";
 import type { OperatorKind } from "../codegen/operator.js";
 
 /**
@@ -22,7 +28,9 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
   shuffle: () => ({
     partitioner: (key: unknown, partitions: number) => partitionOfKey(key as string, partitions),
   }),
-  write({ name, policy: { key } }, emit, { taskIndex, tasks }) {
+  write({ name, policy: { key, version } }, emit, { taskIndex, tasks, pipeline }) {
+    // A cache is merged with the rows in the order of their hashes.
+    const ordered = pipeline.runsOnce && version === undefined ? keysInRowOrder() : undefined;
     const place = (taskIndex + nudge) / tasks;
     let index = 0;
     return {
@@ -32,7 +40,7 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
           key === undefined
             ? digestOf(bytes.includes(bufferClass) ? encodeForHash(row) : bytes)
             : digestOfKey(key(row), name);
-        emit(digest, [place, index++, plain(bytes)]);
+        emit(ordered?.(digest) ?? digest, [place, index++, plain(bytes)]);
       },
     };
   },

@@ -3,7 +3,7 @@
 import { aggregationOf } from "../aggregate/aggregation.js";
 import { KeyCheck } from "../checks/key-check.js";
 import { GroupStream } from "../group/group-stream.js";
-import { JoinedGroups, type JoinSide, type TakeJoined } from "../join/joined-groups.js";
+import { JoinedGroups, type JoinSide, type Remainder, type TakeJoined } from "../join/joined-groups.js";
 import { PartitionFeed } from "./partition-feed.js";
 
 export class JoinFeed extends PartitionFeed {
@@ -39,9 +39,13 @@ export class JoinFeed extends PartitionFeed {
     };
     const [take, takeShared] = [taker(this.chain.take!), taker(this.chain.takeShared ?? this.chain.take!)];
     await this.eachGroup(joined, () => {
-      joined.give(take, takeShared);
-      return undefined;
+      const remainder = joined.give(take, takeShared);
+      return remainder && this.#finishKey(remainder);
     });
+  }
+
+  async #finishKey(first: Remainder): Promise<void> {
+    for (let next = first; next !== undefined; next = next()) await this.attempt.pace.restWhenDue();
   }
 
   /** If the job skips bad records, wraps `take` so that an error skips only the joined row that caused it. */

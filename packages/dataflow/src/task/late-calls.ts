@@ -56,8 +56,9 @@ export async function untilNothingIsLate<O extends AttemptOptions, R>(
   options: O,
   run: (options: O, late: LateCalls) => Promise<R>,
 ): Promise<R> {
-  pendingWork.begin();
   const late = new LateCalls(options);
+  if (options.isGuest) return await run(options, late);
+  pendingWork.begin();
   let last: AttemptProgress | undefined;
   const onProgress = (progress: AttemptProgress): void => {
     last = progress;

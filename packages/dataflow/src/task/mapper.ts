@@ -32,6 +32,8 @@ export interface MapperParts {
   /** Set for a job that skips bad records. */
   readonly trial: Trial | undefined;
   readonly skips: Skips | undefined;
+  /** Whether a record with a transient error is tried again before it is skipped. */
+  readonly mayRetry: boolean;
   readonly watch: RowWatch | undefined;
   /** How errors name the user's code. */
   readonly subject: string;
@@ -118,7 +120,7 @@ export class Mapper {
       }
       // Retry with a copy, because the failed call may have modified the record.
       const record = this.#retries.count === 0 ? batch.records[i] : unchanged;
-      unchanged = copyOf(record);
+      if (this.#parts.mayRetry) unchanged = copyOf(record);
       try {
         trial.begin();
         try {
@@ -139,7 +141,7 @@ export class Mapper {
         // what caused the error.
         if (!trial.canRollBack || context.signal.aborted) throw error;
         trial.rollback();
-        if (await this.#retries.wait(error, context.signal)) {
+        if (this.#parts.mayRetry && (await this.#retries.wait(error, context.signal))) {
           i -= stride;
           continue;
         }

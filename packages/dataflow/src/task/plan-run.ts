@@ -1,6 +1,6 @@
 /**
  * Runs the tasks of a plan sequentially in this process, without any cluster code. A cluster must produce the
- * same results. Replays, `checkLaws` and runs of a single step also use it.
+ * same results. Chains, `testJob`, the simulation, replays and runs of a single step use it.
  */
 import {
   errorOfStage,
@@ -26,6 +26,7 @@ import { ownLedger } from "../calls/call-gate.js";
 import type { CallLink } from "../calls/call-ports.js";
 import { Resources } from "../calls/resources.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
+import { hasLz4 } from "../segment/lz4.js";
 import { readSegmentIndex } from "../segment/segment-index.js";
 import type { Compiled } from "../stage/compile.js";
 import type { AttemptPorts } from "./attempt-options.js";
@@ -61,12 +62,17 @@ export interface PlanHost {
   ports(task: TaskOptions, stage: Stage, split: number | undefined): AttemptPorts;
   /** Returns the order in which a stage's tasks run. Default: by number. */
   order?(tasks: readonly number[]): readonly number[];
-  onOutcome?(stage: Stage, task: number, outcome: TaskOutcome): void;
+  /** If it returns a promise, the next task waits for it. */
+  onOutcome?(stage: Stage, task: number, outcome: TaskOutcome): unknown;
+  /** Changes a task before it runs. */
+  adjust?(task: TaskOptions): Promise<TaskOptions>;
   /** Called once with each warning of the job. Default: it is printed. */
   readonly onWarning?: (text: string) => void;
 }
 
 export class PlanRun {
+  /** The sums of the tasks that have run. */
+  readonly counters: Map<string, number> = new Map();
   readonly #job: PlannedJob;
   readonly #host: PlanHost;
   readonly #planned: PlannedInput;
@@ -156,14 +162,17 @@ export class PlanRun {
   }
 
   async #run(stage: Stage, task: number): Promise<TaskOutcome> {
-    const options = this.#optionsOf(stage, task);
+    const planned = this.#optionsOf(stage, task);
+    const options = (await this.#host.adjust?.(planned)) ?? planned;
     const split = splitIndexOf(stage, task, this.#planned);
     const ports = this.#host.ports(options, stage, split);
     if (stage.makesCalls && !this.#ledgers.has(stage.id)) this.#ledgers.set(stage.id, ownLedger());
     const calls = { resources: this.#resources, link: this.#ledgers.get(stage.id), ...ports.calls };
     const outcome = await runTask(options, { ...ports, calls });
     for (const { topic, text } of outcome.warnings ?? []) this.#warn(topic, text);
-    this.#host.onOutcome?.(stage, task, outcome);
+    for (const [name, n] of Object.entries(outcome.counters))
+      this.counters.set(name, (this.counters.get(name) ?? 0) + n);
+    await this.#host.onOutcome?.(stage, task, outcome);
     return outcome;
   }
 
@@ -182,6 +191,7 @@ export class PlanRun {
         ...reads.map((read) => this.#slicesOf(read, partition)),
       ],
       boundaries: this.#boundariesOf(stage),
+      compression: hasLz4() ? "auto" : "none",
     });
   }
 

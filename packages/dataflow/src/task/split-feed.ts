@@ -45,6 +45,7 @@ export class SplitFeed implements Feed {
       blame,
       trial,
       skips,
+      mayRetry: options.isGuest !== true,
       watch: options.rowWatch,
       subject: options.program.subject ?? "map",
       collector: isNumbered ? collector : undefined,

@@ -2,6 +2,7 @@
 
 import { rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
+import { chainBindingOf } from "@fanfold/dataflow";
 import type { OptionNames } from "@fanfold/job";
 import {
   type AnyJob,
@@ -176,7 +177,11 @@ async function broughtAgain(
   dir: string,
 ): Promise<Brought> {
   const kept = options.files === undefined ? (sentListOf(job.code)?.files ?? []) : [];
-  const bundle = await bundleJob(pathOf(module), { files: kept.map(({ path }) => path), ...options });
+  const bundle = await bundleJob(pathOf(module), {
+    files: kept.map(({ path }) => path),
+    ...options,
+    earlierBinding: chainBindingOf(job.code),
+  });
   const brought = await broughtFor(targetIn(options), bundle, options, { dir });
   brought.files = [...brought.files, ...kept];
   return brought;

@@ -60,7 +60,11 @@ export async function scheduleJob(module: URL | string, options: ScheduleOptions
   const [target, secrets] = [targetIn(options), sealedSecretsOf(options)];
   const dir = makeTemporaryFolder("fanfold-submit-");
   try {
-    const own = await prepareRuns(await bundleJob(jobFile, options), options, { dir, firstMs });
+    const params = { ...options.params, [dueTimeParam]: new Date(firstMs).toISOString() };
+    const own = await prepareRuns(await bundleJob(jobFile, { ...options, params }), options, {
+      dir,
+      firstMs,
+    });
     const { name = own.spec.name } = options;
     if (options.name === undefined) await checkSameOutput(own, target);
     const brought = await broughtFor(target, own.bundle, options, { dir, isForLater: true });

@@ -5,7 +5,8 @@
 import { resolve } from "node:path";
 import type { AnyJob, AnyPipeline } from "@fanfold/job";
 import PQueue from "p-queue";
-import { type Bundle, type BundleOptions, bundleJob } from "../submission/bundle-job.js";
+import { type BindingOptions, withBoundChains } from "../submission/bind-chains.js";
+import { type Bundle, type BundleOptions, bundleCode } from "../submission/bundle-job.js";
 import { loadBundle } from "../submission/submission.js";
 
 /**
@@ -17,13 +18,13 @@ const queue = new PQueue({ concurrency: 4 });
 const building = new Map<string, Promise<Bundle>>();
 
 /** Bundles a job file, or joins a build of it that is under way. @throws the same errors as `bundleJob` */
-export function sharedBundle(file: string, options: BundleOptions): Promise<Bundle> {
+export function sharedBundle(file: string, options: BundleOptions & BindingOptions): Promise<Bundle> {
   const jobFile = resolve(file);
   const key = JSON.stringify([jobFile, options.external, options.files]);
   const bundle =
-    building.get(key) ?? inTurn(() => bundleJob(jobFile, options)).finally(() => building.delete(key));
+    building.get(key) ?? inTurn(() => bundleCode(jobFile, options)).finally(() => building.delete(key));
   building.set(key, bundle);
-  return bundle;
+  return bundle.then((code) => inTurn(() => withBoundChains(code, options)));
 }
 
 const definitions = new WeakMap<Bundle, Promise<AnyJob | AnyPipeline>>();

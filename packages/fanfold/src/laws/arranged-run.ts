@@ -2,9 +2,9 @@
  * Runs a job's tasks in this process with the real task code. An `Arrangement` sets the splits, the order of
  * records and the use of the combiner.
  */
-import { mkdirSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
-import { type AttemptPorts, type AttemptSettings, type Compiled, compile, PlanRun } from "@fanfold/dataflow";
+import { type AttemptPorts, type Compiled, compile, localAttempts, PlanRun } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -12,7 +12,6 @@ import {
   copyOf,
   hasDecimal,
   isMergeOutput,
-  type JobLog,
   type Split,
 } from "@fanfold/job";
 import type { RecordBatch, RecordSink } from "@fanfold/records";
@@ -40,7 +39,6 @@ interface Placed extends GivenRecord {
 }
 
 const inputPath = "/laws/input";
-const silent: JobLog = { debug: nothing, info: nothing, warn: nothing, error: nothing };
 
 /** Receives the job's output. */
 export interface Receiver {
@@ -79,8 +77,6 @@ class ArrangedRun {
   readonly #dir: string;
   readonly #parts: readonly { readonly source: number; readonly part: readonly Placed[] }[];
   readonly #receiver: Receiver;
-  readonly #counters = new Map<string, number>();
-  #folders = 0;
 
   constructor(
     { job, records, params, code }: LawInput,
@@ -114,42 +110,22 @@ class ArrangedRun {
       code,
     };
     const run = new PlanRun(job, {
-      attempt: (stage, task) => this.#options(stage.kind, task),
+      attempt: localAttempts({
+        jobId: "laws",
+        params: this.#params,
+        workDir: this.#dir,
+        attempt: this.#arrangement.attempt,
+        // Use the smallest possible buffers.
+        memoryBytes: 0,
+      }),
       ports: (_task, _stage, split) =>
         this.#ports(split === undefined ? [] : (this.#parts[split]?.part ?? [])),
       // The second attempt runs the tasks in reverse order, which reveals state that leaks between them.
       order: (tasks) => (this.#arrangement.attempt === 1 ? tasks : tasks.toReversed()),
       onWarning: (text) => this.#receiver.addWarning?.(text),
-      onOutcome: (_stage, _task, { counters }) => this.#count(counters),
     });
     await run.all();
-    return this.#counters;
-  }
-
-  #count(counters: Readonly<Record<string, number>>): void {
-    for (const [name, n] of Object.entries(counters))
-      this.#counters.set(name, (this.#counters.get(name) ?? 0) + n);
-  }
-
-  #options(stage: AttemptSettings["stage"], taskIndex: number): AttemptSettings {
-    this.#folders += 1;
-    const workDir = join(this.#dir, String(this.#folders));
-    mkdirSync(workDir);
-    return {
-      jobId: "laws",
-      stage,
-      taskIndex,
-      attempt: this.#arrangement.attempt,
-      params: this.#params,
-      // Use the smallest possible buffers.
-      memoryBytes: 0,
-      workDir,
-      outputDir: workDir,
-      collectRecords: false,
-      log: silent,
-      signal: new AbortController().signal,
-      onProgress: nothing,
-    };
+    return run.counters;
   }
 
   #ports(part: readonly Placed[]): AttemptPorts {
@@ -170,7 +146,7 @@ class ArrangedRun {
         this.#receiver.addNamed(name, copyOf(value));
       },
       close: () => ({ path: join(this.#dir, name), bytes: 0, records, sha256: "" }),
-      abort: nothing,
+      abort: () => undefined,
     };
   }
 }
@@ -233,8 +209,4 @@ function ordered(records: readonly Placed[], seed: number | undefined): readonly
     shuffled[at] = moved;
   }
   return shuffled;
-}
-
-function nothing(): void {
-  // Logs and progress are ignored.
 }

@@ -9,6 +9,7 @@ import type { OptionNames } from "@fanfold/job";
 import { FanfoldError } from "@fanfold/job";
 import { installationProblem } from "@fanfold/worker";
 import type { BuildFailure, BuildOptions, BuildResult, Message, Metafile, Plugin } from "esbuild";
+import { type BindingOptions, withBoundChains } from "./bind-chains.js";
 import { filesBySyntax, wasTakenForModule } from "./commonjs-job.js";
 import { missingFiles, missingIn, missingInPackages, missingModules } from "./missing-modules.js";
 import { ownPlaces, placeImports, placeVariables, usesPlace, withoutDeclarations } from "./module-place.js";
@@ -82,7 +83,12 @@ export function pathOf(module: URL | string): string {
  * @throws `JOB_NOT_FOUND`, `JOB_BUNDLE_FAILED` with the file, line and column of each error, `USAGE`.
  * @internal
  */
-export async function bundleJob(file: string, options: BundleOptions = {}): Promise<Bundle> {
+export async function bundleJob(file: string, options: BundleOptions & BindingOptions = {}): Promise<Bundle> {
+  return await withBoundChains(await bundleCode(file, options), options);
+}
+
+/** Returns the part of a job's bundle that is the same for all inputs and parameters. */
+export async function bundleCode(file: string, options: BundleOptions): Promise<Bundle> {
   const jobFile = resolvePath(pathOf(file));
   const found = statsOf(jobFile);
   if (found === undefined) throw new FanfoldError("JOB_NOT_FOUND", `There is no job file ${jobFile}.`);

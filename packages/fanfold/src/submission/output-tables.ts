@@ -44,7 +44,7 @@ export function outputTablesOf({ job, pipeline }: Compiled, given: Given): Pick<
     );
   return {
     tables: outputs.map(({ name, writer }) => ({
-      ...(name !== undefined && { name }),
+      ...(name !== undefined && name !== "part" && { name }),
       // A custom writer has functions, which cannot be logged.
       writer: writer!.table === undefined ? ({ kind: writer!.kind } as WriterSpec) : writer!,
     })),

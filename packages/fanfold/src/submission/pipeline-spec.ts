@@ -40,8 +40,7 @@ export async function pipelinePart(
   { inputs = [], records, params, bundle, earlier, skipsRecords, isIncremental, isRepeated }: PipelineGiven,
 ): Promise<Pick<JobSpec, "name" | "plan" | "inputs" | "reader" | "sources">> {
   const sources = sourcesOf(pipeline, inputs, records);
-  const hasJoin = code.pipeline!.steps.some(({ type }) => type === "join" || type === "joinOn");
-  const sourceBytes = hasJoin && earlier === undefined ? await sourceBytesOf(sources) : earlier?.sourceBytes;
+  const sourceBytes = earlier === undefined ? await sourceBytesOf(code, sources) : earlier.sourceBytes;
   const hints = {
     sourceBytes,
     isIncremental,
@@ -50,7 +49,7 @@ export async function pipelinePart(
     mayStoreForSort: earlier && storingLike(earlier),
     bundle: new TextDecoder().decode(bundle),
   };
-  const hasFallenBack = earlier === undefined ? skipsRecords && hasJoin : earlier.hasFallenBack;
+  const hasFallenBack = earlier === undefined ? skipsRecords && hasJoin(code) : earlier.hasFallenBack;
   const recomputesAll = earlier !== undefined && !storesTentatively(earlier, code);
   const plan: Plan = hasFallenBack
     ? { ...code.plan({ ...hints, shufflesAll: true, recomputesAll }), hasFallenBack: true }
@@ -64,7 +63,7 @@ export async function pipelinePart(
  * Adds the filter conditions that decide which files are listed. Other conditions affect only tasks, so a resumed
  * job may change them.
  */
-function withConditions(source: JobSource, index: number, plan: Plan): JobSource {
+export function withConditions(source: JobSource, index: number, plan: Plan): JobSource {
   const { reader } = source;
   const where = scanOfInput(plan, index).where?.filter(
     ({ field }) =>
@@ -78,8 +77,16 @@ export function scanOfInput({ stages }: Plan, index: number): ScanRequest {
   return steps === undefined ? {} : scanOf(steps);
 }
 
+function hasJoin({ pipeline }: Compiled): boolean {
+  return pipeline!.steps.some(({ type }) => type === "join" || type === "joinOn");
+}
+
 /** Measures the inputs, so that the planner can choose how to join them. */
-async function sourceBytesOf(sources: readonly JobSource[]): Promise<SourceBytes> {
+export async function sourceBytesOf(
+  code: Compiled,
+  sources: readonly JobSource[],
+): Promise<SourceBytes | undefined> {
+  if (!hasJoin(code)) return undefined;
   const sizes: (number | null)[] = [];
   for (const source of sources) sizes.push((await tableOf(source).statistics()).bytes ?? null);
   return sizes;
@@ -127,8 +134,9 @@ function sourcesOf(pipeline: AnyPipeline, given: GivenInputs, records: RecordInp
   const filesOf = namedFiles(pipeline, given, records);
   return names.map((name) => {
     const { reader } = pipeline.inputs[name]!;
-    const files = fileList(filesOf.get(name) ?? []);
-    if (records.has(name)) return onlyRecords(records.get(name)!, files);
+    const named = fileList(filesOf.get(name) ?? []);
+    if (records.has(name)) return onlyRecords(records.get(name)!, named);
+    const files = named.length > 0 ? named : (ownPathsOf(pipeline.inputs[name]!) ?? []);
     if (reader.kind === "source") refuseFiles(reader.name, files);
     else if (files.length === 0)
       throw new FanfoldError(
@@ -137,6 +145,11 @@ function sourcesOf(pipeline: AnyPipeline, given: GivenInputs, records: RecordInp
       );
     return { inputs: files.map((file) => resolveLocation(file)), reader: loggedReader(reader) };
   });
+}
+
+/** Only the inputs of a chain have paths of their own. */
+function ownPathsOf(input: object): readonly string[] | undefined {
+  return (input as { readonly paths?: readonly string[] }).paths;
 }
 
 /** Returns the files of each input. Files without an input name go to the only input that reads files. */
@@ -154,6 +167,7 @@ function namedFiles(
     throw new FanfoldError("USAGE", `${name} has no input ${unknown}${question}`);
   }
   const files = given as GivenFiles;
+  if (fileList(files).length === 0 && Object.values(inputs).every(ownPathsOf)) return new Map();
   const ofFiles = names.filter((each) => inputs[each]!.reader.kind !== "source" && !records.has(each));
   if (ofFiles.length <= 1) return new Map([[ofFiles[0] ?? names[0]!, files]]);
   const example = ofFiles.map((each) => `--input ${each}=${each}.csv`).join(" ");

@@ -5,7 +5,7 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Compiled, compile, keepsNumbers } from "@fanfold/dataflow";
+import { type Compiled, chainBindingOf, compile, keepsNumbers } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -19,6 +19,7 @@ import {
   mapperSpecOf,
   type OptionNames,
   type OutputMode,
+  type OutputOptions,
   outputModes,
   type Plan,
   type Reader,
@@ -31,7 +32,7 @@ import {
   warningsMax,
   warningsOfPart,
 } from "@fanfold/job";
-import { helperWritesOf, type PipelineSteps, scriptWarnings } from "@fanfold/planner";
+import { functionsOf, helperWritesOf, type PipelineSteps, scriptWarnings } from "@fanfold/planner";
 import { encodeValue, memoryBytesDefault } from "@fanfold/records";
 import { cacheDirOf } from "@fanfold/reuse";
 import type { JobSpec } from "@fanfold/scheduler";
@@ -148,7 +149,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   const resolved = await resolveParams(definition, params);
   checkOutput(options);
   const code = await withMappedStacks(() => compile(definition, resolved, place.accepted));
-  checkNamesOfFiles(code, options);
+  const output = outputPart(code, options);
   const records = await recordInputsOf(definition, place.records, place);
   const common = {
     bundle: bundle.digest,
@@ -157,10 +158,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       memoryBytes: memoryBytesDefault,
       ...checkedJobOptions({ ...options, reducers: options.reducers ?? definition.reducers }),
       ...cachePart(code.pipeline, options, place),
-      force: options.force ?? false,
-      ...modePart(options),
-      ...outputTablesOf(code, options),
-      ...loadingOf(code, options),
+      ...output,
       collectRecords: place.collectRecords,
       ...(code.job !== undefined && keepsNumbers(code.job) ? { keepsNumbers: true } : {}),
     },
@@ -196,12 +194,17 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   );
   const sinks = sinkPart(code.sinks);
   if (sinks.sinks !== undefined) checkHasOut(options);
-  const whole = { ...common, ...spec, ...sinks, ...toldPart(bundle, steps.warnings) };
+  const whole = {
+    ...common,
+    ...spec,
+    ...sinks,
+    ...toldPart(bundle, [...steps.warnings, ...stateWarnings(bundle, steps)]),
+  };
   return { bundle, pipeline, steps, spec: withCombinedInputs(withInputMarks(whole), code) };
 }
 
 /** Adds what the listing and the workers must know about the inputs, without loading the job's code. */
-function withInputMarks(spec: JobSpec): JobSpec {
+export function withInputMarks(spec: JobSpec): JobSpec {
   const marked = ({ reader }: Pick<JobSpec, "reader">): JobSpec["reader"] =>
     spec.options.skipBadFiles && reader.kind !== "source" && reader.table === undefined
       ? { ...reader, skipsBadFiles: true }
@@ -218,6 +221,19 @@ function withInputMarks(spec: JobSpec): JobSpec {
   };
 }
 
+/** The functions of a chain may have been written for a script, in which one process sees all rows. */
+function stateWarnings({ code }: Bundle, { steps, helpers }: PipelineSteps): readonly string[] {
+  if (chainBindingOf(code) === undefined) return [];
+  return [
+    ...new Map(steps.flatMap((step) => (step.isPure ? [] : functionsOf(step)).map((f) => [String(f), f]))),
+  ]
+    .filter(([, f]) => helpers.hasState(f))
+    .map(
+      ([text]) =>
+        `This function seems to change a variable outside itself: ${text.replace(/\s+/g, " ").slice(0, 80)}. In a job, each process has its own copy of that variable, and sees only some rows. Use distinctOn() in place of a set, and total(), window() or context.counters in place of a counter.`,
+    );
+}
+
 /** A pipeline stores the rows of such a function, but a job cannot. Its hooks may reset the state. */
 function sampleWarnings(job: AnyJob): readonly string[] {
   const isSampled = compilePlan(job).stages.some(({ kind }) => kind === "sample");
@@ -225,6 +241,17 @@ function sampleWarnings(job: AnyJob): readonly string[] {
   return [
     "map seems to change a variable outside itself, and runs more than once for the records that are sampled for the sort. If that changes what it emits, reset the variable in setup.",
   ];
+}
+
+/** Returns the options of a spec that say how its outputs are written. @throws `USAGE`, `JOB_INVALID` */
+export function outputPart(code: Compiled, options: SubmitOptions): OutputOptions {
+  checkNamesOfFiles(code, options);
+  return {
+    force: options.force ?? false,
+    ...modePart(options),
+    ...outputTablesOf(code, options),
+    ...loadingOf(code, options),
+  };
 }
 
 function needsOut(): FanfoldError {

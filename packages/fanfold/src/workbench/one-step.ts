@@ -1,8 +1,8 @@
 /** Runs only the `map` or the `reduce` of a job in this process, for `fanfold map` and `fanfold reduce`. */
 
-import { mkdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type AttemptSettings, type Compiled, compile, type PlannedJob, PlanRun } from "@fanfold/dataflow";
+import { type Compiled, compile, localAttempts, type PlannedJob, PlanRun } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -13,7 +13,6 @@ import {
   type Plan,
   textLines,
 } from "@fanfold/job";
-import { memoryBytesDefault } from "@fanfold/records";
 import { taskPorts, wholeSplitOf } from "@fanfold/tables";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { bundleJob } from "../submission/bundle-job.js";
@@ -100,39 +99,16 @@ async function planJob(code: Compiled, plan: Plan, { input }: StepOptions): Prom
 }
 
 function run(planned: PlannedJob, params: unknown, options: StepOptions): Promise<void> {
-  const { sinks } = options;
-  const attempt = attemptsOf(params, options);
+  const { sinks, dir, log } = options;
+  const attempt = localAttempts({ jobId: "here", params, workDir: dir, log });
   return new PlanRun(planned, { attempt, ports: (task) => ({ ...taskPorts(task), sinks }) }).all();
 }
 
-/** Returns the attempt settings for each stage, which runs a single task. */
-function attemptsOf(
-  params: unknown,
-  { dir, log }: StepOptions,
-): (stage: { readonly id: number; readonly kind: AttemptSettings["stage"] }) => AttemptSettings {
-  return ({ id, kind }) => {
-    const [workDir, outputDir] = [join(dir, `${id}-work`), join(dir, `${id}-output`)];
-    mkdirSync(workDir);
-    mkdirSync(outputDir);
-    return {
-      jobId: "here",
-      stage: kind,
-      taskIndex: 0,
-      attempt: 1,
-      params,
-      memoryBytes: memoryBytesDefault,
-      workDir,
-      outputDir,
-      collectRecords: false,
-      log,
-      signal: new AbortController().signal,
-      onProgress: () => undefined,
-    };
-  };
-}
-
-async function load(jobFile: string, { dir, external = [] }: StepOptions): Promise<AnyJob | AnyPipeline> {
-  const bundle = await bundleJob(jobFile, { external });
+async function load(
+  jobFile: string,
+  { dir, external = [], params, inputs }: StepOptions,
+): Promise<AnyJob | AnyPipeline> {
+  const bundle = await bundleJob(jobFile, { external, params, inputs });
   const path = join(dir, `${bundle.digest}.mjs`);
   writeFileSync(path, bundle.code);
   return loadDefinition(path, jobFile);

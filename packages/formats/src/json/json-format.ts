@@ -18,6 +18,7 @@ import { jsonFieldParser, jsonLineBatch, rounded } from "./json-lines.js";
 import { JsonLinesSink } from "./json-sink.js";
 import { lateParser } from "./late-lines.js";
 import { type Picking, pickingParser } from "./picked-values.js";
+import { unguessedFieldFinder } from "./unguessed-field.js";
 
 type JsonSpec = ReaderOf<"jsonLines">;
 
@@ -46,9 +47,21 @@ export const jsonWriter: FormatWriter<WriterOf<"jsonLines">> = {
   },
 };
 
-function recordsOf({ fields, longNumbers }: JsonSpec, session: ReadSession): BlockRecords {
+function recordsOf({ fields, longNumbers, guessed }: JsonSpec, session: ReadSession): BlockRecords {
   const rounds = longNumbers === "round";
-  if (fields !== undefined) return lineRecords(jsonFieldParser(fields, session, rounds), session);
+  if (fields !== undefined) {
+    // Steps that read only some flat fields cannot miss others.
+    const isWhole =
+      session.reads === undefined ||
+      fields.some(({ name, nested }) => nested && session.reads!.includes(name));
+    // The names include the partition columns.
+    const known = [
+      ...(guessed?.names ?? []).map((name) => [name, {}] as const),
+      ...fields.map((field) => [field.name, field] as const),
+    ];
+    const findOther = guessed !== undefined && isWhole ? unguessedFieldFinder(known) : undefined;
+    return lineRecords(jsonFieldParser(fields, session, { rounds, findOther }), session);
+  }
   let project = rounds ? (value: unknown): unknown => rounded(value) : undefined;
   let isDecided = rounds;
   const whole: BatchParser = (block, context) => jsonLineBatch(block, context, project);

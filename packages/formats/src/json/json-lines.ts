@@ -27,6 +27,12 @@ import { absentJsonFields } from "./absent-fields.js";
 import { jsonField, nestedJsonField, valueAt } from "./json-field.js";
 import { type Picking, pickingParser } from "./picked-values.js";
 
+interface FieldOptions {
+  readonly rounds: boolean;
+  /** Set if a field that is not declared makes a record malformed. */
+  readonly findOther?: ((record: unknown) => string | undefined) | undefined;
+}
+
 /**
  * Returns a parser that reads the declared fields of one object per line. The parser throws as
  * `jsonLineBatch` does.
@@ -34,7 +40,7 @@ import { type Picking, pickingParser } from "./picked-values.js";
 export function jsonFieldParser(
   fields: readonly FieldSpec[],
   session: ReadSession,
-  rounds: boolean,
+  { rounds, findOther }: FieldOptions,
 ): (block: LineBlock, context: BlockContext) => RecordBatch {
   const layout = { kind: "json", fields } as const;
   const make = objectMaker(fields);
@@ -46,6 +52,8 @@ export function jsonFieldParser(
     if (typeof value !== "object" || value === null || Array.isArray(value)) {
       throw problem("it is not an object, but fields are declared");
     }
+    const other = findOther?.(value);
+    if (other !== undefined) throw problem(`it has the further field ${JSON.stringify(other)}`);
     const record = value as Record<string, unknown>;
     // Parse again with numbers as text if a double may have lost digits of a long decimal.
     const spelled = hasDecimals && /[\d.]{16}/.test(text) ? withNumbersAsText(text) : undefined;
@@ -77,7 +85,7 @@ export function jsonFieldParser(
   return (block, context) => {
     const absent = block.offset === 0 ? absentJsonFields(block, fields) : undefined;
     if (absent !== undefined) context.warn?.("fields", `${context.path}: ${absent}`);
-    return parse(block, context);
+    return findOther === undefined ? parse(block, context) : format.fallback(block, context);
   };
 }
 

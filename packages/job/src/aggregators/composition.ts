@@ -34,6 +34,11 @@ export interface RowAggregator<out R> extends Aggregator<unknown, R> {
   readonly fields?: readonly string[];
   /** A nested aggregator that gets some of the rows, as in `pivot`. */
   readonly inner?: Aggregator<unknown, unknown>;
+  /** Set with `inner`: tests whether a row reaches it, and gives the same rows to another aggregator. */
+  readonly chosen?: {
+    has(row: unknown): boolean;
+    with(other: Aggregator<unknown, unknown>): RowAggregator<unknown>;
+  };
 }
 
 type AnyAggregator = Aggregator<never, unknown>;

@@ -42,17 +42,20 @@ export function pivot(
 
 function ofRowsWith(field: string, value: Label, by: Aggregator<unknown, unknown>): RowAggregator<unknown> {
   const asBigint = Number.isInteger(value) ? BigInt(value) : value;
+  const has = (row: unknown): boolean => {
+    const own = takenOf(row, field);
+    return own === value || own === asBigint;
+  };
   const ifChosen =
     (add: typeof by.add): typeof by.add =>
-    (state, row) => {
-      const own = takenOf(row, field);
-      return own === value || own === asBigint ? add(state, row) : state;
-    };
+    (state, row) =>
+      has(row) ? add(state, row) : state;
   const { addUncopied } = by as { readonly addUncopied?: typeof by.add };
   return {
     kind: "pivot",
     fields: [field],
     inner: by,
+    chosen: { has, with: (other) => ofRowsWith(field, value, other) },
     args: [field, JSON.stringify(value), aggregatorSignature(by)],
     initial: (room) => by.initial(room),
     add: ifChosen((state, row) => by.add(state, row)),

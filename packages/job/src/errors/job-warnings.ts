@@ -16,14 +16,31 @@ export const warningCharsMax = 2_000;
 interface Pending {
   readonly texts: Map<string, string>;
   attempts: number;
+  /** Returns the list of the current run, if runs overlap in this process. */
+  ofRun?: () => Pending | undefined;
 }
 
 const holder = globalThis as { [name: symbol]: Pending | undefined; console?: { warn(text: string): void } };
 const name = Symbol.for("fanfold.warnings");
 
-function pending(): Pending {
+function ofProcess(): Pending {
   holder[name] ??= { texts: new Map(), attempts: 0 };
   return holder[name];
+}
+
+function pending(): Pending {
+  return ofProcess().ofRun?.() ?? ofProcess();
+}
+
+const ofRuns = new WeakMap<object, Pending>();
+
+/** Gives each run a list of its own. `runOf` returns the run on whose behalf the code is running, if any. */
+export function separateWarnings(runOf: () => object | undefined): void {
+  ofProcess().ofRun = () => {
+    const run = runOf();
+    if (run !== undefined && !ofRuns.has(run)) ofRuns.set(run, { texts: new Map(), attempts: 0 });
+    return run && ofRuns.get(run);
+  };
 }
 
 /** Adds a warning to the running attempt, or prints it if there is none. Give a `topic` if the text differs between tasks. */

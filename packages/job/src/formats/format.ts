@@ -110,6 +110,8 @@ export interface SourceFileContext extends SourceContext {
   /** The worker's limit on threads, if it has one. `memoryBytes` is its limit on memory. */
   readonly threads?: number | undefined;
   readonly memoryBytes?: number | undefined;
+  /** Set if the source runs in a program that may abort it. */
+  readonly signal?: { readonly aborted: boolean } | undefined;
   /** Adds a line to the job's log. */
   readonly onProgress?: ((message: string) => void) | undefined;
 }
@@ -158,7 +160,9 @@ export function loggedReader(reader: InputSpec): InputSpec {
     const { name, archives, newFiles } = reader;
     return { kind, name, ...(archives && { archives }), ...(newFiles && { newFiles }) };
   }
-  return kind === "source" ? { kind, name: reader.name } : reader;
+  if (kind === "source") return { kind, name: reader.name };
+  const { guessed: _guessed, ...logged } = reader;
+  return logged;
 }
 
 /** The reader of an input that must be files. @throws `USAGE` for a source */
@@ -222,6 +226,8 @@ interface InFolders {
   readonly archives?: ArchiveSpec;
   /** Set in the spec of a job that skips bad files, which are then neither split nor refused by the listing. */
   readonly skipsBadFiles?: true;
+  /** Set if `from()` has guessed the fields: their names, and the code that would declare them. Data with other fields is then refused. */
+  readonly guessed?: { readonly names: readonly string[]; readonly code: string };
 }
 
 export interface ArchiveSpec {

@@ -1,5 +1,6 @@
 /** The types that all steps share: their results, and what their functions receive besides a row. */
 import type { TaskContext } from "../definition.js";
+import type { Runnable, SaveOptions, SaveResult } from "./runnable.js";
 
 export declare const planned: unique symbol;
 declare const made: unique symbol;
@@ -10,9 +11,10 @@ export interface Planned {
 }
 
 /** One small value, made by an earlier step, which functions are given as a side input. */
-export interface Value<T> extends Planned {
+export interface Value<T> extends Planned, Omit<Runnable<T>, "save"> {
   readonly [planned]: "value";
   readonly [made]: T;
+  readonly save: (path: string, options?: SaveOptions) => Promise<SaveResult>;
   /**
    * Computes another value from this one. The function runs in every task that needs the result.
    *

@@ -2,7 +2,7 @@
  * The public types of pipelines. `Rows` is a collection of records, `Keyed` a collection of pairs that can be
  * grouped and joined, and `Value` a small result that functions can receive as a side input.
  *
- * These methods process no data. `plan` calls them to describe the steps, and the planner records the calls.
+ * These methods process no data. `plan` or a chain calls them to describe the steps, and the planner records the calls.
  */
 
 import type { Aggregator, FieldOf } from "../aggregators/aggregator.js";
@@ -33,6 +33,7 @@ import type {
   UnlessClashing,
 } from "./flat-rows.js";
 import type { Given, NoSides, Planned, planned, Sides, StepContext, Value } from "./planned.js";
+import type { Runnable } from "./runnable.js";
 import type { WindowFunction } from "./window-functions.js";
 
 /** Selects which unmatched keys a join keeps: none, those of one side, or all. */
@@ -51,7 +52,7 @@ type StepOptions = { readonly name?: string };
  * The rows at some point of a pipeline. Steps without a name run in the same tasks as their neighbours. A named step
  * gathers rows from all tasks, and its name appears in progress reports, errors and `explain`.
  */
-export interface Rows<T> extends Planned {
+export interface Rows<T> extends Planned, Runnable<T> {
   readonly [planned]: "rows";
   /**
    * Maps each row to a new row. `side` names values of earlier steps, which `f` gets as its second argument.

@@ -57,7 +57,17 @@ export function stepsOfPipeline(
   ];
   const { steps, rounds } = list;
   const helpers = helperWritesOf(pipeline);
-  const built = { name: pipeline.name, sources, steps, outputs, rounds, warnings, origin, helpers };
+  const built = {
+    name: pipeline.name,
+    sources,
+    steps,
+    outputs,
+    rounds,
+    warnings,
+    origin,
+    helpers,
+    runsOnce: options.runsOnce === true,
+  };
   if (options.isAccepted !== true) warnings.push(...unusedStepWarnings(built, [...list.written.values()]));
   return withExactFields(built, list);
 }
@@ -85,7 +95,10 @@ function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
   if (typeof planned !== "object" || planned === null || planned instanceof Planned)
     throw list.invalid("plan must return its outputs by name, as in { byAuthor }");
   const asked = Object.entries(planned).map(([name, given]: [string, unknown]) => {
-    if (!isOutputName(name)) throw list.invalid(`${JSON.stringify(name)} is not a valid output name`);
+    // A chain can fill the output folder itself, as the main output of a job does.
+    const isMain = name === "part" && list.options.runsOnce;
+    if (!isMain && !isOutputName(name))
+      throw list.invalid(`${JSON.stringify(name)} is not a valid output name`);
     const rows = given instanceof WrittenRows ? given.rows : given;
     if (!(rows instanceof Planned))
       throw list.invalid(`the output ${name} must be rows or a value, not ${shown(given)}`);

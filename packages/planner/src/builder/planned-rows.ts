@@ -328,10 +328,6 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return new WrittenRows(this, to, sizes);
   }
 
-  protected each(type: "map" | "flatMap" | "filter" | "mapValues", f: unknown, side: unknown): KindOfStep {
-    return { type, of: this.step, run: this.function<RowFunction>(f, type), side: this.sides(side, type) };
-  }
-
   #calls(method: "mapAsync" | "mapBatches", given: unknown, f: unknown, options: unknown): PlannedRows {
     if (typeof given === "function" || typeof f !== "function")
       throw this.list.invalid(

@@ -2,10 +2,18 @@
  * Defines `Planned`, the base class of the step handles that `plan` works with, and `PlannedValue`, the
  * handle to a step that produces a single value.
  */
-import { type Aggregator, isAsyncFunction, type Key, type Value, warningsOfPart } from "@fanfold/job";
+import {
+  type Aggregator,
+  FanfoldError,
+  isAsyncFunction,
+  type Key,
+  type Value,
+  warningsOfPart,
+} from "@fanfold/job";
 import { isRandom } from "../function-source.js";
 import { checkFields, type Schema, StepMistake, shown } from "../schema.js";
 import type { RowFunction, SideSteps } from "../step-kind.js";
+import type { KindOfStep } from "../steps/known-steps.js";
 import type { StepList } from "./step-list.js";
 
 /**
@@ -15,6 +23,13 @@ import type { StepList } from "./step-list.js";
 export type MethodsOf<I> = { readonly [N in keyof I & string]: (...given: never) => unknown };
 
 export type KeyOf = (row: unknown) => Key;
+
+export function refuseRun(method: string): never {
+  throw new FanfoldError(
+    "JOB_API_IN_JOB",
+    `${method}() cannot run rows inside a job, because every process loads the job's file. Make the rows an output, or pass them to a step with total() or toMap(). To keep the file usable as a script, put the call inside if (isMain(import.meta)) { … }.`,
+  );
+}
 
 /** A handle to one step of a plan. */
 export class Planned {
@@ -30,6 +45,30 @@ export class Planned {
   get schema(): Schema | undefined {
     const { schema, mayHaveMoreFields } = this.list.steps[this.step]!;
     return mayHaveMoreFields === true || this.list.options.isAccepted ? undefined : schema;
+  }
+
+  toArray(): never {
+    return refuseRun("toArray");
+  }
+
+  iterate(): never {
+    return refuseRun("iterate");
+  }
+
+  [Symbol.asyncIterator](): never {
+    return refuseRun("iterate");
+  }
+
+  show(): never {
+    return refuseRun("show");
+  }
+
+  save(): never {
+    return refuseRun("save");
+  }
+
+  protected each(type: "map" | "flatMap" | "filter" | "mapValues", f: unknown, side: unknown): KindOfStep {
+    return { type, of: this.step, run: this.function<RowFunction>(f, type), side: this.sides(side, type) };
   }
 
   protected function<F>(f: unknown, what: string): F {
@@ -108,9 +147,19 @@ export class Planned {
   }
 }
 
+/** Every stage that needs a mapped value computes it. */
+function calledOnce(f: RowFunction): RowFunction {
+  let made: { readonly value: unknown } | undefined;
+  return (...given) => {
+    made ??= { value: f(...given) };
+    return made.value;
+  };
+}
+
 export class PlannedValue extends Planned implements MethodsOf<Value<unknown>> {
   map(f: unknown, side?: unknown): PlannedValue {
-    const run = this.function<RowFunction>(f, "map");
+    const given = this.function<RowFunction>(f, "map");
+    const run = this.list.options.runsOnce ? calledOnce(given) : given;
     if (isRandom(run))
       this.list.warnings.add(
         "The map() of a value uses random numbers or the time. It runs in every task that needs the value, so tasks can see different values. Pass a seed or the time as a parameter.",

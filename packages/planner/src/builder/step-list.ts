@@ -9,7 +9,7 @@ import { functionsOf, type KindOfStep, kindOf } from "../steps/known-steps.js";
 import { listedFieldsOf } from "./listed-fields.js";
 
 /** The maximum number of steps. It is large because a loop adds a few steps per round. */
-const stepsMax = 20_000;
+export const stepsMax = 20_000;
 const nameCharsMax = 100;
 
 export interface BuildOptions {
@@ -19,6 +19,8 @@ export interface BuildOptions {
   readonly isAccepted?: boolean;
   /** Builds the steps of a plan that 0.4.0 or an earlier release has stored: without file sizes, and with all keys as they are. */
   readonly isLegacy?: boolean;
+  /** See `PipelineSteps.runsOnce`. */
+  readonly runsOnce?: boolean;
 }
 
 export class StepList {
@@ -126,7 +128,7 @@ export class StepList {
   invalid(message: string): FanfoldError {
     return new FanfoldError(
       "JOB_INVALID",
-      `Pipeline ${this.#pipeline.name}: ${message}${/[.?\u2026]$/.test(message) ? "" : "."}`,
+      `${this.options.runsOnce ? "" : `Pipeline ${this.#pipeline.name}: `}${message}${/[.?\u2026]$/.test(message) ? "" : "."}`,
     );
   }
 }

@@ -32,7 +32,7 @@ export const storeRows: Rule = {
       // The rows of a split do not say which branch has taken them.
       for (const id of [
         ...longChains(graph, layout),
-        ...volatile(graph, layout),
+        ...(graph.pipeline.runsOnce ? repeatedCalls : volatile)(graph, layout),
         ...statefulSamples(graph, layout),
         ...sortedGroups(graph, layout),
         ...lateBranches(graph, layout),
@@ -116,10 +116,28 @@ function volatile(graph: StepGraph, layout: Layout): readonly number[] {
       return reader.kind === "source" && reader.isPlain === true && isRepeated ? [id] : [];
     }
     if (stages.length < 2 || graph.recomputesAll || !layout.functionsAt(id).some(isRandom)) return [];
-    // Store the rows as late as possible, where they are usually fewer and plain data.
-    let last = id;
-    for (let next = layout.onlyFollowerOf(last); next !== undefined; next = layout.onlyFollowerOf(last))
-      last = next;
-    return [last];
+    return [lastShared(id, layout)];
   });
+}
+
+/** Returns the rows that several stages would get from the same function or source, or whose bad records they would each count. */
+function repeatedCalls(
+  { needed, steps, pipeline, skipsRecords }: StepGraph,
+  layout: Layout,
+): readonly number[] {
+  return needed.flatMap((id) => {
+    const step = steps[id]!;
+    if (layout.stagesOf(id).length < 2 || kindOf(step).rows === undefined) return [];
+    const kind = step.type === "input" ? pipeline.sources[step.source]!.reader.kind : undefined;
+    const isSeen = skipsRecords || kind === "source" || kind === "own" || layout.functionsAt(id).length > 0;
+    return isSeen ? [lastShared(id, layout)] : [];
+  });
+}
+
+/** Rows are stored as late as possible, where they are usually fewer and plain data. */
+function lastShared(id: number, layout: Layout): number {
+  let last = id;
+  for (let next = layout.onlyFollowerOf(last); next !== undefined; next = layout.onlyFollowerOf(last))
+    last = next;
+  return last;
 }

@@ -170,7 +170,11 @@ export class Layout {
       unless === undefined ? 0 : this.#levels[unless]! + 1,
       awaits === undefined ? 0 : this.#levelOfExchange(this.placesOfValue(awaits)[0]!) + 1,
     );
-    return spread === "ranges" ? level + 1 : level;
+    return this.#isSampled(spread) ? level + 1 : level;
+  }
+
+  #isSampled(spread: Wanted["spread"]): boolean {
+    return spread === "ranges" && this.#graph.pipeline.runsOnce !== true;
   }
 
   /** Returns all exchanges that the steps need, without duplicates. */
@@ -205,7 +209,7 @@ export class Layout {
     const draftOf = (wanted: Wanted): Draft => {
       const { of, by, isStored, spread, unless = this.#graph.steps[of]!.unless } = wanted;
       const origin = isStored ? this.#origins[of]! : this.originAfter(of);
-      const [level, isSampled] = [this.#levelOfExchange(wanted), spread === "ranges"];
+      const [level, isSampled] = [this.#levelOfExchange(wanted), this.#isSampled(spread)];
       const name = [level, origin.head, origin.isStored, unless, isSampled && by].join();
       const draft = drafts.get(name) ?? {
         ...origin,

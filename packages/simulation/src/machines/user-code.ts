@@ -9,15 +9,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { CallPorts } from "@fanfold/dataflow";
-import {
-  type AnyJob,
-  type AnyPipeline,
-  checkJob,
-  checkPipeline,
-  FanfoldError,
-  isPipeline,
-} from "@fanfold/job";
+import { type CallPorts, definitionOf, provideChains } from "@fanfold/dataflow";
+import { type AnyJob, type AnyPipeline, FanfoldError, isPipeline } from "@fanfold/job";
 import { journalsAt } from "@fanfold/reuse";
 import type { Clock } from "@fanfold/transport";
 import { defaultExportOf } from "@fanfold/worker";
@@ -60,15 +53,17 @@ export class UserCode {
   /** Set when the job is prepared. */
   ownSplits: OwnSplits = [];
   readonly #body: Body;
+  readonly #code: Uint8Array;
   readonly #require: NodeJS.Require;
 
-  private constructor(body: Body, jobFile: string, dir: string) {
+  private constructor(body: Body, { jobFile, code }: Bundle, dir: string) {
     const places = { out: null, localDir: dir, cacheDir: undefined };
     this.calls = { journals: journalsAt({ jobId: "simulated", attempt: "any", ...places }) };
     this.token = Buffer.from("simulated bundle");
     this.jobFile = jobFile;
     this.digest = createHash("sha256").update(this.token).digest("hex");
     this.#body = body;
+    this.#code = code;
     this.#require = createRequire(pathToFileURL(jobFile));
   }
 
@@ -103,7 +98,7 @@ export class UserCode {
     // The wrapper must stay on the first line, so that the source map's line numbers remain valid.
     writeFileSync(path, `module.exports = (function (${parameters}) {${code}\n});\n${inline}\n`);
     process.setSourceMapsEnabled(true);
-    return new UserCode(createRequire(pathToFileURL(path))(path) as Body, bundle.jobFile, dir);
+    return new UserCode(createRequire(pathToFileURL(path))(path) as Body, bundle, dir);
   }
 
   /**
@@ -112,6 +107,7 @@ export class UserCode {
    */
   load(surroundings: UserSurroundings): AnyJob | AnyPipeline {
     const module: Module = { exports: {} };
+    provideChains();
     const globals = simulatedGlobals(surroundings);
     try {
       this.#body(
@@ -123,11 +119,11 @@ export class UserCode {
     } catch (cause) {
       throw FanfoldError.from(cause, "JOB_LOAD_FAILED");
     }
-    const definition = defaultExportOf(module.exports) as AnyJob | AnyPipeline;
-    if (isPipeline(definition)) return checkPipeline(definition);
+    const definition = definitionOf(defaultExportOf(module.exports), () => this.#code);
+    if (isPipeline(definition)) return definition;
     // Remove the sinks, which write to real systems. Their data goes to the output folder instead, where it
     // can be compared.
-    const { sinks: _sinks, ...job } = checkJob(definition);
+    const { sinks: _sinks, ...job } = definition;
     return job;
   }
 

@@ -18,9 +18,9 @@ export interface OutputState {
   readonly marks: readonly OutputMark[];
 }
 
-/** Returns the folder of an output. That of a job has no name, and is the output folder itself. */
+/** Returns the folder of an output. The main output has no name, or the name `part`, and is the output folder itself. */
 export function tableRoot(out: string, name: string | undefined): string {
-  return `${out.replace(/\/$/, "")}${name === undefined ? "" : `/${name}`}`;
+  return `${out.replace(/\/$/, "")}${name === undefined || name === "part" ? "" : `/${name}`}`;
 }
 
 /** Publishes to one destination. It takes files, not rows. Each method is idempotent, and two workers may run it at once. */

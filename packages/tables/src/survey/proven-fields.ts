@@ -8,15 +8,16 @@ export async function withProvenFields<F extends Findings>(
   found: F,
   files: readonly InputRange[],
 ): Promise<F> {
-  if (found.sample === undefined || (await refusalOf(found, files)) === undefined) return found;
+  const skipped = new Set(found.sample?.malformed.map(placeOf));
+  if (found.sample === undefined || (await refusalOf(found, files, skipped)) === undefined) return found;
   const fields: FieldGuess[] = [];
   const notes = [...found.notes];
   for (const guessed of found.fields) {
     const folders = found.folders?.filter((name) => name === guessed.name) ?? [];
     const alone = { format: found.format, options: found.options, ...(folders.length > 0 && { folders }) };
     let refusal: string | undefined;
-    for (const field of [guessed, widened(guessed, found.format)]) {
-      refusal = await refusalOf({ ...alone, fields: [field] }, files);
+    for (const field of [guessed, ...nearby(guessed, found.format), widened(guessed, found.format)]) {
+      refusal = await refusalOf({ ...alone, fields: [field] }, files, skipped);
       if (refusal !== undefined) continue;
       fields.push(field);
       break;
@@ -24,6 +25,13 @@ export async function withProvenFields<F extends Findings>(
     if (refusal !== undefined) notes.push(`CHECK: ${JSON.stringify(guessed.name)} is left out: ${refusal}`);
   }
   return { ...found, fields, notes };
+}
+
+/** A reader decodes a whole block, so it may meet a fraction or an empty cell in the rows just after the sample. */
+function nearby(field: FieldGuess, format: ReaderCall["format"]): readonly FieldGuess[] {
+  const types = format === "csv" ? [field.type, field.type.replace(/^int32/, "number")] : [field.type];
+  const all = new Set(types.flatMap((type) => [type, type.replace(/\??$/, "?")]));
+  return [...all].slice(1).map((type) => ({ ...field, type }));
 }
 
 function widened({ name, type, parts }: FieldGuess, format: ReaderCall["format"]): FieldGuess {
@@ -35,12 +43,20 @@ function widened({ name, type, parts }: FieldGuess, format: ReaderCall["format"]
   return fieldOf(name, { type: wider, note }, type.endsWith("?"));
 }
 
-async function refusalOf(call: ReaderCall, files: readonly InputRange[]): Promise<string | undefined> {
+function placeOf({ details }: FanfoldError): string {
+  return `${details["path"]}:${details["offset"]}`;
+}
+
+/** @param skipped the places of the records that are malformed whatever their types */
+async function refusalOf(
+  call: ReaderCall,
+  files: readonly InputRange[],
+  skipped: ReadonlySet<string>,
+): Promise<string | undefined> {
   // The survey has already reported the warnings about these files.
   const dropWarnings = collectWarnings();
   try {
-    await sampleOf(call, files);
-    return undefined;
+    return (await sampleOf(call, files)).malformed.find((error) => !skipped.has(placeOf(error)))?.message;
   } catch (error) {
     if (error instanceof FanfoldError && error.code === "RECORD_MALFORMED") return error.message;
     throw error;

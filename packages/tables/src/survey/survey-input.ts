@@ -19,12 +19,21 @@ const filesSeenMax = 8;
 /** The number of lines that are inspected. It is enough for a title, the header and some rows. */
 const startLines = 200;
 
+export interface SurveyOptions {
+  readonly refusesMixed?: boolean;
+  readonly skipsMalformed?: boolean;
+  readonly skipsBadFiles?: boolean;
+}
+
 /**
  * Inspects an input, and returns how to read it.
  * @param inputs absolute paths or globs
  * @throws what a job would throw for these files
  */
-export async function surveyInput(inputs: readonly string[]): Promise<Survey> {
+export async function surveyInput(
+  inputs: readonly string[],
+  { refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
+): Promise<Survey> {
   const table = await surveyDelta(inputs);
   if (table !== undefined) return table;
   const warnings: string[] = [];
@@ -38,11 +47,16 @@ export async function surveyInput(inputs: readonly string[]): Promise<Survey> {
   const files = listed.map(wholeOf);
   const count = Math.min(files.length, filesSeenMax);
   // Always include the first and the last file, because columns change over time.
-  const seen = Array.from(
+  const chosen = Array.from(
     { length: count },
     (_, n) => files[Math.round((n * (files.length - 1)) / Math.max(1, count - 1))]!,
   );
-  const mixed = await mixedFormatsIn(files, seen);
+  const damaged = new Set<InputRange>();
+  if (skipsBadFiles) for (const file of chosen) if (await isDamaged(file)) damaged.add(file);
+  const isSound = (file: InputRange): boolean => !damaged.has(file) || damaged.size === count;
+  const seen = chosen.filter(isSound).map((file) => (skipsMalformed ? { ...file, skipsMalformed } : file));
+  const mixed = await mixedFormatsIn(files.filter(isSound), seen);
+  if (mixed !== undefined && refusesMixed) throw new FanfoldError("INPUT_UNSUPPORTED", mixed);
   if (mixed !== undefined) warn(mixed);
   // A reader would call a sound file of another format malformed.
   const explain = (error: unknown): never => {
@@ -65,6 +79,20 @@ export async function surveyInput(inputs: readonly string[]): Promise<Survey> {
     filesSeen: count,
   };
   return await withProvenFields(survey, seen).catch(explain);
+}
+
+async function isDamaged(file: InputRange): Promise<boolean> {
+  const dropWarnings = collectWarnings();
+  try {
+    const { format } = await surveyFiles([file]);
+    return (
+      /\.(?:parquet|arrow|feather)$/i.test(withoutQuery(file)) && format !== "parquet" && format !== "arrow"
+    );
+  } catch (error) {
+    return !(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED";
+  } finally {
+    dropWarnings();
+  }
 }
 
 async function surveyFiles(files: readonly InputRange[]): Promise<Findings> {

@@ -7,6 +7,7 @@ import {
   csv,
   decimal,
   delta,
+  type FanfoldError,
   type InputRange,
   inFolders,
   jsonLines,
@@ -50,7 +51,7 @@ export interface ReaderCall {
 /** The result of inspecting some files of one format. */
 export interface Findings extends ReaderCall {
   /** Set if the types were guessed from sampled rows. */
-  readonly sample?: Pick<Sample, "count" | "isWhole">;
+  readonly sample?: Pick<Sample, "count" | "isWhole" | "malformed">;
   readonly notes: readonly string[];
 }
 
@@ -113,21 +114,30 @@ export interface Sample {
   readonly count: number;
   /** Whether the sample contains all records of its files. */
   readonly isWhole: boolean;
+  /** The errors of the records that were skipped. */
+  readonly malformed: readonly FanfoldError[];
+}
+
+export interface SampledFile extends InputRange {
+  readonly skipsMalformed?: boolean;
 }
 
 /** The size limits of a sample. It must be read in a fraction of a second, even if its rows are wide. */
 const sampleLimits = { records: 10_000, bytes: 2 * 1024 * 1024 } as const;
 
 /** Reads the first records of each file. @throws the same errors as a job with this reader */
-export async function sampleOf(call: ReaderCall, files: readonly InputRange[]): Promise<Sample> {
+export async function sampleOf(call: ReaderCall, files: readonly SampledFile[]): Promise<Sample> {
   const reader = readerOf(call);
   const records: unknown[][] = [];
+  const malformed: FanfoldError[] = [];
   let isWhole = true;
-  for (const file of files) {
+  for (const { skipsMalformed = false, ...file } of files) {
     const own: unknown[] = [];
     records.push(own);
     let [bytes, isFull] = [0, false];
-    for await (const batch of fileRecords(reader).batches({ ranges: [file] })) {
+    for await (const batch of fileRecords(reader, { skipsMalformed }).batches({ ranges: [file] })) {
+      for (const error of batch.malformed ?? []) malformed.push(error);
+      if (malformed.length > sampleLimits.records) throw malformed[0];
       const room = isFull ? 0 : Math.floor(sampleLimits.records / files.length) - own.length;
       own.push(...batch.records.slice(0, room));
       bytes += batch.inputBytes;
@@ -137,7 +147,7 @@ export async function sampleOf(call: ReaderCall, files: readonly InputRange[]): 
       break;
     }
   }
-  return { records, count: records.reduce((sum, { length }) => sum + length, 0), isWhole };
+  return { records, count: records.reduce((sum, { length }) => sum + length, 0), isWhole, malformed };
 }
 
 /** Returns the fields that cover the columns of all files. As in readers, a field matches a column that differs in case or spaces. */

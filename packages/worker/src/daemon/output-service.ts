@@ -26,7 +26,10 @@ import { checkStorage } from "./storage-view.js";
  */
 export const fanfoldVersion = "0.6.0";
 
-type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }>;
+type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }> & {
+  /** Set for a chain, which has several stages even if its output is not in a subfolder. */
+  readonly hasSteps?: boolean;
+};
 
 interface PublishHooks {
   readonly warn?: (message: string) => void;
@@ -97,7 +100,7 @@ function publicationOf(order: PublishOrder, out: string, recordsDir: string): Pu
     others,
     tasks: winners.map(({ attempt, kind, outputs, partition }) => ({
       stage: kind,
-      ...(inFolders ? { stageId: attempt.stage } : {}),
+      ...(inFolders || order.hasSteps ? { stageId: attempt.stage } : {}),
       index: attempt.task,
       ...(partition === undefined ? {} : { partition }),
       attempt: attempt.attempt,

@@ -5,7 +5,7 @@
 import { writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Worker } from "node:worker_threads";
-import { noteOwnResources } from "@fanfold/dataflow";
+import { noteOwnResources, provideChains } from "@fanfold/dataflow";
 import {
   type DaemonToExecutor,
   type ExecutorToDaemon,
@@ -179,6 +179,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
   noteOwnResources();
   // Before the globals are noted, so that it does not count as a change by the job.
   provideInputFiles();
+  provideChains();
   noteGlobals();
   const replaced = (): void => {
     // Exit once the daemon has received the last message. The daemon then starts another executor.

@@ -1,5 +1,7 @@
 /** Loads jobs for incremental runs. Plain runs never load this file. */
+
 import { existsSync } from "node:fs";
+import { provideChains } from "@fanfold/dataflow";
 import { decodeValue } from "@fanfold/records";
 import { IncrementalJob, ObservedJob, useBroughtFiles } from "@fanfold/reuse";
 import type { TaskAssignment } from "@fanfold/scheduler";
@@ -74,6 +76,8 @@ export function observedJobOf(
   loads += 1;
   useBroughtFiles(existsSync(rootDirOf(bundlePath)) ? rootDirOf(bundlePath) : undefined);
   const query = `?load=${loads}`;
+  // Before the globals are noted, so that it does not count as a change by the job.
+  provideChains();
   return ObservedJob.load(bundlePath, async () => {
     const definition = await loadDefinition(bundlePath, jobName, query);
     const params = await resolveParams(definition, decodeValue(encoded));

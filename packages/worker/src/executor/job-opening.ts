@@ -3,13 +3,12 @@
  * output, and sources list their splits. This is called opening the job.
  */
 import { isDeepStrictEqual } from "node:util";
-import { compileAccepted } from "@fanfold/dataflow";
+import { type Compiled, compileAccepted } from "@fanfold/dataflow";
 import {
   describeThrown,
   type ErrorReport,
   extensionOf,
   FanfoldError,
-  type InputSpec,
   type SinkState,
   type SourceFileContext,
   type Split,
@@ -124,14 +123,6 @@ export class JobOpenings {
   }
 }
 
-/**
- * Runs a job's setup code in this process, which has already loaded the job. Returns the splits of each
- * input that is a source.
- */
-export async function openedSplits(order: OpeningOrder): Promise<readonly (readonly Split[] | null)[]> {
-  return splitsIn(await performOpening(order));
-}
-
 function splitsIn({ splits = [] }: OpeningAnswer): readonly (readonly Split[] | null)[] {
   return splits.map((own) => own?.map((data) => ({ ranges: [], data: Buffer.from(data, "base64") })) ?? null);
 }
@@ -143,10 +134,26 @@ export async function performOpening(
   order: OpeningOrder,
   onProgress?: (message: string) => void,
 ): Promise<OpeningAnswer> {
-  const { bundlePath, jobId, jobName, splitBytes } = order;
+  const { bundlePath, jobName } = order;
   const definition = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(definition, decodeValue(Buffer.from(order.params, "base64")));
-  const { sinks, sources } = compileAccepted(definition, params);
+  const { splits, sinks } = await openJob(compileAccepted(definition, params), {
+    ...order,
+    params,
+    onProgress,
+  });
+  return {
+    splits: splits.map((own) => own?.map(({ data }) => Buffer.from(data!).toString("base64")) ?? null),
+    sinks,
+  };
+}
+
+type OpeningHere = Omit<OpeningOrder, "opensJob" | "bundlePath" | "params"> &
+  Pick<SourceFileContext, "params" | "onProgress" | "signal">;
+
+/** Runs the setup code of a job that this process has loaded. @throws `USER_CODE_FAILED` with the error of a sink or source */
+export async function openJob({ sinks, sources }: Compiled, order: OpeningHere): Promise<Opened> {
+  const { jobId, jobName, splitBytes, params, onProgress, signal } = order;
   const states: Record<string, SinkState> = {};
   for (const [output, sink] of order.skipsSinks ? [] : Object.entries(sinks)) {
     try {
@@ -158,21 +165,13 @@ export async function performOpening(
       throw new FanfoldError("USER_CODE_FAILED", message, { cause: thrown });
     }
   }
-  const splits: (readonly string[] | null)[] = [];
+  const splits: (readonly Split[] | null)[] = [];
   for (const [index, { reader }] of sources.entries()) {
     const path = order.files?.[index];
     if (reader.kind === "source" && path)
-      await writeSourceFile(reader, path, { params, ...order.limits, onProgress });
-    splits.push(await ownSplits(reader, { params, splitBytes }));
+      await writeSourceFile(reader, path, { params, ...order.limits, onProgress, signal });
+    const hasSplits = reader.kind === "source" && reader.file === undefined;
+    splits.push(hasSplits ? await splitsOfSource(reader, { params, splitBytes }) : null);
   }
   return { splits, sinks: states };
-}
-
-async function ownSplits(
-  reader: InputSpec,
-  context: Parameters<typeof splitsOfSource>[1],
-): Promise<readonly string[] | null> {
-  if (reader.kind !== "source" || reader.file !== undefined) return null;
-  const splits = await splitsOfSource(reader, context);
-  return splits.map(({ data }) => Buffer.from(data!).toString("base64"));
 }

@@ -2,12 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { noteBundle } from "@fanfold/dataflow";
+import { definitionOf, noteBundle, provideChains } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
-  checkJob,
-  checkPipeline,
   describeThrown,
   FanfoldError,
   isPipeline,
@@ -49,6 +47,16 @@ export async function loadDefinition(
   jobFile: string,
   query = "",
 ): Promise<AnyJob | AnyPipeline> {
+  const definition = definitionOf(await loadExport(bundlePath, jobFile, query), () =>
+    readFileSync(bundlePath),
+  );
+  noteBundle(definition, () => readFileSync(bundlePath, "utf8"));
+  return definition;
+}
+
+/** Returns a bundle's default export, unchecked. @throws `JOB_LOAD_FAILED`, `JOB_NO_DEFAULT_EXPORT` */
+export async function loadExport(bundlePath: string, jobFile: string, query = ""): Promise<unknown> {
+  provideChains();
   let module: { readonly default?: unknown };
   let located: LocatedBundle | undefined;
   try {
@@ -68,12 +76,10 @@ export async function loadDefinition(
   locatedBundles.set(bundlePath, located);
   const definition = defaultExportOf(module);
   if (definition === undefined) {
-    const message = `${jobFile} has no default export. A job file must end with: export default defineJob({ … }).`;
+    const message = `${jobFile} has no default export. A job file must end with: export default defineJob({ … }). It may also export a pipeline, or a chain of from().`;
     throw new FanfoldError("JOB_NO_DEFAULT_EXPORT", message);
   }
-  const checked = isPipeline(definition) ? checkPipeline(definition) : checkJob(definition as AnyJob);
-  noteBundle(checked, () => readFileSync(bundlePath, "utf8"));
-  return checked;
+  return definition;
 }
 
 /** Returns the names and versions of the external packages that a loaded bundle imports. */

@@ -5,7 +5,7 @@ import type { TaskAssignment } from "@fanfold/scheduler";
 import { mergePortOf } from "@fanfold/tables";
 
 export function outputPorts(
-  { attempt, out, options }: TaskAssignment,
+  { attempt, out, options }: Pick<TaskAssignment, "attempt" | "out" | "options">,
   { sinks }: Compiled,
 ): Pick<AttemptPorts, "merges" | "rowChecks"> {
   const { basis } = options;

@@ -174,8 +174,22 @@ export async function performSinkStep(order: SinkStepOrder): Promise<void> {
     ...(ownerPid === undefined ? {} : { ownerPid }),
     ...(load && { load }),
   };
+  await runSinkStep(sink, transaction, { sinkStep, paths, warn: console.warn });
+}
+
+interface StepHere extends Pick<SinkStepOrder, "sinkStep" | "paths"> {
+  readonly warn: (message: string) => void;
+}
+
+/** Runs a step of a sink that this process has loaded. @throws `USER_CODE_FAILED` with the sink's error */
+export async function runSinkStep(
+  sink: TransactionalSink,
+  transaction: SinkTransaction,
+  step: StepHere,
+): Promise<void> {
+  const [{ sinkStep }, { output }] = [step, transaction];
   try {
-    if (sinkStep === "prepare") await prepare(sink, transaction, paths);
+    if (sinkStep === "prepare") await prepare(sink, transaction, step);
     else await sink[sinkStep](transaction);
   } catch (thrown) {
     if (thrown instanceof FanfoldError && thrown.code !== "USER_CODE_FAILED") throw thrown;
@@ -198,7 +212,7 @@ const retryWithinMs = 4 * 60_000;
 async function prepare(
   sink: TransactionalSink,
   transaction: SinkTransaction,
-  paths: readonly string[],
+  { paths, warn }: StepHere,
 ): Promise<void> {
   const { clock } = systemSurroundings;
   const startMs = clock.elapsedMs();
@@ -208,7 +222,7 @@ async function prepare(
     } catch (thrown) {
       if (waitMs === undefined || !isTransientError(thrown) || clock.elapsedMs() - startMs > retryWithinMs)
         throw thrown;
-      console.warn(`trying again after ${describeThrown(thrown)}`);
+      warn(`trying again after ${describeThrown(thrown)}`);
       await pause(clock, waitMs);
     }
   }

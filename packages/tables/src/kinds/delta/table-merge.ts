@@ -54,7 +54,7 @@ export class TableMerge {
   static async of(request: PublishRequest, table: OutputTable): Promise<TableMerge> {
     const { out, jobId, tasks } = request;
     const files = tasks.flatMap(({ outputs }) =>
-      outputs.filter(({ name }) => name === mergeOutputOf(table.name!)),
+      outputs.filter(({ name }) => name === mergeOutputOf(table.name ?? "part")),
     );
     const outcomes: Outcome[] = [];
     await inTemporaryFolder(async (dir) => {

@@ -4,9 +4,8 @@
  * a cluster's coordinators.
  */
 
-import { dirname, join } from "node:path";
-import { setTimeout } from "node:timers/promises";
-import { FanfoldError, isPipelinePlan, outputOptionsOf } from "@fanfold/job";
+import { join } from "node:path";
+import { FanfoldError, isPipelinePlan, outputOptionsOf, type TransactionalSink } from "@fanfold/job";
 import {
   foldersOf,
   type JobSpec,
@@ -18,13 +17,20 @@ import {
   participantsOf,
 } from "@fanfold/scheduler";
 import { localValues } from "@fanfold/tables";
-import { performSinkStep, publishOutput } from "@fanfold/worker";
+import { pause, systemSurroundings } from "@fanfold/transport";
+import { runSinkStep } from "../executor/sink-step.js";
+import { publishOutput } from "./output-service.js";
 
 export interface Publication {
   readonly spec: JobSpec;
   readonly jobId: string;
-  /** The job's code for its sinks, in a temporary folder of this machine. */
-  readonly bundlePath: string;
+  readonly sinks: Readonly<Record<string, TransactionalSink>>;
+  readonly params: unknown;
+  /** A temporary folder of this machine. */
+  readonly dir: string;
+  readonly warn?: (message: string) => void;
+  /** Aborts the publication until all outputs are prepared. */
+  readonly signal?: AbortSignal;
   readonly createdMs: number;
   /** The winning attempts, with all their files. */
   readonly winners: readonly PublicationWinner[];
@@ -34,6 +40,8 @@ export interface Publication {
 /** A commit is idempotent, and is retried in case a database is briefly unavailable. */
 const commitTriesMax = 8;
 const commitPauseMs = 1_000;
+/** Another writer was faster, which no retry changes. */
+const lasting: readonly string[] = ["OUTPUT_CONFLICT", "OUTPUT_EXISTS"];
 
 /**
  * Publishes all outputs, and returns their files. Files in additional folders have their full path. @throws
@@ -43,6 +51,7 @@ export async function publishAll(publication: Publication): Promise<readonly Pub
   const [main, ...others] = participantsOf(publication.spec) as [Participant, ...Participant[]];
   try {
     for (const participant of [main, ...others]) await perform("prepare", participant, publication);
+    publication.signal?.throwIfAborted();
   } catch (error) {
     for (const participant of others) await perform("abort", participant, publication).catch(() => undefined);
     throw error;
@@ -62,8 +71,8 @@ async function commit(participant: Participant, publication: Publication): Promi
     try {
       return await perform("commit", participant, publication);
     } catch (error) {
-      if (tries === commitTriesMax) throw error;
-      await setTimeout(commitPauseMs);
+      if (tries === commitTriesMax || lasting.includes(FanfoldError.from(error).code)) throw error;
+      await pause(systemSurroundings.clock, commitPauseMs);
     }
   }
 }
@@ -73,16 +82,26 @@ async function perform(
   participant: Participant,
   publication: Publication,
 ): Promise<readonly PublishedFile[]> {
-  const { spec, jobId, bundlePath, createdMs, counters } = publication;
+  const { spec, jobId, createdMs, counters, warn = console.warn } = publication;
   const winners = step === "abort" ? [] : winnersFor(participant, publication);
   if (participant.kind === "sink") {
-    const params = Buffer.from(spec.params as Uint8Array).toString("base64");
+    const { sinks, params } = publication;
     const paths = step === "prepare" ? await valuePaths(winners, publication) : [];
-    const job = { bundlePath, jobId, jobName: spec.name, params, ownerPid: process.pid };
-    await performSinkStep({ ...job, sinkStep: step, output: participant.name, paths });
+    const [output, load] = [participant.name, spec.options.basis?.load];
+    const transaction = {
+      jobId,
+      jobName: spec.name,
+      output,
+      params,
+      ownerPid: process.pid,
+      ...(load && { load }),
+    };
+    await runSinkStep(sinks[output]!, transaction, { sinkStep: step, paths, warn });
     return [];
   }
   const isMain = participant.out === spec.out;
+  // The only output of a chain is written like the main output of a job.
+  const inFolders = isPipelinePlan(spec.plan) && !outputNamesOf(spec).includes("part");
   const order = {
     type: "publishOutput" as const,
     jobId,
@@ -97,12 +116,13 @@ async function perform(
     bundle: spec.bundle,
     params: spec.params,
     createdMs,
-    inFolders: isPipelinePlan(spec.plan),
-    outputNames: isMain ? outputNamesOf(spec) : [],
+    inFolders,
+    hasSteps: isPipelinePlan(spec.plan),
+    outputNames: isMain && inFolders ? outputNamesOf(spec) : [],
     winners,
     counters,
   };
-  const answer = await publishOutput(order, "");
+  const answer = await publishOutput(order, "", { warn });
   if (answer.type !== "outputPublished") return [];
   if (answer.error !== undefined) throw FanfoldError.fromReport(answer.error);
   return answer.manifest?.files ?? [];
@@ -110,12 +130,16 @@ async function perform(
 
 async function valuePaths(
   winners: readonly PublicationWinner[],
-  { spec, jobId, bundlePath }: Publication,
+  { spec, jobId, dir }: Publication,
 ): Promise<readonly string[]> {
   const files = winners.flatMap(({ outputs }) => outputs);
-
-  const dir = join(dirname(bundlePath), "values");
-  return localValues({ out: spec.out, jobId, files, dir, signal: new AbortController().signal });
+  return localValues({
+    out: spec.out,
+    jobId,
+    files,
+    dir: join(dir, "values"),
+    signal: new AbortController().signal,
+  });
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Formats rows of user data as an aligned table. */
 import { jsonTextOf } from "@fanfold/formats";
-import { visibleText } from "./terminal-safe.js";
+import { Decimal } from "@fanfold/job";
+import { visibleText } from "./visible-text.js";
 
 const cellWidthMax = 40;
 const gap = "   ";
@@ -19,7 +20,9 @@ export function rowTable(rows: readonly unknown[], known: readonly string[]): re
     const values = objects.map((row) => (Object.hasOwn(row, name) ? row[name] : undefined));
     const cells = [name, ...values].map((value) => cellOf(textOf(value)));
     const width = cells.reduce((most, cell) => Math.max(most, cell.width), 0);
-    const isNumeric = values.every((value) => ["number", "bigint"].includes(typeof (value ?? 0)));
+    const isNumeric = values.every(
+      (value) => value instanceof Decimal || ["number", "bigint"].includes(typeof (value ?? 0)),
+    );
     return cells.map((cell) => {
       const padding = " ".repeat(width - cell.width);
       return isNumeric ? padding + cell.text : cell.text + padding;
@@ -34,6 +37,8 @@ export function rowTable(rows: readonly unknown[], known: readonly string[]): re
 }
 
 function textOf(value: unknown): string {
+  if (value instanceof Decimal) return String(value);
+  if (value instanceof Date) return value.toJSON()?.replace("T00:00:00.000Z", "") ?? String(value);
   return typeof value === "object" && value !== null ? jsonTextOf(value) : String(value ?? "");
 }
 

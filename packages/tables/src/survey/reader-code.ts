@@ -2,9 +2,8 @@
  * Generates the TypeScript code of the reader for an inspected input. Names and values from the files appear in it
  * only as string literals.
  */
-import { expanded, type FieldGuess, optionsOf, type Survey } from "@fanfold/tables";
-import { counted } from "../display/figures.js";
-import { visibleText } from "../display/terminal-safe.js";
+import { expanded, type FieldGuess, optionsOf, type Survey } from "./survey.js";
+import { visibleText } from "./visible-text.js";
 
 export function literal(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
@@ -17,22 +16,6 @@ export function keyOf(name: string): string {
   // Unless it is written as a computed key, this name sets the object's prototype.
   if (name === "__proto__") return `[${literal(name)}]`;
   return /^[A-Za-z_$][\w$]*$/.test(name) ? name : literal(name);
-}
-
-/** Returns the comments above a reader, without their slashes. */
-export function readerNotes({ files, filesSeen, sample, notes, fields }: Survey): readonly string[] {
-  const seen =
-    filesSeen < files.length
-      ? `${filesSeen} of ${counted(files.length, "file")}`
-      : counted(files.length, "file");
-  const rows =
-    sample &&
-    (sample.isWhole
-      ? `${filesSeen === 1 ? "its" : "their"} ${counted(sample.count, "row")}`
-      : `the first ${counted(sample.count, "row")}`);
-  const source =
-    rows === undefined ? "the types are stored in the data" : `the types are guessed from ${rows}`;
-  return [fields.length === 0 ? `${seen}.` : `${seen}; ${source}.`, ...notes].map(visibleText);
 }
 
 export function readerLines(survey: Survey): readonly string[] {

@@ -1,0 +1,106 @@
+/** Plans chains for a run in the calling process. */
+import { type Compiled, compileOnce } from "@fanfold/dataflow";
+import {
+  checkedJobOptions,
+  FanfoldError,
+  isPortableName,
+  type Readers,
+  type Source,
+  shownOption,
+} from "@fanfold/job";
+import { Chain, type ChainInput, ChainPipeline } from "@fanfold/planner";
+import { memoryBytesDefault } from "@fanfold/records";
+import type { JobSpec } from "@fanfold/scheduler";
+import { resolveLocation } from "@fanfold/stores";
+import { guessReader, type SkipLimits } from "@fanfold/tables";
+import { sourceBytesOf, withConditions } from "../submission/pipeline-spec.js";
+import { outputPart, withInputMarks } from "../submission/submission.js";
+import { namesFile } from "./file-formats.js";
+import { type RunScope, untilAborted } from "./run-scope.js";
+
+export interface PlannedChains {
+  readonly code: Compiled;
+  /** It has no bundle and no encoded parameters, and its readers keep their functions. */
+  readonly spec: JobSpec;
+  readonly params: unknown;
+  readonly inputs: readonly ChainInput[];
+}
+
+/** @throws `JOB_INVALID`, `USAGE`, and the errors of an input whose reader is guessed */
+export async function planChains(
+  outputs: object,
+  out: string | null,
+  { options, signal, warn }: RunScope,
+): Promise<PlannedChains> {
+  const { params = {}, memoryBytes = memoryBytesDefault } = options;
+  const settings = { ...checkedJobOptions(options), memoryBytes, collectRecords: false };
+  const chains = new ChainPipeline(checkedChains(outputs));
+  const { name = chains.nameOr("chain") } = options;
+  if (!isPortableName(name))
+    throw new FanfoldError("USAGE", 'name must be 1 to 100 letters, digits, ".", "_" or "-".');
+  const inputs = [...chains.inputs.values()];
+  if (inputs.some(isListOfFiles))
+    warn(
+      "from() takes an array as rows, so these rows are names of files. To read the files, pass a glob, or a reader as in from(paths, csv()). If the names are meant, pass paths.values().",
+    );
+  const paths = inputs.map((input) => (input.type === "files" ? input.paths.map(resolveLocation) : []));
+  const readers: Record<string, Readers[string]> = {};
+  for (const [n, own] of [...chains.inputs.keys()].entries())
+    readers[own] = await untilAborted(readerOf(inputs[n]!, paths[n]!, options), signal);
+  const code = compileOnce({ name, inputs: readers, plan: chains.plan }, params);
+  for (const text of code.pipeline!.warnings) warn(text);
+  const given = code.sources.map(({ reader }, n) => ({ inputs: paths[n]!, reader }));
+  const skipsRecords = Boolean(options.skipBadRecords || options.skipBadFiles);
+  const sourceBytes = (await untilAborted(sourceBytesOf(code, given), signal))?.map(
+    (bytes, n) => bytes ?? bytesOfArray(inputs[n]!),
+  );
+  // A broadcast join runs while one record is processed, so one bad match would skip all its matches.
+  const plan = code.plan({ sourceBytes, skipsRecords, shufflesAll: Boolean(options.skipBadRecords) });
+  const sources = options.skipBadRecords ? given : given.map((source, n) => withConditions(source, n, plan));
+  const spec = withInputMarks({
+    name,
+    plan,
+    out,
+    sources,
+    ...(sources[0] ?? { inputs: [], ...ownRows }),
+    sinks: Object.keys(code.sinks),
+    options: { ...settings, ...outputPart(code, options) },
+    bundle: "",
+    params: new Uint8Array(0),
+  });
+  return { code, spec, params, inputs };
+}
+
+function isListOfFiles(input: ChainInput): boolean {
+  const rows: readonly unknown[] = input.type === "rows" && Array.isArray(input.rows) ? input.rows : [];
+  return rows.length > 0 && rows.every((row) => typeof row === "string" && namesFile(row));
+}
+
+/** The assumed size of a row in an array, by which a join chooses the side to keep in memory. */
+const rowBytes = 100;
+
+function bytesOfArray(input: ChainInput): number | null {
+  return input.type === "rows" && Array.isArray(input.rows) ? input.rows.length * rowBytes : null;
+}
+
+/** The reader of `from(rows)`. Its task gets the program's own objects from `input-batches.ts`. */
+const ownRows: Source<unknown> = { reader: { kind: "source", name: "rows", splits: () => [] } };
+
+async function readerOf(
+  input: ChainInput,
+  paths: readonly string[],
+  limits: SkipLimits,
+): Promise<Readers[string]> {
+  return input.type === "rows" ? ownRows : (input.format ?? (await guessReader(paths, limits)));
+}
+
+/** @throws `USAGE` */
+export function checkedChains(outputs: object): Readonly<Record<string, Chain>> {
+  const entries = outputs instanceof Chain ? [] : Object.entries(outputs ?? {});
+  if (entries.length === 0)
+    throw new FanfoldError("USAGE", 'saveAll takes chains by name, as in saveAll("report", { good, bad }).');
+  for (const [name, each] of entries)
+    if (!(each instanceof Chain))
+      throw new FanfoldError("USAGE", `The output ${name} must be a chain, not ${shownOption(each)}.`);
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,262 @@
+/**
+ * Runs a plan in the calling process, with the task code of every other run. Each stage has one task and one attempt,
+ * so rows reach a function in order, and nothing is repeated.
+ */
+import { randomBytes } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { type CallPorts, localAttempts, type PlanHost, PlanRun, type TaskOutcome } from "@fanfold/dataflow";
+import {
+  FanfoldError,
+  isMergeOutput,
+  isUpdate,
+  type Load,
+  outputOptionsOf,
+  type SaveResult,
+  type Split,
+  type Stage,
+  withoutSkipDigests,
+} from "@fanfold/job";
+import type { SinkFactory } from "@fanfold/records";
+import { cacheDirOf, journalsAt } from "@fanfold/reuse";
+import { type AttemptId, formatAttemptId, type JobSpec, type PublicationWinner } from "@fanfold/scheduler";
+import { isWithin } from "@fanfold/stores";
+import {
+  checkDestination,
+  deliverOutputs,
+  discardDestination,
+  listSplits,
+  openBasis,
+  prepareDestination,
+  sharedStagingOf,
+  taskPorts,
+  withEarlierForms,
+  withStagedSources,
+} from "@fanfold/tables";
+import { openJob, outputPorts, publishAll } from "@fanfold/worker";
+import type { PlannedChains } from "./chain-plan.js";
+import { wholeInput } from "./input-batches.js";
+import { ProgressBar } from "./progress-bar.js";
+import { type RunScope, untilAborted } from "./run-scope.js";
+
+/** Takes the rows of a run that has no output folder. */
+export interface RowTaker {
+  readonly sinks: SinkFactory;
+  readonly backlog?: () => Promise<void> | undefined;
+}
+
+/** One task reads all files, so none needs to be divided. */
+const splitBytes = Number.MAX_SAFE_INTEGER;
+
+export class ChainRun {
+  readonly #jobId = `j${Date.now().toString(36)}${randomBytes(5).toString("hex")}`;
+  readonly #planned: PlannedChains;
+  readonly #scope: RunScope;
+  /** Gains the state of the outputs when the inputs are listed. */
+  #spec: JobSpec;
+  readonly #winners: PublicationWinner[] = [];
+  #rows = 0;
+  readonly #skipped = { records: 0, files: 0, first: "" };
+
+  constructor(planned: PlannedChains, scope: RunScope) {
+    this.#planned = planned;
+    this.#scope = scope;
+    this.#spec = planned.spec;
+  }
+
+  get load(): Load | undefined {
+    return this.#spec.options.basis?.load;
+  }
+
+  async read(taker: RowTaker): Promise<void> {
+    await this.#runTasks(await this.#listInputs(), taker);
+  }
+
+  /** Runs the plan, and commits its outputs as a job does. */
+  async save(): Promise<Omit<SaveResult, "warnings">> {
+    const [{ code, params }, { dir, warn, signal }, jobId, out] = [
+      this.#planned,
+      this.#scope,
+      this.#jobId,
+      this.#spec.out!,
+    ];
+    await checkDestination(out, { ...outputOptionsOf(this.#spec.options), warn });
+    const splits = await this.#listInputs();
+    if (this.load !== undefined && this.load.from === this.load.to)
+      return { rows: 0, counters: {}, skippedRecords: 0 };
+    try {
+      await prepareDestination(out, jobId, true);
+      const counters = await this.#runTasks(splits);
+      const [spec, winners] = [this.#spec, this.#winners];
+      await publishAll({
+        spec,
+        jobId,
+        sinks: code.sinks,
+        params,
+        dir,
+        warn,
+        signal,
+        winners,
+        counters,
+        createdMs: Date.now(),
+      });
+      return { rows: this.#rows, counters, skippedRecords: this.#skipped.records };
+    } finally {
+      await discardDestination(out, jobId)?.catch((error: Error) => warn(error.message));
+    }
+  }
+
+  /** Checks the sinks, and returns the splits of each input. */
+  async #listInputs(): Promise<readonly (readonly Split[])[]> {
+    const [{ code, params }, { dir, warn, signal }, jobId] = [this.#planned, this.#scope, this.#jobId];
+    const { name: jobName, sources = [], out, options } = this.#spec;
+    if (options.loading !== undefined && (out === null || isWithin(out, dir) || options.mode !== "append"))
+      throw new FanfoldError(
+        "USAGE",
+        'newFiles() keeps its lists of loaded files in an output folder. Use save(folder, writer, { mode: "append" }), or saveAll(folder, { rows: chain.write(sink) }, { mode: "append" }).',
+      );
+    let sinks = {};
+    const known = await withStagedSources(
+      { jobId, sources, out: join(dir, "sources"), splitBytes },
+      async (files) => {
+        const opening = openJob(code, {
+          jobId,
+          jobName,
+          params,
+          files,
+          signal,
+          loadsFiles: options.loading !== undefined,
+        });
+        // A source that writes a file stops by itself, and must have stopped before its folder is removed.
+        const opened = await (files.length > 0 ? opening : untilAborted(opening, signal));
+        sinks = opened.sinks;
+        return opened.splits;
+      },
+    );
+    const start = await openBasis({ ...outputOptionsOf(options), out, sources, sinks, warn });
+    const listing = { splitBytes, excludes: out === null ? [] : [out], tables: options.tables, warn };
+    const splits = await untilAborted(listSplits(start.sources, listing, known), signal);
+    for (const [source, own] of splits.entries()) start.see(source, own);
+    const basis = await start.end();
+    this.#spec = { ...this.#spec, options: { ...options, ...(basis && { basis }) } };
+    return splits;
+  }
+
+  /** Returns the counters. */
+  async #runTasks(splits: readonly (readonly Split[])[], taker?: RowTaker): Promise<Record<string, number>> {
+    const [
+      { code, params, inputs },
+      {
+        dir,
+        warn,
+        signal,
+        options: { log, progress },
+      },
+      jobId,
+    ] = [this.#planned, this.#scope, this.#jobId];
+    const { plan, out, options } = this.#spec;
+    const bar = progress === true && process.stderr.isTTY ? new ProgressBar(plan.stages.length) : undefined;
+    const staging = sharedStagingOf(out, jobId);
+    const folders = { workDir: dir, outputDir: staging === undefined ? dir : join(staging, "attempts") };
+    const settingsOf = localAttempts({
+      ...options,
+      ...folders,
+      ...(log && { log }),
+      jobId,
+      params,
+      signal,
+      isGuest: true,
+      maxAttempts: 1,
+      backlog: taker?.backlog,
+    });
+    const workDirs: string[] = [];
+    const lastReaders = new Map(
+      plan.stages.flatMap(({ id, after }) => after.map((earlier) => [earlier, id])),
+    );
+    const host: PlanHost = {
+      attempt(stage, task) {
+        const settings = settingsOf(stage, task);
+        workDirs[stage.id] = settings.workDir;
+        return { ...settings, onProgress: (done) => bar?.show(stage, done) };
+      },
+      adjust: async (task) =>
+        options.mode === undefined ? task : withEarlierForms(task, { out: out!, jobId, options }),
+      ports: (task, stage, input) => {
+        const { source, sinks } = taskPorts(task);
+        return {
+          source: input === undefined ? source : wholeInput(inputs[input]!, splits[input]!, source, signal),
+          sinks: taker?.sinks ?? sinks,
+          calls: this.#callsOf(stage),
+          ...outputPorts({ attempt: this.#attemptOf(stage), out, options }, code),
+        };
+      },
+      onWarning: warn,
+      onOutcome: async (stage, _task, outcome) => {
+        this.#countSkips(outcome);
+        if (out !== null) await this.#keepOutputs(stage, outcome, out);
+        // Otherwise a loop would keep the rows of all its rounds.
+        for (const id of stage.after)
+          if (lastReaders.get(id) === stage.id && id in workDirs)
+            await rm(workDirs[id]!, { recursive: true });
+      },
+    };
+    const whole = splits.map((own, source) => ({ source, ranges: own.flatMap(({ ranges }) => ranges) }));
+    const run = new PlanRun({ plan, code, splits: whole, partitions: 1 }, host);
+    await run.all().finally(() => bar?.clear());
+    const { records, files, first } = this.#skipped;
+    if (records + files > 0)
+      warn(`Bad records skipped: ${records}. Bad files skipped: ${files}. The first was ${first}`);
+    return Object.fromEntries(run.counters);
+  }
+
+  #attemptOf({ id }: Stage): AttemptId {
+    return { jobId: this.#jobId, stage: id, task: 0, attempt: 1, epoch: 0 };
+  }
+
+  /** No task runs twice, so only a cache needs a journal. */
+  #callsOf(stage: Stage): CallPorts | undefined {
+    const step = this.#planned.code.pipeline!.steps[stage.steps!.head]!;
+    if (step.type !== "mapAsync" || step.policy.version === undefined) return undefined;
+    const [{ out, options }, { dir }] = [this.#spec, this.#scope];
+    const cacheDir = cacheDirOf(options.cacheDir, out === null || isWithin(out, dir) ? undefined : out);
+    const attempt = formatAttemptId(this.#attemptOf(stage));
+    return { journals: journalsAt({ jobId: this.#jobId, attempt, out: null, localDir: dir, cacheDir }) };
+  }
+
+  /** A task checks the limits only for itself. @throws `SKIP_LIMIT_EXCEEDED` */
+  #countSkips({ skipped: { count, files = 0, first } = { count: 0, first: [] } }: TaskOutcome): void {
+    const [all, { skipBadRecords = 0, skipBadFiles = 0 }] = [this.#skipped, this.#spec.options];
+    all.records += count - files;
+    all.files += files;
+    all.first ||= withoutSkipDigests(first[0] ?? "");
+    if (all.records <= skipBadRecords && all.files <= skipBadFiles) return;
+    const limit = all.files > skipBadFiles ? `${skipBadFiles} bad files` : `${skipBadRecords} bad records`;
+    throw new FanfoldError("SKIP_LIMIT_EXCEEDED", `more than ${limit}; the first was ${all.first}`);
+  }
+
+  async #keepOutputs(stage: Stage, { outputs, metrics, segment }: TaskOutcome, out: string): Promise<void> {
+    // The files cannot be counted, because the rows of an upsert have none of their own.
+    if (!stage.steps!.outputs.some(isMergeOutput))
+      this.#rows += metrics.recordsOut! - (segment?.records ?? 0);
+    const [attempt, kind] = [this.#attemptOf(stage), stage.kind as "map" | "reduce"];
+    const inFolders = this.#planned.code.pipeline!.outputs[0]!.name !== "part";
+    const finished = {
+      attempt: formatAttemptId(attempt),
+      jobId: this.#jobId,
+      out,
+      task: { stage: kind, index: 0, stageId: stage.id },
+      inFolders,
+      isShared: false,
+      isUpdate: isUpdate(this.#spec.options),
+      sinks: this.#spec.sinks ?? [],
+      onProgress: () => undefined,
+      signal: this.#scope.signal,
+    };
+    this.#winners.push({
+      attempt,
+      kind,
+      isSink: stage.output.type === "sink",
+      outputs: await deliverOutputs(finished, outputs),
+    });
+  }
+}

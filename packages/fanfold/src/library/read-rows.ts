@@ -1,0 +1,110 @@
+/** `toArray()`, `for await` and `show()`: runs whose rows go to the program. */
+import { basename } from "node:path";
+import { type ChainOptions, FanfoldError, shownOption } from "@fanfold/job";
+import type { Chain } from "@fanfold/planner";
+import type { SinkFactory } from "@fanfold/records";
+import { rowTable } from "@fanfold/tables";
+import { planChains } from "./chain-plan.js";
+import { ChainRun, type RowTaker } from "./chain-run.js";
+import { chainOptions, inRunScope, type RunScope } from "./run-scope.js";
+
+/** How many rows may wait for a `for await` before the run pauses. It notices that within a thousand more. */
+const waitingMax = 256;
+
+export async function toArray(chain: Chain, options: ChainOptions = {}): Promise<unknown[]> {
+  const rows: unknown[] = [];
+  await inRunScope({ method: "toArray", options, names: chainOptions }, (scope) =>
+    read(chain, { sinks: sinksTo((row) => rows.push(row)) }, scope),
+  );
+  return rows;
+}
+
+export async function* iterate(
+  chain: Chain,
+  options: ChainOptions = {},
+): AsyncGenerator<unknown, void, undefined> {
+  const [stop, waiting] = [new AbortController(), [] as unknown[]];
+  const [filled, emptied] = [new Wakeup(), new Wakeup()];
+  const taker: RowTaker = {
+    sinks: sinksTo((row) => waiting.push(row) === 1 && filled.ring()),
+    backlog: () => (waiting.length < waitingMax || stop.signal.aborted ? undefined : emptied.next()),
+  };
+  stop.signal.addEventListener("abort", () => emptied.ring());
+  let hasEnded = false;
+  const run = inRunScope({ method: "iterate", options, names: chainOptions, stop }, (scope) =>
+    read(chain, taker, scope),
+  );
+  const ended = Promise.allSettled([run]).then(() => {
+    hasEnded = true;
+    filled.ring();
+  });
+  try {
+    while (!hasEnded || waiting.length > 0) {
+      if (waiting.length === 0) await filled.next();
+      const rows = waiting.splice(0);
+      emptied.ring();
+      for (const row of rows) {
+        options.signal?.throwIfAborted();
+        yield row;
+      }
+    }
+    await run;
+  } finally {
+    stop.abort(new FanfoldError("JOB_CANCELLED", "The rows are no longer wanted."));
+    await ended;
+  }
+}
+
+export async function show(chain: Chain, count = 20, options: ChainOptions = {}): Promise<void> {
+  if (!(typeof count === "number" && count >= 1 && Math.floor(count) === count))
+    throw new FanfoldError(
+      "USAGE",
+      `show takes a number of rows, as in show(5, options), not ${shownOption(count)}.`,
+    );
+  const rows: unknown[] = [];
+  for await (const row of iterate(chain, options)) if (rows.push(row) > count) break;
+  const last = rows.length === 0 ? ["(no rows)"] : rows.length > count ? ["(more rows follow)"] : [];
+  console.log([...rowTable(rows.slice(0, count), []), ...last].join("\n"));
+}
+
+async function read(chain: Chain, taker: RowTaker, scope: RunScope): Promise<void> {
+  if (chain.link.type === "step" && chain.link.method === "write")
+    throw new FanfoldError(
+      "USAGE",
+      "write() only names a format. Use save(path, writer), or pass its result to saveAll().",
+    );
+  await new ChainRun(await planChains({ rows: chain }, null, scope), scope).read(taker);
+}
+
+function sinksTo(take: (row: unknown) => unknown): SinkFactory {
+  return {
+    open(_writer, path) {
+      // The other output has the skipped records.
+      const writeValue = basename(path) === "rows" ? take : () => undefined;
+      return {
+        writeValue,
+        writePair: (key, value) => writeValue([key, value]),
+        close: () => ({ path, bytes: 0, records: 0, sha256: "" }),
+        abort: () => undefined,
+      };
+    },
+  };
+}
+
+class Wakeup {
+  #next: Promise<void> | undefined;
+  #resolve: (() => void) | undefined;
+
+  /** Resolves at the next `ring`. */
+  next(): Promise<void> {
+    this.#next ??= new Promise((resolve) => {
+      this.#resolve = resolve;
+    });
+    return this.#next;
+  }
+
+  ring(): void {
+    this.#resolve?.();
+    this.#next = undefined;
+  }
+}

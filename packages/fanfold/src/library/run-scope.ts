@@ -1,0 +1,111 @@
+/** Gives a run in the calling process a temporary folder and warnings of its own, and removes both when it ends. */
+import { AsyncLocalStorage } from "node:async_hooks";
+import { rmSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import {
+  type ChainOptions,
+  checkOptions,
+  collectWarnings,
+  FanfoldError,
+  type OptionNames,
+  type SaveOptions,
+  separateWarnings,
+  warningsMax,
+} from "@fanfold/job";
+import { makeTemporaryFolder } from "@fanfold/tables";
+import { warnOnce } from "../call-options.js";
+
+export const chainOptions: OptionNames<ChainOptions> = {
+  signal: ["abortSignal"],
+  memoryBytes: ["memory"],
+  skipBadRecords: [],
+  skipBadFiles: [],
+  cacheDir: [],
+  progress: [],
+  onWarning: [],
+  log: [],
+  params: ["parameters"],
+};
+
+export interface RunScope {
+  readonly options: SaveOptions;
+  readonly dir: string;
+  readonly signal: AbortSignal;
+  readonly warnings: ReadonlySet<string>;
+  readonly warn: (text: string) => void;
+}
+
+interface Call {
+  readonly method: string;
+  readonly options: SaveOptions;
+  readonly names: typeof chainOptions;
+  /** Lets the caller end the run too. */
+  readonly stop?: AbortController;
+}
+
+const current = new AsyncLocalStorage<RunScope>();
+const running = new Set<RunScope>();
+
+/** A program may exit in the middle of a `for await`. */
+function removeFolders(): void {
+  for (const { dir } of running) rmSync(dir, { recursive: true, force: true });
+}
+
+/** @throws `USAGE` for an unknown option, the reason of the signal, and what `run` throws */
+export async function inRunScope<T>(
+  { method, options, names, stop = new AbortController() }: Call,
+  run: (scope: RunScope) => Promise<T>,
+): Promise<T> {
+  const [unknown] = checkOptions(method, options, names, "USAGE");
+  if (unknown !== undefined)
+    throw new FanfoldError(
+      "USAGE",
+      `${unknown.replace(", and is ignored", "")} The options are: ${Object.keys(names).join(", ")}.`,
+    );
+  const given = options.signal as AbortSignal | undefined;
+  given?.throwIfAborted();
+  const abort = (): void => stop.abort(given!.reason);
+  given?.addEventListener("abort", abort);
+  const warnings = new Set<string>();
+  const warn = (text: string): void => {
+    if (warnings.has(text) || warnings.size >= warningsMax) return;
+    warnings.add(text);
+    (options.onWarning ?? warnOnce)(text);
+  };
+  const scope = { options, dir: makeTemporaryFolder("fanfold-run-"), signal: stop.signal, warnings, warn };
+  if (running.add(scope).size === 1) process.on("exit", removeFolders);
+  separateWarnings(() => current.getStore());
+  try {
+    return await current.run(scope, () => withWarnings(scope, run));
+  } catch (error) {
+    throw stop.signal.aborted ? stop.signal.reason : error;
+  } finally {
+    given?.removeEventListener("abort", abort);
+    await rm(scope.dir, { recursive: true, force: true, maxRetries: 3 });
+    running.delete(scope);
+    if (running.size === 0) {
+      process.off("exit", removeFolders);
+      // Before Node 24, an enabled storage slows down every promise of the program.
+      current.disable();
+    }
+  }
+}
+
+async function withWarnings<T>(scope: RunScope, run: (scope: RunScope) => Promise<T>): Promise<T> {
+  const take = collectWarnings();
+  try {
+    return await run(scope);
+  } finally {
+    for (const { text } of take()) scope.warn(text);
+  }
+}
+
+/** Stops waiting for work that only reads, such as a request to a silent server. */
+export function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason);
+    if (signal.aborted) abort();
+    signal.addEventListener("abort", abort);
+    void work.then(resolve, reject).finally(() => signal.removeEventListener("abort", abort));
+  });
+}

@@ -1,0 +1,117 @@
+/** `save()` and `saveAll()`: runs whose rows go to files, folders, tables and sinks. */
+import { join } from "node:path";
+import {
+  FanfoldError,
+  type FileSizes,
+  isSink,
+  needsAnotherRun,
+  type OptionNames,
+  type SaveOptions,
+  type SaveResult,
+  shownOption,
+  type Writer,
+} from "@fanfold/job";
+import { Chain } from "@fanfold/planner";
+import { resolveLocation } from "@fanfold/stores";
+import { checkSingleFile, publishSingleFile } from "@fanfold/tables";
+import { checkedChains, planChains } from "./chain-plan.js";
+import { ChainRun } from "./chain-run.js";
+import { finishedFile, namesFile, notOneFile, writerOfFile } from "./file-formats.js";
+import { chainOptions, inRunScope, type RunScope } from "./run-scope.js";
+
+const saveOptions: OptionNames<SaveOptions> = {
+  ...chainOptions,
+  force: ["overwrite"],
+  mode: [],
+  reload: [],
+  name: [],
+};
+
+export async function save(
+  chain: Chain,
+  to: unknown,
+  second: object = {},
+  third: SaveOptions & FileSizes = {},
+): Promise<SaveResult> {
+  if (isSink(to))
+    return await saving(second, (scope) =>
+      runInto(join(scope.dir, "output"), { rows: written(chain, to) }, scope),
+    );
+  if (!("writer" in Object(second))) return await saveFiles({ [pathOf(to)]: chain }, second);
+  const { rowsPerFile, bytesPerFile, files, ...options } = third;
+  const sizes = Object.entries({ rowsPerFile, bytesPerFile, files }).filter(([, size]) => size !== undefined);
+  const part = written(chain, second, sizes.length === 0 ? undefined : Object.fromEntries(sizes));
+  if (namesFile(String(to))) return await saveFiles({ [pathOf(to)]: part }, options);
+  return await saving(options, (scope) => runInto(pathOf(to), { part }, scope));
+}
+
+export async function saveFolder(folder: string, outputs: object, options: SaveOptions): Promise<SaveResult> {
+  if ("part" in checkedChains(outputs)) throw new FanfoldError("USAGE", '"part" is not a valid output name.');
+  return await saving(options, (scope) => runInto(pathOf(folder), outputs, scope));
+}
+
+/** The files are first published in a temporary folder, where they get their final headers and types. */
+export function saveFiles(outputs: object, options: SaveOptions): Promise<SaveResult> {
+  return saving(options, async (scope) => {
+    const { force = false, mode } = options;
+    const files = Object.entries(checkedChains(outputs)).map(([path, chain], n) => ({
+      path: pathOf(path),
+      output: `file-${n + 1}`,
+      chain: asFile(chain, path),
+    }));
+    if (mode !== undefined) throw notOneFile(files[0]!.path);
+    if (new Set(files.map(({ path }) => path)).size < files.length)
+      throw new FanfoldError("USAGE", "Two outputs name the same file.");
+    for (const { path } of files) await checkSingleFile(path, force);
+    const out = join(scope.dir, "output");
+    const result = await runInto(
+      out,
+      Object.fromEntries(files.map(({ output, chain }) => [output, chain])),
+      scope,
+    );
+    const finished: string[] = [];
+    for (const { path, output } of files) finished.push(await finishedFile(join(out, output), path));
+    scope.signal.throwIfAborted();
+    for (const [n, { path }] of files.entries()) await publishSingleFile(finished[n]!, path, force);
+    return result;
+  });
+}
+
+type Saved = Omit<SaveResult, "warnings">;
+
+async function saving(options: SaveOptions, run: (scope: RunScope) => Promise<Saved>): Promise<SaveResult> {
+  const { warnings, ...saved } = await inRunScope(
+    { method: "save", options, names: saveOptions },
+    async (scope) => ({ ...(await run(scope)), warnings: scope.warnings }),
+  );
+  return { ...saved, warnings: [...warnings] };
+}
+
+async function runInto(out: string, outputs: object, scope: RunScope): Promise<Saved> {
+  const run = new ChainRun(await planChains(outputs, out, scope), scope);
+  const saved = await run.save();
+  // An output that was behind has caught up, and the new files are still waiting.
+  return needsAnotherRun(run.load, scope.options.reload)
+    ? await runInto(out, outputs, { ...scope, dir: join(scope.dir, "again") })
+    : saved;
+}
+
+function asFile(chain: Chain, path: string): Chain {
+  const { link } = chain;
+  if (link.type !== "step" || link.method !== "write") return written(chain, writerOfFile(path));
+  if (link.given[1] !== undefined) throw notOneFile(path);
+  return written(link.of, writerOfFile(path, link.given[0] as Writer));
+}
+
+function written(of: Chain, ...given: readonly unknown[]): Chain {
+  return new Chain({ type: "step", of, method: "write", given }, of.runner);
+}
+
+function pathOf(given: unknown): string {
+  if ((typeof given === "string" && given !== "") || given instanceof URL)
+    return resolveLocation(String(given));
+  throw new FanfoldError(
+    "USAGE",
+    `save takes a path or a sink, as in save("towns.csv"), not ${shownOption(given)}.`,
+  );
+}

@@ -1,0 +1,108 @@
+/** Makes the decisions about a job of chains that only the client can make: its name, its paths and its guessed readers. */
+import { createHash } from "node:crypto";
+import { rmSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { withChainBinding } from "@fanfold/dataflow";
+import { describeThrown, FanfoldError } from "@fanfold/job";
+import {
+  type BoundInput,
+  bundleParts,
+  type ChainBinding,
+  type ChainInput,
+  type ChainPipeline,
+  exportedChains,
+  scriptWarnings,
+} from "@fanfold/planner";
+import { resolveLocation } from "@fanfold/stores";
+import { guessReader, makeTemporaryFolder, type SkipLimits } from "@fanfold/tables";
+import { loadExport } from "@fanfold/worker";
+import { warnOnce } from "../call-options.js";
+import { fileList, type GivenInputs } from "./given-inputs.js";
+import { withMappedStacks } from "./mapped-stacks.js";
+
+interface Code {
+  readonly jobFile: string;
+  readonly code: Uint8Array;
+  readonly digest: string;
+}
+
+export interface BindingOptions {
+  readonly skipBadRecords?: number | undefined;
+  readonly skipBadFiles?: number | undefined;
+  readonly inputs?: GivenInputs | undefined;
+  readonly params?: unknown;
+  /** The binding of a job that is resumed with changed code. */
+  readonly earlierBinding?: ChainBinding | undefined;
+}
+
+/** Returns the bundle with its binding, or unchanged if it exports no chains. @throws the errors of loading it, and of its inputs */
+export async function withBoundChains(bundle: Code, options: BindingOptions): Promise<Code> {
+  const binding = options.earlierBinding ?? (await bindingOf(bundle, options));
+  if (binding === undefined) return bundle;
+  const code = withChainBinding(bundle.code, binding);
+  return { jobFile: bundle.jobFile, code, digest: createHash("sha256").update(code).digest("hex") };
+}
+
+async function bindingOf(
+  bundle: Code,
+  { inputs = [], params = {}, ...limits }: BindingOptions,
+): Promise<ChainBinding | undefined> {
+  const text = new TextDecoder().decode(bundle.code);
+  // Other jobs are not loaded here, because their top level would run once more. A CommonJS job has all of Fanfold's exports.
+  if (!text.includes("fanfold.chains") || !/(?<![A-Z]\w*\.)\bfrom\d*\s*[(),:}]/.test(bundleParts(text).users))
+    return undefined;
+  const chains = await withMappedStacks(() => chainsOf(bundle, params));
+  if (chains === undefined) return undefined;
+  // This warning explains why a path from the command line is not found.
+  scriptWarnings(text, true).forEach(warnOnce);
+  const ofFiles = [...chains.inputs].flatMap(([name, { type }]) => (type === "files" ? name : []));
+  const isNamed = typeof inputs === "object" && !Array.isArray(inputs);
+  const given = new Map(
+    isNamed ? Object.entries(inputs) : ofFiles.length === 1 ? [[ofFiles[0]!, inputs]] : [],
+  );
+  const unknown = [...given.keys()].find((name) => !chains.inputs.has(name));
+  if (unknown !== undefined)
+    throw new FanfoldError(
+      "USAGE",
+      `The job has no input ${unknown}; its inputs: ${[...chains.inputs.keys()].join(", ")}`,
+    );
+  const bound: BoundInput[] = [];
+  for (const [name, input] of chains.inputs)
+    bound.push({ name, ...(await boundInput(input, fileList(given.get(name) ?? []), limits)) });
+  return { name: chains.nameOr(basename(bundle.jobFile)), params, inputs: bound };
+}
+
+async function chainsOf(
+  { code, digest, jobFile }: Code,
+  params: unknown,
+): Promise<ChainPipeline | undefined> {
+  const dir = makeTemporaryFolder("fanfold-job-");
+  try {
+    const path = join(dir, `${digest}.mjs`);
+    writeFileSync(path, code);
+    return exportedChains(await loadExport(path, jobFile), params);
+  } catch (cause) {
+    if (cause instanceof FanfoldError) throw cause;
+    throw new FanfoldError(
+      "JOB_INVALID",
+      `The function that ${jobFile} exports threw ${describeThrown(cause)}`,
+      { cause },
+    );
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
+}
+
+async function boundInput(
+  input: ChainInput,
+  given: readonly string[],
+  limits: SkipLimits,
+): Promise<Omit<BoundInput, "name">> {
+  if (input.type !== "files") return {};
+  const paths = (given.length > 0 ? given : input.paths).map(resolveLocation);
+  // Paths that are given stay out of the bundle, because a URL may hold a credential.
+  const own = given.length > 0 ? {} : { paths };
+  if (input.format !== undefined) return own;
+  const { reader: guessed, warnings } = await guessReader(paths, limits);
+  return { ...own, guessed, warnings };
+}

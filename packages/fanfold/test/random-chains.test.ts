@@ -1,0 +1,40 @@
+import { switches } from "@fanfold/job";
+import { from, type Rows, repeat, value } from "fanfold";
+import { afterEach, expect, it, vi } from "vitest";
+import { seeds } from "../../../test/sweeps.js";
+import { interpret, plainAggregators, textOf } from "../../dataflow/test/plain-interpreter.js";
+import { randomOf } from "../../dataflow/test/random-numbers.js";
+import { randomInputs, randomPipeline } from "../../dataflow/test/random-pipelines.js";
+
+afterEach(() => void vi.unstubAllEnvs());
+
+it.each(seeds({ sample: 40, full: 400 }))(
+  "a random pipeline as a chain gives the rows of a plain interpreter: seed %i",
+  async (seed) => {
+    const [random, inputs] = [randomOf(seed + 2e9), randomInputs(seed)];
+    vi.stubEnv("FANFOLD_OFF", random(2) === 0 ? "" : switches.filter(() => random(4) === 0).join());
+    const chains = Object.entries(inputs).map(([name, records]) => {
+      // The rows have no files, so their paths are a part of them.
+      const pairs = from(structuredClone(records));
+      return [
+        name,
+        Object.assign(
+          pairs.map(([, record]) => record),
+          { withPath: () => pairs },
+        ),
+      ];
+    });
+    const outputs = randomPipeline(seed).plan(
+      Object.fromEntries(chains) as never,
+      { repeat, value } as never,
+    );
+    for (const [name, expected] of Object.entries(
+      interpret(randomPipeline(seed, plainAggregators), inputs),
+    )) {
+      const texts = (rows: readonly unknown[]) =>
+        name.startsWith("ordered") ? rows.map(textOf) : rows.map(textOf).sort();
+      const rows = await (outputs[name] as Rows<unknown>).toArray({ onWarning: () => undefined });
+      expect(texts(rows), name).toEqual(texts(expected));
+    }
+  },
+);

@@ -1,0 +1,95 @@
+/** The methods that run a chain from `from()` in the calling process. */
+import type { JobLog, TaskContext } from "../definition.js";
+import type { Writer } from "../formats/format.js";
+import type { OutputMode } from "../output-options.js";
+import type { TransactionalSink } from "../transactional-sink.js";
+import type { FileSizes } from "./file-sizes.js";
+
+/** The options of one run in the calling process. */
+export interface ChainOptions {
+  /** Ends the run, which then rejects with the signal's reason. A commit that has begun is finished. */
+  readonly signal?: TaskContext<unknown>["signal"] | undefined;
+  /** The memory for sorts, groups and joins, beyond which they spill to disk. Default: 256 MiB. */
+  readonly memoryBytes?: number;
+  /** How many rows may be skipped because they are malformed or make a function throw. Default: 0. */
+  readonly skipBadRecords?: number;
+  /** How many unreadable files may be skipped. Default: 0. */
+  readonly skipBadFiles?: number;
+  /** The folder for the results of async steps with `cache`. Default: `.fanfold-cache`, beside an output folder or else in the working directory. */
+  readonly cacheDir?: string;
+  /** Shows a progress bar if standard error is a terminal. */
+  readonly progress?: boolean;
+  /** Receives each warning. Default: `process.emitWarning`. */
+  readonly onWarning?: (text: string) => void;
+  /** Receives what functions write to their context's `log`; `console` will do. Default: it is dropped. */
+  readonly log?: JobLog;
+  /** The parameters of sources and sinks, such as the `$day` of a DuckDB query. */
+  readonly params?: Readonly<Record<string, unknown>>;
+}
+
+/** The options of `save` and `saveAll`. */
+export interface SaveOptions extends ChainOptions {
+  /** Replaces an existing file or output. */
+  readonly force?: boolean;
+  /** Updates a folder or table: `"append"` adds files, and `"replace-partitions"` replaces the partitions that the run writes. */
+  readonly mode?: OutputMode;
+  /** For `newFiles()`: files, folders or globs to read even if they are already loaded. */
+  readonly reload?: string | readonly string[];
+  /** The name under which an output records the files that `newFiles()` has loaded. Default: `load`. */
+  readonly name?: string;
+}
+
+/** The result of `save` and `saveAll`. */
+export interface SaveResult {
+  /** The number of rows that were written to all outputs. */
+  readonly rows: number;
+  readonly counters: Readonly<Record<string, number>>;
+  readonly skippedRecords: number;
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Each call is a new run, in which a function is called at most once for each row, in the order of the rows. Inside a
+ * job, these methods throw `JOB_API_IN_JOB`.
+ */
+export interface Runnable<T> {
+  /**
+   * Runs the chain, and returns all rows. A value, such as a `total`, is one row.
+   *
+   * @example
+   * const even = await from([1, 2, 3, 4]).filter((n) => n % 2 === 0).toArray();
+   * if (String(even) !== "2,4") throw new Error(String(even));
+   */
+  toArray(options?: ChainOptions): Promise<T[]>;
+  /**
+   * Runs the chain while its rows are consumed, as `for await` on the chain itself does. The run waits for a slow
+   * consumer, and `break` ends it.
+   *
+   * @example
+   * for await (const n of from(range(1e12)).iterate({ signal: AbortSignal.timeout(60_000) })) if (n === 5) break;
+   */
+  iterate(options?: ChainOptions): AsyncIterableIterator<T>;
+  [Symbol.asyncIterator](): AsyncIterableIterator<T>;
+  /**
+   * Prints the first rows as a table; 20 by default.
+   *
+   * @example
+   * await from([{ town: "Ulm", orders: 2 }]).show();
+   */
+  show(rows?: number, options?: ChainOptions): Promise<void>;
+  /**
+   * Writes one file in the format and compression of its extension or, with a writer and a path without such an
+   * extension, a folder or a table. The output appears whole or not at all.
+   *
+   * @throws `OUTPUT_EXISTS` without `force` or `mode`.
+   * @example
+   * await from([{ town: "Ulm", orders: 2 }]).save("towns.csv.gz", { force: true });
+   */
+  save(path: string, options?: SaveOptions): Promise<SaveResult>;
+  save(path: string, writer: Writer, options?: SaveOptions & FileSizes): Promise<SaveResult>;
+  save(sink: TransactionalSink<T>, options?: SaveOptions): Promise<SaveResult>;
+}
+
+/** A row whose fields the compiler does not know. */
+// biome-ignore lint/suspicious/noExplicitAny: as with JSON.parse, a script may use any field without declaring it
+export type AnyRow = Record<string, any>;

@@ -1,0 +1,116 @@
+/** Makes a pipeline of a job file whose default export is a chain, an object of chains, or a function that returns those. */
+import {
+  type AnyPipeline,
+  checkPipeline,
+  FanfoldError,
+  hashOf,
+  loggedReader,
+  type PlanTools,
+  type ReaderSpec,
+  type Readers,
+  values,
+} from "@fanfold/job";
+import { refuseRun } from "../builder/planned.js";
+import { Chain, type ChainInput, type ChainRunner, chainFrom, chainLoop } from "./chain.js";
+import { ChainPipeline } from "./chain-pipeline.js";
+
+/** The decisions of the client, which every process that loads the job follows. */
+export interface ChainBinding {
+  readonly name: string;
+  readonly params: unknown;
+  readonly inputs: readonly BoundInput[];
+}
+
+export interface BoundInput {
+  readonly name: string;
+  /** The files to read unless the submission names others. */
+  readonly paths?: readonly string[];
+  readonly guessed?: ReaderSpec;
+  readonly warnings?: readonly string[];
+}
+
+const refusing: ChainRunner = {
+  toArray: () => refuseRun("toArray"),
+  iterate: () => refuseRun("iterate"),
+  show: () => refuseRun("show"),
+  save: () => refuseRun("save"),
+};
+
+const starts = {
+  from: (given: unknown, format: unknown) => chainFrom(refusing, given, format),
+  value: (value: unknown) => new Chain({ type: "value", value }, refusing),
+  repeat: chainLoop,
+};
+
+/** Call it before a bundle is loaded. A bundle has no planner, so its `from()` is that of the process. */
+export function provideChains(): void {
+  Reflect.set(globalThis, Symbol.for("fanfold.chains"), starts);
+}
+
+/** Returns undefined if the export is something else, such as a pipeline. */
+export function exportedChains(exported: unknown, params: unknown): ChainPipeline | undefined {
+  const given: unknown = typeof exported === "function" ? exported(params) : exported;
+  const outputs = given instanceof Chain ? { result: given } : { ...(given as object) };
+  const other = Object.entries(outputs).find(([, each]) => !(each instanceof Chain));
+  const hasChains = Object.values(outputs).some((each) => each instanceof Chain);
+  if (hasChains && other === undefined) return new ChainPipeline(outputs as Record<string, Chain>);
+  if (hasChains) throw new FanfoldError("JOB_INVALID", `The output ${other![0]} is not a chain.`);
+  if (typeof exported !== "function") return undefined;
+  throw new FanfoldError(
+    "JOB_INVALID",
+    "The exported function must return a chain or an object of chains, and cannot be async.",
+  );
+}
+
+/** @throws `JOB_INVALID`, `PLAN_DIFFERS` */
+export function pipelineOfChains(exported: unknown, { name, params, inputs }: ChainBinding): AnyPipeline {
+  const differs = (): FanfoldError =>
+    new FanfoldError(
+      "PLAN_DIFFERS",
+      `The inputs of ${name} are not those that it was submitted with. They must be the same in every process, and in every run of a schedule; to read what is new, use newFiles().`,
+      { details: { retry: "never" } },
+    );
+  const first = exportedChains(exported, params);
+  if (first?.inputs.size !== inputs.length) throw differs();
+  const readers = [...first.inputs.values()].map((input, n) => {
+    const { name: own, paths, guessed, warnings = [] } = inputs[n]!;
+    const format = formatOf(input) ?? (guessed && { reader: guessed });
+    if (format === undefined) throw differs();
+    return [
+      own,
+      { ...format, warnings: [...(format.warnings ?? []), ...warnings], paths: paths ?? [] },
+    ] as const;
+  });
+  return checkPipeline({
+    name,
+    inputs: Object.fromEntries(readers),
+    plan(handles: object, tools: PlanTools<unknown>) {
+      const chains = exportedChains(exported, tools.params)!;
+      if (identityOfInputs(chains) !== identityOfInputs(first)) throw differs();
+      return chains.plan(handles, tools);
+    },
+  });
+}
+
+function identityOfInputs({ inputs }: ChainPipeline): number {
+  const parts = [...inputs.values()].flatMap((input): unknown[] =>
+    input.type === "rows"
+      ? [...(input.rows as Iterable<unknown>)]
+      : [
+          JSON.stringify([
+            input.type === "files" && input.paths,
+            input.format && loggedReader(input.format.reader),
+          ]),
+        ],
+  );
+  return parts.reduce<number>((hash, part) => hashOf(part, hash), 0);
+}
+
+function formatOf(input: ChainInput): Readers[string] | undefined {
+  if (input.type !== "rows") return input.format;
+  if (Symbol.iterator in input.rows && !("next" in input.rows)) return values([...input.rows]);
+  throw new FanfoldError(
+    "JOB_INVALID",
+    "In a job, from() cannot take a generator, a stream or a cursor, because a task may have to read its rows again. Pass an array, or use defineSource().",
+  );
+}

@@ -1,0 +1,130 @@
+/** Turns chains into the inputs and the `plan` function of a pipeline. */
+import { FanfoldError, type Outputs, type PlanTools, withoutQuery } from "@fanfold/job";
+import { PlannedValue } from "../builder/planned.js";
+import { PlannedRows } from "../builder/planned-rows.js";
+import { WrittenRows } from "../builder/written-rows.js";
+import { Chain, type ChainInput, type ChainRound } from "./chain.js";
+import { withHoistedFunctions } from "./hoisted-functions.js";
+
+type Tools = Pick<PlanTools<unknown>, "value" | "repeat">;
+type Handle = Readonly<Record<string, unknown>>;
+
+export class ChainPipeline {
+  /** By name, in the order in which they were written. */
+  readonly inputs: ReadonlyMap<string, ChainInput>;
+  readonly #outputs: Readonly<Record<string, Chain>>;
+  /** The chains that the outputs need, by the round that they belong to, in order. */
+  readonly #chains = new Map<ChainRound | undefined, Chain[]>();
+  readonly #starts: Chain[] = [];
+
+  constructor(outputs: Readonly<Record<string, Chain>>) {
+    this.#outputs = outputs;
+    const needed = new Set(Object.values(outputs));
+    for (const chain of needed) for (const used of usedBy(chain)) needed.add(used);
+    const inputs = new Map<string, ChainInput>();
+    for (const chain of [...needed].sort((a, b) => a.number - b.number)) {
+      const { link, round } = chain;
+      if (link.type === "files" || link.type === "source" || link.type === "rows") {
+        inputs.set(freeName(stemOf(link), inputs), link);
+        this.#starts.push(chain);
+      } else if (this.#chains.get(round)?.push(chain) === undefined) this.#chains.set(round, [chain]);
+    }
+    this.inputs = inputs;
+  }
+
+  /** A load must keep its name when its file is renamed, or it would load every file again. */
+  nameOr(usual: string): string {
+    const isLoad = [...this.inputs.values()].some(
+      (each) => each.type === "files" && each.format?.reader.newFiles,
+    );
+    return isLoad ? "load" : portableStem(usual);
+  }
+
+  /** @param inputs the plan's handles, in the order of `this.inputs` */
+  readonly plan = (inputs: object, tools: Tools): Outputs => {
+    const handles = new Map<Chain, unknown>(Object.values(inputs).map((each, n) => [this.#starts[n]!, each]));
+    const planned = (given: unknown): never =>
+      withChainsReplaced(given, (chain) => handles.get(chain)) as never;
+    const planRound = (round: ChainRound | undefined, last: unknown): void => {
+      for (const chain of this.#chains.get(round) ?? []) handles.set(chain, handleOf(chain, last));
+    };
+    const handleOf = ({ link }: Chain, last: unknown): unknown => {
+      if (link.type === "value") return tools.value(link.value);
+      if (!("of" in link)) return last;
+      const of = handles.get(link.of) as Handle;
+      if (link.type === "branch") return of[link.label];
+      if (link.type === "step") return called(of, link.method, link.given.map(planned));
+      return tools.repeat(link.name, of as never, link.rounds.length, (before, number) => {
+        planRound(link.rounds[number - 1], before);
+        return planned(link.rounds[number - 1]!.returned);
+      });
+    };
+    planRound(undefined, undefined);
+    return planned({ ...this.#outputs });
+  };
+}
+
+function called(handle: Handle, method: string, given: readonly unknown[]): unknown {
+  if (method === "write" && handle instanceof PlannedValue)
+    return new WrittenRows(handle, given[0], undefined);
+  const hoisted =
+    handle instanceof PlannedRows && handle.list.options.runsOnce
+      ? withHoistedFunctions(handle, method, given)
+      : undefined;
+  if (hoisted !== undefined) return hoisted;
+  const step = handle[method];
+  if (typeof step === "function") return step.apply(handle, given);
+  const needs = !("filter" in handle)
+    ? "rows, and not a value or a write()"
+    : method === "withPath"
+      ? "from() directly"
+      : "keyBy()";
+  throw new FanfoldError("JOB_INVALID", `${method}() must follow ${needs}.`);
+}
+
+function usedBy({ link, round }: Chain): readonly Chain[] {
+  const used = [...("of" in link ? [link.of] : []), ...(round?.loop ? [round.loop] : [])];
+  const given =
+    link.type === "step"
+      ? link.given
+      : link.type === "loop"
+        ? link.rounds.map(({ returned }) => returned)
+        : [];
+  for (const each of given) withChainsReplaced(each, (chain) => used.push(chain));
+  return used;
+}
+
+/** An argument is a chain, has chains as its fields, or has them in a field such as `side`. Any other keeps its identity. */
+function withChainsReplaced(given: unknown, replace: (chain: Chain) => unknown, depth = 2): unknown {
+  if (given instanceof Chain) return replace(given);
+  if (depth === 0 || Object.prototype.toString.call(given) !== "[object Object]") return given;
+  const entries = Object.entries(given as object);
+  const replaced = entries.map(
+    ([name, value]) => [name, withChainsReplaced(value, replace, depth - 1)] as const,
+  );
+  return replaced.every(([, value], n) => Object.is(value, entries[n]![1]))
+    ? given
+    : Object.fromEntries(replaced);
+}
+
+/** An input of files is named after the last part of its path that is neither a pattern nor a partition. */
+function stemOf(input: ChainInput): string {
+  if (input.type !== "files") return portableStem(input.type === "rows" ? "rows" : input.format.reader.name);
+  const parts = withoutQuery(input.paths[0]!).split(/[/\\]/);
+  return portableStem(parts.findLast((part) => /^[^*?[{=.]+(\.|$)/.test(part)) ?? "input");
+}
+
+/** It begins with a letter, because an object would move a name such as `2026` before the others. */
+function portableStem(name: string): string {
+  const stem = name
+    .split(".")[0]!
+    .replace(/[^\w-]+/g, "-")
+    .slice(0, 60);
+  return /^[a-z]/i.test(stem) ? stem : `from-${stem}`;
+}
+
+function freeName(stem: string, taken: ReadonlyMap<string, unknown>): string {
+  let name = stem;
+  for (let number = 2; taken.has(name); number += 1) name = `${stem}-${number}`;
+  return name;
+}

@@ -1,0 +1,203 @@
+/**
+ * A chain records calls of steps, and checks nothing, because the fields of its files are not known before it runs.
+ * `chain-pipeline.ts` then repeats the calls on the handles of a plan. Its methods are taken from those handles, so a new
+ * step needs no code here.
+ */
+import { FanfoldError, type Reader, type Source, withoutQuery } from "@fanfold/job";
+import { InputRows, KeyedRows, PlannedRows } from "../builder/planned-rows.js";
+import { stepsMax } from "../builder/step-list.js";
+import { shown } from "../schema.js";
+
+/** The arguments of one call of `from()`. */
+export type ChainInput =
+  | {
+      readonly type: "files";
+      readonly paths: readonly string[];
+      readonly format: Reader<unknown> | undefined;
+    }
+  | { readonly type: "source"; readonly format: Source<unknown> }
+  | { readonly type: "rows"; readonly rows: Iterable<unknown> | AsyncIterable<unknown> };
+
+/** One round of a loop. The chains that its function makes belong to it. */
+export interface ChainRound {
+  returned?: unknown;
+  loop?: Chain;
+}
+
+export type Link =
+  | ChainInput
+  | { readonly type: "value"; readonly value: unknown }
+  | { readonly type: "step"; readonly of: Chain; readonly method: string; readonly given: readonly unknown[] }
+  | { readonly type: "branch"; readonly of: Chain; readonly label: string }
+  | {
+      readonly type: "loop";
+      readonly of: Chain;
+      readonly name: string;
+      readonly rounds: readonly ChainRound[];
+    }
+  /** The first argument of a round's function. */
+  | { readonly type: "last" };
+
+const runMethods = ["toArray", "iterate", "show", "save"] as const;
+
+/** Implements `Runnable` of `job`. */
+export type ChainRunner = Readonly<
+  Record<(typeof runMethods)[number], (chain: Chain, ...given: never[]) => unknown>
+>;
+
+let chainsMade = 0;
+let openRound: ChainRound | undefined;
+
+export class Chain {
+  readonly link: Link;
+  readonly runner: ChainRunner;
+  /** Steps are planned in the order in which they were written, as in a `plan` function. */
+  readonly number: number = chainsMade++;
+  readonly round: ChainRound | undefined = openRound;
+
+  constructor(link: Link, runner: ChainRunner) {
+    this.link = link;
+    this.runner = runner;
+  }
+
+  [Symbol.asyncIterator](): unknown {
+    return this.runner.iterate(this);
+  }
+
+  /** Returns the steps as code. */
+  toString(): string {
+    const lines: string[] = [];
+    for (let { link } = this as Chain; ; link = link.of.link) {
+      lines.push(codeOf(link));
+      if (!("of" in link)) return lines.reverse().join("\n  ");
+    }
+  }
+
+  static {
+    const define = (name: PropertyKey, value: (this: Chain, ...given: never[]) => unknown): unknown =>
+      Object.defineProperty(Chain.prototype, name, { value, configurable: true, writable: true });
+    for (const { prototype } of [PlannedRows, KeyedRows, InputRows])
+      for (const method of Object.getOwnPropertyNames(prototype))
+        if (method !== "constructor")
+          define(method, function (...given) {
+            return withStep(this, method, given);
+          });
+    for (const method of runMethods)
+      define(method, function (...given) {
+        return this.runner[method](this, ...given);
+      });
+    define(Symbol.for("nodejs.util.inspect.custom"), Chain.prototype.toString);
+  }
+}
+
+function withStep(of: Chain, method: string, given: readonly unknown[]): unknown {
+  const next = new Chain({ type: "step", of, method, given: given.map(asItIsNow) }, of.runner);
+  if (method !== "split") return next;
+  const labels = [...Object.keys(given[0] ?? {}), "rest"];
+  return Object.fromEntries(
+    labels.map((label) => [label, new Chain({ type: "branch", of: next, label }, of.runner)]),
+  );
+}
+
+/** A plan reads its arguments at once, so a program may reuse a list of fields for its next step. */
+function asItIsNow(given: unknown): unknown {
+  return Array.isArray(given) ? [...given] : given;
+}
+
+/** Implements `from()`. @throws `USAGE` */
+export function chainFrom(runner: ChainRunner, given: unknown, format?: unknown): Chain {
+  return given instanceof Chain && format === undefined ? given : new Chain(inputOf(given, format), runner);
+}
+
+function inputOf(given: unknown, format: unknown): ChainInput {
+  const kindOf = (each: unknown): string | undefined =>
+    (each as Partial<Reader<unknown>> | undefined)?.reader?.kind;
+  const usage = (text: string): FanfoldError => new FanfoldError("USAGE", `from() ${text}.`);
+  if (format !== undefined && (kindOf(format) ?? "source") === "source")
+    throw usage(`takes a reader such as csv() as its second argument, not ${shown(format)}`);
+  if (pathOf(given) !== undefined || format !== undefined) {
+    const paths = [given].flat().map(pathOf);
+    if (paths.length === 0 || !paths.every((path): path is string => Boolean(path)))
+      throw usage(`takes a path or, with a reader, a list of paths, not ${shown(given)}`);
+    return { type: "files", paths, format: format as Reader<unknown> | undefined };
+  }
+  if (Symbol.iterator in Object(given) || Symbol.asyncIterator in Object(given))
+    return { type: "rows", rows: given as Iterable<unknown> };
+  if (kindOf(given) === "source") return { type: "source", format: given as Source<unknown> };
+  if (kindOf(given) !== undefined)
+    throw usage('needs the path before the reader, as in from("sales.csv", csv())');
+  throw usage(
+    `takes a path, a source or an iterable of rows, not ${given instanceof Promise ? "a promise; wait for it first" : shown(given)}`,
+  );
+}
+
+function pathOf(given: unknown): string | undefined {
+  return typeof given === "string" || Object.prototype.toString.call(given) === "[object URL]"
+    ? String(given)
+    : undefined;
+}
+
+/** Implements `repeat()`. It calls `round` at once for every round, as the tool of a plan does. @throws `USAGE` */
+export function chainLoop(
+  name: string,
+  start: unknown,
+  most: number,
+  round: (last: never, number: number) => unknown,
+): Chain {
+  if (!(start instanceof Chain))
+    throw new FanfoldError(
+      "USAGE",
+      "repeat() must start with a chain or a value(). In a pipeline, take repeat from the second argument of plan.",
+    );
+  if (!Number.isInteger(most) || most < 1 || most > stepsMax)
+    throw new FanfoldError("USAGE", `repeat("${name}") takes 1 to ${stepsMax} rounds, not ${shown(most)}.`);
+  const outer = openRound;
+  const rounds = Array.from({ length: most }, (): ChainRound => ({}));
+  try {
+    for (const [index, each] of rounds.entries()) {
+      openRound = each;
+      each.returned = round(new Chain({ type: "last" }, start.runner) as never, index + 1);
+    }
+  } finally {
+    openRound = outer;
+  }
+  const loop = new Chain({ type: "loop", of: start, name, rounds }, start.runner);
+  for (const each of rounds) each.loop = loop;
+  return loop;
+}
+
+const argumentCharsMax = 60;
+
+function codeOf(link: Link): string {
+  switch (link.type) {
+    case "files":
+      // The query of a URL may be a credential.
+      return `from(${link.paths.map((path) => JSON.stringify(withoutQuery(path))).join(", ")})`;
+    case "source":
+      return `from(${link.format.reader.name}(…))`;
+    case "rows":
+      return "from(rows)";
+    case "value":
+      return `value(${argumentCode(link.value)})`;
+    case "step":
+      return `.${link.method}(${link.given.map(argumentCode).join(", ")})`;
+    case "branch":
+      return `.${link.label}`;
+    case "loop":
+      return `repeated as "${link.name}", in up to ${link.rounds.length} rounds`;
+    case "last":
+      return "the previous round";
+  }
+}
+
+function argumentCode(given: unknown): string {
+  if (given instanceof Chain) {
+    let { link } = given;
+    while ("of" in link) link = link.of.link;
+    return codeOf(link) + (link === given.link ? "" : "…");
+  }
+  if (Array.isArray(given)) return `[${given.slice(0, 10).map(shown).join(", ")}]`;
+  if (typeof given === "object" && given !== null) return `{ ${Object.keys(given).join(", ")} }`;
+  const text = typeof given === "string" ? JSON.stringify(given) : String(given).replace(/\s+/g, " ");
+  return text.length > argumentCharsMax ? `${text.slice(0, argumentCharsMax)}…` : text;
+}
