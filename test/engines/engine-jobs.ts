@@ -129,6 +129,20 @@ export const flatRows: TestJob = {
   inputs: shares.inputs,
 };
 
+/** A chain with a guessed reader and an array. The command line replaces its path. */
+export const chained: TestJob = {
+  code: `
+    import { from, sum, textLines } from ${api};
+    const names = from([{ country: "DE", name: "Germany" }, { country: "FR", name: "France" }]);
+    export default from("orders.csv")
+      .joinOn(names, "country")
+      .groupBy("name", { sum: sum("amount") })
+      .orderBy("name")
+      .map((row) => row.name + " " + row.sum)
+      .write(textLines());`,
+  inputs: shares.inputs,
+};
+
 /** Halves numbers until their sum is below 10, which takes three of at most eight rounds, and then doubles them twice. */
 export const loops: TestJob = {
   code: `

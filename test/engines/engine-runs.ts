@@ -14,6 +14,7 @@ import {
 } from "../cluster/fanfold-process.js";
 import {
   asyncSteps,
+  chained,
   flatRows,
   harmful,
   loops,
@@ -125,6 +126,7 @@ export async function expectSamePipeline(engine: EngineCommand): Promise<void> {
   const text = Object.values(await sameFiles(shares, engine, 2)).join("");
   expect(text.trim().split("\n").sort()).toEqual(["DE\t0.875", "FR\t0.125"]);
   expect(Object.values(await sameFiles(flatRows, engine, 2)).join("")).toBe("DE 7 of 2, 4\nFR 1 of 1, 1\n");
+  expect(Object.values(await sameFiles(chained, engine, 2)).join("")).toBe("France 1\nGermany 7\n");
   const doubled = Object.values(await sameFiles(asyncSteps, engine, 2)).join("");
   expect(doubled.trim().split("\n").sort()).toEqual(["DE 14", "FR 2"]);
 }

@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { basename, dirname, join } from "node:path";
+import { csv, delta, from, newFiles } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasPython } from "../../packages/formats/test/python.js";
 import { useS3Access } from "../../packages/stores/src/index.js";
@@ -116,6 +117,21 @@ describe.skipIf(s3Problem !== undefined || !hasPython(["deltalake", "pyarrow"], 
     afterAll(async () => {
       await proxy?.stop();
       await server?.stop();
+    });
+
+    it("is made by a chain, from single files that another chain has saved", async () => {
+      const [place, fields] = ["s3://loads/chain", { id: "int32" } as const];
+      const arrived = from(`${place}/in/`, newFiles(csv({ fields })));
+      for (const id of [1, 2]) {
+        await from([{ id }]).save(`${place}/in/${id}.csv`);
+        expect(await arrived.save(`${place}/table`, delta({ fields }), { mode: "append" })).toMatchObject({
+          rows: 1,
+        });
+      }
+      await expect(from([{ id: 3 }]).save(`${place}/in/1.csv`)).rejects.toMatchObject({
+        code: "OUTPUT_EXISTS",
+      });
+      expect(await from(`${place}/table`).orderBy("id").toArray()).toEqual([{ id: 1 }, { id: 2 }]);
     });
 
     it("is completed by the next run after a kill before each change", async () => {
