@@ -235,6 +235,14 @@ describe("for await", () => {
     },
   );
 
+  it("gives the caller matches of a join that it may modify", async () => {
+    const ids = from(Array.from({ length: 5_000 }, (_, id) => ({ k: 1, id })));
+    const lengths = new Set<number>();
+    for await (const { id, tags } of from([{ k: 1, tags: [0] }]).joinOn(ids, "k", "full"))
+      lengths.add(tags!.push(id!));
+    expect([...lengths]).toEqual([2]);
+  });
+
   it("delivers a row before the next one exists, and closes a silent stream", async () => {
     const stream = new PassThrough({ objectMode: true });
     stream.write(1);

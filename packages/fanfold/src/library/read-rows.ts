@@ -1,6 +1,6 @@
 /** `toArray()`, `for await` and `show()`: runs whose rows go to the program. */
 import { basename } from "node:path";
-import { type ChainOptions, FanfoldError, shownOption } from "@fanfold/job";
+import { type ChainOptions, copyOf, FanfoldError, shownOption } from "@fanfold/job";
 import type { Chain } from "@fanfold/planner";
 import type { SinkFactory } from "@fanfold/records";
 import { rowTable } from "@fanfold/tables";
@@ -14,7 +14,7 @@ const waitingMax = 256;
 export async function toArray(chain: Chain, options: ChainOptions = {}): Promise<unknown[]> {
   const rows: unknown[] = [];
   await inRunScope({ method: "toArray", options, names: chainOptions }, (scope) =>
-    read(chain, { sinks: sinksTo((row) => rows.push(row)) }, scope),
+    read(chain, { take: (row) => rows.push(row) }, scope),
   );
   return rows;
 }
@@ -25,8 +25,8 @@ export async function* iterate(
 ): AsyncGenerator<unknown, void, undefined> {
   const [stop, waiting] = [new AbortController(), [] as unknown[]];
   const [filled, emptied] = [new Wakeup(), new Wakeup()];
-  const taker: RowTaker = {
-    sinks: sinksTo((row) => waiting.push(row) === 1 && filled.ring()),
+  const taker: Taker = {
+    take: (row) => waiting.push(row) === 1 && filled.ring(),
     backlog: () => (waiting.length < waitingMax || stop.signal.aborted ? undefined : emptied.next()),
   };
   stop.signal.addEventListener("abort", () => emptied.ring());
@@ -67,13 +67,21 @@ export async function show(chain: Chain, count = 20, options: ChainOptions = {})
   console.log([...rowTable(rows.slice(0, count), []), ...last].join("\n"));
 }
 
-async function read(chain: Chain, taker: RowTaker, scope: RunScope): Promise<void> {
+type Taker = Omit<RowTaker, "sinks"> & { readonly take: (row: unknown) => unknown };
+
+async function read(chain: Chain, { take, ...rest }: Taker, scope: RunScope): Promise<void> {
   if (chain.link.type === "step" && chain.link.method === "write")
     throw new FanfoldError(
       "USAGE",
       "write() only names a format. Use save(path, writer), or pass its result to saveAll().",
     );
-  await new ChainRun(await planChains({ rows: chain }, null, scope), scope).read(taker);
+  const planned = await planChains({ rows: chain }, null, scope);
+  // The matches of a join share their objects, and the caller may modify its rows.
+  const hasJoins = planned.code.pipeline!.steps.some(({ type }) => type.startsWith("join"));
+  await new ChainRun(planned, scope).read({
+    ...rest,
+    sinks: sinksTo(hasJoins ? (row) => take(copyOf(row)) : take),
+  });
 }
 
 function sinksTo(take: (row: unknown) => unknown): SinkFactory {
