@@ -19,10 +19,10 @@ const anyOf = (words: string): RegExp => new RegExp(`^(${words.replaceAll(" ", "
 
 const globals = anyOf(
   "undefined NaN Infinity Number String Boolean BigInt isNaN isFinite parseInt parseFloat Math JSON Array Object Date " +
-    "Set Map URL Decimal (Type|Range)?Error (en|de)codeURI(Component)? structuredClone",
+    "Set Map URL Decimal (Type|Range)?Error (en|de)codeURI(Component)? structuredClone (Float|Int|Uint)\\d+Array",
 );
 const readingCalls = anyOf(
-  "(Math|Number|String|Date|JSON|Array|Decimal)\\.\\w+ Object\\.(freeze|fromEntries|hasOwn|is) counters\\.add",
+  "(Math|Number|String|Date|JSON|((Float|Int|Uint)\\d+)?Array|Decimal)\\.\\w+ Object\\.(freeze|fromEntries|hasOwn|is) counters\\.add",
 );
 const readingMethods = anyOf(
   "at charAt charCodeAt codePointAt concat endsWith entries every exec filter find(Last)?(Index)? flat flatMap forEach get " +
@@ -138,6 +138,9 @@ class Proof {
   #allows(node: AnyNode, at: Position): boolean {
     if (node.type === "Identifier") return this.#allowsName(node, at);
     if (unknownSyntax.test(node.type)) return false;
+    // A new typed array over the memory of another is not fresh.
+    if (methodOf(node) === "buffer" || (node.type === "Property" && calledName(node.key) === "buffer"))
+      return false;
     if (node.type === "MemberExpression" && !at.isRead && !this.#isFresh(node.object, at)) return false;
     if (node.type === "CallExpression" || node.type === "NewExpression") {
       // Parsed text is only data, wherever it has come from.

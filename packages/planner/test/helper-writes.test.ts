@@ -8,7 +8,7 @@ const source = `
   function hasChanged(id) { const old = last; last = id; return old !== id; }
   function counter() { let n = 0; return () => n++; }
   var state = { ids }, note = ids.add.bind(ids), digit = /\\d/g;
-  var tick = counter();
+  var tick = counter(), cells = new Int32Array(1);
   var Gate = class { constructor() { this.left = 1; } passes() { return this.left-- > 0; } }, gate = new Gate();
   function mark(part) { part.mark = 1; }
   var tools = { viaMark: (part) => mark(part), extend(part) { Object.assign(part, { b: 1 }); } };
@@ -46,6 +46,9 @@ it.each([
   ["copied(row).a", true],
   ["row.parts.map(rated).sort()", true],
   ["ids.has(row.a) && rates[row.b] > Math.abs(row.c)", true],
+  ["{ const own = new Float32Array(2); own[0] = row.a; return own; }", true],
+  ["{ const own = new Int32Array(cells.buffer); return own[0]++; }", false],
+  ["cells[0]++", false],
   ["imported(row)", false],
   ["imported.has(row)", false],
   ["row.parts.some(imported)", false],
