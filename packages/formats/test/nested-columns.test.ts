@@ -20,6 +20,8 @@ const otherLeaves: readonly Maker[] = [
   (n) => (n % 7 === 0 ? BigInt(n) : n),
   (n) => new Date(n),
   (n) => Uint8Array.of(n),
+  (n) => Float32Array.of(n / 3, Number.NaN, -0).subarray(n % 4),
+  (n) => [Float64Array.of(n / 3), Int32Array.of(-n), [n / 7], Float32Array.of(n / 3)][n % 4],
   (n) => (n === 150 ? "a conflict" : n),
 ];
 
@@ -98,5 +100,26 @@ it.skipIf(!hasPython(["pyarrow"], "nested columns")).each(seeds({ sample: 15, fu
     const [rows, expected] = [rowsOf(seed, leaves), join(folder, "expected.json")];
     writeFileSync(expected, JSON.stringify(rows));
     expect(await isEqualInPyarrow({ path: await written(parquet(), rows), expected })).toBe(true);
+  },
+);
+
+const listsInPyarrow = pythonAnswers<string, unknown>(`
+import pyarrow.feather, pyarrow.parquet
+def answer(path):
+    table = (pyarrow.parquet if path.endswith(".parquet") else pyarrow.feather).read_table(path)
+    table.validate(full=True)
+    return [[str(type.value_type) for type in table.schema.types], table.to_pylist()]
+`);
+
+it.skipIf(!hasPython(["pyarrow"], "typed arrays")).each([parquet(), arrow()])(
+  "pyarrow reads typed arrays from $writer.kind, in two groups",
+  async (format) => {
+    const lists = Array.from({ length: 66_000 }, (_, n) => [n / 3, -n - 1, 0.5].slice(n % 4));
+    const rows = lists.map((list, n) => ({
+      a: Float32Array.from(list),
+      b: n % 9 ? Float64Array.from(list) : null,
+    }));
+    const expected = lists.map((list, n) => ({ a: list.map(Math.fround), b: n % 9 ? list : null }));
+    expect(await listsInPyarrow(await written(format, rows))).toEqual([["float", "double"], expected]);
   },
 );

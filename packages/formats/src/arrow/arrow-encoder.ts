@@ -3,9 +3,10 @@
  * stream, and the batch is extracted from that.
  */
 import { type ArrowSpec, digitsOf, FanfoldError, isDecimalType, isExactTime } from "@fanfold/job";
-import type { DataType, Field } from "@uwdata/flechette";
+import type { Batch, DataType, Field } from "@uwdata/flechette";
 import { type ColumnBuffer, ValueBuffer } from "../columns/column-buffers.js";
 import type { ColumnType } from "../columns/column-types.js";
+import { ListBuffer } from "../columns/nested-buffers.js";
 import type { TypedColumn } from "../columns/table-schema.js";
 import type { TableEncoder } from "../columns/table-sink.js";
 import { flatBuffersOf } from "./arrow-buffers.js";
@@ -48,14 +49,29 @@ export class ArrowEncoder implements TableEncoder {
     this.#position += bytes.length;
   }
 
+  /** Returns a flat column, or complete lists of one, without making their values. */
+  #batchOf(buffer: ColumnBuffer, of: ColumnType): Batch<unknown> | undefined {
+    const type = arrowType(of, this.#library, true);
+    if (!(buffer instanceof ListBuffer) || buffer.missing.length > 0) {
+      const flat = isDecimalType(of.kind) ? undefined : flatBuffersOf(buffer);
+      return flat && new this.#library.Batch({ ...flat, type });
+    }
+    const items = this.#batchOf(buffer.items, buffer.item.type);
+    const own = {
+      length: buffer.rows,
+      nullCount: 0,
+      validity: new Uint8Array(),
+      offsets: Int32Array.from([0, ...buffer.ends]),
+    };
+    return items && new this.#library.Batch({ ...own, type, children: [items] });
+  }
+
   #streamOf(buffers: readonly ColumnBuffer[]): Buffer {
     const library = this.#library;
     const columns = this.#columns.map(({ name, type }, index) => {
       const standIn = arrowType(type, library, true);
-      const flat = isDecimalType(type.kind) ? undefined : flatBuffersOf(buffers[index]!);
-      const data = flat
-        ? [new library.Batch({ ...flat, type: standIn })]
-        : library.columnFromArray(buffers[index]!.toArray(), standIn).data;
+      const batch = this.#batchOf(buffers[index]!, type);
+      const data = batch ? [batch] : library.columnFromArray(buffers[index]!.toArray(), standIn).data;
       return [name, new library.Column([...data], arrowType(type, library, false))] satisfies [
         string,
         unknown,

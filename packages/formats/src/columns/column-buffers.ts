@@ -94,16 +94,19 @@ export class NumberBuffer extends ColumnBuffer {
     this.#values[this.count++] = value;
   }
 
+  addNumbers(values: ArrayLike<number>): void {
+    this.#reserve(values.length);
+    this.#values.set(values, this.count);
+    this.count += values.length;
+  }
+
   override addRows(column: Column, from: number, to: number): void {
     const { values, indices } = column;
     if (!(values instanceof Float64Array || values instanceof Int32Array)) super.addRows(column, from, to);
+    else if (indices === undefined) this.addNumbers(values.subarray(from, to));
     else {
       this.#reserve(to - from);
-      if (indices !== undefined) this.#gather(values, indices, from, to);
-      else {
-        this.#values.set(values.subarray(from, to), this.count);
-        this.count += to - from;
-      }
+      this.#gather(values, indices, from, to);
     }
   }
 

@@ -12,7 +12,7 @@ import {
   testNameOf,
   tests,
 } from "./buffer-kinds.js";
-import { type BufferContent, ColumnBuffer } from "./column-buffers.js";
+import { type BufferContent, ColumnBuffer, type NumberBuffer } from "./column-buffers.js";
 import type { ColumnType } from "./column-types.js";
 
 export function bufferFor(type: ColumnType): ColumnBuffer {
@@ -41,6 +41,8 @@ export class Part {
   fit(value: unknown, isTyped: boolean): number {
     if (value === null || value === undefined) return scalarBytes;
     if (this.#nested !== undefined) return this.#nested.fit(value, isTyped);
+    // An ordinary array among Float32Arrays makes the inferred type a double.
+    if (!isTyped && this.#type.kind === "float32") return Number.NaN;
     return this.#takes(value) ? sizeOf(value) : Number.NaN;
   }
 
@@ -64,9 +66,8 @@ export class Part {
     return true;
   }
 
-  clear(): void {
-    this.#type = this.type;
-    this.buffer = this.#newBuffer();
+  clear(freesMemory: boolean): void {
+    this.buffer.clear(freesMemory);
   }
 
   #newBuffer(): ColumnBuffer {
@@ -81,6 +82,16 @@ export class Part {
 
 function isFloat32(value: unknown): boolean {
   return typeof value === "number" && Math.fround(value) === value;
+}
+
+/** Whether the value is a typed array whose elements a column of this type holds exactly, whatever they are. */
+function isVectorOf(kind: ColumnType["kind"], value: unknown): value is ArrayLike<number> {
+  if (value instanceof Float32Array) return kind === "float32" || kind === "number";
+  if (value instanceof Float64Array || value instanceof Uint32Array) return kind === "number";
+  return (
+    (kind === "int32" || kind === "number") &&
+    [Int32Array, Int16Array, Uint16Array, Int8Array].some((each) => value instanceof each)
+  );
 }
 
 export abstract class NestedBuffer extends ColumnBuffer {
@@ -144,7 +155,10 @@ export class ListBuffer extends NestedBuffer {
   }
 
   fit(value: unknown, isTyped: boolean): number {
-    if (!Array.isArray(value)) return Number.NaN;
+    if (!Array.isArray(value)) {
+      if (!isVectorOf(this.item.type.kind, value)) return Number.NaN;
+      return isTyped ? objectBytes + scalarBytes * value.length : sizeOf(value);
+    }
     let bytes = objectBytes;
     for (let i = 0; i < value.length; i++) bytes += this.item.fit(value[i], isTyped);
     return bytes;
@@ -152,7 +166,10 @@ export class ListBuffer extends NestedBuffer {
 
   add(value: unknown): void {
     const list = value as readonly unknown[];
-    for (let i = 0; i < list.length; i++) this.item.set(this.#items++, list[i]);
+    if (ArrayBuffer.isView(value)) {
+      (this.items as NumberBuffer).addNumbers(value as Float64Array);
+      this.#items += list.length;
+    } else for (let i = 0; i < list.length; i++) this.item.set(this.#items++, list[i]);
     this.ends[this.count++] = this.#items;
   }
 
@@ -163,12 +180,18 @@ export class ListBuffer extends NestedBuffer {
   override clear(freesMemory: boolean): void {
     super.clear(freesMemory);
     [this.ends, this.#items] = [[], 0];
-    this.item.clear();
+    this.item.clear(freesMemory);
   }
 
   protected values(): unknown[] {
-    const items = this.items.toArray();
-    return this.ends.map((end, n) => items.slice(this.ends[n - 1] ?? 0, end));
+    const [buffer, isFloat32] = [this.items, this.item.type.kind === "float32"];
+    const items =
+      isFloat32 && buffer.missing.length === 0 ? (buffer as NumberBuffer).stored() : buffer.toArray();
+    return this.ends.map((end, n) => {
+      const list = items.slice(this.ends[n - 1] ?? 0, end);
+      // The type of the items may still be inferred from these values.
+      return isFloat32 && Array.isArray(list) && !list.includes(null) ? Float32Array.from(list) : list;
+    });
   }
 }
 
@@ -213,7 +236,7 @@ export class StructBuffer extends NestedBuffer {
 
   override clear(freesMemory: boolean): void {
     super.clear(freesMemory);
-    for (const part of this.fields.values()) part.clear();
+    for (const part of this.fields.values()) part.clear(freesMemory);
   }
 
   protected values(): unknown[] {

@@ -9,14 +9,14 @@ export interface Leaf {
   readonly buffer: ColumnBuffer;
   readonly entries: number;
   /** The definition level of each entry, which is how many of its optional parts are present. Undefined if every entry is a value. */
-  readonly definitions: Int32Array | undefined;
+  readonly definitions: Uint16Array | undefined;
   /** The definition level of a value. */
   readonly definitionMax: number;
   /**
    * The repetition level of each entry: the depth of the list that it continues, or 0 if it begins a row. Undefined
    * if the column has no lists.
    */
-  readonly repetitions: Int32Array | undefined;
+  readonly repetitions: Uint16Array | undefined;
   readonly repetitionMax: number;
 }
 
@@ -30,8 +30,8 @@ interface Place {
 
 /** The levels of a part's entries. */
 interface Levels {
-  readonly definitions: Int32Array;
-  readonly repetitions: Int32Array | undefined;
+  readonly definitions: Uint16Array;
+  readonly repetitions: Uint16Array | undefined;
 }
 
 /** Returns the leaves in the order of `schemaOf`, where every part is optional. */
@@ -41,25 +41,31 @@ export function leavesOf(name: string, buffer: ColumnBuffer): readonly Leaf[] {
     return leavesIn(
       buffer,
       { path, definition: 0, depth: 0 },
-      { definitions: new Int32Array(rows), repetitions: undefined },
+      { definitions: new Uint16Array(rows), repetitions: undefined },
     );
   const levels = { definitions: undefined, definitionMax: 1, repetitions: undefined, repetitionMax: 0 };
   return [{ path, buffer, entries: rows, ...levels }];
 }
 
-/** @param outer the levels of the part's parent. Each entry with the level of `place` has a row in the buffer. */
+/** @param outer the levels of the part's parent, which become its own. Each entry with the level of `place` has a row in the buffer. */
 function leavesIn(buffer: ColumnBuffer, { path, definition, depth }: Place, outer: Levels): readonly Leaf[] {
-  const [definitions, { repetitions }, { missing }] = [outer.definitions.slice(), outer, buffer];
-  for (let entry = 0, row = 0, gaps = 0; entry < definitions.length; entry++) {
-    if (definitions[entry] !== definition) continue;
-    if (gaps < missing.length && missing[gaps] === row) gaps += 1;
-    else definitions[entry] = definition + 1;
-    row += 1;
-  }
+  const [{ definitions, repetitions }, { missing }] = [outer, buffer];
+  if (buffer.count === definitions.length) definitions.fill(definition + 1);
+  else
+    for (let entry = 0, row = 0, gaps = 0; entry < definitions.length; entry++) {
+      if (definitions[entry] !== definition) continue;
+      if (gaps < missing.length && missing[gaps] === row) gaps += 1;
+      else definitions[entry] = definition + 1;
+      row += 1;
+    }
   const own = { definitions, repetitions };
   if (buffer instanceof StructBuffer)
     return [...buffer.fields].flatMap(([name, part]) =>
-      leavesIn(part.padTo(buffer.count), { path: [...path, name], definition: definition + 1, depth }, own),
+      leavesIn(
+        part.padTo(buffer.count),
+        { path: [...path, name], definition: definition + 1, depth },
+        copyOf(own),
+      ),
     );
   if (!(buffer instanceof ListBuffer))
     return [
@@ -87,23 +93,27 @@ function leavesIn(buffer: ColumnBuffer, { path, definition, depth }: Place, oute
       ...levels,
       ...limits,
     },
-    ...leavesIn(values, { ...place, path: [...path, "key_value", "value"] }, levels),
+    ...leavesIn(values, { ...place, path: [...path, "key_value", "value"] }, copyOf(levels)),
   ];
+}
+
+function copyOf({ definitions, repetitions }: Levels): Levels {
+  return { definitions: definitions.slice(), repetitions };
 }
 
 /** Replaces the entry of each list that is not empty with one per item. */
 function levelsOfItems({ ends, items }: ListBuffer, { definition, depth }: Place, lists: Levels): Levels {
   const most = lists.definitions.length + items.rows;
-  const [definitions, repetitions] = [new Int32Array(most), new Int32Array(most)];
+  const [definitions, repetitions] = [
+    new Uint16Array(most).fill(definition),
+    new Uint16Array(most).fill(depth),
+  ];
   let count = 0;
   for (let entry = 0, list = 0, item = 0; entry < lists.definitions.length; entry++) {
     const end = lists.definitions[entry] === definition - 1 ? ends[list++]! : item;
     repetitions[count] = lists.repetitions?.[entry] ?? 0;
-    definitions[count++] = end === item ? lists.definitions[entry]! : definition;
-    for (item += 1; item < end; item++) {
-      repetitions[count] = depth;
-      definitions[count++] = definition;
-    }
+    if (end === item) definitions[count] = lists.definitions[entry]!;
+    count += Math.max(1, end - item);
     item = end;
   }
   return { definitions: definitions.subarray(0, count), repetitions: repetitions.subarray(0, count) };

@@ -85,7 +85,7 @@ function cut(): never {
 const repeatsMin = 24;
 
 /** Returns values of `width` bits as runs. `width` is from 1 to 16. */
-export function runsOf(values: Int32Array, width: number): Uint8Array {
+export function runsOf(values: Int32Array | Uint16Array, width: number): Uint8Array {
   const { length } = values;
   // A repeated run takes at most 7 bytes, and the header of the bit-packed run before it takes at most 5.
   const bytes = Buffer.allocUnsafe(Math.ceil(length / 8) * width + 12 * Math.ceil(length / repeatsMin) + 8);
@@ -122,7 +122,7 @@ function putRepeats(
   return at;
 }
 
-function pack(values: Int32Array, width: number, bytes: Buffer, start: number): number {
+function pack(values: Int32Array | Uint16Array, width: number, bytes: Buffer, start: number): number {
   if (values.length === 0) return start;
   const groups = (values.length + 7) >> 3;
   let at = putVarint(bytes, start, 2 * groups + 1);

@@ -174,7 +174,7 @@ export class ParquetEncoder implements TableEncoder {
 
   #dataPage(leaf: Leaf, values: ChunkValues, [from, to]: readonly [Cut, Cut]): number {
     const entries = to.entry - from.entry;
-    const levelsOf = (levels: Int32Array | undefined, greatest: number): Uint8Array => {
+    const levelsOf = (levels: Uint16Array | undefined, greatest: number): Uint8Array => {
       if (greatest === 0) return new Uint8Array();
       const width = widthOf(greatest);
       return levels
