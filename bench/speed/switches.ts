@@ -43,6 +43,9 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "column-output": ["h2o q12"],
   "top-bound": ["clicks q12"],
   "nested-columns": ["events events/q06"],
+  // `pnpm bench algorithms` has the jobs of these two, and follows FANFOLD_OFF.
+  "shared-matches": [],
+  "loop-inputs": [],
   "parquet-paths": ["stored q07"],
   "json-paths": ["events events/q01"],
   "recalled-texts": ["stations csv", "json json-user"],

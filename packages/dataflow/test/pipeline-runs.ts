@@ -38,7 +38,10 @@ export async function runPipeline(
   const code = compile(pipeline, {});
   const steps = code.pipeline!;
   const records = steps.sources.flatMap(({ name }, source) => splitsOf(inputs[name]!, source, splitRecords));
-  const splits: Split[] = records.map(({ source }) => ({ ranges: [], source }));
+  const splits: Split[] = records.map(({ source }, n) => ({
+    ranges: [{ path: `/in/${n}`, start: 0, end: 0, fileBytes: 0, modifiedMs: 0 }],
+    source,
+  }));
   const outputs: Record<string, unknown[]> = Object.fromEntries(steps.outputs.map(({ name }) => [name, []]));
   const plan = given.rules === undefined ? code.plan(given) : planOf(steps, given, given.rules);
   const cut = plan.stages.filter((stage) => pieces > 1 && stage.cut !== undefined);
@@ -56,7 +59,7 @@ export async function runPipeline(
       onWarning: given.onWarning ?? (() => undefined),
       onOutcome: (_stage, _task, outcome) => onOutcome?.(outcome),
       ports: (_task, _stage, split) => {
-        const sinks = new MemorySinks();
+        const sinks = Object.assign(new MemorySinks(), { canUndo: true });
         const open = sinks.open.bind(sinks);
         sinks.open = (writer, stem) => {
           const sink = open(writer, stem);
@@ -66,7 +69,9 @@ export async function runPipeline(
             given.onRow?.(name, value);
             outputs[name]?.push(structuredClone(value));
           };
-          return { ...sink, writeValue, writePair: (...pair) => writeValue(pair) };
+          const before = outputs[name]?.length ?? 0;
+          const abort = (): void => void outputs[name]?.splice(before);
+          return { ...sink, abort, writeValue, writePair: (...pair) => writeValue(pair) };
         };
         return {
           source: {

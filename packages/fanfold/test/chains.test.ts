@@ -271,6 +271,31 @@ describe("for await", () => {
   });
 });
 
+describe("objects that the matches of a join share", () => {
+  const ids = Array.from({ length: 2_000 }, (_, id) => ({ k: 1, id }));
+  const tagged = (rows: Rows<{ k: number; id: number }>, first: number) =>
+    rows
+      .joinOn(
+        rows.limit(1).map(({ k }) => ({ k, tags: [0] })),
+        "k",
+      )
+      .map(({ id, tags }) => (id < first ? 2 : tags.push(id)));
+
+  it("are copied for a function that modifies them from the start, and a late change is an error", async () => {
+    expect(await tagged(from(ids), 0).toArray()).toEqual(ids.map(() => 2));
+    await expect(tagged(from(ids), 1_500).toArray()).rejects.toThrow(/several matches.*Modify a copy/);
+  });
+
+  it("are always copied by testJob", async () => {
+    const job = definePipeline({
+      name: "late",
+      inputs: { rows: jsonLines<{ k: number; id: number }>() },
+      plan: ({ rows }) => ({ lengths: tagged(rows, 1_500) }),
+    });
+    expect((await testJob(job, { records: { rows: ids } })).outputs["lengths"]).toEqual(ids.map(() => 2));
+  });
+});
+
 describe("saving", () => {
   const rows = Array.from({ length: 3_000 }, (_, n) => ({ n: n + 0.5, text: `"ü",\t\n${n}` }));
 

@@ -34,6 +34,8 @@ export const switches = [
   "column-output",
   "top-bound",
   "nested-columns",
+  "shared-matches",
+  "loop-inputs",
   // The readers.
   "json-paths",
   "parquet-paths",

@@ -16,6 +16,7 @@ import {
   fill,
   hasParts,
   isObject,
+  isVector,
   natureOf,
   type Parts,
   partsOf,
@@ -75,18 +76,19 @@ class LendingStates extends States {
   /** @param records the number of records that enclose the value */
   #lend(target: unknown, field: unknown, records: number, depth: number): unknown {
     if (!isObject(target) || depth > depthMax) return target;
-    const parts = partsOf(target, false);
+    // A typed array may be a view of memory that its producer reuses.
+    if (ArrayBuffer.isView(target)) return emptyLike(target);
+    const parts = partsOf(target, false) as unknown[];
     const nature = natureOf(target, parts);
     if (nature === "opaque") return target;
-    // A typed array may be a view of memory that its producer reuses.
-    if (!Array.isArray(parts)) return built(target, parts);
     const earlier = this.#earlier.get(target);
     if (earlier !== undefined && !areEqual(earlier.parts, parts)) this.#recall(earlier);
     const isRecord = nature === "record";
     const within = isRecord && depth > 0 ? records + 1 : records;
-    const inner = parts.some(isObject)
-      ? parts.map((part, i) => this.#lend(part, isRecord ? parts[i - 1] : field, within, depth + 1))
-      : parts;
+    const inner =
+      !isVector(parts) && parts.some(isObject)
+        ? parts.map((part, i) => this.#lend(part, isRecord ? parts[i - 1] : field, within, depth + 1))
+        : parts;
     const isOuter = within === 0;
     const isCopied =
       (isOuter && this.#keepsValues) || this.#modifiedFields.has(field) || this.#reused.has(target);
@@ -120,9 +122,9 @@ class LendingStates extends States {
     if (!isObject(state) || this.#searchCredit < 0) return false;
     const found = new Set([state]);
     for (const each of found) {
-      const parts = partsOf(each, false);
-      this.#searchCredit -= parts.length;
-      if (Array.isArray(parts)) for (const part of parts) if (isObject(part)) found.add(part);
+      const parts = ArrayBuffer.isView(each) ? [] : (partsOf(each, false) as unknown[]);
+      this.#searchCredit -= ArrayBuffer.isView(each) ? each.byteLength : parts.length;
+      for (const part of parts.filter(isObject)) found.add(part);
     }
     return this.#lent.some(({ target, isOuter }) => isOuter && found.has(target));
   }

@@ -63,11 +63,16 @@ export class ByFields<T> {
 
   /** @throws `USER_CODE_FAILED` for a row without fields */
   of(row: unknown): T {
-    const names = Object.keys(flatRow(row, this.#step));
+    const fields = flatRow(row, this.#step);
     const known = this.#names;
     let same = 0;
-    while (same < names.length && names[same] === known[same]) same += 1;
-    if (same === names.length && same === known.length && this.#last !== undefined) return this.#last;
+    for (const name in fields) {
+      // biome-ignore lint/suspicious/noPrototypeBuiltins: V8 compiles this form, unlike Object.hasOwn, without a call
+      const isOwn = Object.prototype.hasOwnProperty.call(fields, name);
+      if (isOwn && name !== known[same++]) same = known.length + 1;
+    }
+    if (same === known.length && this.#last !== undefined) return this.#last;
+    const names = Object.keys(fields);
     const text = JSON.stringify(names);
     const result = this.#results.get(text) ?? this.#resultOf(names);
     if (this.#results.size < makersMax) this.#results.set(text, result);

@@ -10,6 +10,7 @@ import type { OperatorKind, Place } from "../codegen/operator.js";
 import type { Operator } from "../codegen/row-code.js";
 import { type Cell, type Code, cellOf, RowCode } from "../codegen/row-code.js";
 import { type FieldValues, getterOf } from "../codegen/row-literal.js";
+import type { MatchGuard } from "../sharing/match-guard.js";
 import { sharedAmong } from "../sharing/shared-rows.js";
 import { RecordBuffer } from "../shuffle/record-buffer.js";
 import { broadcastTableAt } from "./broadcast-table.js";
@@ -66,7 +67,8 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
   },
   read(step, next, at) {
     const give = joinedRows(step, next, at);
-    const giveShared = at.mayBeModified ? joinedRows(step, copying(next, at), at) : give;
+    const guard = at.mayBeModified ? at.task.guardMatches({ name: step.name, isPlain: true }) : undefined;
+    const giveCopy = guard === undefined ? give : joinedRows(step, copying(next, guard, at), at);
     const carried = carriedAt(at);
     const isDecoded =
       carried !== undefined && carried.flat().length <= encodedCellsMax && at.task.path.decode !== "objects";
@@ -75,8 +77,11 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
       take: (_key, pair) => give((pair as Pair)[0], (pair as Pair)[1]),
       takeShared(_key, pair) {
         const [left, right] = [(pair as Pair)[0], (pair as Pair)[1]];
-        (giveShared === give || (holdsScalars(left) && holdsScalars(right)) ? give : giveShared)(left, right);
+        if (guard === undefined || guard.isSharing || (holdsScalars(left) && holdsScalars(right)))
+          give(left, right);
+        else giveCopy(left, right);
       },
+      matches: guard && { guard, isShared: (value) => !holdsScalars(value) },
     };
   },
   run(step, given, at) {
@@ -102,39 +107,54 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
             code.pass(given, row),
           ),
       };
-    // Copy the joined rows if they may be modified, because all matches of one row share its values.
-    const next: Operator = at.mayBeModified && !table.isUnique ? copying(given, at) : given;
+    const guard = at.task.guardMatches(step);
+    const matchAt = table.sharedRows?.(guard) ?? ((entry: number) => table.row(entry));
+    // All matches of one row share its values.
+    const isShared = at.mayBeModified && !table.isUnique;
+    const next = isShared ? copying(given, guard, at) : given;
     const carried = carriedAt(at);
     const carry = carrier(carried?.[1 - small]);
     const join = joinedRows(step, next, at);
     const give = small === 1 ? join : (row: unknown, match: unknown) => join(match, row);
     const keepsRow = keepsUnmatched(kind, 1 - small);
+    const giveAll = (row: unknown, firstEntry: number): void => {
+      if (firstEntry < 0 && !keepsRow) return;
+      const own = carry(row);
+      if (isShared) watchFields(own, guard);
+      let entry = firstEntry;
+      do {
+        give(own, entry < 0 ? undefined : matchAt(entry));
+        guard.endMatch();
+        if (entry >= 0) entry = table.next(entry);
+      } while (entry >= 0);
+      guard.endRow();
+    };
     return {
-      push(row) {
-        let entry = first(key.of(row));
-        if (entry < 0 && keepsRow) give(carry(row), undefined);
-        for (; entry >= 0; entry = table.next(entry)) give(carry(row), table.row(entry));
-      },
+      push: (row) => giveAll(row, first(key.of(row))),
       generate(row, code) {
-        const [entry, rows] = [firstCode(row, code), code.bind(table)];
+        const [entry, rows, guarding] = [firstCode(row, code), code.bind(table), code.bind(guard)];
+        const test = `if (${keepsRow || `${entry} >= 0`})`;
+        if (carried === undefined) return code.line(`${test} ${code.bind(giveAll)}(${row.code}, ${entry});`);
+        const width = carried[small]!.length;
+        const watched = isShared
+          ? carried[1 - small]!.map((name) => row.cell(name)).filter(({ isScalar }) => !isScalar)
+          : [];
+        const isGuarded = watched.length > 0 || table.columns?.(width) === undefined;
         const body = (): void => {
-          if (carried === undefined) {
-            code.line(`${code.bind(give)}(${row.code}, ${entry} < 0 ? undefined : ${rows}.row(${entry}));`);
-            return;
-          }
-          const matched = matchedCells(table, carried[small]!.length, entry, code);
+          const matched = matchedCells({ table, matchAt }, width, entry, code);
           const cells = sourcesOf(carried, 1 - small).map(({ name, from, field }): [string, Cell] => [
             name,
             from === small ? matched[field as number]! : row.cell(name),
           ]);
-          code.pass(row.isScalar ? given : next, new RowCode({ cells: new Map(cells) }));
+          code.pass(watched.length > 0 ? next : given, new RowCode({ cells: new Map(cells) }));
+          if (isGuarded) code.line(`${guarding}.endMatch();`);
         };
-        const more = `while (${entry} >= 0 && (${entry} = ${rows}.next(${entry})) >= 0);`;
-        code.block(
-          `if (${keepsRow || `${entry} >= 0`}) ${table.isUnique ? "" : "do"}`,
-          body,
-          table.isUnique ? "" : more,
-        );
+        code.block(test, () => {
+          for (const cell of watched) code.line(`${guarding}.watch(${cell.code});`);
+          if (table.isUnique) body();
+          else code.block("do", body, `while (${entry} >= 0 && (${entry} = ${rows}.next(${entry})) >= 0);`);
+          if (isGuarded) code.line(`${guarding}.endRow();`);
+        });
       },
     };
   },
@@ -146,10 +166,15 @@ type Pair = readonly unknown[];
  * Returns the expressions for the fields of the table's row at `entry`. If `entry` is negative, there is no
  * match, and they evaluate to missing values.
  */
-function matchedCells(table: JoinTable, width: number, entry: string, code: Code): readonly Cell[] {
+function matchedCells(
+  { table, matchAt }: { readonly table: JoinTable; readonly matchAt: (entry: number) => unknown },
+  width: number,
+  entry: string,
+  code: Code,
+): readonly Cell[] {
   const columns = table.columns?.(width);
   if (columns === undefined) {
-    const match = code.compute(`${entry} < 0 ? ${code.bind(absent)} : ${code.bind(table)}.row(${entry})`);
+    const match = code.compute(`${entry} < 0 ? ${code.bind(absent)} : ${code.bind(matchAt)}(${entry})`);
     return Array.from({ length: width }, (_, field) => ({ code: `${match}[${field}]` }));
   }
   return columns.map((column) => {
@@ -159,9 +184,26 @@ function matchedCells(table: JoinTable, width: number, entry: string, code: Code
   });
 }
 
-function copying({ push }: Operator, { id, pipeline }: Place): Operator {
+/** Returns an operator that passes on copies of the joined rows, unless the guard lets them share. */
+function copying(next: Operator, guard: MatchGuard, { id, pipeline }: Place): Operator {
   const shared = sharedAmong("matches", pipeline.steps[id]!.isPlain);
-  return { push: (row) => shared.pass(row, push) };
+  const pushCopy = (row: unknown): void => {
+    watchFields(row, guard);
+    next.push(row);
+  };
+  const push = (row: unknown): void => (guard.isSharing ? next.push(row) : shared.pass(row, pushCopy));
+  return {
+    push,
+    generate(row, code) {
+      code.line(`if (!${code.bind(guard)}.isSharing) ${code.bind(push)}(${row.code});`);
+      code.block("else", () => code.pass(next, row));
+    },
+  };
+}
+
+/** The row itself is new for each match. */
+function watchFields(row: unknown, guard: MatchGuard): void {
+  for (const name in row as object) guard.watch((row as FieldValues)[name]);
 }
 
 /**

@@ -12,6 +12,7 @@ import {
   textSlackBytes,
 } from "@fanfold/records";
 import type { RecordView } from "../segment/record-view.js";
+import type { MatchGuard } from "../sharing/match-guard.js";
 
 export type TableColumns = readonly Omit<Column, "name">[];
 
@@ -32,6 +33,8 @@ export interface JoinTable {
   /** Returns the next entry for the key that was last passed to `first`; -1 if there is none. */
   next(entry: number): number;
   row(entry: number): unknown;
+  /** Returns a replacement for `row` that gives all matches of one task the same objects, while the guard allows it. */
+  sharedRows?(guard: MatchGuard): (entry: number) => unknown;
   /**
    * Returns the rows as `width` columns, each indexed by entry number. Returns `undefined` unless all rows
    * are arrays that contain no objects.
@@ -41,6 +44,8 @@ export interface JoinTable {
 
 /** The memory that an entry takes besides its key and value. It counts towards a table's size limit. */
 const entryBytes = 16;
+/** Keeping and guarding a row costs about as much as decoding it this often. */
+const unsharedMatches = 2;
 
 /** A join table in memory. Rows are decoded when they first match. */
 export class MemoryTable implements JoinTable {
@@ -114,6 +119,25 @@ export class MemoryTable implements JoinTable {
     return this.#rows[entry] ?? this.#decode(entry);
   }
 
+  sharedRows(guard: MatchGuard): (entry: number) => unknown {
+    // For each entry, its row or the number of its matches so far.
+    let kept: unknown[] | undefined;
+    return (entry) => {
+      const known = kept?.[entry] ?? 0;
+      if (typeof known !== "number" && guard.isSharing) return known;
+      const row = this.row(entry);
+      if (row === this.#rows![entry]) return row;
+      kept ??= new Array(this.#count).fill(undefined);
+      if (!guard.isSharing) guard.watch(row);
+      else if ((known as number) < unsharedMatches) kept[entry] = (known as number) + 1;
+      else if (guard.bufferedBytes < 2 * this.#bytesMax) {
+        guard.watchBuffered(row);
+        kept[entry] = row;
+      }
+      return row;
+    };
+  }
+
   columns(width: number): TableColumns | undefined {
     if (this.#columns !== null) return this.#columns;
     this.#columns = undefined;
@@ -126,7 +150,7 @@ export class MemoryTable implements JoinTable {
     return this.#columns;
   }
 
-  /** A row that holds objects is decoded for each match, because a function may modify them. */
+  /** A row that holds objects is not kept here, because tasks share the table, and a function may modify them. */
   #decode(entry: number): unknown {
     const row = decodeValueAt(this.#bytes, this.#starts[entry]!, this.#starts[entry + 1]!);
     if (holdsScalars(row)) this.#rows![entry] = row;

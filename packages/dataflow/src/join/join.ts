@@ -31,11 +31,18 @@ export const join: OperatorKind<StepOf<"join">> = {
         ),
     };
   },
-  read(_step, next, { id, pipeline, mayBeModified }) {
-    const shared = sharedAmong("matches", pipeline.steps[id]!.isPlain);
+  read(step, next, { id, pipeline, task, mayBeModified }) {
+    const take = pairsTo(next);
+    if (!mayBeModified) return { take };
+    const [shared, guard] = [sharedAmong("matches", pipeline.steps[id]!.isPlain), task.guardMatches(step)];
+    const pushCopy = (row: unknown): void => {
+      guard.watch(row);
+      next.push(row);
+    };
     return {
-      take: pairsTo(next),
-      takeShared: mayBeModified ? (key, pair) => shared.pass([key, pair], next.push) : undefined,
+      take,
+      takeShared: (key, pair) => (guard.isSharing ? take(key, pair) : shared.pass([key, pair], pushCopy)),
+      matches: { guard, isShared: () => true },
     };
   },
 };

@@ -12,9 +12,10 @@ import { FileOutput } from "../segment/file-output.js";
 const lengthBytes = 4;
 const windowBytes = 256 * 1024;
 
-export class RepeatedValues implements Iterable<unknown> {
+export class RepeatedValues {
   readonly #pathOf: () => string;
-  readonly #values: unknown[] = [];
+  /** The first values. Those that follow are decoded for each use. */
+  readonly inMemory: unknown[] = [];
   #fileBytes = 0;
 
   /**
@@ -28,20 +29,19 @@ export class RepeatedValues implements Iterable<unknown> {
     { pathOf, bytesMax }: { readonly pathOf: () => string; readonly bytesMax: number },
   ) {
     this.#pathOf = pathOf;
-    this.#values.push(first);
+    this.inMemory.push(first);
     const { view } = groups;
     let bytes = 0;
     for (; groups.isInGroup && bytes <= bytesMax; groups.advance()) {
       bytes += view.valueEnd - view.valueStart;
-      this.#values.push(decodeValueAt(view.bytes, view.valueStart, view.valueEnd));
+      this.inMemory.push(decodeValueAt(view.bytes, view.valueStart, view.valueEnd));
     }
     if (groups.isInGroup) this.#spill(groups);
   }
 
-  /** Yields the buffered values. Every iteration gives the same values in the same order. */
-  *[Symbol.iterator](): Generator<unknown, void, undefined> {
-    yield* this.#values;
-    if (this.#fileBytes > 0) yield* this.#spilled();
+  /** Every iteration gives the same values in the same order. */
+  onDisk(): Iterable<unknown> {
+    return this.#fileBytes > 0 ? this.#spilled() : [];
   }
 
   /** Removes the spill file. */

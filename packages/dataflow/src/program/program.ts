@@ -27,6 +27,7 @@ import type { KeyRange } from "../calls/call-keys.js";
 import type { Observer } from "../checks/observer.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { RecordView } from "../segment/record-view.js";
+import type { GuardedStep, MatchGuard } from "../sharing/match-guard.js";
 import type { LimitedTarget } from "../shuffle/limited-target.js";
 import type { RecordBuffer } from "../shuffle/record-buffer.js";
 import type { Shuffle } from "../shuffle-spec.js";
@@ -88,6 +89,8 @@ export interface RunningTask {
    * undoes its effects if it fails.
    */
   readonly tried?: { row(take: () => void, row: unknown): void } | undefined;
+  /** Returns a new guard for a join, which the attempt checks when it ends. */
+  guardMatches(step: GuardedStep): MatchGuard;
   /** Calls `release` when the attempt has ended in any way. */
   atClose(release: () => void): void;
   output(name: string): RowOutput;
@@ -199,6 +202,10 @@ export interface PendingJoined extends PendingRows {
 
 /** The chain of operators that receives the records of a shuffle. */
 export interface ReduceChain extends ChainParts {
+  /** Set if a function may modify the values that the matches of a join share. `isShared` says whether it can reach a value. */
+  readonly matches?:
+    | { readonly guard: MatchGuard; readonly isShared: (value: unknown) => boolean }
+    | undefined;
   /** Takes each key with its aggregate or joined pair, or each pair that `reduce` emits. */
   readonly take?: EmitFunction;
   /**
@@ -254,6 +261,8 @@ export interface MapProgram extends ProgramParts<MapChain> {
   readonly kind: "map";
   readonly reader: InputSpec;
   readonly scan?: ScanRequest;
+  /** Set if later rounds of a loop may read the same records. It identifies the input and the scan. */
+  readonly loopScan?: string | undefined;
   /**
    * Set if a single `map` function does all of the task's work, apart from the filters in `selection`. If it is a
    * built-in mapper, a WebAssembly kernel can run in its place.

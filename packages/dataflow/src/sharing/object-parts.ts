@@ -78,6 +78,7 @@ export function copyOfTree(target: object, seen: object[] = []): object | undefi
   if (Array.isArray(target)) {
     if (target.length >= largeParts || hasFields(target)) return undefined;
     const copy = target.slice();
+    if (!copy.some(isObject)) return copy;
     for (let i = 0; i < copy.length; i++) {
       if (!isObject(copy[i])) continue;
       copy[i] = copyOfTree(copy[i], seen);
@@ -100,9 +101,28 @@ export function copyOfTree(target: object, seen: object[] = []): object | undefi
 
 const hasFields = (container: object): boolean => fieldsBesideElements(container).length > 0;
 
+/** `Object.is`, which is slow for values of unknown types. */
+const isSame = (a: unknown, b: unknown): boolean => (a === b && a !== 0) || Object.is(a, b);
+
 export function areEqual(a: Parts, b: Parts): boolean {
   if (a.length !== b.length) return false;
-  for (let i = 0; i < a.length; i++) if (!Object.is(a[i], b[i])) return false;
+  if (a === b) return true;
+  if (isVector(a)) return areEqualVectors(a, b);
+  for (let i = 0; i < a.length; i++) if (!isSame(a[i], b[i])) return false;
+  return true;
+}
+
+/** Arrays of numbers have loops of their own. In a loop that also sees other arrays, V8 would box their numbers for good. */
+export function isVector(value: unknown): value is readonly number[] {
+  if (!Array.isArray(value) || typeof value.at(0) !== "number" || typeof value.at(-1) !== "number")
+    return false;
+  for (let i = 1; i < value.length; i++) if (typeof value[i] !== "number") return false;
+  return true;
+}
+
+function areEqualVectors(a: readonly number[], b: Parts): boolean {
+  for (let i = 0; i < a.length; i++)
+    if ((a[i] !== b[i] || a[i] === 0) && !Object.is(a[i], b[i])) return false;
   return true;
 }
 
@@ -133,6 +153,10 @@ export function hasPrivateMembers(target: object): boolean {
   return false;
 }
 
+/** A slice of it that is filled with numbers stores them unboxed, as the original does. A function that gets both kinds is slow for good. */
+const noElements: readonly unknown[] = [];
+const pushedAtOnce = 4096;
+
 /** Returns an empty object of the same class, which `fill` then completes. */
 export function emptyLike(target: object): object {
   if (target instanceof KeyMap) return new KeyMap([]);
@@ -142,6 +166,7 @@ export function emptyLike(target: object): object {
   if (ArrayBuffer.isView(target)) return Uint8Array.prototype.slice.call(target);
   const prototype = Object.getPrototypeOf(target) as object | null;
   if (prototype === Object.prototype) return {};
+  if (prototype === Array.prototype) return noElements.slice();
   const Base = [Array, Date, Map, Set].find((each) => target instanceof each) ?? Object;
   return Object.setPrototypeOf(new (Base as new () => object)(), prototype) as object;
 }
@@ -155,10 +180,16 @@ export function fill(copy: object, parts: Parts, target: object): void {
   } else if (ArrayBuffer.isView(copy)) bytesOf(copy).set(parts as Uint8Array);
   else if (copy instanceof URL) copy.href = parts[0] as string;
   else if (copy instanceof Date) copy.setTime(parts[0] as number);
-  else if (Array.isArray(copy)) for (let i = 0; i < parts.length; i++) copy[i] = parts[i];
+  else if (Array.isArray(copy)) fillArray(copy, parts as unknown[]);
   else if (copy instanceof Map) for (let i = 0; i < parts.length; i += 2) copy.set(parts[i], parts[i + 1]);
   else if (copy instanceof Set) for (let i = 0; i < parts.length; i += 2) copy.add(parts[i]);
   else fillFields(copy, parts, target);
+}
+
+function fillArray(copy: unknown[], parts: readonly unknown[]): void {
+  if (copy.length > 0) copy.length = 0;
+  for (let i = 0; i < parts.length; i += pushedAtOnce)
+    Array.prototype.push.apply(copy, parts.slice(i, i + pushedAtOnce));
 }
 
 function setFields(copy: object, parts: Parts, target: object): void {

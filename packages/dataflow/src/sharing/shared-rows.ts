@@ -299,8 +299,12 @@ export class SharedRows {
       if (saved.copy !== undefined) continue;
       const { target, parts, isPartial, isHeld } = saved;
       saved.isHeld = holds;
-      if (isPartial ? areEqual(firstPartsOf(target), parts) : hasParts(target, this.#isPlain, parts))
-        continue;
+      const now = isPartial
+        ? firstPartsOf(target)
+        : Array.isArray(target)
+          ? partsOf(target, true)
+          : undefined;
+      if (now ? areEqual(now, parts) : hasParts(target, this.#isPlain, parts)) continue;
       if (isPartial) warnJob(tooLarge);
       else {
         if (isHeld) this.#warn();

@@ -1,5 +1,14 @@
 /** Makes the program of a pipeline's stage: its shuffles, and the chain of its operators. */
-import { type AnyJob, identity, type Stage, type StageSteps, type StepExchange, scanOf } from "@fanfold/job";
+import { inspect } from "node:util";
+import {
+  type AnyJob,
+  identity,
+  isSwitchedOff,
+  type Stage,
+  type StageSteps,
+  type StepExchange,
+  scanOf,
+} from "@fanfold/job";
 import {
   columnsOfStep,
   kindOf,
@@ -75,6 +84,9 @@ export function programOfStage(
     const filters = filtersOf(work, place);
     const map = onlyMapperOf(work, place, filters.length);
     const { reader } = pipeline.sources[head.source]!;
+    const isInLoop = [...work.parents.keys(), ...stage.exchanges.map(({ by, of }) => by ?? of)].some(
+      (id) => pipeline.steps[id]!.round !== undefined,
+    );
     const open = (task: Parameters<Program["open"]>[0]): MapChain => ({
       ...new StageChain(place, work, values, task).ofSplit(map === undefined ? [] : filters),
       ...(map && filters.length === 0 && { map }),
@@ -84,6 +96,10 @@ export function programOfStage(
       kind: "map",
       reader,
       scan: scanOf(stage),
+      loopScan:
+        isInLoop && nestedFormats.includes(reader.kind) && !isSwitchedOff("loop-inputs")
+          ? inspect([head.source, scanOf(stage)], wholly)
+          : undefined,
       map,
       open,
     };
@@ -103,6 +119,9 @@ export function programOfStage(
     open: (task) => new StageChain(place, work, values, task).ofShuffle(),
   };
 }
+
+const nestedFormats: readonly string[] = ["jsonLines", "parquet", "arrow"];
+const wholly = { depth: null, maxArrayLength: null, maxStringLength: null } as const;
 
 /** How many times larger a side value usually is in memory than in its segments. */
 const sideFactor = 4;

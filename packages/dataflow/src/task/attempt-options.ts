@@ -9,10 +9,14 @@ import type { MapProgram, Program, ReduceProgram } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Compression, SegmentSummary } from "../segment/segment-writer.js";
 import type { OutputFile } from "./attempt-outputs.js";
+import type { LoopInputs } from "./loop-inputs.js";
 import type { SkipSummary } from "./skips.js";
 
 export interface AttemptOptions<P extends Program = Program> extends AttemptSettings {
   readonly program: P;
+  readonly loopInputs?: LoopInputs | undefined;
+  /** Returns the same program with unused functions and side values, for an attempt that starts again. */
+  readonly newProgram?: (() => Program) | undefined;
 }
 
 /** How a task divides its shuffle output into partitions. */

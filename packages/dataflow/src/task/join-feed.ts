@@ -28,7 +28,13 @@ export class JoinFeed extends PartitionFeed {
     }
     const heldBytesMax = this.attempt.memory.reserve("joinedKey").bytes;
     const keys = new KeyCheck(this.attempt.observer, step, "join");
-    const joined = new JoinedGroups(sides[0]!, sides[1]!, { kind, keys, workDir, heldBytesMax });
+    const joined = new JoinedGroups(sides[0]!, sides[1]!, {
+      kind,
+      keys,
+      workDir,
+      heldBytesMax,
+      matches: this.chain.matches,
+    });
     this.use(joined);
     const taker = (take: TakeJoined): TakeJoined => {
       if (waiting === undefined) return this.#tried(take);

@@ -55,10 +55,15 @@ export class SplitFeed implements Feed {
 
   async run(): Promise<void> {
     const { skips, sample, pace, memory } = this.#attempt;
-    const { split } = this.#options;
+    const { split, program, loopInputs } = this.#options;
+    const read = (): AsyncIterable<RecordBatch> => this.#source.batches(split, memory);
+    const kept =
+      program.loopScan === undefined || sample !== undefined
+        ? undefined
+        : loopInputs?.batches(program.loopScan, split, read);
     const lines = skips === undefined || sample !== undefined ? undefined : this.#source.lineNumbers?.(split);
     try {
-      for await (const batch of this.#source.batches(split, memory)) {
+      for await (const batch of kept ?? read()) {
         if (batch.badFile !== undefined) this.#attempt.skipped.addFile(batch.path, batch.badFile);
         await (sample === undefined ? this.#mapBatch(batch) : this.#sampleBatch(batch));
         await skips?.save(lines);

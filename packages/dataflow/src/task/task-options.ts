@@ -3,9 +3,11 @@
 import type { PartitionPiece, Split } from "@fanfold/job";
 import type { AttemptSettings } from "../attempt-settings.js";
 import { budgetOf } from "../attempt-settings.js";
+import type { Program } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Compiled, StageOfTask } from "../stage/compile.js";
 import type { Partitioning } from "./attempt-options.js";
+import { LoopInputs } from "./loop-inputs.js";
 import type { TaskOptions } from "./run-task.js";
 
 /** A task's inputs from the plan and from earlier stages. */
@@ -26,6 +28,27 @@ export interface TaskInputs extends Partitioning {
   readonly canFallBack?: boolean | undefined;
 }
 
+/** What the tasks of one job pass on within a process. */
+interface JobState {
+  readonly jobId: string;
+  readonly loopInputs: LoopInputs;
+  /** Later tasks cannot restart, and so copy the matches of their joins from the beginning. */
+  hasRestarted: boolean;
+}
+
+const states = new WeakMap<Compiled, JobState>();
+
+function stateOf(compiled: Compiled, settings: AttemptSettings): JobState {
+  const { jobId } = settings;
+  if (states.get(compiled)?.jobId !== jobId)
+    states.set(compiled, {
+      jobId,
+      loopInputs: new LoopInputs(budgetOf(settings).bytes),
+      hasRestarted: false,
+    });
+  return states.get(compiled)!;
+}
+
 export function taskOptionsOf(
   compiled: Compiled,
   settings: AttemptSettings,
@@ -35,15 +58,22 @@ export function taskOptionsOf(
   const { partitions, boundaries, compression, canFallBack } = inputs;
   const values = inputs.segments.slice(0, stage.values?.length ?? 0);
   const valueBytesMax = budgetOf(settings).limitOf("sideValue");
-  const program = compiled.programOf(stage, {
-    values,
-    valueBytesMax,
-    canFallBack,
-    task: settings.taskIndex,
-    tasks,
-  });
+  const given = { values, valueBytesMax, canFallBack, task: settings.taskIndex, tasks };
+  const [program, job] = [compiled.programOf(stage, given), stateOf(compiled, settings)];
+  const newProgram = (): Program => {
+    job.hasRestarted = true;
+    return compiled.programOf(stage, given);
+  };
   const sampled = sampleRecordsMax === undefined ? {} : { sampleRecordsMax };
-  const options = { ...settings, ...sampled, partitions, boundaries, compression };
+  const options = {
+    ...settings,
+    ...sampled,
+    partitions,
+    boundaries,
+    compression,
+    ...(!job.hasRestarted && { newProgram }),
+    loopInputs: job.loopInputs,
+  };
   if (program.kind === "map") return { ...options, program, split };
   const sides = inputs.segments.slice(values.length);
   if (program.join !== undefined)

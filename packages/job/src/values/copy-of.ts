@@ -15,7 +15,8 @@ export function copyOf<T>(value: T, depth = 0): T {
       Object.defineProperty(copy, name, { ...field, value: inner(value[name as keyof T]) });
     return copy as T;
   };
-  if (Array.isArray(value)) return withFields(value.map(inner));
+  if (Array.isArray(value))
+    return withFields(value.some((part) => typeof part === "object") ? value.map(inner) : value.slice());
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (isRowPrototype(prototype)) {
     const copy: Record<string, unknown> = { ...(value as object) };

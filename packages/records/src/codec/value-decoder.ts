@@ -201,9 +201,44 @@ function readContainer(bytes: Buffer, head: number, depth: number): unknown {
 
 function readArray(bytes: Buffer, depth: number): unknown[] {
   const count = readCount(bytes);
+  const numbers = depth > 0 && count <= numbersMax ? readNumbers(bytes, count) : undefined;
+  if (numbers !== undefined) return numbers;
   const array: unknown[] = [];
   for (let i = 0; i < count; i++) array.push(read(bytes, depth + 1));
   return array;
+}
+
+/** V8 stores the numbers of a slice of these arrays unboxed, and without spare capacity. */
+const [integers, doubles]: [number[], number[]] = [[0], [0.5]];
+const numbersMax = 2 ** 16;
+
+/** Returns undefined, and reads nothing, unless all values are numbers. */
+function readNumbers(bytes: Buffer, count: number): number[] | undefined {
+  const start = position;
+  let areIntegers = true;
+  for (let i = 0; i < count; i++) {
+    const head = readByte(bytes);
+    if (!isNumberHead(head)) {
+      position = start;
+      return undefined;
+    }
+    if (head === tag.valueDouble) {
+      loadDouble(bytes);
+      doubles[i] = doubleView[0]!;
+      areIntegers = false;
+      continue;
+    }
+    const value =
+      head >= tag.valueSmallInt
+        ? head & 0x7f
+        : head === tag.valueInt
+          ? readVarint(bytes)
+          : -1 - readVarint(bytes);
+    doubles[i] = value;
+    areIntegers &&= value === (value | 0);
+    if (areIntegers) integers[i] = value | 0;
+  }
+  return areIntegers ? integers.slice(0, count) : doubles.slice(0, count);
 }
 
 /**
@@ -265,10 +300,8 @@ function readView(bytes: Buffer): ArrayBufferView {
 /** Reads a byte string into its own memory, so that the value does not keep a block alive. */
 function readBytes(bytes: Buffer): ArrayBuffer {
   const count = readCount(bytes);
-  const copy = new Uint8Array(count);
-  copy.set(bytes.subarray(position, position + count));
   position += count;
-  return copy.buffer;
+  return new Uint8Array(new Uint8Array(bytes.buffer, bytes.byteOffset + position - count, count)).buffer;
 }
 
 function readString(bytes: Buffer): string {

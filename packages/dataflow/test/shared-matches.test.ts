@@ -1,0 +1,158 @@
+/** Joins whose functions modify the objects that matches share, compared with nested loops that copy each match. */
+import { count, type Input, type Rows } from "@fanfold/job";
+import { afterEach, expect, it, vi } from "vitest";
+import { seeds } from "../../../test/sweeps.js";
+import { randomOf } from "./random-numbers.js";
+import { range, run } from "./small-runs.js";
+
+afterEach(() => void vi.unstubAllEnvs());
+
+const partOf = (n: number) => ({
+  list: [n, n + 0.5] as number[] & { seen?: number },
+  inner: { n, text: "a" },
+  day: new Date(n),
+  vector: Float32Array.of(n),
+  names: new Map([["n", n]]),
+});
+type Part = ReturnType<typeof partOf>;
+type Row = { side: number; k: number; id: number };
+type Match = { a: number; b: number; left: Part; right: Part; tags?: number[] };
+
+const shown = ({ list, inner, day, vector, names }: Part) =>
+  JSON.stringify([list, list.seen, inner, +day, vector[0], [...names]]);
+const changes: readonly ((part: Part) => unknown)[] = [
+  ({ list }) => list.push(1),
+  ({ list }) => Object.assign(list, { seen: (list.seen ?? 0) + 1 }),
+  ({ inner }) => inner.n++,
+  ({ inner }) => Reflect.deleteProperty(inner, "text"),
+  ({ inner }) => Object.assign(inner, { text: "b" }),
+  ({ day }) => day.setTime(+day + 1),
+  ({ vector }) => vector.fill(-1),
+  ({ names }) => names.clear(),
+  ({ list }) => list.pop()!.toFixed(),
+];
+const times: readonly ((match: Match) => boolean)[] = [
+  () => true,
+  ({ a, b }) => (a * 31 + b) % 499 === 7,
+  ({ a }) => a % 200 > 190,
+  ({ a }) => a === 590,
+];
+
+const leftOf = (rows: Input<Row>) =>
+  rows.filter(({ side }) => side === 0).map(({ k, id }) => ({ k, a: id, left: partOf(id) }));
+const rightOf = (rows: Input<Row>) =>
+  rows.filter(({ side }) => side === 1).map(({ k, id }) => ({ k, b: id, right: partOf(id), tags: [id] }));
+const joins: readonly ((rows: Input<Row>) => Rows<Match>)[] = [
+  (rows) => leftOf(rows).joinOn(rightOf(rows), "k"),
+  (rows) => leftOf(rows).joinOn(rightOf(rows).broadcast(), "k"),
+  (rows) =>
+    leftOf(rows)
+      .map((row) => structuredClone(row))
+      .joinOn(rightOf(rows).broadcast(), "k"),
+  (rows) => rightOf(rows).joinOn(leftOf(rows), "k"),
+  (rows) =>
+    leftOf(rows)
+      .keyBy(({ k }) => k)
+      .join(
+        "both",
+        rightOf(rows).keyBy(({ k }) => k),
+      )
+      .map(([, [left, right]]) => ({ ...left, ...right })),
+];
+
+function tableOf(keys: number, rightsPerKey: number): Row[] {
+  return [600, keys * rightsPerKey].flatMap((rows, side) =>
+    range(rows).map((id) => ({ side, k: id % keys, id })),
+  );
+}
+
+function matchesOf(table: readonly Row[]): Match[] {
+  const [lefts, rights] = [0, 1].map((own) => table.filter(({ side }) => side === own));
+  return lefts!.flatMap(({ k, id: a }) =>
+    rights!.flatMap(({ k: other, id: b }) =>
+      k === other ? { a, b, left: partOf(a), right: partOf(b) } : [],
+    ),
+  );
+}
+
+it.each(seeds({ sample: 40, full: 600 }))(
+  "gives each match its own objects, however rarely they are modified: seed %i",
+  async (seed) => {
+    const random = randomOf(seed);
+    const pick = <T>(all: readonly T[]): T => all[random(all.length)]!;
+    const [change, isDue, join, side] = [
+      pick(changes),
+      pick(times),
+      pick(joins),
+      pick(["left", "right"] as const),
+    ];
+    const table = tableOf(pick([1, 3, 40]), pick([1, 4, 4]));
+    const use = (match: Match): string => {
+      if (isDue(match)) change(match[side]);
+      return shown(match.left) + shown(match.right);
+    };
+    vi.stubEnv("FANFOLD_OFF", pick(["", "", "", "generated-code", "shared-matches"]));
+    const { outputs } = await run(
+      table,
+      (rows) => {
+        const texts = join(rows).map((match) => use(match));
+        return {
+          texts,
+          counted: texts
+            .map((text) => ({ text }))
+            .groupBy("text", { n: count() })
+            .flatMap(({ text, n }) => range(n).map(() => text)),
+        };
+      },
+      {
+        partitions: 1 + random(2),
+        splitRecords: 1_000,
+        memoryBytes: pick([100_000, 2 ** 26, 2 ** 26]),
+        skipBadRecords: pick([0, 0, 5]),
+      },
+    );
+    const expected = matchesOf(table).map(use).sort();
+    expect([outputs["texts"]!.toSorted(), outputs["counted"]!.toSorted()]).toEqual([expected, expected]);
+  },
+);
+
+it.each(range(joins.length))(
+  "shares objects in join %i, and repeats a task only once, for a late change",
+  async (n) => {
+    const table = tableOf(3, 4);
+    const workOf = async (change: (match: Match, previous: Match | undefined) => unknown) => {
+      const objects = new Set<object>();
+      let calls = 0;
+      const plan = (rows: Input<Row>) => {
+        let [number, previous]: [number, Match?] = [0];
+        const use = (match: Match): number => {
+          calls += 1;
+          objects.add(match.tags!);
+          change(match, previous);
+          previous = match;
+          return number++;
+        };
+        return { numbers: joins[n]!(rows).map((match) => use(match)) };
+      };
+      const { outputs } = await run(table, plan, {
+        partitions: 1,
+        splitRecords: 1_000,
+        memoryBytes: 2 ** 26,
+      });
+      expect(outputs["numbers"]).toEqual(range(2_400));
+      return { runs: Math.ceil(calls / 2_400), isShared: objects.size < 400 };
+    };
+    expect(await workOf(() => undefined)).toEqual({ runs: 1, isShared: true });
+    expect(await workOf((match) => Object.assign(match, { score: 1 }))).toEqual({ runs: 1, isShared: true });
+    expect(await workOf(({ right }) => right.list.reverse())).toEqual({ runs: 1, isShared: false });
+    // Four reversals cancel out.
+    expect(await workOf(({ a, left }) => a === 590 && left.list.reverse())).toEqual({
+      runs: 2,
+      isShared: false,
+    });
+    expect(await workOf(({ a }, kept) => kept?.a === 590 && a !== 590 && kept.left.list.push(1))).toEqual({
+      runs: 2,
+      isShared: false,
+    });
+  },
+);
