@@ -3,6 +3,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { againstTable, measureAgainst } from "./against.js";
+import { measureAlgorithms } from "./algorithms.js";
 import { parseSize } from "./byte-sizes.js";
 import type { Contender } from "./contender.js";
 import { type ContestResult, runContest } from "./contest.js";
@@ -77,6 +78,9 @@ async function bench(options: BenchOptions): Promise<number> {
       return 0;
     case "delta":
       console.log(await measureDelta(options, progress));
+      return 0;
+    case "algorithms":
+      console.log(await measureAlgorithms(options, progress));
       return 0;
     case "loop":
       console.log(await measureLoop(options));
