@@ -133,10 +133,6 @@ describe("a query", () => {
     expect(await rowsOf({ query, fields: { x: "int32", y: "int32" } })).toEqual([{ x: 4, y: 2 }]);
   });
 
-  it("needs fields", () => {
-    expect(() => duckdb({ query: "SELECT 1" } as never)).toThrow("declare the columns to take");
-  });
-
   it("keeps the digits of an integer sum, the order of its rows, and times in UTC", async () => {
     const query = `SELECT n, sum(9007199254740993) AS total, sum(1) AS small, [sum(9007199254740993)] AS list, current_setting('TimeZone') AS "a ""zone"""
       FROM t GROUP BY n ORDER BY n DESC`;

@@ -150,6 +150,7 @@ describe("rows that several stages need", () => {
 
   it.each<[string, Plan<number>]>([
     ["visibly random", (rows) => split(rows.map((n) => ({ n, lot: Math.random() })))],
+    ["from an unknown helper before a sort", (rows) => split(rows.map((n) => ({ n, lot: draw() })))],
     ["persisted", (rows) => split(rows.map((n) => ({ n, lot: draw() })).persist())],
   ])("are computed once if they are %s, and keep their order", async (_name, plan) => {
     const { outputs } = await run(range(300), plan);
@@ -157,15 +158,19 @@ describe("rows that several stages need", () => {
     expect(outputs["high"]).toEqual(ascending(outputs["high"]));
   });
 
+  const shares = (drawn: Pick<Input<{ n: number; lot: number }>, "map" | "total">) => ({
+    shares: drawn.map(({ lot }, { all }) => lot / all, { all: drawn.total("all", sum("lot")) }),
+  });
+
   it("give a warning if only their values differ, since the result can be right", async () => {
-    const { warnings } = await run(range(300), (rows) => split(rows.map((n) => ({ n, lot: draw() }))));
+    const { warnings } = await run(range(300), (rows) => shares(rows.map((n) => ({ n, lot: draw() }))));
     expect(warnings).toEqual([expect.stringMatching(/is not deterministic.*Add persist\(\)/)]);
   });
 
   it("fail the job if their counts differ, and the error names the fix", async () => {
     let calls = 0;
     const isKept = () => ++calls > 5;
-    const failure = run(range(300), (rows) => split(rows.filter(isKept).map((n) => ({ n, lot: 0 }))));
+    const failure = run(range(300), (rows) => shares(rows.filter(isKept).map((n) => ({ n, lot: 0 }))));
     await expect(failure).rejects.toMatchObject({
       message: expect.stringMatching(/map\(\) after "rows".* not deterministic.*persist\(\)/),
       details: { reason: "notDeterministic" },
