@@ -156,3 +156,34 @@ it.each(range(joins.length))(
     });
   },
 );
+
+type Marked = { k: number; id: number; inner: object; vector: Float32Array; long: number[] };
+const mark = Symbol("mark");
+
+it.each<readonly [string, (row: Marked) => unknown, (row: Marked) => boolean]>([
+  ["a symbol", ({ inner }) => Reflect.set(inner, mark, 1), ({ inner }) => mark in inner],
+  [
+    "a hidden field",
+    ({ inner }) => Object.defineProperty(inner, "h", { value: 1 }),
+    ({ inner }) => "h" in inner,
+  ],
+  ["freezing", ({ inner }) => Object.freeze(inner), ({ inner }) => Object.isFrozen(inner)],
+  ["a field of a typed array", ({ vector }) => Reflect.set(vector, "h", 1), ({ vector }) => "h" in vector],
+  ["an element of a long array", ({ long }) => long.fill(-1, 177, 178), ({ long }) => long[177] === -1],
+])("keeps %s from later matches", async (_what, change, isChanged) => {
+  const table = range(800).map((id) => ({
+    k: 1,
+    id,
+    inner: {},
+    vector: Float32Array.of(1),
+    long: range(id === 0 ? 300 : 0),
+  }));
+  const { outputs } = await run(table, (rows) => ({
+    changed: rows
+      .select("k", "id")
+      .joinOn(rows.filter(({ id }) => id === 0).drop("id"), "k")
+      .filter((row) => (row.id !== 500 || Boolean(change(row))) && isChanged(row))
+      .select("id"),
+  }));
+  expect(outputs["changed"]).toEqual([{ id: 500 }]);
+});

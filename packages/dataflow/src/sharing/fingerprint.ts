@@ -1,4 +1,5 @@
 /** A hash of everything in a value that a function can modify. It shows a change without the memory for a copy. */
+import { isDeepStrictEqual } from "node:util";
 import { fieldsBesideElements } from "@fanfold/job";
 import { isLiteral, partsOf } from "./object-parts.js";
 
@@ -46,6 +47,21 @@ export class Fingerprinter {
 
   #addObject(value: object, depth: number): void {
     this.bytes += objectBytes;
+    this.#mix(Number(Object.isExtensible(value)));
+    if (ArrayBuffer.isView(value)) {
+      // This finds added fields without listing all indices.
+      this.#mix(
+        Number(
+          "subarray" in value &&
+            value.byteLength > 0 &&
+            isDeepStrictEqual(value, (value as Uint8Array).subarray()),
+        ),
+      );
+    } else {
+      this.#mix(Object.getOwnPropertySymbols(value).length);
+      if (!Array.isArray(value))
+        this.#mix(2 * Object.getOwnPropertyNames(value).length + Number(isLiteral(value)));
+    }
     if (Array.isArray(value)) {
       this.#mix(-2);
       this.bytes += 8 * value.length;
@@ -60,6 +76,8 @@ export class Fingerprinter {
       }
     } else if (ArrayBuffer.isView(value)) {
       const { buffer, byteOffset, byteLength } = value;
+      // A buffer that was transferred cannot be viewed.
+      if (byteLength === 0) return;
       const words =
         (byteOffset | byteLength) & 3
           ? new Uint8Array(buffer, byteOffset, byteLength)

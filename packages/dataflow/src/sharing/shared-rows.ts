@@ -37,6 +37,8 @@ const savedPartsMax = 2 ** 16;
  * saved.
  */
 const wideParts = 1024;
+/** The same for all objects of a match, where it covers embeddings. Only joins whose functions modify something pay for it. */
+const matchParts = 16 * 1024 + 1;
 
 /**
  * Which objects of a row are copied before a consumer gets it. `outer` leaves out plain objects that are
@@ -80,6 +82,7 @@ export class SharedRows {
   readonly #copied: Copied;
   readonly #isPlain: boolean;
   readonly #warning: string;
+  readonly #alwaysSaved: number;
   #costOfLarge: WeakMap<object, number> | undefined;
   /** The uncopied objects that consumers have modified, with their properties before and after. */
   #modified: WeakMap<object, readonly [before: Parts, after: Parts]> | undefined;
@@ -89,7 +92,8 @@ export class SharedRows {
   #byTarget: Map<object, Saved> | undefined;
 
   /** @param warning the warning to give if a consumer modifies an object that other consumers have too */
-  constructor(copied: Copied, isPlain: boolean, warning: string) {
+  constructor(copied: Copied, isPlain: boolean, warning: string, alwaysSaved = 0) {
+    this.#alwaysSaved = alwaysSaved;
     this.#isPlain = isPlain;
     this.#copied = copied;
     this.#warning = warning;
@@ -212,7 +216,7 @@ export class SharedRows {
     const isPartial = cost >= savedPartsMax;
     let parts = isPartial ? firstPartsOf(target) : partsOf(target, this.#isPlain);
     const isDeep = this.#saved.length >= largeParts;
-    if (isDeep || parts.length >= (isLiteral(target) ? wideParts : largeParts)) {
+    if (isDeep || parts.length >= Math.max(this.#alwaysSaved, isLiteral(target) ? wideParts : largeParts)) {
       this.#costOfLarge ??= new WeakMap();
       this.#costOfLarge.set(
         target,
@@ -376,6 +380,7 @@ export function sharedAmong(consumers: "branches" | "matches", isPlain: boolean 
     isPlain === true ? "all" : "outer",
     isPlain === true,
     `A function has modified a class instance or a nested object that an earlier function returned. Other ${consumers} share that object, and those that have kept it see the change. Copy it before you modify it.`,
+    consumers === "matches" ? matchParts : 0,
   );
 }
 
