@@ -108,7 +108,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
           ),
       };
     const guard = at.task.guardMatches(step);
-    const matchAt = table.sharedRows?.(guard) ?? ((entry: number) => table.row(entry));
+    const matchAt = table.sharedRows?.(guard, at.task.memory.open()) ?? ((entry: number) => table.row(entry));
     // All matches of one row share its values.
     const isShared = at.mayBeModified && !table.isUnique;
     const next = isShared ? copying(given, guard, at) : given;

@@ -1,6 +1,6 @@
 /** The rows of one side of a join, by key. */
 
-import type { Column } from "@fanfold/records";
+import type { Column, Reservation } from "@fanfold/records";
 import {
   copyBytes,
   DecodedColumn,
@@ -34,7 +34,7 @@ export interface JoinTable {
   next(entry: number): number;
   row(entry: number): unknown;
   /** Returns a replacement for `row` that gives all matches of one task the same objects, while the guard allows it. */
-  sharedRows?(guard: MatchGuard): (entry: number) => unknown;
+  sharedRows?(guard: MatchGuard, memory: Reservation): (entry: number) => unknown;
   /**
    * Returns the rows as `width` columns, each indexed by entry number. Returns `undefined` unless all rows
    * are arrays that contain no objects.
@@ -119,7 +119,7 @@ export class MemoryTable implements JoinTable {
     return this.#rows[entry] ?? this.#decode(entry);
   }
 
-  sharedRows(guard: MatchGuard): (entry: number) => unknown {
+  sharedRows(guard: MatchGuard, memory: Reservation): (entry: number) => unknown {
     // For each entry, its row or the number of its matches so far.
     let kept: unknown[] | undefined;
     return (entry) => {
@@ -132,6 +132,7 @@ export class MemoryTable implements JoinTable {
       else if ((known as number) < unsharedMatches) kept[entry] = (known as number) + 1;
       else if (guard.bufferedBytes < 2 * this.#bytesMax) {
         guard.watchBuffered(row);
+        memory.resize(guard.bufferedBytes);
         kept[entry] = row;
       }
       return row;

@@ -8,7 +8,7 @@ import { FanfoldError } from "@fanfold/job";
 import { Fingerprinter } from "./fingerprint.js";
 import { isObject } from "./object-parts.js";
 
-/** What a task does if a shared object was modified. With `copies`, it shares none. */
+/** A task's response to a modified shared object. With `copies`, it shares none. */
 export type Sharing = "restarts" | "fails" | "copies";
 
 export interface GuardedStep {

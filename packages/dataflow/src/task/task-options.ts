@@ -28,7 +28,7 @@ export interface TaskInputs extends Partitioning {
   readonly canFallBack?: boolean | undefined;
 }
 
-/** What the tasks of one job pass on within a process. */
+/** The state that the tasks of one job share within a process. */
 interface JobState {
   readonly jobId: string;
   readonly loopInputs: LoopInputs;

@@ -172,9 +172,9 @@ export class StagingTables {
     if (problem !== undefined) throw new PostgresError(problem);
     if (table.keyCollations.size === 0 || table.newer !== undefined) return;
     // Only a warning, because a job may change the spelling of a key by deleting the old one.
-    const doubt = await this.#keyProblem(name, table, collatedKeysOf(table));
-    if (doubt !== undefined)
-      warnJob(`postgresSink: ${doubt} by its collation; use newer to choose between them`);
+    const collision = await this.#keyProblem(name, table, collatedKeysOf(table));
+    if (collision !== undefined)
+      warnJob(`postgresSink: ${collision} by its collation; use newer to choose between them`);
   }
 
   async #keyProblem(name: string, table: TargetTable, keys: string): Promise<string | undefined> {
