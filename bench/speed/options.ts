@@ -132,7 +132,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   clicks            16 queries in the shapes of ClickBench, with DuckDB and Spark SQL; needs duckdb
   events            seven queries on nested JSON like that of GH Archive, with DuckDB and a plain Node program; needs duckdb
   documents         filters, exact and MinHash deduplication, and a shuffle of texts, with a plain Node program; needs duckdb
-  algorithms        six jobs with the user's own algorithms, against plain scripts; takes --scale
+  algorithms        six jobs with the user's own algorithms, against plain scripts; takes --scale, and runs them with --checkout if given
   loop              one round of a loop on ten keys, against a job without rounds
   bound             an executor's peak with --memory 16M: a wide read, a join before a grouping, eight outputs; needs duckdb
   timeline JOB      which slot was busy when, and for how much of the time: words, words-kernel, sort-fixed, …

@@ -52,7 +52,7 @@ export interface SaveResult {
  * Each call is a new run, in which a function is called at most once for each row, in the order of the rows. Inside a
  * job, these methods throw `JOB_API_IN_JOB`.
  */
-export interface Runnable<T> {
+export interface Runnable<T> extends AsyncIterable<T> {
   /**
    * Runs the chain, and returns all rows. A value, such as a `total`, is one row.
    *
@@ -69,7 +69,6 @@ export interface Runnable<T> {
    * for await (const n of from(range(1e12)).iterate({ signal: AbortSignal.timeout(60_000) })) if (n === 5) break;
    */
   iterate(options?: ChainOptions): AsyncIterableIterator<T>;
-  [Symbol.asyncIterator](): AsyncIterableIterator<T>;
   /**
    * Prints the first rows as a table; 20 by default.
    *
