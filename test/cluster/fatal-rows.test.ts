@@ -46,6 +46,24 @@ it.each(["sorted", "counted", "joined", "mapBatches"])("skips a row that crashes
   );
 });
 
+it("finds a row that crashes after a call that never returns", async () => {
+  const { exitCode, stderr } = await run(
+    "hangsFirst",
+    ["crash1", "crash2"],
+    "--skip-bad-records",
+    "2",
+    "--max-attempts",
+    "1",
+  );
+  expect(exitCode, stderr).toBe(0);
+  expect(done()).toEqual(sound);
+  expect(
+    skipped()
+      .map(({ code }) => code)
+      .sort(),
+  ).toEqual(["EXECUTOR_EXITED", "TASK_STALLED"]);
+});
+
 it.each(["sorted", "mapAsync"])("names the row that crashes if it may not be skipped: %s", async (step) => {
   const { exitCode, stderr } = await run(step, ["crash"], "--max-attempts", "3");
   expect(exitCode).toBe(1);

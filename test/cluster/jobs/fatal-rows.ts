@@ -32,6 +32,18 @@ export default definePipeline({
       counted: () => pairs.reduce("count", count()).map(([name]) => decode(name)),
       joined: () => pairs.join("join", pairs).map(([name]) => decode(name)),
       mapAsync: () => names.mapAsync("decode", async (name) => decode(await name), calls),
+      // Whichever of two rows is called first never returns, and the other one crashes.
+      hangsFirst: () =>
+        names.mapAsync(
+          "decode",
+          async (name) => {
+            if (!name.startsWith("crash")) return name;
+            const first = `${params["dir"]}/first`;
+            if (!existsSync(first)) writeFileSync(first, name);
+            return readFileSync(first, "utf8") === name ? new Promise<string>(() => undefined) : decode(name);
+          },
+          calls,
+        ),
       mapBatches: () => names.mapBatches("decode", (batch) => batch.map(decode), { ...calls, size: 8 }),
     };
     return { done: steps[params["step"] as keyof typeof steps]().write(textLines()) };

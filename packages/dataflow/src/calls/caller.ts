@@ -214,7 +214,10 @@ export class Caller<Row extends CallRow> {
     const timeOut = (): void => {
       const error = new DOMException(`the call took more than ${policy.timeoutMs} ms`, "TimeoutError");
       hasTimedOut = true;
-      this.#afterTimeout(() => end(() => this.#failed(call, error)));
+      // A suspect's call must really end before the next begins, or no row would be alone at the next death.
+      this.#afterTimeout(this.#suspects.has(call.rows[0]!) ? settled : undefined, () =>
+        end(() => this.#failed(call, error)),
+      );
       TryContext.abort(context, error);
     };
     const timer = policy.timeoutMs === undefined ? undefined : this.#after(policy.timeoutMs, timeOut);
@@ -227,7 +230,9 @@ export class Caller<Row extends CallRow> {
       erase?.();
       if (!hasTimedOut) end(outcome);
     };
-    new Promise((resolve) => resolve(run(policy.size === undefined ? rows[0] : batch, context))).then(
+    const settled = new Promise((resolve) =>
+      resolve(run(policy.size === undefined ? rows[0] : batch, context)),
+    ).then(
       (returned) => settle(() => this.#returned(call, inOrderOfRows(returned, batch, rows, run))),
       (thrown: unknown) => settle(() => this.#failed(call, thrown)),
     );
@@ -235,18 +240,20 @@ export class Caller<Row extends CallRow> {
 
   /**
    * A blocked native call keeps its thread of Node's pool. Once all are taken, sound rows time out too. So a
-   * timeout counts only when the pool has answered; if it never does, the worker replaces the process.
+   * timeout counts only when the pool has answered, after `awaited`; if it never does, the worker replaces the process.
    */
-  #afterTimeout(fail: () => void): void {
+  #afterTimeout(awaited: Promise<void> | undefined, fail: () => void): void {
     if (this.#parts.watch === undefined) {
       fail();
       return;
     }
     this.#held += 1;
-    access(process.execPath, () => {
-      this.#held -= 1;
-      fail();
-    });
+    void Promise.resolve(awaited).then(() =>
+      access(process.execPath, () => {
+        this.#held -= 1;
+        fail();
+      }),
+    );
   }
 
   #returned(call: Call<Row>, returned: unknown): void {
