@@ -22,7 +22,7 @@ import { type BenchOptions, isChosen, parseOptions, usage } from "./options.js";
 import { parquetSuite } from "./parquet-suites.js";
 import { measureRounds, roundsTable } from "./rounds.js";
 import { measureScale, scaleTable } from "./scale.js";
-import { measureSwitches } from "./switches.js";
+import { measureSavings, measureSwitches } from "./switches.js";
 import { contestText, markdownTable, type Table } from "./table.js";
 import { targets } from "./targets.js";
 import { headlineTable, targetsTable } from "./targets-table.js";
@@ -95,6 +95,9 @@ async function bench(options: BenchOptions): Promise<number> {
       return kernels(options);
     case "switches":
       return measureSwitches(options, progress);
+    case "savings":
+      console.log(await measureSavings(options, progress));
+      return 0;
     case "peers":
       return report(await runWorks(workNames, options), options, targetsTable);
     case "headline":

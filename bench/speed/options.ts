@@ -55,6 +55,7 @@ export type Verb =
   | "keys"
   | "kernels"
   | "switches"
+  | "savings"
   | "scale"
   | "memory"
   | "clicks"
@@ -94,6 +95,7 @@ export const verbs: readonly Verb[] = [
   "keys",
   "kernels",
   "switches",
+  "savings",
   "scale",
   "memory",
   "clicks",
@@ -127,6 +129,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   keys              more than 2^24 different keys in one partition: spilled, and right
   kernels           each kernel's work, with it and without, by CPU time
   switches          what each name of FANFOLD_OFF saves on the work that it is for; needs duckdb and tpchgen-cli
+  savings           what the names of FANFOLD_OFF that --only chooses save in whole suites; needs the same
   scale             fanfold with 1 and 2 workers, job by job
   memory            fanfold's peak memory at --size (512M) and at ten times as much, job by job
   clicks            16 queries in the shapes of ClickBench, with DuckDB and Spark SQL; needs duckdb

@@ -6,7 +6,7 @@ import { commandIn, jobFile, repositoryRoot } from "./contender.js";
 import { type DataKind, dataFile } from "./data/data-file.js";
 import { type BenchOptions, isChosen } from "./options.js";
 import { suiteData } from "./parquet-suites.js";
-import { pythonOf, statementOf } from "./query-suite.js";
+import { pythonOf, queryNames, statementOf } from "./query-suite.js";
 import { runCommand } from "./run-command.js";
 import { ratioOf, spreadOf } from "./statistics.js";
 import { markdownTable } from "./table.js";
@@ -74,6 +74,43 @@ export async function measureSwitches(options: BenchOptions, onRun: (text: strin
     markdownTable(["switch", "work", "s", "off: s", "saved", "CPU s", "off: CPU s", "saved"], rows),
   );
   return areSame ? 0 : 1;
+}
+
+const queriesOf = (kind: "h2o" | "clicks" | "tpch", count: number): readonly Work[] =>
+  queryNames(count).map((name): Work => `${kind} ${name}`);
+
+const suites: Readonly<Record<string, readonly Work[]>> = {
+  "CSV and JSON": [
+    "stations csv",
+    "stations csv-kernel",
+    "json json-user",
+    "json json-kernel",
+    "events events/q03",
+  ],
+  "word counts": ["zipf words", "zipf words-user", "zipf words-kernel"],
+  "db-benchmark": queriesOf("h2o", 15),
+  "page views": queriesOf("clicks", 16),
+  "TPC-H": queriesOf("tpch", 22),
+};
+
+/** Returns a table of the share of CPU time that each chosen optimization saves in whole suites. */
+export async function measureSavings(options: BenchOptions, onRun: (text: string) => void): Promise<string> {
+  const names = ["", ...switches.filter((each) => isChosen(each, options.only))];
+  const rows: string[][] = [];
+  for (const [suite, all] of Object.entries(suites)) {
+    const seconds = names.map(() => 0);
+    for (const [index, work] of all.entries()) {
+      const words = wordsOf(work, options, onRun);
+      for (let turn = index; turn < index + names.length * options.repeats; turn += 1) {
+        const at = turn % names.length;
+        const { cpuSeconds } = await run(words, names[at]!, options);
+        onRun(`${work}, FANFOLD_OFF=${names[at]}: ${cpuSeconds.toFixed(2)} CPU s`);
+        seconds[at]! += cpuSeconds;
+      }
+    }
+    rows.push([suite, ...seconds.slice(1).map((off) => `${Math.round(100 * (1 - seconds[0]! / off))} %`)]);
+  }
+  return markdownTable(["saved", ...names.slice(1)], rows);
 }
 
 interface Run {

@@ -176,6 +176,10 @@ function perhapsModified(rows: job.Rows<unknown>, { random }: Scope): Rows["pair
   );
 }
 
+function lengthen(values: readonly unknown[]): void {
+  for (const value of values) if (Array.isArray(value)) value.push(1);
+}
+
 const rowSteps: readonly Maker[] = [
   (from, { random }) => {
     const kinds = random(3);
@@ -429,11 +433,13 @@ const flatSteps: readonly Maker[] = [
       on as never,
       kind,
     ) as Flat;
+    const every = [0, 0, 1, 5][random(4)]!;
     const modifying = joined.map((row) => {
-      for (const value of [row["v"], row["other v"]]) if (Array.isArray(value)) value.push(1);
-      return { k: row["k"], v: digest([row["v"], row["other v"]]) };
+      const both = [row["v"], row["other v"]];
+      if (digest(both) % every === 0) lengthen(both);
+      return { k: row["k"], v: digest(both) };
     });
-    return shuffled(unflat(random(2) === 0 ? joined : modifying));
+    return shuffled(unflat(every === 0 ? joined : modifying));
   },
   (from, scope) => {
     const sign = (): string => (scope.random(2) === 0 ? "" : "-");
