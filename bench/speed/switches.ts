@@ -37,7 +37,6 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "undecoded-pairs": ["sort sort-fixed"],
   "column-loops": ["tpch q01"],
   "decoded-columns": ["h2o q10", "h2o q15"],
-  "typed-rows": ["h2o q10", "own sorted-groups"],
   "direct-encoding": ["h2o q15"],
   "dictionary-memo": ["h2o q02", "tpch q01"],
   "column-output": ["h2o q12"],
@@ -48,7 +47,6 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "loop-inputs": [],
   "parquet-paths": ["stored q07"],
   "json-paths": ["events events/q01"],
-  "recalled-texts": ["stations csv", "json json-user"],
   "text-bytes": ["clicks q15"],
 };
 

@@ -9,7 +9,6 @@ export default definePipeline({
   name: "switch-works",
   inputs: { grouped, x, lineitem },
   plan({ grouped, x, lineitem }, { params }) {
-    const groups = () => x.groupBy(["id3"], { rows: count(), v1: sum("v1") });
     const byTime = { by: "id6", order: "v3" } as const;
     const works = {
       top: () => grouped.orderBy(["-v3"]).limit(100),
@@ -18,7 +17,6 @@ export default definePipeline({
           .window(byTime, { total: running(sum("v1")) })
           .window(byTime, { highest: running(max("v2")) })
           .write(parquet()),
-      "sorted-groups": () => groups().orderBy(["-v1"]).write(parquet()),
       summed: () =>
         x
           .keyBy(

@@ -13,7 +13,6 @@ import { dataflow } from "./dataflow-classes.js";
 import type { Round, RoundMaker } from "./kernel-work.js";
 
 type Source = RecordSource;
-type KernelCalls = InstanceType<typeof dataflow.Kernel>["calls"];
 type Batch = RecordBatch;
 
 const partitions = 4;
@@ -86,31 +85,6 @@ export function withoutKernels(source: Source): Source {
       }
     },
   };
-}
-
-/** A source as it is, for attempts with kernels that know no text again. */
-export function withoutRecall(source: Source): Source {
-  replaceKernelCalls((calls) => ({
-    // Reporting no hits makes the reader bypass the dictionary for most batches.
-    recallTexts(...given) {
-      calls.recallTexts(...given);
-      return 0;
-    },
-  }));
-  return source;
-}
-
-/** Replaces some calls of all kernels that this process creates from now on. */
-export function replaceKernelCalls(replaced: (calls: KernelCalls) => Partial<KernelCalls>): void {
-  const webAssembly = Reflect.get(globalThis, "WebAssembly") as {
-    Instance: new (...given: never[]) => object;
-  };
-  webAssembly.Instance = new Proxy(webAssembly.Instance, {
-    construct(instance, given): object {
-      const { exports: calls } = Reflect.construct(instance, given);
-      return { exports: { ...calls, ...replaced(calls) } };
-    },
-  });
 }
 
 /** What a job's maps leave for one partition, of a file in so many splits. */

@@ -1,4 +1,3 @@
-import { columnWorks } from "./column-works.js";
 import { jobWorks } from "./job-works.js";
 import type { KernelWork } from "./kernel-work.js";
 import { mapWorks } from "./map-works.js";
@@ -12,6 +11,5 @@ export const kernelWorks: readonly KernelWork[] = [
   ...tableWorks,
   ...sortWorks,
   ...reduceWorks,
-  ...columnWorks,
   ...jobWorks,
 ];

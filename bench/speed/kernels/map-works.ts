@@ -10,11 +10,10 @@ import {
   jsonLines,
   keyBy,
   pick,
-  splitFields,
   sum,
   words,
 } from "fanfold";
-import { mapRounds, withoutBlocks, withoutKernels, withoutNumbers, withoutRecall } from "./attempts.js";
+import { mapRounds, withoutBlocks, withoutKernels, withoutNumbers } from "./attempts.js";
 import type { KernelInput, KernelWork } from "./kernel-work.js";
 
 type Source = RecordSource;
@@ -34,12 +33,6 @@ const countWords = defineJob({ name: "count", input: words(), map: countEach(), 
 const mapAccess = (access: Access, emit: Emit<readonly [string, number], number>): void =>
   emit([access.path, access.status], access.bytes * 8);
 const readJson = defineJob({ name: "json", input: jsonLines({ fields }), map: mapAccess, ...sums });
-
-/** Method, status and path. */
-const missesOf = { delimiter: ",", fields: [1, 3, 2] } as const;
-const mapMiss = ([method, status, path]: readonly [string, string, string], emit: WordEmit): void => {
-  if (method === "GET" && status === "404") emit(path, 1);
-};
 
 export const mapWorks: readonly KernelWork[] = [
   mapWork({
@@ -90,13 +83,6 @@ export const mapWorks: readonly KernelWork[] = [
     job: defineJob({ ...readJson, input: csv({ fields }) }),
     input: "csv",
     without: withoutKernels,
-  }),
-  mapWork({
-    name: "recallTexts",
-    about: "strings of splitFields() that repeat, for a map function, or made again each time",
-    job: defineJob({ name: "fields", input: splitFields(missesOf), map: mapMiss, ...sums }),
-    input: "csv",
-    without: withoutRecall,
   }),
   mapWork({
     name: "foldColumns",

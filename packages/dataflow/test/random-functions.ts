@@ -134,3 +134,7 @@ export function someBranches(
   const [all, first] = [[a, b, c, rest], random(4)];
   return [...all.slice(first), ...all.slice(0, first)];
 }
+
+export function lengthen(values: readonly unknown[]): void {
+  for (const value of values) if (Array.isArray(value)) value.push(1);
+}

@@ -14,7 +14,7 @@ import {
   type Value,
 } from "@fanfold/job";
 import { type ModelInputs, textOf } from "./plain-interpreter.js";
-import { branches, inReusedList, keepingAggregator, someBranches } from "./random-functions.js";
+import { branches, inReusedList, keepingAggregator, lengthen, someBranches } from "./random-functions.js";
 import { type Random, randomOf } from "./random-numbers.js";
 
 // No number equals a bigint: which of the two wins a tie would depend on an order that is not promised.
@@ -174,10 +174,6 @@ function perhapsModified(rows: job.Rows<unknown>, { random }: Scope): Rows["pair
       return Object.assign(pair, { 1: digest(pair) });
     }),
   );
-}
-
-function lengthen(values: readonly unknown[]): void {
-  for (const value of values) if (Array.isArray(value)) value.push(1);
 }
 
 const rowSteps: readonly Maker[] = [

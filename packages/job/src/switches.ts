@@ -1,5 +1,5 @@
 /**
- * The names of all optimizations. `FANFOLD_OFF=top-n,typed-rows` turns some off. The rows of a result are the
+ * The names of all optimizations. `FANFOLD_OFF=top-n,kernels` turns some off. The rows of a result are the
  * same either way: the random tests draw from this list, and `pnpm bench switches` prints what each one gains.
  */
 import { FanfoldError } from "./errors/fanfold-error.js";
@@ -28,7 +28,6 @@ export const switches = [
   "undecoded-pairs",
   "column-loops",
   "decoded-columns",
-  "typed-rows",
   "direct-encoding",
   "dictionary-memo",
   "column-output",
@@ -39,11 +38,13 @@ export const switches = [
   // The readers.
   "json-paths",
   "parquet-paths",
-  "recalled-texts",
   "text-bytes",
 ] as const;
 
 export type Switch = (typeof switches)[number];
+
+/** Names of optimizations that a release had. They are accepted, and have no effect. */
+const removed: readonly string[] = ["typed-rows", "recalled-texts"];
 
 const holder = globalThis as { process?: { env: Readonly<Record<string, string | undefined>> } };
 
@@ -51,7 +52,7 @@ const holder = globalThis as { process?: { env: Readonly<Record<string, string |
 export function switchedOff(): readonly string[] {
   const { FANFOLD_OFF = "", FANFOLD_KERNELS, FANFOLD_ANALYSIS } = holder.process?.env ?? {};
   const names = FANFOLD_OFF === "" ? [] : FANFOLD_OFF.split(/[\s,]+/).filter((name) => name !== "");
-  const unknown = names.find((name) => !switches.includes(name as Switch));
+  const unknown = names.find((name) => !switches.includes(name as Switch) && !removed.includes(name));
   if (unknown !== undefined)
     throw new FanfoldError(
       "USAGE",

@@ -80,7 +80,6 @@ export {
   returnKernel,
   takeKernel,
 } from "./kernel/kernel.js";
-export { TypedColumns, type TypedField, typedRowsMax, typedTextBytesMax } from "./kernel/typed-columns.js";
 export {
   blockBytes,
   bufferBytesMax,

@@ -12,7 +12,7 @@ import { columnLoops } from "./row-code.js";
 
 export const decodedRowsMax = 4096;
 /** The rows of a full batch. It leaves room for the rows of one more key. */
-export const batchRows: number = decodedRowsMax - 256;
+const batchRows: number = decodedRowsMax - 256;
 const batchBytes = 2 ** 20;
 
 export abstract class DecodedRows implements PendingRows {
@@ -46,7 +46,9 @@ export abstract class DecodedRows implements PendingRows {
   deliver(rows: number): boolean {
     if (this.count > 0) {
       this.#batch ??= { count: this.count, columns: this.columns() };
-      this.#delivered = this.pass(this.#batch, this.#delivered, Math.min(this.count, this.#delivered + rows));
+      const to = Math.min(this.count, this.#delivered + rows);
+      this.#pass(this.#batch, this.#delivered, to);
+      this.#delivered = to;
       if (this.#delivered < this.count) return false;
     }
     this.#batch = undefined;
@@ -79,8 +81,7 @@ export abstract class DecodedRows implements PendingRows {
     this.bytes += end - start;
   }
 
-  /** Passes on at least the rows `[from, to)`, and returns the end of those that it has passed on. */
-  protected pass(batch: ColumnBatch, from: number, to: number): number {
+  #pass(batch: ColumnBatch, from: number, to: number): void {
     const [loop, position] = [this.#loopFor(batch), this.#position];
     try {
       if (loop !== undefined) loop(batch, from, to, position);
@@ -89,7 +90,6 @@ export abstract class DecodedRows implements PendingRows {
         for (position.index = from; position.index < to; position.index++)
           this.#next.push(rows[position.index]);
       }
-      return to;
     } catch (thrown) {
       this.failed = this.placeOf(batch, position.index);
       throw thrown;

@@ -5,42 +5,30 @@ import { DecodedColumn } from "@fanfold/records";
 import type { KeyCheck } from "../checks/key-check.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { PendingGroups } from "../program/program.js";
-import type { TaskPath } from "../program/task-path.js";
-import { decodedRowsMax, ViewCache } from "./decoded-rows.js";
+import { DecodedRows, decodedRowsMax, ViewCache } from "./decoded-rows.js";
 import type { Operator } from "./row-code.js";
-import { TypedRows } from "./typed-rows.js";
 
 export interface GroupedColumnsOptions {
   readonly fields: readonly string[];
   readonly results: readonly string[];
   /** Whether each key's aggregate is a list of results. If not, it is the step's only result. */
   readonly isList: boolean;
-  /** For each result, how many numbers its state has. Set only if a kernel can compute the results from them. */
-  readonly cells: readonly number[] | undefined;
   readonly keys: KeyCheck;
   /** Converts a part of a group's key back to the value of its field in the result row. */
   restored(part: unknown, index: number, aggregate: unknown): unknown;
 }
 
-export class GroupedColumns extends TypedRows implements PendingGroups {
+export class GroupedColumns extends DecodedRows implements PendingGroups {
   readonly #options: GroupedColumnsOptions;
   readonly #keys: readonly DecodedColumn[];
   readonly #results: readonly DecodedColumn[];
   readonly #views = new ViewCache();
 
-  constructor(options: GroupedColumnsOptions, next: Operator, form: TaskPath["decode"]) {
-    super(next, form, options.cells && "decodeGroups");
+  constructor(options: GroupedColumnsOptions, next: Operator) {
+    super(next);
     this.#options = options;
     this.#keys = options.fields.map(() => new DecodedColumn(decodedRowsMax));
     this.#results = options.results.map(() => new DecodedColumn(decodedRowsMax));
-    this.fields = [
-      ...options.fields.map((name, n) => ({ name, column: this.#keys[n]! })),
-      ...options.results.map((name, n) => ({
-        name,
-        column: this.#results[n]!,
-        cells: options.cells?.[n] ?? 0,
-      })),
-    ];
   }
 
   add(groups: GroupStream, aggregate: unknown): boolean {
@@ -52,12 +40,19 @@ export class GroupedColumns extends TypedRows implements PendingGroups {
     return this.isOn;
   }
 
-  protected override columns(): readonly Column[] {
-    const { fields, keys } = this.#options;
+  protected columns(): readonly Column[] {
+    const { fields, results, keys } = this.#options;
     if (fields.length > 1) keys.seePart([], -1);
     for (const [index, column] of this.#keys.entries())
       for (const part of column.examples(this.count)) keys.seePart(part, fields.length > 1 ? index : -1);
-    return super.columns();
+    const names = [...fields, ...results];
+    return [...this.#keys, ...this.#results].map((column, n) =>
+      column.column(names[n]!, this.count, undefined),
+    );
+  }
+
+  protected clear(): void {
+    for (const column of [...this.#keys, ...this.#results]) column.clear();
   }
 
   protected override placeOf(_batch: ColumnBatch, row: number): PendingGroups["failed"] {

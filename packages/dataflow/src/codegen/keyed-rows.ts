@@ -5,7 +5,6 @@ import { partBytesMax } from "@fanfold/records";
 import type { EmitFunction } from "../program/emitter.js";
 import { LimitedTarget } from "../shuffle/limited-target.js";
 import { RecordBuffer } from "../shuffle/record-buffer.js";
-import { rowsEncoder } from "./encoded-rows.js";
 import { EncodingCode, nameCharsMax } from "./encoding-code.js";
 import type { RunningPlace } from "./operator.js";
 import type { RowOrder } from "./order-key.js";
@@ -64,18 +63,7 @@ export function unkeyedRows(emit: EmitFunction, at: RunningPlace, exchange: Step
   return {
     push: (row) => emit(null, row),
     generate: (row, code) => write("null", row, code),
-    takerOf: encoderOf({ fields: [], descending: [] }, at, exchange),
   };
-}
-
-/** Returns the `takerOf` of an operator that sends whole rows to a shuffle in this order. */
-export function encoderOf(
-  order: RowOrder,
-  { task, stage }: RunningPlace,
-  exchange: StepExchange,
-): Operator["takerOf"] {
-  const target = task.direct[stage.exchanges.indexOf(exchange)];
-  return target instanceof RecordBuffer ? (columns) => rowsEncoder(target, order, columns) : undefined;
 }
 
 /** Returns a function that generates the code to shuffle a row. That code encodes it from its fields where it can. */

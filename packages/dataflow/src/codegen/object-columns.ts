@@ -1,20 +1,20 @@
 /** Buffers the rows of a sort as columns, as long as they are objects with the same fields as the first row. */
 
-import { DecodedColumn, decodeValueAt, encodeValue, valueObject } from "@fanfold/records";
+import { type Column, DecodedColumn, decodeValueAt, encodeValue, valueObject } from "@fanfold/records";
 import type { PendingObjects } from "../program/program.js";
-import type { TaskPath } from "../program/task-path.js";
 import type { RecordView } from "../segment/record-view.js";
-import { decodedRowsMax, ViewCache } from "./decoded-rows.js";
+import { DecodedRows, decodedRowsMax, ViewCache } from "./decoded-rows.js";
 import { encodedCellsMax } from "./encoding-code.js";
-import type { Operator } from "./row-code.js";
-import { TypedRows } from "./typed-rows.js";
 
-export class ObjectColumns extends TypedRows implements PendingObjects {
+interface Field {
+  readonly name: string;
+  readonly encodedName: Uint8Array;
+  readonly column: DecodedColumn;
+}
+
+export class ObjectColumns extends DecodedRows implements PendingObjects {
   readonly #views = new ViewCache();
-
-  constructor(next: Operator, form: TaskPath["decode"]) {
-    super(next, form, "decodeObjects");
-  }
+  #fields: readonly Field[] | undefined;
 
   add(record: RecordView): boolean {
     if (!this.isOn) return false;
@@ -25,18 +25,25 @@ export class ObjectColumns extends TypedRows implements PendingObjects {
     return this.isOn;
   }
 
+  protected columns(): readonly Column[] {
+    return this.#fields!.map(({ name, column }) => column.column(name, this.count, undefined));
+  }
+
+  protected clear(): void {
+    for (const { column } of this.#fields ?? []) column.clear();
+  }
+
   #read({ bytes, valueStart, valueEnd }: RecordView): boolean {
     if (bytes[valueStart] !== valueObject || bytes[valueStart + 1]! > encodedCellsMax) return false;
-    this.fields ??= Object.keys(decodeValueAt(bytes, valueStart, valueEnd) as object).map((name) => ({
+    this.#fields ??= Object.keys(decodeValueAt(bytes, valueStart, valueEnd) as object).map((name) => ({
       name,
       encodedName: encodeValue(name),
       column: new DecodedColumn(decodedRowsMax),
     }));
-    const [fields, view] = [this.fields, this.#views.of(bytes)];
+    const [fields, view] = [this.#fields, this.#views.of(bytes)];
     let at = bytes[valueStart + 1] === fields.length ? valueStart + 2 : -1;
     for (let n = 0; n < fields.length && at >= 0; n++) {
-      const { column } = fields[n]!;
-      const encodedName = fields[n]!.encodedName!;
+      const { column, encodedName } = fields[n]!;
       for (let i = 0; i < encodedName.length; i++) if (bytes[at + i] !== encodedName[i]) return false;
       at = column.read(this.count, bytes, view, at + encodedName.length);
     }

@@ -6,7 +6,6 @@
 
 import { fieldCode, generated, isSwitchedOff, literalCode } from "@fanfold/job";
 import { type Fields, fieldsReadBy } from "@fanfold/planner";
-import type { DecodedColumn } from "@fanfold/records";
 import { type Column, type ColumnBatch, columnsCode, layoutOf, valueCode } from "@fanfold/records";
 import type { EmitFunction } from "../program/emitter.js";
 import type { ColumnLoop } from "../program/program.js";
@@ -25,17 +24,9 @@ export interface Operator {
   readonly pushPair?: EmitFunction | undefined;
   /** Generates code that does the same as `push`. */
   readonly generate?: ((row: RowCode, code: Code) => void) | undefined;
-  /** Returns a function that does the same as `push` for many rows of these columns, without calling user code. */
-  readonly takerOf?: ((columns: ReadonlyMap<string, DecodedColumn>) => ColumnsTaker | undefined) | undefined;
   /** Passes on the rows that the operator has held back. Called after the last row of the task. */
   readonly end?: (() => void) | undefined;
 }
-
-/**
- * Takes rows from `from` on, and returns the first one before `to` that it has not taken, or `to`. It checks neither fields
- * nor types, so an earlier row of the batch must have been pushed.
- */
-export type ColumnsTaker = (from: number, to: number) => number;
 
 export interface Cell {
   readonly code: string;

@@ -6,7 +6,6 @@
  */
 import { FanfoldError, type Key } from "@fanfold/job";
 import { compareBytes, copyBytes, decodeKeyAt, equalBytes, KeyEncoder } from "@fanfold/records";
-import { PlacesStream } from "../segment/places-stream.js";
 import type { RecordStream, RecordView } from "../segment/record-view.js";
 import { thrownByUser } from "../user-error.js";
 
@@ -20,8 +19,6 @@ export class GroupStream {
   group = 0;
   /** The number of records read so far, including the current one. */
   records = 0;
-  /** Set if a kernel can read the records after the current one. */
-  readonly places: PlacesStream | undefined;
   readonly #stream: RecordStream;
   readonly #groupBy: GroupBy | undefined;
   readonly #encoder: KeyEncoder | undefined;
@@ -40,7 +37,6 @@ export class GroupStream {
   constructor(stream: RecordStream, groupBy?: GroupBy) {
     this.#stream = stream;
     this.view = stream.view;
-    this.places = stream instanceof PlacesStream && groupBy === undefined ? stream : undefined;
     this.#groupBy = groupBy;
     this.#encoder = groupBy === undefined ? undefined : new KeyEncoder();
     this.#hasRecord = stream.next();
@@ -71,14 +67,6 @@ export class GroupStream {
       this.#failure = thrown;
       throw thrown;
     }
-  }
-
-  /** Moves on within the batch of `places`, past records that a kernel has read. */
-  skip(records: number, groups: number): void {
-    this.places!.skip(records);
-    this.records += records;
-    this.group += groups;
-    this.#saveKey();
   }
 
   /** Returns the key that `reduce` gets: a new object each time, unless it comes from `groupBy`. */

@@ -163,15 +163,7 @@ export interface PendingRows {
   deliver(rows: number): boolean;
 }
 
-interface PendingRecords extends PendingRows {
-  /**
-   * Lets a kernel buffer the current record and some after it, and moves to the last of them. Returns false if it has
-   * buffered none; the caller then uses `add`.
-   */
-  addMany(groups: GroupStream): boolean;
-}
-
-export interface PendingGroups extends PendingRecords {
+export interface PendingGroups extends PendingRows {
   /**
    * Buffers the current key with its aggregate. Returns false if it cannot; the buffer is then empty, and the
    * caller must pass both to `take`.
@@ -179,7 +171,7 @@ export interface PendingGroups extends PendingRecords {
   add(groups: GroupStream, aggregate: unknown): boolean;
 }
 
-export interface PendingObjects extends PendingRecords {
+export interface PendingObjects extends PendingRows {
   /**
    * Buffers the value of a record. Returns false if it cannot; the buffer is then empty, and the caller must
    * pass the value to `push`.

@@ -13,8 +13,8 @@ export interface TaskPath {
   readonly reduce: "numbers" | "undecoded" | "groups" | "nothing";
   /** Whether the sums of a combiner are finished in a kernel's table, before a reducer of another kind. */
   readonly hashesSums: boolean;
-  /** The form in which steps get the rows of a shuffle. Kernels fill `typedColumns`, and JavaScript `columns`. */
-  readonly decode: "objects" | "columns" | "typedColumns";
+  /** The form in which steps get the rows of a shuffle. */
+  readonly decode: "objects" | "columns";
   /** Whether generated code writes to the buffers of the exchanges, instead of calling `emit`. */
   readonly encodesDirectly: boolean;
   /** Whether numbers are aggregated as they are emitted, and not only when the buffer is sorted. */

@@ -68,22 +68,6 @@ export class PlacesStream implements RecordStream {
     return true;
   }
 
-  /** The address of the current record's place. */
-  get currentAt(): number {
-    return this.#source.placesAt + 4 * placeWords * (this.#next - 1);
-  }
-
-  /** The number of records in the batch after the current one. */
-  get ahead(): number {
-    return this.#count - this.#next;
-  }
-
-  /** Moves on by at most `ahead` records. */
-  skip(records: number): void {
-    this.#next += records;
-    this.show(this.#next - 1);
-  }
-
   /** Points `view` at the record `index` of the current batch. */
   show(index: number): void {
     const view = this.view;

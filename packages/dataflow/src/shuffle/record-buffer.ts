@@ -263,31 +263,6 @@ export class RecordBuffer {
     return end;
   }
 
-  get kernel(): Kernel | undefined {
-    return this.#kernel;
-  }
-
-  /**
-   * Lets the kernel append up to `count` records of at most `bytes` together, and returns how many it has appended; 0 if
-   * they may not fit. If the shuffle has a partitioner, their keys must be `null`.
-   */
-  appendEncoded(
-    count: number,
-    bytes: number,
-    encode: (index: number, used: number, partition: number) => number,
-  ): number {
-    if (this.count + count > this.#recordsMax || this.reserve(bytes + count * overheadBytes) < 0) return 0;
-    this.putKey(null, bytes);
-    this.#kernel!.calls.useRows(this.#arenaAt, this.#rowsAt);
-    const taken = encode(this.count, this.#used, this.#partition);
-    if (taken === 0) return 0;
-    this.count += taken;
-    this.directPairs += taken;
-    const [start, keyLength, valueLength] = this.#rows.subarray((this.count - 1) * rowWords);
-    this.#used = start! + keyLength! + valueLength!;
-    return taken;
-  }
-
   #appendInKernel(
     kernel: Kernel,
     { bytes, size, keyBytes }: FixedBlock,

@@ -17,7 +17,6 @@ import {
   thrownInField,
 } from "@fanfold/job";
 import { columnsOfStep, fieldsOfAggregators, type StepOf } from "@fanfold/planner";
-import { Accumulators } from "../aggregate/accumulators.js";
 import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
 import { PartialGroups } from "../aggregate/partial-groups.js";
 import { KeyCheck } from "../checks/key-check.js";
@@ -118,8 +117,7 @@ export const groupBy: OperatorKind<Step> = {
   },
   read(step, given, at) {
     const [{ fields, results }, next] = [step, withDecimalZeros(step, given, at)];
-    const { by, hasMissingKeys, merges, project } = aggregatorOf(step, at);
-    const cells = merges && project === undefined ? cellsOf(step.aggregators) : undefined;
+    const { by, hasMissingKeys } = aggregatorOf(step, at);
     const isList = by.kind === "all";
     const sources = [
       ...fields.map((name, index) => ({
@@ -142,7 +140,7 @@ export const groupBy: OperatorKind<Step> = {
     const isDecoded = sources.length <= encodedCellsMax && decode !== "objects";
     return {
       pendingGroups: isDecoded
-        ? new GroupedColumns({ fields, results, isList, cells, keys, restored }, next, decode)
+        ? new GroupedColumns({ fields, results, isList, keys, restored }, next)
         : undefined,
       take(key, result) {
         keys.see(key);
@@ -243,14 +241,6 @@ function aggregatorOf({ of, fields, aggregators }: Step, { id, pipeline, stage }
 /** Whether an aggregator has one part, whose result it returns unchanged. */
 function isOwnResult(by: AnyAggregator): boolean {
   return !isComposition(by) || (by.parts.length === 1 && by.resultOf([0]) === 0);
-}
-
-/** Returns how many numbers the state of each aggregator has; `undefined` unless all give a count, sum, mean or extreme. */
-function cellsOf(aggregators: readonly AnyAggregator[]): readonly number[] | undefined {
-  const cells = aggregators.map((by) =>
-    isOwnResult(by) && partsOf(by)[0]!.by.kind !== "topK" ? new Accumulators(by).kinds?.length : undefined,
-  );
-  return cells.every((count) => count !== undefined) ? cells : undefined;
 }
 
 function withoutMerge({ merge: _merge, ...by }: AnyAggregator): AnyAggregator {

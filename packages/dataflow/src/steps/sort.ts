@@ -5,7 +5,7 @@ import type { StepOf } from "@fanfold/planner";
 import { descendingKey } from "@fanfold/records";
 import { KeyCheck } from "../checks/key-check.js";
 import { withNumericOrder } from "../checks/numeric-order.js";
-import { encoderOf, keyedRows } from "../codegen/keyed-rows.js";
+import { keyedRows } from "../codegen/keyed-rows.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import { ObjectColumns } from "../codegen/object-columns.js";
 import { type OperatorKind, withoutKey } from "../codegen/operator.js";
@@ -51,16 +51,12 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
       return key;
     };
     const encodeKey = orderEncoder({ fields, descending }, keys);
-    const takerOf = encoderOf({ fields, descending }, at, exchange);
-    return {
-      ...keyedRows(
-        { step, check, fields, keyOf, encodeKey, order: { fields, descending } },
-        emit,
-        at,
-        exchange,
-      ),
-      takerOf,
-    };
+    return keyedRows(
+      { step, check, fields, keyOf, encodeKey, order: { fields, descending } },
+      emit,
+      at,
+      exchange,
+    );
   },
   read: (_step, next, at) => wholeRows(next, at.task.path),
 };
@@ -68,7 +64,7 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
 /** Reads a shuffle whose values are the rows, and whose keys mean nothing to the user. */
 export function wholeRows(next: Operator, { decode }: TaskPath): ReduceChain {
   const pendingObjects =
-    next.generate !== undefined && decode !== "objects" ? new ObjectColumns(next, decode) : undefined;
+    next.generate !== undefined && decode !== "objects" ? new ObjectColumns(next) : undefined;
   return { push: next.push, hidesKeys: true, pendingObjects };
 }
 

@@ -37,7 +37,7 @@ export function taskPathOf(program: Program, options: PathOptions = {}): TaskPat
     hasColumnLoops: inBulk && isOn("generated-code", "column-loops"),
     reduce: fastest === "nothing" || (inBulk && mayReduce) ? fastest : "groups",
     hashesSums: isOn("hash-reduce"),
-    decode: inColumns ? (isOn("typed-rows") ? "typedColumns" : "columns") : "objects",
+    decode: inColumns ? "columns" : "objects",
     encodesDirectly: inBulk && isOn("direct-encoding"),
     hasNumberTable,
     writesColumns: isOn("column-output"),

@@ -135,7 +135,7 @@ export class ShuffleFeed extends PartitionFeed {
     const sample = this.options.program.isStored ? this.attempt.sample : undefined;
     const waiting = this.chain.pendingObjects;
     this.waiting = waiting;
-    const isTaken = (): boolean => waiting!.addMany(groups) || waiting!.add(view);
+    const isTaken = (): boolean => waiting!.add(view);
     let clockMask = clockInterval - 1;
     for (let count = 0; groups.isInGroup || groups.nextGroup(); count++) {
       if (waiting === undefined ? !sample?.skipsNext() : !this.inGroup(isTaken))
@@ -234,7 +234,7 @@ export class ShuffleFeed extends PartitionFeed {
     const waiting = this.chain.pendingGroups;
     this.waiting = waiting;
     return () => {
-      if (sample?.skipsNext() || waiting?.addMany(groups)) return;
+      if (sample?.skipsNext()) return;
       const result = fold(groups);
       if (waiting?.add(groups, result) !== true) take(groups.keyOfGroup(), result);
     };

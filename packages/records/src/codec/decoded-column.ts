@@ -16,13 +16,6 @@ const [none, integers, numbers, times, texts, scalars, int64s] = [0, 1, 2, 3, 4,
 const double = new Float64Array(1);
 const halves = new Int32Array(double.buffer);
 
-/** Where a kernel keeps some rows of a column. */
-export interface ColumnMemory {
-  readonly buffer: ArrayBufferLike;
-  readonly valuesAt: number;
-  readonly textsAt: number;
-}
-
 export class DecodedColumn {
   /** The maximum number of rows. An index equal to it marks a missing value. */
   readonly #capacity: number;
@@ -191,53 +184,12 @@ export class DecodedColumn {
     return this.#form === texts ? { ...column, values: this.#texts(true) } : column;
   }
 
-  /** The representation, as kernels name it; 0 unless all values are numbers, bigints, dates or texts. */
-  get typedForm(): number {
-    return this.#form === scalars ? none : this.#form;
-  }
-
-  /** Whether a kernel can encode the rows as values: none is missing or a bigint, and texts are ASCII. */
-  get isEncodable(): boolean {
-    return this.#isMissing === undefined && this.#form !== int64s && this.#isAscii;
-  }
-
   get #isAscii(): boolean {
     return isAscii(this.#bytes.subarray(0, this.#used));
   }
 
   #texts(isShared: boolean): Utf8Texts {
     return new Utf8Texts(this.#bytes, this.#integers, { isAscii: this.#isAscii, isShared });
-  }
-
-  /** Returns the size of the texts before a row. If values may be missing, it must be the first unused row. */
-  textStartOf(row: number): number {
-    if (this.#form !== texts || row === 0) return 0;
-    return this.#isMissing === undefined ? this.#integers[2 * row - 1]! : this.#used;
-  }
-
-  /** Appends the rows `[from, to)` from a kernel's memory. */
-  copyFrom({ buffer, valuesAt, textsAt }: ColumnMemory, from: number, to: number): void {
-    const words = this.#wordsOf(from, to);
-    words.set(new Int32Array(buffer, valuesAt, words.length));
-    if (this.#form !== texts) return;
-    const length = words[words.length - 1]! - this.#used;
-    const at = this.#reserve(length);
-    this.#bytes.set(new Uint8Array(buffer, textsAt, length), at);
-    this.#used += length;
-  }
-
-  /** Copies the rows `[from, to)`, of which none may be missing, to a kernel's memory. */
-  copyTo({ buffer, valuesAt, textsAt }: ColumnMemory, from: number, to: number): void {
-    const words = this.#wordsOf(from, to);
-    new Int32Array(buffer, valuesAt, words.length).set(words);
-    const bytes = this.#bytes.subarray(this.textStartOf(from), this.textStartOf(to));
-    new Uint8Array(buffer, textsAt, bytes.length).set(bytes);
-  }
-
-  #wordsOf(from: number, to: number): Int32Array {
-    const each = this.#form === integers ? 1 : 2;
-    const { buffer } = this.#form === integers || this.#form === texts ? this.#integers : this.#numbers;
-    return new Int32Array(buffer, 4 * each * from, each * (to - from));
   }
 
   clear(): void {

@@ -129,7 +129,6 @@ export interface KernelCalls {
   scanDelimited(from: number, to: number, starts: number, most: number): number;
   delimitedStop(): number;
   delimitedNeedsFallback(): number;
-  recallTexts(column: number, count: number, found: number, added: number, dictionary: number): number;
   useRows(arena: number, rows: number): void;
   appendFixed(
     input: number,
@@ -173,20 +172,6 @@ export interface KernelCalls {
   ): number;
   mergedStates(): number;
   mergeKeys(): number;
-  decodeObjects(places: number, count: number, columns: number, width: number): number;
-  decodeGroups(places: number, count: number, columns: number, width: number): number;
-  decodedKeyChanges(): number;
-  decodedBytes(): number;
-  encodeRows(
-    columns: number,
-    width: number,
-    order: number,
-    keyWidth: number,
-    count: number,
-    index: number,
-    used: number,
-    partition: number,
-  ): number;
 }
 
 /** The initial size of a kernel's memory. It is enough for a task with the default `--memory`. */

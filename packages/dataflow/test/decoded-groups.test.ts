@@ -1,5 +1,5 @@
 /**
- * The kernels that decode groups and sorted rows into columns, and encode those for the next shuffle.
+ * Groups and sorted rows that are decoded into columns, and encoded for the next shuffle.
  * `FANFOLD_SEEDS=0-500` runs other seeds.
  */
 import { deepStrictEqual } from "node:assert";
@@ -7,14 +7,11 @@ import { DuckDBInstance } from "@duckdb/node-api";
 import { count, max, mean, min, type Rows, sum } from "@fanfold/job";
 import { afterEach, expect, it, vi } from "vitest";
 import { seeds } from "../../../test/sweeps.js";
-import { GroupStream } from "../src/group/group-stream.js";
-import { RecordBuffer } from "../src/shuffle/record-buffer.js";
 import { randomOf } from "./random-numbers.js";
 import { range, run } from "./small-runs.js";
 
 afterEach(() => {
   vi.unstubAllEnvs();
-  vi.restoreAllMocks();
 });
 
 type Row = Record<string, number>;
@@ -35,7 +32,7 @@ function resultOf(records: readonly object[], plan: (rows: Rows<Row>) => Rows<Ro
 
 const totals = { n: count(), total: sum("v"), average: mean("v"), least: min("v"), most: max("v") };
 
-it("give DuckDB's groups and order, and do nearly all rows", async () => {
+it("give DuckDB's groups and order", async () => {
   const connection = await (
     await DuckDBInstance.create(":memory:", { autoinstall_known_extensions: "false" })
   ).connect();
@@ -45,24 +42,12 @@ it("give DuckDB's groups and order, and do nearly all rows", async () => {
   const expected =
     await query(`select name, code, day, count(*)::int as n, sum(v) as total, sum(v) / count(*) as average,
     min(v) as least, max(v) as most from t group by all order by day desc, total desc, code, name desc`);
-  const [decoded, encoded] = [
-    vi.spyOn(GroupStream.prototype, "skip"),
-    vi.spyOn(RecordBuffer.prototype, "appendEncoded"),
-  ];
   const { outputs } = await resultOf(
     await query("from t"),
     (rows) => grouped(rows, ["name", "code", "day"], totals).orderBy(["-day", "-total", "code", "-name"]),
-    // The kernel decodes only groups that are one record, so all rows go to one map task.
     { isIncremental: true, splitRecords: 15_000 },
   );
   deepStrictEqual(outputs["all"], expected);
-  // The groups are read by three stages, of which two write a shuffle.
-  expect(decoded.mock.calls.reduce((all, [rows]) => all + rows + 1, 0)).toBeGreaterThan(
-    2.8 * expected.length,
-  );
-  expect(encoded.mock.results.reduce((all, { value }) => all + value, 0)).toBeGreaterThan(
-    1.9 * expected.length,
-  );
 });
 
 it("name the key of the group for which a function fails", async () => {
