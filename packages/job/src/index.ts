@@ -182,6 +182,15 @@ export { type InArchivesOptions, inArchives } from "./formats/in-archives.js";
 export { type InFoldersOptions, inFolders } from "./formats/in-folders.js";
 export { type IsoSyntax, parseIso } from "./formats/iso-date.js";
 export { jsonLines } from "./formats/json-lines.js";
+export {
+  deletionProblem,
+  type MergeCounts,
+  type MergeMode,
+  maxDeletedDefault,
+  mergeModeOf,
+  mergeOptionsProblem,
+  syncOfNewFilesProblem,
+} from "./formats/merge-options.js";
 export { type Moment, type OnCut, secondsOfZone, timeOf } from "./formats/moment.js";
 export {
   leavesOf,

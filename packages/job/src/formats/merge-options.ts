@@ -1,0 +1,54 @@
+/** The rules for `upsert`, `update` and `sync` that Delta and PostgreSQL tables share. */
+
+export type MergeMode = "upsert" | "update" | "sync";
+
+/** The numbers of rows that a merge reports, as the counters `OUTPUT.inserted` and so on. */
+export type MergeCounts = Readonly<
+  Record<"inserted" | "updated" | "deleted" | "unchanged" | "unmatched", number>
+>;
+
+type Given = Readonly<Partial<Record<MergeMode | "within" | "maxDeleted" | "newer" | "deleteIf", unknown>>>;
+
+/** An empty input must not empty a table. */
+export const maxDeletedDefault = 0.5;
+
+function modesOf(options: Given): readonly MergeMode[] {
+  return (["upsert", "update", "sync"] as const).filter((mode) => (options[mode] ?? false) !== false);
+}
+
+/** Returns the option that names the key; `undefined` if rows are not merged. */
+export function mergeModeOf(options: Given): MergeMode | undefined {
+  return modesOf(options)[0];
+}
+
+/** Returns why these options cannot be used together, if they cannot. */
+export function mergeOptionsProblem(options: Given): string | undefined {
+  const [mode, other] = modesOf(options);
+  const { within, maxDeleted, newer, deleteIf } = options;
+  if (other !== undefined) return `${mode} and ${other} cannot be used together: choose one`;
+  if (mode !== "sync")
+    return (within ?? maxDeleted) === undefined
+      ? undefined
+      : 'within and maxDeleted need sync, as in sync: ["id"]';
+  if ((newer ?? deleteIf) !== undefined)
+    return "newer and deleteIf cannot be used with sync, which stores exactly the job's rows: choose those with distinctOn() or filter()";
+  if (maxDeleted !== undefined && !(typeof maxDeleted === "number" && maxDeleted >= 0 && maxDeleted <= 1))
+    return "maxDeleted must be a share of the table, from 0 to 1";
+  const groups = [within].flat();
+  if (within !== undefined && (groups.length === 0 || groups.some((name) => typeof name !== "string")))
+    return 'within must name the columns of a group, as in within: "doc"';
+  return undefined;
+}
+
+/** Returns why a sync may not delete so many of a table's rows, if it may not. */
+export function deletionProblem(
+  table: string,
+  rows: { readonly deleted: number; readonly stored: number },
+  maxDeleted: number,
+): string | undefined {
+  if (rows.deleted === 0 || rows.deleted / rows.stored <= maxDeleted) return undefined;
+  return `sync would delete ${rows.deleted} of the ${rows.stored} rows of ${table}, which is more than maxDeleted: ${maxDeleted}. The table is unchanged. Check the input, or raise maxDeleted, up to 1`;
+}
+
+export const syncOfNewFilesProblem =
+  'sync would delete the rows of all earlier files of newFiles(): limit it to the groups of the new files, as in within: "doc"';
