@@ -187,6 +187,7 @@ export {
   type MergeCounts,
   type MergeMode,
   maxDeletedDefault,
+  mergeCounters,
   mergeModeOf,
   mergeOptionsProblem,
   syncOfNewFilesProblem,

@@ -1,5 +1,6 @@
 /** The interface of custom sinks, which take part in a job's atomic commit. */
 import type { Load } from "./basis.js";
+import type { MergeCounts } from "./formats/merge-options.js";
 
 /** Identifies the commit that a step belongs to. It is the same when a step is repeated, and unique to the job. */
 export interface SinkTransaction {
@@ -55,6 +56,8 @@ export interface SinkExtension {
   readonly upsert?: Readonly<Record<"newer" | "deleteIf", string | undefined>>;
   /** Runs in place of `check`. @throws also if the job loads new files, and the sink could not take each exactly once */
   open(transaction: SinkTransaction, loadsFiles: boolean): Promise<SinkState>;
+  /** Runs in place of `commit`. Each call of `onProgress` starts the step's time limit again. */
+  commit?(transaction: SinkTransaction, onProgress: () => void): Promise<MergeCounts | undefined>;
   /** Returns a function that throws for a row that the sink is certain to refuse. It needs no connection. */
   rowCheck(description: string): (row: unknown) => void;
 }

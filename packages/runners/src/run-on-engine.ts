@@ -262,13 +262,14 @@ async function published(
       isSink: spec.plan.stages[report.stage]!.output.type === "sink",
       outputs: outcome.outputs,
     }));
-  const files = await publishAll({ ...publication, spec, winners, counters: summary.counters });
+  const counters = { ...summary.counters };
+  const files = await publishAll({ ...publication, spec, winners, counters });
   return {
     jobId,
     name: spec.name,
     out: spec.out,
     files,
-    counters: summary.counters,
+    counters,
     skippedRecords: summary.skippedRecords,
     ...(summary.skippedFiles !== undefined && { skippedFiles: summary.skippedFiles }),
     warnings: summary.warnings ?? [],

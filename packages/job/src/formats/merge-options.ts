@@ -7,6 +7,10 @@ export type MergeCounts = Readonly<
   Record<"inserted" | "updated" | "deleted" | "unchanged" | "unmatched", number>
 >;
 
+export function mergeCounters(output: string, counts: MergeCounts): Record<string, number> {
+  return Object.fromEntries(Object.entries(counts).map(([name, rows]) => [`${output}.${name}`, rows]));
+}
+
 type Given = Readonly<Partial<Record<MergeMode | "within" | "maxDeleted" | "newer" | "deleteIf", unknown>>>;
 
 /** An empty input must not empty a table. */

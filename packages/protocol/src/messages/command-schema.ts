@@ -117,6 +117,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
   }),
   participantCommitted: s.record<Kind<"participantCommitted">>({
     type: s.literal("participantCommitted"),
+    counters: s.optional(s.numbersByName),
     jobId,
     atMs,
     participant: s.whole,

@@ -6,10 +6,12 @@
 import type { ErrorReport } from "@fanfold/job";
 import type { ClientRequest, CoordinatorToClient } from "./client-messages.js";
 import { protocol8 } from "./protocol-8.js";
+import { protocol9 } from "./protocol-9.js";
 import { type Projection, Projector, type ReleasedShapes } from "./released-shapes.js";
 
 const released: ReadonlyMap<number, { readonly release: string; readonly shapes: ReleasedShapes }> = new Map([
   [8, { release: "0.4.0", shapes: protocol8 }],
+  [9, { release: "0.5.0", shapes: protocol9 }],
 ]);
 
 /** The earlier protocol versions that this build speaks between clients and coordinators. */
@@ -66,7 +68,10 @@ export function forOlderClient(
 export function olderClusterRefusal(request: ClientRequest, version: number): ErrorReport | undefined {
   const { unknown } = project(version, { request }, "requests");
   // The options of formats pass through unchecked, so older workers would silently ignore new ones.
-  const hasNewCode = request.type === "submit" || (request.type === "resume" && request.change !== undefined);
+  const hasNewCode =
+    request.type === "submit" ||
+    request.type === "setSchedule" ||
+    (request.type === "resume" && request.change !== undefined);
   if (unknown.length === 0 && !hasNewCode) return undefined;
   const feature = featureAmong(unknown) ?? (hasNewCode ? "jobs from a later version" : `"${unknown[0]}"`);
   const { release } = released.get(version)!;

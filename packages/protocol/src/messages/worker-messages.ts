@@ -119,6 +119,7 @@ export type WorkerToCoordinator =
       readonly participant: number;
       readonly round?: number;
       readonly manifest?: ManifestSummary;
+      readonly counters?: Readonly<Record<string, number>> | undefined;
       readonly error?: ErrorReport;
     }
   /** The worker was told to leave: it finishes its tasks and takes no new ones. */
@@ -278,6 +279,7 @@ export const workerToCoordinator: s.SchemaOf<WorkerToCoordinator> = s.variant<Wo
     participant: s.whole,
     round: s.optional(s.whole),
     manifest: s.optional(manifestSummary),
+    counters: s.optional(s.numbersByName),
     error: s.optional(s.errorReport),
   }),
   s.record<FromWorker<"draining">>({ type: s.literal("draining") }),

@@ -94,7 +94,7 @@ export class Publications {
     if (round !== asked.job.publicationRound) return;
     asked.publisherId = undefined;
     if ("error" in outcome) this.#failed(asked, run, outcome.error, nowMs);
-    else this.#done(asked, outcome.manifest, nowMs);
+    else this.#done(asked, outcome, nowMs);
   }
 
   /**
@@ -162,14 +162,24 @@ export class Publications {
     );
   }
 
-  #done(asked: Asked, manifest: ManifestSummary, atMs: number): void {
+  #done(
+    asked: Asked,
+    { manifest, counters }: Extract<OutputPublished["outcome"], { manifest: unknown }>,
+    atMs: number,
+  ): void {
     asked.isAnswered = true;
     const { job, step, participant } = asked;
     const jobId = job.id;
     if (step === "prepare") {
       this.#outbox.propose({ type: "participantPrepared", jobId, participant, files: manifest.files, atMs });
     } else if (step === "commit") {
-      this.#outbox.propose({ type: "participantCommitted", jobId, participant, atMs });
+      this.#outbox.propose({
+        type: "participantCommitted",
+        jobId,
+        participant,
+        atMs,
+        ...(counters && { counters }),
+      });
     } else {
       this.#asked.delete(nameOf(jobId, step, participant));
       this.#outbox.propose({ type: "participantAborted", jobId, participant, atMs });
@@ -185,7 +195,7 @@ export class Publications {
     }
     if (step === "abort") {
       // Give up the abort. Nothing waits for it, and the prepared data was never visible.
-      this.#done(asked, { out: null, files: [] }, nowMs);
+      this.#done(asked, { manifest: { out: null, files: [] } }, nowMs);
       return;
     }
     asked.isAnswered = true;

@@ -131,7 +131,12 @@ export type SchedulerInput =
       readonly step: PublicationStep;
       readonly participant: number;
       readonly round?: number | undefined;
-      readonly outcome: { readonly manifest: ManifestSummary } | { readonly error: ErrorReport };
+      readonly outcome:
+        | {
+            readonly manifest: ManifestSummary;
+            readonly counters?: Readonly<Record<string, number>> | undefined;
+          }
+        | { readonly error: ErrorReport };
     };
 
 /** Whether other workers can connect to a worker: `open` if they can, `edge` if they cannot, or `unknown` until that is tested. */

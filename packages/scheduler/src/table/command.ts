@@ -173,6 +173,8 @@ export interface ParticipantPrepared extends JobCommand {
 export interface ParticipantCommitted extends JobCommand {
   readonly type: "participantCommitted";
   readonly participant: number;
+  /** They are added to the job's counters. */
+  readonly counters?: Readonly<Record<string, number>> | undefined;
 }
 
 /** Logs that an output folder or sink has removed what it prepared for a failed job, or that the removal was abandoned. */

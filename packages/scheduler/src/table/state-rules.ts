@@ -1,5 +1,5 @@
 /** Applies the commands that change the state of one unfinished job. */
-import { keepMsDefault, tasksPerStageMax } from "../limits.js";
+import { counterNamesMax, keepMsDefault, tasksPerStageMax } from "../limits.js";
 import type { Command, JobPlanned, ParticipantCommitted, ParticipantPrepared } from "./command.js";
 import { findOutputs } from "./found-outputs.js";
 import type { JobRecord } from "./job-record.js";
@@ -8,6 +8,7 @@ import type { ParticipantState } from "./participants.js";
 import { createStages, openStages } from "./plan-rules.js";
 import { addCopies, loseCopies } from "./replica-rules.js";
 import type { TableEvent } from "./table-event.js";
+import { addTotals } from "./totals.js";
 
 export type JobCommand = Exclude<
   Command,
@@ -112,6 +113,7 @@ function noteParticipant(
   if (participant === undefined || job.state !== jobState || participant.state !== before) return;
   participant.state = isVote ? "prepared" : "committed";
   if (isVote) participant.files = command.files;
+  else addTotals(job.counters, command.counters ?? {}, 1, counterNamesMax);
   events.push({ type: "participantChanged", jobId: job.id, participant: command.participant });
 }
 

@@ -22,14 +22,15 @@ import type { OutputFile, SkippedRecords } from "./task-result.js";
  * command or snapshot changes, or the effect of a command. Otherwise, replicas with different builds would derive
  * different tables from the same log.
  */
-export const tableFormat = 7;
+export const tableFormat = 8;
 /**
  * The formats that can be read. Each adds only optional fields, whose absence keeps the old meaning. Format 4
  * adds pipeline plans, and stages that were skipped, dropped or split. Format 5 adds the roster, former
  * clusters, the access list, and a job's storage and owner. Format 6 adds the command `outputsCopied`. Format 7
  * adds `keepMs` to the command `jobFailed`, schedules, notices, deadlines, and the parts and secrets of a job.
+ * Format 8 adds the counters of a sink's commit.
  */
-export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, tableFormat];
+export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, tableFormat];
 
 export interface TableSnapshot {
   /** The format version of this snapshot, one of `tableFormatsRead`. */

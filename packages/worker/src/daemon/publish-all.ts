@@ -34,7 +34,8 @@ export interface Publication {
   readonly createdMs: number;
   /** The winning attempts, with all their files. */
   readonly winners: readonly PublicationWinner[];
-  readonly counters: Readonly<Record<string, number>>;
+  /** The counters of the sinks' commits are added to it. */
+  readonly counters: Record<string, number>;
 }
 
 /** A commit is idempotent, and is retried in case a database is briefly unavailable. */
@@ -96,7 +97,9 @@ async function perform(
       ownerPid: process.pid,
       ...(load && { load }),
     };
-    await runSinkStep(sinks[output]!, transaction, { sinkStep: step, paths, warn });
+    const answer = await runSinkStep(sinks[output]!, transaction, { sinkStep: step, paths, warn });
+    for (const [name, rows] of Object.entries(answer.counters ?? {}))
+      counters[name] = (counters[name] ?? 0) + rows;
     return [];
   }
   const isMain = participant.out === spec.out;

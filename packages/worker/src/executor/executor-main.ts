@@ -48,7 +48,7 @@ input.on("close", () => (inOwnGroup.detached ? process.kill(-process.pid, "SIGKI
 input.once("line", (line) => {
   const handshake = JSON.parse(line) as ExecutorHandshake | SinkStepOrder | OpeningOrder | InspectionOrder;
   if ("sinkStep" in handshake) {
-    void answer(performSinkStep(handshake).then(() => ({})));
+    void answer(performSinkStep(handshake, () => process.send?.({ progress: "committing" })));
     return;
   }
   if ("opensJob" in handshake) {

@@ -7,11 +7,11 @@ import { compileAccepted } from "@fanfold/dataflow";
 import { readRecords } from "@fanfold/formats";
 import {
   describeThrown,
-  type ErrorReport,
   extensionOf,
   FanfoldError,
   isTransientError,
   type Load,
+  mergeCounters,
   type SinkTransaction,
   type TransactionalSink,
 } from "@fanfold/job";
@@ -51,10 +51,14 @@ export interface SinkStepsOptions extends UserProcessOptions {
   readonly isAlone?: boolean;
 }
 
+export interface SinkAnswer extends UserAnswer {
+  readonly counters?: Readonly<Record<string, number>>;
+}
+
 interface RunningStep {
   readonly step: PublicationStep;
   readonly round: number | undefined;
-  readonly error: Promise<ErrorReport | undefined>;
+  readonly answer: Promise<SinkAnswer>;
   stop(): void;
 }
 
@@ -83,8 +87,10 @@ export class SinkSteps {
   async run(order: PublishOrder, loadable: Promise<LoadableCode>): Promise<WorkerToCoordinator> {
     const { jobId, step, participant } = order;
     const answer = { type: "outputPublished" as const, jobId, step, participant };
-    const error = await this.#errorOf(order, loadable);
-    return error === undefined ? { ...answer, manifest: { out: null, files: [] } } : { ...answer, error };
+    const { error, counters } = await this.#answerTo(order, loadable);
+    return error === undefined
+      ? { ...answer, manifest: { out: null, files: [] }, ...(counters && { counters }) }
+      : { ...answer, error };
   }
 
   /** Kills all running steps. */
@@ -92,18 +98,18 @@ export class SinkSteps {
     for (const { stop } of this.#running.values()) stop();
   }
 
-  #errorOf(order: PublishOrder, loadable: Promise<LoadableCode>): Promise<ErrorReport | undefined> {
+  #answerTo(order: PublishOrder, loadable: Promise<LoadableCode>): Promise<SinkAnswer> {
     const key = `${order.jobId}/${order.participant}`;
     const before = this.#running.get(key);
-    if (before?.step === order.step && before.round === order.round) return before.error;
+    if (before?.step === order.step && before.round === order.round) return before.answer;
     before?.stop();
     const stopped = new AbortController();
-    const begin = async (): Promise<ErrorReport | undefined> => {
-      await before?.error;
+    const begin = async (): Promise<SinkAnswer> => {
+      await before?.answer;
       try {
-        return (await this.#perform(order, await loadable, stopped.signal)).error;
+        return await this.#perform(order, await loadable, stopped.signal);
       } catch (thrown) {
-        return FanfoldError.from(thrown).toReport();
+        return { error: FanfoldError.from(thrown).toReport() };
       } finally {
         if (this.#running.get(key) === running) this.#running.delete(key);
       }
@@ -111,18 +117,18 @@ export class SinkSteps {
     const running: RunningStep = {
       step: order.step,
       round: order.round,
-      error: begin(),
+      answer: begin(),
       stop: () => stopped.abort(),
     };
     this.#running.set(key, running);
-    return running.error;
+    return running.answer;
   }
 
   async #perform(
     order: PublishOrder,
     { bundlePath, secrets }: LoadableCode,
     signal: AbortSignal,
-  ): Promise<UserAnswer> {
+  ): Promise<SinkAnswer> {
     const { step, name, main: out, jobId, participant, winners } = order;
     const what = `${step} of sink "${name}"`;
     const onPrinted = (line: string): void => this.#warn(jobId, `${what}: ${line}`);
@@ -130,7 +136,7 @@ export class SinkSteps {
     const keepsPrograms = step !== "prepare";
     const options = { ...this.#options, secrets, what, stopped: signal, onPrinted, keepsPrograms };
     const ownerPid = this.#options.isAlone === true ? process.pid : undefined;
-    const runWith = (paths: readonly string[]): Promise<UserAnswer> =>
+    const runWith = (paths: readonly string[]): Promise<SinkAnswer> =>
       inUserProcess({ ...stepOf(order, bundlePath, paths), ownerPid }, options);
     if (step !== "prepare") return runWith([]);
     const files = winners.flatMap(({ outputs }) => outputs);
@@ -160,7 +166,7 @@ function stepOf(order: PublishOrder, bundlePath: string, paths: readonly string[
 }
 
 /** Runs the step, in the child process. @throws `USER_CODE_FAILED` with the sink's error */
-export async function performSinkStep(order: SinkStepOrder): Promise<void> {
+export async function performSinkStep(order: SinkStepOrder, onProgress: () => void): Promise<SinkAnswer> {
   const { sinkStep, bundlePath, jobId, jobName, output, paths, ownerPid, load } = order;
   const job = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(job, decodeValue(Buffer.from(order.params, "base64")));
@@ -174,10 +180,11 @@ export async function performSinkStep(order: SinkStepOrder): Promise<void> {
     ...(ownerPid === undefined ? {} : { ownerPid }),
     ...(load && { load }),
   };
-  await runSinkStep(sink, transaction, { sinkStep, paths, warn: console.warn });
+  return await runSinkStep(sink, transaction, { sinkStep, paths, onProgress, warn: console.warn });
 }
 
 interface StepHere extends Pick<SinkStepOrder, "sinkStep" | "paths"> {
+  readonly onProgress?: () => void;
   readonly warn: (message: string) => void;
 }
 
@@ -186,11 +193,17 @@ export async function runSinkStep(
   sink: TransactionalSink,
   transaction: SinkTransaction,
   step: StepHere,
-): Promise<void> {
+): Promise<SinkAnswer> {
   const [{ sinkStep }, { output }] = [step, transaction];
   try {
+    const extension = extensionOf(sink);
+    if (sinkStep === "commit" && extension?.commit !== undefined) {
+      const counts = await extension.commit(transaction, () => step.onProgress?.());
+      return counts === undefined ? {} : { counters: mergeCounters(output, counts) };
+    }
     if (sinkStep === "prepare") await prepare(sink, transaction, step);
     else await sink[sinkStep](transaction);
+    return {};
   } catch (thrown) {
     if (thrown instanceof FanfoldError && thrown.code !== "USER_CODE_FAILED") throw thrown;
     const { code, message: reason } = (thrown ?? {}) as Partial<FanfoldError>;

@@ -12,8 +12,8 @@ import { PrintedLines } from "../printed-lines.js";
 import { inOwnGroup, killGroup, whenGroupEnded } from "../process-group.js";
 
 /**
- * The time limit of such a process. Work that takes longer is killed and counts as failed, because the job is
- * waiting for it.
+ * The time limit of such a process, from its start or its last message of progress. Work that takes longer is killed
+ * and counts as failed, because the job is waiting for it.
  */
 const userProcessMs: number = 10 * 60_000;
 /** How many printed lines are passed on. The limit is low because each is sent to the leader immediately. */
@@ -76,11 +76,13 @@ export function inUserProcess<A extends UserAnswer>(order: object, work: Work): 
     let answer: A | undefined;
     let printed = "";
     let hasTimedOut = false;
-    const cancel = clock.after(userProcessMs, () => {
-      if (work.hasNoTimeLimit) return;
-      hasTimedOut = true;
-      killGroup(child);
-    });
+    const startTimer = (): (() => void) =>
+      clock.after(userProcessMs, () => {
+        if (work.hasNoTimeLimit) return;
+        hasTimedOut = true;
+        killGroup(child);
+      });
+    let cancel = startTimer();
     stopped.addEventListener("abort", () => killGroup(child), { once: true });
     const failed = (how: string): UserAnswer => {
       const last = printed === "" ? "" : `\nIts last output on standard error:\n${printed}`;
@@ -88,8 +90,11 @@ export function inUserProcess<A extends UserAnswer>(order: object, work: Work): 
     };
     child.on("message", (message) => {
       const { progress } = (message ?? {}) as { readonly progress?: unknown };
-      if (typeof progress === "string") onProgress?.(progress);
-      else answer = message as A;
+      if (typeof progress === "string") {
+        cancel();
+        cancel = startTimer();
+        onProgress?.(progress);
+      } else answer = message as A;
     });
     let passed = 0;
     const lines = new PrintedLines((_, line) => {
