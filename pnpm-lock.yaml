@@ -81,6 +81,9 @@ importers:
       '@types/aws4':
         specifier: ^1.11.6
         version: 1.11.6
+      '@types/pg':
+        specifier: ^8.15.0
+        version: 8.23.1
       aws4:
         specifier: ^1.13.2
         version: 1.13.2
@@ -96,6 +99,9 @@ importers:
       p-throttle:
         specifier: ^8.0.0
         version: 8.1.1
+      pg:
+        specifier: ^8.23.1
+        version: 8.23.1
 
   examples/async-steps:
     dependencies:

@@ -33,10 +33,17 @@ export async function save(
   second: object = {},
   third: SaveOptions & FileSizes = {},
 ): Promise<SaveResult> {
-  if (isSink(to))
-    return await saving(second, (scope) =>
+  if (isSink(to)) {
+    const result = await saving(second, (scope) =>
       runInto(join(scope.dir, "output"), { rows: written(chain, to) }, scope),
     );
+    // The caller has not named this output, so its counters get no prefix.
+    const counters = Object.entries(result.counters).map(([name, n]) => [
+      name.replace(/^rows\.(?=(?:inserted|updated|deleted|unchanged|unmatched)$)/, ""),
+      n,
+    ]);
+    return { ...result, counters: Object.fromEntries(counters) };
+  }
   if (!("writer" in Object(second))) return await saveFiles({ [pathOf(to)]: chain }, second);
   const { rowsPerFile, bytesPerFile, files, ...options } = third;
   const sizes = Object.entries({ rowsPerFile, bytesPerFile, files }).filter(([, size]) => size !== undefined);

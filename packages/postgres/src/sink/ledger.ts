@@ -11,6 +11,7 @@ import type { Client } from "pg";
 import { quotedIdentifier } from "../server/quoting.js";
 import { begin, type LocalSettings } from "../server/server.js";
 import { PostgresError } from "../server/server-options.js";
+import type { MergeProgress } from "./staged-merge.js";
 
 /** The names that one output of a job has on the server. */
 export interface Entry {
@@ -105,6 +106,17 @@ export class Ledger {
     await this.#client.query(`DELETE FROM ${this.#table} WHERE job = $1 AND output = $2`, [job, output]);
   }
 
+  /** Returns how far the output's merge has got. It is kept after the commit, so that a repeated step reports the same counts. */
+  async progressOf(entry: Entry): Promise<MergeProgress | undefined> {
+    const text = await this.stateOf(progressEntry(entry));
+    return text === undefined ? undefined : JSON.parse(text);
+  }
+
+  async noteProgress(entry: Entry, progress: MergeProgress): Promise<void> {
+    await this.erase(progressEntry(entry));
+    await this.note(progressEntry(entry), JSON.stringify(progress));
+  }
+
   /** Returns the rows about a job in this ledger table and in the role's own ledgers in other schemas. */
   async notesOf(job: string): Promise<readonly Note[]> {
     const ledgers = await this.#client.query<{ name: string }>(
@@ -127,6 +139,10 @@ export class Ledger {
     );
     return rowCount === 1;
   }
+}
+
+function progressEntry(entry: Entry): Entry {
+  return { ...entry, output: `${entry.output} (progress)` };
 }
 
 /**

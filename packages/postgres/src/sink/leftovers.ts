@@ -51,7 +51,7 @@ export async function settleLeftovers(session: SinkSession, own: Entry): Promise
       console.warn(
         end === "commit"
           ? `committed ${what}, because that job had committed another output`
-          : `rolled back ${what}`,
+          : `rolled back ${leftover.staged?.merge?.batches ? "the remaining batches of " : ""}${what}`,
       );
     } catch (error) {
       console.warn(`could not ${end} ${what}: ${translated(error, session.client).message}`);

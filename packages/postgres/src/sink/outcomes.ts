@@ -2,6 +2,7 @@
  * Commits or aborts a prepared output, whether it is in a prepared transaction or a staging table. Both are
  * idempotent.
  */
+import { setTimeout as pause } from "node:timers/promises";
 import type { Client } from "pg";
 import { quotedText } from "../server/quoting.js";
 import { codeOf, translated } from "../server/server-errors.js";
@@ -25,28 +26,71 @@ export interface SinkSession {
 
 /** The SQLSTATE for a prepared transaction that does not exist. */
 const undefinedObject = "42704";
+const deadlockDetected = "40P01";
+/**
+ * A batch gives way before the server's `deadlock_timeout` could end a transaction of the application, which
+ * meanwhile waits for the rows that the batch has locked. The low cost makes it look its rows up, instead of scanning the table.
+ */
+const batchSettings =
+  "SET LOCAL lock_timeout = '200ms'; SET LOCAL random_page_cost = 0.5; SET LOCAL jit = off; SET LOCAL extra_float_digits = 3";
+const batchPauseMs = { first: 50, longest: 2_000 } as const;
+/** About five minutes. */
+const batchTriesMax = 140;
 
-export async function commitOutput({ client, ledger, staging }: SinkSession, entry: Entry): Promise<void> {
-  if (await endPrepared(client, entry, "COMMIT")) return;
-  await endEarlierSessions(client, entry);
+export async function commitOutput(
+  session: SinkSession,
+  entry: Entry,
+  onProgress?: () => void,
+): Promise<void> {
+  if (await endPrepared(session.client, entry, "COMMIT")) return;
+  await endEarlierSessions(session.client, entry);
+  for (let tries = 1; ; ) {
+    const outcome = await commitPart(session, entry, tries < batchTriesMax);
+    if (outcome === "done") return;
+    if (outcome === "blocked")
+      await pause(Math.min(batchPauseMs.first * 2 ** (tries - 1), batchPauseMs.longest));
+    else onProgress?.();
+    tries = outcome === "blocked" ? tries + 1 : 1;
+  }
+}
+
+/** Runs one transaction of a commit. Only `commitEvery` needs several. */
+async function commitPart(
+  { client, ledger, staging }: SinkSession,
+  entry: Entry,
+  mayRetry: boolean,
+): Promise<"done" | "advanced" | "blocked"> {
   await beginWriting(client, entry);
   const staged = (await ledger.note(entry, "committed")) ? await staging.find(entry) : undefined;
   if (staged === undefined) {
     await client.query("ROLLBACK");
     if ((await ledger.stateOf(entry)) !== "committed") throw goneError(entry);
-    return;
+    return "done";
   }
+  const before = staged.merge && (await ledger.progressOf(entry));
   try {
-    await staging.publish(entry, staged);
+    if (before !== undefined) await client.query(batchSettings);
+    const progress = await staging.publish(entry, staged, before);
+    if (progress !== undefined) await ledger.noteProgress(entry, progress);
+    if (progress?.isDone === false) await ledger.erase(entry);
     await client.query("COMMIT");
+    return progress?.isDone === false ? "advanced" : "done";
   } catch (error) {
-    if (codeOf(error) === "OUTPUT_CONFLICT") {
+    const code = codeOf(error);
+    if (before !== undefined && mayRetry && (code === lockNotAvailable || code === deadlockDetected)) {
+      await client.query("ROLLBACK");
+      return "blocked";
+    }
+    if (code === "OUTPUT_CONFLICT") {
       await client.query("ROLLBACK");
       await staging.drop(entry);
       throw error;
     }
     const { message } = translated(error, client);
-    throw new PostgresError(`${message}; the rows are kept in ${staging.nameOf(entry)}`, codeOf(error));
+    const { inserted = 0, updated = 0, deleted = 0 } = before?.counts ?? {};
+    const written =
+      before === undefined ? "" : `; earlier batches have changed ${inserted + updated + deleted} rows`;
+    throw new PostgresError(`${message}${written}; the rows are kept in ${staging.nameOf(entry)}`, code);
   }
 }
 

@@ -1,4 +1,4 @@
-import type { OptionNames } from "@fanfold/job";
+import { FanfoldError, mergeModeOf, mergeOptionsProblem, type OptionNames } from "@fanfold/job";
 import type { ServerOptions } from "../server/server-options.js";
 
 export interface PostgresSinkOptions extends ServerOptions {
@@ -15,12 +15,25 @@ export interface PostgresSinkOptions extends ServerOptions {
    * index, or `true` for the primary key.
    */
   readonly upsert?: boolean | string | readonly string[];
+  /** Like `upsert`, but it never inserts, so a row that was deleted meanwhile stays deleted. Equal rows are not written. */
+  readonly update?: boolean | string | readonly string[];
+  /** Like `upsert`, but it also deletes the rows whose key the job does not have. Equal rows are not written. */
+  readonly sync?: boolean | string | readonly string[];
+  /** With `sync`: deletes only in the groups of these columns that the job has rows for. They cannot be null. */
+  readonly within?: string | readonly string[];
+  /** With `sync`: the largest share of the table that may be deleted. Beyond it, the job fails and changes nothing. Default: 0.5. */
+  readonly maxDeleted?: number;
   /**
-   * With `upsert`: a stored row is updated or deleted only if this column of the new row is not smaller. Among the job's
+   * With `update`, `upsert` or `sync`: commits in transactions of so many rows, so that other programs wait only briefly for their locks.
+   * The write is then not atomic. If it is interrupted, run the job again.
+   */
+  readonly commitEvery?: number;
+  /**
+   * With `upsert` or `update`: a stored row is updated or deleted only if this column of the new row is not smaller. Among the job's
    * rows with one key, the greatest wins. Without it, a repeated key fails the job.
    */
   readonly newer?: string;
-  /** With `upsert`: a boolean field of the rows that is not stored. A row in which it is true deletes its key. */
+  /** With `upsert` or `update`: a boolean field of the rows that is not stored. A row in which it is true deletes its key. */
   readonly deleteIf?: string;
   /** Adds the columns of `create` that an existing table lacks. They must allow null. */
   readonly addColumns?: boolean;
@@ -42,6 +55,11 @@ export const optionNames: OptionNames<PostgresSinkOptions> = {
   create: ["createTable", "schema"],
   replace: ["overwrite", "truncate", "force"],
   upsert: [],
+  update: [],
+  sync: [],
+  within: [],
+  maxDeleted: [],
+  commitEvery: ["batchSize"],
   newer: ["sequenceBy"],
   deleteIf: ["deleteWhen"],
   addColumns: ["mergeSchema"],
@@ -49,3 +67,41 @@ export const optionNames: OptionNames<PostgresSinkOptions> = {
   jsonText: [],
   urlFrom: ["url", "connectionString", "env"],
 };
+
+/** @throws `JOB_INVALID` */
+export function checkOptions(options: PostgresSinkOptions): void {
+  const problem = mergeOptionsProblem(options) ?? problemOf(options) ?? batchProblemOf(options);
+  if (problem !== undefined) throw new FanfoldError("JOB_INVALID", `postgresSink: ${problem}`);
+}
+
+function problemOf(options: PostgresSinkOptions): string | undefined {
+  const { table, replace, newer, deleteIf, addColumns = false, create } = options;
+  if (typeof table !== "string" || table === "") return "table must be the name of a table";
+  const mode = mergeModeOf(options);
+  const key = mode === undefined || options[mode] === true ? ["primary"] : [options[mode]].flat();
+  if (key.length === 0 || key.some((column) => typeof column !== "string"))
+    return `${mode} must be true, or name the key, as in ["id"]`;
+  if (replace === true && (mode === "update" || mode === "sync"))
+    return `${mode} cannot be used with replace`;
+  const given = [newer, deleteIf].filter((name) => name !== undefined);
+  if (given.some((name) => typeof name !== "string" || name === ""))
+    return "newer and deleteIf must each name one field";
+  if (given.length > 0 && (mode === undefined || replace === true))
+    return 'newer and deleteIf need a key, as in upsert: ["id"], and cannot be used with replace';
+  if (typeof addColumns !== "boolean") return "addColumns must be true or false";
+  return addColumns && create === undefined
+    ? "addColumns takes the types of new columns from create, which is missing"
+    : undefined;
+}
+
+function batchProblemOf(options: PostgresSinkOptions): string | undefined {
+  const { commitEvery, replace, addColumns } = options;
+  if (commitEvery === undefined) return undefined;
+  if (!Number.isSafeInteger(commitEvery) || commitEvery < 1)
+    return "commitEvery must be a whole number of rows, at least 1";
+  if (mergeModeOf(options) === undefined || replace === true)
+    return "commitEvery needs update, upsert or sync, and not replace, because only those can be completed by running the job again";
+  return addColumns
+    ? "commitEvery cannot be used with addColumns, which locks the whole table: add the columns first"
+    : undefined;
+}

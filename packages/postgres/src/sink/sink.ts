@@ -11,12 +11,13 @@
  * | abort | `ROLLBACK PREPARED`, and a note that stops late runs of `prepare` | `DROP`, and that note | finds the note |
  */
 import {
-  FanfoldError,
   type LoadingTransaction,
+  type MergeCounts,
   type SinkExtension,
   type SinkState,
   type SinkTransaction,
   sinkExtension,
+  syncOfNewFilesProblem,
   type TransactionalSink,
   warned,
   warnJob,
@@ -42,7 +43,7 @@ import { abortOutput, commitOutput, goneError, type SinkSession } from "./outcom
 import { watchingBlockers } from "./prepared-blockers.js";
 import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
-import { optionNames, type PostgresSinkOptions } from "./sink-options.js";
+import { checkOptions, optionNames, type PostgresSinkOptions } from "./sink-options.js";
 import { StagingTables } from "./staging-tables.js";
 import { emptying } from "./statements.js";
 import { checkTarget, usesStaging } from "./target-checks.js";
@@ -50,7 +51,7 @@ import { openTarget, type TargetTable } from "./target-table.js";
 
 /**
  * Writes an output to a table. The rows become visible exactly once, when the job succeeds, even after failures. They can
- * be appended, replace all rows of the table, or be upserted by key.
+ * be appended, replace all rows of the table, or be merged by key.
  *
  * @throws `JOB_INVALID` for invalid options
  * @example
@@ -59,39 +60,16 @@ import { openTarget, type TargetTable } from "./target-table.js";
 export function postgresSink(options: PostgresSinkOptions): TransactionalSink<PostgresRow> {
   checkServer("postgresSink", options);
   const warnings = warned("postgresSink", options, optionNames, oddOptions(options));
-  if (typeof options.table !== "string" || options.table === "")
-    throw new FanfoldError("JOB_INVALID", "postgresSink: table must be the name of a table");
-  const key = typeof options.upsert === "boolean" ? ["primary"] : [options.upsert ?? "none"].flat();
-  if (key.length === 0 || key.some((column) => typeof column !== "string"))
-    throw new FanfoldError("JOB_INVALID", 'postgresSink: upsert must be true, or name the key, as in ["id"]');
-  checkUpsertOptions(options);
+  checkOptions(options);
   const sink = new PostgresSink(options);
   const extension: SinkExtension = {
     open: (transaction, loadsFiles) => sink.stateOf(transaction, loadsFiles),
+    commit: (transaction, onProgress) => sink.commitCounted(transaction, onProgress),
     rowCheck: rowCheckOf,
     upsert: { newer: options.newer, deleteIf: options.deleteIf },
   };
   // A sink that is built from this one with a spread may change its rows or its steps, so it must not inherit the extension.
   return Object.assign(Object.defineProperty(sink, sinkExtension, { value: extension }), warnings);
-}
-
-function checkUpsertOptions({
-  upsert,
-  replace,
-  newer,
-  deleteIf,
-  addColumns = false,
-  create,
-}: PostgresSinkOptions): void {
-  const invalid = (problem: string): Error => new FanfoldError("JOB_INVALID", `postgresSink: ${problem}`);
-  const given = [newer, deleteIf].filter((name) => name !== undefined);
-  if (given.some((name) => typeof name !== "string" || name === ""))
-    throw invalid("newer and deleteIf must each name one field");
-  if (given.length > 0 && (!upsert || replace === true))
-    throw invalid('newer and deleteIf need a key, as in upsert: ["id"], and cannot be used with replace');
-  if (typeof addColumns !== "boolean") throw invalid("addColumns must be true or false");
-  if (addColumns && create === undefined)
-    throw invalid("addColumns takes the types of new columns from create, which is missing");
 }
 
 function oddOptions(options: PostgresSinkOptions): readonly string[] {
@@ -126,7 +104,12 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
 
   /** Runs the check, and returns what it has found. */
   stateOf(transaction: SinkTransaction, loadsFiles: boolean): Promise<SinkState> {
-    const { table: name, columns, replace, urlFrom } = this.#options;
+    const { table: name, columns, replace, urlFrom, sync, within, commitEvery } = this.#options;
+    if (loadsFiles && sync && within === undefined) throw new PostgresError(syncOfNewFilesProblem);
+    if (loadsFiles && commitEvery !== undefined)
+      throw new PostgresError(
+        "commitEvery cannot be used with newFiles(), whose rows must commit together with the record of their files: limit a run with maxFiles instead",
+      );
     if (loadsFiles && replace === true)
       throw new PostgresError(
         `replace would keep only the rows of the latest files of newFiles() in ${name}`,
@@ -182,11 +165,16 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
   }
 
   async commit(transaction: SinkTransaction): Promise<void> {
+    await this.commitCounted(transaction);
+  }
+
+  commitCounted(transaction: SinkTransaction, onProgress?: () => void): Promise<MergeCounts | undefined> {
     const entry = entryOf(transaction);
-    await withServer({ ...this.#options, waitMs: waitForServerMs }, async (client) => {
+    return withServer({ ...this.#options, waitMs: waitForServerMs }, async (client) => {
       const session = await this.#session(client);
       if (session === undefined) throw goneError(entry);
-      await commitOutput(session, entry);
+      await commitOutput(session, entry, onProgress);
+      return (await session.ledger.progressOf(entry))?.counts;
     });
   }
 

@@ -12,15 +12,24 @@ import { type Entry, stagingPrefix } from "./ledger.js";
 import { LoadMarks } from "./load-marks.js";
 import type { RowStream } from "./row-stream.js";
 import {
+  batchOrderOf,
+  continueMerge,
+  type MergePlan,
+  type MergeProgress,
+  mergePlanOf,
+} from "./staged-merge.js";
+import {
   collatedKeysOf,
   emptying,
   isPartial,
   keepingNewest,
   keysOf,
+  lockOf,
   type Move,
   moving,
+  withSyncFlag,
 } from "./statements.js";
-import { checkHasKey, type TargetColumn, type TargetTable } from "./target-table.js";
+import { checkHasKey, mergeText, type TargetColumn, type TargetTable } from "./target-table.js";
 
 /** The comment of a staging table, as JSON. Later versions have to read it. */
 export interface StagedOutput {
@@ -31,6 +40,8 @@ export interface StagedOutput {
   /** Whether the output only adds rows, so that its order among other writes does not matter. */
   readonly isAppend: boolean;
   readonly statements: readonly string[];
+  /** Set for `update`, `sync` and `commitEvery`. It follows the statements. */
+  readonly merge?: MergePlan;
   readonly stagedMs: number;
   /** Set if the rows are those of new files. */
   readonly load?: Load & { readonly jobName: string };
@@ -85,14 +96,34 @@ export class StagingTables {
       ...(load && { load }),
     };
     const others = await this.#othersOf(staged);
+    const tried =
+      table.merge === undefined
+        ? await this.#triedMove(table, move, others)
+        : await this.#triedMerge(table, move);
+    await this.#client.query(
+      `COMMENT ON TABLE ${move.staging} IS ${quotedText(JSON.stringify({ ...staged, ...tried }))}`,
+    );
+  }
+
+  async #triedMerge(table: TargetTable, { staging, given }: Move): Promise<Partial<StagedOutput>> {
+    const { rows } = await this.#client.query<{ rows: number }>(
+      `SELECT count(*)::float8 AS rows FROM ${staging}`,
+    );
+    const merge = mergePlanOf(table, { staging, given: given.length > 0 ? given : table.key!, ...rows[0]! });
+    // Two jobs would lock the same rows in different orders, and a sync would not see the other's rows.
+    const statements = [...table.creation, lockOf(table)];
+    return { merge, statements: await this.#rehearse([], statements, merge) };
+  }
+
+  async #triedMove(
+    table: TargetTable,
+    move: Move,
+    others: readonly StagedOutput[],
+  ): Promise<Partial<StagedOutput>> {
     const isJoint = table.deleteIf !== undefined && table.refersToItself && !table.hasRules;
     // Skip the rehearsal if a foreign table ignores rollbacks, because it would write the rows twice.
-    const statements = table.foreignTables.every(({ rollsBack }) => rollsBack)
-      ? await this.#workingStatements(table, { ...move, isJoint }, others)
-      : staged.statements;
-    await this.#client.query(
-      `COMMENT ON TABLE ${move.staging} IS ${quotedText(JSON.stringify({ ...staged, statements }))}`,
-    );
+    if (!table.foreignTables.every(({ rollsBack }) => rollsBack)) return {};
+    return { statements: await this.#workingStatements(table, { ...move, isJoint }, others) };
   }
 
   /** Rehearses a move, and returns its statements. If a constraint refuses it, the other ways to move the rows are tried. */
@@ -120,9 +151,13 @@ export class StagingTables {
   async #fill(entry: Entry, table: TargetTable, rows: RowStream): Promise<readonly string[]> {
     const name = this.nameOf(entry);
     if (rows.columns.length > 0) checkHasKey(table, rows.columns);
-    const columns = table.columns
-      .filter((column) => table.deleteIf !== undefined || rows.columns.includes(column.name))
-      .map((column) => `${quotedIdentifier(column.name)} ${stagedTypeOf(table, column)}`);
+    const flagged = withSyncFlag(table);
+    const columns = flagged.columns
+      .filter(
+        (column) =>
+          flagged.deleteIf !== undefined || rows.columns.length === 0 || rows.columns.includes(column.name),
+      )
+      .map((column) => `${quotedIdentifier(column.name)} ${stagedTypeOf(flagged, column)}`);
     // Enable row-level security without a policy, to hide the staged rows from other roles. Some roles, such
     // as those of a REST API, are granted access to every new table. A publication may include every
     // new table too, and `newer` could then not delete from one without a replica identity.
@@ -134,6 +169,7 @@ export class StagingTables {
       if (error.where !== undefined) error.where = error.where.replace(entry.stagingTable, () => table.name);
       throw error;
     });
+    if (table.merge !== undefined) await this.#prepareMerge(name, table);
     if (rows.columns.length === 0 || table.key === undefined) return rows.columns;
     checkHasKey(table, rows.columns);
     if (table.newer !== undefined) await this.#client.query(keepingNewest(table, name));
@@ -141,14 +177,41 @@ export class StagingTables {
     return rows.columns.filter((column) => column !== table.deleteIf);
   }
 
-  /** Moves the rows to their table within the current transaction, unless another run has loaded the same files. */
-  async publish(entry: Entry, { statements, target, load }: StagedOutput): Promise<void> {
+  async #prepareMerge(name: string, table: TargetTable): Promise<void> {
+    const { commitEvery, within } = table.merge!;
+    if (commitEvery !== undefined)
+      await this.#client.query(`CREATE INDEX ON ${name} (${batchOrderOf(table).join(", ")})`);
+    await this.#client.query(
+      `ANALYZE ${name} (${[...new Set([...table.key!, ...within])].map(quotedIdentifier).join(", ")})`,
+    );
+    for (const column of within)
+      if (
+        (await this.#client.query(`SELECT FROM ${name} WHERE ${quotedIdentifier(column)} IS NULL LIMIT 1`))
+          .rowCount
+      )
+        throw new PostgresError(
+          `a row for ${table.name} has no value in the column ${column}, which within names`,
+        );
+  }
+
+  /**
+   * Moves the rows to their table within the current transaction, unless another run has loaded the same files. With
+   * `commitEvery`, it moves only the batch after `before`.
+   */
+  async publish(
+    entry: Entry,
+    { statements, target, load, merge }: StagedOutput,
+    before?: MergeProgress,
+  ): Promise<MergeProgress | undefined> {
     const marks = load && this.marksOf(load.jobName);
+    let progress: MergeProgress | undefined;
     if (marks === undefined || (await marks.isDue(target, load!))) {
-      for (const statement of statements) await this.#client.query(statement);
+      if (before === undefined) for (const statement of statements) await this.#client.query(statement);
+      progress = merge && (await continueMerge(this.#client, merge, before));
       await marks?.set(target, load!.to);
     }
-    await this.drop(entry);
+    if (progress?.isDone !== false) await this.drop(entry);
+    return progress;
   }
 
   marksOf(jobName: string): LoadMarks {
@@ -186,7 +249,7 @@ export class StagingTables {
     if (rows[0] === undefined) return undefined;
     const [value, count, hasNull] = rows[0];
     const what = hasNull ? "a row has null in its key" : `${count} rows have the key`;
-    return `an upsert into ${table.name} needs one row per key, and ${what} (${table.key!.join(", ")})=${value}`;
+    return `${mergeText(table)} needs one row per key, and ${what} (${table.key!.join(", ")})=${value}`;
   }
 
   /**
@@ -213,10 +276,15 @@ export class StagingTables {
    * Runs the statements and rolls them back, so that a constraint fails while the job can still be aborted.
    * Returns `own`.
    */
-  async #rehearse(others: readonly StagedOutput[], own: readonly string[]): Promise<readonly string[]> {
+  async #rehearse(
+    others: readonly StagedOutput[],
+    own: readonly string[],
+    merge?: MergePlan,
+  ): Promise<readonly string[]> {
     await this.#client.query("SAVEPOINT rehearsal");
     for (const statement of [...others.flatMap(({ statements }) => statements), ...own])
       await this.#client.query(statement);
+    if (merge !== undefined) await continueMerge(this.#client, merge);
     await this.#client.query("SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO SAVEPOINT rehearsal");
     return own;
   }

@@ -1,6 +1,6 @@
 /** The statements that move the rows of a staging table to the sink's table. */
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
-import type { TargetTable } from "./target-table.js";
+import { flagColumn, type TargetTable } from "./target-table.js";
 
 /** Returns the statements that empty a table that is replaced. */
 export function emptying(table: TargetTable): readonly string[] {
@@ -8,7 +8,7 @@ export function emptying(table: TargetTable): readonly string[] {
   return table.isReplaced ? [lockOf(table), `DELETE FROM ${table.sqlName}`] : [];
 }
 
-function lockOf({ sqlName }: TargetTable): string {
+export function lockOf({ sqlName }: TargetTable): string {
   return `SELECT pg_advisory_xact_lock(hashtext('fanfold'), ${quotedText(sqlName)}::regclass::oid::int)`;
 }
 
@@ -79,7 +79,11 @@ function deletion(table: TargetTable, staging: string): string {
 }
 
 /** Returns the statement that inserts or upserts the `given` columns of the staged rows that meet a condition. */
-function insertion(table: TargetTable, { given, staging }: Move, condition: string): string {
+function insertion(
+  table: TargetTable,
+  { given, staging }: Pick<Move, "given" | "staging">,
+  condition: string,
+): string {
   const names = given.map(quotedIdentifier).join(", ");
   const rows = `SELECT ${names} FROM ${staging} staged WHERE ${isKept(table)} AND ${condition}`;
   const insert = `INSERT INTO ${table.sqlName} AS present (${names}) OVERRIDING SYSTEM VALUE ${rows}`;
@@ -108,6 +112,81 @@ function updateThenInsertion(table: TargetTable, move: Move, condition: string):
     // A stored row that is newer is not updated, and must not be inserted either.
     insert: insertMissing(newer === undefined ? "updated" : sqlName),
   };
+}
+
+/** The name of the `WITH` query from which `merging` takes its rows. */
+export const batchName = "fanfold_batch";
+
+/**
+ * Returns the rest of a `WITH` statement that deletes, updates and inserts, in this order, and counts the rows. It is
+ * one statement for the reason of `Move.isJoint`.
+ */
+export function merging(table: TargetTable, given: readonly string[]): string {
+  const [{ sqlName, deleteIf }, inserts] = [table, table.merge!.mode !== "update"];
+  const [deleted, updated, inserted] = ["deleted", "updated", "inserted"].map(
+    (name) => `(SELECT count(*)::float8 FROM ${name})`,
+  );
+  const isMissing = `NOT EXISTS (SELECT FROM ${sqlName} present WHERE ${matching(table)})`;
+  const updates = assignments(table, given, "staged");
+  const due = [
+    `${deleted} >= 0`,
+    matching(table),
+    isKept(table),
+    isNotOlder(table, "staged"),
+    differs(table, given),
+  ];
+  const queries = {
+    deleted: deleteIf !== undefined && deletion(table, batchName),
+    updated:
+      updates !== "" &&
+      `UPDATE ${sqlName} present SET ${updates} FROM ${batchName} staged WHERE ${due.join(" AND ")}`,
+    inserted:
+      inserts &&
+      insertion(table, { given, staging: batchName }, `${deleted} + ${updated} >= 0 AND ${isMissing}`),
+  };
+  const rows = `SELECT count(*)::float8 FROM ${batchName} staged`;
+  const unmatched = inserts
+    ? "0"
+    : `CASE WHEN ${updated} < (${rows}) THEN (${rows} WHERE ${isMissing}) ELSE 0 END`;
+  const named = Object.entries(queries).map(
+    ([name, text]) => `${name} AS (${text ? `${text} RETURNING 1` : "SELECT WHERE false"})`,
+  );
+  return `${named.join(", ")} SELECT ${deleted} AS deleted, ${updated} AS updated, ${inserted} AS inserted, ${unmatched} AS unmatched`;
+}
+
+/** A sync is an upsert whose deletions come from `changedRows`. Returns the table with the column that marks them. */
+export function withSyncFlag(table: TargetTable): TargetTable {
+  if (table.merge?.mode !== "sync") return table;
+  const deleteIf = "fanfold_deleted";
+  return { ...table, deleteIf, columns: [...table.columns, flagColumn(deleteIf, table)] };
+}
+
+/** Returns a query for the staged rows that the table lacks or has with other values, and for the keys to delete. */
+export function changedRows(table: TargetTable, staging: string, given: readonly string[]): string {
+  const [{ sqlName, key, deleteIf }, within] = [table, table.merge!.within.map(quotedIdentifier).join(", ")];
+  const lacks = (side: string): string => `${side}.${quotedIdentifier(key![0]!)} IS NULL`;
+  const cells = table.columns.map(({ name }) => {
+    const column = quotedIdentifier(name);
+    if (name === deleteIf) return `${lacks("staged")} AS ${column}`;
+    return key!.includes(name)
+      ? `coalesce(staged.${column}, present.${column}) AS ${column}`
+      : `staged.${column}`;
+  });
+  const stored =
+    within === ""
+      ? sqlName
+      : `(SELECT * FROM ${sqlName} WHERE (${within}) IN (SELECT ${within} FROM ${staging}))`;
+  return `SELECT ${cells.join(", ")} FROM ${staging} staged FULL JOIN ${stored} present ON ${matching(table)}
+    WHERE ${lacks("staged")} OR ${lacks("present")} OR ${differs(table, given)}`;
+}
+
+/** Compares the stored bytes, because `json` has no `=`, and that of other types ignores a scale or the case of letters. */
+function differs(table: TargetTable, given: readonly string[]): string {
+  const rowOf = (side: string): string =>
+    `ROW(${assigned(table, given)
+      .map(({ name, underlying }) => `${side}.${quotedIdentifier(name)}::${underlying}`)
+      .join(", ")})`;
+  return `record_image_ne(${rowOf("present")}, ${rowOf("staged")})`;
 }
 
 export function keysOf({ key }: TargetTable): string {
@@ -145,9 +224,12 @@ function ageOf({ newer, columns }: TargetTable, source: string): string {
   return `${source}.${quotedIdentifier(newer!)}${isText ? ' COLLATE "C"' : ""}`;
 }
 
-function assignments({ key, columns }: TargetTable, given: readonly string[], source: string): string {
-  return columns
-    .filter(({ name, isFixed }) => given.includes(name) && !key?.includes(name) && !isFixed)
+function assigned({ key, columns }: TargetTable, given: readonly string[]): TargetTable["columns"] {
+  return columns.filter(({ name, isFixed }) => given.includes(name) && !key?.includes(name) && !isFixed);
+}
+
+function assignments(table: TargetTable, given: readonly string[], source: string): string {
+  return assigned(table, given)
     .map(({ name }) => `${quotedIdentifier(name)} = ${source}.${quotedIdentifier(name)}`)
     .join(", ");
 }

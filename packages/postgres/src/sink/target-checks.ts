@@ -6,7 +6,8 @@ import type { Client } from "pg";
 import { quotedIdentifier, quotedName } from "../server/quoting.js";
 import { codeOf } from "../server/server-errors.js";
 import { PostgresError } from "../server/server-options.js";
-import type { TargetTable } from "./target-table.js";
+import { keysOf } from "./statements.js";
+import { mergeText, type TargetTable } from "./target-table.js";
 
 type Command = "INSERT" | "UPDATE" | "DELETE" | "SELECT";
 /** The letter of each command in `pg_policy.polcmd`. */
@@ -20,15 +21,53 @@ const noMatchingIndex = "42P10";
 
 /** @throws `PostgresError` */
 export async function checkTarget(client: Client, table: TargetTable): Promise<void> {
+  const mode = table.merge?.mode;
   const commands: readonly Command[] = [
-    "INSERT",
-    ...(table.isReplaced || table.deleteIf !== undefined ? (["DELETE"] as const) : []),
+    ...(mode === "update" ? [] : (["INSERT"] as const)),
+    ...(table.isReplaced || mode === "sync" || table.deleteIf !== undefined ? (["DELETE"] as const) : []),
     ...(table.key === undefined ? [] : (["UPDATE", "SELECT"] as const)),
   ];
   await checkRights(client, table, commands);
   if (table.hasRowSecurity) for (const command of commands) await checkPolicy(client, table, command);
   if (table.isReplaced) await checkReferences(client, table);
-  await checkStatements(client, table);
+  if (mode !== undefined) checkMerge(table);
+  await (mode === "update" ? checkUniqueKey : checkStatements)(client, table);
+}
+
+function checkMerge({
+  name,
+  merge,
+  foreignTables,
+  hasRules,
+  isPlainView,
+  refersToItself,
+  deleteIf,
+}: TargetTable): void {
+  const { mode, commitEvery } = merge!;
+  if (foreignTables.length > 0 || (hasRules && !isPlainView))
+    throw new PostgresError(
+      `${mode === "upsert" ? "commitEvery" : mode} cannot write to ${name}, which has rules or foreign tables: name the table that stores the rows`,
+    );
+  if (commitEvery !== undefined && refersToItself && (mode !== "update" || deleteIf !== undefined))
+    throw new PostgresError(
+      `${name} has a foreign key to itself, so a batch could insert a row before its parent, or delete the children of a later batch: remove commitEvery`,
+    );
+}
+
+/** Asks the catalog, because a role that only updates may not plan an `INSERT`. */
+async function checkUniqueKey(client: Client, table: TargetTable): Promise<void> {
+  const { rowCount } = await client.query(
+    `SELECT FROM pg_index WHERE indrelid = $1::regclass AND indisunique AND indisvalid AND indpred IS NULL
+       AND indkey[0:indnkeyatts - 1] <@ ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = indrelid AND attname = ANY ($2))`,
+    [table.sqlName, table.key],
+  );
+  if (rowCount === 0 && !table.isPlainView) throw missingIndex(table);
+}
+
+function missingIndex(table: TargetTable): PostgresError {
+  return new PostgresError(
+    `${mergeText(table)} needs a unique index on its key: CREATE UNIQUE INDEX ON ${table.sqlName} (${keysOf(table)})`,
+  );
 }
 
 async function checkRights(
@@ -94,19 +133,14 @@ async function checkReferences(client: Client, table: TargetTable): Promise<void
  * Has the server plan the sink's statements. That finds views that cannot be written and keys without an
  * index, and fires no trigger.
  */
-async function checkStatements(
-  client: Client,
-  { name, sqlName, key, isReplaced }: TargetTable,
-): Promise<void> {
+async function checkStatements(client: Client, table: TargetTable): Promise<void> {
+  const { sqlName, key, isReplaced } = table;
   const keys = key?.map(quotedIdentifier).join(", ");
   const conflict = keys === undefined ? "" : ` ON CONFLICT (${keys}) DO NOTHING`;
   try {
     await client.query(`EXPLAIN INSERT INTO ${sqlName} DEFAULT VALUES${conflict}`);
   } catch (error) {
-    if (codeOf(error) !== noMatchingIndex) throw error;
-    throw new PostgresError(
-      `an upsert into ${name} needs a unique index on its key: CREATE UNIQUE INDEX ON ${sqlName} (${keys})`,
-    );
+    throw codeOf(error) === noMatchingIndex ? missingIndex(table) : error;
   }
   if (isReplaced) await client.query(`EXPLAIN DELETE FROM ${sqlName}`);
 }

@@ -1,4 +1,5 @@
 /** A sink's target table: creating it, describing it, and the statements that change it. */
+import { type MergeMode, maxDeletedDefault, mergeModeOf } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedName, quotedText } from "../server/quoting.js";
 import { codeOf } from "../server/server-errors.js";
@@ -33,6 +34,15 @@ export interface TargetTable extends Table {
   readonly refersToItself: boolean;
   readonly newer: string | undefined;
   readonly deleteIf: string | undefined;
+  /** Set for `update`, `sync` and `commitEvery`. An upsert without it also writes equal rows, which triggers may rely on. */
+  readonly merge:
+    | {
+        readonly mode: MergeMode;
+        readonly within: readonly string[];
+        readonly maxDeleted: number;
+        readonly commitEvery: number | undefined;
+      }
+    | undefined;
   readonly isReplaced: boolean;
   /** The statements that created the table or added columns in this transaction. */
   readonly creation: readonly string[];
@@ -74,19 +84,25 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
   const columns = (await columnsOf(client, name)).map((column) =>
     jsonText.includes(column.name) ? { ...column, type: column.type.replace(/^jsonb?/, "text") } : column,
   );
-  const key = await keyOf(client, options);
+  const [key, merge] = [await keyOf(client, options), mergeOf(options)];
   if (deleteIf !== undefined) columns.push(flagColumn(deleteIf, { name, columns }));
-  for (const column of [...named, ...jsonText, ...(key ?? []), ...(newer === undefined ? [] : [newer])])
+  for (const column of [
+    ...named,
+    ...jsonText,
+    ...(key ?? []),
+    ...(merge?.within ?? []),
+    ...(newer === undefined ? [] : [newer]),
+  ])
     columnOf({ name, columns }, column);
   if (newer !== undefined && key!.includes(newer))
     throw new PostgresError(`newer has ${newer}, which is part of the key`);
-  if (options.columns !== undefined) checkHasKey({ name, key, newer }, named);
+  if (options.columns !== undefined) checkHasKey({ name, key, newer, merge }, named);
   const whyOnlyGiven =
     key === undefined
       ? facts.isPlainView
         ? "may have a default in the view's table"
         : undefined
-      : "keeps its value in an upsert unless rows have it";
+      : `keeps its value in ${merge?.mode === "sync" ? "a" : "an"} ${merge?.mode ?? "upsert"} unless rows have it`;
   const foreignTables = await foreignTablesOf(client, facts.sqlName);
   return {
     ...facts,
@@ -94,6 +110,7 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
     name,
     columns,
     key,
+    merge,
     keyCollations: key === undefined ? new Map() : await keyCollationsOf(client, facts.sqlName, key),
     isReplaced: isReplaced === true,
     newer,
@@ -104,7 +121,21 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
   };
 }
 
-function flagColumn(name: string, table: Table): TargetColumn {
+function mergeOf(options: PostgresSinkOptions): TargetTable["merge"] {
+  const [mode, { within = [], maxDeleted = maxDeletedDefault, commitEvery }] = [
+    mergeModeOf(options),
+    options,
+  ];
+  if (mode === undefined || (mode === "upsert" && commitEvery === undefined)) return undefined;
+  return { mode, within: [within].flat(), maxDeleted, commitEvery };
+}
+
+/** Names the write in a message. */
+export function mergeText({ name, merge }: TargetTable): string {
+  return `${{ upsert: "an upsert into", update: "an update of", sync: "a sync of" }[merge?.mode ?? "upsert"]} ${name}`;
+}
+
+export function flagColumn(name: string, table: Table): TargetColumn {
   if (table.columns.some((column) => column.name === name))
     throw new PostgresError(
       `deleteIf must name a field that is not stored, but ${table.name} has the column ${name}`,
@@ -150,14 +181,16 @@ async function addColumns(
 
 /** @throws `PostgresError` */
 export function checkHasKey(
-  { name, key = [], newer }: Pick<TargetTable, "name" | "key" | "newer">,
+  { name, key = [], newer, merge }: Pick<TargetTable, "merge" | "name" | "key" | "newer">,
   columns: readonly string[],
 ): void {
   if (newer !== undefined && !columns.includes(newer))
     throw new PostgresError(`the rows for ${name} lack the column ${newer}, which newer names`);
   const missing = key.find((column) => !columns.includes(column));
   if (missing !== undefined)
-    throw new PostgresError(`the rows for ${name} lack the column ${missing} of the upsert's key`);
+    throw new PostgresError(
+      `the rows for ${name} lack the column ${missing} of the ${merge?.mode ?? "upsert"}'s key`,
+    );
 }
 
 async function creationOf(
@@ -249,15 +282,14 @@ async function keyCollationsOf(
   return new Map(rows);
 }
 
-async function keyOf(
-  client: Client,
-  { table, upsert = false, replace }: PostgresSinkOptions,
-): Promise<readonly string[] | undefined> {
-  if (upsert === false || replace === true) return undefined;
-  if (upsert !== true) return [upsert].flat();
+async function keyOf(client: Client, options: PostgresSinkOptions): Promise<readonly string[] | undefined> {
+  const mode = mergeModeOf(options) ?? "upsert";
+  const { table, [mode]: named = false, replace } = options;
+  if (named === false || replace === true) return undefined;
+  if (named !== true) return [named].flat();
   const key = await primaryKeyOf(client, table);
   if (key.length > 0) return key;
   throw new PostgresError(
-    `${table} has no primary key: name the columns of a unique index, as in upsert: ["id"]`,
+    `${table} has no primary key: name the columns of a unique index, as in ${mode}: ["id"]`,
   );
 }
