@@ -7,7 +7,7 @@
  */
 import { closeSync, fstatSync, readSync } from "node:fs";
 import { FanfoldError } from "@fanfold/job";
-import { decodeValue, encodeValue, type RecordSink, type SinkSummary } from "@fanfold/records";
+import { decodeValueAt, encodeValue, type RecordSink, type SinkSummary } from "@fanfold/records";
 import { inputError, OutputFile, openInput } from "@fanfold/stores";
 
 const magic = Buffer.from("FFPAIRS1");
@@ -109,11 +109,10 @@ function* pairsOf(reader: RecordFileReader): Generator<readonly [unknown, unknow
     throw reader.corrupt("it does not have the header of a records file");
   let records = 0;
   while (true) {
-    const first = reader.take(4).readUInt32LE();
+    const first = reader.takeLength();
     if (first === endMark) break;
-    const second = reader.take(4).readUInt32LE();
-    const bytes = reader.take(first + second);
-    yield [reader.decode(bytes.subarray(0, first)), reader.decode(bytes.subarray(first))];
+    const second = reader.takeLength();
+    yield [reader.takeValue(first), reader.takeValue(second)];
     records += 1;
   }
   if (reader.take(8).readBigUInt64LE() !== BigInt(records))
@@ -142,14 +141,19 @@ class RecordFileReader {
 
   /** Returns the next `length` bytes. Later reads do not overwrite them. */
   take(length: number): Buffer {
-    if (this.#buffer.length - this.#used < length) this.#refill(length);
-    this.#used += length;
-    return this.#buffer.subarray(this.#used - length, this.#used);
+    const start = this.#advance(length);
+    return this.#buffer.subarray(start, this.#used);
   }
 
-  decode(bytes: Buffer): unknown {
+  takeLength(): number {
+    const start = this.#advance(4);
+    return this.#buffer.readUInt32LE(start);
+  }
+
+  takeValue(length: number): unknown {
+    const start = this.#advance(length);
     try {
-      return decodeValue(bytes);
+      return decodeValueAt(this.#buffer, start, this.#used);
     } catch (error) {
       throw this.corrupt(error instanceof Error ? error.message : String(error));
     }
@@ -159,6 +163,13 @@ class RecordFileReader {
     const offset = this.#position - this.#buffer.length + this.#used;
     const message = `${this.#path} is damaged: ${reason} (at byte ${offset})`;
     return new FanfoldError("INPUT_CORRUPT", message, { details: { path: this.#path, offset } });
+  }
+
+  /** Moves past the next bytes, and returns their position in the buffer. */
+  #advance(length: number): number {
+    if (this.#buffer.length - this.#used < length) this.#refill(length);
+    this.#used += length;
+    return this.#used - length;
   }
 
   #refill(length: number): void {

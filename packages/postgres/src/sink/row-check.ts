@@ -93,7 +93,7 @@ function checkText(text: string, { name, type, declared, modifier = -1 }: Checke
   if (
     bits !== undefined &&
     (/^-?\d+$/.test(text)
-      ? text.length > 4 && BigInt.asIntN(bits, BigInt(text)) !== BigInt(text)
+      ? Math.abs(Number(text)) >= 2 ** (bits - 1) && BigInt.asIntN(bits, BigInt(text)) !== BigInt(text)
       : /\.|^\D*$/.test(text))
   )
     throw refusal(JSON.stringify(text.slice(0, 40)));
