@@ -24,7 +24,7 @@ const packages: Readonly<Record<string, readonly [name: string, exports: string,
   "parquet-bounds": ["hyparquet-writer/src/unconvert.js", "unconvertMinMax"],
   arrow: [
     "@uwdata/flechette",
-    "Batch, Column, CompressionType, Type, UnionMode, binary, bool, columnFromArray, dateDay, decimal128, field, float32, float64, getCompressionCodec, int32, int64, list, nullType, setCompressionCodec, struct, tableFromColumns, tableFromIPC, tableToIPC, timestamp, utf8",
+    "Batch, Column, CompressionType, Table, Type, UnionMode, binary, bool, columnFromArray, dateDay, decimal128, field, fixedSizeList, float32, float64, getCompressionCodec, int32, int64, list, map, nullType, setCompressionCodec, struct, tableFromColumns, tableFromIPC, tableToIPC, timestamp, utf8",
   ],
   "zstd-writer": ["@hpcc-js/wasm-zstd", "Zstd"],
   "tar-header": ["tar/header", "Header"],

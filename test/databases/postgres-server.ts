@@ -26,6 +26,14 @@ const programs = programsDir();
 export const hasPostgres: boolean = programs !== undefined;
 if (!hasPostgres) notTested("sources and sinks of PostgreSQL, which is not installed");
 
+/** Returns the folder with the programs of a server that has pgvector, if there is one. */
+export function pgvectorPrograms(): string | undefined {
+  const prefix = process.env["FANFOLD_PGVECTOR"];
+  if (prefix !== undefined && existsSync(join(prefix, "bin/initdb"))) return join(prefix, "bin");
+  notTested("pgvector, which is not installed in FANFOLD_PGVECTOR");
+  return undefined;
+}
+
 /** The server refuses to run as root. */
 export function unprivileged(): { readonly uid?: number; readonly gid?: number } {
   if (process.getuid?.() !== 0) return {};
@@ -59,6 +67,7 @@ export const leftoversQuery =
 export class PostgresServer {
   readonly port: number;
   readonly #dir: string;
+  #programs = programs!;
   #settings: Readonly<Record<string, string>>;
   #process: ChildProcess | undefined;
 
@@ -72,6 +81,7 @@ export class PostgresServer {
   static async start(
     settings: Readonly<Record<string, string>> = {},
     files: Readonly<Record<string, string>> = {},
+    bin: string = programs!,
   ): Promise<PostgresServer> {
     const dir = mkdtempSync(join(tmpdir(), "fanfold-postgres-"));
     const user = unprivileged();
@@ -87,7 +97,7 @@ export class PostgresServer {
       "scram-sha-256",
       `--pwfile=${passwordFile}`,
     ];
-    execFileSync(join(programs!, "initdb"), [...options, "--no-sync", "-E", "UTF8", "--locale=C"], {
+    execFileSync(join(bin, "initdb"), [...options, "--no-sync", "-E", "UTF8", "--locale=C"], {
       ...user,
       cwd: dir,
     });
@@ -100,6 +110,7 @@ export class PostgresServer {
       max_prepared_transactions: "10",
       ...settings,
     });
+    server.#programs = bin;
     await server.startAgain();
     return server;
   }
@@ -134,7 +145,7 @@ export class PostgresServer {
       "-c",
       `${name}=${value}`,
     ]);
-    const started = spawn(join(programs!, "postgres"), ["-D", join(this.#dir, "data"), ...settings], {
+    const started = spawn(join(this.#programs, "postgres"), ["-D", join(this.#dir, "data"), ...settings], {
       ...unprivileged(),
       cwd: this.#dir,
       stdio: ["ignore", "ignore", "pipe"],

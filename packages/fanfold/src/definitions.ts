@@ -179,6 +179,7 @@ export {
   type ValueEmitted,
   values,
   variance,
+  vector,
   type WholeFile,
   type WholeFileBytes,
   type WindowFunction,

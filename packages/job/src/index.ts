@@ -227,6 +227,7 @@ export {
   nestingOf,
   optional,
   struct,
+  vector,
 } from "./formats/schema.js";
 export {
   textLines,

@@ -2,15 +2,16 @@
  * Writes each group of rows as an Arrow record batch. The Arrow library (Flechette) encodes the rows as a whole
  * stream, and the batch is extracted from that.
  */
-import { type ArrowSpec, digitsOf, FanfoldError, isDecimalType, isExactTime } from "@fanfold/job";
-import type { Batch, DataType, Field } from "@uwdata/flechette";
+import { type ArrowSpec, FanfoldError, isDecimalType } from "@fanfold/job";
+import type { Batch } from "@uwdata/flechette";
+import { type ArrowLibrary, arrowType, metadataOf } from "../columns/arrow-types.js";
 import { type ColumnBuffer, ValueBuffer } from "../columns/column-buffers.js";
 import type { ColumnType } from "../columns/column-types.js";
 import { ListBuffer } from "../columns/nested-buffers.js";
 import type { TypedColumn } from "../columns/table-schema.js";
 import type { TableEncoder } from "../columns/table-sink.js";
 import { flatBuffersOf } from "./arrow-buffers.js";
-import { type ArrowLibrary, loadedArrowLibrary } from "./arrow-library.js";
+import { loadedArrowLibrary } from "./arrow-library.js";
 import { type Block, fileEnd, fileStart, headerOf, streamEnd } from "./ipc-messages.js";
 
 export class ArrowEncoder implements TableEncoder {
@@ -23,6 +24,11 @@ export class ArrowEncoder implements TableEncoder {
   #position = 0;
 
   constructor(spec: ArrowSpec, columns: readonly TypedColumn[], append: (bytes: Uint8Array) => void) {
+    if (columns.some(({ type }) => hasMap(type)))
+      throw new FanfoldError(
+        "VALUE_UNSUPPORTED",
+        'arrow() cannot write mapOf(): declare that column as "json", or use parquet()',
+      );
     this.#spec = spec;
     this.#columns = columns;
     this.#append = append;
@@ -66,12 +72,38 @@ export class ArrowEncoder implements TableEncoder {
     return items && new this.#library.Batch({ ...own, type, children: [items] });
   }
 
+  /** Gives each missing vector its share of the items, which a fixed-size list has and its stand-in lacks. */
+  #padVectors({ children, offsets, length: rows, nullCount }: Batch<unknown>, type: ColumnType): void {
+    if (type.kind === "object")
+      for (const [index, field] of [...type.fields.values()].entries())
+        this.#padVectors(children![index]!, field);
+    if (type.kind !== "list") return;
+    const items = children![0]!;
+    if (type.length === undefined) this.#padVectors(items, type.item);
+    else if (nullCount > 0) {
+      const values = new Float32Array(rows * type.length);
+      for (let row = 0; row < rows; row++)
+        values.set(
+          (items.values as Float32Array).subarray(Number(offsets![row]), Number(offsets![row + 1])),
+          row * type.length,
+        );
+      children![0] = new this.#library.Batch({
+        length: values.length,
+        nullCount: 0,
+        validity: new Uint8Array(),
+        type: items.type,
+        values,
+      });
+    }
+  }
+
   #streamOf(buffers: readonly ColumnBuffer[]): Buffer {
     const library = this.#library;
     const columns = this.#columns.map(({ name, type }, index) => {
       const standIn = arrowType(type, library, true);
       const batch = this.#batchOf(buffers[index]!, type);
       const data = batch ? [batch] : library.columnFromArray(buffers[index]!.toArray(), standIn).data;
+      for (const each of data) this.#padVectors(each, type);
       return [name, new library.Column([...data], arrowType(type, library, false))] satisfies [
         string,
         unknown,
@@ -87,63 +119,7 @@ export class ArrowEncoder implements TableEncoder {
   }
 }
 
-/** Marks text as JSON, with Arrow's canonical extension type. */
-function metadataOf({ kind }: ColumnType): Map<string, string> | undefined {
-  return kind === "json"
-    ? new Map([
-        ["ARROW:extension:name", "arrow.json"],
-        ["ARROW:extension:metadata", ""],
-      ])
-    : undefined;
-}
-
-/** Arrow's TimeUnit. */
-const timeUnits = { timestamp: 1, timestamp_us: 2, timestamp_ns: 3 } as const;
-
-/**
- * @param isStandIn Requests a substitute type with the same buffers, for types that Flechette cannot build:
- *   the null type inside a list or struct, and times finer than milliseconds.
- */
-function arrowType(type: ColumnType, library: ArrowLibrary, isStandIn: boolean): DataType {
-  if (isStandIn && isExactTime(type.kind)) return library.int64();
-  const fieldOf = (name: string, part: ColumnType): Field =>
-    library.field(name, arrowType(part, library, isStandIn), true, metadataOf(part));
-  switch (type.kind) {
-    case "string":
-    case "json":
-      return library.utf8();
-    case "int32":
-      return library.int32();
-    case "float32":
-      return library.float32();
-    case "number":
-      return library.float64();
-    case "bigint":
-      return library.int64();
-    case "boolean":
-      return library.bool();
-    case "date":
-      return library.dateDay();
-    case "timestamp":
-    case "timestamp_us":
-    case "timestamp_ns":
-      return library.timestamp(timeUnits[type.kind], "UTC");
-    case "bytes":
-      return library.binary();
-    case "nothing":
-      return isStandIn ? library.bool() : library.nullType();
-    case "list":
-      if (type.isMap)
-        throw new FanfoldError(
-          "VALUE_UNSUPPORTED",
-          'arrow() cannot write mapOf(): declare that column as "json", or use parquet()',
-        );
-      return library.list(fieldOf("item", type.item));
-    case "object":
-      return library.struct([...type.fields].map(([name, inner]) => fieldOf(name, inner)));
-    default: {
-      const { precision, scale } = digitsOf(type.kind);
-      return library.decimal128(precision, scale);
-    }
-  }
+function hasMap(type: ColumnType): boolean {
+  if (type.kind === "list") return type.isMap ?? hasMap(type.item);
+  return type.kind === "object" && [...type.fields.values()].some(hasMap);
 }

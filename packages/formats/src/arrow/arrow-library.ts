@@ -6,10 +6,9 @@
 import { type ArrowSpec, FanfoldError } from "@fanfold/job";
 import { hasRoomForWasm } from "@fanfold/records";
 import { zstdBufferDecompressor } from "@fanfold/stores";
+import type { ArrowLibrary } from "../columns/arrow-types.js";
 import { compressorOf, loadCompressor } from "../output-compression.js";
 import { compressLz4, decompressLz4 } from "./lz4-frame.js";
-
-export type ArrowLibrary = typeof import("@uwdata/flechette");
 
 let library: ArrowLibrary | undefined;
 /** Compression and decompression are separate modules, and each is loaded only when needed. */

@@ -6,8 +6,8 @@
  * `arrow-values.ts` converts.
  */
 import type { DataType, Field, Schema } from "@uwdata/flechette";
+import type { ArrowLibrary } from "../columns/arrow-types.js";
 import { scaleMax } from "../columns/stored-values.js";
-import type { ArrowLibrary } from "./arrow-library.js";
 import { FlatTable } from "./flat-table.js";
 import { messageOf, metadataOf } from "./ipc-messages.js";
 

@@ -4,6 +4,7 @@
  */
 import { exactTypeOf } from "@fanfold/job";
 import type { DataType, ExtractionOptions, Field } from "@uwdata/flechette";
+import type { ArrowLibrary } from "../columns/arrow-types.js";
 import { distinctNames } from "../columns/column-names.js";
 import { exactValue } from "../columns/json-values.js";
 import { listOf, type StoredPart, storedPart } from "../columns/stored-parts.js";
@@ -24,7 +25,6 @@ import {
 } from "../columns/stored-values.js";
 import type { StoredColumn } from "../columns/table-rows.js";
 import { unsupported } from "../file-errors.js";
-import type { ArrowLibrary } from "./arrow-library.js";
 
 /** Makes Flechette give numbers as they are stored. Otherwise it would round decimals and times. */
 export const rawValues: ExtractionOptions = {

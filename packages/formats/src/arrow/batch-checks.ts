@@ -3,8 +3,8 @@
  * whatever they ask for, so one damaged number could take all memory.
  */
 import type { DataType, Field } from "@uwdata/flechette";
+import type { ArrowLibrary } from "../columns/arrow-types.js";
 import type { Message } from "./arrow-input.js";
-import type { ArrowLibrary } from "./arrow-library.js";
 import { type ArrowSchema, DecodingBudget } from "./arrow-schema.js";
 import { FlatTable } from "./flat-table.js";
 import { metadataOf } from "./ipc-messages.js";

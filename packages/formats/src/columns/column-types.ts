@@ -27,8 +27,8 @@ import { isExactInteger } from "./whole-numbers.js";
 /** The type of a column or of a nested part of it. `nothing` means that all values so far were missing. */
 export type ColumnType =
   | { readonly kind: Exclude<ColumnValueType, "any"> | ExactType | "json" | "nothing" }
-  /** The items of a map are objects with a `key` and a `value`. */
-  | { readonly kind: "list"; readonly item: ColumnType; readonly isMap?: true }
+  /** The items of a map are objects with a `key` and a `value`. Only a vector has a `length`. */
+  | { readonly kind: "list"; readonly item: ColumnType; readonly isMap?: true; readonly length?: number }
   | { readonly kind: "object"; readonly fields: ReadonlyMap<string, ColumnType> };
 
 type Scalar = Exclude<ColumnValueType, "any">;
@@ -70,7 +70,11 @@ export function typeOfAll(values: readonly unknown[], name: string): ColumnType 
 export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnType {
   if (a.kind === "nothing") return b;
   if (b.kind === "nothing") return a;
-  if (a.kind === "list" && b.kind === "list") return { ...a, item: commonType(a.item, b.item, `${name}[]`) };
+  if (a.kind === "list" && b.kind === "list")
+    return {
+      ...(a.length === b.length ? a : { kind: "list" }),
+      item: commonType(a.item, b.item, `${name}[]`),
+    };
   if (a.kind === "object" && b.kind === "object") {
     const fields = new Map(a.fields);
     for (const [field, type] of b.fields) {
@@ -91,6 +95,11 @@ export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnTy
   // when it is stored.
   if ([a, b].every(({ kind }) => kind === "number" || kind === "bigint")) return { kind: "bigint" };
   throw unfit(name, `holds values of types ${a.kind} and ${b.kind}`);
+}
+
+export function hasVector(type: ColumnType | undefined): boolean {
+  if (type?.kind === "list") return type.length !== undefined || hasVector(type.item);
+  return type?.kind === "object" && [...type.fields.values()].some(hasVector);
 }
 
 /** Whether the type, or a part of it, is not known for lack of values. */
@@ -157,7 +166,7 @@ export function declaredType(column: ColumnSpec): ColumnType | undefined {
     const fields = new Map<string, ColumnType>().set("key", { kind: "string" }).set("value", item!);
     return { kind: "list", item: { kind: "object", fields }, isMap: true };
   }
-  return item && { kind: "list", item };
+  return item && { kind: "list", item, ...(nested.length && { length: nested.length }) };
 }
 
 const storedParts: PartRules = {
@@ -214,6 +223,8 @@ export function checkPresent(value: unknown, { name, isOptional }: Omit<ColumnSp
 export function storedValue(value: unknown, type: ColumnType, name: string): unknown {
   if (value === null || value === undefined) return null;
   if (type.kind === "list") {
+    if (type.length !== undefined && isList(value) && value.length !== type.length)
+      throw unfit(name, `has the length ${value.length}, but is a vector(${type.length})`);
     if (type.isMap && isFields(value))
       return Object.entries(value).map(([key, each]) => storedValue({ key, value: each }, type.item, name));
     if (Array.isArray(value)) return value.map((item) => storedValue(item, type.item, `${name}[]`));

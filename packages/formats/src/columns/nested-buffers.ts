@@ -16,7 +16,7 @@ import { type BufferContent, ColumnBuffer, type NumberBuffer } from "./column-bu
 import type { ColumnType } from "./column-types.js";
 
 export function bufferFor(type: ColumnType): ColumnBuffer {
-  if (type.kind === "list") return new ListBuffer(type.item, type.isMap);
+  if (type.kind === "list") return new ListBuffer(type);
   return type.kind === "object" ? new StructBuffer(type.fields) : flatBufferFor(type);
 }
 
@@ -138,15 +138,22 @@ export class ListBuffer extends NestedBuffer {
   /** The number of items up to the end of each list. */
   ends: number[] = [];
   #items = 0;
+  readonly #length: number | undefined;
 
-  constructor(item: ColumnType, isMap?: true) {
+  constructor({ item, isMap, length }: Extract<ColumnType, { kind: "list" }>) {
     super();
+    this.#length = length;
     this.isMap = isMap;
     this.item = new Part(item);
   }
 
   get type(): ColumnType {
-    return { kind: "list", item: this.item.type, ...(this.isMap && { isMap: true }) };
+    return {
+      kind: "list",
+      item: this.item.type,
+      ...(this.isMap && { isMap: true }),
+      ...(this.#length && { length: this.#length }),
+    };
   }
 
   /** The buffer of all lists' items. */
@@ -155,6 +162,8 @@ export class ListBuffer extends NestedBuffer {
   }
 
   fit(value: unknown, isTyped: boolean): number {
+    if (this.#length !== undefined && (value as ArrayLike<unknown>).length !== this.#length)
+      return Number.NaN;
     if (!Array.isArray(value)) {
       if (!isVectorOf(this.item.type.kind, value)) return Number.NaN;
       return isTyped ? objectBytes + scalarBytes * value.length : sizeOf(value);

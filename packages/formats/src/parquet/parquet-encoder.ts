@@ -21,6 +21,7 @@ import { type ThriftWriters, thriftWriters } from "./parquet-library.js";
 import { schemaOf } from "./parquet-schema.js";
 import { withoutRequiredLevels } from "./required-fields.js";
 import { snappyCompress } from "./snappy-compress.js";
+import { vectorNote } from "./vector-note.js";
 
 type Statistics = NonNullable<ColumnMetaData["statistics"]>;
 
@@ -88,6 +89,8 @@ export class ParquetEncoder implements TableEncoder {
   }
 
   finish(): void {
+    // The files of a table must have the types of its log, which knows only ordinary lists.
+    const note = this.#logged.size === 0 ? vectorNote(this.#columns) : undefined;
     this.#library.writeIndexes(this.#thrift, this.#indexes);
     this.#library.writeMetadata(this.#thrift, {
       version: 2,
@@ -95,6 +98,7 @@ export class ParquetEncoder implements TableEncoder {
       schema: [{ name: "root", num_children: this.#columns.length }, ...this.#schemas.flat()],
       num_rows: this.#groups.reduce((rows, group) => rows + group.num_rows, 0n),
       row_groups: this.#groups,
+      ...(note && { key_value_metadata: [note] }),
       metadata_length: 0,
     });
     this.#put(magic);

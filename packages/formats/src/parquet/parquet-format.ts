@@ -7,6 +7,7 @@ import type { FormatReader, FormatWriter, WriterOf } from "../format.js";
 import { ParquetEncoder } from "./parquet-encoder.js";
 import { loadThriftWriters } from "./parquet-library.js";
 import { describeParquet, parquetBatches } from "./parquet-records.js";
+import { loadVectorNote } from "./vector-note.js";
 
 export const parquetReader: FormatReader<ParquetSpec> = {
   read: (spec, input, { session, where, warn, memory }) =>
@@ -24,7 +25,9 @@ export const parquetReader: FormatReader<ParquetSpec> = {
 };
 
 export const parquetWriter: FormatWriter<WriterOf<"parquet">> = {
-  load: loadThriftWriters,
+  async load(spec) {
+    await Promise.all([loadThriftWriters(), loadVectorNote(spec)]);
+  },
   open: (spec, fileStem, memory) =>
     new TableSink(`${fileStem}.parquet`, spec, {
       begin: (columns, append) => new ParquetEncoder(columns, append, spec),

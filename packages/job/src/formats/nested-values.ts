@@ -45,8 +45,11 @@ export function nestedValue(
     Array.isArray(value) ||
     (ArrayBuffer.isView(value) && "length" in value && !(value instanceof Uint8Array));
   if (nested.kind === "list" && nested.isMap === undefined) {
-    if (!isList) throw rules.error(part, "is not an array, but is declared as a list");
-    const { item } = nested;
+    const { item, length } = nested;
+    if (!isList)
+      throw rules.error(part, `is not an array, but is declared as a ${length ? "vector" : "list"}`);
+    if (length !== undefined)
+      return vectorValue(value as unknown[], length, (problem) => rules.error(part, problem));
     const items = Array.from(value as unknown[], (each, index) => inner(String(index), each, item));
     return item.type === "float32" && !item.isOptional && nestingOf(item) === undefined
       ? new Float32Array(items as number[])
@@ -70,6 +73,28 @@ export function nestedValue(
   return Object.fromEntries(
     nested.fields.map(([key, field]) => [key, inner(key, ownField(value!, key), field)]),
   );
+}
+
+/** JSON has no such numbers, so they are written as text. */
+const nonFinite: readonly unknown[] = ["NaN", "Infinity", "-Infinity"];
+
+function vectorValue(
+  items: readonly unknown[],
+  length: number,
+  error: (problem: string) => Error,
+): Float32Array {
+  if (items.length !== length)
+    throw error(`has the length ${items.length}, but is declared as vector(${length})`);
+  if (items instanceof Float32Array) return new Float32Array(items);
+  const vector = new Float32Array(length);
+  for (let index = 0; index < length; index++) {
+    const item = items[index];
+    // JSON readers give a large whole number as a bigint.
+    if (typeof item !== "number" && typeof item !== "bigint" && !nonFinite.includes(item))
+      throw error(`has no number at index ${index}, but is declared as vector(${length})`);
+    vector[index] = Number(item);
+  }
+  return vector;
 }
 
 /** Returns a field of an object. What all objects inherit, such as `constructor`, is not a field. */

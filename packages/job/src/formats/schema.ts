@@ -86,6 +86,11 @@ interface DecimalField {
   readonly scale: number;
 }
 
+interface VectorType {
+  readonly kind: "vector";
+  readonly length: number;
+}
+
 type Decimals = DecimalField | OptionalType<DecimalField>;
 /** Like `FieldDeclaration`, with `decimal`. */
 export type FlatFields = Readonly<Record<string, FieldDeclaration[string] | Decimals>>;
@@ -96,6 +101,7 @@ export type FlatColumns = Readonly<Record<string, ColumnDeclaration[string] | De
 type Nesting<S extends string> =
   | Listable<S | "json">
   | DecimalField
+  | VectorType
   | StructType<{ readonly [name: string]: Nesting<S> }>
   | ListType<Nesting<S>>
   | MapType<Nesting<S>>
@@ -130,6 +136,17 @@ export function struct<const F extends Readonly<Record<string, PartType>>>(field
  */
 export function list<const T extends PartType>(item: T): ListType<T> {
   return { kind: "list", item };
+}
+
+/**
+ * Declares a `Float32Array` of this length, such as an embedding. Writers also take an array of numbers, and round them to
+ * 32 bits. A value of another length is a bad record. Parquet and Arrow store a fixed-size list.
+ *
+ * @example
+ * parquet({ fields: { text: "string", embedding: vector(384) } })
+ */
+export function vector(length: number): VectorType {
+  return { kind: "vector", length };
 }
 
 /**
@@ -178,7 +195,7 @@ type ValueOf<D> = D extends string
       ? ValueOf<T>
       : D extends StructType<infer F>
         ? { readonly [N in keyof F]: ValueOf<F[N]> }
-        : D extends ListType<"float32">
+        : D extends ListType<"float32"> | VectorType
           ? Float32Array
           : D extends ListType<infer T>
             ? ValueOf<T>[]
@@ -225,8 +242,8 @@ export interface ColumnSpec {
 /** The parts of a nested type. The `name` of a part is its whole path, such as `items[].price`. */
 export type NestedSpec =
   | { readonly kind: "json" }
-  /** A map is a list whose items have keys in place of indices. */
-  | { readonly kind: "list"; readonly item: ColumnSpec; readonly isMap?: true }
+  /** A map is a list whose items have keys in place of indices. Only a vector has a `length`. */
+  | { readonly kind: "list"; readonly item: ColumnSpec; readonly isMap?: true; readonly length?: number }
   | { readonly kind: "struct"; readonly fields: readonly (readonly [key: string, part: ColumnSpec])[] };
 
 /** The maximum number of declared fields: as many columns as a spreadsheet can have. */
@@ -264,8 +281,8 @@ function specOf(at: Declaring, name: string, declared: NestedColumns[string]): C
     throw formatInvalid(
       `${owner}: field "${name}" needs a precision of 1 to ${decimalDigitsMax} digits, and a scale from 0 to the precision, as in decimal(12, 2)`,
     );
-  } else if (declared?.kind === "optional")
-    return { ...specOf(at, name, declared.present), isOptional: true };
+  } else if (declared?.kind === "vector") return { ...own, nested: vectorSpec(owner, name, declared) };
+  else if (declared?.kind === "optional") return { ...specOf(at, name, declared.present), isOptional: true };
   else if (declared?.kind === "list") {
     const item = specOf(inside, `${name}[]`, declared.item);
     return nestingOf(item) === undefined
@@ -289,6 +306,12 @@ function specOf(at: Declaring, name: string, declared: NestedColumns[string]): C
     '"[]" for an array and "?"',
     '; or as struct({ … }), list(…) or "json"',
   );
+}
+
+function vectorSpec(owner: string, name: string, { length }: VectorType): NestedSpec {
+  if (typeof length !== "number" || length < 1 || (length | 0) !== length)
+    throw formatInvalid(`${owner}: field "${name}" needs a positive whole length, as in vector(384)`);
+  return { kind: "list", item: { name: `${name}[]`, type: "float32", isOptional: false }, length };
 }
 
 /** Returns the parts of a type, also for an array of scalars; undefined for a scalar. */

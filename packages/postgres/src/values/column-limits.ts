@@ -34,7 +34,7 @@ export function checkLimits(value: Scalar, text: string, column: LimitedColumn):
   limits.get(column.type)?.(value, text, column);
 }
 
-function refuse({ name, type }: LimitedColumn, what: string): never {
+export function refuse({ name, type }: LimitedColumn, what: string): never {
   throw new PostgresError(`the column ${name} is of type ${type} and cannot take ${what}`);
 }
 

@@ -4,6 +4,7 @@ import { Decimal } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import { checkLimits, type LimitedColumn } from "./column-limits.js";
 import { jsonText } from "./json-text.js";
+import { isVectorType, vectorText } from "./vector-text.js";
 
 export interface TableColumn extends LimitedColumn {
   /** Separates the elements of an array: a comma for most types, a semicolon for `box`. */
@@ -28,8 +29,10 @@ export function columnText(value: unknown, column: TableColumn): string | null {
     return jsonText(value);
   }
   if (value instanceof Decimal) return columnText(String(value), column);
-  if (Array.isArray(value) && type.endsWith("[]"))
-    return arrayText(value, { ...column, type: type.slice(0, -2) });
+  if (Array.isArray(value) || value instanceof Float32Array || value instanceof Float64Array) {
+    if (type.endsWith("[]")) return arrayText(value, { ...column, type: type.slice(0, -2) });
+    if (isVectorType(type)) return vectorText(value, column);
+  }
   if (Object.is(value, -0) && (type === "real" || type === "double precision")) return "-0";
   const text = scalarText(value);
   if (text !== undefined) {
@@ -72,10 +75,11 @@ function dateText(date: Date): string {
   return year < 1 ? `${text} BC` : text;
 }
 
-function arrayText(values: readonly unknown[], column: TableColumn): string {
+function arrayText(values: ArrayLike<unknown>, column: TableColumn): string {
   const elements = Array.from(values, (value) => {
-    // An inner array is a further dimension, unless the element type is JSON or a domain over an array.
-    if (Array.isArray(value) && !isJson(column.type) && !column.type.endsWith("[]")) {
+    const isVector = Array.isArray(value) && typeof value[0] === "number" && isVectorType(column.type);
+    // Any other inner array is a further dimension, unless the element type is JSON or a domain over an array.
+    if (Array.isArray(value) && !isVector && !isJson(column.type) && !column.type.endsWith("[]")) {
       if (value.length > 0) return arrayText(value, column);
       throw new PostgresError(
         `the column ${column.name} cannot take an empty array within an array; use jsonb`,

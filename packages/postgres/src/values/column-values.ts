@@ -25,6 +25,7 @@ import type { ResolvedType } from "../server/type-catalog.js";
 import type { Warn } from "./column-warnings.js";
 import { jsonParts } from "./json-parts.js";
 import { jsonValue } from "./json-text.js";
+import { isVectorType, vectorFrom } from "./vector-text.js";
 
 /** Parses a column's text. */
 export type ColumnParser = (text: string) => unknown;
@@ -197,6 +198,7 @@ const declarable: Readonly<Record<ColumnValueType, readonly number[] | undefined
 export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn: Warn): ColumnParser {
   const { name, type, elements, nested } = declared;
   if (nested !== undefined) return nestedParser(declared, column, warn);
+  if (columnTypeText(declared) === "float32[]" && isVectorType(column.name)) return vectorFrom;
   const valueType = elements === undefined ? column : column.element;
   if (
     valueType === undefined ||
@@ -225,6 +227,8 @@ export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn:
 
 function nestedParser(declared: ColumnSpec, column: ResolvedType, warn: Warn): ColumnParser {
   const isJson = column.id === typeIds.json || column.id === typeIds.jsonb;
+  if (!isJson && declared.nested?.kind === "list" && declared.nested.length !== undefined)
+    return vectorParser(declared, column, warn);
   if (!isJson)
     throw new PostgresError(
       `the column ${declared.name} is of type ${column.name}, and a nested type needs json or jsonb: select to_jsonb(${declared.name}) in a query`,
@@ -236,6 +240,16 @@ function nestedParser(declared: ColumnSpec, column: ResolvedType, warn: Warn): C
   const parse = columnParser(column, mayRound ? warn : () => undefined);
   return (text) =>
     nestedValue(parse(text), declared, jsonParts(hasDecimals ? withNumbersAsText(text) : undefined));
+}
+
+function vectorParser(declared: ColumnSpec, column: ResolvedType, warn: Warn): ColumnParser {
+  const isArray = column.element?.id === typeIds.float4 || column.element?.id === typeIds.float8;
+  if (!isArray && !isVectorType(column.name))
+    throw new PostgresError(
+      `the column ${declared.name} is of type ${column.name}, and vector() needs vector, halfvec, an array of floats, or JSON`,
+    );
+  const [parse, rules] = [isArray ? columnParser(column, warn) : vectorFrom, jsonParts(undefined)];
+  return (text) => nestedValue(parse(text), declared, rules);
 }
 
 /** Returns the parser for a declared type. `undeclared` is the column's parser when no type is declared. */

@@ -114,7 +114,11 @@ export class MergeColumns {
 export function withNulls({ isDecimal: _, ...field }: ColumnSpec): ColumnSpec {
   const { elements, nested } = field;
   const own = { ...field, isOptional: true, ...(elements && { elements: { areOptional: true } }) };
-  if (nested?.kind === "list") return { ...own, nested: { ...nested, item: withNulls(nested.item) } };
+  if (nested?.kind === "list") {
+    // A table does not enforce the length of a vector either.
+    const { length: _length, ...list } = nested;
+    return { ...own, nested: { ...list, item: withNulls(nested.item) } };
+  }
   if (nested?.kind !== "struct") return own;
   return {
     ...own,
