@@ -5,7 +5,7 @@
  *   fanfold run embed-texts.mjs texts.txt --out vectors
  */
 import { pipeline } from "@huggingface/transformers";
-import { definePipeline, parquet, textLines } from "fanfold";
+import { definePipeline, parquet, textLines, vector } from "fanfold";
 
 const model = "Xenova/all-MiniLM-L6-v2";
 
@@ -28,6 +28,6 @@ export default definePipeline({
           cache: { version: `${model} q8` },
         },
       )
-      .write(parquet({ fields: { text: "string", vector: "float32[]" } })),
+      .write(parquet({ fields: { text: "string", vector: vector(384) } })),
   }),
 });

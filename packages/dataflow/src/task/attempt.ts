@@ -47,6 +47,7 @@ import { ReturnedValues, refuseIterator } from "./returned-values.js";
 import { Skips } from "./skips.js";
 import { createMapContext, createTaskContext } from "./task-context.js";
 import { Trial } from "./trial.js";
+import { vectorChecks } from "./vector-checks.js";
 
 /** Delivers a task's input to the program's code. */
 export interface Feed {
@@ -191,7 +192,9 @@ export class Attempt implements RunningTask {
     );
     this.direct = this.exchanges?.direct ?? [];
     const unchecked = trial === undefined ? parts : { ...trial, guard };
-    const seen = { ...unchecked, outputs: withRowChecks(unchecked.outputs, ports.rowChecks) };
+    const vectors = options.skipBadRecords ? vectorChecks(options.program.outputs) : [];
+    const checks = vectors.length === 0 ? ports.rowChecks : new Map([...vectors, ...(ports.rowChecks ?? [])]);
+    const seen = { ...unchecked, outputs: withRowChecks(unchecked.outputs, checks) };
     this.#written = seen.outputs;
     this.context =
       program.kind === "map"
