@@ -49,6 +49,8 @@ interface GuideOptions {
   readonly replace?: Readonly<Record<string, string | number>>;
   /** For each command that is left running, in order: the output that the reader waits for. */
   readonly ready?: readonly RegExp[];
+  /** Variables that the guide tells its reader to set. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 export class GuideReader {
@@ -57,15 +59,17 @@ export class GuideReader {
   readonly blocks: readonly Block[];
   readonly #unread: Block[];
   readonly #ready: readonly RegExp[];
+  readonly #env: GuideOptions["env"];
   readonly #terminals: Terminal[] = [];
   readonly #leftRunning: Terminal[] = [];
   #lastOutput = "";
 
-  constructor(name: string, { replace = {}, ready = [] }: GuideOptions = {}) {
+  constructor(name: string, { replace = {}, ready = [], env }: GuideOptions = {}) {
     const pattern = new RegExp(Object.keys(replace).join("|") || "(?!)", "g");
     this.blocks = blocksOf(guideText(name).replace(pattern, (found) => String(replace[found])));
     this.#unread = [...this.blocks];
     this.#ready = ready;
+    this.#env = env;
     mkdirSync(this.dir);
     mkdirSync(join(this.#home, "bin"));
     symlinkSync(command, join(this.#home, "bin", "fanfold"));
@@ -126,6 +130,7 @@ export class GuideReader {
   #open(text: string): Terminal {
     const bin = process.env["FANFOLD_INSTALLED"] ?? join(this.#home, "bin");
     const env = {
+      ...this.#env,
       HOME: this.#home,
       LC_ALL: "C",
       PATH: `${bin}:${dirname(process.execPath)}:${process.env["PATH"]}`,
