@@ -8,6 +8,8 @@ export interface MergeTask {
   /** Each key with its values, which can be read once. */
   readonly groups: Iterable<readonly [key: unknown, values: Iterable<unknown>]>;
   emit(key: unknown, value: unknown): void;
+  /** Adds to a counter of the job. */
+  count(name: string, rows: number): void;
   readonly index: number;
   /** The number of tasks of the stages that have several. */
   readonly partitions: number;

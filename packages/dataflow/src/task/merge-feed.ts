@@ -13,6 +13,7 @@ export class MergeFeed extends PartitionFeed {
     await merges?.run(program.merge!, {
       groups: eachOf(groups),
       emit: this.chain.take!,
+      count: (name, rows) => this.attempt.context.counters.add(name, rows),
       index: taskIndex,
       partitions,
       workDir,

@@ -6,6 +6,8 @@ import {
   isMergeOutput,
   type OutputMode,
   type OutputOptions,
+  syncOfNewFilesProblem,
+  type UpsertSpec,
   type WriterSpec,
 } from "@fanfold/job";
 import { resolveLocation } from "@fanfold/stores";
@@ -20,7 +22,10 @@ interface Given {
 }
 
 /** Returns the job's outputs, if any is a table with a transaction log, such as a Delta table. @throws `JOB_INVALID`, `USAGE` */
-export function outputTablesOf({ job, pipeline }: Compiled, given: Given): Pick<OutputOptions, "tables"> {
+export function outputTablesOf(
+  { job, pipeline, sources }: Compiled,
+  given: Given,
+): Pick<OutputOptions, "tables"> {
   const named = Object.entries(job?.outputs ?? {}).filter(([name]) => job?.sinks?.[name] === undefined);
   const outputs: readonly { readonly name?: string; readonly writer: WriterSpec | undefined }[] =
     pipeline?.outputs.filter(({ name, sink }) => sink === undefined && !isMergeOutput(name)) ?? [
@@ -34,8 +39,11 @@ export function outputTablesOf({ job, pipeline }: Compiled, given: Given): Pick<
       "JOB_INVALID",
       `${kind}() must be the only file output of a job. A pipeline can write several tables.`,
     );
-  if (outputs.some(({ writer }) => writer?.table?.upsert !== undefined))
-    checkUpsert(job !== undefined, given);
+  for (const upsert of outputs.flatMap(({ writer }) => writer?.table?.upsert ?? [])) {
+    checkUpsert(upsert, job !== undefined, given);
+    if (upsert.mode === "sync" && upsert.within === undefined && hasNewFiles(sources))
+      throw new FanfoldError("JOB_INVALID", `delta(): ${syncOfNewFilesProblem}.`);
+  }
   const plain = outputs.find(({ writer }) => writer?.table === undefined);
   if (plain !== undefined && given.incremental === true && given.mode === undefined && given.force !== true)
     throw new FanfoldError(
@@ -51,23 +59,28 @@ export function outputTablesOf({ job, pipeline }: Compiled, given: Given): Pick<
   };
 }
 
-function checkUpsert(isJob: boolean, { mode, incremental }: Given): void {
+function hasNewFiles(sources: Compiled["sources"]): boolean {
+  return sources.some(({ reader }) => reader.kind !== "source" && reader.newFiles !== undefined);
+}
+
+function checkUpsert(upsert: UpsertSpec, isJob: boolean, { mode, incremental }: Given): void {
+  const option = upsert.mode ?? "upsert";
   if (isJob)
     throw new FanfoldError(
       "JOB_INVALID",
-      "delta() with upsert adds stages to a plan, so it needs a pipeline: use definePipeline() and write().",
+      `delta() with ${option} adds stages to a plan, so it needs a pipeline: use definePipeline() and write().`,
     );
   if (mode === "replace-partitions" || incremental === true)
     throw new FanfoldError(
       "USAGE",
-      `delta() with upsert cannot be used with ${incremental ? "--incremental; to read only new files, use newFiles()" : "--mode replace-partitions; use --mode append"}.`,
+      `delta() with ${option} cannot be used with ${incremental ? "--incremental; to read only new files, use newFiles()" : "--mode replace-partitions; use --mode append"}.`,
     );
 }
 
 /** @throws `JOB_INVALID` if an output could not take each new file exactly once, `USAGE` */
 export function loadingOf({ name, sources, sinks }: Compiled, given: Given): Pick<OutputOptions, "loading"> {
   const reload = fileList(given.reload ?? []).map((glob) => resolveLocation(glob));
-  if (!sources.some(({ reader }) => reader.kind !== "source" && reader.newFiles !== undefined)) {
+  if (!hasNewFiles(sources)) {
     if (reload.length === 0) return {};
     throw new FanfoldError("USAGE", `--reload is for an input of newFiles(), and ${name} has none.`);
   }

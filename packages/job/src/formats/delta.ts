@@ -2,11 +2,12 @@ import { type OptionNames, warned } from "../errors/option-names.js";
 import type { Reader, UpsertSpec, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { checkFolderNames } from "./in-folders.js";
+import { mergeModeOf, mergeOptionsProblem } from "./merge-options.js";
 import { withLeaves } from "./nested-values.js";
 import { type ColumnRecord, type ColumnSpec, columnSpecs, type NestedColumns, nestingOf } from "./schema.js";
 
 export interface DeltaOptions<F extends NestedColumns> {
-  /** Reading: the columns to read, with partition columns like any other. Writing: all columns of the table. */
+  /** Reading: the columns to read, with partition columns like any other. Writing: all columns of the table, or with `update` some. */
   readonly fields: F;
   /** Reading: the version of the table. Default: the latest when the job starts. */
   readonly version?: number | undefined;
@@ -19,12 +20,20 @@ export interface DeltaOptions<F extends NestedColumns> {
   readonly partitionBy?: readonly (keyof F & string)[];
   /** Writing in a pipeline: the columns of the key. A row with a new key is inserted, and one with a stored key replaces that row. */
   readonly upsert?: (keyof F & string) | readonly (keyof F & string)[];
+  /** Like `upsert`, but changes only the columns in `fields`, and never inserts. The table must exist, and `partitionBy` may be left out. */
+  readonly update?: (keyof F & string) | readonly (keyof F & string)[];
+  /** Like `upsert`, but also deletes the rows whose key the job lacks. A run without differences adds no version. */
+  readonly sync?: (keyof F & string) | readonly (keyof F & string)[];
+  /** With `sync`: deletes only rows that have the same values in these columns as one of the job's rows. */
+  readonly within?: (keyof F & string) | readonly (keyof F & string)[];
+  /** With `sync`: the largest share of the table's rows to delete, from 0 to 1. Beyond it, the job fails. Default: 0.5. */
+  readonly maxDeleted?: number;
   /**
-   * With `upsert`: a stored row is replaced or deleted only if this column of the new row is not smaller. Among the job's
+   * With `upsert` or `update`: a stored row is replaced or deleted only if this column of the new row is not smaller. Among the job's
    * rows with one key, the greatest wins. Without it, a repeated key fails the job.
    */
   readonly newer?: keyof F & string;
-  /** With `upsert`: a boolean field of the rows that is not stored. A row in which it is true deletes its key. */
+  /** With `upsert` or `update`: a boolean field of the rows that is not stored. A row in which it is true deletes its key. */
   readonly deleteIf?: string;
   /** Writing: adds the optional columns, and optional fields of structs, that the table lacks. */
   readonly addColumns?: boolean;
@@ -36,6 +45,10 @@ const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
   timeZone: ["tz"],
   partitionBy: ["partitionedBy", "partitionColumns"],
   upsert: ["mergeOn", "primaryKey"],
+  update: [],
+  sync: [],
+  within: [],
+  maxDeleted: [],
   newer: ["sequenceBy"],
   deleteIf: ["deleteWhen"],
   addColumns: ["mergeSchema"],
@@ -43,7 +56,7 @@ const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
 
 /**
  * Reads or writes a Delta Lake table. The input is the table's folder, and all tasks read one version of it. Writing needs `fields`, and
- * adds one version: a new table by default, or as `--mode` or `--force` says. With `upsert`, the rows are merged into the table by key.
+ * adds one version: a new table by default, or as `--mode` or `--force` says. With `upsert`, `update` or `sync`, the rows are merged by key.
  *
  * @throws `INPUT_UNSUPPORTED` or `OUTPUT_UNWRITABLE` for a table with a feature that Fanfold lacks; `OUTPUT_EXISTS` for one with another
  * schema; `JOB_INVALID` for invalid options.
@@ -94,21 +107,29 @@ export function delta(options: Partial<DeltaOptions<NestedColumns>> = {}): Reade
 }
 
 function upsertOf(
-  { upsert, newer, deleteIf }: Partial<DeltaOptions<NestedColumns>>,
+  options: Partial<DeltaOptions<NestedColumns>> & { readonly commitEvery?: unknown },
   fields: readonly ColumnSpec[],
 ): UpsertSpec | undefined {
-  if (upsert === undefined) {
+  const { newer, deleteIf, maxDeleted } = options;
+  if (options.commitEvery !== undefined)
+    throw formatInvalid(
+      "delta: commitEvery is only for postgresSink(). A Delta table takes one commit, which blocks no other writer",
+    );
+  const [mode, problem] = [mergeModeOf(options), mergeOptionsProblem(options)];
+  if (problem !== undefined) throw formatInvalid(`delta: ${problem}`);
+  if (mode === undefined && options.upsert === undefined) {
     if (newer === undefined && deleteIf === undefined) return undefined;
     throw formatInvalid('delta: newer and deleteIf need a key, as in upsert: ["id"]');
   }
-  const key = [upsert].flat();
+  const [key, within] = [mode === undefined ? [] : [options[mode]!].flat(), [options.within ?? []].flat()];
   if (key.length === 0 || key.some((name) => typeof name !== "string") || new Set(key).size < key.length)
-    throw formatInvalid('delta: upsert must name each column of the key once, as in ["id"]');
-  for (const [index, name] of [...key, ...(newer === undefined ? [] : [newer])].entries()) {
-    const [option, field] = [
-      index < key.length ? "upsert" : "newer",
-      fields.find((each) => each.name === name),
-    ];
+    throw formatInvalid(`delta: ${mode ?? "upsert"} must name each column of the key once, as in ["id"]`);
+  for (const [option, name] of [
+    ...key.map((name) => [mode, name]),
+    ...within.map((name) => ["within", name]),
+    ...(newer === undefined ? [] : [["newer", newer]]),
+  ]) {
+    const field = fields.find((each) => each.name === name);
     if (field === undefined) throw formatInvalid(`delta: ${option} has "${name}", which is not in fields`);
     if (nestingOf(field) !== undefined)
       throw formatInvalid(`delta: ${option} has "${name}", which is nested`);
@@ -120,7 +141,14 @@ function upsertOf(
     (typeof deleteIf !== "string" || fields.some(({ name }) => name === deleteIf))
   )
     throw formatInvalid("delta: deleteIf must name a field that is not in fields, because it is not stored");
-  return { key, ...(newer !== undefined && { newer }), ...(deleteIf !== undefined && { deleteIf }) };
+  return {
+    key,
+    ...(newer !== undefined && { newer }),
+    ...(deleteIf !== undefined && { deleteIf }),
+    ...((mode === "update" || mode === "sync") && { mode }),
+    ...(within.length > 0 && { within }),
+    ...(maxDeleted !== undefined && { maxDeleted }),
+  };
 }
 
 function isTimeZone(timeZone: string): boolean {

@@ -258,6 +258,10 @@ export interface TableKind {
 }
 
 export interface UpsertSpec {
+  /** Absent for `upsert`. */
+  readonly mode?: "update" | "sync";
+  readonly within?: readonly string[];
+  readonly maxDeleted?: number;
   readonly key: readonly string[];
   readonly newer?: string;
   readonly deleteIf?: string;

@@ -123,7 +123,9 @@ function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
 /** Adds the steps that merge an output into its table, if it has a key. Returns the output with their result. */
 function mergeOf(list: StepList, { name: output, of: rows, writer }: StepOutput): readonly StepOutput[] {
   if (writer.table?.upsert === undefined) return [];
-  const of = mergePhases.reduce(
+  const { within } = writer.table.upsert;
+  const phases = mergePhases.filter((phase) => phase !== "groups" || within !== undefined);
+  const of = phases.reduce(
     (of, phase) =>
       list.add({ type: "merge", name: list.freeName(`${output}: ${phase}`), of, phase, output, writer }),
     rows,

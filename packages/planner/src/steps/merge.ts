@@ -2,7 +2,7 @@ import type { WriterSpec } from "@fanfold/job";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
 
 /** The phases of a merge, in order. Each is a stage. `tables/kinds/delta/merge-phases.ts` implements them. */
-export const mergePhases = ["changes", "files", "keys", "winners", "rewrite"] as const;
+export const mergePhases = ["changes", "files", "keys", "winners", "groups", "rewrite"] as const;
 export type MergePhase = (typeof mergePhases)[number];
 
 /** One phase of merging an output's rows into a table by key. The first takes those rows, and the others take pairs. */
@@ -20,6 +20,7 @@ const descriptions: Readonly<Record<MergePhase, string>> = {
   files: "choose the table's files that may hold the keys",
   keys: "read the keys of those files",
   winners: "find the rows that are replaced, deleted or out of date",
+  groups: "find the other rows of the groups that the job has",
   rewrite: "rewrite the files that have such rows",
 };
 

@@ -107,7 +107,7 @@ class DeltaCommitter implements Committer {
   async prepare(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest> {
     const files = await this.#newFiles(request, afterStep);
     const open = await this.#openTables(request.jobId);
-    if (open.length === 0 && !(await this.#site.staging.exists(request.jobId))) return summaryOf(request, []);
+    if (await this.#hasEnded(request, open)) return summaryOf(request, []);
     // Ignore a failure if the list of files exists: an earlier try has then succeeded, and another worker may
     // have started to move the files.
     await files
@@ -125,11 +125,11 @@ class DeltaCommitter implements Committer {
       request.warn?.(
         `${stray.name} is not part of the Delta table in ${request.out}, so a vacuum will delete it`,
       );
-    const merged = await inParallel(
-      open,
-      1,
-      async ({ target }) => (await mergeOf(target, request))?.listed ?? [],
-    );
+    const merged = await inParallel(open, 1, async ({ target, snapshot }) => {
+      const merge = await mergeOf(target, request);
+      await merge?.checkDeletions(snapshot);
+      return merge?.listed ?? [];
+    });
     return summaryOf(request, [...listed, ...merged.flat()]);
   }
 
@@ -137,6 +137,7 @@ class DeltaCommitter implements Committer {
     const { jobId } = request;
     const files = await this.#newFiles(request, afterStep);
     let listed: readonly ManifestFile[] = [];
+    let commits: readonly TableCommit[] = [];
     try {
       listed = await listOf(files);
       const open = await this.#openTables(jobId);
@@ -144,12 +145,12 @@ class DeltaCommitter implements Committer {
         this.#isInTable(name) ? open.some(({ target }) => name.startsWith(target.prefix)) : !this.#hasFiles;
       if (open.length > 0) await files.moveIn(() => this.#site.staging.exists(jobId), isMoved);
       afterStep("add the files");
-      await this.#commitAll(open, listed, request, afterStep);
+      commits = await this.#commitAll(open, listed, request, afterStep);
     } catch (error) {
       // Ignore the error if all tables have this job's commit: another worker was faster, and has removed the
       // staging.
       const roots = await this.#committedRoots(jobId);
-      if (roots?.length !== this.#targets.length)
+      if (roots?.length !== this.#targets.length && !(await this.#hasEnded(request).catch(() => false)))
         throw withPublished(publicationError(request.out, error), roots);
     }
     if (this.#hasFiles)
@@ -161,7 +162,17 @@ class DeltaCommitter implements Committer {
         });
     await this.#site.staging.remove(jobId);
     afterStep("remove staging");
+    for (const commit of commits) await commit.removeSkipped();
     return summaryOf(request, listed);
+  }
+
+  /** Whether an earlier try has made every commit that the job needs, and has removed the staging. */
+  async #hasEnded(request: PublishRequest, known?: readonly OpenTable[]): Promise<boolean> {
+    const open = known ?? (await this.#openTables(request.jobId));
+    return (
+      open.every(({ target, snapshot }) => target.needsNoCommit(snapshot, request)) &&
+      !(await this.#site.staging.exists(request.jobId))
+    );
   }
 
   /** Returns the update that commits the plain files, which are already prepared. */
@@ -204,7 +215,7 @@ class DeltaCommitter implements Committer {
     listed: readonly ManifestFile[],
     request: PublishRequest,
     afterStep: AfterStep,
-  ): Promise<void> {
+  ): Promise<readonly TableCommit[]> {
     const commits: TableCommit[] = [];
     try {
       for (const { target, snapshot } of open) {
@@ -227,6 +238,7 @@ class DeltaCommitter implements Committer {
       for (const commit of commits) await commit.discard();
     }
     for (const commit of commits) await commit.finish(afterStep);
+    return commits;
   }
 
   /** Returns the tables that have the job's commit, or undefined if a log cannot be read. */

@@ -16,24 +16,35 @@ export type Change = readonly [isDeletion: boolean, cells: readonly unknown[]];
 
 export type Row = Readonly<Record<string, unknown>>;
 
+/** All columns of a table, and the names of its partition columns. */
+export interface Layout {
+  readonly fields: readonly ColumnSpec[];
+  readonly partitions: readonly string[];
+}
+
 export class MergeColumns {
   readonly upsert: UpsertSpec;
   readonly fields: readonly ColumnSpec[];
+  /** All columns of the table. An update may have fewer `fields`. */
+  readonly whole: readonly ColumnSpec[];
+  readonly within: readonly ColumnSpec[];
   readonly keys: readonly ColumnSpec[];
   /** The columns of the key, and then the one that `newer` names. */
   readonly compared: readonly ColumnSpec[];
   readonly partitions: readonly string[];
   readonly timeZone: string | undefined;
 
-  constructor(writer: WriterSpec) {
+  constructor(writer: WriterSpec, table?: Layout) {
     this.upsert = writer.table!.upsert!;
     this.timeZone = writer.table!.timeZone;
-    this.partitions = writer.folders?.names ?? [];
-    const { key, newer } = this.upsert;
+    this.partitions = table?.partitions ?? writer.folders?.names ?? [];
+    const { key, newer, within = [] } = this.upsert;
     this.fields = (writer as ParquetSpec).fields!.map((field) =>
-      key.includes(field.name) ? { ...field, isOptional: false } : field,
+      key.includes(field.name) || within.includes(field.name) ? { ...field, isOptional: false } : field,
     );
     const named = (name: string): ColumnSpec => this.fields.find((field) => field.name === name)!;
+    this.whole = table?.fields ?? this.fields;
+    this.within = within.map(named);
     this.keys = key.map(named);
     this.compared = newer === undefined ? this.keys : [...this.keys, named(newer)];
   }
@@ -43,7 +54,7 @@ export class MergeColumns {
    * because the table may ignore them. @throws `VALUE_UNSUPPORTED`
    */
   changes(): (row: unknown) => readonly [key: unknown, change: Change] {
-    const { key, deleteIf } = this.upsert;
+    const { key, deleteIf, mode = "upsert" } = this.upsert;
     const layoutOf = (
       fields: readonly ColumnSpec[],
     ): { cellsOf(row: object): unknown[]; keyAt: number[] } => {
@@ -55,7 +66,7 @@ export class MergeColumns {
     };
     const [upserts, deletions] = [layoutOf(this.fields), layoutOf(this.compared)];
     return (row) => {
-      if (!isFields(row)) throw unfit("a row for upsert must be an object with the table's columns");
+      if (!isFields(row)) throw unfit(`a row for ${mode} must be an object with the table's columns`);
       const isDeletion = (deleteIf === undefined ? undefined : ownField(row, deleteIf)) ?? false;
       if (typeof isDeletion !== "boolean")
         throw unfit(`the field "${deleteIf}" of deleteIf must be true, false or missing`);
@@ -71,15 +82,16 @@ export class MergeColumns {
   }
 
   /** Returns the key with these values. Final blanks do not count in the `padded` columns. */
-  keyOf(cells: readonly unknown[], padded: readonly string[]): unknown {
-    return keyFrom(
-      cells.map((cell, index) => (padded.includes(this.upsert.key[index]!) ? unpadded(cell) : cell)),
-    );
+  keyOf(
+    cells: readonly unknown[],
+    padded: readonly string[],
+    names: readonly string[] = this.upsert.key,
+  ): unknown {
+    return keyFrom(cells.map((cell, index) => (padded.includes(names[index]!) ? unpadded(cell) : cell)));
   }
 
   /** Returns a function that gives the key of a stored row, in the form of `keyOf`; undefined if a part of it is null. */
-  storedKeys(padded: readonly string[]): (row: Row) => unknown {
-    const names = this.upsert.key;
+  storedKeys(padded: readonly string[], names: readonly string[] = this.upsert.key): (row: Row) => unknown {
     const [first] = names;
     if (names.length === 1 && !padded.includes(first!))
       return (row) => withoutNegativeZero(row[first!]) ?? undefined;
@@ -87,7 +99,7 @@ export class MergeColumns {
       const parts = names.map((name) => row[name]);
       return parts.some((part) => part === undefined || part === null)
         ? undefined
-        : this.keyOf(parts, padded);
+        : this.keyOf(parts, padded, names);
     };
   }
 
@@ -145,11 +157,16 @@ export function withRequiredFields(field: ColumnSpec, logged: DeltaType | undefi
   return { ...field, nested: { kind: "struct", fields } };
 }
 
+/** Returns the name of one of a merge's counters. */
+export function counterOf(output: string | undefined, count: string): string {
+  return output === undefined || output === "part" ? count : `${output}.${count}`;
+}
+
 export function hasPadding(value: unknown): value is string {
   return typeof value === "string" && value.endsWith(" ");
 }
 
-function unpadded(value: unknown): unknown {
+export function unpadded(value: unknown): unknown {
   return hasPadding(value) ? value.replace(/(?<! ) +$/, "") : value;
 }
 

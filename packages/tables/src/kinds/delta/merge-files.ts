@@ -16,7 +16,7 @@ import { addedFile } from "./added-file.js";
 import { located } from "./deletion-vector.js";
 import { openTableFile } from "./delta-records.js";
 import { columnOfField, type DeltaColumn } from "./delta-schema.js";
-import { type MergeColumns, withNulls, withRequiredFields } from "./merge-columns.js";
+import { type MergeColumns, type Row, withNulls, withRequiredFields } from "./merge-columns.js";
 import { locationOf } from "./snapshot.js";
 
 export type MergeFile = StoredFile | NewFile;
@@ -28,9 +28,9 @@ export interface StoredFile {
   readonly partition: AddAction["partitionValues"];
 }
 
-/** A file that the merge has written: with rows for the table, or with the keys to delete. */
+/** A file that the merge has written: with rows for the table, the new values of an update, or the keys to delete. */
 export interface NewFile extends Pick<SinkSummary, "records" | "sha256"> {
-  readonly role: "rows" | "deletions";
+  readonly role: "rows" | "updates" | "deletions";
   readonly add: AddAction;
 }
 
@@ -41,9 +41,49 @@ export interface Workplace {
 }
 
 /** The rows of one or more new files. `end` puts those in the table, and returns them in the order of their partitions. */
-export interface NewRows {
+interface NewRows {
   readonly sink: RecordSink;
   end(): Promise<NewFile[]>;
+}
+
+/** A new file of a table without partitions ends after this many rows, because a later merge rewrites whole files. */
+const fileRowsMax = 1_000_000;
+
+export function isOfTable({ role }: MergeFile): boolean {
+  return role === "stored" || role === "rows";
+}
+
+/** Writes the rows of one task to as many files as they need. */
+export class RowWriter {
+  readonly #files: MergeFiles;
+  readonly #task: number;
+  readonly #written: NewFile[] = [];
+  readonly #open = new Map<NewFile["role"], NewRows & { rows: number }>();
+  #rows = 0;
+
+  constructor(files: MergeFiles, task: number) {
+    this.#files = files;
+    this.#task = task;
+  }
+
+  async write(role: NewFile["role"], row: Row): Promise<void> {
+    if (!this.#open.has(role))
+      this.#open.set(role, {
+        ...(await this.#files.begin(role, `${role} ${this.#task} ${this.#rows}`)),
+        rows: 0,
+      });
+    const own = this.#open.get(role)!;
+    own.sink.writeValue(row);
+    this.#rows += 1;
+    if (++own.rows < fileRowsMax || this.#files.columns.partitions.length > 0) return;
+    this.#written.push(...(await own.end()));
+    this.#open.delete(role);
+  }
+
+  async end(): Promise<readonly NewFile[]> {
+    for (const { end } of this.#open.values()) for (const file of await end()) this.#written.push(file);
+    return this.#written;
+  }
 }
 
 export class MergeFiles {
@@ -71,7 +111,7 @@ export class MergeFiles {
     isDropped?: (row: number) => boolean,
   ): AsyncGenerator<RecordBatch> {
     const { path, size, deletionVector, partitionValues } = file.add;
-    const partitions = file.role === "deletions" ? [] : this.columns.partitions;
+    const partitions = isOfTable(file) ? this.columns.partitions : [];
     const input = await openTableFile(
       { path: locationOf(this.root, path), start: 0, end: size, fileBytes: size },
       fields.map((field) => columnOfField(field, partitions.includes(field.name))),
@@ -98,10 +138,11 @@ export class MergeFiles {
 
   /** Begins files for rows of the job. `label` must be unique within the merge. */
   async begin(role: NewFile["role"], label: string): Promise<NewRows> {
-    const { fields, compared, partitions } = this.columns;
+    const { compared, partitions, whole, upsert } = this.columns;
+    const fields = role === "rows" && upsert.mode === "update" ? whole : this.columns.fields;
     const names = role === "rows" ? partitions : [];
     const writer = {
-      fields: role === "rows" ? fields : compared,
+      fields: role === "deletions" ? compared : fields,
       ...(names.length > 0 && { folders: { names } }),
     };
     return this.#begin(writer, async (dir, written) => {
@@ -123,7 +164,7 @@ export class MergeFiles {
     logged: readonly DeltaColumn[],
   ): Promise<NewFile[]> {
     const { path, partitionValues } = file.add;
-    const fields = this.columns.fields.filter(({ name }) => !this.columns.partitions.includes(name));
+    const fields = this.columns.whole.filter(({ name }) => !this.columns.partitions.includes(name));
     // The log, and not the folder, gives a file its partition. So a file in an unusual place is replaced by one in the root.
     const folder = /^(?:[^/:]+=[^/]*\/)+(?=[^/]+$)/.exec(decodedPath(path))?.[0] ?? ".";
     const copied = fields.map((field) =>

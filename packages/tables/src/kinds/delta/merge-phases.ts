@@ -1,5 +1,5 @@
 /**
- * Merges a job's rows into a Delta table by key, in five phases with a shuffle before each.
+ * Merges a job's rows into a Delta table by key, in phases with a shuffle before each.
  *
  * The job's rows are first written as files of the table. What remains is to remove the losers: of all rows with one key, in those
  * files and in the table's, only the newest stays. So only keys are shuffled after the first phase, and rewriting a file only
@@ -11,50 +11,37 @@
  * | files | all of those | the new files, and the table's files that may hold the keys |
  * | keys | a share of the files | the place and the `newer` value of each row whose key may be the job's |
  * | winners | those places, by the rows' key | the places of the losers |
+ * | groups | only for `within`: the places of rows whose key the job lacks, by group | those in the job's groups, and the other losers |
  * | rewrite | each file with its losers | what becomes of the file |
+ *
+ * `update` and `sync` also compare the rows, and so have their own rules for the losers (`merge-differences.ts`).
  *
  * The phases run as stages of the job. After a conflict, the worker that commits runs all but the first again (`table-merge.ts`).
  */
 import type { FieldBounds } from "@fanfold/formats";
-import { compareKeys, FanfoldError, hashOf, type Key } from "@fanfold/job";
+import { type ColumnSpec, compareKeys, FanfoldError, hashOf, type Key } from "@fanfold/job";
 import type { AddAction } from "./actions.js";
 import { columnOfField, columnsOf } from "./delta-schema.js";
 import { boundsOfFile } from "./file-choice.js";
 import { KeySummaries, type KeySummary, mayHaveKey, mayHoldKeys } from "./key-summary.js";
 import { type Change, hasPadding, type MergeColumns, type Row } from "./merge-columns.js";
-import type { MergeFile, MergeFiles, NewFile, NewRows } from "./merge-files.js";
+import { contentsOf, findDifferences, findInGroups, noCounts } from "./merge-differences.js";
+import { isOfTable, type MergeFile, RowWriter } from "./merge-files.js";
+import {
+  type Changes,
+  type Numbered,
+  type Outcome,
+  type PhaseTask,
+  type Place,
+  rowsPerRest,
+  type Summary,
+} from "./merge-task.js";
 import { inUtc } from "./partition-zones.js";
 import type { Snapshot } from "./snapshot.js";
 import { paddedColumnsOf } from "./text-lengths.js";
 
-export interface PhaseTask {
-  readonly groups: Iterable<readonly [key: unknown, values: Iterable<unknown>]>;
-  emit(key: unknown, value: unknown): void;
-  readonly index: number;
-  readonly partitions: number;
-  rest(): Promise<void> | undefined;
-  readonly files: MergeFiles;
-  /** Returns the version to merge into; undefined if none of its rows stay anyway. */
-  snapshot(): Promise<Snapshot | undefined>;
-}
-
-/** The result of one task of the first phase. */
-export interface Changes {
-  readonly index: number;
-  readonly files: readonly NewFile[];
-  readonly summary: KeySummary;
-}
-
-/** A result of the last phase. `kept` are the files that hold the remaining rows of `file`, and is absent if all remain. */
-export type Outcome =
-  | { readonly summary: KeySummary }
-  | { readonly file: MergeFile; readonly kept?: readonly NewFile[] };
-
-/** An outcome on its way to the last phase, with the number of its file. The summary has the number 0. */
-type Numbered = readonly [number: number, outcome: Outcome];
-
 interface Share {
-  readonly summary: KeySummary;
+  readonly summary: Summary;
   readonly outcomes: readonly Numbered[];
   /** False if no file of the table may hold the keys, so that all new rows win. */
   readonly isContested: boolean;
@@ -62,36 +49,26 @@ interface Share {
   readonly padded?: readonly string[];
 }
 
-type Place = readonly [file: number, row: number, isStored: boolean, rank: unknown];
-
-/** A new file of a table without partitions ends after this many rows, because a later merge rewrites whole files. */
-const fileRowsMax = 1_000_000;
-const rowsPerRest = 256;
-
 async function changes(task: PhaseTask): Promise<void> {
   const { emit, index, partitions, rest, files } = task;
   const { columns } = files;
-  const summary = new KeySummaries(columns.keys.length);
-  const written: NewFile[] = [];
-  const open = new Map<NewFile["role"], NewRows & { rows: number }>();
+  const { mode, within } = columns.upsert;
+  const [ofKeys, ofGroups] = [new KeySummaries(columns.keys.length), new KeySummaries(columns.within.length)];
+  const groupOf = within && columns.storedKeys(paddedColumnsOf(await task.snapshot()), within);
+  const writer = new RowWriter(files, index);
   let keys = 0;
   for await (const [key, [isDeletion, cells]] of newestChanges(task)) {
     const [role, fields] = isDeletion
       ? (["deletions", columns.compared] as const)
-      : (["rows", columns.fields] as const);
-    if (!open.has(role))
-      open.set(role, { ...(await files.begin(role, `${role} ${index} ${keys}`)), rows: 0 });
-    const own = open.get(role)!;
-    own.sink.writeValue(Object.fromEntries(fields.map(({ name }, at) => [name, cells[at]])));
-    summary.addKey(key);
-    if (++own.rows === fileRowsMax && columns.partitions.length === 0) {
-      written.push(...(await own.end()));
-      open.delete(role);
-    }
+      : ([mode === "update" ? "updates" : "rows", columns.fields] as const);
+    const row = Object.fromEntries(fields.map(({ name }, at) => [name, cells[at]]));
+    await writer.write(role, row);
+    ofKeys.addKey(key);
+    if (groupOf !== undefined) ofGroups.addKey(groupOf(row));
     if (++keys % rowsPerRest === 0) await rest();
   }
-  for (const { end } of open.values()) for (const file of await end()) written.push(file);
-  if (keys > 0) emit(null, { index, files: written, summary: summary.end(partitions) } satisfies Changes);
+  const summary = { ...ofKeys.end(partitions), ...(within && { groups: ofGroups.end(partitions) }) };
+  if (keys > 0) emit(null, { index, files: await writer.end(), summary } satisfies Changes);
 }
 
 /** Yields each key with its newest row. The keys in one group differ at most in final blanks. */
@@ -133,7 +110,7 @@ function newerOf(columns: MergeColumns, key: unknown, [one, other]: readonly [Ch
   };
   if (newer === undefined) {
     const shown = [key].flat().map((part) => (part instanceof Date ? part.toISOString() : String(part)));
-    const message = `delta(): several rows have the key (${names.join(", ")})=(${shown.join(", ")}). Keep one row per key, or say with newer which one wins`;
+    const message = `delta(): several rows have the key (${names.join(", ")})=(${shown.join(", ")}). Keep one row per key${columns.upsert.mode === "sync" ? "" : ", or say with newer which one wins"}`;
     throw new FanfoldError("VALUE_UNSUPPORTED", message, { details: { retry: "never" } });
   }
   return compareKeys(rankOf(other), rankOf(one)) > 0 ? other : one;
@@ -146,24 +123,35 @@ async function chooseFiles({
   files: { columns },
   snapshot,
 }: PhaseTask): Promise<void> {
-  const summaries = new KeySummaries(columns.keys.length);
+  const { mode, within } = columns.upsert;
+  const [ofKeys, ofGroups] = [new KeySummaries(columns.keys.length), new KeySummaries(columns.within.length)];
   const parts: Omit<Changes, "summary">[] = [];
   for (const [, values] of groups) {
     for (const { summary, ...part } of values as Iterable<Changes>) {
-      summaries.addSummary(summary);
+      ofKeys.addSummary(summary);
+      if (summary.groups !== undefined) ofGroups.addSummary(summary.groups);
       parts.push(part);
     }
   }
-  if (parts.length === 0) return;
-  const [summary, table] = [summaries.end(1), await snapshot()];
+  if (parts.length === 0 && mode === undefined) return;
+  const [summary, table] = [
+    { ...ofKeys.end(1), ...(within && { groups: ofGroups.end(1) }) },
+    await snapshot(),
+  ];
   const stored = table === undefined ? [] : storedFilesOf(table, columns, summary);
   // Files are numbered by their position, which is the same if a lost task runs again and writes another time into its rows.
   const all = [
     ...parts.sort((one, other) => one.index - other.index).flatMap(({ files }) => files),
     ...stored,
   ];
-  const shares = Array.from({ length: Math.min(partitions, all.length) }, (): Numbered[] => []);
+  const shares = Array.from({ length: Math.min(partitions, all.length) || 1 }, (): Numbered[] => []);
   shares[0]!.push([0, { summary }]);
+  if (mode !== undefined) {
+    // Without stored files, no later phase reads the job's rows.
+    const unread = stored.length > 0 ? [] : parts.flatMap(({ files }) => files);
+    const rows = unread.reduce((sum, { records }) => sum + records, 0);
+    shares[0]!.push([0, { counts: { ...noCounts, [mode === "sync" ? "inserted" : "unmatched"]: rows } }]);
+  }
   for (const [index, file] of all.entries()) shares[index % shares.length]!.push([index + 1, { file }]);
   for (const [index, outcomes] of shares.entries())
     emit(index, {
@@ -174,30 +162,40 @@ async function chooseFiles({
     } satisfies Share);
 }
 
-/** Returns the files of a table version that may hold one of the keys, by their partition values and statistics. */
-export function storedFilesOf(
-  snapshot: Snapshot,
-  columns: MergeColumns,
-  { ranges }: KeySummary,
-): MergeFile[] {
+/** Returns the files of a table version that the merge may change, by their partition values and statistics. */
+export function storedFilesOf(snapshot: Snapshot, columns: MergeColumns, summary: Summary): MergeFile[] {
   const adjust = inUtc(snapshot, columnsOf(snapshot), { timeZone: columns.timeZone, warn: undefined });
-  const declared = columns.keys.map((field) => ({
-    field,
-    column: columnOfField(field, columns.partitions.includes(field.name)),
-  }));
-  const padded = paddedColumnsOf(snapshot);
+  const hasKeys = fileTest(snapshot, columns.keys, summary);
+  const hasGroups = summary.groups
+    ? fileTest(snapshot, columns.within, summary.groups)
+    : () => columns.upsert.mode === "sync";
   return [...snapshot.files]
     .sort(([one], [other]) => compareKeys(one, other))
     .flatMap(([, logged]): MergeFile[] => {
       const file = adjust(logged);
-      const boundsOf = boundsOfFile(file, declared);
-      const bounds = columns.upsert.key.map((name) =>
-        padded.includes(name) ? unpaddedBounds(boundsOf(name)) : boundsOf(name),
-      );
-      if (!mayHoldKeys(ranges, bounds)) return [];
+      if (!hasGroups(file) && !hasKeys(file)) return [];
       const { stats: _stats, tags: _tags, ...add }: AddAction = logged;
       return [{ role: "stored", add, partition: file.partitionValues }];
     });
+}
+
+function fileTest(
+  snapshot: Snapshot,
+  fields: readonly ColumnSpec[],
+  { ranges }: KeySummary,
+): (file: AddAction) => boolean {
+  const declared = fields.map((field) => ({
+    field,
+    column: columnOfField(field, snapshot.metadata!.partitionColumns.includes(field.name)),
+  }));
+  const padded = paddedColumnsOf(snapshot);
+  return (file) => {
+    const boundsOf = boundsOfFile(file, declared);
+    const bounds = fields.map(({ name }) =>
+      padded.includes(name) ? unpaddedBounds(boundsOf(name)) : boundsOf(name),
+    );
+    return mayHoldKeys(ranges, bounds);
+  };
 }
 
 /** Lowers the minimum of texts so that it holds without their final blanks. A control character sorts before a blank. */
@@ -215,13 +213,17 @@ async function readKeys({ groups, emit, files }: PhaseTask): Promise<void> {
         emit(null, [number, outcome] satisfies Numbered);
         if (!isContested || !("file" in outcome)) continue;
         const isStored = outcome.file.role === "stored";
-        for await (const batch of files.read(outcome.file, columns.compared)) {
+        const contents = contentsOf(columns, outcome.file, { summary, padded });
+        for await (const batch of files.read(outcome.file, contents?.fields ?? columns.compared)) {
           const rows = batch.records as readonly Row[];
           for (let index = 0; index < rows.length; index += 1) {
-            const key = keyOf(rows[index]!);
-            if (key === undefined || (isStored && !mayHaveKey(summary, key))) continue;
-            const rank = newer === undefined ? null : columns.rankOf(rows[index]![newer]);
-            emit(key, [number, batch.offsetOf(index), isStored, rank] satisfies Place);
+            const row = rows[index]!;
+            const key = keyOf(row);
+            const mayMatch = key !== undefined && (!isStored || mayHaveKey(summary, key));
+            if (!mayMatch && !contents?.mayBeSynced(row)) continue;
+            const rank = newer === undefined ? null : columns.rankOf(row[newer]);
+            const place = [number, batch.offsetOf(index), isStored, rank] as const;
+            emit(key ?? null, (contents ? [...place, contents.of(row)] : place) satisfies Place);
           }
         }
       }
@@ -247,8 +249,15 @@ async function findLosers({ groups, emit, rest }: PhaseTask): Promise<void> {
   }
 }
 
-async function rewrite({ groups, emit, files, snapshot }: PhaseTask): Promise<void> {
+async function rewrite({ groups, emit, count, files, snapshot }: PhaseTask): Promise<void> {
   for (const [number, values] of groups) {
+    if (number === 0) {
+      for (const outcome of values as Iterable<Outcome>) {
+        if ("counts" in outcome) for (const [name, rows] of Object.entries(outcome.counts)) count(name, rows);
+        emit(number, outcome);
+      }
+      continue;
+    }
     let [outcome, losers]: [Outcome | undefined, Uint8Array] = [undefined, new Uint8Array()];
     for (const value of values as Iterable<Outcome | number>) {
       if (typeof value !== "number") {
@@ -260,10 +269,10 @@ async function rewrite({ groups, emit, files, snapshot }: PhaseTask): Promise<vo
       losers[at]! |= 1 << (value % 8);
     }
     if (outcome === undefined) throw new FanfoldError("INTERNAL", `the merge has no file number ${number}`);
-    if (losers.length > 0 && "file" in outcome && outcome.file.role !== "deletions") {
+    if (losers.length > 0 && "file" in outcome && isOfTable(outcome.file)) {
       const isDropped = (row: number): boolean =>
         ((losers[Math.floor(row / 8)] ?? 0) & (1 << (row % 8))) !== 0;
-      const table = files.columns.fields.some(({ nested }) => nested) ? await snapshot() : undefined;
+      const table = files.columns.whole.some(({ nested }) => nested) ? await snapshot() : undefined;
       const logged = table === undefined ? [] : columnsOf(table);
       outcome = {
         ...outcome,
@@ -275,11 +284,13 @@ async function rewrite({ groups, emit, files, snapshot }: PhaseTask): Promise<vo
 }
 
 export const phases: Readonly<
-  Record<"changes" | "files" | "keys" | "winners" | "rewrite", (task: PhaseTask) => Promise<void>>
+  Record<"changes" | "files" | "keys" | "winners" | "groups" | "rewrite", (task: PhaseTask) => Promise<void>>
 > = {
   changes,
   files: chooseFiles,
   keys: readKeys,
-  winners: findLosers,
+  winners: (task) =>
+    task.files.columns.upsert.mode === undefined ? findLosers(task) : findDifferences(task),
+  groups: findInGroups,
   rewrite,
 };

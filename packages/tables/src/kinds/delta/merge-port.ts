@@ -1,9 +1,10 @@
 /** Connects the stages of a merge to their table. The phases are loaded only when a task runs one. */
 import type { OutputOptions, WriterSpec } from "@fanfold/job";
 import { tableRoot } from "../../output/committer.js";
-import { MergeColumns } from "./merge-columns.js";
+import { counterOf, MergeColumns } from "./merge-columns.js";
 import type { Workplace } from "./merge-files.js";
-import type { PhaseTask, phases } from "./merge-phases.js";
+import type { phases } from "./merge-phases.js";
+import type { PhaseTask } from "./merge-task.js";
 
 interface MergeStep {
   readonly phase: keyof typeof phases;
@@ -21,20 +22,24 @@ export function mergePortOf(out: string, jobId: string, { basis, force }: Output
   return {
     pairOf: ({ writer }) => new MergeColumns(writer).changes(),
     async run({ phase, output, writer }, task) {
-      const [{ phases }, { MergeFiles }, { Snapshot }] = await Promise.all([
+      const [{ phases }, { MergeFiles }, { Snapshot }, { layoutOf }] = await Promise.all([
         import("./merge-phases.js"),
         import("./merge-files.js"),
         import("./snapshot.js"),
+        import("./table-layout.js"),
       ]);
       const root = tableRoot(out, output);
       const { version } = basis!.tables.find((table) => table.root === root)!;
-      const files = new MergeFiles({ root, jobId, columns: new MergeColumns(writer) }, task);
+      const { mode } = writer.table!.upsert!;
       let loading: ReturnType<PhaseTask["snapshot"]> | undefined;
       const snapshot: PhaseTask["snapshot"] = async () => {
-        if (!force && version >= 0) loading ??= Snapshot.of(root, version);
+        if ((!force || mode !== undefined) && version >= 0) loading ??= Snapshot.of(root, version);
         return loading;
       };
-      await phases[phase]({ ...task, files, snapshot }).finally(() => files.close());
+      const columns = new MergeColumns(writer, mode && layoutOf(writer, await snapshot()));
+      const files = new MergeFiles({ root, jobId, columns }, task);
+      const count: PhaseTask["count"] = (name, rows) => task.count(counterOf(output, name), rows);
+      await phases[phase]({ ...task, count, files, snapshot }).finally(() => files.close());
     },
   };
 }

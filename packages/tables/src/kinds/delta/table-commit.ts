@@ -58,9 +58,16 @@ export class TableCommit {
     return commit;
   }
 
+  /** Whether the table already has the job's rows, and so gets no new version. */
+  get #isSkipped(): boolean {
+    const { target, snapshot, request, merge } = this.#change;
+    return merge?.isEmpty === true && target.needsNoCommit(snapshot, request);
+  }
+
   /** Creates the next version. A writer that loses the race for it reads the new commits, and tries again. */
   async write(isJobOpen: () => Promise<boolean>, afterStep: AfterStep): Promise<void> {
     const { target, snapshot, request } = this.#change;
+    if (this.#isSkipped) return;
     const isCommitted = (): boolean => target.isDone(snapshot, request.jobId);
     for (let tries = 0; !isCommitted(); tries += 1) {
       if (tries === triesMax) throw new Error(`other writers committed first ${triesMax} times`);
@@ -87,13 +94,18 @@ export class TableCommit {
     const { target, snapshot, request, merge } = this.#change;
     // What cannot be removed is left to a vacuum.
     if (target.hasCommit(snapshot, request.jobId)) await merge?.removeUnused(snapshot).catch(() => undefined);
-    if (!isCheckpointDue(snapshot)) return;
+    if (this.#isSkipped || !isCheckpointDue(snapshot)) return;
     await writeCheckpoint(snapshot, this.#log).catch((error: Error) =>
       request.warn?.(
         `version ${snapshot.version} of ${snapshot.root} is committed, but its checkpoint could not be written: ${error.message}`,
       ),
     );
     afterStep(`write a checkpoint of ${snapshot.root}`);
+  }
+
+  /** Removes the files of a merge without a commit. While the job's staging exists, another try may need them to merge again. */
+  async removeSkipped(): Promise<void> {
+    if (this.#isSkipped) await this.#change.merge!.removeUnused(this.#change.snapshot).catch(() => undefined);
   }
 
   async #stage(): Promise<StagedFile> {

@@ -5,18 +5,28 @@
 import { rm } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
 import { readRecords } from "@fanfold/formats";
-import { FanfoldError, identityOf, mergeOutputOf, type OutputTable } from "@fanfold/job";
+import {
+  deletionProblem,
+  FanfoldError,
+  identityOf,
+  maxDeletedDefault,
+  mergeOutputOf,
+  type OutputTable,
+} from "@fanfold/job";
 import { MemoryBudget } from "@fanfold/records";
 import { DiskSort, filesAt, inParallel, type ManifestFile, paced, requestsAtATime } from "@fanfold/stores";
 import { tableRoot } from "../../output/committer.js";
 import { localValues } from "../../output/delivered-outputs.js";
 import { makeTemporaryFolder } from "../../output/disk/temporary-folder.js";
 import type { PublishRequest } from "../../output/publish-request.js";
-import { type AddAction, decodedPath } from "./actions.js";
+import { type AddAction, decodedPath, type FileStatistics } from "./actions.js";
+import { columnsOf } from "./delta-schema.js";
 import { MergeColumns } from "./merge-columns.js";
-import { type MergeFile, MergeFiles, type NewFile } from "./merge-files.js";
-import { type Changes, type Outcome, type PhaseTask, phases, storedFilesOf } from "./merge-phases.js";
+import { type MergeFile, MergeFiles, type NewFile, type Workplace } from "./merge-files.js";
+import { phases, storedFilesOf } from "./merge-phases.js";
+import type { Changes, Outcome, PhaseTask } from "./merge-task.js";
 import { keyOf, type Snapshot } from "./snapshot.js";
+import { layoutOf } from "./table-layout.js";
 
 /** Each repetition takes as long as the merge, so a table that is written all the time could otherwise hold up a job for ever. */
 const repetitionsMax = 10;
@@ -29,12 +39,15 @@ export class TableMerge {
   readonly #table: OutputTable;
   readonly #root: string;
   readonly #columns: MergeColumns;
-  /** The job's rows; undefined if it has none. */
+  /** The job's rows; undefined for an upsert without any. */
   readonly #changes: Changes | undefined;
   #outcomes: readonly FileOutcome[] = [];
   /** The paths of all files that the merge has written, as far as this worker knows. */
   readonly #written = new Set<string>();
   #repetitions = 0;
+  #deleted = 0;
+  /** Whether the job's tasks have found nothing to change. */
+  readonly #wasEmpty: boolean;
 
   private constructor(request: PublishRequest, table: OutputTable, outcomes: readonly Outcome[]) {
     this.#request = request;
@@ -42,11 +55,17 @@ export class TableMerge {
     this.#root = tableRoot(request.out, table.name);
     this.#columns = new MergeColumns(table.writer);
     this.#take(outcomes);
+    this.#wasEmpty = this.#added.length + this.#removed.length === 0;
+    // The whole rows of an update depend on the table's version.
+    const isGiven = ({ role }: NewFile): boolean => role !== "rows" || this.#columns.upsert.mode !== "update";
     const summary = outcomes.find((each) => "summary" in each)?.summary;
     this.#changes = summary && {
       index: 0,
       summary,
-      files: this.#outcomes.map(({ file }) => file).filter(isNew),
+      files: this.#outcomes
+        .map(({ file }) => file)
+        .filter(isNew)
+        .filter(isGiven),
     };
   }
 
@@ -72,20 +91,46 @@ export class TableMerge {
     });
   }
 
+  /** Whether the job's tasks have found nothing to change, and that has held for every version since. */
+  get isEmpty(): boolean {
+    return this.#wasEmpty && this.#repetitions === 0;
+  }
+
+  /** @throws `LIMIT_EXCEEDED` if the result holds for this version, and deletes more of it than a sync may */
+  async checkDeletions(snapshot: Snapshot): Promise<void> {
+    const { mode, maxDeleted = maxDeletedDefault } = this.#columns.upsert;
+    if (mode !== "sync" || this.#deleted === 0 || !this.#holdsFor(snapshot)) return;
+    let stored = 0;
+    await this.#withFiles(snapshot, async (files) => {
+      for await (const add of paced(snapshot.files.values())) {
+        const rows = (JSON.parse(add.stats || "{}") as FileStatistics).numRecords;
+        const file = { role: "stored", add, partition: add.partitionValues } as const;
+        if (typeof rows === "number") stored += rows - (add.deletionVector?.cardinality ?? 0);
+        else for await (const { records } of files.read(file, this.#columns.keys)) stored += records.length;
+      }
+    });
+    const problem = deletionProblem(this.#root, { deleted: this.#deleted, stored }, maxDeleted);
+    if (problem !== undefined)
+      throw new FanfoldError("LIMIT_EXCEEDED", `${problem}.`, {
+        details: { path: this.#root, retry: "never" },
+      });
+  }
+
   /** Returns the files that the commit after this version adds and removes. @throws `OUTPUT_CONFLICT` */
   async changeOf(snapshot: Snapshot): Promise<Record<"added" | "removed", readonly AddAction[]>> {
-    if (!this.#request.force && !this.#holdsFor(snapshot)) await this.#repeat(snapshot);
+    const isReplacing = this.#request.force && this.#columns.upsert.mode === undefined;
+    if (!isReplacing && !this.#holdsFor(snapshot)) await this.#repeat(snapshot);
+    await this.checkDeletions(snapshot);
     const added = this.#added.map(({ add }) => add);
     // A vacuum with a short retention deletes files that no commit lists yet.
     const files = await filesAt(this.#root);
     await inParallel(added, requestsAtATime, ({ path }) => files.stat(decodedPath(path)));
-    const removed = this.#outcomes.flatMap(({ file, kept }) => (kept && !isNew(file) ? file.add : []));
-    return { added, removed };
+    return { added, removed: this.#removed };
   }
 
   /**
    * Removes the merge's files that the table does not use. The snapshot must have the job's commit, because only then no
-   * worker can commit them any more.
+   * worker can commit them any more. The files of an empty merge are never committed.
    */
   async removeUnused(snapshot: Snapshot): Promise<void> {
     const unused = [...this.#written].filter((path) => !snapshot.hasListed(path));
@@ -96,7 +141,25 @@ export class TableMerge {
     return this.#outcomes.flatMap(({ file, kept }) => kept ?? (file.role === "rows" ? file : []));
   }
 
+  get #removed(): readonly AddAction[] {
+    return this.#outcomes.flatMap(({ file, kept }) => (kept && !isNew(file) ? file.add : []));
+  }
+
+  #withFiles(
+    snapshot: Snapshot,
+    work: (files: MergeFiles, place: Workplace) => Promise<void>,
+  ): Promise<void> {
+    const { writer } = this.#table;
+    const columns = new MergeColumns(writer, layoutOf(writer, snapshot));
+    return inTemporaryFolder((workDir) => {
+      const place = { workDir, memory: new MemoryBudget(memoryBytes), rest: () => setImmediate() };
+      const files = new MergeFiles({ root: this.#root, jobId: this.#request.jobId, columns }, place);
+      return work(files, place).finally(() => files.close());
+    });
+  }
+
   #take(outcomes: readonly Outcome[]): void {
+    this.#deleted = outcomes.reduce((sum, each) => sum + (("counts" in each && each.counts.deleted) || 0), 0);
     this.#outcomes = outcomes.filter((each) => "file" in each);
     for (const { file, kept = [] } of this.#outcomes)
       for (const { add } of [file, ...kept].filter(isNew)) this.#written.add(add.path);
@@ -110,7 +173,7 @@ export class TableMerge {
   }
 
   async #repeat(snapshot: Snapshot): Promise<void> {
-    const { jobId, warn } = this.#request;
+    const [{ warn }, { mode, within }] = [this.#request, this.#columns.upsert];
     if (++this.#repetitions > repetitionsMax) {
       const message = `Other writers have changed the files with the job's keys in ${this.#root} during each of ${repetitionsMax} merges, so nothing was merged. Run the job again.`;
       throw new FanfoldError("OUTPUT_CONFLICT", message, { details: { path: this.#root } });
@@ -118,21 +181,20 @@ export class TableMerge {
     warn?.(
       `Another writer has changed ${this.#root}, so the rows are merged again, into version ${snapshot.version}.`,
     );
-    await inTemporaryFolder(async (workDir) => {
-      const place = { workDir, memory: new MemoryBudget(memoryBytes), rest: () => setImmediate() };
-      const files = new MergeFiles({ root: this.#root, jobId, columns: this.#columns }, place);
+    await this.#withFiles(snapshot, async (files, place) => {
       const task = {
         ...place,
         index: 0,
         partitions: 1,
+        count: () => undefined,
         files,
         snapshot: async () => (snapshot.version < 0 ? undefined : snapshot),
       };
       const sorts: DiskSort<readonly [unknown, unknown]>[] = [];
       try {
         let groups: PhaseTask["groups"] = [[null, [this.#changes]]];
-        for (const phase of [phases.files, phases.keys, phases.winners]) {
-          const sort = new DiskSort<readonly [unknown, unknown]>(() => workDir);
+        for (const phase of [phases.files, phases.keys, phases.winners, ...(within ? [phases.groups] : [])]) {
+          const sort = new DiskSort<readonly [unknown, unknown]>(() => place.workDir);
           sorts.push(sort);
           await phase({
             ...task,
@@ -143,9 +205,15 @@ export class TableMerge {
         }
         const outcomes: Outcome[] = [];
         await phases.rewrite({ ...task, groups, emit: (_, outcome) => outcomes.push(outcome as Outcome) });
+        // Another worker may have ended the job without a commit. It then removes the job's files, so only copies are safe.
+        for (const [at, each] of mode === "sync" && this.#wasEmpty ? outcomes.entries() : [])
+          if ("file" in each && each.file.role === "rows" && each.kept === undefined)
+            outcomes[at] = {
+              ...each,
+              kept: await files.rewrite(each.file, `copy ${at}`, () => false, columnsOf(snapshot)),
+            };
         this.#take(outcomes);
       } finally {
-        files.close();
         for (const sort of sorts) sort.close();
       }
     });

@@ -9,6 +9,7 @@ import {
   leavesOf,
   loadConflictText,
   loadOutcome,
+  type MergeMode,
   nestingOf,
   type OutputTable,
   type TableKind,
@@ -20,10 +21,12 @@ import type { Action, AddAction, FileAction } from "./actions.js";
 import { withAddedFields } from "./added-columns.js";
 import { columnsOf, type LoggedField, loggedFieldOf, nullableParts, typeText } from "./delta-schema.js";
 import { lacksToWrite } from "./features.js";
+import { counterOf } from "./merge-columns.js";
 import { checkTableOwner, hasChangedSince } from "./own-table.js";
 import { partitionValue } from "./partition-values.js";
 import { inUtc } from "./partition-zones.js";
 import type { Snapshot } from "./snapshot.js";
+import { canCopy } from "./table-layout.js";
 
 /** Matches the files that a job leaves if it is killed during a table's first commit. No log lists them. */
 const leftFile = /(^|\/)part-[\w-]+-\d{5,}\.parquet$/;
@@ -52,8 +55,12 @@ export class TableTarget {
     this.partitions = (writer.folders?.names ?? []).map(
       (column) => fields.find((field) => field.name === column)!,
     );
-    this.#destination = destination;
     this.#options = writer.table!;
+    // An update or a sync itself says which rows stay.
+    this.#destination =
+      this.#options.upsert?.mode === undefined
+        ? destination
+        : { ...destination, force: false, mode: "append" };
     const problem = problemOf(fields, this.partitions);
     if (problem !== undefined) throw new FanfoldError("JOB_INVALID", `delta(): ${problem}`);
     this.#fields = fields.map((field) => loggedFieldOf(field)!);
@@ -81,6 +88,17 @@ export class TableTarget {
     );
   }
 
+  /** Whether an update or a sync has nothing to record. It goes by the counters, because those outlast the job's staging. */
+  needsNoCommit(snapshot: Snapshot, { counters }: PublishRequest): boolean {
+    return (
+      this.#options.upsert?.mode !== undefined &&
+      ["inserted", "updated", "deleted"].every((name) => counters[counterOf(this.table.name, name)] === 0) &&
+      this.#destination.basis?.load === undefined &&
+      snapshot.version >= 0 &&
+      this.#schemaChange(snapshot).length === 0
+    );
+  }
+
   /**
    * @throws `OUTPUT_EXISTS` if the job may not write to this version of the table, `OUTPUT_UNWRITABLE` if Fanfold cannot,
    * `OUTPUT_CONFLICT` if the job's rows depend on an earlier version
@@ -99,6 +117,15 @@ export class TableTarget {
         `has changed since the job read its version ${read}, so the job's rows may be out of date, and were not written. Run the job again`,
       );
     if (snapshot.version >= 0) this.#checkVersion(snapshot);
+    else if (this.#mergeMode === "update")
+      throw this.#refusal(
+        "OUTPUT_UNWRITABLE",
+        "does not exist, and update never inserts. Check the path, or use upsert",
+      );
+  }
+
+  get #mergeMode(): MergeMode {
+    return this.#options.upsert?.mode ?? "upsert";
   }
 
   get #loadTransaction(): string {
@@ -124,7 +151,7 @@ export class TableTarget {
     if (this.isMerged && setting("delta.enableChangeDataFeed") === "true")
       throw this.#refusal(
         "OUTPUT_UNWRITABLE",
-        "has the feature changeDataFeed, whose change files Fanfold cannot write, so it takes no upsert",
+        `has the feature changeDataFeed, whose change files Fanfold cannot write, so it takes no ${this.#mergeMode}`,
       );
     if (loading !== undefined && setting("delta.setTransactionRetentionDuration") !== undefined)
       throw this.#refusal(
@@ -134,7 +161,13 @@ export class TableTarget {
     if ((mode !== "append" || this.isMerged) && setting("delta.appendOnly") === "true")
       throw this.#refusal(
         "OUTPUT_UNWRITABLE",
-        "has the feature appendOnly, so it can only be written with --mode append, and without upsert",
+        `has the feature appendOnly, so it can only be written with --mode append, and without ${this.#mergeMode}`,
+      );
+    const unfit = this.#mergeMode === "update" && columnsOf(snapshot).find((column) => !canCopy(column));
+    if (unfit)
+      throw this.#refusal(
+        "OUTPUT_UNWRITABLE",
+        `has "${unfit.name}" as ${typeText(unfit.type)}, which Fanfold cannot write, so it takes no update`,
       );
     const difference = this.#differenceFrom(snapshot);
     if (difference !== undefined)
@@ -240,7 +273,8 @@ export class TableTarget {
     const logged = columnsOf(snapshot);
     const columns = this.#options.addColumns ? withAddedFields(logged, this.#fields) : logged;
     const lacking = columns.find(({ name }) => !this.#fields.some((field) => field.name === name));
-    if (lacking !== undefined) return `has the column "${lacking.name}", which the job does not write`;
+    if (lacking !== undefined && this.#mergeMode !== "update")
+      return `has the column "${lacking.name}", which the job does not write`;
     for (const field of this.#fields) {
       const column = columns.find(({ name }) => name === field.name);
       if (column === undefined)
@@ -251,6 +285,7 @@ export class TableTarget {
       if (nullableParts(field).some((isNullable, part) => isNullable && !allowed[part]))
         return `allows no nulls in "${field.name}", but the job declares it with "?"`;
     }
+    if (this.#mergeMode === "update" && this.partitions.length === 0) return undefined;
     const [stored, own] = [snapshot.metadata!.partitionColumns, this.partitions.map(({ name }) => name)].map(
       (names) => JSON.stringify(names),
     );
