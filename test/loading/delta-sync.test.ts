@@ -159,17 +159,18 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow"], "update and sync of Delta t
         const trial = new Trial(variant);
         await trial.appendAsOther(trial.draw(60));
         let killed = "";
-        const [rows, before] = [trial.draw(60), trial.expected];
-        trial.apply(rows);
         for (let kill = 1; ; kill += 1) {
+          const [rows, before] = [trial.draw(60), trial.expected];
           const { exitCode, stderr } = await trial.start(rows, { kill }).finished;
           expect([null, 0], stderr).toContain(exitCode);
-          const now = await trial.read();
-          expect([before, trial.expected]).toContainEqual(now);
-          if (exitCode === 0) expect(now).toEqual(trial.expected);
+          trial.apply(rows);
+          expect([before, trial.expected]).toContainEqual(await trial.read());
+          if (exitCode === null) await trial.run();
+          expect(await trial.read()).toEqual(trial.expected);
           if (exitCode === 0) break;
           killed += stderr;
         }
+        expect(killed).not.toContain("failed attempt");
         expect(killed).toMatch(/killed before .*_delta_log/);
       },
     );

@@ -16,8 +16,9 @@ function count(target) {
   process.kill(process.pid, "SIGKILL");
 }
 
-// Executors have a channel to their parent.
-if (process.send === undefined) {
+// Executors inherit the environment, and must not count steps of their own.
+delete process.env.FAULT_FOLDER;
+if (folder !== undefined) {
   const { renameSync } = fs;
   fs.renameSync = (from, to) => {
     count(to);
