@@ -37,7 +37,7 @@ export type StageInput =
   /**
    * One task per partition, fed by exchanges of earlier stages; a join reads several. With `tasks: "one"`, a
    * single task reads unpartitioned exchanges, or only values. `tasksMax` limits the partitions that a sample
-   * reads.
+   * or an async step reads.
    */
   | {
       readonly type: "exchanges";
@@ -74,6 +74,8 @@ export interface StepExchange {
   readonly isKeys?: true;
   /** Only in plans that 0.4.0 stored, for its hash join. It is ignored. */
   readonly isUnsorted?: true;
+  /** Set if the rows go only to the first partitions, because their reader has this `tasksMax`. */
+  readonly tasksMax?: number;
   /** Set if the exchange stores the rows in their order, for later stages with `isStored`. */
   readonly isStored?: true;
 }

@@ -1,5 +1,5 @@
 /** The steps that a pipeline's outputs need, and the steps that read each of them. */
-import type { SourceBytes } from "@fanfold/job";
+import type { SourceBytes, Stage } from "@fanfold/job";
 import type { BundledFunctions } from "./function-fields.js";
 import { HelperLookups } from "./helper-lookups.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
@@ -22,6 +22,8 @@ export interface PlanHints {
   readonly recomputesAll?: boolean | undefined;
   /** Whether the rows of a step may be stored to keep a sort's sample from computing them. Default: always. */
   readonly mayStoreForSort?: ((step: number) => boolean) | undefined;
+  /** The stages of a job that is resumed. Its async steps keep their number of tasks. */
+  readonly earlier?: readonly Stage[] | undefined;
   /** Whether later runs may reuse the results of this run's stages. */
   readonly isIncremental?: boolean | undefined;
   /** Whether bad rows are skipped and saved. */
@@ -37,6 +39,7 @@ export class StepGraph {
   readonly shufflesAll: boolean;
   readonly recomputesAll: boolean;
   readonly mayStoreForSort: (step: number) => boolean;
+  readonly earlier: readonly Stage[];
   readonly isIncremental: boolean;
   readonly skipsRecords: boolean;
   readonly isRepeated: boolean;
@@ -55,6 +58,7 @@ export class StepGraph {
       shufflesAll = false,
       recomputesAll = false,
       mayStoreForSort = () => true,
+      earlier = [],
       isIncremental = false,
       skipsRecords = false,
       isRepeated = false,
@@ -62,6 +66,7 @@ export class StepGraph {
   ) {
     this.shufflesAll = shufflesAll;
     this.recomputesAll = recomputesAll;
+    this.earlier = earlier;
     this.mayStoreForSort = mayStoreForSort;
     this.isIncremental = isIncremental;
     this.skipsRecords = skipsRecords;

@@ -25,8 +25,8 @@ function plain({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
 }
 
 export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
-  shuffle: () => ({
-    partitioner: (key: unknown, partitions: number) => partitionOfKey(key as string, partitions),
+  shuffle: (_step, _at, exchange) => ({
+    partitioner: (key: unknown, partitions: number) => partitionOfKey(key as string, Math.min(partitions, exchange?.tasksMax ?? partitions)),
   }),
   write({ name, policy: { key, version } }, emit, { taskIndex, tasks, pipeline }) {
     // A cache is merged with the rows in the order of their hashes.

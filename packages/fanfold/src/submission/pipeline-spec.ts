@@ -46,6 +46,7 @@ export async function pipelinePart(
     isIncremental,
     isRepeated,
     skipsRecords,
+    earlier: earlier?.stages,
     mayStoreForSort: earlier && storingLike(earlier),
     bundle: new TextDecoder().decode(bundle),
   };

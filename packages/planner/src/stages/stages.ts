@@ -1,7 +1,6 @@
 /** Converts a `Layout`, which says which steps run together, into the stages that the log stores. */
 import {
   type ExchangePlace,
-  mergedResources,
   type Stage,
   type StageInput,
   type StageRead,
@@ -15,6 +14,7 @@ import type { Wanted } from "../step-kind.js";
 import { functionsOf, kindOf, usedBy } from "../steps/known-steps.js";
 import type { UserFunction } from "../user-function.js";
 import { type Draft, Layout, storeOf } from "./layout.js";
+import { resourcesOfStage } from "./stage-resources.js";
 
 /** The total number of keys that are sampled to choose the ranges of a sort. */
 const sampleRecordsMax = 20_000;
@@ -95,8 +95,7 @@ class StageList {
       ...(steps.broadcasts ?? []).map(({ step }) => [step, step] as const),
       ...(steps.inPlace ?? []).map((step) => [step, step] as const),
     ].map(([id, step]) => ({ name: nameOf(this.#graph.steps[id]!)!, step }));
-    const hints = draft.within.map((id) => this.#graph.steps[id]!).filter((step) => step.type === "hint");
-    const resources = mergedResources(hints.map((step) => step.resources));
+    const resources = resourcesOfStage(draft, this.#graph, this.#layout);
     return {
       id: this.stages.length,
       kind: input.type === "splits" ? "map" : "reduce",
@@ -192,7 +191,7 @@ class StageList {
       ...(!isStored && early.has(head) ? { early: early.get(head)! } : {}),
       ...(!isStored && where.has(head) ? { where: where.get(head)! } : {}),
       exchanges: exchanges.map(
-        ({ partitions: _all, spread: _spread, unless: _unless, awaits: _awaits, ...exchange }) => exchange,
+        ({ partitions: _all, spread: _spread, unless: _unless, awaits: _awaits, ...exchange }) => ({ ...exchange, ...this.#taskLimitOf(exchange.by) }),
       ),
       outputs,
       values: [...this.#layout.valuesOf(within), ...exchanges.flatMap(({ awaits }) => awaits ?? [])].sort(
@@ -208,7 +207,16 @@ class StageList {
     // `needs` is undefined for an input that is used only through `withPath()`. In either case, the number of
     // an input step is also the number of its source.
     if (needs?.type !== "shuffle") return { type: "splits", source: head };
-    return { type: "exchanges", reads: needs.sides.map((side) => this.#readOf(side)), tasks: needs.tasks };
+    return { type: "exchanges", reads: needs.sides.map((side) => this.#readOf(side)), tasks: needs.tasks, ...this.#taskLimitOf(head) };
+  }
+
+  /** Each task of an async step may open its resource in another process, so it gets no more tasks than may call at once. */
+  #taskLimitOf(id: number | undefined): { readonly tasksMax?: number } {
+    const step = this.#graph.steps[id ?? -1];
+    if (step?.type !== "mapAsync") return {};
+    const earlier = this.#graph.earlier.find(({ name, makesCalls }) => makesCalls && name === step.name)?.input;
+    const tasksMax = earlier?.type === "exchanges" ? earlier.tasksMax : step.policy.open && step.policy.concurrency;
+    return tasksMax === undefined ? {} : { tasksMax };
   }
 
   #readOf(wanted: readonly Wanted[]): StageRead {

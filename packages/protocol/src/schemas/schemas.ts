@@ -191,6 +191,7 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
       side: optional(whole),
       isKeys: optional(literalTrue),
       isUnsorted: optional(literalTrue),
+      tasksMax: optional(whole),
       isStored: optional(literalTrue),
     }),
     readsMax,
