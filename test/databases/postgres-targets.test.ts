@@ -1,14 +1,9 @@
 /** Tables whose constraints, types or foreign data wrappers need care. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir, userInfo } from "node:os";
-import { join } from "node:path";
-import { createInterface } from "node:readline";
+import { existsSync, readdirSync } from "node:fs";
 import { postgres } from "fanfold/postgres";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { freePorts } from "../../scripts/free-ports.js";
 import { notTested } from "../oracles.js";
+import { hasMariadb, startMariadb } from "./mariadb-server.js";
 import { hasPostgres, leftoversQuery, PostgresServer, password, psql } from "./postgres-server.js";
 import { collectWarnings, rowsOf, write } from "./steps.js";
 
@@ -96,54 +91,25 @@ it.skipIf(!hasPostgres)(
   },
 );
 
-const mariadb = "/usr/sbin/mariadbd";
 const hasMysql =
   hasPostgres &&
-  existsSync(mariadb) &&
+  hasMariadb &&
   readdirSync("/usr/share/postgresql").some((version) =>
     existsSync(`/usr/share/postgresql/${version}/extension/mysql_fdw.control`),
   );
 if (!hasMysql) notTested("mysql_fdw, which needs mariadb-server-core and postgresql-VERSION-mysql-fdw");
 
 describe.skipIf(!hasMysql)("a foreign table of mysql_fdw, which cannot roll back", () => {
-  let dir: string;
-  let mysql: ChildProcess;
-
   beforeAll(async () => {
-    dir = mkdtempSync(join(tmpdir(), "fanfold-mariadb-"));
-    mkdirSync(join(dir, "data"));
     // mysql_fdw needs a unique first column. It is generated, so that nothing stops a row from being doubled.
-    writeFileSync(
-      join(dir, "init.sql"),
-      "CREATE DATABASE shop;\nCREATE TABLE shop.sales (id int AUTO_INCREMENT PRIMARY KEY, via text);\n",
-    );
-    const [port] = await freePorts(1);
-    const options = {
-      datadir: join(dir, "data"),
-      socket: join(dir, "socket"),
-      "init-file": join(dir, "init.sql"),
-      "bind-address": "127.0.0.1",
-      port,
-      user: userInfo().username,
-      "innodb-log-file-size": "4M",
-    };
-    const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
-    mysql = spawn(mariadb, ["--no-defaults", "--skip-grant-tables", ...flags], {
-      stdio: ["ignore", "ignore", "pipe"],
-    });
-    for await (const line of createInterface({ input: mysql.stderr! }))
-      if (line.includes("ready for connections")) break;
-    mysql.stderr!.resume();
+    const { port, stop } = await startMariadb("sales (id int AUTO_INCREMENT PRIMARY KEY, via text)");
     await server.query(`CREATE EXTENSION mysql_fdw;
       CREATE SERVER maria FOREIGN DATA WRAPPER mysql_fdw OPTIONS (host '127.0.0.1', port '${port}');
       CREATE USER MAPPING FOR tester SERVER maria OPTIONS (username 'tester', password '');
       CREATE FOREIGN TABLE sales (id int, via text) SERVER maria OPTIONS (dbname 'shop', table_name 'sales');
       CREATE VIEW inner_view AS TABLE sales; CREATE VIEW outer_view AS TABLE inner_view;
       CREATE TABLE ruled (id int, via text); CREATE RULE forward AS ON INSERT TO ruled DO INSTEAD INSERT INTO sales VALUES (NEW.*)`);
-  });
-  afterAll(async () => {
-    if (mysql.kill("SIGKILL")) await once(mysql, "exit");
-    rmSync(dir, { recursive: true, force: true });
+    return stop;
   });
 
   it.each(["sales", "outer_view", "ruled"])(

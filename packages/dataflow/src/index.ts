@@ -4,11 +4,20 @@ export { aggregationOf, keepsNumbers } from "./aggregate/aggregation.js";
 export type { AttemptProgress, AttemptSettings, ContextField } from "./attempt-settings.js";
 export { targetOf } from "./calls/bound-function.js";
 export { ownLedger } from "./calls/call-gate.js";
-export { cacheFolderOf } from "./calls/call-keys.js";
+export { cacheFolderOf, prefixOf } from "./calls/call-keys.js";
 export type { CallPorts, JournalFolder, Journals, JournalWriter, StoredJournal } from "./calls/call-ports.js";
-export { entriesOf, labelName, parseJournalName } from "./calls/journal-format.js";
+export {
+  type Entry,
+  entriesOf,
+  formatJournalName,
+  frameOf,
+  type JournalName,
+  labelName,
+  parseJournalName,
+} from "./calls/journal-format.js";
 export { Resources } from "./calls/resources.js";
 export { readJson } from "./calls/task-journal.js";
+export { parseUsedName, usedListOf } from "./calls/used-keys.js";
 export { collectGarbage } from "./collect-garbage.js";
 export { heavyKeyOf } from "./group/heavy-keys.js";
 export { type JobProgram, type Program, programOfJob } from "./program/program.js";

@@ -139,6 +139,7 @@ export {
   type ReducerSpec,
   type Rows,
   type Runnable,
+  type RunnableWrite,
   range,
   rangePartitioner,
   rank,

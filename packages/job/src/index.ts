@@ -297,7 +297,14 @@ export type {
 } from "./pipeline/pipeline-definition.js";
 export type { Given, Planned, Sides, StepContext, Value } from "./pipeline/planned.js";
 export type { Input, Joined, JoinKind, Keyed, Rows, Written } from "./pipeline/rows.js";
-export type { AnyRow, ChainOptions, Runnable, SaveOptions, SaveResult } from "./pipeline/runnable.js";
+export type {
+  AnyRow,
+  ChainOptions,
+  Runnable,
+  RunnableWrite,
+  SaveOptions,
+  SaveResult,
+} from "./pipeline/runnable.js";
 export {
   lag,
   lead,

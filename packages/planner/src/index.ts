@@ -2,7 +2,14 @@ export { adviceOn } from "./advice.js";
 export { stepsOfPipeline } from "./builder/builder.js";
 export { mapperBehind, promiseRefused } from "./builder/job-pairs.js";
 export { bundleParts } from "./bundle-parts.js";
-export { Chain, type ChainInput, type ChainRunner, chainFrom, chainLoop } from "./chain/chain.js";
+export {
+  Chain,
+  type ChainInput,
+  type ChainRunner,
+  chainFrom,
+  chainLoop,
+  WritingChain,
+} from "./chain/chain.js";
 export {
   type BoundInput,
   type ChainBinding,

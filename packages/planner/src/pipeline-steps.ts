@@ -18,6 +18,8 @@ export interface StepOutput {
   readonly writer: WriterSpec;
   /** If set, the rows go to this sink instead of to files. */
   readonly sink?: TransactionalSink;
+  /** Set for `writeBatches`. Its files get rows only in a trial, which does not call the function. */
+  readonly isWrittenByCalls?: true;
 }
 
 export interface PipelineSteps {

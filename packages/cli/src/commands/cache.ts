@@ -8,6 +8,7 @@ import {
   cachedSteps,
   removeCachedStep,
   TaskCache,
+  unusedResults,
 } from "@fanfold/reuse";
 import { resolveLocation } from "@fanfold/stores";
 import { FanfoldError } from "fanfold";
@@ -23,19 +24,20 @@ export interface CacheOptions {
   /** In milliseconds. */
   readonly olderThan?: number;
   readonly oldVersions: boolean;
+  readonly unused: boolean;
   readonly prune: boolean;
   readonly json: boolean;
 }
 
 export async function cache(options: CacheOptions): Promise<void> {
-  const { job, step, olderThan, oldVersions, prune } = options;
-  if (prune && (job ?? step) === undefined && olderThan === undefined && !oldVersions)
+  const { job, step, olderThan, oldVersions, unused, prune } = options;
+  if (prune && (job ?? step) === undefined && olderThan === undefined && !oldVersions && !unused)
     throw new FanfoldError(
       "USAGE",
-      "Specify what to prune: --job NAME, --step NAME, --older-than TIME or --old-versions.",
+      "Specify what to prune: --job NAME, --step NAME, --older-than TIME, --old-versions or --unused.",
     );
   const dir = resolveLocation(options.cacheDir ?? cacheDirName);
-  const jobs = (step === undefined && !oldVersions ? await cachedJobs(dir) : []).filter(
+  const jobs = (step === undefined && !oldVersions && !unused ? await cachedJobs(dir) : []).filter(
     (each) =>
       each.job === (job ?? each.job) && (olderThan === undefined || Date.now() - each.usedMs > olderThan),
   );
@@ -45,7 +47,9 @@ export async function cache(options: CacheOptions): Promise<void> {
       (olderThan === undefined || Date.now() - each.writtenMs > olderThan) &&
       (!oldVersions || all[index + 1]?.step === each.step),
   );
-  if (prune) for (const each of chosen) await removeCachedStep(dir, each);
+  if (unused)
+    for (const [index, each] of chosen.entries()) chosen[index] = await unusedResults(dir, each, options);
+  else if (prune) for (const each of chosen) await removeCachedStep(dir, each);
   if (prune) for (const each of jobs) await new TaskCache(dir, each.job).clear();
   if (options.json)
     return printJson(prune ? { dir, removed: chosen, removedJobs: jobs } : { dir, steps: chosen, jobs });

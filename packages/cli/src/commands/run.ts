@@ -143,7 +143,9 @@ async function checkNeedsNoFolder(jobFile: string, options: SubmitOptions, toStd
       hidesOutput: true,
     });
     const isAll =
-      steps === undefined ? spec.sinks !== undefined : steps.outputs.every(({ sink }) => sink !== undefined);
+      steps === undefined
+        ? spec.sinks !== undefined
+        : steps.outputs.every(({ sink, isWrittenByCalls }) => sink ?? isWrittenByCalls);
     if (isAll || toStdout) return;
   } catch (error) {
     throw earlyError(error);

@@ -153,7 +153,11 @@ export const runningVerbs: readonly Verb[] = [
     group,
     options: [
       cacheDir,
-      option("--job <name>", "only the tasks of this incremental job").conflicts(["step", "oldVersions"]),
+      option("--job <name>", "only the tasks of this incremental job").conflicts([
+        "step",
+        "oldVersions",
+        "unused",
+      ]),
       option("--step <name>", "only this async step"),
       option(
         "--older-than <time>",
@@ -161,6 +165,7 @@ export const runningVerbs: readonly Verb[] = [
         parseDuration,
       ),
       flag("--old-versions", "all but the most recently written version of each step"),
+      flag("--unused", "only the results of async steps that the latest run of each job did not use"),
       flag("--prune", "remove the selected results instead of listing them"),
       s3Endpoint,
       json,

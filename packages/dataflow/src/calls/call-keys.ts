@@ -37,6 +37,11 @@ export function digestOfKey(key: unknown, step: string): string {
   return digestOf(`key ${digestOf(encodeForHash(key))}`);
 }
 
+/** Returns a key of its own for each of several equal rows. These keys ascend, and sort next to that of the row. */
+export function keyOfCopy(key: string, copy: number): string {
+  return copy === 0 ? key : (BigInt(`0x${key}`) + BigInt(copy)).toString(16).padStart(key.length, "0");
+}
+
 export function prefixOf(key: string): number {
   return Number.parseInt(key.slice(0, 8), 16);
 }
@@ -118,14 +123,14 @@ const rememberedMax = 100_000;
 
 /**
  * Returns a function that puts the position of a row's first occurrence before its key. The calls of one task are then
- * made in the order of the rows, and equal rows still share one. Such keys cannot be journaled.
+ * made in the order of the rows, and with `sharesCalls` equal rows still share one. Such keys cannot be journaled.
  */
-export function keysInRowOrder(): (key: string) => string {
+export function keysInRowOrder(sharesCalls: boolean): (key: string) => string {
   const positions = new Map<string, number>();
   let next = 0;
   return (key) => {
     const position = positions.get(key) ?? next++;
-    if (positions.size < rememberedMax) positions.set(key, position);
-    return position.toString(16).padStart(14, "0") + key;
+    if (sharesCalls && positions.size < rememberedMax) positions.set(key, position);
+    return position.toString(16).padStart(14, "0") + (sharesCalls ? key : keyOfCopy(key, position));
   };
 }

@@ -7,6 +7,11 @@ import type { Resources } from "./resources.js";
 
 export interface CallPorts {
   readonly journals?: Journals | undefined;
+  /**
+   * Unset in a trial: a test, sample, preview, replay or simulation. There `writeBatches` passes its rows on instead of
+   * writing them, and the cache does not record which results were used.
+   */
+  readonly isRealRun?: boolean | undefined;
   readonly link?: CallLink | undefined;
   /**
    * The resources that the step's `open` function creates. Default: the task opens its own resource, and
@@ -61,6 +66,8 @@ export interface JournalFolder {
    * Opens a new journal, and creates the folder if needed. The file appears when its first bytes are written.
    */
   create(name: string): JournalWriter;
+  /** Creates or replaces a whole file of about this size, and creates the folder if needed. */
+  replace(name: string, chunks: AsyncIterable<Uint8Array>, bytes: number): Promise<void>;
 }
 
 export interface JournalWriter {

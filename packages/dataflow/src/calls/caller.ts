@@ -122,8 +122,9 @@ export class Caller<Row extends CallRow> {
 
   /** Queues the rows that wait for their batch to fill. */
   endBatch(): void {
-    const { size = 1 } = this.#step.policy;
-    const rows = this.#batch.sort((a, b) => b.bytes.length - a.bytes.length);
+    const { size = 1, isWrite } = this.#step.policy;
+    // Unsorted, the unfinished rows of a retried write form the same batches again, with the same idempotency keys.
+    const rows = isWrite ? this.#batch : this.#batch.sort((a, b) => b.bytes.length - a.bytes.length);
     this.#batch = [];
     for (let at = 0; at < rows.length; at += size) this.#queue(rows.slice(at, at + size), undefined);
   }
@@ -233,7 +234,13 @@ export class Caller<Row extends CallRow> {
     const settled = new Promise((resolve) =>
       resolve(run(policy.size === undefined ? rows[0] : batch, context)),
     ).then(
-      (returned) => settle(() => this.#returned(call, inOrderOfRows(returned, batch, rows, run))),
+      (returned) =>
+        settle(() =>
+          this.#returned(
+            call,
+            policy.isWrite ? rows.map(() => null) : inOrderOfRows(returned, batch, rows, run),
+          ),
+        ),
       (thrown: unknown) => settle(() => this.#failed(call, thrown)),
     );
   }

@@ -26,11 +26,12 @@ function plain({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
 
 export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
   shuffle: (_step, _at, exchange) => ({
-    partitioner: (key: unknown, partitions: number) => partitionOfKey(key as string, Math.min(partitions, exchange?.tasksMax ?? partitions)),
+    partitioner: (key: unknown, partitions: number) =>
+      partitionOfKey(key as string, Math.min(partitions, exchange?.tasksMax ?? partitions)),
   }),
-  write({ name, policy: { key, version } }, emit, { taskIndex, tasks, pipeline }) {
+  write({ name, policy: { key, version, isWrite } }, emit, { taskIndex, tasks, pipeline }) {
     // A cache is merged with the rows in the order of their hashes.
-    const ordered = pipeline.runsOnce && version === undefined ? keysInRowOrder() : undefined;
+    const ordered = pipeline.runsOnce && version === undefined ? keysInRowOrder(!isWrite) : undefined;
     const place = (taskIndex + nudge) / tasks;
     let index = 0;
     return {

@@ -9,13 +9,14 @@ import { type CallCounts, FanfoldError, warnJob } from "@fanfold/job";
 import { decodeValue, decodeValueAt, progressIntervalMs } from "@fanfold/records";
 import { Alarm } from "../calls/alarm.js";
 import { ownLedger } from "../calls/call-gate.js";
-import { digestOfCode, digestOfSides, prefixOf } from "../calls/call-keys.js";
+import { digestOfCode, digestOfSides, keyOfCopy, prefixOf } from "../calls/call-keys.js";
 import type { CallPorts } from "../calls/call-ports.js";
 import { Caller, type CallRow, rowText, type Settled, sortedBatches } from "../calls/caller.js";
 import type { Entry } from "../calls/journal-format.js";
 import { Resources } from "../calls/resources.js";
 import { type Origin, TaskJournal } from "../calls/task-journal.js";
 import { twinOutcome } from "../calls/twin-outcome.js";
+import { UsedKeys } from "../calls/used-keys.js";
 import { GroupStream } from "../group/group-stream.js";
 import type { CallChain } from "../program/program.js";
 import { thrownByUser } from "../user-error.js";
@@ -94,6 +95,9 @@ export class CallFeed extends PartitionFeed {
   readonly #counts = { read: 0, done: 0, called: 0, cached: 0 };
   #failure: FanfoldError | undefined;
   #hasWarned = false;
+  /** The key of the current group of equal rows, and how many of them have got a call of their own. */
+  #group = { key: "", copies: 0 };
+  #used: UsedKeys | undefined;
 
   constructor(attempt: Attempt, options: ReduceAttemptOptions, ports: CallPorts = {}) {
     super(attempt, options);
@@ -103,9 +107,10 @@ export class CallFeed extends PartitionFeed {
 
   async run(): Promise<void> {
     const { segments, signal, workDir, params } = this.options;
-    // Return early for an empty input, because the function of a side value may fail for it.
-    if (segments.every(({ start, end }) => start === end)) return;
     const { step, range } = this.#calls;
+    this.#used = UsedKeys.of({ step, range, workDir, jobName: this.options.program.jobName }, this.#ports);
+    // Return early for an empty input, because the function of a side value may fail for it.
+    if (segments.every(({ start, end }) => start === end)) return await this.#used?.save("");
     const side = await this.#asUser("a side value", () => this.#calls.sides());
     const sides = digestOfSides(side);
     const { journals, resources = new Resources(), link = ownLedger() } = this.#ports;
@@ -126,6 +131,7 @@ export class CallFeed extends PartitionFeed {
       await this.#work(open);
       this.#caller?.close(undefined);
       if (this.#ports.ifMissing === undefined) await this.#journal?.seal();
+      await this.#used?.save(sides);
     } catch (thrown) {
       await this.#saveResults(signal.reason ?? new FanfoldError("JOB_CANCELLED", "The task has failed."));
       throw thrown;
@@ -210,13 +216,13 @@ export class CallFeed extends PartitionFeed {
   #read(): boolean {
     const input = this.#input!;
     const waiting = this.#waiting;
-    const { size = 1, concurrency = 1 } = this.#calls.step.policy;
+    const { size = 1, concurrency = 1, isWrite } = this.#calls.step.policy;
     const callsMax = 2 * concurrency + spareCalls + (size === 1 ? 0 : sortedBatches);
     const [rowsMax, bytesMax] = [callsMax * size, this.#waitingBytesMax];
     let count = 0;
     for (; count < rowsPerTurn && this.#hasInput && this.#first === undefined; count++) {
-      if (waiting.bytes > bytesMax || (waiting.rows >= rowsMax && !input.isInGroup)) break;
       const isNew = !input.isInGroup;
+      if (waiting.bytes > bytesMax || (waiting.rows >= rowsMax && (isNew || isWrite))) break;
       this.#hasInput = input.isInGroup || input.nextGroup();
       if (!this.#hasInput) {
         this.#caller?.endBatch();
@@ -224,7 +230,8 @@ export class CallFeed extends PartitionFeed {
       }
       const { bytes, valueStart, valueEnd } = input.view;
       const [place, index, row] = decodeValueAt(bytes, valueStart, valueEnd) as [number, number, Uint8Array];
-      if (isNew) this.#row = this.#begin(input.keyOfGroup() as string, row);
+      if (isNew) this.#group = { key: input.keyOfGroup() as string, copies: 0 };
+      if (isNew || isWrite) this.#row = this.#begin(keyOfCopy(this.#group.key, this.#group.copies++), row);
       input.advance();
       this.#counts.read += 1;
       this.#occur(this.#row!, [place, index], row);
@@ -249,6 +256,9 @@ export class CallFeed extends PartitionFeed {
   }
 
   #begin(key: string, bytes: Uint8Array): Row {
+    if (this.#calls.step.policy.isWrite && !this.#ports.isRealRun)
+      return { key, bytes, positions: [], outcome: { key, result: bytes }, isCalled: false };
+    this.#used?.add(key);
     const stored = this.#stored?.find(key);
     const row: Row = { key, bytes, positions: [], outcome: stored, isCalled: stored?.isOwnJob ?? true };
     if (stored !== undefined) this.#reuse(stored);
@@ -299,8 +309,10 @@ export class CallFeed extends PartitionFeed {
     this.#counts[row.isCalled ? "called" : "cached"] += 1;
     row.isCalled = false;
     try {
-      if (note?.error === undefined || isAnswered(outcome)) this.#calls.take(place, index, result);
-      else this.#skip(twin ?? row, FanfoldError.fromReport(note.error));
+      const isWritten = this.#calls.step.policy.isWrite && this.#ports.isRealRun;
+      if (note?.error !== undefined && !isAnswered(outcome))
+        this.#skip(twin ?? row, FanfoldError.fromReport(note.error));
+      else if (!isWritten) this.#calls.take(place, index, result);
     } catch (thrown) {
       this.#failure = FanfoldError.from(thrown);
     }

@@ -8,11 +8,12 @@ import {
   type Source,
   shownOption,
 } from "@fanfold/job";
-import { Chain, type ChainInput, ChainPipeline } from "@fanfold/planner";
+import { Chain, type ChainInput, ChainPipeline, WritingChain } from "@fanfold/planner";
 import { memoryBytesDefault } from "@fanfold/records";
 import type { JobSpec } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
 import { guessReader, type SkipLimits } from "@fanfold/tables";
+import { checkBatchWrites } from "../submission/batch-writes.js";
 import { sourceBytesOf, withConditions } from "../submission/pipeline-spec.js";
 import { outputPart, withInputMarks } from "../submission/submission.js";
 import { namesFile } from "./file-formats.js";
@@ -68,6 +69,7 @@ export async function planChains(
     bundle: "",
     params: new Uint8Array(0),
   });
+  checkBatchWrites(code.pipeline!, spec);
   return { code, spec, params, inputs };
 }
 
@@ -103,4 +105,13 @@ export function checkedChains(outputs: object): Readonly<Record<string, Chain>> 
     if (!(each instanceof Chain))
       throw new FanfoldError("USAGE", `The output ${name} must be a chain, not ${shownOption(each)}.`);
   return Object.fromEntries(entries);
+}
+
+/** @throws `USAGE` */
+export function checkHasRows(chain: Chain): void {
+  if (chain instanceof WritingChain)
+    throw new FanfoldError(
+      "USAGE",
+      "writeBatches() ends a chain, and gives no rows. Await it, call run(), or pass it to saveAll().",
+    );
 }

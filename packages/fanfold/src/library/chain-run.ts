@@ -186,7 +186,7 @@ export class ChainRun {
         return {
           source: input === undefined ? source : wholeInput(inputs[input]!, splits[input]!, source, signal),
           sinks: taker?.sinks ?? sinks,
-          calls: this.#callsOf(stage),
+          calls: { ...this.#callsOf(stage), isRealRun: true },
           ...outputPorts({ attempt: this.#attemptOf(stage), out, options }, code),
         };
       },
@@ -234,10 +234,17 @@ export class ChainRun {
     throw new FanfoldError("SKIP_LIMIT_EXCEEDED", `more than ${limit}; the first was ${all.first}`);
   }
 
-  async #keepOutputs(stage: Stage, { outputs, metrics, segment }: TaskOutcome, out: string): Promise<void> {
+  async #keepOutputs(
+    stage: Stage,
+    { outputs, metrics, segment, skipped }: TaskOutcome,
+    out: string,
+  ): Promise<void> {
     // The files cannot be counted, because the rows of an upsert have none of their own.
     if (!stage.steps!.outputs.some(isMergeOutput))
       this.#rows += metrics.recordsOut! - (segment?.records ?? 0);
+    const head = this.#planned.code.pipeline!.steps[stage.steps!.head]!;
+    if (head.type === "mapAsync" && head.policy.isWrite)
+      this.#rows += metrics.recordsIn! - (skipped?.count ?? 0);
     const [attempt, kind] = [this.#attemptOf(stage), stage.kind as "map" | "reduce"];
     const inFolders = this.#planned.code.pipeline!.outputs[0]!.name !== "part";
     const finished = {

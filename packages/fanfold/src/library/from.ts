@@ -15,7 +15,13 @@ import { Chain, type ChainRunner, chainFrom, chainLoop } from "@fanfold/planner"
 import { iterate, show, toArray } from "./read-rows.js";
 import { save, saveFiles, saveFolder } from "./save-rows.js";
 
-const runner: ChainRunner = { toArray, iterate, show, save };
+const runner: ChainRunner = {
+  toArray,
+  iterate,
+  show,
+  save,
+  run: (rows, options: SaveOptions = {}) => saveFiles({ rows }, options),
+};
 
 /**
  * Begins a chain of steps with the rows of files, a source or an iterable. Nothing is read until the chain runs. A path

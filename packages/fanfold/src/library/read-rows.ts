@@ -4,7 +4,7 @@ import { type ChainOptions, copyOf, FanfoldError, shownOption } from "@fanfold/j
 import type { Chain } from "@fanfold/planner";
 import type { SinkFactory } from "@fanfold/records";
 import { rowTable } from "@fanfold/tables";
-import { planChains } from "./chain-plan.js";
+import { checkHasRows, planChains } from "./chain-plan.js";
 import { ChainRun, type RowTaker } from "./chain-run.js";
 import { chainOptions, inRunScope, type RunScope } from "./run-scope.js";
 
@@ -70,6 +70,7 @@ export async function show(chain: Chain, count = 20, options: ChainOptions = {})
 type Taker = Omit<RowTaker, "sinks"> & { readonly take: (row: unknown) => unknown };
 
 async function read(chain: Chain, { take, ...rest }: Taker, scope: RunScope): Promise<void> {
+  checkHasRows(chain);
   if (chain.link.type === "step" && chain.link.method === "write")
     throw new FanfoldError(
       "USAGE",

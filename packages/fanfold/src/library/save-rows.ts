@@ -11,10 +11,10 @@ import {
   shownOption,
   type Writer,
 } from "@fanfold/job";
-import { Chain } from "@fanfold/planner";
+import { Chain, WritingChain } from "@fanfold/planner";
 import { resolveLocation } from "@fanfold/stores";
 import { checkSingleFile, publishSingleFile } from "@fanfold/tables";
-import { checkedChains, planChains } from "./chain-plan.js";
+import { checkedChains, checkHasRows, planChains } from "./chain-plan.js";
 import { ChainRun } from "./chain-run.js";
 import { finishedFile, namesFile, notOneFile, writerOfFile } from "./file-formats.js";
 import { chainOptions, inRunScope, type RunScope } from "./run-scope.js";
@@ -33,6 +33,7 @@ export async function save(
   second: object = {},
   third: SaveOptions & FileSizes = {},
 ): Promise<SaveResult> {
+  checkHasRows(chain);
   if (isSink(to)) {
     const result = await saving(second, (scope) =>
       runInto(join(scope.dir, "output"), { rows: written(chain, to) }, scope),
@@ -61,19 +62,20 @@ export async function saveFolder(folder: string, outputs: object, options: SaveO
 export function saveFiles(outputs: object, options: SaveOptions): Promise<SaveResult> {
   return saving(options, async (scope) => {
     const { force = false, mode } = options;
-    const files = Object.entries(checkedChains(outputs)).map(([path, chain], n) => ({
+    const all = Object.entries(checkedChains(outputs)).map(([path, chain], n) => ({
       path: pathOf(path),
       output: `file-${n + 1}`,
-      chain: asFile(chain, path),
+      chain: chain instanceof WritingChain ? chain : asFile(chain, path),
     }));
-    if (mode !== undefined) throw notOneFile(files[0]!.path);
+    const files = all.filter(({ chain }) => !(chain instanceof WritingChain));
+    if (mode !== undefined) throw notOneFile(all[0]!.path);
     if (new Set(files.map(({ path }) => path)).size < files.length)
       throw new FanfoldError("USAGE", "Two outputs name the same file.");
     for (const { path } of files) await checkSingleFile(path, force);
     const out = join(scope.dir, "output");
     const result = await runInto(
       out,
-      Object.fromEntries(files.map(({ output, chain }) => [output, chain])),
+      Object.fromEntries(all.map(({ output, chain }) => [output, chain])),
       scope,
     );
     const finished: string[] = [];

@@ -80,7 +80,7 @@ async function chainsOf(
   try {
     const path = join(dir, `${digest}.mjs`);
     writeFileSync(path, code);
-    return exportedChains(await loadExport(path, jobFile), params);
+    return exportedChains((await loadExport(path, jobFile)).exported, params);
   } catch (cause) {
     if (cause instanceof FanfoldError) throw cause;
     throw new FanfoldError(

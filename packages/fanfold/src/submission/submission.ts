@@ -39,6 +39,7 @@ import type { JobSpec } from "@fanfold/scheduler";
 import { builtInSchemes, isWithin, outputError, resolveLocation } from "@fanfold/stores";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";
+import { checkBatchWrites } from "./batch-writes.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
 import { bundleOptions } from "./bundle-job.js";
 import { withCombinedInputs } from "./combined-inputs.js";
@@ -200,6 +201,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
     ...sinks,
     ...toldPart(bundle, [...steps.warnings, ...stateWarnings(bundle, steps)]),
   };
+  checkBatchWrites(steps, whole);
   return { bundle, pipeline, steps, spec: withCombinedInputs(withInputMarks(whole), code) };
 }
 

@@ -33,7 +33,7 @@ import type {
   UnlessClashing,
 } from "./flat-rows.js";
 import type { Given, NoSides, Planned, planned, Sides, StepContext, Value } from "./planned.js";
-import type { Runnable } from "./runnable.js";
+import type { Runnable, RunnableWrite } from "./runnable.js";
 import type { WindowFunction } from "./window-functions.js";
 
 /** Selects which unmatched keys a join keeps: none, those of one side, or all. */
@@ -396,6 +396,17 @@ export interface Rows<T> extends Planned, Runnable<T> {
    */
   write(to: Writer | TransactionalSink<T>): Written<T>;
   write(to: Writer | TransactionalSink<T>, sizes?: FileSizes): Written<T>;
+  /**
+   * Makes an output that `f` writes with any client library. Each row is written at least once, and so is each duplicate.
+   *
+   * @example
+   * sales.writeBatches("save", async (batch, { log }) => log.info(JSON.stringify(batch)), { size: 500 })
+   */
+  writeBatches<R = undefined, S extends Sides = NoSides>(
+    name: string,
+    f: (rows: T[], context: CallContext<R, Given<S>>) => unknown,
+    options: Omit<BatchOptions<T, R, S>, "cache" | "onError">,
+  ): Written<T> & RunnableWrite;
 }
 
 /** Rows that are pairs of key and value. */

@@ -89,6 +89,17 @@ export interface Runnable<T> extends AsyncIterable<T> {
   save(sink: TransactionalSink<T>, options?: SaveOptions): Promise<SaveResult>;
 }
 
+/** A chain that ends in `writeBatches`. Awaiting it runs it once, with the default options. */
+export interface RunnableWrite extends PromiseLike<SaveResult> {
+  /**
+   * Runs the chain with options. Each call writes all rows again.
+   *
+   * @example
+   * await from([1, 2]).writeBatches("print", (batch) => console.log(batch), { size: 2 }).run({ progress: true });
+   */
+  run(options?: ChainOptions): Promise<SaveResult>;
+}
+
 /** A row whose fields the compiler does not know. */
 // biome-ignore lint/suspicious/noExplicitAny: as with JSON.parse, a script may use any field without declaring it
 export type AnyRow = Record<string, any>;

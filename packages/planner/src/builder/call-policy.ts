@@ -1,5 +1,5 @@
 /**
- * Checks the options of `mapAsync` and `mapBatches`. Unknown options are rejected, because silently ignoring
+ * Checks the options of async steps. Unknown options are rejected, because silently ignoring
  * a misspelled limit on calls to a paid service could cost money.
  */
 import { type BatchOptions, msOfDuration, type OptionNames } from "@fanfold/job";
@@ -23,20 +23,30 @@ const asyncOptions: OptionNames<Omit<Options, "size">> = {
 const batchOptions: OptionNames<Options> = { ...asyncOptions, size: ["batchSize"] };
 const rateOptions: OptionNames<Options["rateLimit"] & object> = { limit: [], per: ["interval"], cost: [] };
 
+export type AsyncMethod = "mapAsync" | "mapBatches" | "writeBatches";
+
 const retriesDefault = 3;
 const versionCharsMax = 1_000;
 /** The maximum duration in days. Node's timers cannot wait much longer. */
 const durationDaysMax = 24;
 
 /** @throws {StepMistake} if the arguments are invalid */
-export function callPolicyOf(given: unknown, isBatched: boolean): CallPolicy {
+export function callPolicyOf(given: unknown, method: AsyncMethod): CallPolicy {
+  const [isBatched, isWrite] = [method !== "mapAsync", method === "writeBatches"];
   const options = fieldsOf<Options>("the options", given ?? {}, isBatched ? batchOptions : asyncOptions);
   const { concurrency, rateLimit, retries, timeout, cache } = options;
+  if (isWrite && cache !== undefined)
+    throw new StepMistake("it takes no cache, because every run must write all its rows");
+  if (isWrite && options.onError !== undefined)
+    throw new StepMistake(
+      "it takes no onError, because its rows have no results. Use --skip-bad-records or skipBadRecords",
+    );
   const rate =
     rateLimit === undefined
       ? undefined
       : fieldsOf<Options["rateLimit"] & object>("rateLimit", rateLimit, rateOptions);
   return {
+    isWrite,
     size: isBatched ? whole("size", options.size, 1) : undefined,
     concurrency: concurrency === undefined ? undefined : whole("concurrency", concurrency, 1),
     intervalMs: rate && durationMs("rateLimit.per", rate.per) / positive("rateLimit.limit", rate.limit),

@@ -27,13 +27,13 @@ import { orderOf } from "../steps/order-by.js";
 import { renamedFields } from "../steps/rename.js";
 import { type SortedGroups, sortedGroupsOf } from "../steps/sorted-groups.js";
 import { fieldsOfWindow, windowFieldOf } from "../steps/window.js";
-import { callPolicyOf } from "./call-policy.js";
+import { type AsyncMethod, callPolicyOf } from "./call-policy.js";
 import { withSpreadCount } from "./distinct-count.js";
 import { pairsOf } from "./job-pairs.js";
 import { rightSideOf } from "./joined-side.js";
 import { type KeyOf, type MethodsOf, Planned, PlannedValue } from "./planned.js";
 import { sharesOf, splitOptions } from "./split-arguments.js";
-import { WrittenRows } from "./written-rows.js";
+import { byCalls, WrittenRows } from "./written-rows.js";
 
 const windowOptions = { by: ["partitionBy"], order: ["orderBy"], name: [] };
 const distinctOptions = { order: ["orderBy"], rows: ["limit"], name: [] };
@@ -328,13 +328,17 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return new WrittenRows(this, to, sizes);
   }
 
-  #calls(method: "mapAsync" | "mapBatches", given: unknown, f: unknown, options: unknown): PlannedRows {
+  writeBatches(name: unknown, f: unknown, options: unknown): WrittenRows {
+    return new WrittenRows(this.#calls("writeBatches", name, f, options), byCalls, undefined);
+  }
+
+  #calls(method: AsyncMethod, given: unknown, f: unknown, options: unknown): PlannedRows {
     if (typeof given === "function" || typeof f !== "function")
       throw this.list.invalid(
         `${method} takes a name and a function, as in ${method}("label", async (…) => …)`,
       );
     const [name, what] = [this.list.name(given), `${method}("${String(given)}")`];
-    const policy = this.checked(what, () => callPolicyOf(options, method === "mapBatches"));
+    const policy = this.checked(what, () => callPolicyOf(options, method));
     const side = this.sides((options as { readonly side?: unknown } | undefined)?.side, what);
     const of = this.list.add({
       type: "mapAsync",

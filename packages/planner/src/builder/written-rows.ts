@@ -3,16 +3,20 @@ import type { StepOutput } from "../pipeline-steps.js";
 import type { Planned } from "./planned.js";
 import type { StepList } from "./step-list.js";
 
-/** The result of `write()`. */
+/** The destination of `writeBatches()`. */
+export const byCalls: WrittenRows["to"] = { writer: jsonLines().writer, isWrittenByCalls: true };
+
+/** The result of `write()` or `writeBatches()`. */
 export class WrittenRows {
   readonly rows: Planned;
-  readonly to: Pick<StepOutput, "writer" | "sink">;
+  readonly to: Pick<StepOutput, "writer" | "sink" | "isWrittenByCalls">;
   readonly sizes: unknown;
 
   constructor(rows: Planned, to: unknown, sizes: unknown) {
     for (const warning of warningsOfPart(to)) rows.list.warnings.add(warning);
     this.rows = rows;
-    this.to = isSink(to) ? { writer: jsonLines().writer, sink: to } : { writer: writerOf(rows, to) };
+    if (to === byCalls) this.to = byCalls;
+    else this.to = isSink(to) ? { writer: jsonLines().writer, sink: to } : { writer: writerOf(rows, to) };
     this.sizes = sizes;
     rows.list.written.set(this, rows.step);
   }

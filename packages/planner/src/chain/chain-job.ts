@@ -33,6 +33,7 @@ const refusing: ChainRunner = {
   toArray: () => refuseRun("toArray"),
   iterate: () => refuseRun("iterate"),
   show: () => refuseRun("show"),
+  run: () => refuseRun("writeBatches"),
   save: () => refuseRun("save"),
 };
 

@@ -40,9 +40,9 @@ export type Link =
 
 const runMethods = ["toArray", "iterate", "show", "save"] as const;
 
-/** Implements `Runnable` of `job`. */
+/** Implements `Runnable` and `RunnableWrite` of `job`. */
 export type ChainRunner = Readonly<
-  Record<(typeof runMethods)[number], (chain: Chain, ...given: never[]) => unknown>
+  Record<(typeof runMethods)[number] | "run", (chain: Chain, ...given: never[]) => unknown>
 >;
 
 let chainsMade = 0;
@@ -90,8 +90,24 @@ export class Chain {
   }
 }
 
+/** A chain that ends in `writeBatches`. It can be awaited, because `await` would otherwise silently write nothing. */
+export class WritingChain extends Chain {
+  #awaited: Promise<unknown> | undefined;
+
+  run(...given: never[]): Promise<unknown> {
+    return this.runner.run(this, ...given) as Promise<unknown>;
+  }
+
+  // biome-ignore lint/suspicious/noThenProperty: it is meant to be awaited
+  then(...handlers: Parameters<Promise<unknown>["then"]>): Promise<unknown> {
+    this.#awaited ??= this.run();
+    return this.#awaited.then(...handlers);
+  }
+}
+
 function withStep(of: Chain, method: string, given: readonly unknown[]): unknown {
-  const next = new Chain({ type: "step", of, method, given: given.map(asItIsNow) }, of.runner);
+  const Kind = method === "writeBatches" ? WritingChain : Chain;
+  const next = new Kind({ type: "step", of, method, given: given.map(asItIsNow) }, of.runner);
   if (method !== "split") return next;
   const labels = [...Object.keys(given[0] ?? {}), "rest"];
   return Object.fromEntries(

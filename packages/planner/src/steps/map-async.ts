@@ -5,6 +5,8 @@ import type { Needs, SideSteps, SideValues, StepKind } from "../step-kind.js";
 export interface CallPolicy extends CallLimits {
   /** The batch size. It is set only if the function takes and returns arrays. */
   readonly size: number | undefined;
+  /** Set for `writeBatches`: equal rows share no call, and the function gives no results. */
+  readonly isWrite: boolean;
   readonly cost: ((row: unknown) => unknown) | undefined;
   readonly retries: number;
   /** Decides whether an error is retried. Default: transient errors are retried. */
@@ -47,7 +49,8 @@ export const mapAsync: StepKind<MapAsyncStep> = {
   hashed: ["name", "of"],
   inputs: ({ of }) => [of],
   needs: ({ of }, { id }) => ({ ...byPosition(of, id), makesCalls: true }),
-  args: ({ policy: { version, key } }) => (key === undefined ? version : `by key ${version}`),
+  args: ({ policy: { version, key, isWrite } }) =>
+    isWrite || (key === undefined ? version : `by key ${version}`),
   functions: ({ run, policy: { key, onError } }) => [run, key, onError].filter((f) => f !== undefined),
   operands: undefined,
   schema: undefined,

@@ -1,5 +1,12 @@
 /** Lists and removes the cached results of async steps. */
-import { cacheFolderOf, entriesOf, labelName, parseJournalName, readJson } from "@fanfold/dataflow";
+import {
+  cacheFolderOf,
+  entriesOf,
+  labelName,
+  parseJournalName,
+  parseUsedName,
+  readJson,
+} from "@fanfold/dataflow";
 import { filesAt } from "@fanfold/stores";
 import { journalError } from "./journal-folder.js";
 import { cacheFolder } from "./journal-places.js";
@@ -35,11 +42,23 @@ export async function cachedResults(cacheDir: string, step: string, version: str
 
 /** Removes the journals of a step, and no other files. @throws `OUTPUT_UNWRITABLE` */
 export async function removeCachedStep(cacheDir: string, { folder }: CachedStep): Promise<void> {
-  const isOwn = (name = ""): boolean => name === labelName || parseJournalName(name) !== undefined;
+  await removeFromCache(
+    cacheDir,
+    folder,
+    (name) => name === labelName || (parseJournalName(name) ?? parseUsedName(name)) !== undefined,
+  );
+}
+
+/** Removes the chosen files of a step's folder, with all their pieces. @throws `OUTPUT_UNWRITABLE` */
+export async function removeFromCache(
+  cacheDir: string,
+  folder: string,
+  isChosen: (name: string) => boolean,
+): Promise<void> {
   try {
     const files = await filesAt(`${cacheDir.replace(/\/$/, "")}/${folder}`);
     for await (const page of files.list(""))
-      await files.remove(page.map(({ name }) => name).filter((name) => isOwn(name.split("/")[0])));
+      await files.remove(page.map(({ name }) => name).filter((name) => isChosen(name.split("/")[0]!)));
   } catch (error) {
     throw journalError(cacheDir, error);
   }

@@ -14,6 +14,15 @@ export function journalFolder(location: string, create: JournalFolder["create"])
   };
   return {
     create,
+    async replace(name, chunks, bytes) {
+      const files = await filesAt(location);
+      try {
+        files.makeFolder("", true);
+        await files.write(name, { chunks, bytes });
+      } catch (error) {
+        fail(error);
+      }
+    },
     async list() {
       const found = await piecesIn(await filesAt(location)).catch(fail);
       return [...found].map(([name, own]) => {

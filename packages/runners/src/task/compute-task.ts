@@ -109,7 +109,7 @@ async function compute(job: EngineJob, task: SpooledTask, links: ComputeLinks): 
     const options = job.options.mode === undefined ? own : await withEarlierForms(own, job);
     const { segment, ...outcome } = await runTask(wrap?.(options) ?? options, {
       ...taskPorts(options),
-      calls,
+      calls: { ...calls, isRealRun: true },
     });
     const { sinks } = own.program.outputs;
     return { ...outcome, sinks, ...(segment && { segment: { path: segment.path, digest: segment.digest } }) };

@@ -39,6 +39,7 @@ export class ExecutorCalls {
     return {
       journals: journalsAt({ ...names, out, localDir: dirname(workDir), cacheDir: options.cacheDir }),
       resources,
+      isRealRun: options.sampleBytes === undefined && pipeline.stage.steps?.shows === undefined,
       ifMissing: pipeline.stage.steps?.shows === undefined ? undefined : "omit",
       link: (request, onLease) => {
         this.#waiting = { attempt, onLease };

@@ -47,15 +47,21 @@ export async function loadDefinition(
   jobFile: string,
   query = "",
 ): Promise<AnyJob | AnyPipeline> {
-  const definition = definitionOf(await loadExport(bundlePath, jobFile, query), () =>
-    readFileSync(bundlePath),
-  );
+  const { exported } = await loadExport(bundlePath, jobFile, query);
+  const definition = definitionOf(exported, () => readFileSync(bundlePath));
   noteBundle(definition, () => readFileSync(bundlePath, "utf8"));
   return definition;
 }
 
-/** Returns a bundle's default export, unchecked. @throws `JOB_LOAD_FAILED`, `JOB_NO_DEFAULT_EXPORT` */
-export async function loadExport(bundlePath: string, jobFile: string, query = ""): Promise<unknown> {
+/**
+ * Returns a bundle's default export, unchecked. It is wrapped, because awaiting a chain that ends in `writeBatches` runs it.
+ * @throws `JOB_LOAD_FAILED`, `JOB_NO_DEFAULT_EXPORT`
+ */
+export async function loadExport(
+  bundlePath: string,
+  jobFile: string,
+  query = "",
+): Promise<{ readonly exported: unknown }> {
   provideChains();
   let module: { readonly default?: unknown };
   let located: LocatedBundle | undefined;
@@ -79,7 +85,7 @@ export async function loadExport(bundlePath: string, jobFile: string, query = ""
     const message = `${jobFile} has no default export. A job file must end with: export default defineJob({ … }). It may also export a pipeline, or a chain of from().`;
     throw new FanfoldError("JOB_NO_DEFAULT_EXPORT", message);
   }
-  return definition;
+  return { exported: definition instanceof Promise ? await definition : definition };
 }
 
 /** Returns the names and versions of the external packages that a loaded bundle imports. */
