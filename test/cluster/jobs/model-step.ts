@@ -1,7 +1,7 @@
 import { appendFileSync } from "node:fs";
-import { type AnyPipeline, definePipeline, textLines } from "fanfold";
+import { definePipeline, textLines } from "fanfold";
 
-const job: AnyPipeline = definePipeline({
+export default definePipeline({
   name: "model-step",
   inputs: { texts: textLines() },
   plan: ({ texts }, { params }) => ({
@@ -12,4 +12,3 @@ const job: AnyPipeline = definePipeline({
     }),
   }),
 });
-export default job;
