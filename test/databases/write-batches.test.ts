@@ -45,6 +45,7 @@ describe.skipIf(!hasMariadb)("writeBatches", () => {
     for (const times of [4, 8]) {
       const { exitCode, stderr } = await fanfold(["run", ...job, "--incremental", "--workers", "1"], { cwd });
       expect(exitCode, stderr).toBe(0);
+      expect(stderr).not.toContain("still open");
       expect(await frequencies("n")).toEqual([[times, 500]]);
     }
   });

@@ -65,6 +65,8 @@ export async function untilNothingIsLate<O extends AttemptOptions, R>(
     options.onProgress(progress);
   };
   const result = await run({ ...options, onProgress }, late);
+  // The context of an async step cannot reach the output, and the connections of its `open` outlive the task on purpose.
+  if (options.program.kind === "reduce" && options.program.makesCalls) return result;
   await late.end(() => {
     if (last !== undefined) options.onProgress(last);
   });
