@@ -172,6 +172,10 @@ describe.skipIf(!hasPostgres)("a merge into PostgreSQL", () => {
     await expect(save(tree, { sync: true, commitEvery: 1 })).rejects.toThrow("foreign key to itself");
     await save(tree, { sync: true });
     expect(rows()).toEqual(["2|4", "3|2", "4|"]);
+    for (const orphans of [tree.slice(1), [tree[0]!, tree[2]!, { id: 5, parent: 3 }], [{ id: 2 }, { id: 3 }]])
+      await expect(save(orphans, { sync: true })).rejects.toThrow("rows that must stay");
+    await save(tree.slice(2), { sync: true, maxDeleted: 1 });
+    expect(rows()).toEqual(["4|"]);
   });
 
   it("leaves alone the rows that the application deletes or edits during a backfill", async () => {

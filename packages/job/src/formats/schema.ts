@@ -304,7 +304,7 @@ function specOf(at: Declaring, name: string, declared: NestedColumns[string]): C
     name,
     types,
     '"[]" for an array and "?"',
-    '; or as struct({ … }), list(…) or "json"',
+    '; or as struct({ … }), list(…), mapOf(…), vector(n) or "json"',
   );
 }
 

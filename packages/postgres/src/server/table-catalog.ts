@@ -42,3 +42,18 @@ export async function foreignTablesOf(client: Client, sqlName: string): Promise<
   );
   return rows;
 }
+
+/** Returns the foreign keys of a table to itself that act on a deletion, each as pairs of a column and the column that it refers to. */
+export async function selfReferencesOf(
+  client: Client,
+  sqlName: string,
+): Promise<readonly (readonly (readonly [string, string])[])[]> {
+  const { rows } = await client.query<{ pairs: [string, string][] }>(
+    `SELECT json_agg(ARRAY[child.attname, parent.attname]) AS pairs FROM pg_constraint c, unnest(conkey, confkey) AS pair (own, other)
+       JOIN pg_attribute child ON child.attrelid = $1::regclass AND child.attnum = own
+       JOIN pg_attribute parent ON parent.attrelid = $1::regclass AND parent.attnum = other
+     WHERE conrelid = $1::regclass AND confrelid = conrelid AND confdeltype IN ('c', 'n', 'd') GROUP BY c.oid`,
+    [sqlName],
+  );
+  return rows.map(({ pairs }) => pairs);
+}

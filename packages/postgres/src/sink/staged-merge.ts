@@ -3,7 +3,8 @@ import { deletionProblem, type MergeCounts } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { PostgresError } from "../server/server-options.js";
-import { batchName, changedRows, keysOf, merging, withSyncFlag } from "./statements.js";
+import { selfReferencesOf } from "../server/table-catalog.js";
+import { batchName, changedRows, keysOf, merging, neededParents, withSyncFlag } from "./statements.js";
 import type { TargetTable } from "./target-table.js";
 
 /** It is stored in the comment of the staging table, so later versions have to read it. */
@@ -16,6 +17,8 @@ export interface MergePlan {
   readonly statement: string;
   readonly sync?: {
     readonly changes: string;
+    /** See `neededParents`. */
+    readonly orphanChecks: readonly string[];
     readonly flag: string;
     readonly keys: string;
     readonly maxDeleted: number;
@@ -31,10 +34,11 @@ export interface MergeProgress {
   readonly isDone: boolean;
 }
 
-export function mergePlanOf(
+export async function mergePlanOf(
+  client: Client,
   table: TargetTable,
   staged: { readonly staging: string; readonly given: readonly string[]; readonly rows: number },
-): MergePlan {
+): Promise<MergePlan> {
   const [{ staging, given, rows }, { mode, maxDeleted, commitEvery }] = [staged, table.merge!];
   const flagged = withSyncFlag(table);
   const flag = flagged.deleteIf && quotedIdentifier(flagged.deleteIf);
@@ -44,7 +48,15 @@ export function mergePlanOf(
     rows,
     statement: merging(flagged, given),
     ...(mode === "sync" && {
-      sync: { changes: changedRows(flagged, staging, given), flag: flag!, keys: keysOf(table), maxDeleted },
+      sync: {
+        changes: changedRows(flagged, staging, given),
+        orphanChecks: (await selfReferencesOf(client, table.sqlName)).map((each) =>
+          neededParents(flagged, staged, each),
+        ),
+        flag: flag!,
+        keys: keysOf(table),
+        maxDeleted,
+      },
     }),
     ...(commitEvery !== undefined && { batches: { rows: commitEvery, order: batchOrderOf(table) } }),
   };
@@ -131,6 +143,11 @@ async function keepChanges(client: Client, { staging, target, sync }: MergePlan)
     );
   const problem = deletionProblem(target, rows[0]!, maxDeleted);
   if (problem !== undefined) throw new PostgresError(problem);
+  for (const check of sync!.orphanChecks)
+    for (const { parent } of (await client.query<{ parent: string }>(check)).rows)
+      throw new PostgresError(
+        `sync would delete the row ${parent} of ${target}, and its foreign key would then delete or change rows that must stay: give that row too, or leave out the rows that refer to it`,
+      );
 }
 
 /** Returns how many stored rows allow the deletions. Counting stops there, because `within` may concern a small part of a large table. */

@@ -109,7 +109,11 @@ export class StagingTables {
     const { rows } = await this.#client.query<{ rows: number }>(
       `SELECT count(*)::float8 AS rows FROM ${staging}`,
     );
-    const merge = mergePlanOf(table, { staging, given: given.length > 0 ? given : table.key!, ...rows[0]! });
+    const merge = await mergePlanOf(this.#client, table, {
+      staging,
+      given: given.length > 0 ? given : table.key!,
+      ...rows[0]!,
+    });
     // Two jobs would lock the same rows in different orders, and a sync would not see the other's rows.
     const statements = [...table.creation, lockOf(table)];
     return { merge, statements: await this.#rehearse([], statements, merge) };

@@ -180,6 +180,24 @@ export function changedRows(table: TargetTable, staging: string, given: readonly
     WHERE ${lacks("staged")} OR ${lacks("present")} OR ${differs(table, given)}`;
 }
 
+/** Returns a query on the result of `changedRows`, for the keys to delete that a remaining row would still refer to. */
+export function neededParents(
+  table: TargetTable,
+  { staging, given }: Pick<Move, "staging" | "given">,
+  reference: readonly (readonly [string, string])[],
+): string {
+  const joined = (kind: string): string =>
+    `${staging} staged ${kind} JOIN ${table.sqlName} present ON ${matching(table)}`;
+  const isStaged = `staged.${quotedIdentifier(table.key![0]!)} IS NOT NULL`;
+  const children = reference.map(
+    ([name]) =>
+      `CASE WHEN ${given.includes(name) && isStaged} THEN staged.${quotedIdentifier(name)} ELSE present.${quotedIdentifier(name)} END`,
+  );
+  const parents = reference.map(([, name]) => `present.${quotedIdentifier(name)}`).join(", ");
+  return `SELECT ROW(${parents})::text AS parent FROM ${joined("")} WHERE NOT ${isKept(table)}
+    AND (${parents}) IN (SELECT ${children.join(", ")} FROM ${joined("FULL")} WHERE ${isKept(table)}) LIMIT 1`;
+}
+
 /** Compares the stored bytes, because `json` has no `=`, and that of other types ignores a scale or the case of letters. */
 function differs(table: TargetTable, given: readonly string[]): string {
   const rowOf = (side: string): string =>
