@@ -135,6 +135,7 @@ export const chained: TestJob = {
     import { from, sum, textLines } from ${api};
     const names = from([{ country: "DE", name: "Germany" }, { country: "FR", name: "France" }]);
     export default from("orders.csv")
+      .check("orders", { rows: { min: 3 } })
       .joinOn(names, "country")
       .groupBy("name", { sum: sum("amount") })
       .orderBy("name")

@@ -127,6 +127,10 @@ export async function expectSamePipeline(engine: EngineCommand): Promise<void> {
   expect(text.trim().split("\n").sort()).toEqual(["DE\t0.875", "FR\t0.125"]);
   expect(Object.values(await sameFiles(flatRows, engine, 2)).join("")).toBe("DE 7 of 2, 4\nFR 1 of 1, 1\n");
   expect(Object.values(await sameFiles(chained, engine, 2)).join("")).toBe("France 1\nGermany 7\n");
+  const refused = new JobPlace({ ...chained, code: chained.code.replace("min: 3", "min: 4") });
+  const { exitCode, stdout, stderr } = await refused.start(["in", "--out", "out"], engine).finished;
+  expect(stdout + stderr).toMatch(/CHECK_FAILED.*it has 3 rows/s);
+  expect([exitCode, existsSync(join(refused.dir, "out"))]).toEqual([1, false]);
   const doubled = Object.values(await sameFiles(asyncSteps, engine, 2)).join("");
   expect(doubled.trim().split("\n").sort()).toEqual(["DE 14", "FR 2"]);
 }

@@ -112,6 +112,7 @@ class PlainRows {
   toMap = () => new PlainValue(new Map(this.#pairs));
   write = () => this;
   persist = () => this;
+  check = () => this;
   needs = () => this;
   broadcast = () => this;
   limit = (rows: number) => new PlainRows(this.rows.slice(0, rows));

@@ -20,6 +20,7 @@ export {
   type BuiltInMapper,
   type CallContext,
   type ChainOptions,
+  type CheckRules,
   type ColumnDeclaration,
   type ColumnRecord,
   type ColumnValueType,

@@ -283,8 +283,10 @@ export {
   rangePartitioner,
 } from "./partitioners.js";
 export type { AsyncOptions, BatchOptions, CallContext, Duration } from "./pipeline/async-steps.js";
+export type { CheckRules } from "./pipeline/checks.js";
 export type { FileSizes } from "./pipeline/file-sizes.js";
 export type { JoinOnKind } from "./pipeline/flat-rows.js";
+export type { Joined, JoinKind } from "./pipeline/joined-pairs.js";
 export { checkPipeline, definePipeline, isPipeline } from "./pipeline/pipeline.js";
 export type {
   AnyPipeline,
@@ -296,7 +298,7 @@ export type {
   RecordIn,
 } from "./pipeline/pipeline-definition.js";
 export type { Given, Planned, Sides, StepContext, Value } from "./pipeline/planned.js";
-export type { Input, Joined, JoinKind, Keyed, Rows, Written } from "./pipeline/rows.js";
+export type { Input, Keyed, Rows, Written } from "./pipeline/rows.js";
 export type {
   AnyRow,
   ChainOptions,

@@ -27,6 +27,8 @@ export interface PipelineSteps {
   readonly sources: Sources;
   readonly steps: readonly Step[];
   readonly outputs: readonly StepOutput[];
+  /** The last step of each check. Like an output, it runs although no step reads it. */
+  readonly verdicts: readonly number[];
   /** The steps whose results one round of a loop passes to the next. */
   readonly rounds: readonly number[];
   readonly helpers: HelperWrites;

@@ -28,7 +28,8 @@ export function workOf(pipeline: PipelineSteps, stage: StageSteps): StageWork {
       : [{ name: "shown", of: stage.shown ?? stage.head, writer: jsonLines().writer }];
   const broadcasts = new Map(stage.broadcasts?.map(({ step, side }) => [step, side]));
   const decided: Decisions = { ...noDecisions, broadcasts, inPlace: new Set(stage.inPlace) };
-  const heads = new Set<number>();
+  // Nothing need read a verdict.
+  const heads = new Set(pipeline.verdicts.filter((id) => id === stage.head));
   const parents = new Map<number, number>();
   for (const { of } of [...stage.exchanges, ...outputs]) {
     for (let id = of; !parents.has(id); id = parents.get(id)!) {

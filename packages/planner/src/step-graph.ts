@@ -78,6 +78,7 @@ export class StepGraph {
     this.steps = pipeline.steps;
     const readers = this.#readers;
     for (const { of } of pipeline.outputs) readers.set(of, null);
+    for (const id of pipeline.verdicts) readers.set(id, null);
     for (let id = this.steps.length - 1; id >= 0; id -= 1) {
       if (!readers.has(id)) continue;
       const step = this.steps[id]!;

@@ -4,6 +4,7 @@ import type { OperatorKind } from "../codegen/operator.js";
 import { join } from "../join/join.js";
 import { joinAsOf } from "../join/join-as-of.js";
 import { joinOn } from "../join/join-on.js";
+import { check, verdict } from "../steps/check.js";
 import { distinct, identities } from "../steps/distinct.js";
 import { distinctOn } from "../steps/distinct-on.js";
 import { select, withFields } from "../steps/fields.js";
@@ -66,6 +67,8 @@ const kinds: { readonly [T in Step["type"]]: OperatorKind<StepOf<T>> } = {
   branch,
   shuffle,
   merge,
+  check,
+  verdict,
   fileCount,
   fileNumber,
   files,

@@ -37,6 +37,7 @@ export const errorCodes = [
   "EXECUTOR_EXITED",
   "TASK_STALLED",
   "SKIP_LIMIT_EXCEEDED",
+  "CHECK_FAILED",
   "LAW_BROKEN",
   // Outputs and disks
   "OUTPUT_EXISTS",

@@ -13,6 +13,7 @@ import type { TransactionalSink } from "../transactional-sink.js";
 import type { StepKey } from "../values/key.js";
 import type { AsyncOptions, BatchOptions, CallContext, Duration, TextVersion } from "./async-steps.js";
 import type { BranchRows, BranchTests, SplitBy, SplitOptions } from "./branches.js";
+import type { CheckRules } from "./checks.js";
 import type { FileSizes } from "./file-sizes.js";
 import type {
   Flat,
@@ -32,18 +33,10 @@ import type {
   United,
   UnlessClashing,
 } from "./flat-rows.js";
+import type { Joined, JoinKind } from "./joined-pairs.js";
 import type { Given, NoSides, Planned, planned, Sides, StepContext, Value } from "./planned.js";
 import type { Runnable, RunnableWrite } from "./runnable.js";
 import type { WindowFunction } from "./window-functions.js";
-
-/** Selects which unmatched keys a join keeps: none, those of one side, or all. */
-export type JoinKind = "inner" | "left" | "right" | "full";
-
-/** The values of both sides for one key; `undefined` for the side that does not have it. */
-export type Joined<V, W, H extends JoinKind> = readonly [
-  H extends "right" | "full" ? V | undefined : V,
-  H extends "left" | "full" ? W | undefined : W,
-];
 
 /** Overrides the name of a step, which by default is derived from its fields. */
 type StepOptions = { readonly name?: string };
@@ -355,6 +348,14 @@ export interface Rows<T> extends Planned, Runnable<T> {
     branches: B,
     options?: SplitOptions<S> & SplitBy<T>,
   ): { readonly [N in keyof B | "rest"]: Rows<BranchRows<T, B, N>> };
+  /**
+   * Returns the same rows. If they break a rule, the job fails with `CHECK_FAILED` before any output is committed.
+   * The check runs even if nothing uses its result.
+   *
+   * @example
+   * sales.check("sales", { rows: { min: 1 }, every: { "has a price": (sale) => sale.price > 0 } })
+   */
+  check(name: string, rules: CheckRules<T>): this;
   /**
    * Puts the rows in a random order across all output files. The same rows and `seed` give the same order.
    *

@@ -55,7 +55,7 @@ export function stepsOfPipeline(
     ...Object.values(pipeline.inputs).flatMap((input) => input.warnings ?? []),
     ...list.warnings,
   ];
-  const { steps, rounds } = list;
+  const { steps, rounds, verdicts } = list;
   const helpers = helperWritesOf(pipeline);
   const built = {
     name: pipeline.name,
@@ -63,6 +63,7 @@ export function stepsOfPipeline(
     steps,
     outputs,
     rounds,
+    verdicts,
     warnings,
     origin,
     helpers,

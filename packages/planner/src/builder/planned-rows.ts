@@ -28,6 +28,7 @@ import { renamedFields } from "../steps/rename.js";
 import { type SortedGroups, sortedGroupsOf } from "../steps/sorted-groups.js";
 import { fieldsOfWindow, windowFieldOf } from "../steps/window.js";
 import { type AsyncMethod, callPolicyOf } from "./call-policy.js";
+import { addCheck, verdictSides } from "./check-steps.js";
 import { withSpreadCount } from "./distinct-count.js";
 import { pairsOf } from "./job-pairs.js";
 import { rightSideOf } from "./joined-side.js";
@@ -318,6 +319,11 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     );
   }
 
+  check(name: unknown, rules: unknown): this {
+    this.checked(typeof name === "string" ? `check("${name}")` : "check", () => addCheck(this, name, rules));
+    return this;
+  }
+
   shuffle(given: unknown = 0): PlannedRows {
     const step = { type: "shuffle", seed: this.#seed("shuffle", given) } as const;
     const of = this.list.add({ ...step, name: this.list.freeName("spread"), of: this.step, isSecond: false });
@@ -345,7 +351,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       name,
       of: this.step,
       run: f as MapAsyncStep["run"],
-      side,
+      side: policy.isWrite ? { ...side, ...verdictSides(this.list) } : side,
       policy,
     });
     return this.#then({ type: "results", name: this.list.freeName(`${String(given)} results`), of });

@@ -26,6 +26,7 @@ export interface BuildOptions {
 export class StepList {
   readonly steps: Step[] = [];
   readonly rounds: number[] = [];
+  readonly verdicts: number[] = [];
   readonly warnings: Set<string> = new Set();
   /** The loop round that is being planned, and the condition for skipping its steps (see `Step.unless`). */
   scope: { readonly round?: Round | undefined; readonly unless?: number | undefined } = {};

@@ -20,7 +20,8 @@ export class ChainPipeline {
   constructor(outputs: Readonly<Record<string, Chain>>) {
     this.#outputs = outputs;
     const needed = new Set(Object.values(outputs));
-    for (const chain of needed) for (const used of usedBy(chain)) needed.add(used);
+    for (const chain of needed) chain.looseChecks.delete(chain);
+    for (const chain of needed) for (const used of [...usedBy(chain), ...chain.looseChecks]) needed.add(used);
     const inputs = new Map<string, ChainInput>();
     for (const chain of [...needed].sort((a, b) => a.number - b.number)) {
       const { link, round } = chain;

@@ -54,10 +54,16 @@ export class Chain {
   /** Steps are planned in the order in which they were written, as in a `plan` function. */
   readonly number: number = chainsMade++;
   readonly round: ChainRound | undefined = openRound;
+  /** The checks from the same `from()` whose rows nothing has used. Every run of that input includes them, as a plan does. */
+  readonly looseChecks: Set<Chain>;
 
   constructor(link: Link, runner: ChainRunner) {
     this.link = link;
     this.runner = runner;
+    this.looseChecks = "of" in link ? link.of.looseChecks : new Set();
+    for (const used of "of" in link ? [link.of, ...(link.type === "step" ? link.given : [])] : [])
+      if (used instanceof Chain) used.looseChecks.delete(used);
+    if (link.type === "step" && link.method === "check") this.looseChecks.add(this);
   }
 
   [Symbol.asyncIterator](): unknown {
@@ -84,6 +90,7 @@ export class Chain {
           });
     for (const method of runMethods)
       define(method, function (...given) {
+        this.looseChecks.delete(this);
         return this.runner[method](this, ...given);
       });
     define(Symbol.for("nodejs.util.inspect.custom"), Chain.prototype.toString);

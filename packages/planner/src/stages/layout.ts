@@ -226,6 +226,7 @@ export class Layout {
     for (const wanted of this.#exchanges()) draftOf(wanted).exchanges.push(wanted);
     for (const { name, of } of this.#graph.pipeline.outputs)
       draftOf({ of, partitions: "all" }).outputs.push(name);
+    for (const of of this.#graph.pipeline.verdicts) draftOf({ of, partitions: "all" });
     return [...drafts.values()].sort((a, b) => a.level - b.level || a.head - b.head);
   }
 

@@ -2,6 +2,7 @@
 import { type Decisions, noDecisions } from "../decisions.js";
 import type { Needs, SideSteps, StepKind } from "../step-kind.js";
 import type { UserFunction } from "../user-function.js";
+import { type CheckStep, check, type VerdictStep, verdict } from "./check.js";
 import { type DistinctStep, distinct } from "./distinct.js";
 import { type DistinctOnStep, distinctOn } from "./distinct-on.js";
 import { type GroupByStep, groupBy } from "./group-by.js";
@@ -76,6 +77,8 @@ export type KindOfStep =
   | BranchStep
   | ShuffleStep
   | MergeStep
+  | CheckStep
+  | VerdictStep
   | FileCountStep
   | FileNumberStep
   | FilesStep
@@ -123,6 +126,8 @@ const kinds: { readonly [T in KindOfStep["type"]]: StepKind<StepOf<T>> } = {
   branch,
   shuffle,
   merge,
+  check,
+  verdict,
   fileCount,
   fileNumber,
   files,

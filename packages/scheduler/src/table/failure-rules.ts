@@ -53,7 +53,7 @@ export function applyFailure(
   const known = { attempt: attempt.attempt, epoch: attempt.epoch, workerId, kind, message };
   const isConclusive = isFinal(stage, attempt.task, error, record);
   if (!stage.recordFailure(attempt, record === undefined ? known : { ...known, record })) return;
-  if (error.code === "SKIP_LIMIT_EXCEEDED") {
+  if (error.code === "SKIP_LIMIT_EXCEEDED" || error.code === "CHECK_FAILED") {
     // Fail the job at once, because a retry would hit the same bad records.
     job.fail(error, atMs, events);
     return;
