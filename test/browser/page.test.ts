@@ -1,5 +1,5 @@
 /** The page in a real browser, on real coordinators and workers. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -320,7 +320,7 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     const dir = tempFolder();
     const replicas = await Replicas.start(dir, 1);
     const worker = await startWorker("w1", replicas.urls, join(dir, "w1"), ["--slots", "1"]);
-    const [input, out] = [join(dir, "input.txt"), join(dir, "<i>out")];
+    const [input, out] = [join(dir, "<b>input.txt"), join(dir, "<i>out")];
     writeFileSync(input, "word\n");
     const schedule = [
       "--incremental",
@@ -346,6 +346,26 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     await page.getByRole("table", { name: "Reuse" }).getByRole("cell", { name: "1 reused" }).waitFor();
     await page.getByText(out).first().waitFor();
     await expectAccessible(page);
+    await page.getByRole("link", { name: "yearly" }).click();
+    await page.getByRole("heading", { name: "Schedule yearly" }).waitFor();
+    rmSync(input);
+    await page.getByRole("button", { name: "Run now" }).click();
+    await page
+      .getByRole("table", { name: "Runs" })
+      .getByRole("row", { name: /failed/ })
+      .getByText(input)
+      .waitFor();
+    const bars = await page
+      .getByRole("img", { name: /Durations/ })
+      .locator("rect")
+      .all();
+    expect(await Promise.all(bars.map((bar) => bar.getAttribute("data-result")))).toEqual([
+      "succeeded",
+      "succeeded",
+      "failed",
+    ]);
+    await expectAccessible(page);
+    writeFileSync(input, "word\n");
 
     const waiting = [
       "submit",

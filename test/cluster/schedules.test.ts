@@ -5,7 +5,15 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { changeSchedule, listSchedules, type ScheduleSummary, scheduleJob } from "fanfold";
+import { gzipSync } from "node:zlib";
+import {
+  changeSchedule,
+  getSchedule,
+  listSchedules,
+  type ScheduleSummary,
+  scheduleJob,
+  updateSchedule,
+} from "fanfold";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { freePort } from "../../scripts/free-ports.js";
 import {
@@ -162,6 +170,7 @@ it.each([
   [["--force", "--cron", yearly, "--time-zone", "Berlin"], "is not a time zone"],
   [["--force", "--cron", yearly, "--name", "<b>"], "The name of a schedule"],
   [["--cron", yearly], "Add --force, --incremental or --mode"],
+  [["--force", "--cron", yearly, "--after", "load"], "--after cannot be used with --cron"],
   [["--name", "n"], "add --cron"],
 ])("refuses %j before it connects", async (options, message) => {
   const nobody = ["--coordinators", `127.0.0.1:${await freePort()}`];
@@ -227,6 +236,91 @@ it("posts a missed deadline until the endpoint accepts it, across a restart, and
   ]);
   second.child.kill("SIGKILL");
   expect((await second.finished).stderr).not.toContain("hook-credential");
+});
+
+it("follows a load, changes one secret, and tells of skipped files, a stopped schedule and a failed run's log", async () => {
+  const posts: unknown[] = [];
+  const server = createServer(async (request, response) =>
+    response.end(String(posts.push(await json(request)))),
+  );
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close().closeAllConnections());
+  const notify = [
+    "--notify-url",
+    `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    "--notify-warnings",
+  ];
+  const address = `127.0.0.1:${await freePort()}`;
+  const start = () =>
+    new FanfoldProcess(["coordinator", "--listen", address, "--data-dir", at("c"), ...notify]);
+  const run = (...args: string[]) => fanfold([...args, "--coordinators", address]);
+  const coordinator = start();
+  await coordinator.printed(/"leading"/);
+  const worker = await startWorker("w1", address, at("w1"), ["--slots", "1"]);
+  writeFileSync(
+    at("job.ts"),
+    `import { definePipeline, textLines } from "fanfold";
+    export default definePipeline({ name: "load", inputs: { lines: textLines() },
+      plan: ({ lines }) => ({ rows: lines.map(() => {
+        if (process.env.KEY) return [process.env.KEY, process.env.SALT];
+        console.log("there is no key");
+        throw new Error("refused");
+      }) }) });`,
+  );
+  writeFileSync(at("kept-salt-123.gz"), gzipSync("word\n".repeat(99)).subarray(0, 15));
+  const target = { coordinators: [`ws://${address}`], token };
+  const load = { inputs: [at("in"), at("kept-salt-123.gz")], out: at("lake"), force: true, skipBadFiles: 1 };
+  await scheduleJob(at("job.ts"), {
+    ...target,
+    ...load,
+    cron: yearly,
+    secrets: { KEY: "old-key-123", SALT: "kept-salt-123" },
+  });
+  const submit = [
+    "submit",
+    at("job.ts"),
+    at("in"),
+    "--force",
+    "--max-attempts",
+    "1",
+    "--out",
+    at("out"),
+    "--name",
+  ];
+  expect((await run(...submit, "report", "--after", "load")).stdout).toBe(
+    "report active, next run after load\n",
+  );
+  await updateSchedule("load", { ...target, secrets: { KEY: "new-key-123" } });
+  const changed = await run("schedules", "set", "load", "--time-zone", "Asia/Tokyo", "--json");
+  expect(JSON.parse(changed.stdout)).toMatchObject({
+    cron: yearly,
+    timeZone: "Asia/Tokyo",
+    secrets: ["KEY", "SALT"],
+  });
+  await changeSchedule("load", "run", target);
+  await expect.poll(() => posts.length, patient).toBe(2);
+  expect(outputLines(at("lake/rows"))).toEqual(['["new-key-123","kept-salt-123"]']);
+  const { stdout } = await run("schedules", "load");
+  expect(stdout).toMatch(/KEY,SALT\n\nFollowed by: report\n[\s\S]* warned +- +1 .*\n {2}skipped .*\.gz\n/);
+  expect((await run(...submit, "load", "--cron", yearly)).stderr).toContain("no longer has KEY, SALT");
+  expect((await run("schedules", "delete", "load")).stderr).toContain("report follows load");
+  await expect
+    .poll(() => posts, patient)
+    .toMatchObject([
+      { event: "warned", schedule: "load", skippedFiles: 1, skippedPaths: [expect.stringMatching(/\.gz$/)] },
+      { event: "failed", schedule: "report" },
+      { event: "stopped", schedule: "report", reason: "orphaned", jobId: null },
+    ]);
+  expect(stdout + JSON.stringify(posts)).not.toContain("kept-salt");
+
+  const { runs } = await getSchedule("report", target);
+  expect(runs).toMatchObject([{ state: "failed" }]);
+  for (const daemon of [worker, coordinator]) {
+    daemon.child.kill("SIGTERM");
+    await daemon.finished;
+  }
+  await start().printed(/"leading"/);
+  expect((await run("logs", runs![0]!.jobId)).stdout).toContain("there is no key");
 });
 
 it("ends a run on this machine at its deadline, without an output", async () => {

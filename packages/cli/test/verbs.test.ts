@@ -248,6 +248,8 @@ const daemonSettings = { listen: true, dataDir: true, advertise: true } as const
 const entrySettings = { peers: true, initialPeers: true, join: true } as const;
 const coordinatorSettings: Readonly<Record<keyof CoordinatorConfig, true>> = {
   notifyUrl: true,
+  notifyFormat: true,
+  notifyWarnings: true,
   history: true,
   ...daemonSettings,
   ...entrySettings,

@@ -4,9 +4,10 @@ import type { Issuer } from "./admin/enrolment.js";
 import type { LogFiles } from "./disk/log-files.js";
 import type { ReplicaPlace } from "./log/starting-members.js";
 import type { NodeLog } from "./ports.js";
+import type { NotifyOptions } from "./schedules/notifier.js";
 import type { CoordinatorWatcher } from "./watcher.js";
 
-export interface CoordinatorOptions {
+export interface CoordinatorOptions extends NotifyOptions {
   /** Default: loopback and any free port. */
   readonly host?: string;
   readonly port?: number;
@@ -18,8 +19,6 @@ export interface CoordinatorOptions {
   readonly replica?: ReplicaPlace;
   /** Clients may cancel, pause and resume only their own jobs. */
   readonly protectsJobs?: boolean;
-  /** The URL to which the leader posts failures of jobs, and the first success after one. */
-  readonly notifyUrl?: string | undefined;
   /** The maximum number of finished jobs that are remembered. */
   readonly historyJobs?: number | undefined;
   readonly heartbeatIntervalMs?: number;

@@ -43,6 +43,7 @@ import { clusterView, leaderText } from "./view/cluster-view.js";
 import { clusterWorkers } from "./view/cluster-workers.js";
 import { coordinatorState } from "./view/coordinator-state.js";
 import { EventHistory } from "./view/event-history.js";
+import { JobLogs } from "./view/job-logs.js";
 import type { CoordinatorInside } from "./watcher.js";
 import { WorkerService } from "./workers/worker-service.js";
 
@@ -71,6 +72,7 @@ export class Coordinator implements CommandLogEvents {
   readonly #workers: WorkerService;
   readonly #clients: ClientService;
   readonly #events = new EventHistory();
+  readonly #jobLogs: JobLogs;
   readonly #lateness = new Lateness();
   readonly #authenticator: Authenticator;
   /** The access list whose revocations were last passed to the authenticator. */
@@ -161,14 +163,16 @@ export class Coordinator implements CommandLogEvents {
     const { clock } = this.#surroundings;
     this.#authenticator = new Authenticator({ secret: options.token, nowMs: () => clock.nowMs() });
     this.#workers = this.#createWorkerService();
+    this.#jobLogs = new JobLogs(this.#log);
     this.#clients = this.#createClientService();
     this.#upkeep = new BundleUpkeep(this.#bundles, clock);
     const logs = { log: this.#log, nodeLog: dependencies.log };
     const submit: ClientService["submit"] = (job) => this.#clients.submit(job);
-    this.#schedules = new ScheduleService({ ...logs, surroundings: this.#surroundings, submit });
+    const parts = { surroundings: this.#surroundings, bundles: this.#bundles, submit };
+    this.#schedules = new ScheduleService({ ...logs, ...parts });
     const pageUrl = (): string =>
       (replicated?.peers.get(replica?.id ?? "") ?? this.url).replace(/^ws/, "http");
-    this.#notifier = new Notifier(options.notifyUrl, { ...logs, clock, pageUrl });
+    this.#notifier = new Notifier(options, { ...logs, clock, pageUrl });
     this.#checks = new ClusterChecks({
       surroundings: this.#surroundings,
       workers: () => this.#workers.workers(),
@@ -226,6 +230,7 @@ export class Coordinator implements CommandLogEvents {
     const why = leaderText(view.leader === this.#log.describe().id ? { ...view, leader: null } : view);
     this.#dependencies.log.warn({}, `the term has ended: ${why}`);
     this.#events.termEnded();
+    this.#jobLogs.termEnded();
     this.#dismiss(why, why);
   }
 
@@ -241,6 +246,7 @@ export class Coordinator implements CommandLogEvents {
     this.#handle({ type: "decided", index, command, events });
     this.#schedules.decided(command, events);
     this.#upkeep.decided(command);
+    if (events.some((event) => "state" in event && event.state === "failed")) this.#keepLogs();
     for (const wake of this.#wakers.splice(0)) wake();
   }
 
@@ -327,6 +333,7 @@ export class Coordinator implements CommandLogEvents {
     if (this.#engine === undefined) return;
     this.#engine.handle();
     this.#schedules.tick();
+    this.#keepLogs();
     this.#notifier.tick();
     this.#workers.beat(nowMs, this.#ownSlackMs);
     for (const jobId of this.#clients.watchedJobs()) this.#clients.jobChanged(jobId);
@@ -420,6 +427,7 @@ export class Coordinator implements CommandLogEvents {
       specOf: (jobId) => this.#log.table.job(jobId)?.spec,
       table: () => this.#log.table,
       schedules: (request, user) => this.#schedules.request(request, user),
+      logs: this.#jobLogs,
       events: this.#events,
     });
   }
@@ -431,6 +439,10 @@ export class Coordinator implements CommandLogEvents {
     return isNew;
   }
 
+  #keepLogs(): void {
+    if (this.#engine && this.#replicated) this.#jobLogs.keepFailed(this.#surroundings.clock.nowMs());
+  }
+
   #inside(): CoordinatorInside {
     const { replica } = this.#options;
     return {
@@ -439,7 +451,8 @@ export class Coordinator implements CommandLogEvents {
       hostNames: this.#hostNames,
       authenticator: this.#authenticator,
       events: this.#events,
-      jobLog: (jobId) => this.#clients.logOf(jobId),
+      jobLog: (jobId) => this.#jobLogs.of(jobId),
+      describeSchedules: (name) => this.#schedules.describe(name),
       table: () => this.#log.table,
       confirm: () => this.#log.confirm(),
       describeJob: (jobId) => {

@@ -14,5 +14,6 @@ export type { LogFile, LogFiles } from "./disk/log-files.js";
 export { replicasMax } from "./log/member-changes.js";
 export type { NodeLog } from "./ports.js";
 export { DueTimes } from "./schedules/due-times.js";
+export type { NotifyOptions } from "./schedules/notifier.js";
 export { dueTimeParam } from "./schedules/schedule-service.js";
 export type { CoordinatorInside, CoordinatorWatcher, JobVerb, WatchedEvent } from "./watcher.js";

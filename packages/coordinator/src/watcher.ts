@@ -68,6 +68,8 @@ export interface CoordinatorInside {
   /** Resolves when the table is known to be current. @throws `NOT_LEADER` */
   confirm(): Promise<void>;
   describeJob(jobId: string): JobSummary | undefined;
+  /** Returns all schedules, or the named one with its runs. @throws `SCHEDULE_UNKNOWN` */
+  describeSchedules(name?: string): readonly ScheduleSummary[];
   describeCluster(): ClusterSummary;
   /** Returns the log lines of a job, sorted by time. */
   jobLog(jobId: string): readonly JobLogEntry[];

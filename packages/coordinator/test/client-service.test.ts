@@ -56,3 +56,13 @@ it("shows the rows of a job with secrets only to its owner and to admins, even i
     ask(service, { request: { type: "showRows", jobId }, peer }, note);
   expect(outcomes).toMatchObject([{ error: { code: "NOT_OWNER" } }, ...Array(3).fill({ type: "showRows" })]);
 });
+
+it("does not add another user's secrets to a schedule", async () => {
+  const secrets = { digest: "d", key: "k" };
+  const service = new ClientService("token", {
+    table: () => ({ specs: () => [{ owner: "ida", secrets }] }),
+  } as never);
+  await expect(
+    service.schedules({ type: "updateSchedule", name: "own", secrets }, { role: "client", name: "max" }),
+  ).rejects.toMatchObject({ code: "NOT_OWNER" });
+});

@@ -27,6 +27,18 @@ describe("the due times of a schedule", () => {
     ]);
   });
 
+  it("follow both rules also with a list of hours", () => {
+    expect(following("30 2,14 * * *", "2027-03-27T20:00Z", 2)).toEqual(["03-28T01:00", "03-28T12:30"]);
+    expect(following("30 2,14 * * *", "2027-10-30T20:00Z", 2)).toEqual(["10-31T00:30", "10-31T13:30"]);
+  });
+
+  it("warn of the six fields of EventBridge, but not of those of Quartz", () => {
+    const crons = ["0 12 * * ? *", "0 8 ? * 2 *", "0 0 12 * * ?", "0 0 8 ? * MON", "0 12 * * ?"];
+    expect(crons.filter((cron) => new DueTimes({ cron, timeZone: "UTC" }).warning)).toEqual(
+      crons.slice(0, 2),
+    );
+  });
+
   it.each(["30 2 * * *", "*/20 * * * *", "0 * * * *"])(
     "of %s lie ahead at every moment of both days",
     (cron) => {

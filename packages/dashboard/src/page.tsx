@@ -54,7 +54,7 @@ function viewAt({ path }: Place): JSX.Element {
     case "jobs":
       return <Jobs />;
     case "schedules":
-      return <Schedules />;
+      return <Schedules key={second} name={second} />;
     case "workers":
       return <Workers />;
     case "consensus":

@@ -48,6 +48,10 @@ export interface CoordinatorConfig extends DaemonConfig {
   readonly protectJobs?: boolean | string;
   /** The URL to which failures of jobs are posted. */
   readonly notifyUrl?: string;
+  /** The body of notifications: `json`, `slack`, `discord`, `teams` or `google-chat`. */
+  readonly notifyFormat?: string;
+  /** Also notifies of skipped files, and of checks that have warned. */
+  readonly notifyWarnings?: boolean | string;
   /** The number of finished jobs that the cluster remembers. */
   readonly history?: number | string;
   /** The coordinators of a running cluster to join. Requires an empty data folder. */

@@ -9,6 +9,7 @@ export type {
   CommitStep,
   JobSummary,
   PublishedFile,
+  RunSummary,
   ScheduleSummary,
   ShownJobState as JobState,
   StageSummary,
@@ -40,7 +41,16 @@ export { LocalCluster, type LocalClusterOptions } from "./client/local-cluster.j
 export { type ResumeOptions, resumeJob } from "./client/resume-job.js";
 export { retryJob } from "./client/retry-job.js";
 export { type RemoteOptions, type RunOptions, runJob, submitJob } from "./client/run-job.js";
-export { changeSchedule, listSchedules, type ScheduleOptions, scheduleJob } from "./client/schedules.js";
+export {
+  changeSchedule,
+  type FollowerOptions,
+  getSchedule,
+  listSchedules,
+  type ScheduleOptions,
+  type ScheduleUpdate,
+  scheduleJob,
+  updateSchedule,
+} from "./client/schedules.js";
 export { stepRows } from "./client/step-rows.js";
 /** @internal */
 export { broughtToEngine } from "./client/uploads.js";

@@ -60,6 +60,16 @@ export function changeSchedule(): never {
   refuse("changeSchedule");
 }
 
+/** @throws `JOB_API_IN_JOB` always. */
+export function getSchedule(): never {
+  refuse("getSchedule");
+}
+
+/** @throws `JOB_API_IN_JOB` always. */
+export function updateSchedule(): never {
+  refuse("updateSchedule");
+}
+
 /** Its `start` throws `JOB_API_IN_JOB`. */
 export const LocalCluster: { start(): never } = { start: () => refuse("LocalCluster.start") };
 

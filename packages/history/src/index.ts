@@ -28,6 +28,7 @@ export {
 export { type Histogram, histogramOf, quantilesOf } from "./quantiles.js";
 export { type QuorumView, quorumState, quorumText } from "./quorum-text.js";
 export { reuseBySteps, reuseLines, reuseOfRounds, reuseText } from "./reuse-text.js";
+export { runNotes, runResult } from "./run-notes.js";
 export type { ShuffleMatrixView } from "./shuffle-matrix.js";
 export { type FinishedTask, skewRatio, skewVerdict } from "./skew-verdict.js";
 export { type Distribution, type StageView, stageView } from "./stage-view.js";

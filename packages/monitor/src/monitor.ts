@@ -11,13 +11,7 @@ import type {
 } from "@fanfold/coordinator";
 import { ClusterHistory, type HistoryEvent } from "@fanfold/history";
 import { FanfoldError } from "@fanfold/job";
-import {
-  describeSchedule,
-  isFinalState,
-  type JobSummary,
-  type SchedulerInput,
-  type ScheduleSummary,
-} from "@fanfold/scheduler";
+import { isFinalState, type JobSummary, type SchedulerInput } from "@fanfold/scheduler";
 import type { RateLimit, TlsIdentity } from "@fanfold/transport";
 import { type Tracer, trace } from "@opentelemetry/api";
 import { HistoryFile } from "./history-file.js";
@@ -133,7 +127,7 @@ export class Monitor implements CoordinatorWatcher {
         cluster: () => inside.describeCluster(),
         jobs: () => this.#jobs(),
         job: (jobId) => inside.describeJob(jobId),
-        schedules: () => this.#schedules(),
+        schedules: (name) => inside.describeSchedules(name),
         changeSchedule: async (name, action, caller) =>
           (await inside.schedules({ type: "changeSchedule", name, action }, caller))[0],
         record: (jobId) => inside.table().job(jobId),
@@ -268,11 +262,6 @@ export class Monitor implements CoordinatorWatcher {
     return ids.flatMap((id) => this.#inside.describeJob(id) ?? []);
   }
 
-  #schedules(): ScheduleSummary[] {
-    const table = this.#inside.table();
-    return table.schedules.all().map((schedule) => describeSchedule(schedule, table));
-  }
-
   #whoAnswers(): { replica: string; isLeader: boolean; leader: string | null } {
     const { isLeader, leader } = this.#inside.describeCluster();
     return { replica: this.#inside.id, isLeader, leader };
@@ -322,7 +311,7 @@ export class Monitor implements CoordinatorWatcher {
           sync: this.#sync,
           cluster: this.#inside.describeCluster(),
           jobs: this.#jobs(),
-          schedules: this.#schedules(),
+          schedules: this.#inside.describeSchedules(),
           notices: this.#inside.table().notices.pending.length,
           workers: this.#workers.views(this.#inside.describeWorkers(), Date.now()),
           terms: this.#history.terms.length,

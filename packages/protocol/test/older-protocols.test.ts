@@ -35,3 +35,12 @@ it("a request to a cluster of 0.4.0 names the feature that it lacks", () => {
     "The cluster runs Fanfold 0.4.0, which does not support schedules. Upgrade the cluster.",
   );
 });
+
+it("a client of 0.5.0 lists a schedule that follows another", () => {
+  const times = { cron: "", timeZone: "UTC", createdMs: 1, nextMs: null, lastRun: null, lastSuccessMs: null };
+  const known = { name: "b", job: "j", out: "/o", owner: "ann", state: "active", pausedBy: null, ...times };
+  const listing = (schedule: object) => reply({ result: { type: "schedules", schedules: [schedule] } });
+  expect(forOlderClient(listing({ ...known, after: "a", followers: ["c"], secrets: ["KEY"] }), 9)).toEqual(
+    listing(known),
+  );
+});

@@ -43,6 +43,7 @@ export {
   type InvitedRole,
   invitedRoles,
 } from "./table/access-list.js";
+export type { CheckResult } from "./table/check-results.js";
 export type { Command, JobChange, ManifestSummary, PublishedFile } from "./table/command.js";
 export { JobRecord } from "./table/job-record.js";
 export {
@@ -58,7 +59,7 @@ export {
   updatesOutput,
 } from "./table/job-spec.js";
 export { JobTable } from "./table/job-table.js";
-export type { Notice } from "./table/notice-box.js";
+export type { Notice, NoticeTopic } from "./table/notice-box.js";
 export {
   foldersOf,
   outputNamesOf,
@@ -72,10 +73,13 @@ export { ranMetric, reusedMetric, reuseOf, type TaskReuse, taskReuse } from "./t
 export type { Member, Roster } from "./table/roster.js";
 export {
   type DueRun,
+  type NextTiming,
   type Schedule,
   type ScheduleChange,
   scheduleRefusal,
   scheduleStateOf,
+  type Timing,
+  unknownSchedule,
 } from "./table/schedule-list.js";
 export { noteSkipped, type Skips, skipError, skippedCounts } from "./table/skip-rules.js";
 export { stageLabel } from "./table/stage-table.js";
@@ -96,6 +100,7 @@ export type {
 export { segmentLayoutMark } from "./table/task-result.js";
 export { assertRetriable, stepAfterFailure } from "./view/assert-retriable.js";
 export { describeJob, shownState } from "./view/describe-job.js";
+export { describeRuns, type RunSummary } from "./view/describe-runs.js";
 export { describeSchedule, type ScheduleSummary } from "./view/describe-schedule.js";
 export type { CommitStep, JobSummary, ShownJobState, StageSummary } from "./view/job-summary.js";
 export { heavyKeyMetric, heavyPartitionMetric, keySkewOf } from "./view/skew-metrics.js";

@@ -70,6 +70,9 @@ export const historyBytesMax: number = 16 * 1024 * 1024;
 /** This many of the latest finished jobs are remembered whatever their age and size. */
 export const historyJobsMin = 100;
 
+/** This many of each schedule's latest runs are remembered whatever their age, in up to half of the history's limits. */
+export const scheduleRunsKept = 20;
+
 /** How long a failed pipeline keeps its results by default. */
 export const keepMsDefault: number = 24 * 3_600_000;
 
@@ -89,6 +92,9 @@ export const noticesMax = 1_000;
 
 /** The maximum length of the error message in a notification. */
 export const noticeTextMax = 2_000;
+
+/** The maximum number of checks that a notification names. */
+export const noticeChecksMax = 10;
 
 /** The maximum number of rows in a preview of a step. */
 export const shownRowsMax = 1_000;

@@ -91,9 +91,11 @@ describe("a schedule", () => {
     table.apply({ type: "accessChanged", atMs: 1, change: { type: "invited", invitation } });
     table.apply({ type: "accessChanged", atMs: 1, change: { type: "admitted", grant } });
     expect(state()).toBe("active");
+    table.apply({ type: "noticesChanged", atMs: 1, isOn: true, topics: ["stopped"], delivered: [] });
     table.apply({ type: "accessChanged", atMs: 2, change: { type: "revoked", ids: ["key"] } });
     table.apply(dueRun(table, "a"));
     expect([state(), table.job("a")]).toEqual(["revoked", undefined]);
+    expect(table.notices.pending).toMatchObject([{ schedule: "n", owner: "ann", stopped: "revoked" }]);
     table.apply(change({ type: "resume", nextMs: 180_000 }, { by: "admin", isAdmin: true }));
     expect(state()).toBe("active");
   });
@@ -114,6 +116,105 @@ describe("a schedule", () => {
     expect([copy.schedules.all(), copy.notices.pending.length]).toEqual([table.schedules.all(), 1]);
   });
 });
+
+describe("a schedule that follows another", () => {
+  const following = (name: string, after: string): Command =>
+    change({ ...set, cron: "", after, nextMs: null }, { name });
+
+  it("is due once for the successes since its last run, but not for failures or while paused", () => {
+    const driver = new Driver();
+    const { table } = driver;
+    driver.join("w1", 1);
+    for (const command of [change(set), following("next", "n")]) table.apply(command);
+    const next = () => table.schedules.get("next")!;
+    const run = (dueMs: number, fails = false): number | null => {
+      driver.submit(
+        { ...spec(1, 0, { options: { maxAttempts: 1 } }), schedule: { name: "n", dueMs } },
+        `n${dueMs}`,
+      );
+      if (fails) driver.fail(driver.running()[0]!);
+      else driver.finishAll();
+      return next().nextMs;
+    };
+    const proposal = (jobId: string): Command => ({
+      type: "jobSubmitted",
+      jobId,
+      atMs: 1,
+      spec: { ...nightly, schedule: { name: "next", dueMs: next().nextMs! } },
+      run: { revision: next().revision, nextMs: null },
+    });
+    expect([run(1, true), run(2)]).toEqual([null, 2]);
+    const stale = proposal("stale");
+    expect([run(3), codeOf(table.apply(stale))]).toEqual([3, "SCHEDULE_UNKNOWN"]);
+    table.apply(proposal("a"));
+    fail(table, "a");
+    table.apply(change({ type: "pause" }, { name: "next" }));
+    expect(run(4)).toBeNull();
+  });
+
+  it("cannot follow an unknown one or close a circle, even through one that was deleted", () => {
+    const table = scheduled();
+    const codes = [
+      following("b", "n"),
+      following("c", "b"),
+      following("d", "x"),
+      following("d", "d"),
+      change({ type: "update", timing: { cron: "", timeZone: "UTC", after: "c", nextMs: null } }),
+      change({ type: "delete" }),
+      following("n", "c"),
+    ].map((command) => codeOf(table.apply(command)));
+    expect(codes).toEqual([undefined, undefined, "SCHEDULE_UNKNOWN", "USAGE", "USAGE", undefined, "USAGE"]);
+  });
+
+  it.each([
+    [{}, []],
+    [{ topics: ["stopped"] }, ["orphaned"]],
+  ] as const)("is reported once when that one is deleted, if the log asks for it: %j", (topics, reasons) => {
+    const table = scheduled();
+    table.apply({ type: "noticesChanged", atMs: 1, isOn: true, delivered: [], ...topics });
+    for (const command of [following("b", "n"), change({ type: "delete" }), change(set, { name: "c" })])
+      table.apply(command);
+    expect(table.notices.pending.map(({ stopped }) => stopped)).toEqual(reasons);
+  });
+});
+
+it("the history keeps the latest 20 runs of a schedule until it is deleted", () => {
+  const table = scheduled();
+  for (let at = 0; at < 25; at += 1) {
+    table.apply(
+      at < 22 ? dueRun(table, `j${at}`) : { type: "jobSubmitted", jobId: `j${at}`, atMs: 1, spec: nightly },
+    );
+    fail(table, `j${at}`);
+  }
+  expect(table.jobsToDiscard(1e12, 2)).toEqual(["j0", "j1", "j22"]);
+  table.apply(change({ type: "delete" }));
+  expect(table.jobsToDiscard(1e12, 2)).toHaveLength(23);
+});
+
+it.each([
+  [{ force: true }, "/out", false, 1],
+  [{ force: true }, "/other", true, 0],
+  [{ mode: "replace-partitions" }, "/out", true, 1],
+  [{ mode: "append" }, "/out", true, 0],
+] as const)(
+  "a failed run with %j, after a later success in %s, can be resumed: %s",
+  (options, out, isKept, warnings) => {
+    const driver = new Driver();
+    driver.join("w1", 1);
+    driver.submit(
+      {
+        ...spec(1, 0, { out: "/out", options: { ...options, maxAttempts: 1, keepMs: 1e6 } }),
+        schedule: { name: "n", dueMs: 1 },
+      },
+      "old",
+    );
+    driver.fail(driver.running()[0]!);
+    driver.submit(spec(1, 0, { out, options }), "new");
+    driver.finishAll();
+    const old = driver.table.job("old")!;
+    expect([old.isKept, old.warnings.size]).toEqual([isKept, warnings]);
+  },
+);
 
 describe("a deadline", () => {
   const timed = spec(2, 1, { out: "/out", options: { deadlineMs: 60_000 } });

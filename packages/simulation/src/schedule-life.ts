@@ -1,8 +1,9 @@
 /**
  * Simulates a cluster that runs the job by a schedule. The seed's faults last for several due times, and the
- * coordinators' clocks jump meanwhile. The runs are then checked against the times of the expression.
+ * coordinators' clocks jump meanwhile. The runs are then checked against the times of the expression. A second
+ * schedule follows the first, and its runs are checked against the successes.
  */
-import { isFinalState, type JobSpec, type JobSummary } from "@fanfold/scheduler";
+import { isFinalState, type JobSpec, type JobSummary, type ScheduleSummary } from "@fanfold/scheduler";
 import { pause } from "@fanfold/transport";
 import { CoordinatorClient, isPassing } from "fanfold";
 import { Nemesis } from "./actors/nemesis.js";
@@ -76,9 +77,11 @@ export class ScheduleLife {
   }
 
   get #isCalm(): boolean {
-    const last = this.#runs.slice(this.#runsUnderFaults).slice(-calmRuns);
+    const last = this.#runs.slice(this.#runsUnderFaults).filter(isTimed).slice(-calmRuns);
+    const followed = this.#runs.filter((run) => !isTimed(run)).map(dueOf);
     const isRegular = ({ schedule, state, times }: JobSummary, at: number): boolean =>
       state === "succeeded" &&
+      followed.includes(schedule!.dueMs) &&
       times.submittedMs - schedule!.dueMs < onTimeMs &&
       schedule!.dueMs === last[0]!.schedule!.dueMs + at * periodMs;
     return last.length === calmRuns && last.every(isRegular);
@@ -93,16 +96,24 @@ export class ScheduleLife {
         const client = await CoordinatorClient.connect(target);
         if (!isSet) {
           await client.request({ type: "putBundle", digest: this.#code.digest, code: this.#code.token });
-          await client.request({
+          const often = {
             type: "setSchedule",
             name: "often",
             cron,
             timeZone: "UTC",
             spec: this.#spec,
-          });
+          } as const;
+          const spec = { ...this.#spec, out: `${this.#spec.out}-next` };
+          // The first schedule is not due until its follower exists, so that every success counts.
+          await client.request({ ...often, cron: "0 0 29 2 *" });
+          await client.request({ ...often, name: "next", cron: "", after: "often", spec });
+          await client.request({ type: "updateSchedule", name: "often", cron });
           isSet = true;
         }
         for (; ; await pause(surroundings.clock, pollMs)) {
+          const success = this.#runs.findLast((run) => isTimed(run) && run.state === "succeeded");
+          const next = await client.request({ type: "getSchedule", name: "next" });
+          if (success && next.type === "schedules") this.#failure ??= lossOf(success, next.schedules[0]!);
           const listed = await client.request({ type: "listJobs" });
           if (listed.type === "jobs") this.#see(listed.jobs);
         }
@@ -114,10 +125,41 @@ export class ScheduleLife {
 
   #see(runs: readonly JobSummary[]): void {
     const lost = this.#runs.find(({ id }, at) => runs[at]?.id !== id);
-    this.#failure ??= lost === undefined ? faultOf(runs) : `the run ${lost.id} was lost`;
+    this.#failure ??=
+      lost === undefined
+        ? (faultOf(runs.filter(isTimed)) ?? followerFaultOf(runs))
+        : `the run ${lost.id} was lost`;
     this.#runs = runs;
     if (!this.#nemesis.isOver) this.#runsUnderFaults = runs.length;
   }
+}
+
+const isTimed = ({ schedule }: JobSummary): boolean => schedule!.name === "often";
+const dueOf = ({ schedule }: JobSummary): number => schedule!.dueMs;
+
+/** From the moment of a success, the follower must have started its run or be due. */
+function lossOf(success: JobSummary, { nextMs, runs }: ScheduleSummary): string | undefined {
+  return (nextMs ?? runs?.[0]?.dueMs ?? 0) >= dueOf(success)
+    ? undefined
+    : `the success of ${success.id} was not followed`;
+}
+
+/** Uses only the order of the submissions, because the clocks are wrong. */
+function followerFaultOf(runs: readonly JobSummary[]): string | undefined {
+  let previous: JobSummary | undefined;
+  for (const [at, run] of runs.entries()) {
+    if (isTimed(run)) continue;
+    const earlier = runs.slice(0, at).filter(isTimed);
+    const cause = earlier.findIndex((each) => dueOf(each) === dueOf(run));
+    if (earlier[cause]?.state !== "succeeded") return `the run ${run.id} follows no success`;
+    // The last of the earlier runs may have succeeded only after this one started.
+    if (earlier.slice(cause + 1, -1).some(({ state }) => state === "succeeded"))
+      return `the run ${run.id} does not follow the latest success`;
+    if (previous && dueOf(previous) >= dueOf(run)) return `a success has started a second job, ${run.id}`;
+    if (previous && !isFinalState(previous.state)) return `the run ${previous.id} overlaps the next`;
+    previous = run;
+  }
+  return undefined;
 }
 
 function faultOf(runs: readonly JobSummary[]): string | undefined {

@@ -10,7 +10,7 @@ import { allFaults, noFaults, Simulation } from "../src/index.js";
 it.each([
   ["all faults", allFaults],
   ["no other faults", noFaults],
-])("each due time of a schedule starts one job, with wrong clocks and %s", async (_, faults) => {
+])("each due time and each followed success starts one job, with wrong clocks and %s", async (_, faults) => {
   const dir = mkdtempSync(join(tmpdir(), "fanfold-sim-test-"));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   writeFileSync(join(dir, "in.txt"), "a b\nb c\n");

@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Coordinator, hasMembers, type NodeLog, replicasMax } from "@fanfold/coordinator";
+import { Coordinator, hasMembers, type NodeLog, type NotifyOptions, replicasMax } from "@fanfold/coordinator";
 import { FanfoldError } from "@fanfold/job";
 import { Monitor, RecentLines } from "@fanfold/monitor";
 import type { ClusterMembers } from "@fanfold/protocol";
@@ -23,10 +23,9 @@ import { type Address, urlOf } from "../option-values.js";
 import { pageDir } from "../page-dir.js";
 import { version } from "../version.js";
 
-export interface CoordinatorCommandOptions extends TlsOptions {
+export interface CoordinatorCommandOptions extends TlsOptions, NotifyOptions {
   readonly insecure: boolean;
   readonly protectJobs: boolean;
-  readonly notifyUrl?: string;
   readonly history?: number;
   readonly hostName: readonly string[];
   readonly listen: { readonly host: string; readonly port: number };
@@ -163,6 +162,8 @@ async function run(options: CoordinatorCommandOptions, joined: Joined | undefine
       replica,
       protectsJobs: options.protectJobs,
       notifyUrl: options.notifyUrl,
+      notifyFormat: options.notifyFormat,
+      notifyWarnings: options.notifyWarnings,
       historyJobs: options.history,
     },
     {

@@ -235,7 +235,10 @@ function storedOptions({ dataDir: _dir, name: _name, json: _json, ...options }: 
 
 function assertNoWorkerOptions(options: DaemonOptions): void {
   const [name] = Object.keys(storedOptions(options)).filter(
-    (each) => !["listen", "advertise", "hostName", "notifyUrl", "history"].includes(each),
+    (each) =>
+      !["listen", "advertise", "hostName", "notifyUrl", "notifyFormat", "notifyWarnings", "history"].includes(
+        each,
+      ),
   );
   const flag = name?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   if (flag !== undefined)

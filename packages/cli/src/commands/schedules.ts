@@ -1,31 +1,91 @@
 /** `fanfold schedules` and its subcommands. */
+import { runNotes, runResult } from "@fanfold/history";
 import type { ScheduleAction } from "@fanfold/protocol";
-import { changeSchedule, listSchedules, type ScheduleSummary } from "fanfold";
+import {
+  changeSchedule,
+  getSchedule,
+  listSchedules,
+  type RunSummary,
+  type ScheduleSummary,
+  type ScheduleUpdate,
+  updateSchedule,
+} from "fanfold";
 import { targetOf } from "../connection/target.js";
 import { columns } from "../display/columns.js";
-import { durationText } from "../display/figures.js";
+import { countText, durationText } from "../display/figures.js";
 import { printJson } from "../display/json-answer.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import type { JobCommandOptions } from "./jobs.js";
 
-export async function showSchedules(options: JobCommandOptions): Promise<void> {
-  const schedules = await listSchedules(targetOf(options));
-  if (options.json) return printJson(schedules);
+const barWidth = 12;
+
+export async function showSchedules(name: string | undefined, options: JobCommandOptions): Promise<void> {
+  const target = targetOf(options);
+  const one = name === undefined ? undefined : await getSchedule(name, target);
+  const schedules = one ? [one] : await listSchedules(target);
+  if (options.json) return printJson(one ?? schedules);
   if (schedules.length === 0) {
     process.stderr.write(
       'No schedules yet. Create one: fanfold submit JOB INPUT --out DIR --force --cron "30 2 * * *"\n',
     );
     return;
   }
+  const parts = [
+    schedulesText(schedules),
+    one?.followers && `Followed by: ${one.followers.join(", ")}`,
+    one?.runs && runsText(one.runs),
+  ];
+  process.stdout.write(`${terminalSafe(parts.filter(Boolean).join("\n\n"))}\n`);
+}
+
+function schedulesText(schedules: readonly ScheduleSummary[]): string {
   const rows = schedules.map((schedule) => {
-    const { name, cron, timeZone, lastRun, lastSuccessMs, owner } = schedule;
+    const { name, cron, timeZone, lastRun, lastSuccessMs, owner, after, secrets = ["-"] } = schedule;
     const success =
       lastSuccessMs === null ? "-" : `${durationText(Math.max(0, Date.now() - lastSuccessMs))} ago`;
     const last = lastRun === null ? "-" : `${lastRun.jobId} ${lastRun.state}`;
-    return [name, cron, timeZone, stateText(schedule), nextText(schedule), last, success, owner];
+    const times = after === undefined ? cron : `after ${after}${schedule.isOrphaned ? " (deleted)" : ""}`;
+    const names = secrets?.join(",") ?? "(missing)";
+    return [name, times, timeZone, stateText(schedule), nextText(schedule), last, success, owner, names];
   });
   const header = ["NAME", "CRON", "TIME ZONE", "STATE", "NEXT RUN", "LAST RUN", "LAST SUCCESS", "OWNER"];
-  process.stdout.write(`${terminalSafe(columns(header, rows))}\n`);
+  return columns([...header, "SECRETS"], rows);
+}
+
+function runsText(runs: readonly RunSummary[]): string {
+  if (runs.length === 0) return "No runs yet.";
+  const longestMs = Math.max(1, ...runs.map(({ durationMs }) => durationMs ?? 0));
+  const rows = runs.map((run) => [
+    run.jobId,
+    new Date(run.dueMs).toISOString().replace(/\.\d+/, ""),
+    runResult(run),
+    ...[run.newFiles, run.rows, run.files].map((count) => (count === null ? "-" : countText(count))),
+    run.durationMs === null ? "-" : durationText(run.durationMs),
+    "#".repeat(Math.ceil(((run.durationMs ?? 0) / longestMs) * barWidth)),
+  ]);
+  const [header, ...lines] = columns(
+    ["RUN", "DUE", "RESULT", "NEW FILES", "ROWS OUT", "FILES OUT", "DURATION", ""],
+    rows,
+  ).split("\n");
+  const noted = runs.flatMap((run, at) => [
+    lines[at],
+    ...runNotes(run).map((note) => note.replace(/^/gm, "  ")),
+  ]);
+  return [header, ...noted].join("\n");
+}
+
+interface SetOptions extends JobCommandOptions, Pick<ScheduleUpdate, "cron" | "timeZone" | "after"> {
+  readonly secret?: readonly string[];
+}
+
+export async function setSchedule(name: string, options: SetOptions): Promise<void> {
+  const { cron, timeZone, after, secret: secrets = [] } = options;
+  const timing = {
+    ...(cron !== undefined && { cron }),
+    ...(timeZone !== undefined && { timeZone }),
+    ...(after !== undefined && { after }),
+  };
+  printSchedule(await updateSchedule(name, { ...targetOf(options), ...timing, secrets }), options.json);
 }
 
 export async function actOnSchedule(
@@ -36,14 +96,16 @@ export async function actOnSchedule(
   const schedule = await changeSchedule(name, action, targetOf(options));
   if (options.json || action === "pause" || action === "resume") printSchedule(schedule, options.json);
   else process.stdout.write(action === "run" ? `${schedule.lastRun?.jobId}\n` : `${name} deleted\n`);
+  for (const follower of action === "delete" ? (schedule.followers ?? []) : [])
+    process.stderr.write(
+      `warning: ${follower} follows ${name}, so it no longer runs. See: fanfold schedules set --help\n`,
+    );
 }
 
 export function printSchedule(schedule: ScheduleSummary, isJson: boolean): void {
-  const { name, state, timeZone } = schedule;
-  const next =
-    state === "active"
-      ? `next run ${nextText(schedule)} ${timeZone}`
-      : `continue with: fanfold schedules resume ${name}`;
+  const { name, state, timeZone, after } = schedule;
+  const when = after === undefined ? `${nextText(schedule)} ${timeZone}` : `after ${after}`;
+  const next = state === "active" ? `next run ${when}` : `continue with: fanfold schedules resume ${name}`;
   if (isJson) printJson(schedule);
   else process.stdout.write(`${terminalSafe(`${name} ${stateText(schedule)}, ${next}`)}\n`);
 }

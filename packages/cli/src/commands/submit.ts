@@ -20,6 +20,7 @@ export interface SubmitCommandOptions extends SubmissionOptions, ClusterOptions 
   readonly detach: boolean;
   readonly key?: string;
   readonly cron?: string;
+  readonly after?: string;
   readonly name?: string;
   readonly timeZone?: string;
 }
@@ -35,13 +36,16 @@ export async function submit(
     throw new FanfoldError("USAGE", "- as an input works only with fanfold run. Specify a file.");
   if (toStdout && (options.json || options.detach))
     throw new FanfoldError("USAGE", "--out - cannot be used with --json or --detach: give --out a folder.");
-  const { cron, name, timeZone, out } = options;
-  if (cron === undefined && (name ?? timeZone) !== undefined)
-    throw new FanfoldError("USAGE", "--name and --time-zone describe a schedule: add --cron.");
-  if (cron !== undefined) {
-    if (toStdout) throw new FanfoldError("USAGE", "--out - cannot be used with --cron: give --out a folder.");
+  const { cron, after, name, timeZone, out } = options;
+  const timing =
+    cron === undefined ? after !== undefined && { after } : { cron, ...(after !== undefined && { after }) };
+  if (!timing && (name ?? timeZone) !== undefined)
+    throw new FanfoldError("USAGE", "--name and --time-zone describe a schedule: add --cron or --after.");
+  if (timing) {
+    if (toStdout)
+      throw new FanfoldError("USAGE", "--out - cannot be used with --cron or --after: give --out a folder.");
     const schedule = {
-      cron,
+      ...timing,
       ...(name !== undefined && { name }),
       ...(timeZone !== undefined && { timeZone }),
     };

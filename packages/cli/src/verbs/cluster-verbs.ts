@@ -40,10 +40,20 @@ export const leaderOptions: readonly Option[] = [
   ofCoordinator(
     option(
       "--notify-url <url>",
-      "post each failure of a job, and the first success after one, to this URL",
+      "post failed jobs, recoveries and stopped schedules to this URL",
       parseHttpUrl,
     ),
   ),
+  ofCoordinator(
+    option("--notify-format <format>", "body of notifications (default: json)").choices([
+      "json",
+      "slack",
+      "discord",
+      "teams",
+      "google-chat",
+    ]),
+  ),
+  ofCoordinator(option("--notify-warnings", "also notify of skipped files, and of checks that warn")),
   ofCoordinator(
     option("--history <n>", "number of finished jobs to remember (default and maximum: 2000)", parseHistory),
   ),

@@ -44,11 +44,31 @@ const scheduleSummaries: Readonly<Record<ScheduleAction, string>> = {
 const scheduleVerbs: readonly Verb[] = [
   {
     name: "schedules",
-    summary: "list schedules; use submit --cron to create one",
+    summary: "list schedules, or the runs of one; submit --cron creates one",
     group,
+    args: [["[name]", "show this schedule and its latest runs"]],
     options: [...clusterOptions, json],
-    examples: ["fanfold schedules --json"],
+    examples: ["fanfold schedules --json", "fanfold schedules nightly"],
     load: async () => (await import("../commands/schedules.js")).showSchedules,
+  },
+  {
+    name: "schedules set",
+    summary: "change the times or secrets of a schedule, and keep the rest",
+    group,
+    args: [["<name>", "the schedule's name"]],
+    options: [
+      ...clusterOptions,
+      json,
+      option("--cron <times>", 'run at these times, e.g. "30 2 * * *"'),
+      option("--time-zone <zone>", "time zone of --cron, e.g. Europe/Berlin"),
+      option("--after <name>", "run after each success of that schedule"),
+      secretOption(),
+    ],
+    examples: [
+      'fanfold schedules set nightly --cron "0 3 * * *"',
+      "fanfold schedules set nightly --secret API_KEY",
+    ],
+    load: async () => (await import("../commands/schedules.js")).setSchedule,
   },
   ...Object.entries(scheduleSummaries).map(
     ([action, summary]): Verb => ({
@@ -90,6 +110,7 @@ export const jobVerbs: readonly Verb[] = [
       option("--cron <times>", 'run the job at these times instead of now, e.g. "30 2 * * *"').conflicts(
         "key",
       ),
+      option("--after <name>", "run the job after each success of that schedule").conflicts("key"),
       option(
         "--name <name>",
         "name of the schedule, which replaces one of that name (default: the job's name)",

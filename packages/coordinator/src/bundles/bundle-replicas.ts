@@ -93,6 +93,11 @@ export class BundleReplicas {
     return this.#claims.size === 0;
   }
 
+  /** Returns a bundle without asking other coordinators. */
+  local(digest: string): Uint8Array | undefined {
+    return this.#store.get(digest);
+  }
+
   /**
    * Resolves when a quorum has the bundle. @throws `NOT_LEADER` if a quorum does not answer in time; a retry can
    * help. `USAGE` for secrets that would cross a network unencrypted.

@@ -13,7 +13,6 @@ import {
   forOlderClient,
   frameBytesMax,
   type JobLogEntry,
-  JobLogRing,
   olderProtocols,
   protocolVersion,
   type ScheduleRequest,
@@ -39,6 +38,7 @@ import {
 import { newJobId } from "../job-id.js";
 import type { ScheduleUser } from "../schedules/schedule-service.js";
 import type { EventHistory } from "../view/event-history.js";
+import type { JobLogs } from "../view/job-logs.js";
 import type { JobVerb } from "../watcher.js";
 import { assertMayUse, assertOwner, type Caller, nameOf, userOf } from "./ownership.js";
 import { accessRefusal } from "./request-access.js";
@@ -82,6 +82,7 @@ export interface ClientServiceDependencies {
   table(): JobTable;
   schedules(request: ScheduleRequest, user: ScheduleUser): Promise<readonly ScheduleSummary[]>;
   readonly events: EventHistory;
+  readonly logs: JobLogs;
   administer(request: AdminRequest, by: string): Promise<ClientResult>;
   /** @throws `SNAPSHOT_ABORTED` */
   takeSnapshot(timeoutMs: number): Promise<ClusterSnapshotData>;
@@ -100,7 +101,6 @@ export class ClientService {
   readonly #dirty = new Set<string>();
   /** Links that follow the cluster's events, each with the function that unsubscribes it. */
   readonly #followers = new Map<ClientLink, () => void>();
-  readonly #logs = new JobLogRing();
   /** The protocol version of each link to a client of an earlier release. */
   readonly #olderLinks = new WeakMap<ClientLink, number>();
   #requests = 0;
@@ -154,6 +154,7 @@ export class ClientService {
 
   /** @throws the errors of `ScheduleService.request` */
   async schedules(request: ScheduleRequest, caller: Caller): Promise<readonly ScheduleSummary[]> {
+    if (request.type === "updateSchedule") assertMayUse(caller, request, this.#dependencies.table);
     const owned =
       request.type === "setSchedule" ? { ...request, spec: this.#ownedBy(caller, request.spec) } : request;
     return await this.#dependencies.schedules(owned, userOf(caller));
@@ -220,16 +221,12 @@ export class ClientService {
 
   /** Stores log lines from a worker or from the leader, and returns whether any was new. */
   jobLog(entries: readonly JobLogEntry[]): boolean {
-    const news = this.#logs.add(entries);
+    const news = this.#dependencies.logs.add(entries);
     for (const [jobId, group] of news) {
       for (const link of this.#watchers.get(jobId) ?? [])
         this.#send(link, { type: "jobLog", entries: group });
     }
     return news.size > 0;
-  }
-
-  logOf(jobId: string): readonly JobLogEntry[] {
-    return this.#logs.of(jobId);
   }
 
   /** Ends the term: refuses all open requests. They may still succeed, but only the next leader will know. */
@@ -283,13 +280,11 @@ export class ClientService {
         return;
       case "setSchedule":
       case "changeSchedule":
-      case "listSchedules": {
-        const answer = this.schedules(request, caller).then(
-          (schedules) => ({ type: "schedules", schedules }) as const,
-        );
-        this.#answerWith(link, requestId, answer);
+      case "updateSchedule":
+      case "getSchedule":
+      case "listSchedules":
+        this.#answerWith(link, requestId, this.schedules(request, caller).then(schedulesResult));
         return;
-      }
       case "submit": {
         const jobId = newJobId(this.#dependencies.surroundings);
         const [key, spec] = [request.key, this.#ownedBy(caller, request.spec)];
@@ -426,7 +421,7 @@ export class ClientService {
     const watchers = this.#watchers.get(jobId) ?? new Set();
     watchers.add(link);
     this.#watchers.set(jobId, watchers);
-    const entries = this.#logs.of(jobId);
+    const entries = this.#dependencies.logs.of(jobId);
     if (entries.length > 0) this.#send(link, { type: "jobLog", entries });
     this.#answer(link, requestId, { type: "job", job });
   }
@@ -484,6 +479,10 @@ export class ClientService {
       if (waiting.link === link) this.#waiting.delete(requestId);
     }
   }
+}
+
+function schedulesResult(schedules: readonly ScheduleSummary[]): ClientResult {
+  return { type: "schedules", schedules };
 }
 
 function unknownJob(jobId: string): FanfoldError {

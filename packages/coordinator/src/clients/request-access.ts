@@ -10,6 +10,8 @@ export const requestAccess: Readonly<Record<ClientRequest["type"], Access>> = {
   watchJob: "read",
   listEvents: "read",
   listSchedules: "read",
+  getSchedule: "read",
+  updateSchedule: "control",
   setSchedule: "control",
   changeSchedule: "control",
   getSpec: "control",

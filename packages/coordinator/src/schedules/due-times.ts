@@ -16,12 +16,20 @@ export class DueTimes {
     try {
       // The library would take a text with a colon for a single date.
       if (cron.includes(":")) throw new Error("it looks like a date");
-      this.#cron = new Cron(cron, { timezone: timeZone });
+      this.#cron = new Cron(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard" });
     } catch (cause) {
       const why = (cause as Error).message.replace(/^CronPattern: |\.$/g, "");
       const message = `${JSON.stringify(cron)} is not a cron expression: ${why}. The fields are minute, hour, day, month and weekday, as in "30 2 * * *".`;
       throw new FanfoldError("USAGE", message, { cause });
     }
+  }
+
+  /** Set if the expression has six fields and a `?` where EventBridge has one. Quartz's form, with the `?` one field later, is read correctly. */
+  get warning(): string | undefined {
+    const cron = this.#cron.getPattern() ?? "";
+    const fields = cron.trim().split(/\s+/);
+    if (fields.length !== 6 || (fields[2] !== "?" && fields[4] !== "?")) return undefined;
+    return `${JSON.stringify(cron)} looks like an expression of EventBridge, but the first of six fields is the second here, not the minute. Leave out the year, and write weekdays by name.`;
   }
 
   /** Returns the first due time after `afterMs`; `null` if there is none. */

@@ -3,14 +3,23 @@
  * endpoint fails, the notices stay in the table.
  */
 import { type Backoff, backoffMs } from "@fanfold/job";
-import type { Notice } from "@fanfold/scheduler";
+import type { Notice, NoticeTopic } from "@fanfold/scheduler";
 import type { Clock } from "@fanfold/transport";
 import type { CommandLog, NodeLog } from "../ports.js";
+import { type NotifyFormat, noticeBody } from "./notice-body.js";
 
 const retry: Backoff = { firstMs: 1_000, maxMs: 60_000 };
 const answerTimeoutMs = 10_000;
 /** Statuses by which an endpoint rejects one body. Repeating it would hold up all later notices. */
 const rejections: ReadonlySet<number> = new Set([400, 413, 422]);
+
+export interface NotifyOptions {
+  /** The URL to which the leader posts failures of jobs, the first success after one, and stopped schedules. */
+  readonly notifyUrl?: string | undefined;
+  readonly notifyFormat?: NotifyFormat | undefined;
+  /** Also posts successes with skipped files, or with checks that have warned. */
+  readonly notifyWarnings?: boolean | undefined;
+}
 
 export interface NotifierDependencies {
   readonly log: Pick<CommandLog, "table" | "propose">;
@@ -22,6 +31,8 @@ export interface NotifierDependencies {
 
 export class Notifier {
   readonly #url: URL | undefined;
+  readonly #format: NotifyFormat | undefined;
+  readonly #topics: readonly NoticeTopic[];
   readonly #with: NotifierDependencies;
   /** Notices whose removal is proposed. */
   readonly #delivered = new Set<string>();
@@ -30,16 +41,22 @@ export class Notifier {
   #failures = 0;
   #retryAtMs = 0;
 
-  constructor(url: string | undefined, dependencies: NotifierDependencies) {
+  constructor(
+    { notifyUrl: url, notifyFormat, notifyWarnings }: NotifyOptions,
+    dependencies: NotifierDependencies,
+  ) {
     this.#url = url === undefined ? undefined : new URL(url);
+    this.#format = notifyFormat;
+    this.#topics = url === undefined ? [] : notifyWarnings ? ["stopped", "warned"] : ["stopped"];
     this.#with = dependencies;
   }
 
   /** Call it regularly while this coordinator leads. */
   tick(): void {
-    const { isOn, pending } = this.#with.log.table.notices;
+    const { isOn, topics = [], pending } = this.#with.log.table.notices;
     const url = this.#url;
-    if (isOn !== (url !== undefined) && !this.#isSwitching) {
+    const differs = isOn !== (url !== undefined) || topics.join() !== this.#topics.join();
+    if (differs && !this.#isSwitching) {
       this.#isSwitching = true;
       this.#propose([]);
     }
@@ -64,7 +81,8 @@ export class Notifier {
     const posting = new AbortController();
     this.#posting = posting;
     const cancel = clock.after(answerTimeoutMs, () => posting.abort(), true);
-    const answer = await post(url, notice.id, bodyOf(notice, pageUrl()), posting.signal).catch(problemOf);
+    const body = JSON.stringify(noticeBody(notice, pageUrl(), this.#format));
+    const answer = await post(url, notice.id, body, posting.signal).catch(problemOf);
     cancel();
     if (this.#posting !== posting) return;
     this.#posting = undefined;
@@ -86,30 +104,18 @@ export class Notifier {
 
   #propose(delivered: readonly string[]): void {
     const { log, clock } = this.#with;
-    log.propose({ type: "noticesChanged", atMs: clock.nowMs(), isOn: this.#url !== undefined, delivered });
+    log.propose({
+      type: "noticesChanged",
+      atMs: clock.nowMs(),
+      isOn: this.#url !== undefined,
+      topics: this.#topics,
+      delivered,
+    });
   }
 }
 
 function problemOf({ name, code }: NodeJS.ErrnoException): string {
   return name === "AbortError" ? "no answer" : (code ?? name);
-}
-
-function bodyOf({ id, atMs, jobId, name, owner, schedule, error }: Notice, pageUrl: string): string {
-  const page = `${pageUrl}/#/jobs/${jobId}`;
-  const subject = schedule === undefined ? `Job ${name}` : `Schedule ${schedule}`;
-  return JSON.stringify({
-    id,
-    event: error === undefined ? "recovered" : "failed",
-    time: new Date(atMs).toISOString(),
-    jobId,
-    name,
-    owner: owner ?? null,
-    schedule: schedule ?? null,
-    error: error ?? null,
-    page,
-    // Chat services interpret this field as markup. So it has only identifiers, and no free text of users.
-    text: `${subject} ${error === undefined ? "has succeeded again" : `has failed with ${error.code}`}: ${page}`,
-  });
 }
 
 /** Resolves with the status. It does not follow redirects. Unlike `fetch`, it sends a URL's password as basic authentication. */

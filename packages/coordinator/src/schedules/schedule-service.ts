@@ -5,8 +5,10 @@ import { decodeValue, encodeValue } from "@fanfold/records";
 import {
   type Command,
   type DueRun,
+  describeRuns,
   describeSchedule,
   type JobSpec,
+  type NextTiming,
   type RequestOutcome,
   type Schedule,
   type ScheduleChange,
@@ -14,11 +16,15 @@ import {
   scheduleRefusal,
   scheduleStateOf,
   type TableEvent,
+  type Timing,
+  unknownSchedule,
   updatesOutput,
 } from "@fanfold/scheduler";
 import type { Surroundings } from "@fanfold/transport";
+import type { BundleReplicas } from "../bundles/bundle-replicas.js";
 import type { CommandLog, NodeLog } from "../ports.js";
 import { DueTimes } from "./due-times.js";
+import { ScheduleSecrets } from "./schedule-secrets.js";
 
 /** The parameter that holds a run's due time. The leader replaces it if the schedule's job has it. */
 export const dueTimeParam = "dueTime";
@@ -39,6 +45,7 @@ export interface ScheduleServiceDependencies {
   readonly log: CommandLog;
   readonly nodeLog: NodeLog;
   readonly surroundings: Surroundings;
+  readonly bundles: BundleReplicas;
   /** Resolves with the log's answer, or with a refusal when the term ends. */
   submit(job: {
     readonly spec: JobSpec;
@@ -49,6 +56,7 @@ export interface ScheduleServiceDependencies {
 
 export class ScheduleService {
   readonly #with: ScheduleServiceDependencies;
+  readonly #secrets: ScheduleSecrets;
   /** The callbacks of proposed changes, by their ids. */
   readonly #waiting = new Map<string, (refusal: ErrorReport | undefined) => void>();
   /** Schedules whose run or correction is proposed, or which this coordinator cannot evaluate. */
@@ -56,6 +64,7 @@ export class ScheduleService {
 
   constructor(dependencies: ScheduleServiceDependencies) {
     this.#with = dependencies;
+    this.#secrets = new ScheduleSecrets(dependencies.bundles);
   }
 
   /** Starts the runs that are due. Call it regularly while this coordinator leads. */
@@ -79,50 +88,97 @@ export class ScheduleService {
   #advance(schedule: Schedule, nowMs: number): Promise<unknown> | undefined {
     const { table } = this.#with.log;
     const { name, nextMs, computedMs, revision } = schedule;
-    if (computedMs > nowMs + clockStepMsMax) {
+    const isTimed = schedule.after === undefined;
+    if (isTimed && computedMs > nowMs + clockStepMsMax) {
       const change = { type: "rewind", nextMs: new DueTimes(schedule).next(nowMs) } as const;
       return this.#change(name, change, { by: "admin", isAdmin: true });
     }
-    if (nextMs === null || nextMs > nowMs || scheduleStateOf(schedule, table.access) !== "active")
+    if (
+      nextMs === null ||
+      (isTimed && nextMs > nowMs) ||
+      scheduleStateOf(schedule, table.access) !== "active"
+    )
       return undefined;
     // The run waits while the previous one, or another job with its output, has not ended.
     if (table.job(schedule.lastJobId ?? "")?.isFinished === false) return undefined;
     const waiting = { ...schedule.spec, schedule: { name, dueMs: nextMs } };
     if (table.refusalOf(waiting, updatesOutput(waiting)) !== undefined) return undefined;
+    if (!isTimed)
+      return this.#with.submit({ spec: specOfRun(schedule, nextMs), run: { revision, nextMs: null } });
     const times = new DueTimes(schedule);
     const spec = specOfRun(schedule, times.latest(nextMs, nowMs));
     return this.#with.submit({ spec, run: { revision, nextMs: times.next(nowMs) } });
+  }
+
+  /** Returns all schedules, or the named one with its runs. Any coordinator can do this. @throws `SCHEDULE_UNKNOWN` */
+  describe(name?: string): ScheduleSummary[] {
+    const { table } = this.#with.log;
+    if (name === undefined) return table.schedules.all().map((schedule) => this.#summaryOf(schedule));
+    const schedule = table.schedules.get(name);
+    if (schedule === undefined) throw FanfoldError.fromReport(unknownSchedule(name));
+    return [{ ...this.#summaryOf(schedule), runs: describeRuns(name, table) }];
+  }
+
+  #summaryOf(schedule: Schedule): ScheduleSummary {
+    const { secrets } = schedule.spec;
+    return {
+      ...describeSchedule(schedule, this.#with.log.table),
+      ...(secrets && { secrets: this.#secrets.namesOf(secrets) }),
+    };
   }
 
   /** @throws `SCHEDULE_UNKNOWN`, `NOT_OWNER`, `USAGE`, `LIMIT_EXCEEDED`, `OUTPUT_BUSY`, `NOT_LEADER` */
   async request(request: ScheduleRequest, user: ScheduleUser): Promise<ScheduleSummary[]> {
     const { log, surroundings } = this.#with;
     await log.confirm();
-    if (request.type === "listSchedules")
-      return log.table.schedules.all().map((schedule) => describeSchedule(schedule, log.table));
+    if (request.type === "listSchedules") return this.describe();
     const { name } = request;
+    if (request.type === "getSchedule") return this.describe(name);
     const before = log.table.schedules.get(name);
     const nowMs = surroundings.clock.nowMs();
     const afterMs = Math.max(nowMs, before?.lastDueMs ?? 0);
     if (request.type === "setSchedule") {
-      const { cron, timeZone, spec } = request;
+      const { spec } = request;
       paramsOf(spec);
-      const nextMs = new DueTimes(request).first(afterMs);
+      const timing = nextTiming(request, afterMs);
       // Any other refusal is about the jobs that are running now.
       const refusal = log.table.refusalOf(spec);
       if (refusal?.code === "JOB_INVALID") throw FanfoldError.fromReport(refusal);
-      await this.#change(name, { type: "set", cron, timeZone, spec, nextMs }, user);
+      await this.#change(name, { type: "set", ...timing, spec }, user);
     } else {
       const refusal = scheduleRefusal(name, before, user);
       if (refusal !== undefined) throw FanfoldError.fromReport(refusal);
-      const { action: type, key } = request;
-      if (type === "run") await this.#runNow(before!, key);
-      else if (type === "resume")
-        await this.#change(name, { type, nextMs: new DueTimes(before!).next(afterMs) }, user);
-      else await this.#change(name, { type }, user);
+      if (request.type === "updateSchedule")
+        await this.#change(name, await this.#updateOf(before!, request, afterMs), user);
+      else if (request.action === "run") await this.#runNow(before!, request.key);
+      else await this.#change(name, changeOf(request.action, before!, afterMs), user);
     }
     const after = log.table.schedules.get(name) ?? before;
-    return after === undefined ? [] : [describeSchedule(after, log.table)];
+    return after === undefined ? [] : [this.#summaryOf(after)];
+  }
+
+  async #updateOf(
+    before: Schedule,
+    { cron, timeZone, after, secrets }: Extract<ScheduleRequest, { type: "updateSchedule" }>,
+    afterMs: number,
+  ): Promise<ScheduleChange> {
+    if (timeZone !== undefined && cron === undefined && before.after !== undefined)
+      throw new FanfoldError(
+        "USAGE",
+        `The schedule ${before.name} follows ${before.after}, so --time-zone needs --cron.`,
+      );
+    const timing = {
+      cron: cron ?? before.cron,
+      timeZone: timeZone ?? before.timeZone,
+      ...(after !== undefined && { after }),
+    };
+    const old = before.spec.secrets;
+    return {
+      type: "update",
+      ...((cron ?? timeZone ?? after) !== undefined && { timing: nextTiming(timing, afterMs) }),
+      ...(secrets &&
+        (old ? { secrets: await this.#secrets.merge(old, secrets), mergedWith: old.digest } : { secrets })),
+    };
   }
 
   async #runNow(schedule: Schedule, key: string | undefined): Promise<void> {
@@ -167,6 +223,17 @@ export class ScheduleService {
     this.#waiting.get(id)?.(refusal);
     this.#waiting.delete(id);
   }
+}
+
+/** @throws `USAGE` */
+function nextTiming({ cron, timeZone, after }: Timing, afterMs: number): NextTiming {
+  if (after !== undefined) return { cron: "", timeZone: "UTC", after, nextMs: null };
+  return { cron, timeZone, nextMs: new DueTimes({ cron, timeZone }).first(afterMs) };
+}
+
+function changeOf(type: "pause" | "resume" | "delete", schedule: Schedule, afterMs: number): ScheduleChange {
+  if (type !== "resume") return { type };
+  return { type, nextMs: schedule.after === undefined ? new DueTimes(schedule).next(afterMs) : null };
 }
 
 function specOfRun({ name, spec }: Schedule, dueMs: number): JobSpec {

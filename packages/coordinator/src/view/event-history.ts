@@ -219,6 +219,7 @@ function accessTexts(
 
 const scheduleTexts = {
   set: "was set",
+  update: "was changed",
   pause: "was paused",
   resume: "was resumed",
   delete: "was deleted",

@@ -29,6 +29,7 @@ const tones: Readonly<Record<string, string>> = {
   info: "idle",
   debug: "idle",
   warn: "warn",
+  warned: "warn",
   error: "bad",
 };
 

@@ -62,7 +62,8 @@ function JobHead({ job }: { readonly job: JobSummary }): JSX.Element {
         {job.schedule !== undefined && (
           <>
             {" "}
-            · schedule <a href="#/schedules">{job.schedule.name}</a>, due {timeText(job.schedule.dueMs)}
+            · schedule <a href={hrefOf(["schedules", job.schedule.name])}>{job.schedule.name}</a>, due{" "}
+            {timeText(job.schedule.dueMs)}
           </>
         )}
         {job.out !== null && (

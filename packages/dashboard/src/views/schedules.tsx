@@ -1,4 +1,4 @@
-/** The schedules of the cluster. */
+/** The schedules of the cluster, or one of them with its runs. */
 import type { MeView, SchedulesView } from "@fanfold/protocol";
 import type { ScheduleSummary } from "@fanfold/scheduler";
 import { useSignal } from "@preact/signals";
@@ -12,6 +12,7 @@ import { Badge } from "../parts/badge.js";
 import { type Column, DataTable } from "../parts/data-table.js";
 import { JsonTwin } from "../parts/json-twin.js";
 import { hrefOf } from "../place.js";
+import { ScheduleRuns } from "./schedule-runs.js";
 
 const refreshMs = 2_000;
 
@@ -23,23 +24,31 @@ function timeColumn(name: string, of: (schedule: ScheduleSummary) => number | nu
   };
 }
 
+function linkTo(name: string): JSX.Element {
+  return <a href={hrefOf(["schedules", name])}>{name}</a>;
+}
+
 const columns: readonly Column<ScheduleSummary>[] = [
   {
     name: "Schedule",
-    show: ({ name, job, owner }) => (
+    show: ({ name, job, owner, secrets }) => (
       <>
-        {name} <div class="note">{`${job}, by ${owner}`}</div>
+        {linkTo(name)} <div class="note">{`${job}, by ${owner}`}</div>
+        {secrets !== undefined && <div class="note">secrets: {secrets?.join(", ") ?? "missing"}</div>}
       </>
     ),
     sort: ({ name }) => name,
   },
   {
     name: "Times",
-    show: ({ cron, timeZone }) => (
-      <>
-        <code>{cron}</code> <div class="note">{timeZone}</div>
-      </>
-    ),
+    show: ({ cron, timeZone, after, isOrphaned }) =>
+      after !== undefined ? (
+        <>after {isOrphaned ? <span class="bad">{after} (deleted)</span> : linkTo(after)}</>
+      ) : (
+        <>
+          <code>{cron}</code> <div class="note">{timeZone}</div>
+        </>
+      ),
   },
   {
     name: "State",
@@ -86,7 +95,7 @@ function actionsColumn(onChanged: () => void): Column<ScheduleSummary> {
   };
 }
 
-export function Schedules(): JSX.Element {
+export function Schedules({ name }: { readonly name: string | undefined }): JSX.Element {
   const version = useSignal(0);
   const refresh = (): void => {
     version.value += 1;
@@ -95,11 +104,14 @@ export function Schedules(): JSX.Element {
     const timer = setInterval(refresh, refreshMs);
     return () => clearInterval(timer);
   }, []);
-  const { data, error } = useData<SchedulesView>("/v1/schedules", version.value);
+  const path = name === undefined ? "/v1/schedules" : `/v1/schedules/${encodeURIComponent(name)}`;
+  const { data, error } = useData<SchedulesView | ScheduleSummary>(path, version.value);
+  const schedules = data === undefined ? [] : "schedules" in data ? data.schedules : [data];
+  const one = name === undefined ? undefined : schedules[0];
   const { data: me } = useData<MeView>("/v1/me");
   return (
     <>
-      <h1>Schedules</h1>
+      <h1>{name === undefined ? "Schedules" : `Schedule ${name}`}</h1>
       {error !== undefined && (
         <p class="bad" role="alert">
           {error}
@@ -108,16 +120,26 @@ export function Schedules(): JSX.Element {
       <DataTable
         caption="Schedules"
         columns={me?.mayControl === true ? [...columns, actionsColumn(refresh)] : columns}
-        rows={data?.schedules ?? []}
+        rows={schedules}
         keyOf={({ name }) => name}
-        empty={data === undefined ? "Loading…" : "No schedules yet. Create one with fanfold submit --cron."}
+        empty={
+          data === undefined
+            ? error === undefined
+              ? "Loading…"
+              : "–"
+            : "No schedules yet. Create one with fanfold submit --cron."
+        }
       />
+      {one?.followers && (
+        <p>Followed by: {one.followers.map((each, at) => [at > 0 && ", ", linkTo(each)])}</p>
+      )}
+      {one?.runs && <ScheduleRuns runs={one.runs} />}
       <p class="note">
         Runs never overlap: a run that is due waits until the previous one has ended. A schedule is revoked
         when its owner's access is. Only its owner or an admin can change it. The times of runs are in your
         time zone.
       </p>
-      <JsonTwin path="/v1/schedules" />
+      <JsonTwin path={path} />
     </>
   );
 }

@@ -13,6 +13,8 @@ export interface SkipSummary {
   readonly count: number;
   /** How many of them are whole files. */
   readonly files?: number;
+  /** The paths of the first few of those files. */
+  readonly paths?: readonly string[];
   /** Descriptions of the first few. */
   readonly first: readonly string[];
 }
@@ -52,6 +54,7 @@ export class Skips {
    */
   #unsaved: (FilePlace & { readonly code: string })[] = [];
   readonly #digests = new Map<string, SkipDigest>();
+  readonly #paths: string[] = [];
   #count = 0;
   #files = 0;
 
@@ -63,7 +66,7 @@ export class Skips {
   get summary(): SkipSummary {
     return {
       count: this.#count + this.#files,
-      ...(this.#files > 0 && { files: this.#files }),
+      ...(this.#files > 0 && { files: this.#files, paths: [...this.#paths] }),
       first: this.#first.map((text, n) =>
         n === 0 ? withSkipDigests(text, [...this.#digests.values()]) : text,
       ),
@@ -92,6 +95,7 @@ export class Skips {
   addFile(path: string, { code, message: text }: FanfoldError): void {
     if (this.#outputs === undefined) return;
     this.#files += 1;
+    if (this.#paths.length < skipsNamedMax) this.#paths.push(withoutQuery(path).slice(0, skipMessageMax));
     this.#addToDigest("files", "", path);
     const message = withoutQuery(path, text).slice(0, skipMessageMax);
     if (this.#first.length < skipsNamedMax) this.#first.push(`${code}: ${message}`);

@@ -33,30 +33,58 @@ export interface ScheduleOptions extends SubmitOptions, ClientOptions {
   readonly out: string;
 }
 
-const scheduleOptions: OptionNames<ScheduleOptions> = {
+/** The options of a schedule that follows another. */
+export interface FollowerOptions extends Omit<ScheduleOptions, "cron" | "timeZone"> {
+  /** The schedule whose successes start the runs. A run gets the due time of the run that has succeeded. */
+  readonly after: string;
+}
+
+/** The changes of `updateSchedule`. The `secrets` are added to the schedule's, and replace those of the same name. */
+export interface ScheduleUpdate
+  extends ClientOptions,
+    Partial<Pick<ScheduleOptions & FollowerOptions, "cron" | "timeZone" | "after" | "secrets">> {}
+
+type GivenTiming = Pick<ScheduleUpdate, "cron" | "timeZone" | "after">;
+type AnyOptions = ScheduleOptions | FollowerOptions;
+
+const timingOptions: OptionNames<GivenTiming> = {
+  cron: ["schedule"],
+  timeZone: ["timezone", "tz"],
+  after: [],
+};
+const updateOptions: OptionNames<ScheduleUpdate> = {
+  ...clientOptions,
+  ...timingOptions,
+  secrets: ["secret"],
+};
+const scheduleOptions: OptionNames<ScheduleOptions & FollowerOptions> = {
   ...submitOptions,
   ...clientOptions,
-  cron: ["schedule"],
+  ...timingOptions,
   name: [],
-  timeZone: ["timezone", "tz"],
 };
 
 /** Moves a date to another year, month, day, weekday, hour and minute. */
 const otherTimeMs: number = ((407 * 24 + 13) * 60 + 17) * 60_000;
 
 /**
- * Makes a cluster run a job at the times of a cron expression. Runs never overlap. The job gets its due time as the
- * parameter `dueTime`, in ISO 8601. Resolves when the schedule is stored.
+ * Makes a cluster run a job at the times of a cron expression, or `after` each success of another schedule. Runs never
+ * overlap. The job gets its due time as the parameter `dueTime`, in ISO 8601. Resolves when the schedule is stored.
  *
- * @throws `USAGE` for an invalid expression; `NOT_OWNER` if another user has a schedule of that name; `LIMIT_EXCEEDED`;
+ * @throws `USAGE` for an invalid expression or a circle; `SCHEDULE_UNKNOWN` for `after`;
+ *   `NOT_OWNER` if another user has a schedule of that name; `LIMIT_EXCEEDED`;
  *   the errors of `submitJob`.
  */
-export async function scheduleJob(module: URL | string, options: ScheduleOptions): Promise<ScheduleSummary> {
+export async function scheduleJob(
+  module: URL | string,
+  options: ScheduleOptions | FollowerOptions,
+): Promise<ScheduleSummary> {
   const jobFile = pathOf(module);
   checkCall("scheduleJob", options, scheduleOptions);
-  const { cron, timeZone = "UTC" } = options;
+  const timing = { cron: "", timeZone: "UTC", ...checkedTiming(options) };
+  if (timing.cron === "" && timing.after === undefined) throw new FanfoldError("USAGE", cronText);
   checkSchedule(options);
-  const firstMs = new DueTimes({ cron, timeZone }).first(Date.now());
+  const firstMs = timing.after === undefined ? new DueTimes(timing).first(Date.now()) : Date.now();
   const [target, secrets] = [targetIn(options), sealedSecretsOf(options)];
   const dir = makeTemporaryFolder("fanfold-submit-");
   try {
@@ -66,7 +94,8 @@ export async function scheduleJob(module: URL | string, options: ScheduleOptions
       firstMs,
     });
     const { name = own.spec.name } = options;
-    if (options.name === undefined) await checkSameOutput(own, target);
+    const before = (await listSchedules(target)).find((each) => each.name === name);
+    if (options.name === undefined) checkSameOutput(own, before);
     const brought = await broughtFor(target, own.bundle, options, { dir, isForLater: true });
     const { bundle, fields } = brought.finish();
     const prepared = await forCluster(
@@ -79,9 +108,15 @@ export async function scheduleJob(module: URL | string, options: ScheduleOptions
         "The workers cannot access an input, so it is stored with the schedule. Every run reads it as it is now.",
       );
     const uploads = [...brought.uploads, prepared.bundle, ...secrets.uploads];
-    return (
-      await ask(target, { type: "setSchedule", name, cron, timeZone, spec: prepared.spec }, uploads)
+    const schedule = (
+      await ask(target, { type: "setSchedule", name, ...timing, spec: prepared.spec }, uploads)
     )[0]!;
+    const lost = before?.secrets?.filter((each) => !schedule.secrets?.includes(each)) ?? [];
+    if (lost.length > 0)
+      warnOnce(
+        `The schedule ${name} no longer has ${lost.join(", ")}. To add a secret again: fanfold schedules set ${name} --secret ${lost.join(" --secret ")}`,
+      );
+    return schedule;
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
@@ -90,6 +125,30 @@ export async function scheduleJob(module: URL | string, options: ScheduleOptions
 /** Returns the schedules of a cluster. @throws `NO_COORDINATOR`, `UNAUTHORIZED` */
 export function listSchedules(target: ClientOptions): Promise<readonly ScheduleSummary[]> {
   return ask(target, { type: "listSchedules" });
+}
+
+/** Returns a schedule with its latest `runs`. @throws `SCHEDULE_UNKNOWN` */
+export async function getSchedule(name: string, target: ClientOptions): Promise<ScheduleSummary> {
+  checkName(name);
+  return (await ask(target, { type: "getSchedule", name }))[0]!;
+}
+
+/**
+ * Changes the times or secrets of a schedule. It keeps its code, its owner, and all that is not given.
+ *
+ * @throws `USAGE`, `SCHEDULE_UNKNOWN`, `NOT_OWNER`
+ */
+export async function updateSchedule(name: string, options: ScheduleUpdate): Promise<ScheduleSummary> {
+  checkName(name);
+  checkCall("updateSchedule", options, updateOptions);
+  const { fields, uploads } = sealedSecretsOf(options);
+  const changes = { ...checkedTiming(options), ...fields };
+  if (Object.keys(changes).length === 0)
+    throw new FanfoldError(
+      "USAGE",
+      "There is nothing to change. Add --cron, --time-zone, --after or --secret.",
+    );
+  return (await ask(options, { type: "updateSchedule", name, ...changes }, uploads))[0]!;
 }
 
 /**
@@ -127,7 +186,7 @@ function ask(
 /** Builds the spec that all runs share. @throws `PLAN_DIFFERS` if the steps depend on the due time */
 async function prepareRuns(
   bundle: Bundle,
-  options: ScheduleOptions,
+  options: AnyOptions,
   { dir, firstMs }: { readonly dir: string; readonly firstMs: number },
 ): Promise<Prepared> {
   const definition = await loadBundle(bundle, dir);
@@ -161,20 +220,25 @@ function accepts(definition: AnyJob | AnyPipeline, params: unknown): Promise<boo
   );
 }
 
+const cronText = 'cron must be an expression such as "30 2 * * *".';
+
+/** Returns the options that are given. @throws `USAGE` */
+function checkedTiming({ cron, timeZone, after }: GivenTiming): GivenTiming {
+  if (after !== undefined) {
+    checkName(after);
+    if ((cron ?? timeZone) === undefined) return { after };
+    throw new FanfoldError("USAGE", "--after cannot be used with --cron or --time-zone.");
+  }
+  if (cron !== undefined && (typeof cron !== "string" || cron.length > 1_000))
+    throw new FanfoldError("USAGE", cronText);
+  const { warning } = new DueTimes({ cron: cron ?? "* * * * *", timeZone: timeZone ?? "UTC" });
+  if (warning !== undefined) warnOnce(warning);
+  return { ...(cron !== undefined && { cron }), ...(timeZone !== undefined && { timeZone }) };
+}
+
 /** @throws `USAGE` */
-function checkSchedule({
-  cron,
-  name,
-  out,
-  force,
-  mode,
-  incremental,
-  reload,
-  params = {},
-}: ScheduleOptions): void {
+function checkSchedule({ name, out, force, mode, incremental, reload, params = {} }: AnyOptions): void {
   const refusal = (message: string): FanfoldError => new FanfoldError("USAGE", message);
-  if (typeof cron !== "string" || cron.length > 1_000)
-    throw refusal('cron must be an expression such as "30 2 * * *".');
   if (name !== undefined) checkName(name);
   if (out === undefined) throw refusal("A schedule needs an output folder.");
   if (force !== true && mode === undefined && incremental !== true)
@@ -196,9 +260,8 @@ function checkName(name: string): void {
 }
 
 /** Keeps a second schedule of one job from replacing the first by accident. @throws `USAGE` */
-async function checkSameOutput({ spec }: Prepared, target: ClientOptions): Promise<void> {
-  const other = (await listSchedules(target)).find(({ name, out }) => name === spec.name && out !== spec.out);
-  if (other === undefined) return;
+function checkSameOutput({ spec }: Prepared, other: ScheduleSummary | undefined): void {
+  if (other === undefined || other.out === spec.out) return;
   const message = `The schedule ${other.name} writes to ${other.out}. Give this one another --name, or replace that one with --name ${other.name}.`;
   throw new FanfoldError("USAGE", message);
 }

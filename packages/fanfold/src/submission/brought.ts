@@ -26,8 +26,6 @@ export type Upload = ArchivePart | { readonly digest: string; readonly code: Uin
 
 /** The maximum number of `files`. Each adds two digests to the job's spec. */
 const pathsMax = 100;
-/** Linux allows 128 KiB for one variable. */
-const secretBytesMax: number = 64 * 1024;
 
 /** The archives of one job. */
 export class Brought {
@@ -141,11 +139,6 @@ export function sealedSecretsOf(options: SecretOptions): {
   const secrets = secretsOf(options);
   if (Object.keys(secrets).length === 0) return { uploads: [], fields: {} };
   const { sealed: code, key } = sealSecrets(secrets);
-  if (code.length > secretBytesMax)
-    throw new FanfoldError(
-      "LIMIT_EXCEEDED",
-      `The secrets of a job may have ${secretBytesMax / 1024} KiB in all.`,
-    );
   const digest = digestOf(code);
   return { uploads: [{ digest, code }], fields: { secrets: { digest, key } } };
 }

@@ -34,6 +34,7 @@ export type RouteName =
   | "retry"
   | "drain"
   | "schedules"
+  | "schedule"
   | "changeSchedule"
   | "log"
   | "workerLog"
@@ -85,6 +86,7 @@ export const httpRoutes: readonly HttpRoute[] = [
   { name: "resume", method: "POST", path: "/v1/jobs/:job/resume", access: "control", isLeaders: true },
   { name: "retry", method: "POST", path: "/v1/jobs/:job/retry", access: "control", isLeaders: true },
   { name: "schedules", method: "GET", path: "/v1/schedules", access: "read", isLeaders: true },
+  { name: "schedule", method: "GET", path: "/v1/schedules/:schedule", access: "read", isLeaders: true },
   ...scheduleActions.map(
     (action): HttpRoute => ({
       name: "changeSchedule",

@@ -41,7 +41,8 @@ export interface ViewSources {
   /** Returns the jobs, newest first. */
   jobs(): readonly JobSummary[];
   job(jobId: string): JobSummary | undefined;
-  schedules(): readonly ScheduleSummary[];
+  /** Returns all schedules, or the named one with its runs. */
+  schedules(name?: string): readonly ScheduleSummary[];
   record(jobId: string): JobRecord | undefined;
   workers(): WorkersView["workers"];
   replica(): ReplicaView;
@@ -73,6 +74,9 @@ export async function viewOf(found: FoundRoute, query: Query, sources: ViewSourc
     case "schedules":
       query.refuseOthers();
       return { schedules: sources.schedules() };
+    case "schedule":
+      query.refuseOthers();
+      return sources.schedules(params["schedule"])[0]!;
     case "events":
       return eventsView(sources, query, undefined);
     case "jobEvents":

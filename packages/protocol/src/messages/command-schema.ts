@@ -134,6 +134,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     jobId,
     atMs,
     manifest: manifestSummary,
+    supersedes: s.optional(s.literalTrue),
   }),
   jobFailed: s.record<Kind<"jobFailed">>({
     type: s.literal("jobFailed"),
@@ -158,8 +159,10 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     type: s.literal("noticesChanged"),
     atMs,
     isOn: s.flag,
+    topics: s.optional(s.list(s.oneOf(["stopped", "warned"]))),
     delivered: s.list(s.text),
   }),
+  jobLogKept: s.record<Kind<"jobLogKept">>({ type: s.literal("jobLogKept"), jobId, atMs, lines: s.bytes }),
   jobDiscarded: s.record<Kind<"jobDiscarded">>({ type: s.literal("jobDiscarded"), jobId, atMs }),
   fleetChanged: s.record<Kind<"fleetChanged">>({
     type: s.literal("fleetChanged"),

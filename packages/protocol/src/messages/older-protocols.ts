@@ -42,6 +42,9 @@ const featureNames: ReadonlyMap<string, string> = new Map([
   ["setSchedule", "schedules"],
   ["changeSchedule", "schedules"],
   ["listSchedules", "schedules"],
+  ["getSchedule", "the runs of a schedule"],
+  ["updateSchedule", "schedules set"],
+  ["after", "--after"],
 ]);
 
 function featureAmong(unknown: readonly string[]): string | undefined {

@@ -407,7 +407,13 @@ export const taskResult: SchemaOf<TaskResult> = record<TaskResult>({
   shown: optional(bytes),
   outputs: list(outputFile, outputFilesMax),
   counters: numbersByName,
-  skipped: optional(record<NonNullable<TaskResult["skipped"]>>({ ...skippedCounts, first: skippedTexts })),
+  skipped: optional(
+    record<NonNullable<TaskResult["skipped"]>>({
+      ...skippedCounts,
+      first: skippedTexts,
+      paths: optional(skippedTexts),
+    }),
+  ),
   metrics: numbersByName,
   observed: optional(numbersByName),
   warnings: optional(list(record<JobWarning>({ topic: text, text }), warningsMax)),

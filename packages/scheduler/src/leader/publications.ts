@@ -77,7 +77,13 @@ export class Publications {
     if (open.length === 0) {
       if (run.isOutcomeProposed) return;
       run.isOutcomeProposed = true;
-      this.#outbox.propose({ type: "jobPublished", jobId: job.id, atMs: nowMs, manifest: manifestOf(job) });
+      this.#outbox.propose({
+        type: "jobPublished",
+        supersedes: true,
+        jobId: job.id,
+        atMs: nowMs,
+        manifest: manifestOf(job),
+      });
       return;
     }
     // The output folder is published last, so that users who see it can rely on all the rest.

@@ -32,6 +32,7 @@ export type Command =
   | JobFailed
   | JobOverdue
   | JobDiscarded
+  | JobLogKept
   | ScheduleChanged
   | NoticesChanged
   | FleetChanged
@@ -192,6 +193,8 @@ export interface JobCommitDecided extends JobCommand {
 export interface JobPublished extends JobCommand {
   readonly type: "jobPublished";
   readonly manifest: ManifestSummary;
+  /** Applies `supersede` to earlier jobs with the same output. Log entries of earlier versions lack this field. */
+  readonly supersedes?: true;
 }
 
 /** The job cannot go on: its input cannot be listed, or its output cannot be published. */
@@ -210,6 +213,12 @@ export interface JobFailed extends JobCommand {
 /** The job's deadline has passed. It fails and keeps its results, unless its commit is decided. */
 export interface JobOverdue extends JobCommand {
   readonly type: "jobOverdue";
+}
+
+/** Stores the last lines of a failed job's log, which the table does not decode. */
+export interface JobLogKept extends JobCommand {
+  readonly type: "jobLogKept";
+  readonly lines: Uint8Array;
 }
 
 /** Removes an old finished job from the job table. */
@@ -295,6 +304,7 @@ const commandTypes: { readonly [K in Command["type"]]: true } = {
   jobFailed: true,
   jobOverdue: true,
   jobDiscarded: true,
+  jobLogKept: true,
   scheduleChanged: true,
   noticesChanged: true,
   fleetChanged: true,

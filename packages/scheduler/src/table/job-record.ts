@@ -53,6 +53,8 @@ export class JobRecord {
   /** The text of each warning, by topic. */
   readonly warnings: Map<string, string> = new Map();
   error: ErrorReport | undefined = undefined;
+  /** See `JobLogKept`. */
+  lastLines: Uint8Array | undefined = undefined;
   manifest: ManifestSummary | undefined = undefined;
   /** The commit state of each output folder and sink, in the order of `participantsOf`. */
   readonly participants: readonly ParticipantRecord[];

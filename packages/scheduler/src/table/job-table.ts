@@ -12,6 +12,7 @@ import {
   historyJobsMin,
   historyMs,
   keptJobsMax,
+  scheduleRunsKept,
   unfinishedJobsMax,
 } from "../limits.js";
 import { type AccessList, changeAccess, noAccess } from "./access-list.js";
@@ -19,15 +20,15 @@ import { type Command, isKnownCommand, type JobResumed, type JobSubmitted } from
 import { applyFailure, asksForFallback } from "./failure-rules.js";
 import { JobRecord } from "./job-record.js";
 import { codeOf, isFinalState, type JobSpec, updatesOutput } from "./job-spec.js";
-import { changeNotices, type NoticeBox, noNotices, noteOutcome } from "./notice-box.js";
+import { changeNotices, type NoticeBox, noNotices, noteOutcome, noteStopped } from "./notice-box.js";
 import { foldersOf } from "./participants.js";
 import { listChecksum, plainBytes, plainChecksum } from "./plain-checksum.js";
 import { checkPlan } from "./plan-rules.js";
 import { addCopies } from "./replica-rules.js";
 import { applyResult, changesLayout } from "./result-rules.js";
-import { fallBack, publicationRefusal, resumeFailed, startOver } from "./resume-rules.js";
+import { fallBack, publicationRefusal, resumeFailed, startOver, supersede } from "./resume-rules.js";
 import type { Roster } from "./roster.js";
-import { ScheduleList } from "./schedule-list.js";
+import { ScheduleList, type StopReason } from "./schedule-list.js";
 import { checkSnapshot } from "./snapshot-fields.js";
 import { applyToJob, type JobCommand, noteAborted } from "./state-rules.js";
 import type { TableEvent } from "./table-event.js";
@@ -68,18 +69,36 @@ export class JobTable {
       throw new FanfoldError("FORMAT_UNSUPPORTED", `there is no command of the kind "${type}" in this build`);
     }
     const events: TableEvent[] = [];
+    const mayStop = command.type === "accessChanged" || command.type === "scheduleChanged";
+    const stopped =
+      mayStop && this.#notices.topics?.includes("stopped") && this.#schedules.stopped(this.#access);
     this.#applyTo(command, events);
+    if (stopped) this.#noteStopped(stopped, command.atMs);
     for (const event of events) {
       if (event.type !== "jobStateChanged") continue;
       if (isFinalState(event.state)) this.#finished.add(event.jobId);
       else this.#finished.delete(event.jobId);
       const job = this.#jobs.get(event.jobId)!;
       if (event.state === "failed") this.#limitKept(job);
-      if (event.state === "succeeded") this.#schedules.succeeded(job, command.atMs);
+      if (event.state === "succeeded") this.#schedules.succeeded(job, command.atMs, this.#access);
+      if (command.type === "jobPublished" && command.supersedes) this.#supersedeBy(job, events);
       if (event.state === "failed" || event.state === "succeeded")
         this.#notices = noteOutcome(this.#notices, job, command.atMs);
     }
     return events;
+  }
+
+  #noteStopped(before: ReadonlyMap<string, StopReason>, atMs: number): void {
+    for (const [name, stopped] of this.#schedules.stopped(this.#access))
+      if (!before.has(name))
+        this.#notices = noteStopped(this.#notices, this.#schedules.get(name)!, { atMs, stopped });
+  }
+
+  #supersedeBy(later: JobRecord, events: TableEvent[]): void {
+    for (const job of this.#jobs.values()) {
+      if (job === later) return;
+      if (job.isKept) supersede(job, later, events);
+    }
   }
 
   /** The cluster's name, from the first term. Replicas, workers and clients identify the cluster by it. */
@@ -105,7 +124,7 @@ export class JobTable {
     return this.#access;
   }
 
-  get schedules(): Pick<ScheduleList, "get" | "all"> {
+  get schedules(): Pick<ScheduleList, "get" | "all" | "followersOf"> {
     return this.#schedules;
   }
 
@@ -154,7 +173,7 @@ export class JobTable {
 
   /**
    * Returns the finished jobs beyond the limits of the history, oldest first. The leader proposes to forget them. Jobs that
-   * keep their results stay.
+   * keep their results stay, and so do the latest runs of each schedule.
    */
   jobsToDiscard(nowMs: number, jobsMax: number = historyJobsMax): string[] {
     const jobsMin = Math.min(historyJobsMin, jobsMax);
@@ -162,13 +181,37 @@ export class JobTable {
     const latestFirst = this.#finishedJobs()
       .filter(({ isKept }) => !isKept)
       .reverse();
-    let bytes = 0;
+    const runs = this.#latestRuns(latestFirst);
+    let bytes = [...runs].reduce((sum, job) => sum + this.#measureOf(job).bytes, 0);
     const excess = latestFirst.filter((job, index) => {
+      if (runs.has(job)) return false;
       bytes += this.#measureOf(job).bytes;
       const isOld = (job.finishedMs ?? 0) + historyMs <= nowMs;
       return index >= jobsMin && (isOld || index >= jobsMax || bytes > historyBytesMax);
     });
     return excess.map(({ id }) => id).reverse();
+  }
+
+  /** Picks the runs round-robin, so that all schedules keep fewer if there is no room for `scheduleRunsKept`. */
+  #latestRuns(latestFirst: readonly JobRecord[]): Set<JobRecord> {
+    const rounds = Array.from({ length: scheduleRunsKept }, (): JobRecord[] => []);
+    const counts = new Map(this.#schedules.all().map(({ name }) => [name, 0]));
+    for (const job of latestFirst) {
+      const name = job.spec.schedule?.name ?? "";
+      const count = counts.get(name);
+      if (count === undefined) continue;
+      rounds[count]?.push(job);
+      counts.set(name, count + 1);
+    }
+    const runs = new Set<JobRecord>();
+    let room = historyBytesMax / 2;
+    for (const job of rounds.flat().slice(0, historyJobsMax / 2)) {
+      const { bytes } = this.#measureOf(job);
+      if (bytes > room) continue;
+      room -= bytes;
+      runs.add(job);
+    }
+    return runs;
   }
 
   /** Returns the failed jobs that can be resumed, in the order they failed. */
@@ -262,6 +305,9 @@ export class JobTable {
         break;
       case "jobDiscarded":
         this.#discard(command.jobId, events);
+        break;
+      case "jobLogKept":
+        this.#keepLines(this.#jobs.get(command.jobId), command.lines);
         break;
       case "participantAborted":
         noteAborted(this.#jobs.get(command.jobId), command.participant, events);
@@ -378,6 +424,12 @@ export class JobTable {
       return { code: "OUTPUT_BUSY", message: `job ${other.id} is about to write to ${out}`, details };
     }
     return undefined;
+  }
+
+  #keepLines(job: JobRecord | undefined, lines: Uint8Array): void {
+    if (job === undefined) return;
+    job.lastLines = lines;
+    this.#measures.delete(job);
   }
 
   #discard(jobId: string, events: TableEvent[]): void {

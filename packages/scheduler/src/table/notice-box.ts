@@ -3,19 +3,33 @@
  * job, and removed by a command after its delivery, so a change of leader can repeat it but never lose it.
  */
 import type { ErrorReport } from "@fanfold/job";
-import { noticesMax, noticeTextMax } from "../limits.js";
+import { noticeChecksMax, noticesMax, noticeTextMax } from "../limits.js";
+import { checkResults } from "./check-results.js";
 import type { JobSpec } from "./job-spec.js";
+import type { Schedule, StopReason } from "./schedule-list.js";
+import { type Skips, skippedCounts, skippedPaths } from "./skip-rules.js";
 
-/** Reports a failed job, or the first success after one. */
+/** The optional kinds of notices. Logs of earlier builds ask for none. */
+export type NoticeTopic = "stopped" | "warned";
+
+/** Reports a failed job, the first success after one, a success with warnings, or a stopped schedule. */
 export interface Notice {
   readonly id: string;
   readonly atMs: number;
-  readonly jobId: string;
+  /** Absent for a stopped schedule. */
+  readonly jobId?: string;
   readonly name: string;
   readonly owner?: string;
   readonly schedule?: string;
-  /** Absent for a success. */
+  /** Set for a failure. */
   readonly error?: Pick<ErrorReport, "code" | "message">;
+  readonly stopped?: StopReason;
+  readonly warnings?: {
+    readonly skippedFiles: number;
+    readonly skippedPaths: readonly string[];
+    /** The names of the first checks that have warned. */
+    readonly checks: readonly string[];
+  };
 }
 
 /** Turns the collection of notices on or off, and removes delivered ones. */
@@ -23,12 +37,14 @@ export interface NoticesChanged {
   readonly type: "noticesChanged";
   readonly atMs: number;
   readonly isOn: boolean;
+  readonly topics?: readonly NoticeTopic[];
   readonly delivered: readonly string[];
 }
 
 export interface NoticeBox {
   /** Whether the leader has a URL to notify. Logs of earlier builds never turn it on, so replaying them adds nothing. */
   readonly isOn: boolean;
+  readonly topics?: readonly NoticeTopic[];
   /** The number of notices so far, which makes their ids unique. */
   readonly count: number;
   readonly pending: readonly Notice[];
@@ -38,38 +54,64 @@ export interface NoticeBox {
 
 export const noNotices: NoticeBox = { isOn: false, count: 0, pending: [], failing: [] };
 
-export function changeNotices(box: NoticeBox, { isOn, delivered }: NoticesChanged): NoticeBox {
-  return { ...box, isOn, pending: box.pending.filter(({ id }) => !delivered.includes(id)) };
+export function changeNotices(box: NoticeBox, { isOn, topics, delivered }: NoticesChanged): NoticeBox {
+  return {
+    ...box,
+    isOn,
+    ...(topics && { topics }),
+    pending: box.pending.filter(({ id }) => !delivered.includes(id)),
+  };
+}
+
+interface EndedJob {
+  readonly id: string;
+  readonly spec: JobSpec;
+  readonly error: ErrorReport | undefined;
+  readonly skips: Skips;
+  readonly counters: ReadonlyMap<string, number>;
 }
 
 /** Returns the box after a job has failed or succeeded. */
-export function noteOutcome(
-  box: NoticeBox,
-  {
-    id: jobId,
-    spec,
-    error,
-  }: { readonly id: string; readonly spec: JobSpec; readonly error?: ErrorReport | undefined },
-  atMs: number,
-): NoticeBox {
-  const { name, owner, schedule } = spec;
+export function noteOutcome(box: NoticeBox, job: EndedJob, atMs: number): NoticeBox {
+  if (!box.isOn) return box;
+  const { id: jobId, error } = job;
+  const { name, owner, schedule } = job.spec;
   const subject = schedule?.name ?? `${name} of ${owner}`;
-  if (!box.isOn || (error === undefined && !box.failing.includes(subject))) return box;
-  const count = box.count + 1;
-  const notice: Notice = {
-    id: `${jobId}-${count}`,
+  const about = {
     atMs,
     jobId,
     name,
     ...(owner !== undefined && { owner }),
     ...(schedule && { schedule: schedule.name }),
-    ...(error && { error: { code: error.code, message: error.message.slice(0, noticeTextMax) } }),
   };
-  const failing = [...box.failing.filter((each) => each !== subject), ...(error ? [subject] : [])];
-  return {
-    ...box,
-    count,
-    pending: [...box.pending, notice].slice(-noticesMax),
-    failing: failing.slice(-noticesMax),
-  };
+  const failing = box.failing.filter((each) => each !== subject);
+  if (error !== undefined)
+    return withNotice(
+      { ...box, failing: [...failing, subject].slice(-noticesMax) },
+      { ...about, error: { code: error.code, message: error.message.slice(0, noticeTextMax) } },
+    );
+  const recovered = box.failing.includes(subject) ? withNotice({ ...box, failing }, about) : box;
+  const warnings = box.topics?.includes("warned") && warningsOf(job);
+  return warnings ? withNotice(recovered, { ...about, warnings }) : recovered;
+}
+
+function warningsOf({ skips, counters }: EndedJob): Notice["warnings"] {
+  const { skippedFiles = 0 } = skippedCounts(skips);
+  const checks = checkResults(counters).flatMap(({ name, brokenRules }) => (brokenRules > 0 ? name : []));
+  if (skippedFiles + checks.length === 0) return undefined;
+  return { skippedFiles, skippedPaths: skippedPaths(skips), checks: checks.slice(0, noticeChecksMax) };
+}
+
+export function noteStopped(
+  box: NoticeBox,
+  { name: schedule, spec: { name, owner } }: Schedule,
+  why: Pick<Notice, "atMs" | "stopped">,
+): NoticeBox {
+  return withNotice(box, { ...why, name, schedule, ...(owner !== undefined && { owner }) });
+}
+
+function withNotice(box: NoticeBox, notice: Omit<Notice, "id">): NoticeBox {
+  const count = box.count + 1;
+  const id = `${notice.jobId ?? notice.schedule}-${count}`;
+  return { ...box, count, pending: [...box.pending, { id, ...notice }].slice(-noticesMax) };
 }

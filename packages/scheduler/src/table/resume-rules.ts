@@ -11,6 +11,7 @@ import type { JobChange, JobResumed } from "./command.js";
 import { loseOutputs } from "./failure-rules.js";
 import type { JobRecord } from "./job-record.js";
 import type { JobSpec } from "./job-spec.js";
+import { foldersOf } from "./participants.js";
 import { plainChecksum } from "./plain-checksum.js";
 import { closeStage, createStages, openStages, partitionsFor } from "./plan-rules.js";
 import { takeOut } from "./result-rules.js";
@@ -27,6 +28,25 @@ export function publicationRefusal(job: JobRecord, change: JobChange | undefined
   if (job.committedMs === null || change === undefined) return undefined;
   const message = `job ${job.id} failed while it committed its outputs; resume it with the same code and options`;
   return { code: "USAGE", message };
+}
+
+/**
+ * Keeps a failed job from overwriting what a later job has published. A schedule's run that would replace the whole
+ * output loses its results. Other jobs only get a warning: they may write other keys or partitions, have a commit to
+ * finish, or be meant to replace the output.
+ */
+export function supersede(failed: JobRecord, later: JobRecord, events: TableEvent[]): void {
+  const out = foldersOf(failed.spec).find((folder) => foldersOf(later.spec).includes(folder));
+  const { mode, tables = [] } = failed.spec.options;
+  const upserts = tables.some(({ writer }) => "table" in writer && writer.table?.upsert !== undefined);
+  if (out === undefined || (mode === "append" && !upserts)) return;
+  const replacesAll = mode === undefined && !upserts;
+  const isObsolete = replacesAll && failed.spec.schedule !== undefined && failed.committedMs === null;
+  const effect = isObsolete
+    ? "this job cannot be resumed, and a retry would replace that result"
+    : "resuming this job may replace newer rows with older ones";
+  failed.warn(`The later job ${later.id} has written to ${out}, so ${effect}.`, "superseded");
+  if (isObsolete) failed.release(events);
 }
 
 export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, events: TableEvent[]): void {

@@ -45,6 +45,11 @@ export function skippedCounts(skips: Skips): {
   return { skippedRecords: totals.records, ...(totals.files > 0 && { skippedFiles: totals.files }) };
 }
 
+/** Returns the paths of the first few files that were skipped. */
+export function skippedPaths(skips: Skips): string[] {
+  return [...new Set([...skips.values()].flatMap(({ paths = [] }) => paths))].slice(0, skippedNamedMax);
+}
+
 /** The totals are computed after every task, so each description is parsed only once. */
 const parsedDigests = new WeakMap<SkippedRecords, readonly SkipDigest[]>();
 
@@ -53,12 +58,14 @@ function digestsOf(skipped: SkippedRecords): readonly SkipDigest[] {
   return parsedDigests.get(skipped)!;
 }
 
-/** Drops the per-task counts and keeps only the total. Call it when the job has ended. */
+/** Drops the per-task counts and keeps only the total and the first paths. Call it when the job has ended. */
 export function forgetSkippedTasks(skips: Skips): void {
   const { skippedRecords, skippedFiles: files = 0 } = skippedCounts(skips);
   const count = skippedRecords + files;
+  const paths = skippedPaths(skips);
   skips.clear();
-  if (count > 0) skips.set("all", { count, ...(files > 0 && { files }), first: [] });
+  if (count > 0)
+    skips.set("all", { count, ...(files > 0 && { files }), ...(paths.length > 0 && { paths }), first: [] });
 }
 
 /** Returns the error if a job has skipped more records or files than it may, and otherwise `undefined`. */

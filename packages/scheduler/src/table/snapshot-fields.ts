@@ -59,6 +59,7 @@ const jobOptionalFields: { readonly [K in JobOption]: true } = {
   storage: true,
   stoppedBy: true,
   resumedMs: true,
+  lastLines: true,
 };
 type JobOption =
   | "isKept"
@@ -67,7 +68,8 @@ type JobOption =
   | "publicationRound"
   | "storage"
   | "stoppedBy"
-  | "resumedMs";
+  | "resumedMs"
+  | "lastLines";
 
 const stageFields: { readonly [K in keyof Required<Omit<StageSnapshot, StageOption>>]: true } = {
   tasks: true,

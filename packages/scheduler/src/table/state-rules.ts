@@ -16,6 +16,7 @@ export type JobCommand = Exclude<
   | { type: "tasksFinished" }
   | { type: "attemptsFailed" }
   | { type: "jobDiscarded" }
+  | { type: "jobLogKept" }
   | { type: "participantAborted" }
   | { type: "fleetChanged" }
   | { type: "membersChanged" }

@@ -28,7 +28,8 @@ export const tableFormat = 8;
  * adds pipeline plans, and stages that were skipped, dropped or split. Format 5 adds the roster, former
  * clusters, the access list, and a job's storage and owner. Format 6 adds the command `outputsCopied`. Format 7
  * adds `keepMs` to the command `jobFailed`, schedules, notices, deadlines, and the parts and secrets of a job.
- * Format 8 adds the counters of a sink's commit.
+ * Format 8 adds the counters of a sink's commit, the command `jobLogKept`, `supersedes`, the paths of skipped files,
+ * the topics of notices, and schedules that are updated or follow another.
  */
 export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, tableFormat];
 
@@ -79,6 +80,7 @@ export interface JobSnapshot {
   readonly storage?: JobStorage;
   readonly stoppedBy?: string;
   readonly resumedMs?: number;
+  readonly lastLines?: Uint8Array;
 }
 
 export interface StageSnapshot {
@@ -157,6 +159,7 @@ export function takeJob(job: JobRecord): JobSnapshot {
     ...(job.storage === undefined ? {} : { storage: job.storage }),
     ...(job.stoppedBy === undefined ? {} : { stoppedBy: job.stoppedBy }),
     ...(job.resumedMs === undefined ? {} : { resumedMs: job.resumedMs }),
+    ...(job.lastLines === undefined ? {} : { lastLines: job.lastLines }),
   };
 }
 
@@ -186,6 +189,7 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.storage = taken.storage;
   job.stoppedBy = taken.stoppedBy;
   job.resumedMs = taken.resumedMs;
+  job.lastLines = taken.lastLines;
   return job;
 }
 

@@ -43,6 +43,8 @@ export interface SkippedRecords {
   readonly count: number;
   /** How many of them are whole files. */
   readonly files?: number;
+  /** The paths of the first few of those files. */
+  readonly paths?: readonly string[];
   /** Descriptions of the first few skipped records, for messages. */
   readonly first: readonly string[];
 }

@@ -2,13 +2,25 @@
 import type { JobTable } from "../table/job-table.js";
 import { type Schedule, scheduleStateOf } from "../table/schedule-list.js";
 import { shownState } from "./describe-job.js";
+import type { RunSummary } from "./describe-runs.js";
 import type { ShownJobState } from "./job-summary.js";
 
 /** A schedule of a cluster. Times are in milliseconds since 1970. */
 export interface ScheduleSummary {
   readonly name: string;
+  /** Empty if `after` is set. */
   readonly cron: string;
   readonly timeZone: string;
+  /** The schedule whose successes start this one's runs. */
+  readonly after?: string;
+  /** Set if the schedule in `after` has been deleted. */
+  readonly isOrphaned?: true;
+  /** The schedules that follow this one; absent if there are none. */
+  readonly followers?: readonly string[];
+  /** The names of its secrets; absent if there are none, and `null` if the coordinator lacks them, as after a restore. */
+  readonly secrets?: readonly string[] | null;
+  /** The latest 100 runs in the history, newest first. Only `getSchedule` sets this. */
+  readonly runs?: readonly RunSummary[];
   /** The name in the job's definition. */
   readonly job: string;
   readonly out: string | null;
@@ -25,13 +37,17 @@ export interface ScheduleSummary {
 }
 
 export function describeSchedule(schedule: Schedule, table: JobTable): ScheduleSummary {
-  const { name, cron, timeZone, spec, createdMs, pausedBy = null, lastSuccessMs = null } = schedule;
+  const { name, cron, timeZone, after, spec, createdMs, pausedBy = null, lastSuccessMs = null } = schedule;
   const state = scheduleStateOf(schedule, table.access);
   const last = table.job(schedule.lastJobId ?? "");
+  const followers = table.schedules.followersOf(name).map((each) => each.name);
   return {
     name,
     cron,
     timeZone,
+    ...(after !== undefined && { after }),
+    ...(after !== undefined && !table.schedules.get(after) && { isOrphaned: true as const }),
+    ...(followers.length > 0 && { followers }),
     job: spec.name,
     out: spec.out,
     owner: spec.owner ?? "",

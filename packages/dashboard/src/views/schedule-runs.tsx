@@ -1,0 +1,92 @@
+/** The runs of one schedule, as a chart and a table. */
+import { runNotes, runResult } from "@fanfold/history";
+import type { RunSummary } from "@fanfold/scheduler";
+import type { JSX } from "preact";
+import { countText, durationText, timeText } from "../figures.js";
+import { Badge } from "../parts/badge.js";
+import { type Column, DataTable, figureColumn } from "../parts/data-table.js";
+import { Section } from "../parts/section.js";
+import { hrefOf } from "../place.js";
+
+interface RunsProps {
+  /** Newest first. */
+  readonly runs: readonly RunSummary[];
+}
+
+const columns: readonly Column<RunSummary>[] = [
+  {
+    name: "Due",
+    show: ({ jobId, dueMs }) => (
+      <a class="nowrap" href={hrefOf(["jobs", jobId])} title={jobId}>
+        {timeText(dueMs)}
+      </a>
+    ),
+    sort: ({ dueMs }) => dueMs,
+  },
+  { name: "Result", show: (run) => <Badge state={runResult(run)} />, sort: runResult },
+  figureColumn("Duration", ({ durationMs }) => durationMs ?? -1, orDash(durationText)),
+  figureColumn("New files", ({ newFiles }) => newFiles ?? -1, orDash(countText)),
+  figureColumn("Rows out", ({ rows }) => rows),
+  figureColumn("Files out", ({ files }) => files),
+  {
+    name: "Checks and problems",
+    show: (run) => <div class="run-notes">{runNotes(run).join("\n") || "–"}</div>,
+  },
+];
+
+function orDash(text: (value: number) => string): (value: number) => string {
+  return (value) => (value < 0 ? "–" : text(value));
+}
+
+export function ScheduleRuns({ runs }: RunsProps): JSX.Element {
+  const ended = runs.filter(({ durationMs }) => durationMs !== null);
+  return (
+    <Section title="Runs">
+      {ended.length > 0 && <RunChart runs={ended} />}
+      <DataTable
+        caption="Runs"
+        columns={columns}
+        rows={runs}
+        keyOf={({ jobId }) => jobId}
+        empty="No runs yet."
+      />
+    </Section>
+  );
+}
+
+/** A run that fails at once must still be visible. */
+const barPercentMin = 4;
+/** Keeps the bars of a few runs narrow. */
+const slotsMin = 30;
+
+function RunChart({ runs }: RunsProps): JSX.Element {
+  const longestMs = Math.max(1, ...runs.map(({ durationMs }) => durationMs!));
+  const caption = `Durations since ${timeText(runs.at(-1)!.dueMs)}, up to ${durationText(longestMs)}`;
+  return (
+    <figure class="histogram run-chart">
+      <figcaption>{caption}</figcaption>
+      <svg
+        viewBox={`0 0 ${Math.max(slotsMin, runs.length)} 100`}
+        preserveAspectRatio="none"
+        role="img"
+        aria-label={caption}
+      >
+        {runs.toReversed().map((run, at) => {
+          const height = Math.max(barPercentMin, (100 * run.durationMs!) / longestMs);
+          return (
+            <rect
+              key={run.jobId}
+              data-result={runResult(run)}
+              x={at}
+              y={100 - height}
+              width="0.85"
+              height={height}
+            >
+              <title>{`${timeText(run.dueMs)}: ${runResult(run)}, ${durationText(run.durationMs!)}`}</title>
+            </rect>
+          );
+        })}
+      </svg>
+    </figure>
+  );
+}

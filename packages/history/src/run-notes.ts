@@ -1,0 +1,38 @@
+/** Describes the runs of a schedule in the same words for the page and the command. */
+import type { CheckResult, RunSummary } from "@fanfold/scheduler";
+
+/** Returns the run's state, or `warned` for a success with skipped files or a broken check. */
+export function runResult({ state, skippedFiles, checks }: RunSummary): RunSummary["state"] | "warned" {
+  const hasWarned = skippedFiles > 0 || checks.some(({ brokenRules }) => brokenRules > 0);
+  return state === "succeeded" && hasWarned ? "warned" : state;
+}
+
+/** Returns one text for each check, skipped file, error and warning. They contain users' text. */
+export function runNotes({
+  checks,
+  skippedFiles,
+  skippedPaths,
+  skippedRecords,
+  messages,
+}: RunSummary): string[] {
+  const unnamed = skippedFiles - skippedPaths.length;
+  return [
+    ...checks.map(checkText),
+    ...skippedPaths.map((path) => `skipped ${path}`),
+    ...(unnamed > 0 ? [`skipped ${counted(skippedFiles, "file")} in all`] : []),
+    ...(skippedRecords > 0 ? [`skipped ${counted(skippedRecords, "record")}`] : []),
+    ...messages,
+  ];
+}
+
+function checkText({ name, rows, brokenRules, rules }: CheckResult): string {
+  const verdict = brokenRules === 0 ? "passed" : `has ${counted(brokenRules, "broken rule")}`;
+  const failures = rules.flatMap(({ rule, failedRows }) =>
+    failedRows > 0 ? `"${rule}" fails for ${counted(failedRows, "row")}` : [],
+  );
+  return [`check "${name}" of ${counted(rows, "row")} ${verdict}`, ...failures].join("; ");
+}
+
+function counted(count: number, noun: string): string {
+  return `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
+}

@@ -1,0 +1,69 @@
+/** The runs of a schedule: plain data for `fanfold schedules NAME` and the schedule's page. */
+import { noticeTextMax } from "../limits.js";
+import { type CheckResult, checkResults } from "../table/check-results.js";
+import type { JobRecord } from "../table/job-record.js";
+import type { JobTable } from "../table/job-table.js";
+import { skippedPaths } from "../table/skip-rules.js";
+import { describeJob } from "./describe-job.js";
+import type { ShownJobState } from "./job-summary.js";
+
+/** Bounds the size of an answer. */
+const runsShownMax = 100;
+
+/** One run of a schedule. */
+export interface RunSummary {
+  readonly jobId: string;
+  readonly state: ShownJobState;
+  readonly dueMs: number;
+  /** `null` until the run has ended. */
+  readonly durationMs: number | null;
+  /** The number of files that `newFiles()` has chosen; `null` without it. */
+  readonly newFiles: number | null;
+  /** The rows that the run has published. */
+  readonly rows: number;
+  /** The files that the run has published. */
+  readonly files: number;
+  readonly skippedRecords: number;
+  readonly skippedFiles: number;
+  /** The first five of the skipped files. */
+  readonly skippedPaths: readonly string[];
+  readonly checks: readonly CheckResult[];
+  /** The run's error and warnings, shortened. */
+  readonly messages: readonly string[];
+}
+
+/** Returns the latest runs, newest first. */
+export function describeRuns(name: string, table: JobTable): RunSummary[] {
+  const runs = [...table.jobs()].filter(({ spec }) => spec.schedule?.name === name);
+  return runs.slice(-runsShownMax).reverse().map(describeRun);
+}
+
+function describeRun(job: JobRecord): RunSummary {
+  const {
+    state,
+    times,
+    load,
+    outputs,
+    error,
+    warnings = [],
+    skippedRecords,
+    skippedFiles = 0,
+  } = describeJob(job);
+  const data = outputs.filter(({ name }) => !name.startsWith("_skipped/"));
+  return {
+    jobId: job.id,
+    state,
+    dueMs: job.spec.schedule!.dueMs,
+    durationMs: times.finishedMs === null ? null : times.finishedMs - times.submittedMs,
+    newFiles: load?.files ?? null,
+    rows: data.reduce((sum, { records }) => sum + records, 0),
+    files: data.reduce((sum, { count = 1 }) => sum + count, 0),
+    skippedRecords,
+    skippedFiles,
+    skippedPaths: skippedPaths(job.skips),
+    checks: checkResults(job.counters),
+    messages: [...(error ? [`${error.code}: ${error.message}`] : []), ...warnings].map((text) =>
+      text.slice(0, noticeTextMax),
+    ),
+  };
+}
