@@ -261,7 +261,7 @@ it("follows a load, changes one secret, and tells of skipped files, a stopped sc
     at("job.ts"),
     `import { definePipeline, textLines } from "fanfold";
     export default definePipeline({ name: "load", inputs: { lines: textLines() },
-      plan: ({ lines }) => ({ rows: lines.map(() => {
+      plan: ({ lines }) => ({ rows: lines.check("<b>", { every: { short: (line) => line.length < 2 }, onFailure: "warn" }).map(() => {
         if (process.env.KEY) return [process.env.KEY, process.env.SALT];
         console.log("there is no key");
         throw new Error("refused");
@@ -301,13 +301,21 @@ it("follows a load, changes one secret, and tells of skipped files, a stopped sc
   await expect.poll(() => posts.length, patient).toBe(2);
   expect(outputLines(at("lake/rows"))).toEqual(['["new-key-123","kept-salt-123"]']);
   const { stdout } = await run("schedules", "load");
-  expect(stdout).toMatch(/KEY,SALT\n\nFollowed by: report\n[\s\S]* warned +- +1 .*\n {2}skipped .*\.gz\n/);
+  expect(stdout).toMatch(
+    /KEY,SALT\n\nFollowed by: report\n[\s\S]* warned +- +1 .*\n {2}check "<b>" of 1 row has 1 broken rule; "short" fails for 1 row\n {2}skipped .*\.gz\n/,
+  );
   expect((await run(...submit, "load", "--cron", yearly)).stderr).toContain("no longer has KEY, SALT");
   expect((await run("schedules", "delete", "load")).stderr).toContain("report follows load");
   await expect
     .poll(() => posts, patient)
     .toMatchObject([
-      { event: "warned", schedule: "load", skippedFiles: 1, skippedPaths: [expect.stringMatching(/\.gz$/)] },
+      {
+        event: "warned",
+        schedule: "load",
+        skippedFiles: 1,
+        checks: ["<b>"],
+        skippedPaths: [expect.stringMatching(/\.gz$/)],
+      },
       { event: "failed", schedule: "report" },
       { event: "stopped", schedule: "report", reason: "orphaned", jobId: null },
     ]);

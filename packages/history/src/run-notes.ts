@@ -9,6 +9,7 @@ export function runResult({ state, skippedFiles, checks }: RunSummary): RunSumma
 
 /** Returns one text for each check, skipped file, error and warning. They contain users' text. */
 export function runNotes({
+  state,
   checks,
   skippedFiles,
   skippedPaths,
@@ -17,7 +18,7 @@ export function runNotes({
 }: RunSummary): string[] {
   const unnamed = skippedFiles - skippedPaths.length;
   return [
-    ...checks.map(checkText),
+    ...checks.map((check) => checkText(check, state === "succeeded")),
     ...skippedPaths.map((path) => `skipped ${path}`),
     ...(unnamed > 0 ? [`skipped ${counted(skippedFiles, "file")} in all`] : []),
     ...(skippedRecords > 0 ? [`skipped ${counted(skippedRecords, "record")}`] : []),
@@ -25,12 +26,14 @@ export function runNotes({
   ];
 }
 
-function checkText({ name, rows, brokenRules, rules }: CheckResult): string {
-  const verdict = brokenRules === 0 ? "passed" : `has ${counted(brokenRules, "broken rule")}`;
+/** Only a success proves that a check has passed. In another run, it may have failed or not have finished. */
+function checkText({ name, rows, brokenRules, rules }: CheckResult, hasSucceeded: boolean): string {
+  const verdict =
+    brokenRules > 0 ? ` has ${counted(brokenRules, "broken rule")}` : hasSucceeded ? " passed" : "";
   const failures = rules.flatMap(({ rule, failedRows }) =>
     failedRows > 0 ? `"${rule}" fails for ${counted(failedRows, "row")}` : [],
   );
-  return [`check "${name}" of ${counted(rows, "row")} ${verdict}`, ...failures].join("; ");
+  return [`check "${name}" of ${counted(rows, "row")}${verdict}`, ...failures].join("; ");
 }
 
 function counted(count: number, noun: string): string {

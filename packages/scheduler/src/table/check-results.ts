@@ -4,7 +4,7 @@
 export interface CheckResult {
   readonly name: string;
   readonly rows: number;
-  /** Above 0 if the check has warned or failed. */
+  /** Above 0 if the check has warned. If it has failed, the job's error names the rules. */
   readonly brokenRules: number;
   /** The number of rows that fail each rule. A rule of `most` tolerates some. */
   readonly rules: readonly { readonly rule: string; readonly failedRows: number }[];
