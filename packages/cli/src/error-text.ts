@@ -33,7 +33,8 @@ const nextSteps: Partial<Readonly<Record<ErrorCode, string>>> = {
  * gone.
  */
 export function withoutResults(thrown: unknown): unknown {
-  if (!(thrown instanceof FanfoldError) || thrown.code === "JOB_CANCELLED") return thrown;
+  if (!(thrown instanceof FanfoldError) || thrown.code === "JOB_CANCELLED" || thrown.code === "CHECK_FAILED")
+    return thrown;
   // Leave the error of a sink's initial check unchanged: no task has run yet, so no results were lost.
   if (/\bcheck of sink "/.test(thrown.message)) return thrown;
   const report = thrown.toReport();
