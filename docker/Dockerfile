@@ -7,6 +7,7 @@ COPY . .
 RUN npm pack && npm install --global --prefix /app --omit=peer ./fanfold-*.tgz @aws-sdk/credential-providers@3 @azure/identity@4 google-auth-library@10
 
 FROM node:24-bookworm-slim
+RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 # The image's own unprivileged user; the folders it writes to exist beforehand, so that volumes get its rights.
 RUN install -d -o node -g node /var/lib/fanfold /certs /data /roles/coordinator /roles/worker /roles/client
 COPY --from=build --chown=root:root /app /app
@@ -17,5 +18,6 @@ ENV NODE_ENV=production
 EXPOSE 7101 7200
 # A daemon records its address in its data folder. FANFOLD_HEALTH_URL overrides that.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=10s --retries=3 CMD ["fanfold", "health", "--data-dir", "/var/lib/fanfold"]
-ENTRYPOINT ["fanfold"]
+# Process 1 inherits the programs that tasks leave behind, and Node would never reap them. -s allows `docker run --init` too.
+ENTRYPOINT ["tini", "-s", "--", "fanfold"]
 CMD ["--help"]

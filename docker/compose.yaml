@@ -5,7 +5,6 @@
 # The page is on https://localhost:7101 (its token: docker compose … run --rm client token create --role client).
 x-node: &node
   image: fanfold
-  init: true
   restart: unless-stopped
   depends_on:
     role-certs:

@@ -1,4 +1,4 @@
-/** A real Kubernetes API server with its etcd, on loopback. It validates and stores objects; no controller or kubelet runs them. */
+/** A real Kubernetes API server with its etcd, on loopback. It validates and stores objects; no kubelet runs them. */
 import { type ChildProcess, type SpawnSyncReturns, spawn, spawnSync } from "node:child_process";
 import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -9,7 +9,9 @@ import { setTimeout as pause } from "node:timers/promises";
 import { freePorts } from "../../scripts/free-ports.js";
 import { isInstalled } from "../programs.js";
 
-export const hasApiServer: boolean = ["etcd", "kube-apiserver", "kubectl"].every(isInstalled);
+export const hasApiServer: boolean = ["etcd", "kube-apiserver", "kube-controller-manager", "kubectl"].every(
+  isInstalled,
+);
 
 export class ApiServer {
   readonly #dir = mkdtempSync(join(tmpdir(), "fanfold-kubernetes-"));
@@ -52,6 +54,16 @@ export class ApiServer {
           `the API server did not start: ${readFileSync(this.#at("log"), "utf8").slice(-4_000)}`,
         );
     }
+  }
+
+  /** Starts the controller that creates and replaces the pods of StatefulSets. */
+  startStatefulSets(): void {
+    this.#spawn("kube-controller-manager", {
+      kubeconfig: this.#at("kubeconfig"),
+      controllers: "statefulset",
+      "leader-elect": false,
+      "secure-port": 0,
+    });
   }
 
   /** Runs a client against this server, never against the cluster of whoever runs the tests. */

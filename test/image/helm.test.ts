@@ -13,7 +13,8 @@ import { ApiServer, hasApiServer } from "./api-server.js";
 
 const hasHelm = isInstalled("helm");
 if (!hasHelm) notTested("the Helm chart: helm is not installed");
-else if (!hasApiServer) notTested("installing the Helm chart: it needs etcd, kube-apiserver and kubectl");
+else if (!hasApiServer)
+  notTested("installing the Helm chart: it needs etcd, kube-apiserver, kube-controller-manager and kubectl");
 
 const docker = fileURLToPath(new URL("../../docker/", import.meta.url));
 const chart = join(docker, "helm", "fanfold");
@@ -35,7 +36,18 @@ const cloudValues = [
 const volumeValues =
   "workers.scratch=1.5T,workers.scratchVolume.enabled=true,workers.scratchVolume.storageClass=fast";
 
+const unattendedValues = [
+  "notifySecret=hook",
+  "notifyFormat=discord",
+  "notifyWarnings=true",
+  "protectJobs=true",
+  "history=500",
+]
+  .map((value) => `coordinators.${value}`)
+  .join();
+
 const variants = [
+  { name: "notifications and no workers", release: "idle", values: `${unattendedValues},workers.replicas=0` },
   { name: "the defaults", release: "fanfold", values: "" },
   {
     name: "five coordinators, autoscaling and the longest name",
@@ -115,6 +127,31 @@ describe.skipIf(!hasHelm)("the chart, rendered by Helm", () => {
     expect(template.spec.securityContext.runAsNonRoot).toBe(true);
     const together = rendered("coordinators.yaml", "coordinators.separateHosts=false");
     expect(kind(together, "StatefulSet").spec.template.spec).not.toHaveProperty("affinity");
+  });
+
+  it("sets notifications, protection and history", () => {
+    const container = (values: string): Kubernetes =>
+      containerOf(kind(rendered("coordinators.yaml", values), "StatefulSet"));
+    const { args, env } = container(unattendedValues);
+    expect(args.slice(-4)).toEqual([
+      "--notify-format=discord",
+      "--notify-warnings",
+      "--protect-jobs",
+      "--history=500",
+    ]);
+    const name = "FANFOLD_COORDINATOR_NOTIFY_URL";
+    expect(env).toContainEqual({ name, valueFrom: { secretKeyRef: { name: "hook", key: "url" } } });
+    const value = "https://chat.example/a?b#c";
+    expect(container(`coordinators.notifyUrl=${value}`).env).toContainEqual({ name, value });
+    checkArguments(args);
+  });
+
+  it("scales down to no workers", () => {
+    const objects = rendered(
+      "workers.yaml",
+      "workers.autoscaling.enabled=true,workers.autoscaling.minReplicas=0",
+    );
+    expect(kind(objects, "HorizontalPodAutoscaler").spec.minReplicas).toBe(0);
   });
 
   it("lets workers drain, and grows by the slots that jobs want", () => {
@@ -226,6 +263,11 @@ describe.skipIf(!hasHelm)("the chart, rendered by Helm", () => {
   it.each([
     ["coordinators.replicas=2", /replicas.*must be one of/],
     ["coordinators.replicas=0", /replicas.*must be one of/],
+    ["coordinators.notifyUrl=https://chat.example,coordinators.notifySecret=hook", /only one of/],
+    [
+      "workers.autoscaling.enabled=true,workers.autoscaling.minReplicas=0,workers.autoscaling.metric=fanfold_tasks_pending",
+      /needs the metric/,
+    ],
     ["workers.slots=0", /slots/],
     ["workers.replica=8", /additional propert.*replica/i],
   ])("refuses %s", (values, message) => {
@@ -304,6 +346,43 @@ describe.skipIf(!hasHelm || !hasApiServer)("the chart, on a real API server", ()
     expect(refused.stderr).toContain("This cluster has 5 coordinators");
     succeed("helm", upgrade("coordinators.replicas=1,coordinators.removedDownTo=1"));
     expect(specs()[0].replicas).toBe(1);
+  });
+
+  it("replaces all coordinators across a change of protocol, although the last old one is not ready", async () => {
+    /** Reports each pod's readiness as `cluster/upgrade.test.ts` finds it in real processes. Returns the images. */
+    const probe = (): string[] => {
+      const { items } = JSON.parse(
+        succeed("kubectl", ["get", "pods", "--selector", "app=rolled", "--output", "json"]),
+      );
+      const images: string[] = items.map((pod: Kubernetes) => pod.spec.containers[0].image);
+      for (const { metadata, spec } of items) {
+        const [{ image, readinessProbe }] = spec.containers;
+        const mayWait =
+          image === "fanfold:new" && readinessProbe.exec.command.at(-1).endsWith("/readyz?rollout");
+        const isReady = mayWait || images.filter((each) => each === image).length >= 2;
+        const status = {
+          phase: "Running",
+          conditions: [{ type: "Ready", status: isReady ? "True" : "False" }],
+        };
+        // The uid makes the patch fail if the pod has been replaced meanwhile.
+        const patch = JSON.stringify({ metadata: { uid: metadata.uid }, status });
+        server.run("kubectl", [
+          "patch",
+          "pod",
+          metadata.name,
+          "--subresource=status",
+          "--patch",
+          patch,
+          ...namespace,
+        ]);
+      }
+      return images;
+    };
+    server.startStatefulSets();
+    for (const tag of ["old", "new"]) {
+      succeed("helm", ["upgrade", "--install", "rolled", chart, "--set", `image.tag=${tag}`]);
+      await expect.poll(probe, { timeout: 60_000, interval: 250 }).toEqual(Array(3).fill(`fanfold:${tag}`));
+    }
   });
 });
 

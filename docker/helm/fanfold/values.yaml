@@ -31,6 +31,19 @@ coordinators:
     limits: { memory: 2Gi }
   nodeSelector: {}
   tolerations: []
+  # Where failures are posted. If the URL contains a key, name a Secret that has it as `url` instead.
+  notifyUrl: ""
+  notifySecret: ""
+  # As --notify-format and --notify-warnings.
+  notifyFormat: ""
+  notifyWarnings: false
+  # Lets clients cancel, pause and resume only their own jobs.
+  protectJobs: false
+  # The number of finished jobs to remember. 0: the default.
+  history: 0
+  # Further variables, as in a container's spec, and options of fanfold coordinator.
+  env: []
+  extraArgs: []
 
 workers:
   replicas: 4
@@ -64,6 +77,7 @@ workers:
   affinity: {}
   autoscaling:
     enabled: false
+    # 0 needs Kubernetes' feature gate HPAScaleToZero, and the metric fanfold_slots_wanted.
     minReplicas: 2
     maxReplicas: 40
     # fanfold_slots_wanted gives each running or runnable task a slot. fanfold_tasks_pending gives each worker pendingTasksPerWorker.

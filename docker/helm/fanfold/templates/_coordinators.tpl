@@ -30,6 +30,9 @@
 {{- if gt (len .Release.Name) 40 -}}
 {{- fail "The release name can have at most 40 characters." -}}
 {{- end -}}
+{{- if and .Values.coordinators.notifyUrl .Values.coordinators.notifySecret -}}
+{{- fail "Set only one of coordinators.notifyUrl and coordinators.notifySecret." -}}
+{{- end -}}
 {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-coordinator" .Release.Name) -}}
 {{- if $installed -}}
 {{- /* Not spec.replicas, which is 0 while somebody has stopped the cluster with kubectl scale. */ -}}

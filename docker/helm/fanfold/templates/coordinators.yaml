@@ -74,6 +74,21 @@ spec:
             - --tls-key=/door/tls-key.pem
             - --advertise=$(POD_NAME).{{ .Release.Name }}-coordinators.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:7101
             - --initial-peers=$(PEERS)
+{{- with .Values.coordinators.notifyFormat }}
+            - --notify-format={{ . }}
+{{- end }}
+{{- if .Values.coordinators.notifyWarnings }}
+            - --notify-warnings
+{{- end }}
+{{- if .Values.coordinators.protectJobs }}
+            - --protect-jobs
+{{- end }}
+{{- with .Values.coordinators.history }}
+            - --history={{ . }}
+{{- end }}
+{{- range .Values.coordinators.extraArgs }}
+            - {{ toJson . }}
+{{- end }}
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
@@ -81,6 +96,16 @@ spec:
               value: {{ include "fanfold.peers" . | quote }}
             - { name: FANFOLD_HEALTH_URL, value: "https://127.0.0.1:7101/healthz" }
             - { name: FANFOLD_TLS_CA, value: /door/ca.pem }
+{{- with .Values.coordinators.notifyUrl }}
+            - { name: FANFOLD_COORDINATOR_NOTIFY_URL, value: {{ toJson . }} }
+{{- end }}
+{{- with .Values.coordinators.notifySecret }}
+            - name: FANFOLD_COORDINATOR_NOTIFY_URL
+              valueFrom: { secretKeyRef: { name: {{ toJson . }}, key: url } }
+{{- end }}
+{{- range .Values.coordinators.env }}
+            - {{ toJson . }}
+{{- end }}
           ports:
             - { name: fanfold, containerPort: 7101 }
           livenessProbe:
@@ -88,8 +113,9 @@ spec:
             initialDelaySeconds: 10
             periodSeconds: 10
             timeoutSeconds: 5
+          # The first pod with a new protocol has no leader until the next one is replaced, so it must count as ready.
           readinessProbe:
-            exec: { command: [fanfold, health, "https://127.0.0.1:7101/readyz"] }
+            exec: { command: [fanfold, health, "https://127.0.0.1:7101/readyz?rollout"] }
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {{ toJson .Values.coordinators.resources }}

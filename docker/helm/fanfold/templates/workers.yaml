@@ -143,6 +143,9 @@ spec:
       external:
         metric:
 {{- if eq (default "" .Values.workers.autoscaling.metric) "fanfold_tasks_pending" }}
+{{- if not .Values.workers.autoscaling.minReplicas }}
+{{- fail "minReplicas=0 needs the metric fanfold_slots_wanted: without a worker, a new job has no pending tasks." }}
+{{- end }}
           name: fanfold_tasks_pending
         target: { type: AverageValue, averageValue: "{{ .Values.workers.autoscaling.pendingTasksPerWorker }}" }
 {{- else }}
