@@ -21,6 +21,7 @@ export interface Reason {
     | "listingInputs"
     | "paused"
     | "publishing"
+    | "outputLocked"
     | "waitsForStage"
     | "preparing"
     | "noFreeSlot"
@@ -79,6 +80,7 @@ export function jobReasons(sources: ReasonSources): Reason[] {
   }
   if (job === undefined) return [];
   return [
+    ...locks(job),
     ...holdUps(job, sources),
     ...setbacks(job, sources),
     ...quarantines(job, sources),
@@ -86,6 +88,12 @@ export function jobReasons(sources: ReasonSources): Reason[] {
     ...skews(job),
     ...warnings(job, cluster),
   ];
+}
+
+function locks({ awaitedLock }: JobSummary): Reason[] {
+  if (awaitedLock === undefined) return [];
+  const text = `waiting for job ${awaitedLock.heldBy}, which holds the lock on ${awaitedLock.out}; if that job is silent for a minute, this one takes over`;
+  return [{ code: "outputLocked", text }];
 }
 
 function waits({ stages }: JobSummary): Reason[] {

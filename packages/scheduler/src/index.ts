@@ -22,6 +22,7 @@ export type { Quarantine } from "./messages/quarantine.js";
 export type {
   AttemptProgress,
   AttemptReport,
+  LockWait,
   Reach,
   RunningAttempt,
   SchedulerInput,

@@ -36,6 +36,7 @@ export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./outp
 export { recordsFileOf } from "./output/published-names.js";
 export { checkSingleFile, publishSingleFile } from "./output/single-file.js";
 export { withEarlierForms } from "./output/updates/earlier-forms.js";
+export { currentLockWaits } from "./output/updates/output-lock.js";
 export { firstRows } from "./survey/first-rows.js";
 export { guessReader, type SkipLimits } from "./survey/guess-reader.js";
 export { keyOf, literal, nestingCalls, readerLines } from "./survey/reader-code.js";

@@ -24,8 +24,8 @@ export function schedulerInputOf(
 ): SchedulerInput | undefined {
   switch (message.type) {
     case "heartbeat": {
-      const { progress, problem } = message;
-      return { type: "heartbeat", workerId, progress, problem };
+      const { progress, problem, isDiskFull, lockWaits } = message;
+      return { type: "heartbeat", workerId, progress, problem, isDiskFull, lockWaits };
     }
     case "attemptReported":
     case "callsRequested":

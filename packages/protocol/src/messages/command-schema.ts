@@ -103,6 +103,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
   }),
   jobCancelRequested: s.record<Kind<"jobCancelRequested">>({
     type: s.literal("jobCancelRequested"),
+    evictedFrom: s.optional(s.text),
     by,
     jobId,
     atMs,

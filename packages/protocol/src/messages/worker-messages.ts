@@ -11,6 +11,7 @@ import type {
   CheckStorage,
   CopyOutputs,
   ListInputs,
+  LockWait,
   ManifestSummary,
   OutputCopy,
   PublicationStep,
@@ -77,6 +78,8 @@ export type WorkerToCoordinator =
       readonly load?: HostLoad;
       /** Why the worker cannot run tasks, such as a full disk. */
       readonly problem?: string;
+      readonly isDiskFull?: boolean;
+      readonly lockWaits?: readonly LockWait[];
       /** The worker's clock, in milliseconds since 1970. */
       readonly clockMs?: number;
     }
@@ -258,6 +261,8 @@ export const workerToCoordinator: s.SchemaOf<WorkerToCoordinator> = s.variant<Wo
     progress: s.list(attemptProgress),
     load: s.optional(hostLoad),
     problem: s.optional(s.text),
+    isDiskFull: s.optional(s.flag),
+    lockWaits: s.optional(s.list(s.record<LockWait>({ jobId: s.name, out: s.text, heldBy: s.text }))),
     clockMs: s.optional(s.amount),
   }),
   s.record<FromWorker<"attemptReported">>({ type: s.literal("attemptReported"), report: s.attemptReport }),

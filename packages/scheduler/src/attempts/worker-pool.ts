@@ -2,7 +2,7 @@
 
 import { HashRing } from "@fanfold/placement";
 import { formatAttemptId } from "../attempt-id.js";
-import type { Reach, WorkerInfo } from "../messages/scheduler-input.js";
+import type { LockWait, Reach, WorkerInfo } from "../messages/scheduler-input.js";
 import type { AttemptRun, StageRun } from "./job-run.js";
 import type { HashRange, Taker } from "./pending-tasks.js";
 
@@ -32,6 +32,8 @@ export class PoolWorker implements Taker {
   isQuarantined = false;
   /** The worker has been told that it may leave. */
   isReleased = false;
+  /** The publications that waited for a lock at the worker's last heartbeat. */
+  lockWaits: readonly LockWait[] = [];
   /**
    * Attempts that may still fetch outputs from this draining worker, although other workers now hold them.
    * The value is the time until which the worker stays for that attempt.

@@ -1,9 +1,10 @@
 /**
  * Manages failed jobs that keep their results for a resume (`table/resume-rules.ts`). It releases them when
- * their time is over, and forgets old finished jobs.
+ * their time is over or a disk is full, and forgets old finished jobs.
  */
 import { JobRun } from "../attempts/job-run.js";
 import type { Outbox } from "../messages/outbox.js";
+import type { JobRecord } from "../table/job-record.js";
 import { keepMsOf } from "../table/job-spec.js";
 import type { JobTable } from "../table/job-table.js";
 
@@ -25,6 +26,8 @@ export class KeptJobs {
    * draining workers hand over the job's map outputs.
    */
   readonly #idleRuns: Map<string, JobRun> = new Map();
+  /** Jobs whose eviction is proposed and not yet decided. */
+  readonly #evicting: Set<string> = new Set();
   #checkedMs = 0;
 
   constructor(table: JobTable, outbox: Outbox) {
@@ -66,14 +69,25 @@ export class KeptJobs {
   resume(jobId: string, isRecovering: boolean): JobRun {
     const run = new JobRun(this.#table.job(jobId)!, isRecovering, this.#before.get(jobId));
     this.#before.delete(jobId);
+    this.#evicting.delete(jobId);
     this.#idleRuns.delete(jobId);
     return run;
   }
 
   forget(jobId: string): void {
     this.#discarding.delete(jobId);
+    this.#evicting.delete(jobId);
     this.#idleRuns.delete(jobId);
     this.#before.delete(jobId);
+  }
+
+  /** Proposes to release the jobs with results on a worker whose disk is full. */
+  evictFrom(workerId: string, atMs: number): void {
+    for (const job of this.#table.keptJobs()) {
+      if (this.#evicting.has(job.id) || !job.workers.includes(workerId) || !isEvictable(job)) continue;
+      this.#evicting.add(job.id);
+      this.#outbox.propose({ type: "jobCancelRequested", jobId: job.id, atMs, evictedFrom: workerId });
+    }
   }
 
   /**
@@ -93,4 +107,15 @@ export class KeptJobs {
       this.#outbox.propose({ type: "jobDiscarded", jobId, atMs: nowMs });
     }
   }
+}
+
+/**
+ * Whether a job has map outputs, and running it again costs only time. A decided commit can only be completed by a
+ * resume, and the calls of an async step may have been paid for.
+ */
+function isEvictable({ committedMs, stages }: JobRecord): boolean {
+  const hasCalled = stages.some(({ stage, startedMs }) => stage.makesCalls && startedMs !== null);
+  return (
+    committedMs === null && !hasCalled && stages.some(({ feedsShuffle, done }) => feedsShuffle && done > 0)
+  );
 }

@@ -107,7 +107,10 @@ export class Scheduler {
       const heldUp = run.stages[id] && holdUpOf(run, run.stages[id], this.#leader.pool);
       return heldUp === undefined ? shown : { ...shown, heldUp };
     });
-    return { ...summary, stages, slotsWanted: slotsWantedBy(run, this.#leader.pool) };
+    const workers = summary.state === "committing" ? [...this.#leader.pool.all()] : [];
+    const wait = workers.flatMap(({ lockWaits }) => lockWaits).find((each) => each.jobId === jobId);
+    const lock = wait && { awaitedLock: { out: wait.out, heldBy: wait.heldBy } };
+    return { ...summary, stages, slotsWanted: slotsWantedBy(run, this.#leader.pool), ...lock };
   }
 
   /** Returns the connected workers and the leader's view of them. */

@@ -152,8 +152,11 @@ export class WorkerEvents {
     }
   }
 
-  heartbeat({ workerId, progress, problem }: Input<"heartbeat">): void {
-    if (this.#leader.pool.get(workerId) === undefined) return;
+  heartbeat({ workerId, progress, problem, isDiskFull, lockWaits = [] }: Input<"heartbeat">): void {
+    const worker = this.#leader.pool.get(workerId);
+    if (worker === undefined) return;
+    worker.lockWaits = lockWaits;
+    if (isDiskFull) this.#leader.keptJobs.evictFrom(workerId, this.#leader.nowMs);
     this.#leader.health.noteProblem(workerId, problem, this.#leader.nowMs);
     for (const { attempt: id, metrics } of progress) {
       const run = this.#leader.runs.get(id.jobId);
@@ -204,6 +207,9 @@ export class WorkerEvents {
       this.#leader.batch.addFailure({ attempt: id, workerId, kind: "fetchFailed", error, missing: counted });
     } else {
       const error = withInputSize(report.error, attempt.job.job);
+      // Heartbeats may never show the full disk, because a failed attempt's files are removed at once.
+      if (error.code === "DISK_FULL" && error.details?.["use"] !== "output")
+        this.#leader.keptJobs.evictFrom(workerId, this.#leader.nowMs);
       this.#leader.batch.addFailure({ attempt: id, workerId, kind: report.type, error });
     }
   }

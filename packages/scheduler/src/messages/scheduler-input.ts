@@ -34,6 +34,8 @@ export type SchedulerInput =
       readonly progress: readonly AttemptProgress[];
       /** Why the worker cannot run tasks. */
       readonly problem?: string | undefined;
+      readonly isDiskFull?: boolean | undefined;
+      readonly lockWaits?: readonly LockWait[] | undefined;
     }
   /** An attempt of an async step asks for a share of the step's limits. The answer is `leaseCalls`. */
   | {
@@ -209,3 +211,10 @@ export type AttemptReport =
     }
   /** The worker stopped the attempt, because it is draining or was told to. */
   | { readonly type: "stopped"; readonly attempt: AttemptId };
+
+/** A job whose publication waits, because the job `heldBy` has the lock on the output `out`. */
+export interface LockWait {
+  readonly jobId: string;
+  readonly out: string;
+  readonly heldBy: string;
+}

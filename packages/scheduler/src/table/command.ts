@@ -151,6 +151,8 @@ export interface JobChange extends Pick<JobSpec, "bundle" | "parts" | "secrets" 
 /** Ends the job unless its commit is decided. A failed job loses the results that it has kept. */
 export interface JobCancelRequested extends JobRequest {
   readonly type: "jobCancelRequested";
+  /** The worker whose full disk is the reason. The command is then ignored if the job has been resumed meanwhile. */
+  readonly evictedFrom?: string;
 }
 
 /** Logs that all tasks are done. No more tasks run, and the output folders and sinks are asked to prepare their commits. */

@@ -199,7 +199,11 @@ export class JobRecord {
   }
 
   /** Releases the results that a failed job has kept. */
-  release(events: TableEvent[]): void {
+  release(events: TableEvent[], evictedFrom?: string): void {
+    if (evictedFrom !== undefined)
+      this.warn(
+        `The job cannot be resumed: its results were deleted because the disk of worker ${evictedFrom} was full.`,
+      );
     this.isKept = false;
     this.#forgetTasks();
     events.push({ type: "jobReleased", jobId: this.id, out: this.spec.out });

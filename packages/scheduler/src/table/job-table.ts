@@ -348,7 +348,7 @@ export class JobTable {
    * can move to other workers.
    */
   #applyToKept(job: JobRecord, command: JobCommand, events: TableEvent[]): void {
-    if (command.type === "jobCancelRequested") job.release(events);
+    if (command.type === "jobCancelRequested") job.release(events, command.evictedFrom);
     if (command.type === "outputsCopied") addCopies(job, command, events);
     if (command.type !== "jobResumed") return;
     const error = this.#resumeRefusal(job, command);

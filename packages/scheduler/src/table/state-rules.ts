@@ -87,7 +87,7 @@ function nextState(job: JobRecord, command: StateCommand): JobState | undefined 
     case "jobResumed":
       return state === "paused" ? (job.isPlanned ? "running" : "pending") : undefined;
     case "jobCancelRequested":
-      return state === "committing" ? undefined : "cancelled";
+      return state === "committing" || command.evictedFrom !== undefined ? undefined : "cancelled";
     case "jobPrepareBegan":
       return state === "running" && job.areSinksDone ? "preparing" : undefined;
     case "jobCommitDecided":

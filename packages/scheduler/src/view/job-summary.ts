@@ -27,6 +27,8 @@ export interface JobSummary {
   readonly stages: readonly StageSummary[];
   /** The slots that the job could use now: its running tasks and those that could start. Absent once it has ended. */
   readonly slotsWanted?: number;
+  /** Set while the job waits to publish, because the job `heldBy` has the lock on the output `out`. */
+  readonly awaitedLock?: { readonly out: string; readonly heldBy: string };
   /** The job's counters. Only the winning attempt of each task counts. */
   readonly counters: Readonly<Record<string, number>>;
   /** Bad records that winning attempts have skipped. */

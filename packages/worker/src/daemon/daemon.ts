@@ -1,5 +1,6 @@
 import { protocolVersion, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
 import type { RunningAttempt } from "@fanfold/scheduler";
+import { currentLockWaits } from "@fanfold/tables";
 import { type Cancel, type FolderLock, type Surroundings, systemSurroundings } from "@fanfold/transport";
 import { JobFolders } from "../job-folders.js";
 import { startExecutorProcess } from "../pool/executor-process.js";
@@ -12,7 +13,7 @@ import { AttemptRunner } from "./attempt-runner.js";
 import * as states from "./attempt-states.js";
 import { BundleCache, cacheSweepMs } from "./bundle-cache.js";
 import { CoordinatorLink, type Welcome } from "./coordinator-link.js";
-import type { DiskState } from "./disk-watch.js";
+import { type DiskState, fullDiskProblem } from "./disk-watch.js";
 import { Drain, drainTimeoutMsDefault } from "./drain.js";
 import { currentHostId } from "./host-id.js";
 import { JobCode, needsTls } from "./job-code.js";
@@ -230,11 +231,13 @@ export class WorkerDaemon {
     this.#snapshot.tick();
     const [progress, clockMs] = [states.progressOf(this.#attempts.live), this.#surroundings.clock.nowMs()];
     const problem = this.#disk?.problem;
+    const lockWaits = currentLockWaits();
     return {
       type: "heartbeat",
       progress,
       clockMs,
-      ...(problem !== undefined && { problem }),
+      ...(problem !== undefined && { problem, isDiskFull: problem === fullDiskProblem }),
+      ...(lockWaits.length > 0 && { lockWaits }),
       ...this.#hostLoad(this.#attempts.pool.pids),
     };
   }

@@ -86,9 +86,9 @@ export class DiskWatch implements DiskState {
       await writeFile(path, "test").finally(() => rm(path, { force: true }).catch(() => undefined));
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      return code === "ENOSPC" ? fullText : `its data folder cannot be written (${code})`;
+      return code === "ENOSPC" ? fullDiskProblem : `its data folder cannot be written (${code})`;
     }
-    return disk !== undefined && disk.freeBytes < freeBytesMin ? fullText : undefined;
+    return disk !== undefined && disk.freeBytes < freeBytesMin ? fullDiskProblem : undefined;
   }
 }
 
@@ -111,4 +111,4 @@ function bytesOf(blocks: number, blockBytes: number): number {
   return Math.min(blocks * blockBytes, Number.MAX_SAFE_INTEGER);
 }
 
-const fullText = "the disk of its data folder is full";
+export const fullDiskProblem = "the disk of its data folder is full";

@@ -31,6 +31,19 @@ export interface Holder {
 
 type Held = Holder & { readonly note: Note };
 
+interface Wait {
+  readonly jobId: string;
+  readonly out: string;
+  readonly heldBy: string;
+}
+
+const waits = new Map<OutputLock, Wait>();
+
+/** Returns the jobs of this process that wait for another job's lock. */
+export function currentLockWaits(): Wait[] {
+  return [...waits.values()];
+}
+
 export async function lockHolder({ lock }: OutputSite): Promise<Held | undefined> {
   const note = await lock.read();
   if (note === undefined) return undefined;
@@ -92,7 +105,11 @@ export class OutputLock {
    * Waits until no other live job holds the lock. Returns the remaining holder, if any: this job, or a job
    * that has been discarded.
    */
-  async waitForTurn(): Promise<Held | undefined> {
+  waitForTurn(): Promise<Held | undefined> {
+    return this.#poll().finally(() => waits.delete(this));
+  }
+
+  async #poll(): Promise<Held | undefined> {
     let seen: { readonly version: string; readonly polls: number } | undefined;
     for (;;) {
       const held = await lockHolder(this.#site);
@@ -114,6 +131,7 @@ export class OutputLock {
         this.#warn?.(
           `job ${held.jobId} holds the lock on ${this.#site.out}, but is not responding; this job takes over if that lasts for a minute`,
         );
+      waits.set(this, { jobId: this.#jobId, out: this.#site.out, heldBy: held.jobId });
       await sleep(pollMs);
     }
   }
