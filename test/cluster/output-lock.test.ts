@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { fanfold, outputLines, startCoordinator, startWorker, tempFolder } from "./fanfold-process.js";
 
-it("why names the job that holds the lock on the output, for as long as it does", async () => {
+it("why names the job that holds the lock on the output", async () => {
   const cwd = tempFolder();
   const { url } = await startCoordinator(join(cwd, "c"));
   await startWorker("w", url, join(cwd, "w"), ["--slots", "1"]);

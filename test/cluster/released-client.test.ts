@@ -4,8 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { freePort } from "../../scripts/free-ports.js";
-import { type } from "../npm.js";
-import { builtRelease } from "../released/built-release.js";
+import { installRelease } from "../released/built-release.js";
 import {
   FanfoldProcess,
   fanfold,
@@ -44,16 +43,14 @@ const submit = ["submit", "job.ts", "--input", "sales=sales.csv", "--input", "sh
 describe("the release 0.4.0", () => {
   beforeAll(() => {
     home = mkdtempSync(join(tmpdir(), "fanfold-released-"));
-    type(`npm pack --ignore-scripts --pack-destination ${home}`, builtRelease("2f100220"));
+    installRelease("2f100220", home);
     const files = {
-      "package.json": "{}",
       "job.ts": job,
       "program.mjs": program,
       "sales.csv": "shop\na\nb\na\n",
       "shops.csv": "shop,city\na,Ulm\nb,Bonn\n",
     };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(home, name), text);
-    type("npm install --omit=peer ./fanfold-0.4.0.tgz", home);
   }, 900_000);
 
   afterAll(() => rmSync(home, { recursive: true, force: true }));

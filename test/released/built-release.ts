@@ -22,3 +22,10 @@ export function builtRelease(commit: string): string {
   type(`flock "${dir}.lock" sh -c '[ -e "$0/.built" ] || { ${build}; }' "${dir}"`, root);
   return dir;
 }
+
+/** Packs the commit, and installs it in a new project in `dir`. Returns the path of its command. */
+export function installRelease(commit: string, dir: string): string {
+  type(`npm pack --ignore-scripts --pack-destination ${dir}`, builtRelease(commit));
+  type("echo {} >package.json && npm install --omit=peer ./fanfold-*.tgz", dir);
+  return join(dir, "node_modules/.bin/fanfold");
+}

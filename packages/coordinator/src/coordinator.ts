@@ -461,6 +461,7 @@ export class Coordinator implements CommandLogEvents {
         return job === undefined ? undefined : describeJob(job);
       },
       describeCluster: () => this.#view(),
+      awaitsUpgrade: () => this.#network?.awaitsUpgrade ?? false,
       describeWorkers: () => this.#engine?.describeWorkers() ?? [],
       request: (verb, jobId, caller) => this.#clients.request(verb, jobId, caller),
       schedules: (request, caller) => this.#clients.schedules(request, caller),

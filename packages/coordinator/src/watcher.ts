@@ -71,6 +71,8 @@ export interface CoordinatorInside {
   /** Returns all schedules, or the named one with its runs. @throws `SCHEDULE_UNKNOWN` */
   describeSchedules(name?: string): readonly ScheduleSummary[];
   describeCluster(): ClusterSummary;
+  /** Whether this replica can only get a leader after further peers have been upgraded. */
+  awaitsUpgrade(): boolean;
   /** Returns the log lines of a job, sorted by time. */
   jobLog(jobId: string): readonly JobLogEntry[];
   /** Returns the scheduler's view of its workers; empty if this replica does not lead. */

@@ -1,11 +1,17 @@
 /** Folders that other builds wrote: read where that is possible, refused by code where it is not. */
-import { type DurableState, MemoryStorage, type Message, messageShape } from "@fanfold/paxos";
+import {
+  type DurableRecord,
+  type DurableState,
+  MemoryStorage,
+  type Message,
+  messageShape,
+} from "@fanfold/paxos";
 import { encodeCommand, encodePlain } from "@fanfold/protocol";
 import { type Command, JobTable, tableFormat, tableFormatsRead } from "@fanfold/scheduler";
 import type { Clock } from "@fanfold/transport";
 import { describe, expect, it } from "vitest";
 import { encodeFrame } from "../src/disk/log-frame.js";
-import { segmentName } from "../src/disk/log-segment.js";
+import { firstSequenceOf, readSegment, segmentName } from "../src/disk/log-segment.js";
 import { ReplicaStorage } from "../src/disk/replica-storage.js";
 import { encodeStored } from "../src/disk/stored-record.js";
 import { checkStoredTable } from "../src/disk/stored-table.js";
@@ -62,10 +68,13 @@ async function folderOf({ magic = "FFPAXOS2", facts = factsOf2, records = record
   return disk;
 }
 
-async function open(disk: SimulatedDisk): Promise<{ storage: ReplicaStorage; stored: DurableState }> {
+async function open(
+  disk: SimulatedDisk,
+  segmentBytesMax = 1e6,
+): Promise<{ storage: ReplicaStorage; stored: DurableState }> {
   const opened = await ReplicaStorage.open(
     "replica",
-    { replica: "a", checkStored: checkStoredTable },
+    { replica: "a", checkStored: checkStoredTable, segmentBytesMax },
     {
       files: disk.mount(),
       random: () => 5,
@@ -122,6 +131,36 @@ describe("a log of format 2", () => {
       expect(isMessage(message), JSON.stringify(message)).toBe(true);
       expect(decodeMessage(encodeMessage(message))).toMatchObject({ type: message.type });
     }
+  });
+});
+
+describe("a log of an older table format", () => {
+  const slot = { ballot, entry: { type: "reign", ballot } } as const;
+  const state = encodePlain(new JobTable().toSnapshot());
+  const snapshot = { index: 3, members: ["a"], reign: ballot, sessions: [], state };
+  const formatsOn = (disk: SimulatedDisk): number[] =>
+    [...disk.contents()].flatMap(([name, bytes]) => {
+      const first = firstSequenceOf(name);
+      return first === undefined ? [] : [readSegment(name, first, Buffer.from(bytes)).tableFormat];
+    });
+
+  it.each<DurableRecord>([
+    { type: "accepted", index: 3, slot },
+    { type: "learned", first: 3, slots: [slot] },
+    { type: "snapshot", snapshot },
+  ])("keeps it, also in new segments, until a record of type $type", async (converting) => {
+    const older = tableFormat - 1;
+    const disk = await folderOf({ magic: "FFPAXOS3", facts: { ...factsOf2, tableFormat: older, writes: 0 } });
+    const store = async (record: DurableRecord, segmentBytesMax?: number): Promise<void> => {
+      const { storage } = await open(disk, segmentBytesMax);
+      await new Promise<void>((done) => storage.append([record], done));
+      await storage.close();
+    };
+    await store({ type: "promised", ballot: { ...ballot, round: 2 } }, 1);
+    expect(formatsOn(disk)).toEqual([older, older]);
+    await store(converting);
+    expect(formatsOn(disk)).toEqual([older, older, tableFormat]);
+    expect((await open(disk)).stored.promised.round).toBe(2);
   });
 });
 

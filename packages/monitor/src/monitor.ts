@@ -136,7 +136,8 @@ export class Monitor implements CoordinatorWatcher {
         replicas: () => this.#replicas(),
         leaderUrl: () => this.#leaderUrl(),
         confirm: () => inside.confirm(),
-        isReady: () => inside.describeCluster().leader !== null,
+        isReady: (isForRollout) =>
+          inside.describeCluster().leader !== null || (isForRollout && inside.awaitsUpgrade()),
         metricsText: () => this.#metricsText(),
         log: () => this.#options.lines?.view() ?? { entries: [] },
         workerUrl: (workerId) => this.#workers.urlOf(workerId),

@@ -8,14 +8,7 @@
  */
 import { FanfoldError } from "@fanfold/job";
 import { tableFormat } from "@fanfold/scheduler";
-import {
-  formatUnsupported,
-  knownRecords,
-  logFormat,
-  logFormatOf,
-  logFormatsRead,
-  logMagic,
-} from "./log-format.js";
+import { formatUnsupported, knownRecords, logFormatOf, logFormatsRead, logMagic } from "./log-format.js";
 import { encodeFrame, frameAt, hasLaterFrame } from "./log-frame.js";
 import { decodeStored, encodeStored, type ReplicaFacts, type StoredRecord } from "./stored-record.js";
 
@@ -115,13 +108,6 @@ function decodeFrame(name: string, payload: Uint8Array): unknown {
     const has = `values that Node ${process.versions.node} cannot read (${(cause as Error).message})`;
     throw formatUnsupported(name, "the replica's log", { has, reads: logFormatsRead });
   }
-}
-
-/**
- * Whether a segment has the current formats, so that the log can append to it. A segment never mixes formats.
- */
-export function isOfPresentFormat(segment: Segment): boolean {
-  return segment.format === logFormat && segment.tableFormat === tableFormat;
 }
 
 /** Returns the error for a corrupt log file. */

@@ -174,6 +174,11 @@ export class ReplicaStorage implements PaxosStorage {
     return this.#facts.owner.cluster;
   }
 
+  /** Whether the log is still in the table format of the older build that wrote it. */
+  get hasOlderFormat(): boolean {
+    return this.#log.hasOlderFormat;
+  }
+
   /** Notes once which cluster this storage belongs to. It is durable with the next record at the latest. */
   nameCluster(cluster: string): void {
     if (this.#facts.owner.cluster === null) this.#enqueue({ type: "name", cluster });

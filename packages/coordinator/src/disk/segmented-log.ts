@@ -4,16 +4,14 @@
  * Only the last segment is written to. When it is full, a new one starts with a checkpoint of everything in
  * the log except the slots. So a segment can be removed as soon as its slots are not needed. Segments are
  * removed oldest first; otherwise an old vote could reappear after a newer one was removed.
+ *
+ * A log of an older table format keeps that format until it stores a command or a snapshot. The other records
+ * mean the same in all table formats, so until then the older build can still open the log.
  */
+import { tableFormat } from "@fanfold/scheduler";
 import { createWhole, type LogFile, type LogFiles } from "./log-files.js";
-import {
-  encodeMark,
-  encodeNewSegment,
-  encodeRecords,
-  isOfPresentFormat,
-  type Segment,
-  segmentName,
-} from "./log-segment.js";
+import { logFormat } from "./log-format.js";
+import { encodeMark, encodeNewSegment, encodeRecords, type Segment, segmentName } from "./log-segment.js";
 import { highestSlotOf, type ReplicaFacts, type StoredRecord } from "./stored-record.js";
 
 export interface SegmentedLogOptions {
@@ -33,6 +31,7 @@ interface ActiveSegment {
   readonly file: LogFile;
   readonly first: number;
   readonly salt: number;
+  readonly tableFormat: number;
   /** Where the next frame goes. */
   position: number;
   highestSlot: number;
@@ -71,7 +70,7 @@ export class SegmentedLog {
   /**
    * Continues the log after the last frame of `segments`, which are oldest first. It syncs what was read,
    * because that may have been only in the page cache, and the replica is about to rely on it. After a
-   * segment in an older format, it starts a new one.
+   * segment in an older log format, it starts a new one.
    */
   static async resume(
     files: LogFiles,
@@ -85,19 +84,32 @@ export class SegmentedLog {
     await file.sync();
     await files.syncDirectory();
     const { first, salt, end: position } = last;
-    const active = { file, first, salt, position, highestSlot: highestSlotIn(last.records) };
+    const active = {
+      file,
+      first,
+      salt,
+      tableFormat: last.tableFormat,
+      position,
+      highestSlot: highestSlotIn(last.records),
+    };
     const closed = segments
       .slice(0, -1)
       .map((segment) => ({ first: segment.first, highestSlot: highestSlotIn(segment.records) }));
     const log = new SegmentedLog(files, options, { closed, active, sequence: last.next });
-    if (!isOfPresentFormat(last)) await log.#beginSegment(facts);
+    if (last.format !== logFormat) await log.#beginSegment(facts);
     await log.mark();
     return log;
   }
 
+  get hasOlderFormat(): boolean {
+    return this.#active.tableFormat !== tableFormat;
+  }
+
   /** Writes the records as one frame: all of them survive a crash, or none. Durable on return. */
   async append(records: readonly StoredRecord[], facts: ReplicaFacts): Promise<void> {
-    if (this.#active.position >= this.#options.segmentBytesMax) await this.#beginSegment(facts);
+    if (this.hasOlderFormat && records.some(hasTableData)) await this.#beginSegment(facts);
+    else if (this.#active.position >= this.#options.segmentBytesMax)
+      await this.#beginSegment({ ...facts, tableFormat: this.#active.tableFormat });
     const active = this.#active;
     const frame = encodeRecords(active.salt, this.#sequence, records);
     await active.file.write(active.position, frame);
@@ -158,7 +170,11 @@ async function createSegment(
   const salt = options.random();
   const bytes = encodeNewSegment(salt, first, facts);
   const file = await createWhole(files, segmentName(first), bytes);
-  return { file, first, salt, position: bytes.length, highestSlot: 0 };
+  return { file, first, salt, tableFormat: facts.tableFormat, position: bytes.length, highestSlot: 0 };
+}
+
+function hasTableData(record: StoredRecord): boolean {
+  return record.type === "snapshotFile" || highestSlotOf(record) > 0;
 }
 
 function highestSlotIn(records: readonly StoredRecord[]): number {

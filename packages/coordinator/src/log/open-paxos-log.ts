@@ -102,7 +102,9 @@ export async function openPaxosLog(
       onMessage: (from, message) => {
         if (message.type === "jobLog") onJobLog(message.entries);
         else if (message.type !== "paxos") onBundle(from, message);
-        else paxosLog.receive(from, decodeMessage(message.message));
+        // Catching up with a peer would convert the folder, which must wait until the upgrade can succeed.
+        else if (!storage.hasOlderFormat || network.hasMajority)
+          paxosLog.receive(from, decodeMessage(message.message));
       },
       onSuperseded: (successor) => replicated.fence(successor),
       onFatal,

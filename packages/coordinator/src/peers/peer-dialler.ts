@@ -1,6 +1,6 @@
 /** Keeps a link to one peer: dials it, does the handshake, and dials again when the link is lost or refused. */
 import { type Backoff, backoffMs, type ErrorReport, FanfoldError } from "@fanfold/job";
-import { type ReplicaMessage, replicaCodec } from "@fanfold/protocol";
+import { protocolVersion, type ReplicaMessage, replicaCodec } from "@fanfold/protocol";
 import { type Cancel, dialReason, type Link, type Surroundings } from "@fanfold/transport";
 import type { NodeLog } from "../ports.js";
 import { PeerHealth, type PeerNews } from "./peer-health.js";
@@ -51,6 +51,8 @@ export class PeerDialler {
   #slackMs = 0;
   #stopTimer: Cancel | undefined;
   #isClosed = false;
+  /** Whether the latest dial found a peer with an earlier protocol. */
+  isOlder = false;
 
   constructor(options: PeerDiallerOptions, handlers: PeerDiallerHandlers, log: NodeLog) {
     this.#options = options;
@@ -142,6 +144,7 @@ export class PeerDialler {
 
   #greet(link: Link<ReplicaMessage>): void {
     this.#dialled = link;
+    this.isOlder = false;
     if (this.#isClosed) {
       link.close("the coordinator is shutting down");
       return;
@@ -182,6 +185,7 @@ export class PeerDialler {
   }
 
   #failed(error: FanfoldError): void {
+    this.isOlder = error.code === "PROTOCOL_MISMATCH" && Number(error.details["theirs"]) < protocolVersion;
     const news =
       error.code === "UNAUTHORIZED" || error.code === "PROTOCOL_MISMATCH"
         ? this.#health.refused(error.message)

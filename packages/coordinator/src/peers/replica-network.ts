@@ -287,6 +287,17 @@ export class ReplicaNetwork {
       .find((status) => status?.role === "leader");
   }
 
+  /** Whether a majority is known to run this version: it is connected to this replica, or has elected a leader. */
+  get hasMajority(): boolean {
+    const peers = new Set([...this.#accepted.values()].map(({ id }) => id));
+    return 2 * (peers.size + 1) > this.#plan.peers.size || this.leaderStatus !== undefined;
+  }
+
+  /** Whether this replica can only get a leader after further peers have been upgraded. */
+  get awaitsUpgrade(): boolean {
+    return !this.hasMajority && [...this.#diallers.values()].some(({ isOlder }) => isOlder);
+  }
+
   /** Returns a byte count that changes while a large message is on its way to this peer. */
   transferredTo(id: string): number {
     return this.#diallers.get(id)?.link?.transferredBytes ?? 0;

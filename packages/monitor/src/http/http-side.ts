@@ -35,7 +35,8 @@ export interface HttpSideDependencies extends ViewSources, ProfileSources {
   readonly streams: EventStreams;
   /** The URL of the leader, if another replica leads. */
   leaderUrl(): string | undefined;
-  isReady(): boolean;
+  /** A rollout replaces the next coordinator only when this one is ready, so waiting for that must count as ready. */
+  isReady(isForRollout: boolean): boolean;
   /** Resolves when this replica's state is known to be current. @throws `NOT_LEADER` */
   confirm(): Promise<void>;
   metricsText(): string;
@@ -78,7 +79,7 @@ export class HttpSide {
       {
         answer: (...asked) => this.#answer(...asked),
         answered: (route, status) => dependencies.answered(route, status),
-        readiness: () => (dependencies.isReady() ? "ok" : "no leader"),
+        readiness: (query) => (dependencies.isReady(query.has("rollout")) ? "ok" : "no leader"),
         metricsText: () => dependencies.metricsText(),
         log: () => dependencies.log(),
       },

@@ -31,7 +31,7 @@ export interface ReceptionHandlers {
   /** Called after each response. `route` is the route's name, or "unknown". */
   answered(route: string, status: number): void;
   /** Returns "ok", or why the process is not ready. */
-  readiness(): string;
+  readiness(query: URLSearchParams): string;
   metricsText(): string;
   log(): DaemonLogView;
 }
@@ -114,7 +114,7 @@ export class RequestRouter {
       case "health":
         return answerJson(response, 200, { status: "ok" });
       case "ready": {
-        const status = this.#handlers.readiness();
+        const status = this.#handlers.readiness(new URLSearchParams(search));
         return answerJson(response, status === "ok" ? 200 : 503, { status });
       }
       case "metrics":
