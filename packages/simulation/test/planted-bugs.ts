@@ -140,7 +140,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "worker/dist/daemon/attempt-states.js",
-        find: "...(waits ? { isWaiting: true } : {})",
+        find: "...(isWaiting(name) && { isWaiting: true })",
         replace: "",
       },
     ],
