@@ -22,6 +22,7 @@ import { type BenchOptions, isChosen, parseOptions, usage } from "./options.js";
 import { parquetSuite } from "./parquet-suites.js";
 import { measureRounds, roundsTable } from "./rounds.js";
 import { measureScale, scaleTable } from "./scale.js";
+import { measureSmallLoads } from "./small-loads.js";
 import { measureSavings, measureSwitches } from "./switches.js";
 import { contestText, markdownTable, type Table } from "./table.js";
 import { targets } from "./targets.js";
@@ -87,6 +88,9 @@ async function bench(options: BenchOptions): Promise<number> {
       return 0;
     case "loading":
       console.log(await measureLoading(options, progress));
+      return 0;
+    case "small-loads":
+      console.log(await measureSmallLoads(options, progress));
       return 0;
     case "keys":
       console.log(await measureManyKeys(options.dir));

@@ -52,6 +52,7 @@ export type Verb =
   | "incremental"
   | "delta"
   | "loading"
+  | "small-loads"
   | "keys"
   | "kernels"
   | "switches"
@@ -92,6 +93,7 @@ export const verbs: readonly Verb[] = [
   "incremental",
   "delta",
   "loading",
+  "small-loads",
   "keys",
   "kernels",
   "switches",
@@ -126,6 +128,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   incremental       runs with --incremental after changes to 100 log files of 1 GB in all, against a plain run
   delta             lists a Delta log of 100,000 files, and reads a table against its Parquet files; needs deltalake
   loading           a run without new files, and merges into a Delta table against deltalake and Delta Spark; needs deltalake
+  small-loads       many small loads into a Delta table with compact and vacuum: its files, and the CPU time of a run
   keys              more than 2^24 different keys in one partition: spilled, and right
   kernels           each kernel's work, with it and without, by CPU time
   switches          what each name of FANFOLD_OFF saves on the work that it is for; needs duckdb and tpchgen-cli
@@ -153,6 +156,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   --form FORM       tpch: flat (the examples), csv (the same from CSV) or keyed (keyBy, join and Dates; with --checkout, by that too)
   --rows N          h2o, clicks, windows, events, documents, bound: rows of the large tables (10000000, 10000000, 2000000, 400000, 100000, 1000000);
                     loading: rows of the table (20000000), with one loaded file for each 200
+                    small-loads: the number of loads (2000)
   --checkout DIR    against, tpch, h2o, clicks, windows, events, documents, bound: another built checkout to compare with
   --query NAME      tpch, h2o, clicks, windows, events, documents, bound: only this query, such as q09; may be given several times
   --remote          timeline: segments over the network, from one worker daemon a slot

@@ -7,7 +7,7 @@ import { python } from "../../packages/tables/test/delta-oracle.js";
 import { hasPostgres, leftoversQuery, PostgresServer } from "../databases/postgres-server.js";
 import { sampled, seeds, sweep } from "../sweeps.js";
 import { Draws } from "../tables/draws.js";
-import { type IssueEvent, IssueModel, Lake, succeeded } from "./lake.js";
+import { ageLog, type IssueEvent, IssueModel, Lake, succeeded } from "./lake.js";
 
 let server: PostgresServer;
 beforeAll(async () => {
@@ -30,10 +30,14 @@ class Trial {
   #pending: IssueEvent[] = [];
   #times = 0;
 
-  constructor(seed: number, hasDatabase: boolean) {
+  constructor(seed: number, hasDatabase: boolean, hasUpkeep = false) {
     this.#draws = new Draws(seed);
     this.#database = hasDatabase ? new IssueModel() : undefined;
-    this.lake = new Lake({ server: hasDatabase ? server : undefined, isPartitioned: seed % 3 === 0 });
+    this.lake = new Lake({
+      server: hasDatabase ? server : undefined,
+      isPartitioned: seed % 3 === 0,
+      hasUpkeep,
+    });
   }
 
   /** Times are in random order, but unique, so that the model need not break ties. */
@@ -77,9 +81,22 @@ class Trial {
     return exitCode === null;
   }
 
+  /** Gives the next run small files to join, and old versions to delete. Returns the one version of `issues` that is retained. */
+  async #makeUpkeepDue(): Promise<unknown> {
+    const [issues, history] = [join(this.lake.out, "issues"), join(this.lake.out, "history")];
+    const events = Array.from({ length: 10 }, () => this.#event(0, false));
+    const code =
+      "for each in events: write_deltalake(path, pa.table({'title': [each['title']]}), mode='append')";
+    await python(history, code, { events });
+    this.lake.otherTitles.push(...events.map(({ title }) => title));
+    for (const table of [issues, history]) ageLog(table);
+    return python(issues, "result = DeltaTable(path).version()");
+  }
+
   /** Runs one random scene. */
   async play(): Promise<void> {
     const { lake } = this;
+    const [version, earlier] = [await this.#makeUpkeepDue(), this.#delta.texts];
     const scene = this.#draws.below(5);
     if (scene === 0) {
       await this.killed(1 + this.#draws.below(stepsMax));
@@ -105,6 +122,7 @@ class Trial {
       this.arrive();
     }
     await this.check();
+    expect(await lake.issues(version as number)).toEqual(earlier);
   }
 
   /** A run falls silent in the middle of its commit, and wakes up after another has loaded the same files and more. */
@@ -142,7 +160,7 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow"], "loads into Delta tables") 
       "equals a plain model after random faults and other writers, with seed %i",
       { timeout: 900_000 },
       async (seed) => {
-        const trial = new Trial(seed, seed % 2 === 0);
+        const trial = new Trial(seed, seed % 2 === 0, true);
         trial.arrive(false);
         await trial.check();
         for (let scene = 0; scene < sweep({ sample: 3, full: 8 }); scene += 1) await trial.play();

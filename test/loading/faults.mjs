@@ -1,7 +1,7 @@
 /**
  * Preloaded into `fanfold run`, which publishes in its own process. It counts the renames and links in the folder `FAULT_FOLDER`,
  * by which every step of a commit on a disk takes effect. Before number `FAULT_KILL`, it kills the process. Before the first one
- * whose target matches `FAULT_HOLD`, it prints "held", and waits until standard input ends.
+ * whose target matches `FAULT_HOLD`, it prints "held", and waits until standard input ends. With `FAULT_DELETIONS`, it also counts deletions.
  */
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
@@ -36,5 +36,10 @@ if (folder !== undefined) {
       await act(from, to);
     };
   }
+  if (process.env.FAULT_DELETIONS)
+    fs.promises.unlink = async (path) => {
+      count(path);
+      fs.unlinkSync(path);
+    };
   syncBuiltinESMExports();
 }

@@ -1,5 +1,5 @@
 /** A folder with arriving files and the outputs of `load-issues.ts`, and a plain model of what those must hold. */
-import { mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "vitest";
@@ -8,7 +8,7 @@ import { FanfoldProcess, type Finished, tempFolder } from "../cluster/fanfold-pr
 import { type PostgresServer, psql } from "../databases/postgres-server.js";
 
 export const loadIssues: string = fileURLToPath(new URL("./jobs/load-issues.ts", import.meta.url));
-const faults = new URL("./faults.mjs", import.meta.url).href;
+export const faults: string = new URL("./faults.mjs", import.meta.url).href;
 
 export interface IssueEvent {
   readonly id: number;
@@ -50,9 +50,16 @@ export async function succeeded(run: Pick<FanfoldProcess, "finished">): Promise<
 }
 
 /** Returns the rows of a query on the Delta table `t`, as `deltalake` reads it: sorted, and each as one text. */
-export async function rowsOf(table: string, sql: string): Promise<string[]> {
-  const code = `result = [" ".join(map(str, row.values())) for row in query(path, sql)]`;
-  return ((await python(table, code, { sql })) as string[]).sort();
+export async function rowsOf(table: string, sql: string, version?: number): Promise<string[]> {
+  const code = `result = [" ".join(map(str, row.values())) for row in query(path, sql, at)]`;
+  return ((await python(table, code, { sql, at: version ?? null })) as string[]).sort();
+}
+
+/** Makes the versions up to `newest`, and the last vacuum, two hours old. */
+export function ageLog(table: string, newest: number = Number.POSITIVE_INFINITY): void {
+  const [log, time] = [join(table, "_delta_log"), new Date(Date.now() - 2 * 3_600_000)];
+  for (const name of readdirSync(log))
+    if (!(Number.parseInt(name, 10) > newest)) utimesSync(join(log, name), time, time);
 }
 
 /** The rows of a table with `upsert`, `newer` and `deleteIf`. */
@@ -82,15 +89,25 @@ export class Lake {
   readonly dir: string = tempFolder();
   readonly out: string = join(this.dir, "lake");
   readonly events: IssueEvent[] = [];
+  /** The rows that another program has added to `history`. */
+  readonly otherTitles: string[] = [];
   readonly #args: readonly string[];
   readonly #server: PostgresServer | undefined;
   #files = 0;
 
   constructor(
-    options: { readonly server?: PostgresServer | undefined; readonly isPartitioned?: boolean } = {},
+    options: {
+      readonly server?: PostgresServer | undefined;
+      readonly isPartitioned?: boolean;
+      readonly hasUpkeep?: boolean;
+    } = {},
   ) {
     this.#server = options.server;
-    const params = [options.server && "database=1", options.isPartitioned && "partitioned=1"];
+    const params = [
+      options.server && "database=1",
+      options.isPartitioned && "partitioned=1",
+      options.hasUpkeep && "upkeep=1",
+    ];
     this.#args = params.flatMap((param) => (param ? ["--set", param] : []));
     mkdirSync(join(this.dir, "events"));
   }
@@ -114,8 +131,8 @@ export class Lake {
     return succeeded(this.start({}, more));
   }
 
-  issues(): Promise<string[]> {
-    return rowsOf(join(this.out, "issues"), "select id, updated, title, team from t");
+  issues(version?: number): Promise<string[]> {
+    return rowsOf(join(this.out, "issues"), "select id, updated, title, team from t", version);
   }
 
   inDatabase(query: string): string[] {
@@ -127,7 +144,7 @@ export class Lake {
     const titles = (isWanted: (event: IssueEvent) => unknown): string[] =>
       this.events.flatMap((event) => (isWanted(event) ? event.title : [])).sort();
     expect(await rowsOf(join(this.out, "history"), "select title from t")).toEqual(
-      titles(({ erased }) => !erased),
+      [...titles(({ erased }) => !erased), ...this.otherTitles].sort(),
     );
     const { files } = JSON.parse(readFileSync(join(this.out, "_SUCCESS"), "utf8")) as {
       files: { name: string }[];

@@ -134,6 +134,26 @@ describe.skipIf(s3Problem !== undefined || !hasPython(["deltalake", "pyarrow"], 
       expect(await from(`${place}/table`).orderBy("id").toArray()).toEqual([{ id: 1 }, { id: 2 }]);
     });
 
+    it("compacts and vacuums its table, and reads a skipped file that was repaired", async () => {
+      const fields = { id: "int32" } as const;
+      const arrived = from("s3://loads/small-in/", newFiles(csv({ fields })));
+      const writer = delta({ fields, compact: true, vacuum: "0s" });
+      for (const text of ["bad", ..."0123456789"]) {
+        await store.write(`small-in/${Number(text) || 0}.csv`, Buffer.from(`id\n${text}\n`));
+        const { warnings } = await arrived.save("s3://loads/small", writer, {
+          mode: "append",
+          skipBadFiles: 1,
+        });
+        if (text !== "bad") expect(warnings).toEqual([]);
+      }
+      const objects: unknown[] = [];
+      for await (const page of store.list("small/part-")) objects.push(...page);
+      expect(objects).toHaveLength(1);
+      expect(await from("s3://loads/small").orderBy("id").toArray()).toEqual(
+        Array.from({ length: 10 }, (_, id) => ({ id })),
+      );
+    });
+
     it("is completed by the next run after a kill before each change", async () => {
       const lake = new RemoteLake();
       for (const fatal of sampled(

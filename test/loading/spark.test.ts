@@ -1,9 +1,10 @@
 /** Delta Spark and Fanfold take turns at one table. `.ci/install --all` installs it. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { delta, from } from "fanfold";
 import { expect, it, onTestFinished } from "vitest";
 import { logPath } from "../../packages/tables/test/delta-oracle.js";
 import { notTested } from "../oracles.js";
@@ -78,5 +79,19 @@ it.skipIf(!hasSpark)(
     await sql(`MERGE INTO ${t} t USING (SELECT 1 AS id) s ON t.id = s.id WHEN MATCHED THEN DELETE`);
     expect(await all(", user.city, city")).toEqual(expected.slice(1, 3));
     expect((await project.run()).newFiles?.loaded).toBe(0);
+
+    const small = `${project.out}/small`;
+    const writer = delta({ fields: { id: "int32" }, compact: true, vacuum: "0s" });
+    for (let id = 1; id <= 125; id += 1) {
+      await from([{ id }, { id: -id }]).save(small, writer, { mode: "append" });
+      if (id !== 3) continue;
+      await sql(`ALTER TABLE delta.\`${small}\` SET TBLPROPERTIES (delta.enableDeletionVectors = true)`);
+      await sql(`DELETE FROM delta.\`${small}\` WHERE id = -2`);
+      expect(readdirSync(small).join()).toContain("deletion_vector");
+    }
+    expect(existsSync(logPath(small, 0))).toBe(false);
+    expect(readdirSync(small).filter((name) => name.startsWith("deletion_vector"))).toEqual([]);
+    await sql(`INSERT INTO delta.\`${small}\` VALUES (1000)`);
+    expect(await sql(`SELECT count(*), sum(id) FROM delta.\`${small}\``)).toEqual(["250 1002"]);
   },
 );

@@ -1,7 +1,7 @@
 export { combinedAsBefore, partsOfSplit } from "./input/combined-splits.js";
 export { listInputFiles } from "./input/input-files.js";
 export { planSplits } from "./input/plan-splits.js";
-export { mergePortOf } from "./kinds/delta/merge-port.js";
+export { mergePortOf, tableRowChecks } from "./kinds/delta/merge-port.js";
 export { givenRecordsReader, writeGivenRecords } from "./kinds/given-records.js";
 export { type JobBasis, openBasis } from "./kinds/job-basis.js";
 export { excludesFor, listSplits, splitsByInput, wholeSplitOf } from "./kinds/job-splits.js";

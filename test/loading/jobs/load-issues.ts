@@ -12,9 +12,10 @@ export default definePipeline({
     const { titles, rest: erasures } = events.split({ titles: (event) => event.erased !== true });
     const partitionBy = params["partitioned"] ? (["team"] as const) : [];
     const rows = { id: "bigint PRIMARY KEY", updated: "int", title: "text", team: "text" };
+    const upkeep = params["upkeep"] ? { compact: true, vacuum: "1h" } : {};
     return {
-      issues: events.write(delta({ fields, ...merged, partitionBy })),
-      history: titles.select("title").write(delta({ fields: { title: "string" } })),
+      issues: events.write(delta({ fields, ...merged, partitionBy, ...upkeep })),
+      history: titles.select("title").write(delta({ fields: { title: "string" }, ...upkeep })),
       erasures: erasures.select("title"),
       ...(params["database"] && {
         current: events.write(postgresSink({ table: "issues", create: rows, ...merged })),

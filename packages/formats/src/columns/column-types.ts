@@ -143,9 +143,10 @@ export function formatNameOf(writer: {
  */
 export function namingFormat(error: unknown, format: string): unknown {
   if (!(error instanceof UnfitValue)) return error;
+  const orJson = format === "delta" ? "" : ', or declare it as "json" to store any value';
   const advice = error.hasAdvice
     ? ""
-    : `; declare its type with ${format}({ fields }), and write values of that type, or declare it as "json" to store any value`;
+    : `; declare its type with ${format}({ fields }), and write values of that type${orJson}`;
   return new FanfoldError("VALUE_UNSUPPORTED", `${format}(): ${error.message}${advice}`);
 }
 

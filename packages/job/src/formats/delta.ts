@@ -1,5 +1,6 @@
 import { type OptionNames, warned } from "../errors/option-names.js";
-import type { Reader, UpsertSpec, Writer } from "./format.js";
+import { msOfDuration } from "../values/duration.js";
+import type { Reader, TableKind, UpsertSpec, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
 import { checkFolderNames } from "./in-folders.js";
 import { mergeModeOf, mergeOptionsProblem } from "./merge-options.js";
@@ -37,6 +38,13 @@ export interface DeltaOptions<F extends NestedColumns> {
   readonly deleteIf?: string;
   /** Writing: adds the optional columns, and optional fields of structs, that the table lacks. */
   readonly addColumns?: boolean;
+  /** Writing: after the commit, joins files under 10 MB once a partition has ten of a similar size. That adds a version with the same rows. */
+  readonly compact?: boolean | undefined;
+  /**
+   * Writing: how long a replaced version stays readable, such as `"7d"`. After the commit, the files and log entries that only older
+   * versions need are **deleted**. It must exceed the longest query or write of any program. Default: nothing is deleted.
+   */
+  readonly vacuum?: string | undefined;
 }
 
 const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
@@ -52,6 +60,8 @@ const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
   newer: ["sequenceBy"],
   deleteIf: ["deleteWhen"],
   addColumns: ["mergeSchema"],
+  compact: ["optimize", "autoCompact"],
+  vacuum: ["retention"],
 };
 
 /**
@@ -100,10 +110,25 @@ export function delta(options: Partial<DeltaOptions<NestedColumns>> = {}): Reade
       kind: "parquet",
       ...(written && { fields: written }),
       ...(names.length > 0 && { folders: { names } }),
-      table: { ...table, ...(upsert && { upsert }), ...(options.addColumns && { addColumns: true }) },
+      table: {
+        ...table,
+        ...(upsert && { upsert }),
+        ...(options.addColumns && { addColumns: true }),
+        ...upkeepOf(options),
+      },
     },
     ...warnings,
   };
+}
+
+function upkeepOf({ compact, vacuum }: Partial<DeltaOptions<NestedColumns>>): Partial<TableKind> {
+  if (typeof (compact ?? false) !== "boolean") throw formatInvalid("delta: compact must be true or false");
+  const vacuumMs = msOfDuration(vacuum);
+  if (vacuum !== undefined && !Number.isFinite(vacuumMs))
+    throw formatInvalid(
+      'delta: vacuum must be the time to keep old versions, with a unit, such as "7d" or "12h"',
+    );
+  return { ...(compact && { compacts: true }), ...(vacuum !== undefined && { vacuumMs }) };
 }
 
 function upsertOf(

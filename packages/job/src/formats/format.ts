@@ -255,6 +255,9 @@ export interface TableKind {
   /** Set if the rows are merged into the table by key. */
   readonly upsert?: UpsertSpec;
   readonly addColumns?: true;
+  readonly compacts?: true;
+  /** The retention of old versions. Without it, they are never deleted. */
+  readonly vacuumMs?: number;
 }
 
 export interface UpsertSpec {

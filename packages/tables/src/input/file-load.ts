@@ -71,10 +71,7 @@ export class FileLoad {
     const [first, ...ahead] = steps.sort((one, other) => one.load - other.load);
     for (const [index, later] of ahead.entries()) {
       const earlier = steps[index]!;
-      let id = later.mark;
-      for (let load = later.load; load > earlier.load && earlier.load > 0; load -= 1)
-        id = (await lists.headOf(id)).parent;
-      if (earlier.load > 0 && id !== earlier.mark)
+      if (earlier.load > 0 && (await lists.markAt(later.mark, earlier.load)) !== earlier.mark)
         throw new FanfoldError(
           "OUTPUT_UNWRITABLE",
           `${earlier.place} and ${later.place} were loaded by separate runs of ${options.name}, with different files. Load them with two jobs, or remove one of them so that it is loaded again.`,
@@ -179,6 +176,7 @@ export class FileLoad {
   /** Divides the files into new ones, those to read again, and those that the last outputs lack. */
   async #compare(files: readonly FoundFile[]): Promise<Record<"fresh" | "again" | "lacking", FoundFile[]>> {
     const { byPath, records } = await this.#recordsOf(files);
+    const repaired = await this.#repaired(records);
     const result = { fresh: [], again: [], lacking: [] } as Record<
       "fresh" | "again" | "lacking",
       FoundFile[]
@@ -186,7 +184,7 @@ export class FileLoad {
     const [changed, moved]: [string[], string[]] = [[], []];
     for await (const file of paced(files)) {
       const [record, isReloaded] = [records.get(file), this.#isReloaded(file.path)];
-      if (record === undefined) {
+      if (record === undefined || repaired.has(file)) {
         result[isReloaded && !this.#isCatchingUp ? "again" : "fresh"].push(file);
         continue;
       }
@@ -217,6 +215,29 @@ export class FileLoad {
       fresh: this.#oneLinkEach(result.fresh, result.again),
       again: this.#oneLinkEach(result.again, []),
     };
+  }
+
+  /** Returns the changed files of which every recorded version was skipped, so that no output has any of their rows. */
+  async #repaired(records: ReadonlyMap<FoundFile, LoadedFile>): Promise<ReadonlySet<FoundFile>> {
+    const [lists, { from }] = [this.#lists, this.#step];
+    const skipped = new Map<number, ReadonlySet<string>>();
+    const wasSkipped = async ([load, path]: LoadedFile): Promise<boolean> => {
+      if (!skipped.has(load)) skipped.set(load, await lists.skippedOf(await lists.markAt(from, load)));
+      return skipped.get(load)!.has(path);
+    };
+    const namesOf = ([, path, version, identity]: LoadedFile): string[] =>
+      identity === undefined ? [path] : [path, renameKey(identity, version)];
+    const changed: FoundFile[] = [];
+    for (const [file, record] of records)
+      if (record[2] !== versionOf(file) && record[0] <= this.#step.load && (await wasSkipped(record)))
+        changed.push(file);
+    // A file that was skipped under `--reload` has rows from an earlier load.
+    const unused = new Set(changed.flatMap((file) => namesOf(records.get(file)!)));
+    for await (const batch of changed.length === 0 ? [] : lists.filesOf(from))
+      for (const record of batch)
+        for (const name of namesOf(record))
+          if (unused.has(name) && !(await wasSkipped(record))) unused.delete(name);
+    return new Set(changed.filter((file) => namesOf(records.get(file)!).every((name) => unused.has(name))));
   }
 
   /** Keeps the first path of each file. Later runs recognize its other links by their identity. */

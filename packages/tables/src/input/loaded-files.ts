@@ -5,6 +5,9 @@
  * a run writes it before the first task. The list of load number n holds the files of the last k loads, where k is the lowest
  * set bit of n, and refers to the list before those. So all files are in at most log n lists, and each file is copied at most
  * log n times (Bentley and Saxe, "Decomposable searching problems I", 1980).
+ *
+ * Every sixteenth list also names the lists whose files it has copied, and these are then deleted. Nothing is lost by that: an
+ * output that still has such a mark, as after a restore, finds its files in the list that covers it.
  */
 import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
@@ -12,7 +15,7 @@ import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
-import { type Files, filesAt, isGone } from "@fanfold/stores";
+import { type Files, filesAt, isGone, listAll } from "@fanfold/stores";
 
 export const loadsFolder = "_loads";
 
@@ -29,13 +32,21 @@ export interface ListHead {
   readonly parent: number;
   /** The list with the files of the loads that this one lacks; 0 for none. */
   readonly base: number;
+  /** The lists between this one and `base`, newest first. */
+  readonly covers?: readonly number[];
 }
 
+type Head = Omit<ListHead, "format" | "job">;
+
 const linesAtATime = 2_000;
+const loadsPerCover = 16;
 
 export class LoadedFiles {
   readonly #folder: string;
   readonly #files: Files;
+  readonly #heads = new Map<number, Head>();
+  /** For deleted lists: the list that covers each, and its position in `covers`. */
+  readonly #covered = new Map<number, readonly [cover: number, at: number]>();
 
   private constructor(folder: string, files: Files) {
     this.#folder = folder;
@@ -58,11 +69,73 @@ export class LoadedFiles {
   }
 
   /** @throws `OUTPUT_UNWRITABLE` if the list is missing or damaged, as all methods do that read one */
-  async headOf(mark: number): Promise<Pick<ListHead, "load" | "parent" | "base">> {
+  async headOf(mark: number): Promise<Head> {
     if (mark === 0) return { load: 0, parent: 0, base: 0 };
+    if (this.#heads.has(mark)) return this.#heads.get(mark)!;
+    const covered = await this.#coverOf(mark);
+    if (covered === undefined) return this.#readHead(mark);
+    const [cover, at] = [await this.headOf(covered[0]), covered[1]];
+    const load = cover.load - 1 - at;
+    const earlier = (loads: number): number => cover.covers![at + loads] ?? cover.base;
+    return { load, parent: earlier(1), base: earlier(load & -load) };
+  }
+
+  /** Returns the mark that an output with this mark had after an earlier load. */
+  async markAt(mark: number, wanted: number): Promise<number> {
+    const { load, parent, base, covers } = await this.headOf(mark);
+    if (load <= wanted) return mark;
+    return (
+      covers?.[load - 1 - wanted] ?? this.markAt(load - (load & -load) >= wanted ? base : parent, wanted)
+    );
+  }
+
+  /** Records that the load which led to this mark has no rows of some of its files. */
+  async addSkipped(mark: number, paths: readonly string[]): Promise<void> {
+    const staged = await this.#files.stage(Buffer.from(JSON.stringify(paths)));
+    await staged.create(`${mark}.skipped.json`).finally(staged.discard);
+  }
+
+  async skippedOf(mark: number): Promise<ReadonlySet<string>> {
+    return new Set(JSON.parse((await this.#files.note(`${mark}.skipped.json`))?.text ?? "[]"));
+  }
+
+  /** Returns undefined if the list exists, or if no other covers it. */
+  async #coverOf(id: number): Promise<readonly [cover: number, at: number] | undefined> {
+    if (await this.#files.stat(nameOf(id)).catch((error: unknown) => !isGone(error))) return undefined;
+    for (const other of this.#covered.has(id) ? [] : await this.#ids()) {
+      // The list may be another job's, whose damage does not matter here.
+      const head = await this.#readHead(other).catch(() => undefined);
+      for (const [at, each] of head?.covers?.entries() ?? []) this.#covered.set(each, [other, at]);
+    }
+    return this.#covered.get(id);
+  }
+
+  async #ids(): Promise<readonly number[]> {
+    return (await listAll(this.#files, ""))
+      .flatMap(({ name }) => /^\d+(?=\.jsonl\.gz$)/.exec(name) ?? [])
+      .map(Number);
+  }
+
+  /** Returns the lists from `newest` down to `base`, without that. */
+  async #between(newest: number, base: number): Promise<readonly number[]> {
+    const ids: (number | readonly number[])[] = [];
+    for (let id = newest; id !== base; ) {
+      const head = await this.headOf(id);
+      ids.push(id, head.covers ?? []);
+      id = head.covers ? head.base : head.parent;
+    }
+    return ids.flat();
+  }
+
+  async #removeCovered(cover: number): Promise<void> {
+    const covered = new Set((await this.headOf(cover)).covers);
+    await this.#files.remove((await this.#ids()).filter((id) => covered.has(id)).map(nameOf));
+  }
+
+  async #readHead(mark: number): Promise<Head> {
     for await (const [line] of this.#lines(mark)) {
       const head: ListHead = JSON.parse(line!);
-      if (head.format === 1) return head;
+      if (head.format === 1) return this.#heads.set(mark, head).get(mark)!;
       throw new FanfoldError(
         "FORMAT_UNSUPPORTED",
         `${this.#pathOf(mark)} is from a later version of Fanfold.`,
@@ -86,10 +159,13 @@ export class LoadedFiles {
       copied.push(base);
       base = (await this.headOf(base)).base;
     }
+    const cover = load % loadsPerCover === 0 && { covers: await this.#between(parent, base) };
+    // Lists are deleted some loads after they were covered, when no run is reading them. One that stays does no harm.
+    if (load % loadsPerCover === loadsPerCover / 2) await this.#removeCovered(base).catch(() => undefined);
     const hash = createHash("sha256");
     const entriesOf = (id: number): AsyncIterable<readonly string[]> => this.#entries(id);
     async function* text(): AsyncGenerator<string> {
-      let lines = [JSON.stringify({ format: 1, job, load, parent, base } satisfies ListHead)];
+      let lines = [JSON.stringify({ format: 1, job, load, parent, base, ...cover } satisfies ListHead)];
       for (const file of files(load)) {
         if (lines.length === linesAtATime) {
           yield hashed(lines);
@@ -116,6 +192,16 @@ export class LoadedFiles {
   }
 
   async *#entries(id: number): AsyncGenerator<readonly string[]> {
+    const [cover] = (await this.#coverOf(id)) ?? [];
+    if (cover !== undefined) {
+      const { load } = await this.headOf(id);
+      const isOwn = ([each]: LoadedFile): boolean => each <= load && each > load - (load & -load);
+      for await (const lines of this.#entries(cover)) {
+        const own = lines.filter((line) => isOwn(JSON.parse(line)));
+        if (own.length > 0) yield own;
+      }
+      return;
+    }
     let first = 1;
     for await (const lines of this.#lines(id)) {
       if (lines.length > first) yield lines.slice(first);

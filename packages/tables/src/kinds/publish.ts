@@ -53,11 +53,17 @@ export function preparePublication(
 }
 
 /** Makes the prepared files visible. Idempotent. @throws the same errors as `publish` */
-export function commitPublication(
+export async function commitPublication(
   request: PublishRequest,
   afterStep: AfterStep = () => {},
 ): Promise<ShortManifest> {
-  return runPhase(request, (committer) => committer.commit(request, afterStep));
+  const manifest = await runPhase(request, (committer) => committer.commit(request, afterStep));
+  if (request.basis?.load === undefined) return manifest;
+  const { recordSkippedFiles } = await import("../output/skipped-files.js");
+  await recordSkippedFiles(request).catch((error: Error) =>
+    request.warn?.(`The skipped files could not be recorded, so they count as loaded: ${error.message}`),
+  );
+  return manifest;
 }
 
 /**

@@ -2,20 +2,21 @@
 import type { AttemptPorts, Compiled } from "@fanfold/dataflow";
 import { extensionOf } from "@fanfold/job";
 import type { TaskAssignment } from "@fanfold/scheduler";
-import { mergePortOf } from "@fanfold/tables";
+import { mergePortOf, tableRowChecks } from "@fanfold/tables";
 
 export function outputPorts(
   { attempt, out, options }: Pick<TaskAssignment, "attempt" | "out" | "options">,
   { sinks }: Compiled,
 ): Pick<AttemptPorts, "merges" | "rowChecks"> {
   const { basis } = options;
-  if (basis === undefined || out === null) return {};
-  const checks = basis.sinks.flatMap(({ output, description }) => {
+  if (out === null) return {};
+  const checks = (basis?.sinks ?? []).flatMap(({ output, description }) => {
     const check = extensionOf(sinks[output])?.rowCheck(description);
     return check === undefined ? [] : [[output, check] as const];
   });
+  if (options.skipBadRecords) checks.push(...tableRowChecks(options));
   return {
-    merges: mergePortOf(out, attempt.jobId, options),
+    ...(basis && { merges: mergePortOf(out, attempt.jobId, options) }),
     rowChecks: checks.length === 0 ? undefined : new Map(checks),
   };
 }

@@ -85,6 +85,26 @@ export function parseAction(line: string): Action {
   return digits === undefined ? action : { ...action, txn: { ...txn, version: BigInt(digits) } };
 }
 
+export function entryOf(actions: readonly Action[]): Buffer {
+  return Buffer.concat(actions.map((action) => Buffer.from(`${JSON.stringify(action)}\n`)));
+}
+
+export function removalOf(file: AddAction, deletionTimestamp: number, dataChange: boolean): Action {
+  const { path, partitionValues, size } = file;
+  const deletionVector = file.deletionVector ?? undefined;
+  return {
+    remove: {
+      path,
+      partitionValues,
+      size,
+      deletionVector,
+      dataChange,
+      deletionTimestamp,
+      extendedFileMetadata: true,
+    },
+  };
+}
+
 /** Returns the prefix of the names of a version's files in the log. */
 export function versionName(version: number): string {
   return String(version).padStart(20, "0");

@@ -3,9 +3,13 @@
 import { type Files, paced } from "@fanfold/stores";
 import type { SchemaElement } from "hyparquet";
 import { type Action, versionName } from "./actions.js";
-import type { Snapshot } from "./snapshot.js";
+import { retentionMsOf, weekMs } from "./retention.js";
+import { Snapshot } from "./snapshot.js";
+import { expiredTransactions } from "./table-jobs.js";
 
 const commitsPerCheckpoint = 100;
+/** Tables with `compact` or `vacuum` get many small loads, for which replaying commits is much of the work. */
+const commitsPerUpkeep = 20;
 /**
  * The number of rows in a checkpoint's row group. It is small, because encoding one blocks the event loop,
  * and a worker must send heartbeats.
@@ -51,22 +55,33 @@ const shapes: Readonly<Record<string, Shape>> = {
   domainMetadata: { domain: "string", configuration: "string", removed: "boolean" },
 };
 
+export function isCheckpointDue(snapshot: Snapshot): boolean {
+  return snapshot.version > 0 && snapshot.version % intervalOf(snapshot, commitsPerCheckpoint) === 0;
+}
+
+/** Returns whether a table with `compact` or `vacuum` needs a checkpoint, whichever writer has made the versions since its last. */
+export function isCheckpointLate(snapshot: Snapshot): boolean {
+  return snapshot.version - Math.max(0, snapshot.checkpoint) >= intervalOf(snapshot, commitsPerUpkeep);
+}
+
 /**
- * Returns whether this version should get a checkpoint. Checkpoints are optional, so one is left to other programs if the
+ * Returns the number of commits per checkpoint, or infinity. Checkpoints are optional, so one is left to other programs if the
  * table wants another form, or if it would lose statistics that are stored only as a struct.
  */
-export function isCheckpointDue({ version, metadata, protocol, hasLostStatistics }: Snapshot): boolean {
+function intervalOf({ metadata, protocol, hasLostStatistics }: Snapshot, usual: number): number {
   const setting = (name: string): string | undefined =>
     metadata?.configuration?.[`delta.${name}`]?.toLowerCase();
   const wantsOtherForm =
     protocol?.writerFeatures?.includes("v2Checkpoint") === true ||
     setting("checkpoint.writeStatsAsJson") === "false" ||
     setting("checkpoint.writeStatsAsStruct") === "true";
-  const interval = Number(setting("checkpointInterval")) || commitsPerCheckpoint;
-  return version > 0 && version % interval === 0 && !wantsOtherForm && !hasLostStatistics;
+  if (wantsOtherForm || hasLostStatistics) return Number.POSITIVE_INFINITY;
+  return Number(setting("checkpointInterval")) || usual;
 }
 
-export async function writeCheckpoint(snapshot: Snapshot, log: Files): Promise<void> {
+export async function writeCheckpoint(known: Snapshot, log: Files, vacuumMs: number = weekMs): Promise<void> {
+  const snapshot = await Snapshot.of(known.root, known.version, { hasRemoved: true });
+  if (snapshot.hasLostStatistics) return;
   const { ParquetWriter } = await import("hyparquet-writer/src/parquet-writer.js");
   const { ByteWriter } = await import("hyparquet-writer/src/bytewriter.js");
   const bytes = new ByteWriter();
@@ -75,7 +90,7 @@ export async function writeCheckpoint(snapshot: Snapshot, log: Files): Promise<v
     writer: bytes,
     schema: [{ name: "root", num_children: Object.keys(shapes).length }, ...elements],
   });
-  const actions = [...snapshot.actions()].filter((action) => isKept(action, snapshot));
+  const actions = await keptActions(snapshot, vacuumMs);
   const starts = Array.from(
     { length: Math.ceil(actions.length / groupRows) },
     (_, index) => index * groupRows,
@@ -95,16 +110,17 @@ export async function writeCheckpoint(snapshot: Snapshot, log: Files): Promise<v
     Buffer.from(JSON.stringify({ version: snapshot.version, size: actions.length })),
   );
   await note.replace("_last_checkpoint").finally(note.discard);
+  known.checkpoint = snapshot.version;
 }
 
-/**
- * Returns whether an action belongs in a checkpoint. A removed file stays for as long as a vacuum must keep
- * it: a week by default. If the table sets its own duration, all are kept.
- */
-function isKept({ remove, domainMetadata }: Action, { metadata }: Snapshot): boolean {
-  if (domainMetadata) return !domainMetadata.removed;
-  if (!remove || metadata?.configuration?.["delta.deletedFileRetentionDuration"] !== undefined) return true;
-  return (remove.deletionTimestamp ?? 0) > Date.now() - 7 * 86_400_000;
+/** Returns the actions that belong in a checkpoint. A removed file stays for as long as a vacuum must keep it. */
+async function keptActions(snapshot: Snapshot, vacuumMs: number): Promise<readonly Action[]> {
+  const expired = await expiredTransactions(snapshot);
+  const cutoffMs = Date.now() - retentionMsOf(snapshot, "deletedFile", vacuumMs);
+  return [...snapshot.actions()].filter(({ remove, txn, domainMetadata }) => {
+    if (remove) return (remove.deletionTimestamp ?? 0) > cutoffMs;
+    return txn ? !expired.has(txn.appId) : !domainMetadata?.removed;
+  });
 }
 
 function elementsOf(

@@ -24,6 +24,7 @@ import { removeAbandoned } from "../../output/updates/abandoned-jobs.js";
 import { TableUpdate } from "../../output/updates/table-update.js";
 import { Snapshot } from "./snapshot.js";
 import { TableCommit, writableLogOf } from "./table-commit.js";
+import { snapshotFor } from "./table-jobs.js";
 import type { TableMerge } from "./table-merge.js";
 import { TableTarget } from "./table-target.js";
 
@@ -106,7 +107,7 @@ class DeltaCommitter implements Committer {
 
   async prepare(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest> {
     const files = await this.#newFiles(request, afterStep);
-    const open = await this.#openTables(request.jobId);
+    const open = await this.#openTables(request);
     if (await this.#hasEnded(request, open)) return summaryOf(request, []);
     // Ignore a failure if the list of files exists: an earlier try has then succeeded, and another worker may
     // have started to move the files.
@@ -140,7 +141,7 @@ class DeltaCommitter implements Committer {
     let commits: readonly TableCommit[] = [];
     try {
       listed = await listOf(files);
-      const open = await this.#openTables(jobId);
+      const open = await this.#openTables(request);
       const isMoved = (name: string): boolean =>
         this.#isInTable(name) ? open.some(({ target }) => name.startsWith(target.prefix)) : !this.#hasFiles;
       if (open.length > 0) await files.moveIn(() => this.#site.staging.exists(jobId), isMoved);
@@ -149,7 +150,7 @@ class DeltaCommitter implements Committer {
     } catch (error) {
       // Ignore the error if all tables have this job's commit: another worker was faster, and has removed the
       // staging.
-      const roots = await this.#committedRoots(jobId);
+      const roots = await this.#committedRoots(request);
       if (roots?.length !== this.#targets.length && !(await this.#hasEnded(request).catch(() => false)))
         throw withPublished(publicationError(request.out, error), roots);
     }
@@ -163,12 +164,13 @@ class DeltaCommitter implements Committer {
     await this.#site.staging.remove(jobId);
     afterStep("remove staging");
     for (const commit of commits) await commit.removeSkipped();
+    for (const commit of commits) await commit.keepUp(afterStep);
     return summaryOf(request, listed);
   }
 
   /** Whether an earlier try has made every commit that the job needs, and has removed the staging. */
   async #hasEnded(request: PublishRequest, known?: readonly OpenTable[]): Promise<boolean> {
-    const open = known ?? (await this.#openTables(request.jobId));
+    const open = known ?? (await this.#openTables(request));
     return (
       open.every(({ target, snapshot }) => target.needsNoCommit(snapshot, request)) &&
       !(await this.#site.staging.exists(request.jobId))
@@ -242,23 +244,23 @@ class DeltaCommitter implements Committer {
   }
 
   /** Returns the tables that have the job's commit, or undefined if a log cannot be read. */
-  async #committedRoots(jobId: string): Promise<readonly string[] | undefined> {
-    const snapshots = await Promise.all(this.#targets.map(({ root }) => Snapshot.of(root))).catch(
+  async #committedRoots(request: PublishRequest): Promise<readonly string[] | undefined> {
+    const snapshots = await Promise.all(this.#targets.map(({ root }) => snapshotFor(root, request))).catch(
       () => undefined,
     );
     return snapshots
-      ?.filter((each, index) => this.#targets[index]!.isDone(each, jobId))
+      ?.filter((each, index) => this.#targets[index]!.isDone(each, request.jobId))
       .map(({ root }) => root);
   }
 
   /**
    * Returns the tables to which the job has not committed yet. @throws if the job may not write one of them
    */
-  async #openTables(jobId?: string): Promise<readonly OpenTable[]> {
+  async #openTables(request?: PublishRequest): Promise<readonly OpenTable[]> {
     const open: OpenTable[] = [];
     for (const target of this.#targets) {
-      const snapshot = await Snapshot.of(target.root);
-      if (jobId !== undefined && target.isDone(snapshot, jobId)) continue;
+      const snapshot = await (request ? snapshotFor(target.root, request) : Snapshot.of(target.root));
+      if (request !== undefined && target.isDone(snapshot, request.jobId)) continue;
       await target.check(snapshot);
       open.push({ target, snapshot });
     }

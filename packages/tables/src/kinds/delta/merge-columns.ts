@@ -35,7 +35,7 @@ export class MergeColumns {
   readonly timeZone: string | undefined;
 
   constructor(writer: WriterSpec, table?: Layout) {
-    this.upsert = writer.table!.upsert!;
+    this.upsert = writer.table!.upsert ?? { key: [] };
     this.timeZone = writer.table!.timeZone;
     this.partitions = table?.partitions ?? writer.folders?.names ?? [];
     const { key, newer, within = [] } = this.upsert;
@@ -112,9 +112,18 @@ export class MergeColumns {
 
   #checkOf(field: ColumnSpec): (value: unknown) => unknown {
     const check = declaredValues(field, "delta");
-    if (field.isOptional || !this.partitions.includes(field.name)) return check;
+    const option = this.keys.includes(field) ? "the key" : this.within.includes(field) && "within";
+    const isPartition = this.partitions.includes(field.name);
+    // Without a merge, the writer takes an empty text as a missing partition value of any type.
+    if (field.isOptional && isPartition && this.keys.length === 0)
+      return (value) => check(value === "" ? null : value);
+    if (field.isOptional || !(option || isPartition)) return check;
     return (value) => {
-      if (value !== "" && value !== nullFolderName) return check(value);
+      if (option && (value === undefined || value === null))
+        throw unfit(
+          `the column "${field.name}" has a missing value, which a column of ${option} cannot have`,
+        );
+      if (!isPartition || (value !== "" && value !== nullFolderName)) return check(value);
       throw unfit(
         `the partition column "${field.name}" has the text "${value}", which counts as a missing value`,
       );

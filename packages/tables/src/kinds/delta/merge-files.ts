@@ -6,11 +6,13 @@ import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join, posix, relative } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { createSinkFactory, isFileList, listedFiles, parquetBatches } from "@fanfold/formats";
 import type { ColumnSpec, WriterSpec } from "@fanfold/job";
-import type { MemoryBudget, RecordBatch, RecordSink, SinkSummary } from "@fanfold/records";
+import { MemoryBudget, type RecordBatch, type RecordSink, type SinkSummary } from "@fanfold/records";
 import { partitionEscapeAt } from "@fanfold/stores";
 import { placeFile } from "../../output/destination.js";
+import { makeTemporaryFolder } from "../../output/disk/temporary-folder.js";
 import { type AddAction, decodedPath, encodedPath } from "./actions.js";
 import { addedFile } from "./added-file.js";
 import { located } from "./deletion-vector.js";
@@ -48,6 +50,7 @@ interface NewRows {
 
 /** A new file of a table without partitions ends after this many rows, because a later merge rewrites whole files. */
 const fileRowsMax = 1_000_000;
+const memoryBytes: number = 128 * 1024 * 1024;
 
 export function isOfTable({ role }: MergeFile): boolean {
   return role === "stored" || role === "rows";
@@ -156,14 +159,14 @@ export class MergeFiles {
     });
   }
 
-  /** Copies a file without some of its rows. Returns no file if no row is left. `logged` has at least the table's nested columns. */
+  /** Copies files of one partition into one, without some rows. Returns no file if no row is left. `logged` has at least the table's nested columns. */
   async rewrite(
-    file: MergeFile,
+    files: readonly MergeFile[],
     label: string,
     isDropped: (row: number) => boolean,
     logged: readonly DeltaColumn[],
   ): Promise<NewFile[]> {
-    const { path, partitionValues } = file.add;
+    const { path, partitionValues } = files[0]!.add;
     const fields = this.columns.whole.filter(({ name }) => !this.columns.partitions.includes(name));
     // The log, and not the folder, gives a file its partition. So a file in an unusual place is replaced by one in the root.
     const folder = /^(?:[^/:]+=[^/]*\/)+(?=[^/]+$)/.exec(decodedPath(path))?.[0] ?? ".";
@@ -177,9 +180,10 @@ export class MergeFiles {
       const add = { ...(await addedFile(dir, relative(dir, written.path), [])), partitionValues };
       return this.#placed({ role: "rows", add }, written, folder, label);
     });
-    for await (const batch of this.read(file, fields, isDropped))
-      if (batch.columns === undefined || sink.writeColumns?.(batch.columns) !== true)
-        for (const row of batch.records) sink.writeValue(row);
+    for (const file of files)
+      for await (const batch of this.read(file, fields, isDropped))
+        if (batch.columns === undefined || sink.writeColumns?.(batch.columns) !== true)
+          for (const row of batch.records) sink.writeValue(row);
     return end();
   }
 
@@ -223,4 +227,21 @@ export class MergeFiles {
     await placeFile({ path, bytes }, this.root, name, this.#place.rest);
     return { role, add: { ...add, path: encodedPath(name) }, records, sha256 };
   }
+}
+
+/** Reads and writes a table's files outside of a task, on the worker that commits. */
+export function withMergeFiles(
+  table: ConstructorParameters<typeof MergeFiles>[0],
+  work: (files: MergeFiles, place: Workplace) => Promise<void>,
+): Promise<void> {
+  return inTemporaryFolder((workDir) => {
+    const place = { workDir, memory: new MemoryBudget(memoryBytes), rest: () => setImmediate() };
+    const files = new MergeFiles(table, place);
+    return work(files, place).finally(() => files.close());
+  });
+}
+
+export async function inTemporaryFolder(work: (dir: string) => Promise<void>): Promise<void> {
+  const dir = makeTemporaryFolder("fanfold-merge-");
+  await work(dir).finally(() => rm(dir, { recursive: true, force: true }));
 }

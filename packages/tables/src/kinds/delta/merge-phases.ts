@@ -276,7 +276,7 @@ async function rewrite({ groups, emit, count, files, snapshot }: PhaseTask): Pro
       const logged = table === undefined ? [] : columnsOf(table);
       outcome = {
         ...outcome,
-        kept: await files.rewrite(outcome.file, `rewritten ${number}`, isDropped, logged),
+        kept: await files.rewrite([outcome.file], `rewritten ${number}`, isDropped, logged),
       };
     }
     emit(number, outcome);

@@ -1,4 +1,5 @@
 /** Connects the stages of a merge to their table. The phases are loaded only when a task runs one. */
+import { isFields } from "@fanfold/formats";
 import type { OutputOptions, WriterSpec } from "@fanfold/job";
 import { tableRoot } from "../../output/committer.js";
 import { counterOf, MergeColumns } from "./merge-columns.js";
@@ -42,4 +43,16 @@ export function mergePortOf(out: string, jobId: string, { basis, force }: Output
       await phases[phase]({ ...task, count, files, snapshot }).finally(() => files.close());
     },
   };
+}
+
+/** Returns the check of a merge for each table that takes its rows without one. A row that fails it can be skipped, unlike a writer's error. */
+export function tableRowChecks({
+  tables = [],
+}: OutputOptions): (readonly [string, (row: unknown) => void])[] {
+  return tables.flatMap(({ name = "part", writer }) => {
+    if (writer.table === undefined || writer.table.upsert !== undefined) return [];
+    const check = new MergeColumns(writer).changes();
+    // The writer also takes pairs and single values.
+    return [[name, (row: unknown) => void (isFields(row) && check(row))] as const];
+  });
 }

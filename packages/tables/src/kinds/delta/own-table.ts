@@ -53,7 +53,7 @@ export async function hasChangedSince(version: number, latest: Snapshot): Promis
   return latest.version < version;
 }
 
-async function actionsOf(root: string, version: number): Promise<readonly Action[]> {
+export async function actionsOf(root: string, version: number): Promise<readonly Action[]> {
   const bytes = await bytesOf(await wholeFile(`${root}/${logFolder}/${versionName(version)}.json`));
   const lines = bytes.toString().split("\n");
   return lines.filter((line) => line.trim() !== "").map((line) => JSON.parse(line));

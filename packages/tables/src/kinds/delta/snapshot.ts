@@ -37,6 +37,8 @@ export class Snapshot {
   readonly root: string;
   /** The table's version; -1 if the table does not exist. */
   version = -1;
+  /** The version of the latest checkpoint that is known to be intact; -1 for none. */
+  checkpoint = -1;
   protocol: Protocol | undefined;
   metadata: Metadata | undefined;
   readonly files: Map<string, AddAction> = new Map();
@@ -46,14 +48,20 @@ export class Snapshot {
   hasSparkCommit = false;
   /** The other actions that a checkpoint must keep: removed files, transactions and domains. */
   readonly #others = new Map<string, Action>();
+  readonly #hasRemoved: boolean;
 
-  private constructor(root: string) {
+  private constructor(root: string, hasRemoved: boolean) {
+    this.#hasRemoved = hasRemoved;
     this.root = root.replace(/\/$/, "");
   }
 
-  /** @throws `INPUT_NOT_FOUND` for a version that the log does not have, `INPUT_CORRUPT`, `INPUT_UNREADABLE` */
-  static async of(root: string, version?: number): Promise<Snapshot> {
-    const snapshot = new Snapshot(root);
+  /**
+   * Reads a version. Removed files are most of a busy table's checkpoint, and are read from it only with `hasRemoved`.
+   *
+   * @throws `INPUT_NOT_FOUND` for a version that the log does not have, `INPUT_CORRUPT`, `INPUT_UNREADABLE`
+   */
+  static async of(root: string, version?: number, options?: { hasRemoved: true }): Promise<Snapshot> {
+    const snapshot = new Snapshot(root, options?.hasRemoved ?? false);
     await snapshot.update(version);
     return snapshot;
   }
@@ -67,7 +75,11 @@ export class Snapshot {
     return this.#others.get(`txn ${appId}`)?.txn?.version;
   }
 
-  /** Whether a file is in this version, or was in an earlier one that is still kept. */
+  transactions(): NonNullable<Action["txn"]>[] {
+    return [...this.#others.values()].flatMap(({ txn }) => txn ?? []);
+  }
+
+  /** Whether a file is in this version, or was removed by a commit that this snapshot has read. */
   hasListed(path: string): boolean {
     const key = keyOf({ path });
     return this.files.has(key) || this.#others.has(`remove ${key}`);
@@ -117,6 +129,7 @@ export class Snapshot {
         if (this.protocol === undefined || this.metadata === undefined)
           throw damaged(`${this.root}/${logFolder}/${names[0]}`, "it has no protocol or no metadata");
         this.version = versionOf(names[0]!);
+        this.checkpoint = this.version;
         return;
       } catch (error) {
         const earlier = checkpoints[index + 1]?.[0];
@@ -152,7 +165,8 @@ export class Snapshot {
     else {
       const input = await openRange(range);
       try {
-        const spec = { kind: "delta", fields: checkpointFields };
+        const fields = checkpointFields.filter(({ name }) => this.#hasRemoved || name !== "remove");
+        const spec = { kind: "delta", fields };
         for await (const { records } of parquetBatches(spec, { ...input, skipsMalformed: false }))
           await inTurns(this.#apply(range.path, records as Action[], sidecars));
       } finally {
@@ -239,7 +253,7 @@ function isDamage(error: unknown): boolean {
 function checkpointsIn(log: FolderFiles): readonly (readonly string[])[] {
   const complete: (readonly string[])[] = [];
   const parts = new Map<string, string[]>();
-  for (const name of [...log.keys()].sort()) {
+  for (const name of [...log.keys()].filter((each) => each.includes(".checkpoint.")).sort()) {
     const [, count] = /^\d{20}\.checkpoint\.\d{10}\.(\d{10})\.parquet$/.exec(name) ?? [];
     if (count !== undefined) {
       const own = parts.get(`${versionOf(name)} ${count}`) ?? [];

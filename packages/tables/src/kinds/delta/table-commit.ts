@@ -2,7 +2,7 @@
 import { FanfoldError } from "@fanfold/job";
 import { type Files, filesAt, inParallel, type StagedFile } from "@fanfold/stores";
 import type { AfterStep, PublishRequest } from "../../output/publish-request.js";
-import { type AddAction, logFolder, versionName } from "./actions.js";
+import { type AddAction, entryOf, logFolder, versionName } from "./actions.js";
 import { addedFile } from "./added-file.js";
 import { isCheckpointDue, writeCheckpoint } from "./checkpoint.js";
 import type { Snapshot } from "./snapshot.js";
@@ -95,7 +95,7 @@ export class TableCommit {
     // What cannot be removed is left to a vacuum.
     if (target.hasCommit(snapshot, request.jobId)) await merge?.removeUnused(snapshot).catch(() => undefined);
     if (this.#isSkipped || !isCheckpointDue(snapshot)) return;
-    await writeCheckpoint(snapshot, this.#log).catch((error: Error) =>
+    await writeCheckpoint(snapshot, this.#log, target.table.writer.table!.vacuumMs).catch((error: Error) =>
       request.warn?.(
         `version ${snapshot.version} of ${snapshot.root} is committed, but its checkpoint could not be written: ${error.message}`,
       ),
@@ -108,15 +108,20 @@ export class TableCommit {
     if (this.#isSkipped) await this.#change.merge!.removeUnused(this.#change.snapshot).catch(() => undefined);
   }
 
+  /** Compacts and vacuums the table, if the job asks for that. */
+  async keepUp(afterStep: AfterStep): Promise<void> {
+    const { target, snapshot, request } = this.#change;
+    const options = target.table.writer.table!;
+    if (this.#isSkipped || (!options.compacts && options.vacuumMs === undefined)) return;
+    await (await import("./upkeep.js")).keepUp(snapshot, options, request, afterStep);
+  }
+
   async #stage(): Promise<StagedFile> {
     const { target, snapshot, request, merge } = this.#change;
     await target.check(snapshot);
     const files = (await merge?.changeOf(snapshot)) ?? { added: this.#added, removed: [] };
     if (merge !== undefined) await checkTextLengths(snapshot, files.added);
-    const actions = target.actions(snapshot, files, request);
-    return this.#log.stage(
-      Buffer.concat(actions.map((action) => Buffer.from(`${JSON.stringify(action)}\n`))),
-    );
+    return this.#log.stage(entryOf(target.actions(snapshot, files, request)));
   }
 }
 

@@ -22,7 +22,7 @@ export function canCopy(column: LoggedField): boolean {
   return copy !== undefined && typeText(copy.type) === typeText(column.type);
 }
 
-function fieldOf({ name, type, nullable }: LoggedField): ColumnSpec {
+export function fieldOf({ name, type, nullable }: LoggedField): ColumnSpec {
   if (typeof type === "string") return { name, type: scalarTypeOf(type), isOptional: nullable };
   const own = { name, type: "any", isOptional: nullable } as const;
   if (type.type === "struct") {

@@ -2,8 +2,6 @@
  * The result of a merge at its commit. It holds for a later version of the table if the same files there may hold the job's keys.
  * Otherwise this worker merges the job's files into that version again.
  */
-import { rm } from "node:fs/promises";
-import { setImmediate } from "node:timers/promises";
 import { readRecords } from "@fanfold/formats";
 import {
   deletionProblem,
@@ -13,16 +11,21 @@ import {
   mergeOutputOf,
   type OutputTable,
 } from "@fanfold/job";
-import { MemoryBudget } from "@fanfold/records";
 import { DiskSort, filesAt, inParallel, type ManifestFile, paced, requestsAtATime } from "@fanfold/stores";
 import { tableRoot } from "../../output/committer.js";
 import { localValues } from "../../output/delivered-outputs.js";
-import { makeTemporaryFolder } from "../../output/disk/temporary-folder.js";
 import type { PublishRequest } from "../../output/publish-request.js";
 import { type AddAction, decodedPath, type FileStatistics } from "./actions.js";
 import { columnsOf } from "./delta-schema.js";
 import { MergeColumns } from "./merge-columns.js";
-import { type MergeFile, MergeFiles, type NewFile, type Workplace } from "./merge-files.js";
+import {
+  inTemporaryFolder,
+  type MergeFile,
+  type MergeFiles,
+  type NewFile,
+  type Workplace,
+  withMergeFiles,
+} from "./merge-files.js";
 import { phases, storedFilesOf } from "./merge-phases.js";
 import type { Changes, Outcome, PhaseTask } from "./merge-task.js";
 import { keyOf, type Snapshot } from "./snapshot.js";
@@ -30,7 +33,6 @@ import { layoutOf } from "./table-layout.js";
 
 /** Each repetition takes as long as the merge, so a table that is written all the time could otherwise hold up a job for ever. */
 const repetitionsMax = 10;
-const memoryBytes: number = 128 * 1024 * 1024;
 
 type FileOutcome = Extract<Outcome, { file: unknown }>;
 
@@ -151,11 +153,7 @@ export class TableMerge {
   ): Promise<void> {
     const { writer } = this.#table;
     const columns = new MergeColumns(writer, layoutOf(writer, snapshot));
-    return inTemporaryFolder((workDir) => {
-      const place = { workDir, memory: new MemoryBudget(memoryBytes), rest: () => setImmediate() };
-      const files = new MergeFiles({ root: this.#root, jobId: this.#request.jobId, columns }, place);
-      return work(files, place).finally(() => files.close());
-    });
+    return withMergeFiles({ root: this.#root, jobId: this.#request.jobId, columns }, work);
   }
 
   #take(outcomes: readonly Outcome[]): void {
@@ -210,7 +208,7 @@ export class TableMerge {
           if ("file" in each && each.file.role === "rows" && each.kept === undefined)
             outcomes[at] = {
               ...each,
-              kept: await files.rewrite(each.file, `copy ${at}`, () => false, columnsOf(snapshot)),
+              kept: await files.rewrite([each.file], `copy ${at}`, () => false, columnsOf(snapshot)),
             };
         this.#take(outcomes);
       } finally {
@@ -232,9 +230,4 @@ function* groupsOf(sort: DiskSort<readonly [unknown, unknown]>): PhaseTask["grou
 
 function isNew(file: MergeFile): file is NewFile {
   return file.role !== "stored";
-}
-
-async function inTemporaryFolder(work: (dir: string) => Promise<void>): Promise<void> {
-  const dir = makeTemporaryFolder("fanfold-merge-");
-  await work(dir).finally(() => rm(dir, { recursive: true, force: true }));
 }

@@ -17,7 +17,7 @@ import {
 import { visibleFilesBelow } from "@fanfold/stores";
 import { type Destination, tableRoot } from "../../output/committer.js";
 import type { PublishRequest } from "../../output/publish-request.js";
-import type { Action, AddAction, FileAction } from "./actions.js";
+import { type Action, type AddAction, type FileAction, removalOf } from "./actions.js";
 import { withAddedFields } from "./added-columns.js";
 import { columnsOf, type LoggedField, loggedFieldOf, nullableParts, typeText } from "./delta-schema.js";
 import { lacksToWrite } from "./features.js";
@@ -26,14 +26,11 @@ import { checkTableOwner, hasChangedSince } from "./own-table.js";
 import { partitionValue } from "./partition-values.js";
 import { inUtc } from "./partition-zones.js";
 import type { Snapshot } from "./snapshot.js";
+import { transactionOf } from "./table-jobs.js";
 import { canCopy } from "./table-layout.js";
 
 /** Matches the files that a job leaves if it is killed during a table's first commit. No log lists them. */
 const leftFile = /(^|\/)part-[\w-]+-\d{5,}\.parquet$/;
-
-function transactionOf(jobId: string): string {
-  return `fanfold-${jobId}`;
-}
 
 export class TableTarget {
   /** The prefix of the table's files, relative to the output folder. */
@@ -228,17 +225,7 @@ export class TableTarget {
         : this.#schemaChange(snapshot)),
       { txn: { appId: transactionOf(jobId), version: 0, lastUpdated: timestamp } },
       ...(load ? [{ txn: { appId: this.#loadTransaction, version: load.to, lastUpdated: timestamp } }] : []),
-      ...removed.map(({ path, partitionValues, size, deletionVector }) => ({
-        remove: {
-          path,
-          partitionValues,
-          size,
-          deletionVector: deletionVector ?? undefined,
-          dataChange: true,
-          deletionTimestamp: timestamp,
-          extendedFileMetadata: true,
-        },
-      })),
+      ...removed.map((file) => removalOf(file, timestamp, true)),
       ...added.map((add) => ({ add })),
     ];
   }

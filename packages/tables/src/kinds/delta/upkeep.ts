@@ -1,0 +1,24 @@
+/** Compacts and vacuums a table after a job has committed all its outputs. A failure is only a warning, and a later run tries again. */
+import type { TableKind } from "@fanfold/job";
+import { filesAt } from "@fanfold/stores";
+import type { AfterStep, PublishRequest } from "../../output/publish-request.js";
+import { logFolder } from "./actions.js";
+import { isCheckpointLate, writeCheckpoint } from "./checkpoint.js";
+import { compact } from "./compaction.js";
+import type { Snapshot } from "./snapshot.js";
+import { vacuum } from "./vacuum.js";
+
+export async function keepUp(
+  snapshot: Snapshot,
+  { compacts, vacuumMs }: TableKind,
+  request: PublishRequest,
+  afterStep: AfterStep,
+): Promise<void> {
+  const { warn = () => undefined } = request;
+  const log = await filesAt(`${snapshot.root}/${logFolder}`);
+  const warnOf = (work: string) => (error: Error) =>
+    warn(`The rows are committed to ${snapshot.root}, but its ${work} failed: ${error.message}`);
+  if (compacts) await compact(snapshot, log, request, afterStep).catch(warnOf("compaction"));
+  if (isCheckpointLate(snapshot)) await writeCheckpoint(snapshot, log, vacuumMs).catch(warnOf("checkpoint"));
+  if (vacuumMs !== undefined) await vacuum(snapshot, vacuumMs, { warn, afterStep }).catch(warnOf("vacuum"));
+}
