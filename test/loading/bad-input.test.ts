@@ -59,7 +59,7 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow"], "loads of bad input"))(
       );
       await expectFailure(
         project.runOn([{ id: null }]),
-        "USER_CODE_FAILED",
+        "VALUE_UNSUPPORTED",
         "which a column of the key cannot have",
       );
     });

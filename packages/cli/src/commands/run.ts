@@ -238,7 +238,9 @@ async function runToEnd(
     });
     if (!options.inline) deferEngineWork();
     return await followRun(started, display).catch((error: unknown) => {
-      throw isPipelineRun(started) && !options.incremental ? withoutResults(error) : error;
+      // A load of new files cannot take the advice to add --incremental.
+      const couldKeep = isPipelineRun(started) && !options.incremental && started.job?.load === undefined;
+      throw couldKeep ? withoutResults(error) : error;
     });
   } catch (error) {
     display.end();

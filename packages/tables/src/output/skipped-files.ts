@@ -5,6 +5,9 @@ import { LoadedFiles } from "../input/loaded-files.js";
 import type { PublishRequest } from "./publish-request.js";
 import { publishedName } from "./published-names.js";
 
+/** Stands for the file of a task, whose own path is an upload if the output is in a store. */
+const report = { name: skippedOutputName, path: "skipped.jsonl" };
+
 /**
  * Records the files that a committed load has skipped, so that a changed version of one is new. A run that only catches up records
  * nothing, because the other outputs may have rows of those files.
@@ -13,8 +16,7 @@ export async function recordSkippedFiles({ out, jobId, tasks, basis }: PublishRe
   const { to, ahead } = basis!.load!;
   const [files, paths] = [await filesAt(out), new Set<string>()];
   for (const task of ahead.length > 0 ? [] : tasks) {
-    const report = task.outputs.find(({ name }) => name === skippedOutputName);
-    if (report === undefined) continue;
+    if (!task.outputs.some(({ name }) => name === report.name)) continue;
     const decoder = new StringDecoder();
     let rest = "";
     for await (const chunk of files.read(
