@@ -162,17 +162,9 @@ export class Snapshot {
     const sidecars: string[] = [];
     if (range.path.endsWith(".json"))
       await inTurns(this.#applyLines(range.path, await bytesOf(range), sidecars));
-    else {
-      const input = await openRange(range);
-      try {
-        const fields = checkpointFields.filter(({ name }) => this.#hasRemoved || name !== "remove");
-        const spec = { kind: "delta", fields };
-        for await (const { records } of parquetBatches(spec, { ...input, skipsMalformed: false }))
-          await inTurns(this.#apply(range.path, records as Action[], sidecars));
-      } finally {
-        input.close();
-      }
-    }
+    else
+      for await (const actions of checkpointActions(range, this.#hasRemoved))
+        await inTurns(this.#apply(range.path, actions, sidecars));
     for (const path of sidecars) {
       const name = decodedPath(path.slice(path.lastIndexOf("/") + 1));
       await this.#readCheckpoint(await wholeFile(`${this.root}/${logFolder}/_sidecars/${name}`));
@@ -235,6 +227,30 @@ export class Snapshot {
   #lacks(version: number, reason: string): FanfoldError {
     const message = `The Delta table ${this.root} has no version ${version}: ${reason}.`;
     return new FanfoldError("INPUT_NOT_FOUND", message, { details: { path: this.root } });
+  }
+}
+
+/** A run reads a table's log about six times, so the last small checkpoint stays decoded. It is recognized by its content. */
+let decoded: { readonly bytes: Buffer; readonly actions: readonly Action[] } | undefined;
+const decodedBytesMax = 256 * 1024;
+
+async function* checkpointActions(range: InputRange, hasRemoved: boolean): AsyncGenerator<readonly Action[]> {
+  const bytes = hasRemoved || range.fileBytes > decodedBytesMax ? undefined : await bytesOf(range);
+  if (bytes !== undefined && decoded?.bytes.equals(bytes)) return yield decoded.actions;
+  const input = await openRange(range);
+  try {
+    const spec = {
+      kind: "delta",
+      fields: checkpointFields.filter(({ name }) => hasRemoved || name !== "remove"),
+    };
+    const batches: Action[][] = [];
+    for await (const { records } of parquetBatches(spec, { ...input, skipsMalformed: false })) {
+      if (bytes !== undefined) batches.push([...(records as Action[])]);
+      yield records as Action[];
+    }
+    if (bytes !== undefined) decoded = { bytes, actions: batches.flat() };
+  } finally {
+    input.close();
   }
 }
 
