@@ -144,7 +144,8 @@ function partitionsIn({ spec, summary }: ReplayedJob): number {
   const reader = spec.plan.stages.find(
     ({ input, kind }) =>
       kind !== "sample" &&
-      (input.type === "shuffle" || (input.type === "exchanges" && input.tasks === "partitions" && input.tasksMax === undefined)),
+      (input.type === "shuffle" ||
+        (input.type === "exchanges" && input.tasks === "partitions" && input.tasksMax === undefined)),
   );
   const read = reader === undefined ? undefined : summary.stages[reader.id];
   if (read !== undefined) return read.pieces?.length ?? read.tasks;

@@ -7,7 +7,11 @@ import type { Draft, Layout } from "./layout.js";
  * A `needs()` directly after an async step applies to the stage that makes the calls. It also stays with its own stage if a
  * function there may use the resource, as in `mapAsync(download).needs({ gpu: 1 }).map(classify)`.
  */
-export function resourcesOfStage({ head, within }: Draft, { steps, needed }: StepGraph, layout: Layout): Resources | undefined {
+export function resourcesOfStage(
+  { head, within }: Draft,
+  { steps, needed }: StepGraph,
+  layout: Layout,
+): Resources | undefined {
   const callsBefore = (id: number): number | undefined => {
     const step = steps[id]!;
     if (step.type === "hint") return callsBefore(step.of);

@@ -191,7 +191,10 @@ class StageList {
       ...(!isStored && early.has(head) ? { early: early.get(head)! } : {}),
       ...(!isStored && where.has(head) ? { where: where.get(head)! } : {}),
       exchanges: exchanges.map(
-        ({ partitions: _all, spread: _spread, unless: _unless, awaits: _awaits, ...exchange }) => ({ ...exchange, ...this.#taskLimitOf(exchange.by) }),
+        ({ partitions: _all, spread: _spread, unless: _unless, awaits: _awaits, ...exchange }) => ({
+          ...exchange,
+          ...this.#taskLimitOf(exchange.by),
+        }),
       ),
       outputs,
       values: [...this.#layout.valuesOf(within), ...exchanges.flatMap(({ awaits }) => awaits ?? [])].sort(
@@ -207,15 +210,23 @@ class StageList {
     // `needs` is undefined for an input that is used only through `withPath()`. In either case, the number of
     // an input step is also the number of its source.
     if (needs?.type !== "shuffle") return { type: "splits", source: head };
-    return { type: "exchanges", reads: needs.sides.map((side) => this.#readOf(side)), tasks: needs.tasks, ...this.#taskLimitOf(head) };
+    return {
+      type: "exchanges",
+      reads: needs.sides.map((side) => this.#readOf(side)),
+      tasks: needs.tasks,
+      ...this.#taskLimitOf(head),
+    };
   }
 
   /** Each task of an async step may open its resource in another process, so it gets no more tasks than may call at once. */
   #taskLimitOf(id: number | undefined): { readonly tasksMax?: number } {
     const step = this.#graph.steps[id ?? -1];
     if (step?.type !== "mapAsync") return {};
-    const earlier = this.#graph.earlier.find(({ name, makesCalls }) => makesCalls && name === step.name)?.input;
-    const tasksMax = earlier?.type === "exchanges" ? earlier.tasksMax : step.policy.open && step.policy.concurrency;
+    const earlier = this.#graph.earlier.find(
+      ({ name, makesCalls }) => makesCalls && name === step.name,
+    )?.input;
+    const tasksMax =
+      earlier?.type === "exchanges" ? earlier.tasksMax : step.policy.open && step.policy.concurrency;
     return tasksMax === undefined ? {} : { tasksMax };
   }
 
