@@ -85,6 +85,13 @@ it("writes no batch before the verdict", async () => {
   expect(written).toEqual(repeated.slice(1));
 });
 
+it("judges the rows of a chain that a later step skips", async () => {
+  const rows = from(repeated)
+    .check("ids", { unique: "id" })
+    .map(({ id }) => "x".repeat(id - 2));
+  await expectFailure(rows.toArray({ skipBadRecords: 2 }), "CHECK_FAILED", "2 of 3");
+});
+
 it("sees the rows of a chain that a later filter or limit would skip", async () => {
   const out = join(tempFolder(), "table");
   await from(repeated).save(out, parquet(), { rowsPerFile: 1 });

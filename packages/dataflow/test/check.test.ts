@@ -7,6 +7,7 @@ import { range, run } from "./small-runs.js";
 
 type Order = { id: number | null; shop: string; amount: number };
 const orders: Order[] = range(10).map((n) => ({ id: n % 9, shop: "a", amount: n }));
+const skipping = { skipBadRecords: 100, skipsRecords: true };
 const checked = <T>(records: readonly T[], rules: CheckRules<T>, options = {}) =>
   run(records, (rows) => ({ all: rows.check("orders", rules) }), options);
 /** Like a file, it gives each stage new objects. */
@@ -49,7 +50,7 @@ it.each(seeds({ sample: 12, full: 120 }))(
     };
     const [records, options] = [
       (await query("from t")) as Order[],
-      { partitions: 1 + random(3), skipBadRecords: 5 * random(2), batchesOf },
+      { partitions: 1 + random(3), ...(random(2) === 0 && skipping), batchesOf },
     ];
     const { outputs, outcomes, warnings } = await run(
       records,
@@ -76,7 +77,7 @@ it("names every broken rule with its count and some rows, also if bad records ar
       "just enough": { share: 0.7, test: ({ amount }) => amount > 2 },
     },
   };
-  await expect(checked(orders, rules, { skipBadRecords: 100 })).rejects.toMatchObject({
+  await expect(checked(orders, rules, skipping)).rejects.toMatchObject({
     code: "CHECK_FAILED",
     message: `The check "orders" failed: it has 10 rows, and needs at most 9; 1 of 10 rows fail "padded"; 4 of 10 rows fail "large", which a share of 0.7 must pass; 2 of 10 rows fail "unique id".
   padded: { id: 0, shop: 'a', amount: 0 } (the test threw RangeError: Invalid count value: -1)
@@ -85,6 +86,16 @@ it("names every broken rule with its count and some rows, also if bad records ar
   large: { id: 2, shop: 'a', amount: 2 }
   unique id: 2 rows with id 0`,
   });
+});
+
+it("sees a row that a later step skips", async () => {
+  const plan = (rows: Rows<Order>) => ({
+    all: rows
+      .check("t", { every: { positive: ({ amount }) => amount > 0 } })
+      .map(({ amount }) => "x".repeat(amount - 1)),
+  });
+  await expect(run(orders, plan, skipping)).rejects.toThrow('1 of 10 rows fail "positive"');
+  await expect(run(orders, plan, { ...skipping, skipsRecords: false })).rejects.toThrow("planned without");
 });
 
 it("judges an empty input, even if nothing uses it", async () => {

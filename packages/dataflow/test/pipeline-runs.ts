@@ -14,6 +14,7 @@ export interface PipelineRunOptions {
   /** So many tasks read each partition that may be cut. */
   readonly pieces?: number;
   readonly skipBadRecords?: number;
+  readonly skipsRecords?: boolean;
   readonly sourceBytes?: readonly number[];
   readonly rules?: readonly Rule[];
   /** Default: a batch for each record. */

@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { expect, it } from "vitest";
 import { SecretMask } from "../src/daemon/secret-mask.js";
 
@@ -14,4 +15,9 @@ it.each([
   ["nothing of sk-012 or pass", "nothing of sk-012 or pass"],
 ])("masks %s", (text, masked) => {
   expect(mask.text(text)).toBe(masked);
+});
+
+it.each(["a'b\"c`d", 'a\\b"c', "it's", "a\x01b"])("hides %j in a printed row", (secret) => {
+  for (const other of ["", '"`'])
+    expect(new SecretMask([secret]).text(inspect({ key: `<${secret}>${other}` }))).toContain("<***>");
 });

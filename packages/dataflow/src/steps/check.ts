@@ -19,7 +19,14 @@ const summed = (): Shuffle => ({ reduce: sum() as Shuffle["reduce"] });
 
 export const check: OperatorKind<StepOf<"check">> = {
   shuffle: summed,
-  write({ runs, unique }, emit) {
+  write({ name, runs, unique }, emit, { task, stage }) {
+    // Only a plan that was made for skipping gives a check its own stage.
+    if (task.skipsBadRecords && stage.exchanges.length + stage.outputs.length > 1)
+      throw new FanfoldError(
+        "USAGE",
+        `A skipped record could escape "${name}", because the job was planned without --skip-bad-records. Submit it again with that option.`,
+        { details: { retry: "never" } },
+      );
     const failures = runs.map(() => 0);
     return {
       push(row) {

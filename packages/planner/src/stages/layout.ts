@@ -210,7 +210,10 @@ export class Layout {
       const { of, by, isStored, spread, unless = this.#graph.steps[of]!.unless } = wanted;
       const origin = isStored ? this.#origins[of]! : this.originAfter(of);
       const [level, isSampled] = [this.#levelOfExchange(wanted), this.#isSampled(spread)];
-      const name = [level, origin.head, origin.isStored, unless, isSampled && by].join();
+      // A skipped record is undone in its whole stage, so an error in another branch would hide a row from a check.
+      const isAlone =
+        isSampled || (this.#graph.skipsRecords && this.#graph.steps[by ?? -1]?.type === "check");
+      const name = [level, origin.head, origin.isStored, unless, isAlone && by].join();
       const draft = drafts.get(name) ?? {
         ...origin,
         level,

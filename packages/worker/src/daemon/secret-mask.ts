@@ -2,6 +2,7 @@
  * Hides the values of secrets in texts. A text may hold only a part of a value, because lines and errors are cut to a
  * length and a value may have several lines. So every run of `runChars` characters that occurs in a value is hidden.
  */
+import { inspect } from "node:util";
 
 const runChars = 12;
 const hidden = "***";
@@ -14,6 +15,10 @@ export class SecretMask {
     const forms = values.flatMap((value) => [
       value.trim(),
       JSON.stringify(value).slice(1, -1),
+      // A row in an error is printed by `inspect`, whose escapes depend on the other quotes in the text.
+      ...['"', "\"'`"].map((quotes) =>
+        inspect(value + quotes, { breakLength: Infinity }).replace(/^.|"(?:\\'`)?.$/g, ""),
+      ),
       encodeURIComponent(Buffer.from(value).toString()),
       encodeURI(Buffer.from(value).toString()),
       String(new URLSearchParams({ "": value })).slice(1),
