@@ -1,9 +1,14 @@
+import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type } from "../npm.js";
 
-export const lastRelease = "5007397e";
+/** The commit of each release, oldest first. */
+export const releases = Object.values<string>(
+  JSON.parse(readFileSync(new URL("releases.json", import.meta.url), "utf8")),
+);
+export const lastRelease = releases.at(-1)!;
 export const root: string = fileURLToPath(new URL("../../", import.meta.url));
 
 /** Returns a folder with the commit's files and their build. A commit never changes, so all test files and later runs share it. */

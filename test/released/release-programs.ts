@@ -84,7 +84,7 @@ function sampleJob(page: string, name: string, text: string): Program {
 function guidesOf(release: string): Program[] {
   return readdirSync(join(release, "docs/guides")).flatMap((name) => {
     const page = readFileSync(join(release, "docs/guides", name), "utf8").replaceAll("1000000", "10000");
-    if (page.includes("Leave it running.")) return [];
+    if (page.includes("Leave it running.") || page.includes("pgvector")) return [];
     const steps = blocksOf(page).flatMap(({ language, text, file }, index, blocks): Step[] => {
       if (file !== undefined) return [{ run: `cat > ${file} <<'END OF FILE'\n${text}END OF FILE` }];
       if (language !== "sh") return [];

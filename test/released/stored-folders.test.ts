@@ -1,10 +1,13 @@
 /** What the released version has stored, under today's command: see `README.md` beside this file. */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, it } from "vitest";
+import { from } from "fanfold";
+import { describe, expect, it } from "vitest";
 import { outputLines, startWorker, token } from "../cluster/fanfold-process.js";
+import { releases } from "./built-release.js";
 import { essence, openedThreeTimes, unpackedForTests } from "./stored-cluster.js";
+import { storedRecord } from "./stored-record.js";
 
 /** The stored jobs name their files here. */
 const dir = "/tmp/fanfold-compat";
@@ -33,9 +36,30 @@ it("opens three times in a row, each time whole, knows its keys, and ends the jo
 
   expect((await replicas.run(["resume", paused?.id ?? ""])).exitCode).toBe(0);
   expect((await replicas.run(["wait", paused?.id ?? ""])).exitCode).toBe(0);
+  expect(outputLines(paused?.out ?? "").sort()).toEqual(countsIn(dir));
+});
+
+function countsIn(dir: string): string[] {
   const lines = readFileSync(join(dir, "in/lines.txt"), "utf8").trimEnd().split("\n");
   const counts = new Map<number, number>();
   for (const { length } of lines) counts.set(length, (counts.get(length) ?? 0) + 1);
-  const expected = [...counts].map(([length, count]) => `${length}\t${count}`);
-  expect(outputLines(paused?.out ?? "").sort()).toEqual(expected.sort());
+  return [...counts].map(([length, count]) => `${length}\t${count}`).sort();
+}
+
+// `pnpm release` makes these records. The earlier ones have tests of their own.
+describe.each(releases.slice(releases.indexOf("5007397e") + 1))("the record of %s", async (release) => {
+  const { dir, urls, text, written, onCluster, startStored } = await storedRecord(release, 17901);
+
+  it("has its jobs, ends the paused one, and loads only the new file", async () => {
+    await startStored();
+    await startWorker("w", urls, join(dir, "w"));
+    const { id } = essence(text("jobs.json")).find(({ state }) => state === "paused")!;
+    await onCluster(`resume ${id}`);
+    await onCluster(`wait ${id}`);
+    expect(written("slow")).toEqual(countsIn(dir));
+    writeFileSync(join(dir, "in/late.txt"), "late\n");
+    await onCluster(`wait ${(await onCluster("schedules run load")).trim()}`);
+    const rows = await from<{ line: string }>(join(dir, "out/lake/lines")).toArray();
+    expect(rows.map(({ line }) => line).sort()).toEqual(`${text("in/lines.txt")}late`.split("\n").sort());
+  });
 });

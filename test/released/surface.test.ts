@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { ExportedNames } from "../../scripts/api-reference/exported-names.js";
 import { fanfold } from "../cluster/fanfold-process.js";
+import { releases } from "./built-release.js";
 
 interface Surface {
   readonly exports: Readonly<
@@ -69,7 +70,7 @@ async function helpOf(command: string): Promise<string> {
   return help;
 }
 
-describe.each(["e699c5b", "0f7a39b", "1a45e431", "2f100220", "5007397e"])("the surface of %s", (release) => {
+describe.each(releases)("the surface of %s", (release) => {
   const surface = JSON.parse(
     readFileSync(new URL(`${release}/surface.json`, import.meta.url), "utf8"),
   ) as Surface;
