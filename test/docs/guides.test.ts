@@ -1,11 +1,11 @@
 /** Follows each guide word for word, and compares its results with those of DuckDB or of plain JavaScript. */
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { freePorts } from "../../scripts/free-ports.js";
-import { outputLines } from "../cluster/fanfold-process.js";
+import { fanfold, outputLines } from "../cluster/fanfold-process.js";
 import { GuideReader } from "./guide-reader.js";
 
 const hasDuckDb = hasPython(["duckdb"], "the SQL of the guides");
@@ -41,6 +41,28 @@ it("has a test for each guide", () => {
     "search-index.md", // in search-guide.test.ts
     "set-up-a-cluster.md",
   ]);
+});
+
+function withLibrary(page: string): GuideReader {
+  const guide = new GuideReader(page);
+  mkdirSync(join(guide.dir, "node_modules"));
+  symlinkSync(new URL("../..", import.meta.url), join(guide.dir, "node_modules/fanfold"));
+  return guide;
+}
+
+it("prints what the tutorial says", async () => {
+  expect(await withLibrary("../tutorial.md").follow()).toContain("/,2,45");
+});
+
+it("runs the first lines of the README as a script and as a job", async () => {
+  const { dir: cwd, blocks } = withLibrary("../../README.md");
+  const [script, ending] = blocks.filter(({ language }) => language === "js").map(({ text }) => text);
+  writeFileSync(join(cwd, "sales.csv"), "shop,amount\na,2\nb,9\na,-1\na,3\n");
+  writeFileSync(join(cwd, "shops.mjs"), script!);
+  expect(String(execFileSync(process.execPath, ["shops.mjs"], { cwd }))).toMatch(/b\W+1\W+9\W+a\W+2\W+5/);
+  writeFileSync(join(cwd, "shops.mjs"), script!.replace(/.+\n$/, ending!));
+  const { stdout } = await fanfold(["run", "shops.mjs", "--out", "-"], { cwd });
+  expect(stdout).toBe('{"shop":"b","sales":1,"revenue":9}\n{"shop":"a","sales":2,"revenue":5}\n');
 });
 
 it("joins and aggregates tables as the guide's SQL does", async () => {
@@ -104,7 +126,7 @@ it("sets up a cluster that runs a job after its first coordinator has stopped", 
   await guide.follow();
   const words = guide.read("input.txt").trim().split(/\s+/);
   const counts = totalsOf(words.map((word) => [word, 1]));
-  expect(outputLines(join(guide.dir, "counts")).sort()).toEqual(counts.map((pair) => pair.join("\t")));
+  expect(outputLines(join(guide.dir, "counts/result")).sort()).toEqual(counts.map((pair) => pair.join("\t")));
 });
 
 it("makes a pipeline shuffle three rows per task instead of all, with the same answer", async () => {
