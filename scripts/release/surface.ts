@@ -22,7 +22,7 @@ export async function surface(): Promise<object> {
         .map((type) => [name, type] as const),
     );
     exports[path.replace(".", "fanfold")] = {
-      values: Object.keys(await import(resolve(code))),
+      values: Object.keys(await import(resolve(code))).filter((name) => names.has(name)),
       types: Object.fromEntries(declared.map(([name, type]) => [name, membersOf(type)])),
       typeArguments: Object.fromEntries(declared.map(([name, type]) => [name, typeArgumentsOf(type)])),
     };
