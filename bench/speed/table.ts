@@ -1,4 +1,4 @@
-/** Results as text: a table that is also Markdown, so that it can be pasted into docs/performance.md. */
+/** Results as text: a table that is also Markdown, so that it can be pasted into bench/results.md. */
 import type { ContestResult, Standing } from "./contest.js";
 
 export type Cell = string;

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { jobOptions, settingName } from "@fanfold/job";
@@ -185,16 +185,6 @@ describe("the options of a job", () => {
     };
     const given = { ...none, [name]: other[name as keyof typeof other] ?? 2 };
     expect(submitOptions(given)).not.toEqual(submitOptions(none));
-  });
-
-  it.each(runOptions)("are in docs/cli.md as in --help: $long", ({ flags, description }) => {
-    const page = readFileSync(new URL("../../../docs/cli.md", import.meta.url), "utf8");
-    const plain = page.replaceAll(/\[([^\]]*)\]\([^)]*\)|`/g, "$1");
-    const [, help = "", fallback = ""] = /^(.*?)(?: \(default: (.*)\))?$/.exec(description) ?? [];
-    const flag = flags.replace(/<(.*)>/, (_, word: string) => word.toUpperCase());
-    const row = plain.split("\n").find((line) => line.startsWith(`| ${flag} |`)) ?? "";
-    expect(row).toContain(`| ${flag} | ${help}`);
-    expect(row).toContain(`| ${fallback}`);
   });
 });
 

@@ -1,6 +1,6 @@
 /**
  * The options of a job. Each is defined once, by its type and its entry in `jobOptions`. Function arguments,
- * flags, settings and messages are derived from that, and a test compares `docs/cli.md` with it.
+ * flags, settings and messages are derived from that, and so is `docs/commands.md`.
  */
 import { reducersMax } from "./definition.js";
 import { FanfoldError } from "./errors/fanfold-error.js";

@@ -5,7 +5,7 @@ import type { JobResult } from "fanfold";
 import { counted, countText, durationText } from "./figures.js";
 import { terminalSafe } from "./terminal-safe.js";
 
-/** The shape of `run --json` and `submit --json`; documented in docs/cli.md. */
+/** The shape of `run --json` and `submit --json`; documented in packages/cli/json-output.md. */
 export function resultJson(result: JobResult): object {
   const { input, output, sinkRecords } = totalsOf(result);
   return {
