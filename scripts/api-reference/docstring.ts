@@ -9,7 +9,12 @@ export function examplesOf(docs: string): readonly string[] {
 /** Returns the prose, the parameters, and the codes that are thrown: `errors.md` says what they mean. */
 export function docsText(docs: string): string {
   const [prose = "", ...tags] = docs.split(/(?:^|\s)(?=@(?:throws|example|returns|param)\b)/);
-  const sentences = [prose.replaceAll(/\{@link (\w+)\}/g, "`$1`").trim()];
+  const sentences = [
+    prose
+      .replaceAll(/\{@link (\w+)\}/g, "`$1`")
+      .replace(/^Lower level:/m, "\n**$&**")
+      .trim(),
+  ];
   for (const tag of tags) {
     const [, kind = "", text = ""] = /^@(\w+)\s*([\s\S]*?)\.?\s*$/.exec(tag) ?? [];
     if (kind === "throws") sentences.push(`Throws ${thrownText(text.replaceAll(/\s+/g, " "))}.`);

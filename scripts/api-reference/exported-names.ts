@@ -84,7 +84,7 @@ export class ExportedNames {
   #declarationsOf(name: string, file: string): readonly Declaration[] {
     const { text, body, comments } = this.#read(file);
     const own = body.filter((node) => declaredName(node) === name);
-    if (own.length > 0) return own.map((node) => declarationOf(node, text, comments));
+    if (own.length > 0) return own.map((node) => this.#withSteps(declarationOf(node, text, comments), file));
     for (const node of body) {
       const source = node["source"] as { readonly value: string } | null | undefined;
       if (source === null || source === undefined || !node.type.startsWith("Export")) continue;
@@ -96,6 +96,20 @@ export class ExportedNames {
       if (declarations.length > 0) return declarations;
     }
     return [];
+  }
+
+  /** Adds the members of imported bases such as `OutputSteps`, which only divide an interface among files. */
+  #withSteps(declaration: Declaration, file: string): Declaration {
+    const bases: readonly string[] = /^interface .*/.exec(declaration.text)?.[0].match(/\w+Steps\b/g) ?? [];
+    const inherited = this.#read(file)
+      .body.filter(({ type }) => type === "ImportDeclaration")
+      .flatMap((node) => {
+        const from = this.#fileOf((node["source"] as { readonly value: string }).value, file);
+        return (node["specifiers"] as readonly { local: Named }[])
+          .filter(({ local }) => bases.includes(local.name))
+          .flatMap(({ local }) => this.#declarationsOf(local.name, from));
+      });
+    return { ...declaration, members: [declaration, ...inherited].flatMap(({ members }) => members) };
   }
 
   #fileOf(specifier: string, from: string): string {

@@ -16,7 +16,10 @@ export function referencePage(packages: string): string {
   return `# API reference
 
 This page lists every public function and pipeline step. [Pipelines](pipelines.md) shows how to use them together, and
-[Errors](errors.md) explains the error codes. Import the functions from \`fanfold\`, unless their section names another module. Exports that are marked
+[Errors](errors.md) explains the error codes. Import the functions from \`fanfold\`, unless their section names another module.
+
+The main steps and functions come first, and most programs need no others. The [lower-level steps](#lower-level-steps) and
+[functions](#lower-level-functions) are fully supported too, and each names its main counterpart. Exports that are marked
 \`@internal\` serve Fanfold's own command and packages, and are not listed.
 
 Most examples are expressions inside a pipeline's \`plan\` with the three inputs below. A comment after an example shows the resulting rows or value. Here

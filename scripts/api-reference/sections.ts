@@ -1,6 +1,7 @@
 /** Sorts the names that users call into the sections of the reference. */
 import { calledNames, describedElsewhere } from "./called-names.js";
 import type { Declaration } from "./exported-names.js";
+import { levelsOf } from "./levels.js";
 import type { PublicName } from "./public-names.js";
 
 export interface Section {
@@ -31,10 +32,13 @@ export function sectionsOf(all: readonly PublicName[]): readonly Section[] {
     entries: listed.filter((entry) => headingOf(entry) === heading),
     needsExamples,
   });
+  const steps = stepsOf(all);
   return [
-    { heading: "Pipeline steps", entries: stepsOf(all), needsExamples: true },
+    { heading: "Pipeline steps", entries: steps.filter((step) => !isLowerLevel(step)), needsExamples: true },
     ...byReturnType.map(([heading]) => section(heading, true)),
     ...[...new Set(all.map(({ module }) => module))].map((module) => section(moduleHeading(module), false)),
+    { heading: "Lower-level steps", entries: steps.filter(isLowerLevel), needsExamples: true },
+    section("Lower-level functions", false),
     section("Options and results", false),
   ];
 }
@@ -58,7 +62,14 @@ export function stepsOf(all: readonly PublicName[]): readonly PublicName[] {
   });
 }
 
-function headingOf({ module, declarations: [first] }: PublicName): string {
+function isLowerLevel(entry: PublicName): boolean {
+  return levelsOf(entry).includes("lower level");
+}
+
+function headingOf(entry: PublicName): string {
+  if (isLowerLevel(entry)) return "Lower-level functions";
+  const { module, declarations } = entry;
+  const [first] = declarations;
   if (first?.kind === "interface") return "Options and results";
   const found = byReturnType.find(([, type]) => first !== undefined && type.test(returnTypeOf(first)));
   return module === "fanfold" && found !== undefined ? found[0] : moduleHeading(module);

@@ -128,8 +128,12 @@ export type AnyJob = JobDefinition<any, any, any, any, any, any, any, any>;
 export type PlainParams = Readonly<Record<string, string>>;
 
 /**
- * Validates a job's definition and returns it, with its types inferred. A job is one `map` and one `reduce`
- * over key-value pairs. For rows with fields, or for more steps, use `definePipeline`.
+ * Validates a job's definition and returns it, with its types inferred. A job is one `map` and one `reduce` over key-value pairs.
+ *
+ * `map`, `reduce`, `setup` and `teardown` may be `async`, and a task awaits one call at a time. Await every promise that leads to an
+ * `emit`, because emitting after the last record or key fails the job. To detect this, a task waits up to ten seconds for open
+ * timers and connections. A `map` that returns its pairs instead of emitting them fails the job too.
+ * Lower level: prefer `definePipeline` for rows with fields, or for more steps.
  *
  * @throws `JOB_INVALID` naming the field that is wrong.
  * @example

@@ -286,7 +286,9 @@ export type { AsyncOptions, BatchOptions, CallContext, Duration } from "./pipeli
 export type { CheckRules } from "./pipeline/checks.js";
 export type { FileSizes } from "./pipeline/file-sizes.js";
 export type { JoinOnKind } from "./pipeline/flat-rows.js";
+export type { Input } from "./pipeline/input.js";
 export type { Joined, JoinKind } from "./pipeline/joined-pairs.js";
+export type { Written } from "./pipeline/output-steps.js";
 export { checkPipeline, definePipeline, isPipeline } from "./pipeline/pipeline.js";
 export type {
   AnyPipeline,
@@ -298,7 +300,7 @@ export type {
   RecordIn,
 } from "./pipeline/pipeline-definition.js";
 export type { Given, Planned, Sides, StepContext, Value } from "./pipeline/planned.js";
-export type { Input, Keyed, Rows, Written } from "./pipeline/rows.js";
+export type { Keyed, Rows } from "./pipeline/rows.js";
 export type {
   AnyRow,
   ChainOptions,

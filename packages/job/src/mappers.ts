@@ -103,8 +103,9 @@ export type Picked<I, F extends readonly FieldName[]> = F[number] extends keyof 
   : never;
 
 /**
- * Emits each record as a key with the value 1. With a field name, the key is that field; with several, it is the tuple of
- * those fields.
+ * Emits each record as a key with the value 1. With a field name, the key is that field; with several, it is the tuple of those
+ * fields.
+ * Lower level: prefer `groupBy` with `count()` in a pipeline.
  *
  * @example
  * defineJob({ name: "words", input: words(), map: countEach(), combine: sum(), reduce: sum() })
@@ -126,8 +127,9 @@ export function countEach(...fields: FieldName[]): unknown {
 }
 
 /**
- * Selects one field, or several as an object. Pass it to `keyBy` to choose the value, or use it as a mapper that emits
- * the key `null`.
+ * Selects one field, or several as an object. Pass it to `keyBy` to choose the value, or use it as a mapper that emits the key
+ * `null`.
+ * Lower level: prefer `select` in a pipeline.
  */
 export function pick<const F extends readonly [FieldName, ...FieldName[]]>(
   ...fields: F
@@ -140,8 +142,9 @@ export function pick<const F extends readonly [FieldName, ...FieldName[]]>(
 }
 
 /**
- * Emits each record with one of its fields as the key. With an array of fields, the key is their tuple. The value is the
- * whole record, or the fields that `pick(…)` selects.
+ * Emits each record with one of its fields as the key. With an array of fields, the key is their tuple. The value is the whole
+ * record, or the fields that `pick(…)` selects.
+ * Lower level: prefer `groupBy` in a pipeline.
  *
  * @example
  * keyBy(["path", "status"], pick("bytes"))
@@ -176,8 +179,9 @@ export type ReducerSpec = { readonly kind: "identity" };
 export type Identity = () => void;
 
 /**
- * A reducer that emits every pair unchanged, for jobs that only sort or repartition. Strings and bytes reach the writer
- * undecoded.
+ * A reducer that emits every pair unchanged, for jobs that only sort or repartition. Strings and bytes reach the writer undecoded.
+ * To sort binary records, use it with `fixedRecords()` as input and output, and `map: keyBy("key", pick("value"))`.
+ * Lower level: prefer `orderBy` in a pipeline.
  */
 export function identity(): Identity {
   const reduce = (key: unknown, values: Iterable<unknown>, emit: Emit<unknown, unknown>): void => {

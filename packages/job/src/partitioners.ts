@@ -16,8 +16,9 @@ export interface RangePartitioner<in K> extends Warned {
 }
 
 /**
- * Partitions by key range, so that the output is sorted across all files. Before the map tasks start, a sample of the
- * input is passed through `map` to choose ranges of about equal size.
+ * Partitions by key range, so that the output is sorted across all files. Before the map tasks start, a sample of the input is
+ * passed through `map` to choose ranges of about equal size.
+ * Lower level: prefer `orderBy` in a pipeline.
  *
  * @param options.sampleRecordsMax how many records to sample in all, default 20,000.
  */

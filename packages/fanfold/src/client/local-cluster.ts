@@ -71,8 +71,9 @@ function removeAtExit(cluster: LocalCluster): void {
 }
 
 /**
- * A cluster that is embedded in this process. By default, `runJob` starts one for each job. To run many small jobs faster,
- * start one yourself and pass it to `runJob` as `cluster`. Call `close` when you are done, or the process will not exit.
+ * A cluster that is embedded in this process. By default, `runJob` starts one for each job. To run many small jobs faster, start one
+ * yourself and pass it to `runJob` as `cluster`. Call `close` when you are done, or the process will not exit. Tasks run in the
+ * working directory in which the cluster was started. If you remove that folder, their code must use absolute paths.
  */
 export class LocalCluster {
   readonly url: string;

@@ -7,8 +7,8 @@ import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coo
 const stepsShown = 20;
 
 /**
- * Returns the first rows of a step as lines of JSON, while the job runs or after it has failed. A worker recomputes part
- * of the step to get them.
+ * Returns the first rows of a step as lines of JSON, while the job runs or after it has failed. A worker recomputes part of the step
+ * to get them. Rows of a join have only the fields that later steps use, and in a loop only the latest rounds are available.
  *
  * @param step the name of a step or an input
  * @throws `USAGE` if the step has not started, or its input was already deleted; `JOB_UNKNOWN`; any error from

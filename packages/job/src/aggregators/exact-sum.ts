@@ -19,6 +19,7 @@ const double = new Float64Array(bits.buffer);
 
 /**
  * Adds up numbers exactly and rounds only once, as `sum()` does. Use it in your own functions.
+ * Lower level: prefer `sum`, unless your own function adds the numbers.
  *
  * @example
  * const total = new ExactSum();

@@ -12,8 +12,9 @@ import { checkTaken, ofField, type Taken, takenOf } from "./composition.js";
 export type Ordered = number | bigint | string | Date;
 
 /**
- * Finds the smallest value, or the smallest of a part of each. Missing values are skipped, the first value
- * wins a tie, and the result is `NaN` only if all values are. Can be a combiner.
+ * Finds the smallest value, or the smallest of a part of each. Missing values are skipped, the first value wins a tie, and the
+ * result is `NaN` only if all values are. Can be a combiner. Values are ordered like keys, except that numbers and bigints are
+ * ordered together. Objects cannot be ordered.
  *
  * @example
  * sales.total("result", min("price"))
@@ -31,8 +32,9 @@ export function min(of?: Taken): Aggregator<never, unknown> {
 }
 
 /**
- * Finds the largest value, or the largest of a part of each. Missing values are skipped, the first value wins
- * a tie, and the result is `NaN` only if all values are. Can be a combiner.
+ * Finds the largest value, or the largest of a part of each. Missing values are skipped, the first value wins a tie, and the result
+ * is `NaN` only if all values are. Can be a combiner. Values are ordered like keys, except that numbers and bigints are ordered
+ * together. Objects cannot be ordered.
  *
  * @example
  * sales.total("result", max("price"))

@@ -2,8 +2,10 @@
 
 import type { Reader, Source } from "../formats/format.js";
 import type { StandardSchema } from "../standard-schema.js";
+import type { Input } from "./input.js";
+import type { Written } from "./output-steps.js";
 import type { Planned, Value } from "./planned.js";
-import type { Input, Rows, Written } from "./rows.js";
+import type { Rows } from "./rows.js";
 
 /** The record type of a reader or source. */
 export type RecordIn<R> = R extends Reader<infer T> | Source<infer T> ? T : never;
@@ -26,9 +28,12 @@ export interface PlanTools<P> {
    */
   value<T>(value: T): Value<T>;
   /**
-   * Repeats steps up to `roundsMax` times. `round` builds one round from the previous round's rows or value
-   * and its own number, from 1. It is called once per round during planning. If it returns `done`, the loop
-   * ends as soon as that is true.
+   * Repeats steps up to `roundsMax` times. `round` builds one round from the previous round's rows or value and its own number, from
+   * 1. It is called once per round during planning. If it returns `done`, the loop ends as soon as that is true.
+   *
+   * A plan can have up to 1,000 stages, so a loop with four stages per round can have 250 rounds. Later steps must use the result of
+   * `repeat`, not a step of a round that might be skipped. Steps in a round have names such as `centre/weighed#3`; `fanfold explain`
+   * shows the first round, and `fanfold status ID` shows all.
    *
    * @example
    * repeat("double", sales.map((sale) => sale.price), 3, (prices) => prices.map((price) => price * 2))

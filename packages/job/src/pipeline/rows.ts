@@ -7,14 +7,11 @@
 
 import type { Aggregator, FieldOf } from "../aggregators/aggregator.js";
 import type { AnyJob, OutputPair } from "../definition.js";
-import type { Writer } from "../formats/format.js";
 import type { ResourceNeeds } from "../resources.js";
-import type { TransactionalSink } from "../transactional-sink.js";
 import type { StepKey } from "../values/key.js";
 import type { AsyncOptions, BatchOptions, CallContext, Duration, TextVersion } from "./async-steps.js";
 import type { BranchRows, BranchTests, SplitBy, SplitOptions } from "./branches.js";
 import type { CheckRules } from "./checks.js";
-import type { FileSizes } from "./file-sizes.js";
 import type {
   Flat,
   IfFieldsDiffer,
@@ -34,8 +31,9 @@ import type {
   UnlessClashing,
 } from "./flat-rows.js";
 import type { Joined, JoinKind } from "./joined-pairs.js";
+import type { OutputSteps } from "./output-steps.js";
 import type { Given, NoSides, Planned, planned, Sides, StepContext, Value } from "./planned.js";
-import type { Runnable, RunnableWrite } from "./runnable.js";
+import type { Runnable } from "./runnable.js";
 import type { WindowFunction } from "./window-functions.js";
 
 /** Overrides the name of a step, which by default is derived from its fields. */
@@ -45,7 +43,7 @@ type StepOptions = { readonly name?: string };
  * The rows at some point of a pipeline. Steps without a name run in the same tasks as their neighbours. A named step
  * gathers rows from all tasks, and its name appears in progress reports, errors and `explain`.
  */
-export interface Rows<T> extends Planned, Runnable<T> {
+export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
   readonly [planned]: "rows";
   /**
    * Maps each row to a new row. `side` names values of earlier steps, which `f` gets as its second argument.
@@ -84,7 +82,9 @@ export interface Rows<T> extends Planned, Runnable<T> {
     options?: AsyncOptions<T, R, S, E> & TextVersion,
   ): Rows<U | NoInfer<E>>;
   /**
-   * Works like `mapAsync`, but `f` gets up to `size` rows and returns one result for each, in the same order.
+   * Works like `mapAsync`, but `f` gets up to `size` rows and returns one result for each, in the same order. If `f` begins with
+   * `batch.sort(…)`, that is the sorted order; any other reordering causes a warning. A batch has rows of similar size rather than
+   * consecutive ones, which saves a model the work of padding short texts.
    *
    * @example
    * sales.mapBatches("score", async (batch) => batch.map(({ price }) => price * 10), { size: 100 })
@@ -111,10 +111,12 @@ export interface Rows<T> extends Planned, Runnable<T> {
     side?: S,
   ): Rows<T>;
   /**
-   * Gives each row a key: a field, a tuple of fields, or the result of a function. The value is the row, one
-   * of its fields, or the result of a second function. Field names are faster than functions directly after
-   * an input with declared fields. Directly before `reduce` or `groups`, a field that is declared as optional
-   * gives the key `null` if it is missing.
+   * Gives each row a key: a field, a tuple of fields, or the result of a function. The value is the row, one of its fields, or the
+   * result of a second function. Field names are faster than functions directly after an input with declared fields. Directly before
+   * `reduce` or `groups`, a field that is declared as optional gives the key `null` if it is missing. Elsewhere, and in a job that
+   * skips bad records, its key is `undefined`, which makes the row a bad record in any step that needs the key. `keyBy((row) =>
+   * row.shop ?? null)` always gives `null`.
+   * Lower level: prefer `groupBy` or `joinOn`, which take field names and return flat rows.
    *
    * @example
    * sales.keyBy("shop", "price")
@@ -141,7 +143,9 @@ export interface Rows<T> extends Planned, Runnable<T> {
    */
   total<R>(name: string, by: Aggregator<T, R>): Value<R>;
   /**
-   * Sorts the rows across all output files. Rows with equal keys come in an arbitrary but repeatable order.
+   * Sorts the rows across all output files. Rows with equal keys come in an arbitrary but repeatable order. Descending order is the
+   * reverse of key order, so it puts `NaN` first.
+   * Lower level: prefer `orderBy`, after `withFields` if the key is computed.
    *
    * @example
    * sales.sortBy("by price", (sale) => sale.price, "descending").map((sale) => sale.price)
@@ -154,6 +158,7 @@ export interface Rows<T> extends Planned, Runnable<T> {
   ): Rows<T>;
   /**
    * Runs a job as a step. Its `map` is called with each row, and its output becomes the new rows.
+   * Lower level: prefer `flatMap` and `groupBy`, unless the job already exists.
    *
    * @example
    * shops.map((row) => row.town).through(
@@ -199,8 +204,13 @@ export interface Rows<T> extends Planned, Runnable<T> {
    */
   drop<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Omit<T, F>>>;
   /**
-   * Adds fields that depend on the neighbouring rows of a group, like SQL's `OVER (PARTITION BY … ORDER BY
-   * …)`. Without `by`, all rows form one group. Rows that tie in `order` keep a repeatable order.
+   * Adds fields that depend on the neighbouring rows of a group, like SQL's `OVER (PARTITION BY … ORDER BY …)`. Without `by`, all rows
+   * form one group. Rows that tie in `order` keep a repeatable order. This is the input order, or the order of their hashes after a
+   * step that regroups or joins rows. A window keeps the order of an earlier one with the same `by` and `order`, if only `filter`,
+   * `select`, `withFields`, `rename` and `drop` are between them and leave those fields unchanged.
+   *
+   * The functions do not see each other's results, and an aggregator's changes to a row are dropped. In `by`, a number equals a bigint
+   * of the same value, whereas `groupBy` and `distinct` keep them apart.
    *
    * @example
    * sales.window({ by: "shop", order: "day" }, { soFar: running(sum("price")) }).select("shop", "soFar")
@@ -211,8 +221,8 @@ export interface Rows<T> extends Planned, Runnable<T> {
     fields: { readonly [N in keyof R]: WindowFunction<T, R[N]> },
   ): Rows<Flat<Omit<T, keyof R> & R>>;
   /**
-   * Keeps the first `rows` rows (default 1) of each group, in this order. Each task drops the other rows
-   * before the shuffle.
+   * Keeps the first `rows` rows (default 1) of each group, in this order. Each task drops the other rows before the shuffle. `rows` is
+   * at most 10,000. Groups and ties are the same as in `window`.
    *
    * @example
    * sales.distinctOn("shop", { order: "-day" })
@@ -223,9 +233,13 @@ export interface Rows<T> extends Planned, Runnable<T> {
     options: { readonly order: Order<T>; readonly rows?: number; readonly name?: string },
   ): Rows<T>;
   /**
-   * Joins each row with the latest row of `other` that has the same `by` and whose `on` is not after its own,
-   * or with the next one if `direction` is `"forward"`. A row without a match within `tolerance` is kept, as
-   * in a left join.
+   * Joins each row with the latest row of `other` that has the same `by` and whose `on` is not after its own, or with the next one if
+   * `direction` is `"forward"`. A row without a match within `tolerance` is kept, as in a left join. `tolerance` is a number, or a
+   * duration such as `"5m"` for dates and exact times.
+   *
+   * `on` must have the same type on both sides. A row matches nothing if `on` is missing or `NaN`, or if a field of `by` is missing.
+   * Without `by`, one task joins all rows. Groups and ties are the same as in `window`; of several rows that tie, a backward join
+   * takes the last and a forward join the first. `prefix` works as in `joinOn`, and also keeps the right side's `on`.
    *
    * @example
    * sales.joinAsOf(rates, { on: "day" }).select("price", "rate")
@@ -248,9 +262,12 @@ export interface Rows<T> extends Planned, Runnable<T> {
     },
   ): Rows<JoinedRow<T, Prefixed<T, U, By, Prefix>, "left">>;
   /**
-   * Joins by one or more fields, and gives one flat row per match. A row whose key is missing matches
-   * nothing, as in SQL. Other fields may have the same name on both sides only with a `prefix`, which renames
-   * those of the right side.
+   * Joins by one or more fields, and gives one flat row per match. A row whose key is missing matches nothing, as in SQL. Other fields
+   * may have the same name on both sides only with a `prefix`, which renames those of the right side. A prefix requires that the left
+   * side's fields are known: declared by its reader, or listed by `select`, `groupBy` or the object literal of a `map`.
+   *
+   * A number matches a bigint of the same value. In an outer join, the fields of the unmatched side are `undefined`, or absent if they
+   * are not declared. To write rows with absent fields as CSV or Parquet, `select` the columns first.
    *
    * @example
    * sales.joinOn(shops, "shop").select("town", "price")
@@ -268,8 +285,8 @@ export interface Rows<T> extends Planned, Runnable<T> {
     options?: StepOptions & { readonly prefix?: Prefix },
   ): Rows<JoinedRow<T, Prefixed<T, U, On, Prefix>, H>>;
   /**
-   * Marks the rows as a small table. A `joinOn` then sends them to every task, and does not shuffle its other
-   * side.
+   * Marks the rows as a small table. A `joinOn` then sends them to every task, and does not shuffle its other side. The mark is
+   * ignored on a side whose unmatched rows the join keeps, such as the left side of a left join.
    *
    * @example
    * sales.joinOn(shops.broadcast(), "shop").map((row) => row.town)
@@ -277,8 +294,8 @@ export interface Rows<T> extends Planned, Runnable<T> {
    */
   broadcast(): Rows<T>;
   /**
-   * Gives one flat row per distinct combination of the fields, with the result of each aggregator. Missing
-   * values form one group.
+   * Gives one flat row per distinct combination of the fields, with the result of each aggregator. Missing values form one group.
+   * `groupBy([], …)` returns exactly one row, even if the input is empty.
    *
    * @example
    * sales.groupBy("shop", { orders: count(), revenue: sum("price") })
@@ -290,8 +307,8 @@ export interface Rows<T> extends Planned, Runnable<T> {
     options?: StepOptions,
   ): Rows<Flat<Pick<T, F> & R>>;
   /**
-   * Sorts over all output files by these fields; `"-price"` is descending. Missing values come last in both
-   * directions.
+   * Sorts over all output files by these fields; `"-price"` is descending. Missing values come last in both directions. `NaN` comes
+   * just before them.
    *
    * @example
    * sales.orderBy(["day", "-price"]).map((sale) => sale.price)
@@ -299,7 +316,8 @@ export interface Rows<T> extends Planned, Runnable<T> {
    */
   orderBy(fields: Order<T>, options?: StepOptions): Rows<T>;
   /**
-   * Keeps the first rows: in sorted order after `orderBy` or `sortBy`, and in input order after an input.
+   * Keeps the first rows: in sorted order after `orderBy` or `sortBy`, and in input order after an input. After another step that
+   * regroups rows, such as `distinct`, it keeps any rows. Tasks stop reading when they have enough.
    *
    * @example
    * sales.orderBy("-price").limit(1)
@@ -307,8 +325,8 @@ export interface Rows<T> extends Planned, Runnable<T> {
    */
   limit(rows: number, options?: StepOptions): Rows<T>;
   /**
-   * Gives all rows of all sides, including duplicates (SQL's `UNION ALL`). Fields match by name, and those
-   * that only some sides have become optional.
+   * Gives all rows of all sides, including duplicates (SQL's `UNION ALL`). Fields match by name, and those that only some sides have
+   * become optional. The order of the rows is not guaranteed.
    *
    * @example
    * sales.select("day").union(rates.select("day")).map((row) => row.day)
@@ -329,16 +347,22 @@ export interface Rows<T> extends Planned, Runnable<T> {
    */
   distinct(options?: StepOptions): Rows<T>;
   /**
-   * Keeps each row with the probability `share`. The same input and `seed` give the same sample.
+   * Keeps each row with the probability `share`. The same input and `seed` give the same sample. The choice depends on the row's
+   * content and the seed (default 0), and is independent of earlier samples. Duplicate rows are numbered within each task, so their
+   * sample depends on how the input is split.
    *
    * @example
    * sales.sample(0.01, 42)
    */
   sample(share: number, seed?: number): Rows<T>;
   /**
-   * Gives each row to the first branch that takes it, or else to `rest`, and counts the rows of each. A branch
-   * is a test, or a share of the rows, which is chosen by their content, or by the fields or the function in the
-   * option `by`. A type guard narrows its branch.
+   * Gives each row to the first branch that takes it, or else to `rest`, and counts the rows of each. A branch is a test, or a share
+   * of the rows, which is chosen by their content, or by the fields or the function in the option `by`. A type guard narrows its
+   * branch. The steps before `split` run once.
+   *
+   * A share applies to the rows that no earlier test took. Shares do not overlap: `{ test: 0.1, validation: 0.1 }` leaves 80%. They
+   * depend on the option `seed` and on the order of a row's fields, unless `by` is `(row) => row`. In `by`, missing values count as
+   * one value, and the job warns if a function returns `undefined` for all rows.
    *
    * @example
    * sales.split({ cheap: (sale) => sale.price < 3, test: 0 }).rest.map((sale) => sale.price)
@@ -357,7 +381,8 @@ export interface Rows<T> extends Planned, Runnable<T> {
    */
   check(name: string, rules: CheckRules<T>): this;
   /**
-   * Puts the rows in a random order across all output files. The same rows and `seed` give the same order.
+   * Puts the rows in a random order across all output files. The same rows and `seed` give the same order. The default seed is 0. It
+   * takes two shuffles, so that duplicates are spread too. Later steps run on all cores, even after one large compressed file.
    *
    * @example
    * sales.shuffle(42)
@@ -388,26 +413,6 @@ export interface Rows<T> extends Planned, Runnable<T> {
    * // 2, 5, 8
    */
   versioned(version: string): Rows<T>;
-  /**
-   * Sets the format or sink for these rows as an output of the pipeline. The default is `jsonLines()`. With `sizes`,
-   * the rows are divided among files of that size, in their order.
-   *
-   * @example
-   * sales.write(inFolders(["shop"], parquet()))
-   */
-  write(to: Writer | TransactionalSink<T>): Written<T>;
-  write(to: Writer | TransactionalSink<T>, sizes?: FileSizes): Written<T>;
-  /**
-   * Makes an output that `f` writes with any client library. Each row is written at least once, and so is each duplicate.
-   *
-   * @example
-   * sales.writeBatches("save", async (batch, { log }) => log.info(JSON.stringify(batch)), { size: 500 })
-   */
-  writeBatches<R = undefined, S extends Sides = NoSides>(
-    name: string,
-    f: (rows: T[], context: CallContext<R, Given<S>>) => unknown,
-    options: Omit<BatchOptions<T, R, S>, "cache" | "onError">,
-  ): Written<T> & RunnableWrite;
 }
 
 /** Rows that are pairs of key and value. */
@@ -421,6 +426,7 @@ export interface Keyed<K extends StepKey, V> extends Rows<readonly [key: K, valu
   versioned(version: string): Keyed<K, V>;
   /**
    * Maps the values, and keeps the keys.
+   * Lower level: prefer `withFields` on flat rows.
    *
    * @example
    * sales.keyBy("shop").mapValues((sale) => sale.price * 2)
@@ -432,6 +438,7 @@ export interface Keyed<K extends StepKey, V> extends Rows<readonly [key: K, valu
   ): Keyed<K, U>;
   /**
    * Aggregates the values of each key.
+   * Lower level: prefer `groupBy` on flat rows.
    *
    * @example
    * sales.keyBy("shop", "price").reduce("revenue", sum())
@@ -439,8 +446,9 @@ export interface Keyed<K extends StepKey, V> extends Rows<readonly [key: K, valu
    */
   reduce<R>(name: string, by: Aggregator<V, R>): Keyed<K, R>;
   /**
-   * Calls `f` once per key with all of its values, which can be read once. `order` sorts them in the shuffle,
-   * so they do not have to fit in memory.
+   * Calls `f` once per key with all of its values, which can be read once. `order` sorts them in the shuffle, so they do not have to
+   * fit in memory.
+   * Lower level: prefer `groupBy` or `window`, unless your function needs all values of a key.
    *
    * @example
    * sales.keyBy("shop", "price").groups("list", (shop, prices) => [[shop, ...prices].join(" ")], {
@@ -454,7 +462,9 @@ export interface Keyed<K extends StepKey, V> extends Rows<readonly [key: K, valu
     options?: { readonly order?: (value: V) => StepKey; readonly side?: S },
   ): Rows<U>;
   /**
-   * Joins by key: pairs each value with each of the other side's values for the same key.
+   * Joins by key: pairs each value with each of the other side's values for the same key. In an outer join, the unmatched side is
+   * `undefined`. A `null` key matches `null`, with a warning.
+   * Lower level: prefer `joinOn` on flat rows.
    *
    * @example
    * sales.keyBy("shop", "price").join("with towns", shops.keyBy("shop", "town"))
@@ -466,8 +476,8 @@ export interface Keyed<K extends StepKey, V> extends Rows<readonly [key: K, valu
     kind?: H,
   ): Keyed<K, Joined<V, W, H>>;
   /**
-   * Collects all pairs into one map, for small lookup tables. If a key has several values, the last one is
-   * kept.
+   * Collects all pairs into one map, for small lookup tables. If a key has several values, the last one is kept.
+   * Lower level: prefer `joinOn`, whose sides do not have to fit in memory.
    *
    * @example
    * sales.map((sale, { towns }) => towns.get(sale.shop), {
@@ -476,22 +486,4 @@ export interface Keyed<K extends StepKey, V> extends Rows<readonly [key: K, valu
    * // "Ulm", "Graz", "Ulm"
    */
   toMap(name: string): Value<ReadonlyMap<K, V>>;
-}
-
-/** The records of an input. */
-export interface Input<T> extends Rows<T> {
-  /**
-   * Pairs each record with the absolute path of its file.
-   *
-   * @example
-   * sales.withPath().map(([path, sale]) => ({ ...sale, path }))
-   */
-  withPath(): Rows<readonly [path: string, record: T]>;
-}
-
-declare const written: unique symbol;
-
-/** Rows and the format to write them in. */
-export interface Written<T> {
-  readonly [written]: T;
 }

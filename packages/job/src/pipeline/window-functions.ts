@@ -87,9 +87,10 @@ export function running<T, R>(by: Aggregator<T, R>): WindowFunction<T, R> {
 }
 
 /**
- * Aggregates the last `rows` rows, including this one. With `range`, it aggregates the rows whose `order`
- * field is less than that far before this row's, including all ties: `"7d"` is this day and the six before
- * it. The range of dates is a duration, and that of numbers a number.
+ * Aggregates the last `rows` rows, including this one. With `range`, it aggregates the rows whose `order` field is less than that
+ * far before this row's, including all ties: `"7d"` is this day and the six before it. The range of dates is a duration, and that of
+ * numbers a number. A range needs an `order` of one field. Unlike SQL's `RANGE … PRECEDING`, it excludes a row that is exactly that
+ * far away. Rows in which the field is missing form a range of their own.
  *
  * @example
  * sales.window({ order: "price" }, { result: rolling(sum("price"), { rows: 2 }) }).map((row) => row.result)
