@@ -35,11 +35,11 @@ const ownUse: ReadonlySet<string> = new Set([
 
 /** Types whose members a page of the manual describes, all of them: the reference links there instead of repeating them. */
 export const describedElsewhere: ReadonlyMap<string, string> = new Map([
-  ["ArrowOptions", "arrow.md"],
+  ["ArrowOptions", "parquet.md#arrow-and-feather"],
   ["AsyncOptions", "async-steps.md#options"],
   ["BatchOptions", "async-steps.md#options"],
   ["CallContext", "async-steps.md#options"],
-  ["DateOptions", "dates.md#dates"],
+  ["DateOptions", "types.md#dates"],
   ["DeltaOptions", "delta.md"],
   ["DuckdbOptions", "duckdb.md"],
   ["FixedRecord", "files.md#formats"],

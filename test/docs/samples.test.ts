@@ -24,22 +24,20 @@ const dir = join(root, ".fanfold", `samples-${process.pid}`);
 const pages = [
   "docs/job-api.md",
   "README.md",
-  "docs/arrow.md",
   "docs/async-steps.md",
   "docs/cli.md",
   "docs/csv.md",
   "docs/databases.md",
-  "docs/dates.md",
   "docs/extending.md",
   "docs/files.md",
   "docs/library.md",
-  "docs/nested.md",
   "docs/parquet.md",
   "docs/partitioned-tables.md",
   "docs/pipelines.md",
   "docs/programs.md",
   "docs/testing-jobs.md",
   "docs/tutorial.md",
+  "docs/types.md",
 ];
 /** The "page" of the docstrings' samples. They are small, so their checks run in one process. */
 const docstrings = "docstrings";

@@ -103,9 +103,9 @@ export async function jobWithNotes(
   return { ...request, tasks };
 }
 
-/** Applies the policy of `docs/s3.md`, which opens `team/a` to the stranger, and denies `team/a/_denied`. */
+/** Applies the policy of `docs/stores.md`, which opens `team/a` to the stranger, and denies `team/a/_denied`. */
 export async function applyPrefixPolicy(bucket: string): Promise<void> {
-  const page = readFileSync(new URL("../../../docs/s3.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../../docs/stores.md", import.meta.url), "utf8");
   const policy = JSON.parse(/```json\n(.*?)```/s.exec(page)![1]!.replaceAll("my-bucket", bucket));
   const Resource = `arn:aws:s3:::${bucket}/team/a/_denied`;
   policy.Statement.push({ Effect: "Deny", Action: "s3:GetObject", Resource });

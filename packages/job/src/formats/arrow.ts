@@ -24,6 +24,17 @@ const arrowOptions: OptionNames<AnyArrowOptions> = {
  * `fields`, it reads only those columns and checks their types, as `parquet()` does; otherwise the type `T` is not
  * checked. Writes one row per pair or value, with the columns of `fields`, or else as `parquet()` does.
  *
+ * Durations are read as strings, such as `PT1.5S`. The extension types `arrow.uuid`, `arrow.json` and `arrow.bool8`
+ * give strings, parsed values and booleans. To get their stored values, declare them as `"bytes"`, `"string"` and
+ * `"int32"`. Other extension types give their stored values.
+ *
+ * A stream, or a file that is compressed as a whole, is read by one task. A task holds the dictionaries and one record
+ * batch with all its columns, declared or not. A stored batch can be up to 2 GiB. Union columns, big-endian files and
+ * Feather version 1 are not supported.
+ *
+ * A stream with a named pandas index that is stored only as a range is read twice, because its rows must be counted
+ * first.
+ *
  * @throws `RECORD_MALFORMED` for a value that is not of its declared type, `VALUE_UNSUPPORTED` for a row that does not fit the columns;
  * `JOB_INVALID` for an invalid declaration or option.
  * @example

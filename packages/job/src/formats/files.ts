@@ -17,6 +17,9 @@ export interface ListedFile {
  * Gives one record per file, without its content. A later step reads the files that it needs with `readInputFile`,
  * so large files stay out of shuffles.
  *
+ * The worker that lists an input needs up to 1 kB of memory for each file. `readInputFile` needs the row's `path` and
+ * `version`. It fails with `INPUT_CHANGED` if the file has been replaced since it was listed.
+ *
  * @example
  * files()
  */

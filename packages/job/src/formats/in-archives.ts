@@ -24,6 +24,21 @@ const options: OptionNames<InArchivesOptions> = {
  * Reads the members of tar, compressed tar and zip archives as files of `format`. The path of a member is
  * `ARCHIVE!/MEMBER`. With `wholeFiles()`, it also writes tar files: a row is a file, or an array of files that stay together.
  *
+ * A glob in `only` that starts with `!` excludes what it matches. A plain tar file has no checksums of its content.
+ *
+ * Markers such as `_SUCCESS`, and names that start with `.`, are read only if a glob spells out their first character.
+ * Unlike in a folder, other names that start with `_` are read.
+ *
+ * If a name occurs several times, as after `tar -u`, every version is read, with a warning. That check remembers about
+ * the first 300,000 names of an archive.
+ *
+ * A large zip file is divided among up to 64 tasks. A plain tar file is divided if the input has fewer than 16
+ * archives, or if you set `--split-size`. It is then scanned once before the job starts. One task reads each compressed
+ * tar file.
+ *
+ * Links are left out. Encrypted and sparse members, zip methods other than deflate, and Parquet or Arrow members over
+ * 256 MiB are refused.
+ *
  * @throws `INPUT_CORRUPT` for a damaged archive, `LIMIT_EXCEEDED`; `JOB_INVALID` for a format that is not a plain file format.
  * @example
  * inArchives(wholeFiles(), { only: "pages/*.html" })

@@ -53,6 +53,12 @@ import { openTarget, type TargetTable } from "./target-table.js";
  * Writes an output to a table. The rows become visible exactly once, when the job succeeds, even after failures. They can
  * be appended, replace all rows of the table, or be merged by key.
  *
+ * Before the first task starts, the job checks the connection, the table or view, its columns, the privileges and
+ * policies, and the index that an upsert needs.
+ *
+ * A column that has a default must be present in all rows or in none. With `--incremental` or `--runner`, an invalid
+ * row fails the job instead of making a bad record. A `defineJob()` job takes sinks for its named outputs, in `sinks`.
+ *
  * @throws `JOB_INVALID` for invalid options
  * @example
  * postgresSink({ table: "shop.totals", upsert: "country" })

@@ -120,7 +120,7 @@ export function prepareAttemptOutputDir(
  */
 export function discardStaging(out: string, jobId: string): void {
   // Skip outputs in a store, because an exiting process has no time for requests. Unfinished uploads are
-  // invisible, and docs/s3.md says how to expire them.
+  // invisible, and docs/stores.md says how to expire them.
   if (!isInStore(out)) atOnce(stagingRemoval(out, jobId));
 }
 
