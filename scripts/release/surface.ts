@@ -13,16 +13,14 @@ export async function surface(): Promise<object> {
   const exports: Record<string, object> = {};
   for (const [path, { types, default: code }] of Object.entries(entries)) {
     if (types === undefined) continue;
-    const names = new ExportedNames(resolve("packages")).of(
-      types.replace("./dist/types/fanfold", "fanfold/dist"),
-    );
+    const names = new ExportedNames(resolve("packages")).of(sourceOf(types));
     const declared = [...names].flatMap(([name, all]) =>
       all
         .filter(({ kind }) => kind !== "function" && kind !== "constant")
         .map((type) => [name, type] as const),
     );
     exports[path.replace(".", "fanfold")] = {
-      values: Object.keys(await import(resolve(code))).filter((name) => names.has(name)),
+      values: Object.keys(await import(resolve(code))).filter((name) => isPublished(name, types)),
       types: Object.fromEntries(declared.map(([name, type]) => [name, membersOf(type)])),
       typeArguments: Object.fromEntries(declared.map(([name, type]) => [name, typeArgumentsOf(type)])),
     };
@@ -32,6 +30,18 @@ export async function surface(): Promise<object> {
     commands: Object.fromEntries(commandsOf([])),
     routes: httpRoutes.map(({ method, path }) => `${method} ${path}`),
   };
+}
+
+/** The published declarations leave out the export statements that are marked `@internal`. */
+function isPublished(name: string, types: string): boolean {
+  const hidden = readFileSync(resolve("packages", sourceOf(types)), "utf8").match(
+    /(?<=@internal \*\/\nexport \{)[^}]*/g,
+  );
+  return !hidden?.join().split(/\W+/).includes(name);
+}
+
+function sourceOf(types: string): string {
+  return types.replace("./dist/types/fanfold", "fanfold/dist");
 }
 
 function membersOf({ members }: Declaration): readonly string[] {
