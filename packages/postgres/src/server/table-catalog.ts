@@ -50,9 +50,9 @@ export async function selfReferencesOf(
 ): Promise<readonly (readonly (readonly [string, string])[])[]> {
   const { rows } = await client.query<{ pairs: [string, string][] }>(
     `SELECT json_agg(ARRAY[child.attname, parent.attname]) AS pairs FROM pg_constraint c, unnest(conkey, confkey) AS pair (own, other)
-       JOIN pg_attribute child ON child.attrelid = $1::regclass AND child.attnum = own
-       JOIN pg_attribute parent ON parent.attrelid = $1::regclass AND parent.attnum = other
-     WHERE conrelid = $1::regclass AND confrelid = conrelid AND confdeltype IN ('c', 'n', 'd') GROUP BY c.oid`,
+       JOIN pg_attribute child ON child.attrelid = to_regclass($1) AND child.attnum = own
+       JOIN pg_attribute parent ON parent.attrelid = to_regclass($1) AND parent.attnum = other
+     WHERE conrelid = to_regclass($1) AND confrelid = conrelid AND confdeltype IN ('c', 'n', 'd') GROUP BY c.oid`,
     [sqlName],
   );
   return rows.map(({ pairs }) => pairs);
