@@ -109,6 +109,7 @@ export {
 export {
   type AnyOptionNames,
   checkOptions,
+  namesKnownTo,
   nearestName,
   type OptionNames,
   shownOption,

@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { namesKnownTo, type OptionNames, warned } from "../errors/option-names.js";
 import { msOfDuration } from "../values/duration.js";
 import type { Reader, TableKind, UpsertSpec, Writer } from "./format.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -47,6 +47,7 @@ export interface DeltaOptions<F extends NestedColumns> {
   readonly vacuum?: string | undefined;
 }
 
+const laterOptions = ["update", "sync", "within", "maxDeleted", "compact", "vacuum"];
 const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
   fields: ["columns", "schema"],
   version: ["versionAsOf"],
@@ -81,7 +82,7 @@ export function delta<T = Readonly<Record<string, unknown>>>(options?: {
   readonly timeZone?: string | undefined;
 }): Reader<T>;
 export function delta(options: Partial<DeltaOptions<NestedColumns>> = {}): Reader<unknown> & Writer {
-  const warnings = warned("delta", options, deltaOptions);
+  const warnings = warned("delta", options, namesKnownTo(options, deltaOptions, laterOptions));
   const { version, timeZone, partitionBy: names = [] } = options;
   const fields = options.fields && columnSpecs("delta", options.fields);
   if (version !== undefined && !(Number.isSafeInteger(version) && version >= 0))

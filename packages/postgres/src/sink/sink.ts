@@ -13,6 +13,7 @@
 import {
   type LoadingTransaction,
   type MergeCounts,
+  namesKnownTo,
   type SinkExtension,
   type SinkState,
   type SinkTransaction,
@@ -65,7 +66,8 @@ import { openTarget, type TargetTable } from "./target-table.js";
  */
 export function postgresSink(options: PostgresSinkOptions): TransactionalSink<PostgresRow> {
   checkServer("postgresSink", options);
-  const warnings = warned("postgresSink", options, optionNames, oddOptions(options));
+  const names = namesKnownTo(options, optionNames, ["update", "sync", "within", "maxDeleted", "commitEvery"]);
+  const warnings = warned("postgresSink", options, names, oddOptions(options));
   checkOptions(options);
   const sink = new PostgresSink(options);
   const extension: SinkExtension = {
