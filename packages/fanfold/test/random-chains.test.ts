@@ -38,3 +38,8 @@ it.each(seeds({ sample: 40, full: 400 }))(
     }
   },
 );
+
+it("gives each run the same constant, although a function modifies it", async () => {
+  const reversed = value([2, 1]).map((list) => list.reverse());
+  for (let run = 0; run < 2; run++) expect(await reversed.toArray()).toEqual([[1, 2]]);
+});

@@ -49,7 +49,10 @@ export class StageValues {
         if (!this.#values.has(each)) this.#values.set(each, this.#make(each));
     }
     const value = this.#values.get(id);
-    return this.#uses.get(id)! > 1 && !this.#pipeline.steps[user]!.isHarmless ? copyOf(value) : value;
+    const { steps, runsOnce } = this.#pipeline;
+    // A chain keeps its computed values for later stages, and its constants for later runs.
+    const isKept = runsOnce && steps[user]!.type === "mapped" && operatorOf(steps[id]!).compute !== undefined;
+    return (isKept || this.#uses.get(id)! > 1) && !steps[user]!.isHarmless ? copyOf(value) : value;
   }
 
   #make(id: number): unknown {
