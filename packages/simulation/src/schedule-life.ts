@@ -52,6 +52,10 @@ export class ScheduleLife {
       work.catch((error: unknown) => world.fail(error as Error));
     this.#nemesis.begin();
     this.#stepClocks();
+    // Long tasks make runs overlap their next due time, which is then skipped by design. So they end with the faults.
+    world.after(faultsMs, () => {
+      this.#cluster.taskLength = 1;
+    });
     const hasEnded = await world.run(() => this.#failure !== undefined || this.#isCalm, faultsMs + hangMs);
     const late = "the runs did not start at each due time again, long after all faults had stopped";
     return { summary: this.#runs.at(-1), failure: hasEnded ? this.#failure : late };

@@ -70,6 +70,8 @@ export class Cluster {
   readonly #code: UserCode;
   readonly #chance: Chance;
   readonly #crashChance: Chance;
+  /** The duration of an attempt that starts now, as a multiple of the usual one. */
+  taskLength: number;
   /** The workers that are leaving. */
   readonly draining: Set<Host> = new Set();
   readonly #daemons = new Map<Host, WorkerDaemon>();
@@ -83,6 +85,7 @@ export class Cluster {
     this.#chance = world.chance("cluster");
     this.#crashChance = world.chance("executor crashes");
     this.coordinators = names("c", options.coordinators).map((name) => this.#coordinatorHost(name));
+    this.taskLength = options.taskLength;
     this.workers = names("w", options.workers).map(hostOf);
     // Coordinators see no files of others, and so never need a real path.
     const isCoordinator = (host: string): boolean => /^c\d+$/.test(host);
@@ -207,7 +210,7 @@ export class Cluster {
           daemon: process,
           code: this.#code,
           impurities,
-          slowness: () => host.slowness * this.#options.taskLength,
+          slowness: () => host.slowness * this.taskLength,
           onAttempt: (executor, task) => {
             this.runs.set(task, (this.runs.get(task) ?? 0) + 1);
             this.tasksOf.set(host.name, (this.tasksOf.get(host.name) ?? new Set()).add(task));
