@@ -44,7 +44,7 @@ export {
   type InvitedRole,
   invitedRoles,
 } from "./table/access-list.js";
-export type { CheckResult } from "./table/check-results.js";
+export { type CheckResult, checkResults } from "./table/check-results.js";
 export type { Command, JobChange, ManifestSummary, PublishedFile } from "./table/command.js";
 export { JobRecord } from "./table/job-record.js";
 export {

@@ -1,5 +1,6 @@
 /** Formats the result of a finished job as JSON or as a short summary. */
 import { bytesText, inputTotals, reuseLines } from "@fanfold/history";
+import { type CheckResult, checkResults } from "@fanfold/scheduler";
 import { isRelativeLocation } from "@fanfold/stores";
 import type { JobResult } from "fanfold";
 import { counted, countText, durationText } from "./figures.js";
@@ -73,7 +74,14 @@ export function resultText(result: JobResult): string {
       written.join(", "),
   ];
   if (loaded !== undefined) lines.push(`loaded: ${counted(loaded, "file")}${later}`);
-  const counters = Object.entries(result.counters);
+  // A job's own counter may resemble that of a check, but only a check has a verdict.
+  const checks = checkResults(new Map(Object.entries(result.counters))).filter(
+    ({ name }) => `check ${name}: broken rules` in result.counters,
+  );
+  lines.push(...checks.map(checkText));
+  const counters = Object.entries(result.counters).filter(
+    ([key]) => !checks.some(({ name }) => key.startsWith(`check ${name}: `)),
+  );
   if (counters.length > 0) {
     lines.push(`counters: ${counters.map(([name, n]) => `${name} ${countText(n)}`).join(", ")}`);
   }
@@ -112,4 +120,11 @@ function totalsOf(result: JobResult): Totals {
 
 function wallMs(result: JobResult): number {
   return (result.times.finishedMs ?? result.times.submittedMs) - result.times.submittedMs;
+}
+
+function checkText({ name, rows, brokenRules, rules }: CheckResult): string {
+  const failures = rules
+    .filter(({ failedRows }) => failedRows > 0)
+    .map(({ rule, failedRows }) => `; ${countText(failedRows)} failed "${rule}"`);
+  return `check ${name}: ${brokenRules > 0 ? "warned" : "passed"} on ${counted(rows, "row")}${failures.join("")}`;
 }
