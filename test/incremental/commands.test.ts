@@ -75,13 +75,14 @@ it("takes the option from the settings, shows the reasons, and lists and prunes 
   expect(JSON.parse((await fanfold(["cache", "--json"], here)).stdout).jobs).toEqual([]);
 });
 
-it("says that finished work is lost only if a failed run has not cached it", async () => {
+it("advises --incremental only after a failed run that could have used it", async () => {
   const project = new Project(files);
   project.edit("job.ts", "=> [word, n]", "=> [word, n.a.b]");
   const failure = async (...flags: string[]) =>
     (await fanfold([...run, "--max-attempts", "1", ...flags], { cwd: project.dir })).stderr;
   expect(await failure()).toMatch(/Finished work was not kept.* add --incremental/);
-  expect(await failure("--incremental")).toMatch(/USER_CODE_FAILED(?!.*not kept)/s);
+  for (const flags of [["--incremental"], ["--mode", "append"]])
+    expect(await failure(...flags)).toMatch(/USER_CODE_FAILED(?!.*not kept)/s);
 });
 
 it("refuses to append, and to replace the output of another job", async () => {

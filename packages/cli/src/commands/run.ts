@@ -238,8 +238,9 @@ async function runToEnd(
     });
     if (!options.inline) deferEngineWork();
     return await followRun(started, display).catch((error: unknown) => {
-      // A load of new files cannot take the advice to add --incremental.
-      const couldKeep = isPipelineRun(started) && !options.incremental && started.job?.load === undefined;
+      // A run that adds to its output cannot take the advice to add --incremental.
+      const adds = options.mode === "append" || started.job?.load !== undefined;
+      const couldKeep = isPipelineRun(started) && !options.incremental && !adds;
       throw couldKeep ? withoutResults(error) : error;
     });
   } catch (error) {
