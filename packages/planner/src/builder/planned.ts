@@ -27,7 +27,7 @@ export type KeyOf = (row: unknown) => Key;
 export function refuseRun(method: string): never {
   throw new FanfoldError(
     "JOB_API_IN_JOB",
-    `${method}() cannot run rows inside a job, because every process loads the job's file. Make the rows an output, or pass them to a step with total() or toMap(). To keep the file usable as a script, put the call inside if (isMain(import.meta)) { … }.`,
+    `${method}() cannot run rows inside a job, because every process loads the job's file. Make the rows an output, as in export default rows, or pass them to a step with total() or toMap(). To keep the file usable as a script, put the call inside if (isMain(import.meta)) { … }.`,
   );
 }
 
