@@ -155,7 +155,9 @@ describe("a coordinator's HTTP side", () => {
     expect(consensus.replicas).toHaveLength(2);
 
     // What a leader confirms is up to date, whoever is asked; what a replica says without one is marked.
-    expect(await consistency(http(asked), `/v1/jobs/${jobId}`)).toBe("200 linearizable");
+    await expect
+      .poll(() => consistency(http(asked), `/v1/jobs/${jobId}`), { timeout: 60_000 })
+      .toBe("200 linearizable");
     expect(await consistency(http(asked), "/v1/replica")).toBe("200 null");
     await replicas.kill(next);
     // If it led itself, its lease has to end first.

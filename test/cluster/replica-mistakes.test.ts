@@ -10,7 +10,7 @@ import {
   startWorker,
   tempFolder,
 } from "./fanfold-process.js";
-import { type Replica, Replicas } from "./replicas.js";
+import { leadersView, type Replica, Replicas } from "./replicas.js";
 
 let dir: string;
 let input: string;
@@ -45,7 +45,7 @@ describe("a misspelled address of a peer", () => {
       /refused a peer: the lists of peers differ: b is .* at a, and ws:\/\/127.0.0.1:1 at c/,
     );
     await wrong.printed(/peer b at ws:\/\/127.0.0.1:1 cannot be reached: connect ECONNREFUSED/);
-    const view = await replicas.view();
+    const view = await leadersView(() => replicas.view());
     expect(view.toleratedFailures).toBe(0);
     expect(view.replicas.find(({ id }) => id === "c")).toMatchObject({ reachable: false });
     expect(["a", "b"]).toContain(view.leader);

@@ -82,11 +82,8 @@ export class Replicas {
   /** Asks until somebody leads; from this process, which costs a tenth of what the command does. */
   async leader(): Promise<Replica> {
     const target = { coordinators: this.all.map(({ url }) => url), token };
-    for (;;) {
-      const { leader } = await CoordinatorClient.describe(target);
-      const found = this.all.find(({ id }) => id === leader);
-      if (found !== undefined) return found;
-    }
+    const { leader } = await leadersView(() => CoordinatorClient.describe(target));
+    return this.all.find(({ id }) => id === leader)!;
   }
 
   /** A client's command, again as long as it finds no leader: see `patiently`. */
@@ -100,6 +97,19 @@ export class Replicas {
   async kill(replica: Replica): Promise<void> {
     replica.process.child.kill("SIGKILL");
     await replica.process.finished;
+  }
+}
+
+/**
+ * Reads the state of a cluster until the answer is the leader's own. A leader that a busy machine stalls for half a second is replaced,
+ * so any single answer may name no leader, or a former one. A new leader names itself only when a majority has reported its status.
+ */
+export async function leadersView<View extends Pick<ClusterView, "leader" | "isLeader">>(
+  read: () => Promise<View>,
+): Promise<View> {
+  for (;;) {
+    const view = await read();
+    if (view.isLeader && view.leader !== null) return view;
   }
 }
 

@@ -83,12 +83,14 @@ it("appends each due time once, though the leader is killed, and until it is pau
   expect((await replicas.run(["schedules"])).stdout).toMatch(
     /^load +\*\/2 \* \* \* \* \* +UTC +paused by admin/m,
   );
-  const page = (await replicas.leader()).url.replace("ws", "http");
-  const metrics = await (
-    await fetch(`${page}/metrics`, { headers: { authorization: `Bearer ${token}` } })
-  ).text();
+  const metrics = async (): Promise<string> => {
+    const page = (await replicas.leader()).url.replace("ws", "http");
+    return (await fetch(`${page}/metrics`, { headers: { authorization: `Bearer ${token}` } })).text();
+  };
   const seconds = (await schedule()).lastSuccessMs! / 1_000;
-  expect(metrics).toContain(`fanfold_schedule_last_success_time_seconds{schedule="load"} ${seconds}`);
+  await expect
+    .poll(metrics, patient)
+    .toContain(`fanfold_schedule_last_success_time_seconds{schedule="load"} ${seconds}`);
   expect((await replicas.run(["schedules", "delete", "load"])).stdout).toBe("load deleted\n");
   expect(await replicas.run(["schedules", "run", "load"])).toMatchObject({
     exitCode: 4,

@@ -104,9 +104,10 @@ async function runAsComposed(hosts: ComposeHosts): Promise<void> {
   const done = await hosts.start("client", submit).finished;
   expect(done.exitCode, done.stderr).toBe(0);
   expect(outputLines(join(hosts.volume("data"), "out")).sort()).toEqual(["a\t2000", "b\t1000"]);
-  const shown = await hosts.start("client", ["cluster", "--json"]).finished;
-  const view = JSON.parse(shown.stdout) as { toleratedFailures: number; workers: unknown[] };
-  expect([view.toleratedFailures, view.workers.length]).toEqual([1, 4]);
+  const view = async () => JSON.parse((await hosts.start("client", ["cluster", "--json"]).finished).stdout);
+  await expect
+    .poll(view, { timeout: 60_000 })
+    .toMatchObject({ toleratedFailures: 1, workers: [{}, {}, {}, {}] });
 
   for (const name of ["coordinator-b", "worker-3"]) {
     const health = await hosts.start(name, ["health"]).finished;

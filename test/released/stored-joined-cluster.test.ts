@@ -3,9 +3,10 @@ import { cpSync, existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
-import { beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { FanfoldProcess, type Finished, fanfold, outputLines } from "../cluster/fanfold-process.js";
 import { canFakeTime, clockShiftedBy, passingShiftedClock } from "../cluster/other-date.js";
+import { leadersView } from "../cluster/replicas.js";
 import { essence, unpack, unpackedForTests } from "./stored-cluster.js";
 import { ordersIn, type Sale, salesIn } from "./stored-shop.js";
 
@@ -85,10 +86,12 @@ function ask(port: number, route: string): Promise<{ status: number | undefined;
   });
 }
 
+const clusterView = () => leadersView(async () => JSON.parse(await succeed("admin", "cluster --json")));
+
 async function expectStoredState(): Promise<number> {
   expect(essence(await succeed("alice", "jobs --json"))).toEqual(essence(text("jobs.json")));
   const { clusterId, replicas } = JSON.parse(text("cluster.json"));
-  const cluster = JSON.parse(await succeed("admin", "cluster --json"));
+  const cluster = await clusterView();
   const members = replicas.map(({ id, url }: { id: string; url: string }) => ({ id, url }));
   expect(cluster).toMatchObject({ clusterId, replicas: members });
   expect(JSON.parse(await succeed("admin", "cluster invitations --json"))).toMatchObject(
@@ -123,7 +126,7 @@ async function expectHistory(leaderPort: number): Promise<void> {
 }
 
 async function expectRoutes(leaderPort: number): Promise<void> {
-  const [worker] = JSON.parse(await succeed("admin", "cluster --json")).workers;
+  const [worker] = (await clusterView()).workers;
   const values = { job: idOf("count"), stage: "0", replica: "a", worker: worker.workerId };
   const codeOf = async (route: string): Promise<unknown> =>
     JSON.parse((await ask(leaderPort, route)).body).error?.code;
@@ -187,7 +190,8 @@ describe.skipIf(!canFakeTime)("the stored cluster", () => {
     expect((await run("carol", "jobs")).stderr).toContain("UNAUTHORIZED");
 
     await startWorker("--data-dir data/w1");
-    await expectRoutes(leaderPort);
+    // During an election, some routes answer 503, and the worker is unknown until it has found the new leader.
+    await vi.waitFor(() => expectRoutes(leaderPort), { timeout: 60_000 });
     const nightly = "submit jobs/count.ts in/notes --out out/count --key nightly --detach";
     expect((await succeed("alice", nightly)).trim()).toBe(idOf("count"));
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { beforeEach, expect } from "vitest";
 import { FanfoldProcess, fanfold, outputLines, token } from "../cluster/fanfold-process.js";
+import { leadersView } from "../cluster/replicas.js";
 import { essence, unpack, unpackedForTests } from "./stored-cluster.js";
 
 /** Unpacks the record before each test of the file. */
@@ -70,7 +71,7 @@ export async function storedRecord(release: string, firstPort: number) {
       id,
       url,
     }));
-    const cluster = JSON.parse(await onCluster("cluster --json"));
+    const cluster = await leadersView(async () => JSON.parse(await onCluster("cluster --json")));
     expect(cluster).toMatchObject({ clusterId, replicas: members });
     const leaderUrl = members.find(({ id }) => id === cluster.leader)!.url.replace("ws:", "http:");
     const history = JSON.parse(text("history.json"));
