@@ -4,6 +4,7 @@ import { FanfoldError } from "@fanfold/job";
 import type { ClientRequest } from "@fanfold/protocol";
 import type { AccessList, Grant, Invitation, InvitedRole } from "@fanfold/scheduler";
 import { createToken } from "@fanfold/transport";
+import type { ClusterSummary } from "fanfold";
 import { ask, clusterOf } from "../connection/ask-leader.js";
 import { tlsIdentityOf } from "../connection/tls-options.js";
 import { columns } from "../display/columns.js";
@@ -47,8 +48,7 @@ export async function invite(options: InviteOptions): Promise<void> {
     ...limits,
   });
   const { expiresMs = 0 } = invitations.find((each) => each.id === id) ?? {};
-  const { replicas, leader } = await ask(options, clusterOf);
-  const address = replicas.find((each) => each.id === leader)?.url.replace(/^\w+:\/\//, "");
+  const address = joinAddress(await ask(options, clusterOf));
   const token = formatInvitation({ role, id, secret, authority: fingerprintOf(ca) });
   const command = `fanfold ${role === "worker" || role === "coordinator" ? "join" : "login"} ${address} --token-file -`;
   if (options.json) return printJson({ token, id, role, name: name ?? null, expiresMs, command });
@@ -143,4 +143,11 @@ function stateOf({ revokedMs, usesLeft, expiresMs }: Invitation): string {
 
 function timeText(ms: number): string {
   return new Date(ms).toISOString().replace(/\.\d+/, "");
+}
+
+/** Just after an election, no leader is named yet. Any coordinator then directs a new machine to it. */
+export function joinAddress({ replicas, leader }: Pick<ClusterSummary, "replicas" | "leader">): string {
+  // The coordinator that has answered is always reachable.
+  const { url } = replicas.find(({ id }) => id === leader) ?? replicas.find(({ reachable }) => reachable)!;
+  return url.replace(/^\w+:\/\//, "");
 }
