@@ -89,6 +89,26 @@ describe("reduce attempts that begin before all maps are done", () => {
     expect(driver.job().state).toBe("succeeded");
   });
 
+  it("do not start with the location of an output that was recomputed with other rows", () => {
+    const driver = new Driver();
+    for (const id of ["w1", "w2", "w3", "w4"]) driver.join(id, 1);
+    driver.submit(spec(4, 3, early));
+    const { task } = driver.running("w1")[0]!.attempt;
+    for (const id of ["w1", "w2", "w3"]) driver.finish(driver.running(id)[0]!);
+    driver.kill("w1");
+    const again = driver.running().find(({ kind, attempt }) => kind === "map" && attempt.task === task)!;
+    // A worker that runs another job meanwhile is not told of the new output.
+    driver.submit(spec(1, 0), "job-2");
+    driver.finish(again, { segment: { path: "/again", bytes: 1, digest: "other rows" } });
+    driver.finish(driver.running().find(({ attempt }) => attempt.jobId === "job-2")!);
+    for (const id of ["w2", "w3"]) {
+      expect(driver.running(id)).toMatchObject([{ kind: "reduce", inputsVersion: 1 }]);
+      expect(driver.workers.get(id)!.outputs.get("job-1/0")!.get(task)).toMatchObject({
+        attempt: again.attempt.attempt,
+      });
+    }
+  });
+
   it("leave a worker that drains", () => {
     const driver = waiting();
     driver.send({ type: "workerDraining", workerId: "w1" });

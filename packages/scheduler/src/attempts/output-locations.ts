@@ -31,7 +31,10 @@ export function outputsFor(
   pool: WorkerPool,
   isPrefetching = false,
 ): SendMapOutputs | undefined {
-  const before = worker.outputsSent.get(stage);
+  const { inputsVersion } = stage.table;
+  const last = worker.outputsSent.get(stage);
+  // If an output was recomputed with other rows, the worker must drop its list: the old output may still be readable.
+  const before = last?.inputsVersion === inputsVersion ? last : undefined;
   // All locations are sent again if a missing holder may have joined since.
   const valid = (before?.lackedAddressAt ?? pool.version) === pool.version ? before : undefined;
   const sent = valid?.version;
@@ -43,6 +46,7 @@ export function outputsFor(
   const lacksAddress = holders.some(({ shuffleUrl }) => shuffleUrl === undefined);
   worker.outputsSent.set(stage, {
     version,
+    inputsVersion,
     lackedAddressAt: lacksAddress ? pool.version : valid?.lackedAddressAt,
   });
   return {
@@ -87,7 +91,7 @@ function locationsSince(sent: number, job: JobRecord, stage: StageRun, pool: Wor
 
 function knownLocations(stage: StageRun, pool: WorkerPool): KnownLocations {
   // A new output raises both `made.length` and `done`, so only a lost or moved one changes their difference.
-  const state = `${stage.made.length - stage.table.done}/${pool.version}`;
+  const state = `${stage.made.length - stage.table.done}/${stage.table.inputsVersion}/${pool.version}`;
   if (stage.locations?.state !== state)
     stage.locations = { state, all: undefined, version: 0, since: new Map() };
   return stage.locations;

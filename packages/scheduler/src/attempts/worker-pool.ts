@@ -20,6 +20,8 @@ const loadSteps = 32;
 
 export interface SentLocations {
   readonly version: number;
+  /** The stage's `inputsVersion` at that time. */
+  readonly inputsVersion: number;
   /** Set if a holder had no address, as before it reaches a new leader: the pool's version at that time. */
   readonly lackedAddressAt: number | undefined;
 }

@@ -136,6 +136,7 @@ class Ordeal {
       const id = formatAttemptId(assignment.attempt);
       const known = this.#known(assignment);
       const before = this.#readAtStart.get(id);
+      if (before === undefined) this.#expectCurrent(assignment, known);
       // What it was told of later, it may have read from then on.
       this.#readAtStart.set(
         id,
@@ -143,6 +144,14 @@ class Ordeal {
       );
       if (!this.driver.canEnd(assignment)) this.waits += 1;
     }
+  }
+
+  /** Checked at the start, because few attempts that begin with a replaced output go on to win. */
+  #expectCurrent({ attempt, inputsVersion, reads }: TaskAssignment, known: (string | undefined)[]): void {
+    const job = this.driver.job(attempt.jobId);
+    if (job.isFinished || inputsVersion !== job.inputsVersionOf(job.stages[attempt.stage]!)) return;
+    const current = job.stages[reads![0]!.stage]!.columns.segmentDigest;
+    expect(known).toEqual(known.map((digest, task) => digest && current[task]));
   }
 
   /** Digests of the map outputs that a reduce attempt would be given now. */
@@ -314,8 +323,12 @@ describe("under random faults", () => {
     let resumed = 0;
     // The counts below hold for the fixed seeds, whatever the drawn ones add.
     const fixed = Array.from({ length: 150 }, (_, index) => index + 1);
-    // A winner whose output was lost reports again, and the log refuses that.
-    const regressions = [80_330_611];
+    const regressions = [
+      // A winner whose output was lost reports again, and the log refuses that.
+      80_330_611,
+      // An attempt prefetches on a worker that knows an output which has since been replaced.
+      33_389_108,
+    ];
     for (const seed of [...fixed, ...regressions, ...seeds({ sample: 50, full: 1_000 })]) {
       const ordeal = new Ordeal(seed);
       try {
