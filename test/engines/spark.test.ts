@@ -32,6 +32,8 @@ if (!hasSpark) notTested("jobs on Spark, as there is no spark-submit. Install py
 const local = "127.0.0.1";
 const env = {
   SPARK_LOCAL_IP: local,
+  // Spark finds itself through Python. `PATH` may lead to another one, because npx puts the folder of a global pnpm first.
+  PYSPARK_PYTHON: process.env["FANFOLD_PYTHON"] ?? "python3",
   SPARK_MASTER_OPTS: "-Dspark.master.rest.enabled=false",
   // These short jobs would spend most of their time in Java's optimizing compiler.
   JAVA_TOOL_OPTIONS: "-XX:TieredStopAtLevel=1",
