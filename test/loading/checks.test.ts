@@ -35,7 +35,7 @@ it("judges cached rows again, and follows a changed rule", async () => {
     "--workers=1",
   ];
   for (const [limit, onFailure, exitCode, text] of [
-    [0, "fail", 0, "small 0"],
+    [0, "fail", 0, "check ids: passed on 3 rows\n"],
     [1, "warn", 0, "2 of 3"],
     [1, "warn", 0, "2 of 3"],
     [1, "fail", 1, "CHECK_FAILED"],
