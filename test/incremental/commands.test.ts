@@ -83,6 +83,8 @@ it("advises --incremental only after a failed run that could have used it", asyn
   expect(await failure()).toMatch(/Finished work was not kept.* add --incremental/);
   for (const flags of [["--incremental"], ["--mode", "append"]])
     expect(await failure(...flags)).toMatch(/USER_CODE_FAILED(?!.*not kept)/s);
+  const { stdout } = await fanfold([...run, "--mode", "append", "--json"], { cwd: project.dir });
+  expect(JSON.parse(stdout).error.details).toMatchObject({ resumable: false });
 });
 
 it("refuses to append, and to replace the output of another job", async () => {

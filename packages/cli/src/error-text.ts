@@ -32,13 +32,16 @@ const nextSteps: Partial<Readonly<Record<ErrorCode, string>>> = {
  * Marks a pipeline's error as not resumable, because its temporary cluster has ended and its results are
  * gone.
  */
-export function withoutResults(thrown: unknown): unknown {
+export function withoutResults(thrown: unknown, addsRows: boolean): unknown {
   if (!(thrown instanceof FanfoldError) || thrown.code === "JOB_CANCELLED" || thrown.code === "CHECK_FAILED")
     return thrown;
   // Leave the error of a sink's initial check unchanged: no task has run yet, so no results were lost.
   if (/\bcheck of sink "/.test(thrown.message)) return thrown;
   const report = thrown.toReport();
-  return FanfoldError.fromReport({ ...report, details: { ...report.details, resumable: false } });
+  return FanfoldError.fromReport({
+    ...report,
+    details: { ...report.details, resumable: false, ...(addsRows && { addsRows }) },
+  });
 }
 
 function withNextStep(error: FanfoldError, frames: readonly string[] = []): string {
@@ -51,7 +54,8 @@ function withNextStep(error: FanfoldError, frames: readonly string[] = []): stri
   const next = hasNone ? undefined : (replayStep(error) ?? folderStep(error) ?? nextSteps[code]);
   const head = next === undefined ? `error ${code}: ${message}` : `error ${code}: ${ended(message)} ${next}`;
   const text = [head, ...frames].join("\n");
-  if (details["resumable"] !== false) return text;
+  // A run that adds rows to its output cannot take the advice to add --incremental.
+  if (details["resumable"] !== false || details["addsRows"] === true) return text;
   return `${text}\nFinished work was not kept. To be able to continue after a failure, add --incremental, or use a persistent cluster: fanfold cluster up, then fanfold submit`;
 }
 

@@ -238,10 +238,8 @@ async function runToEnd(
     });
     if (!options.inline) deferEngineWork();
     return await followRun(started, display).catch((error: unknown) => {
-      // A run that adds to its output cannot take the advice to add --incremental.
-      const adds = options.mode === "append" || started.job?.load !== undefined;
-      const couldKeep = isPipelineRun(started) && !options.incremental && !adds;
-      throw couldKeep ? withoutResults(error) : error;
+      const addsRows = options.mode === "append" || started.job?.load !== undefined;
+      throw isPipelineRun(started) && !options.incremental ? withoutResults(error, addsRows) : error;
     });
   } catch (error) {
     display.end();
