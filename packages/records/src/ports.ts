@@ -55,9 +55,9 @@ export interface FixedBlock {
 
 /**
  * Describes how lines divide into words or fields, for mappers that work on bytes without creating record
- * objects.
+ * objects. Only their own reader can divide `opaque` lines.
  */
-export type BlockLayout = WordsLayout | FieldLayout;
+export type BlockLayout = WordsLayout | FieldLayout | { readonly kind: "opaque" };
 
 export interface WordsLayout {
   readonly kind: "words";

@@ -30,21 +30,21 @@ export type MapPath =
   /** `map` is called with each record. With `isNumbered`, a word that it emits as the key needs no look-up. */
   | { readonly kind: "records"; readonly isNumbered?: boolean };
 
-/** The indices of the input fields from which a kernel builds a pair's key and value. */
-export interface KeyPlan {
-  readonly fields: readonly number[];
+/** The names of the input fields from which a kernel builds a pair's key and value. */
+export interface PairFields {
+  readonly keys: readonly string[];
   readonly isTuple: boolean;
-  /** The index of the field that holds the value; -1 if the value is the constant 1. */
-  readonly value: number;
+  /** Without it, the value is the constant 1. */
+  readonly value: string | undefined;
 }
 
 export type KernelPath =
   /** A kernel counts words in the bytes of the input. */
   | { readonly kind: "words" }
   /** A kernel parses the declared fields from the input bytes and aggregates them in the same pass. */
-  | { readonly kind: "fields"; readonly plan: KeyPlan; readonly fold: NumericFold }
+  | { readonly kind: "fields"; readonly pair: PairFields; readonly fold: NumericFold }
   /** A kernel parses the declared fields from the input bytes and builds key-value pairs from them. */
-  | { readonly kind: "pairs"; readonly plan: KeyPlan }
+  | { readonly kind: "pairs"; readonly pair: PairFields }
   /** Fixed-size records are copied without being parsed. */
   | { readonly kind: "fixedRecords" };
 

@@ -18,9 +18,10 @@ import {
   WordMarker,
 } from "@fanfold/records";
 import type { Selection } from "../program/program.js";
-import type { KeyPlan, MapPath } from "../program/task-path.js";
+import type { MapPath } from "../program/task-path.js";
 import type { Collector } from "../shuffle/collector.js";
 import type { KernelTable } from "../shuffle/number-pairs.js";
+import { type KeyPlan, keyPlanOf } from "./key-plan.js";
 
 /** The maximum size of a block that a kernel maps. Only an unusually long line makes a block larger. */
 const blockBytesMax = 256 * 1024;
@@ -52,22 +53,22 @@ export function blockMapperOf(
   collector: Collector,
   selection?: Selection,
 ): BlockMapper | undefined {
+  if (path.kind === "words" && layout.kind === "words") {
+    const borrowed = collector.kernelTable();
+    return borrowed && new BlockMapper(collector, borrowed, undefined, layout.characters);
+  }
+  if (!("pair" in path && "fields" in layout)) return undefined;
+  const plan = keyPlanOf(path, layout);
+  if (typeof plan !== "object") return undefined;
   if (path.kind === "pairs") {
     const kernel = collector.pairsKernel;
-    if (kernel === undefined || layout.kind === "words") return undefined;
-    return new BlockMapper(
-      collector,
-      { kernel, table: undefined },
-      { layout, plan: path.plan, fold: 0, selection },
+    return (
+      kernel && new BlockMapper(collector, { kernel, table: undefined }, { layout, plan, fold: 0, selection })
     );
   }
-  if (path.kind !== "words" && path.kind !== "fields") return undefined;
   const borrowed = collector.kernelTable();
-  if (borrowed === undefined) return undefined;
-  if (layout.kind === "words") return new BlockMapper(collector, borrowed, undefined, layout.characters);
-  if (path.kind === "words") return undefined;
   const fold = numericFolds.indexOf(path.fold);
-  return new BlockMapper(collector, borrowed, { layout, plan: path.plan, fold, selection });
+  return borrowed && new BlockMapper(collector, borrowed, { layout, plan, fold, selection });
 }
 
 /**

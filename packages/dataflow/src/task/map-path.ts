@@ -8,9 +8,6 @@ import {
   type FieldName,
   type FieldSpec,
   type InputSpec,
-  isDateType,
-  isDecimalType,
-  isExactTime,
   isIdentity,
   type MapperSpec,
   mapperSpecOf,
@@ -20,8 +17,9 @@ import type { NumericFold } from "@fanfold/records";
 import { WordClass } from "@fanfold/records";
 import { aggregationOf } from "../aggregate/aggregation.js";
 import type { MapProgram } from "../program/program.js";
-import type { KernelPath, KeyPlan, Obstacle } from "../program/task-path.js";
+import type { KernelPath, Obstacle, PairFields } from "../program/task-path.js";
 import type { Shuffle } from "../shuffle-spec.js";
+import { keyPlanOf, type PairPath } from "./key-plan.js";
 
 /**
  * Returns how a kernel can map the task's records, or the obstacle that prevents it; `undefined` if no change
@@ -56,8 +54,8 @@ function pairsPathOf(
   if (aggregationOf(shuffle).combine !== undefined) return undefined;
   if (emitsFixed(program) && program.reader.kind === "fixedRecords") return { kind: "fixedRecords" };
   if (!isIdentity(shuffle.reduce) && typeof shuffle.reduce !== "function") return undefined;
-  const plan = keyPlanOf(program, spec, ["string", "int32", "number", "boolean"]);
-  return typeof plan === "object" ? { kind: "pairs", plan } : plan;
+  const pair = pairFieldsOf(program, spec);
+  return pair && ifDeclared({ kind: "pairs", pair }, program.reader);
 }
 
 function foldPathOf(
@@ -71,38 +69,29 @@ function foldPathOf(
     const isClass = reader.pattern === undefined || WordClass.of(reader.pattern) !== undefined;
     return isClass ? { kind: "words" } : "pattern";
   }
-  const plan = keyPlanOf(program, spec, ["int32", "number"]);
-  return typeof plan === "object" ? { kind: "fields", plan, fold } : plan;
+  const pair = pairFieldsOf(program, spec);
+  return pair && ifDeclared({ kind: "fields", pair, fold }, reader);
 }
 
-/**
- * Returns the fields from which a kernel builds key and value, or the obstacle that prevents it.
- *
- * @param valueTypes the field types that the kernel accepts as the value
- */
-function keyPlanOf(
-  program: MapProgram,
-  spec: MapperSpec,
-  valueTypes: readonly FieldSpec["type"][],
-): KeyPlan | Obstacle | undefined {
+/** Returns the path if the reader's declaration allows it, or else the obstacle. */
+function ifDeclared(path: PairPath, reader: InputSpec): KernelPath | Obstacle | undefined {
+  const fields = declaredFields(reader);
+  if (typeof fields !== "object") return fields;
+  const plan = keyPlanOf(path, { kind: reader.kind === "jsonLines" ? "json" : "delimited", fields });
+  return typeof plan === "object" ? path : plan;
+}
+
+function pairFieldsOf(program: MapProgram, spec: MapperSpec): PairFields | undefined {
   if (spec.kind === "pick" || spec.fields === undefined) return undefined;
   const partial = aggregationOf(program.exchanges[0]!).begun;
   const isCount = spec.kind === "countEach" || partial?.kind === "count";
   const picked = isCount ? undefined : valueFieldOf(spec.pick, partial?.field);
   if (!isCount && picked === undefined) return undefined;
-  const fields = declaredFields(program.reader);
-  if (typeof fields !== "object") return fields;
-  if (fields.some(({ type }) => isDateType(type) || isExactTime(type))) return "dates";
-  if (fields.some(({ type, path }) => isDecimalType(type) || path !== undefined)) return undefined;
-  const indexOf = (name: FieldName): number => fields.findIndex((field) => field.name === String(name));
-  const keys = spec.fields.map(indexOf);
-  if (keys.includes(-1)) return undefined;
-  const value = picked === undefined ? -1 : indexOf(picked);
-  if ([...keys, value].some((index) => fields[index]?.type === "bigint")) return "bigint";
-  const isTuple = spec.kind === "keyBy" ? spec.isTuple : spec.fields.length > 1;
-  const plan = { fields: keys, isTuple, value };
-  const type = fields[value]?.type;
-  return isCount || (type !== undefined && valueTypes.includes(type)) ? plan : undefined;
+  return {
+    keys: spec.fields.map(String),
+    isTuple: spec.kind === "keyBy" ? spec.isTuple : spec.fields.length > 1,
+    value: picked === undefined ? undefined : String(picked),
+  };
 }
 
 /**

@@ -8,7 +8,7 @@ import {
   leavesOf,
   withNumbersAsText,
 } from "@fanfold/job";
-import type { RecordBatch } from "@fanfold/records";
+import { fitsScanner, type RecordBatch } from "@fanfold/records";
 import type { LineBlock } from "@fanfold/stores";
 import {
   type Bigints,
@@ -19,7 +19,7 @@ import {
   valueOfPart,
 } from "../columns/json-values.js";
 import { objectMaker } from "../columns/record-makers.js";
-import { type BlockFormat, blockBatch, fitsKernels, type ReadSession } from "../text/block-batch.js";
+import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
 import { ColumnRecords } from "../text/column-records.js";
 import type { BatchParser } from "../text/text-batches.js";
 import { type BlockContext, linesOf } from "../text/text-lines.js";
@@ -79,7 +79,7 @@ export function jsonFieldParser(
   };
   // A decimal may need the text of its line.
   const parse: BatchParser =
-    fitsKernels(layout) || hasDecimals
+    fitsScanner(layout) || hasDecimals
       ? (block, context) => blockBatch(format, block, context, session)
       : pickingParser(format.fallback, declaredPicking(fields, project, bigints), session);
   return (block, context) => {

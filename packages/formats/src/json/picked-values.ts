@@ -28,7 +28,7 @@ export function pickingParser(whole: BatchParser, picking: Picking, session: Rea
   if (!canScan(picking.paths) || isSwitchedOff("json-paths")) return whole;
   const fallbackLines = new FallbackLines();
   const format: BlockFormat = {
-    layout: { kind: "json", fields: [] },
+    layout: { kind: "opaque" },
     fallback: whole,
     make: (block, numberer) => pickedRecords(block, picking, numberer, fallbackLines),
   };

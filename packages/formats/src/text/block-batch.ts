@@ -6,10 +6,10 @@
 
 import { isAscii, isUtf8 } from "node:buffer";
 import type { FieldPath } from "@fanfold/job";
-import { isDecimalType } from "@fanfold/job";
 import {
   areKernelsOn,
   type BlockLayout,
+  fitsScanner,
   type Numbers,
   numberedBytesMax,
   type RecordBatch,
@@ -95,25 +95,10 @@ export function blockBatch(
 ): RecordBatch {
   return !session.skipsMalformed &&
     session.areKernelsOn &&
-    fitsKernels(format.layout) &&
+    (!("fields" in format.layout) || fitsScanner(format.layout)) &&
     canBeRead(block, context)
     ? new BlockBatch(format, block, context, session)
     : format.fallback(block, context);
-}
-
-/**
- * The most fields that each kernel supports. The JSON kernel tracks a line's fields in one 64-bit word, and
- * the other needs 32 KiB of memory per field.
- */
-const kernelFieldsMax = { json: 64, delimited: 512 } as const;
-
-export function fitsKernels(layout: BlockLayout): boolean {
-  if (!("fields" in layout)) return true;
-  const { fields, kind } = layout;
-  return (
-    fields.length <= kernelFieldsMax[kind] &&
-    fields.every(({ type, path }) => path === undefined && type !== "any" && !isDecimalType(type))
-  );
 }
 
 function canBeRead(block: LineBlock, context: BlockContext): boolean {

@@ -3,7 +3,7 @@
  * fields. The kernel stops at any line that it cannot handle, and the format's JavaScript parser reads that
  * line.
  */
-import type { FieldSpec } from "@fanfold/job";
+import { type FieldSpec, isDecimalType } from "@fanfold/job";
 import type { Kernel } from "../kernel/kernel.js";
 
 /** The maximum number of records that one scan reads. */
@@ -82,6 +82,19 @@ const usualCells: CellLayout = {
   comment: null,
 };
 
+/**
+ * The most fields that each kernel supports. The JSON kernel tracks a line's fields in one 64-bit word, and
+ * the other needs 32 KiB of memory per field.
+ */
+const fieldsMax = { json: 64, delimited: 512 } as const;
+
+export function fitsScanner({ fields, kind }: Pick<FieldLayout, "fields" | "kind">): boolean {
+  return (
+    fields.length <= fieldsMax[kind] &&
+    fields.every(({ type, path }) => path === undefined && type !== "any" && !isDecimalType(type))
+  );
+}
+
 export interface Scan {
   readonly records: number;
   /** Where the scan stopped, as an address. */
@@ -105,6 +118,7 @@ export class FieldScanner {
 
   /** Allocates the scanner's columns in the memory of `kernel`. */
   constructor(kernel: Kernel, layout: FieldLayout) {
+    if (!fitsScanner(layout)) throw new Error(`no kernel can scan the layout ${JSON.stringify(layout)}`);
     this.#kernel = kernel;
     this.#layout = layout;
     const { fields } = layout;
