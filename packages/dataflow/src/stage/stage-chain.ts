@@ -40,6 +40,7 @@ interface Consumer {
   readonly operator: Operator;
   readonly mayModify: boolean;
   readonly usesIdentity?: boolean;
+  readonly isCheck?: boolean;
 }
 
 /**
@@ -162,7 +163,7 @@ export class StageChain {
   /** Returns the operator that passes the rows of a step to all of its consumers. */
   #nextOf(id: number): Operator {
     const { pipeline, stage } = this.#place;
-    const next = toAll(this.#consumers.get(id)!, pipeline.steps[id]!);
+    const next = checksFirst(this.#consumers.get(id)!, pipeline.steps[id]!);
     // A preview reads its input whole.
     const isWhole = stage.shows !== undefined && stage.early !== undefined;
     const parsed = isWhole ? undefined : stage.parses?.find(({ step }) => step === id);
@@ -177,7 +178,7 @@ export class StageChain {
     if (kindOf(steps[of]!).rows === undefined) return { operator: withoutKey(emit), mayModify: false };
     const step = by === undefined ? undefined : steps[by]!;
     const operator = (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
-    return { operator, mayModify: step !== undefined && !step.isHarmless };
+    return { operator, mayModify: step !== undefined && !step.isHarmless, isCheck: step?.type === "check" };
   }
 
   #outputOf(name: string): Operator {
@@ -246,6 +247,14 @@ function storingIfPlain(emit: EmitFunction): EmitFunction {
     }
     emit(key, row);
   };
+}
+
+/** A check is done with a row before any other consumer gets it, so those need no copy on its account. */
+function checksFirst(consumers: readonly Consumer[], step: Step): Operator {
+  const checks = consumers.filter(({ isCheck }) => isCheck);
+  const others = consumers.filter(({ isCheck }) => !isCheck);
+  if (checks.length === 0 || others.length === 0) return toAll(consumers, step);
+  return toAll([...checks, { operator: toAll(others, step), mayModify: false }], step);
 }
 
 /**
