@@ -47,8 +47,6 @@ export function sectionsOf(all: readonly PublicName[]): readonly Section[] {
 export function stepsOf(all: readonly PublicName[]): readonly PublicName[] {
   return stepInterfaces.flatMap((owner) => {
     const members = all.find(({ name }) => name === owner)?.declarations[0]?.members;
-    // `pnpm released` also reads the declarations of 0.5.0.
-    if (members === undefined && owner === "Runnable") return [];
     if (members === undefined) throw new Error(`${owner} is not exported`);
     const methods = members.flatMap(({ name, method }) => (method === undefined ? [] : [{ name, method }]));
     return methods

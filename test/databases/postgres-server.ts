@@ -106,7 +106,7 @@ export class PostgresServer {
       if (user.uid !== undefined && user.gid !== undefined)
         chownSync(join(dir, "data", name), user.uid, user.gid);
     }
-    const server = new PostgresServer(dir, (await freePorts(1))[0]!, {
+    const server = new PostgresServer(dir, Number(settings["port"] ?? (await freePorts(1))[0]), {
       max_prepared_transactions: "10",
       ...settings,
     });

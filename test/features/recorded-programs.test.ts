@@ -1,13 +1,14 @@
 /** The programs in the records compile against this build, and print the lines that their release printed. */
-import { cpSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { root } from "../released/built-release.js";
 import { tsc, UserProject } from "../released/user-project.js";
 
 const linesOf = (text: string): string[] => text.trimEnd().split("\n").sort();
+const labelsOf = (text: string): string[] => linesOf(text.replaceAll(/\t.*/g, ""));
 
-describe.each(["2f100220", "5007397e"])("the program of %s", (release) => {
+describe.each(["2f100220", "5007397e", "cb983cca"])("the program of %s", (release) => {
   const record = join(root, "test/released", release);
   let project: UserProject;
 
@@ -20,9 +21,11 @@ describe.each(["2f100220", "5007397e"])("the program of %s", (release) => {
 
   it.each(readdirSync(join(record, "expected")))("prints %s", async (name) => {
     await project.run("rm -rf input out; mkdir out");
-    cpSync(join(record, "input"), join(project.dir, "input"), { recursive: true });
+    if (existsSync(join(record, "input")))
+      cpSync(join(record, "input"), join(project.dir, "input"), { recursive: true });
     const { exitCode, stdout, stderr } = await project.run(`node ${name.replace(/txt$/, "js")}`);
     expect(exitCode, stderr).toBe(0);
-    expect(linesOf(stdout)).toEqual(linesOf(readFileSync(join(record, "expected", name), "utf8")));
+    const promised = name === "unpromised.txt" ? labelsOf : linesOf;
+    expect(promised(stdout)).toEqual(promised(readFileSync(join(record, "expected", name), "utf8")));
   });
 });

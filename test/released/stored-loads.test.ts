@@ -1,12 +1,8 @@
 /** The schedules, loads and nested tables that 5007397e stored, under today's command, against DuckDB: see `README.md` beside this file. */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { once } from "node:events";
 import { readdirSync, readFileSync, renameSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { text as textOf } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { outputLines, startWorker } from "../cluster/fanfold-process.js";
@@ -25,6 +21,7 @@ const {
   onCluster,
   startCoordinator,
   startStored,
+  startUntilPosted,
   expectMembersAndHistory,
 } = await storedRecord("5007397e", 17141);
 
@@ -61,17 +58,7 @@ function idsInShards(branch: string): string[] {
 
 it("posts the failures that were waiting, and finishes the paused, the failed and the late job", async () => {
   const [baskets, priced, late] = ["baskets", "priced", "late"].map((name) => idsOf(name)[0]!);
-  let posted = "";
-  const receiver = createServer(async (request, response) => {
-    const body = await textOf(request);
-    posted += body;
-    response.end();
-    receiver.emit("posted");
-  }).listen(0, "127.0.0.1");
-  onTestFinished(() => void receiver.close());
-  await once(receiver, "listening");
-  await startStored(`--notify-url http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`);
-  while (![priced, late].every((id) => posted.includes(id!))) await once(receiver, "posted");
+  await startUntilPosted([priced!, late!]);
   await expectMembersAndHistory();
 
   await startWorker("w", urls, join(dir, "w"));

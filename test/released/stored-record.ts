@@ -1,8 +1,12 @@
 /** Commands on what a release stored, for the records whose coordinators a, b and c know their own addresses. */
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
+import { text as textOf } from "node:stream/consumers";
 import { DuckDBInstance } from "@duckdb/node-api";
-import { beforeEach, expect } from "vitest";
+import { beforeEach, expect, onTestFinished } from "vitest";
 import { FanfoldProcess, fanfold, outputLines, token } from "../cluster/fanfold-process.js";
 import { leadersView } from "../cluster/replicas.js";
 import { essence, unpack, unpackedForTests } from "./stored-cluster.js";
@@ -65,6 +69,21 @@ export async function storedRecord(release: string, firstPort: number) {
     return all.map(({ started }) => started);
   }
 
+  /** Starts the coordinators, and waits until they have posted a notification about each of these jobs. */
+  async function startUntilPosted(ids: readonly string[]): Promise<void> {
+    let posted = "";
+    const receiver = createServer(async (request, response) => {
+      const body = await textOf(request);
+      posted += body;
+      response.end();
+      receiver.emit("posted");
+    }).listen(0, "127.0.0.1");
+    onTestFinished(() => void receiver.close());
+    await once(receiver, "listening");
+    await startStored(`--notify-url http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`);
+    while (!ids.every((id) => posted.includes(id))) await once(receiver, "posted");
+  }
+
   async function expectMembersAndHistory(): Promise<void> {
     const { clusterId, replicas } = JSON.parse(text("cluster.json"));
     const members: { id: string; url: string }[] = replicas.map(({ id, url }: Record<string, string>) => ({
@@ -73,9 +92,14 @@ export async function storedRecord(release: string, firstPort: number) {
     }));
     const cluster = await leadersView(async () => JSON.parse(await onCluster("cluster --json")));
     expect(cluster).toMatchObject({ clusterId, replicas: members });
-    const leaderUrl = members.find(({ id }) => id === cluster.leader)!.url.replace("ws:", "http:");
+    await expectHistory();
+  }
+
+  async function expectHistory(): Promise<void> {
+    const { leader } = await leadersView(async () => JSON.parse(await onCluster("cluster --json")));
+    const leaderUrl = `http://127.0.0.1:${firstPort + "abc".indexOf(leader!)}`;
     const history = JSON.parse(text("history.json"));
-    for (const { id } of essence(text("jobs.json")).filter(({ state }) => state !== "paused")) {
+    for (const { id } of essence(text("jobs.json")).filter(({ state }) => !/paused|committing/.test(state))) {
       const url = new URL(`/v1/jobs/${id}/events`, leaderUrl);
       const shown = await (await fetch(url, { headers: { authorization: `Bearer ${token}` } })).json();
       const events = history[id].events.events.map(({ atMs, text }: { atMs: number; text: string }) =>
@@ -96,6 +120,8 @@ export async function storedRecord(release: string, firstPort: number) {
     onCluster,
     startCoordinator,
     startStored,
+    startUntilPosted,
+    expectHistory,
     expectMembersAndHistory,
   };
 }

@@ -1,2 +1,2 @@
 /** Version of the packages, which are published together. */
-export const version = "0.6.0";
+export const version = "0.7.0";
