@@ -74,6 +74,8 @@ export interface RunningTask {
    * The `emit` function of each shuffle that the task writes or, if there is none, that of the main output.
    */
   readonly emits: readonly EmitFunction[];
+  /** Like `emits`, but their pairs stay if the record is then skipped. */
+  readonly finalEmits: readonly EmitFunction[];
   /** For each exchange, the buffer behind its `emit`, if generated code may add to it directly. */
   readonly direct: readonly (PartialGroups | RecordBuffer | LimitedTarget | undefined)[];
   readonly context: MapContext<unknown>;

@@ -19,14 +19,17 @@ const summed = (): Shuffle => ({ reduce: sum() as Shuffle["reduce"] });
 
 export const check: OperatorKind<StepOf<"check">> = {
   shuffle: summed,
-  write({ name, runs, unique }, emit, { task, stage }) {
+  write({ name, runs, unique }, undoable, { task, stage, pipeline }, exchange) {
+    const isShared = task.skipsBadRecords && stage.exchanges.length + stage.outputs.length > 1;
     // Only a plan that was made for skipping gives a check its own stage.
-    if (task.skipsBadRecords && stage.exchanges.length + stage.outputs.length > 1)
+    if (isShared && !pipeline.runsOnce)
       throw new FanfoldError(
         "USAGE",
         `A skipped record could escape "${name}", because the job was planned without --skip-bad-records. Submit it again with that option.`,
         { details: { retry: "never" } },
       );
+    // In a shared stage, a row must count even if a later step fails on it.
+    const emit = isShared ? task.finalEmits[stage.exchanges.indexOf(exchange)]! : undoable;
     const failures = runs.map(() => 0);
     return {
       push(row) {

@@ -132,6 +132,7 @@ export class Attempt implements RunningTask {
   readonly position: RecordPosition = { batch: undefined, index: 0 };
   readonly context: MapContext<unknown>;
   readonly emits: readonly EmitFunction[];
+  readonly finalEmits: readonly EmitFunction[];
   readonly direct: RunningTask["direct"];
   readonly returned: ReturnedValues;
   /** Set if bad records are skipped. */
@@ -190,6 +191,7 @@ export class Attempt implements RunningTask {
     this.emits = this.#emitters.map(
       ({ emit }, index) => trial?.emitterTo(emit, (key, value) => targets[index]!.check(key, value)) ?? emit,
     );
+    this.finalEmits = this.#emitters.map(({ emit }) => emit);
     this.direct = this.exchanges?.direct ?? [];
     const unchecked = trial === undefined ? parts : { ...trial, guard };
     const vectors = options.skipBadRecords ? vectorChecks(options.program.outputs) : [];

@@ -35,7 +35,7 @@ export async function planChains(
 ): Promise<PlannedChains> {
   const { params = {}, memoryBytes = memoryBytesDefault } = options;
   const settings = { ...checkedJobOptions(options), memoryBytes, collectRecords: false };
-  const chains = new ChainPipeline(checkedChains(outputs));
+  const chains = new ChainPipeline(checkedChains(outputs), true);
   const { name = chains.nameOr("chain") } = options;
   if (!isPortableName(name))
     throw new FanfoldError("USAGE", 'name must be 1 to 100 letters, digits, ".", "_" or "-".');

@@ -11,16 +11,23 @@ import type {
   Source,
   Value,
 } from "@fanfold/job";
-import { Chain, type ChainRunner, chainFrom, chainLoop } from "@fanfold/planner";
+import { Chain, type ChainRunner, chainFrom, chainLoop, claimChecks } from "@fanfold/planner";
 import { iterate, show, toArray } from "./read-rows.js";
 import { save, saveFiles, saveFolder } from "./save-rows.js";
 
+const claiming =
+  (run: ChainRunner["run"]): ChainRunner["run"] =>
+  (chain, ...given) => {
+    claimChecks([chain]);
+    return run(chain, ...given);
+  };
+
 const runner: ChainRunner = {
-  toArray,
-  iterate,
-  show,
-  save,
-  run: (rows, options: SaveOptions = {}) => saveFiles({ rows }, options),
+  toArray: claiming(toArray),
+  iterate: claiming(iterate),
+  show: claiming(show),
+  save: claiming(save),
+  run: claiming((rows, options: SaveOptions = {}) => saveFiles({ rows }, options)),
 };
 
 /**
@@ -70,5 +77,7 @@ export function saveAll(
   second: object = {},
   third: SaveOptions = {},
 ): Promise<SaveResult> {
+  const outputs: readonly unknown[] = Object.values((typeof first === "string" ? second : first) ?? {});
+  claimChecks(outputs.filter((each) => each instanceof Chain));
   return typeof first === "string" ? saveFolder(first, second, third) : saveFiles(first, second);
 }

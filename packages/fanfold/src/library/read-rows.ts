@@ -1,7 +1,7 @@
 /** `toArray()`, `for await` and `show()`: runs whose rows go to the program. */
 import { basename } from "node:path";
 import { type ChainOptions, copyOf, FanfoldError, shownOption } from "@fanfold/job";
-import type { Chain } from "@fanfold/planner";
+import { type Chain, reopenChecks } from "@fanfold/planner";
 import type { SinkFactory } from "@fanfold/records";
 import { rowTable } from "@fanfold/tables";
 import { checkHasRows, planChains } from "./chain-plan.js";
@@ -30,7 +30,7 @@ export async function* iterate(
     backlog: () => (waiting.length < waitingMax || stop.signal.aborted ? undefined : emptied.next()),
   };
   stop.signal.addEventListener("abort", () => emptied.ring());
-  let hasEnded = false;
+  let [hasEnded, isJudged] = [false, false];
   const run = inRunScope({ method: "iterate", options, names: chainOptions, stop }, (scope) =>
     read(chain, taker, scope),
   );
@@ -48,8 +48,10 @@ export async function* iterate(
         yield row;
       }
     }
+    isJudged = true;
     await run;
   } finally {
+    if (!isJudged) reopenChecks(chain);
     stop.abort(new FanfoldError("JOB_CANCELLED", "The rows are no longer wanted."));
     await ended;
   }

@@ -374,7 +374,7 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
   ): { readonly [N in keyof B | "rest"]: Rows<BranchRows<T, B, N>> };
   /**
    * Returns the same rows. If they break a rule, the job fails with `CHECK_FAILED` before any output is committed.
-   * The check runs even if nothing uses its result.
+   * The check runs even if nothing uses its result. In a chain, a check whose result is used runs only with that result.
    *
    * @example
    * sales.check("sales", { rows: { min: 1 }, every: { "has a price": (sale) => sale.price > 0 } })

@@ -11,7 +11,7 @@ import {
   values,
 } from "@fanfold/job";
 import { refuseRun } from "../builder/planned.js";
-import { Chain, type ChainInput, type ChainRunner, chainFrom, chainLoop } from "./chain.js";
+import { Chain, type ChainInput, type ChainRunner, chainFrom, chainLoop, withOwnChecks } from "./chain.js";
 import { ChainPipeline } from "./chain-pipeline.js";
 
 /** The decisions of the client, which every process that loads the job follows. */
@@ -50,6 +50,10 @@ export function provideChains(): void {
 
 /** Returns undefined if the export is something else, such as a pipeline. */
 export function exportedChains(exported: unknown, params: unknown): ChainPipeline | undefined {
+  return withOwnChecks(() => chainsOf(exported, params));
+}
+
+function chainsOf(exported: unknown, params: unknown): ChainPipeline | undefined {
   const given: unknown = typeof exported === "function" ? exported(params) : exported;
   const outputs = given instanceof Chain ? { result: given } : { ...(given as object) };
   const other = Object.entries(outputs).find(([, each]) => !(each instanceof Chain));

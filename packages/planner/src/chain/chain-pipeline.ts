@@ -1,9 +1,11 @@
 /** Turns chains into the inputs and the `plan` function of a pipeline. */
+
 import { FanfoldError, type Outputs, type PlanTools, withoutQuery } from "@fanfold/job";
-import { PlannedValue } from "../builder/planned.js";
+import { type Planned, PlannedValue } from "../builder/planned.js";
 import { PlannedRows } from "../builder/planned-rows.js";
 import { WrittenRows } from "../builder/written-rows.js";
-import { Chain, type ChainInput, type ChainRound } from "./chain.js";
+import { type Chain, type ChainInput, type ChainRound, withChainsReplaced } from "./chain.js";
+import { neededBy, warningsOfChecks } from "./chain-checks.js";
 import { withHoistedFunctions } from "./hoisted-functions.js";
 
 type Tools = Pick<PlanTools<unknown>, "value" | "repeat">;
@@ -16,12 +18,14 @@ export class ChainPipeline {
   /** The chains that the outputs need, by the round that they belong to, in order. */
   readonly #chains = new Map<ChainRound | undefined, Chain[]>();
   readonly #starts: Chain[] = [];
+  readonly #warnings: readonly string[];
 
-  constructor(outputs: Readonly<Record<string, Chain>>) {
+  /** @param isScript whether the chains run in the calling process, where other runs may follow */
+  constructor(outputs: Readonly<Record<string, Chain>>, isScript = false) {
     this.#outputs = outputs;
-    const needed = new Set(Object.values(outputs));
-    for (const chain of needed) chain.looseChecks.delete(chain);
-    for (const chain of needed) for (const used of [...usedBy(chain), ...chain.looseChecks]) needed.add(used);
+    for (const output of Object.values(outputs)) output.markUsed();
+    const needed = neededBy(Object.values(outputs));
+    this.#warnings = warningsOfChecks(needed, isScript);
     const inputs = new Map<string, ChainInput>();
     for (const chain of [...needed].sort((a, b) => a.number - b.number)) {
       const { link, round } = chain;
@@ -61,6 +65,7 @@ export class ChainPipeline {
       });
     };
     planRound(undefined, undefined);
+    for (const text of this.#warnings) (handles.values().next().value as Planned).list.warnings.add(text);
     return planned({ ...this.#outputs });
   };
 }
@@ -81,31 +86,6 @@ function called(handle: Handle, method: string, given: readonly unknown[]): unkn
       ? "from() directly"
       : "keyBy()";
   throw new FanfoldError("JOB_INVALID", `${method}() must follow ${needs}.`);
-}
-
-function usedBy({ link, round }: Chain): readonly Chain[] {
-  const used = [...("of" in link ? [link.of] : []), ...(round?.loop ? [round.loop] : [])];
-  const given =
-    link.type === "step"
-      ? link.given
-      : link.type === "loop"
-        ? link.rounds.map(({ returned }) => returned)
-        : [];
-  for (const each of given) withChainsReplaced(each, (chain) => used.push(chain));
-  return used;
-}
-
-/** An argument is a chain, has chains as its fields, or has them in a field such as `side`. Any other keeps its identity. */
-function withChainsReplaced(given: unknown, replace: (chain: Chain) => unknown, depth = 2): unknown {
-  if (given instanceof Chain) return replace(given);
-  if (depth === 0 || Object.prototype.toString.call(given) !== "[object Object]") return given;
-  const entries = Object.entries(given as object);
-  const replaced = entries.map(
-    ([name, value]) => [name, withChainsReplaced(value, replace, depth - 1)] as const,
-  );
-  return replaced.every(([, value], n) => Object.is(value, entries[n]![1]))
-    ? given
-    : Object.fromEntries(replaced);
 }
 
 /** An input of files is named after the last part of its path that is neither a pattern nor a partition. */

@@ -47,6 +47,7 @@ export type ChainRunner = Readonly<
 
 let chainsMade = 0;
 let openRound: ChainRound | undefined;
+let openChecks: Chain[] | undefined;
 
 export class Chain {
   readonly link: Link;
@@ -54,16 +55,34 @@ export class Chain {
   /** Steps are planned in the order in which they were written, as in a `plan` function. */
   readonly number: number = chainsMade++;
   readonly round: ChainRound | undefined = openRound;
-  /** The checks from the same `from()` whose rows nothing has used. Every run of that input includes them, as a plan does. */
-  readonly looseChecks: Set<Chain>;
+  /** The checks that every run of these rows includes (see `chain-checks.ts`). */
+  readonly guards: Set<Chain> = new Set();
+  /** The checks after these rows that no run has judged. */
+  readonly unjudged: Set<Chain> = new Set();
+  /** For a check whose result is dropped: the chain that has it among its `guards`. */
+  guarded: Chain | undefined;
 
   constructor(link: Link, runner: ChainRunner) {
     this.link = link;
     this.runner = runner;
-    this.looseChecks = "of" in link ? link.of.looseChecks : new Set();
     for (const used of "of" in link ? [link.of, ...(link.type === "step" ? link.given : [])] : [])
-      if (used instanceof Chain) used.looseChecks.delete(used);
-    if (link.type === "step" && link.method === "check") this.looseChecks.add(this);
+      if (used instanceof Chain) used.markUsed();
+    if (!isCheck(this)) return;
+    this.guard(lineOf(this).at(-1));
+    awaitVerdict(this);
+    openChecks?.push(this);
+  }
+
+  /** Makes this check a part of every run of `rows`, instead of those that it has guarded so far. */
+  guard(rows: Chain | undefined): void {
+    this.guarded?.guards.delete(this);
+    this.guarded = rows;
+    rows?.guards.add(this);
+  }
+
+  /** A check whose result is used runs only with that result. */
+  markUsed(): void {
+    this.guard(undefined);
   }
 
   [Symbol.asyncIterator](): unknown {
@@ -72,11 +91,10 @@ export class Chain {
 
   /** Returns the steps as code. */
   toString(): string {
-    const lines: string[] = [];
-    for (let { link } = this as Chain; ; link = link.of.link) {
-      lines.push(codeOf(link));
-      if (!("of" in link)) return lines.reverse().join("\n  ");
-    }
+    return lineOf(this)
+      .map(({ link }) => codeOf(link))
+      .reverse()
+      .join("\n  ");
   }
 
   static {
@@ -90,7 +108,6 @@ export class Chain {
           });
     for (const method of runMethods)
       define(method, function (...given) {
-        this.looseChecks.delete(this);
         return this.runner[method](this, ...given);
       });
     define(Symbol.for("nodejs.util.inspect.custom"), Chain.prototype.toString);
@@ -114,7 +131,11 @@ export class WritingChain extends Chain {
 
 function withStep(of: Chain, method: string, given: readonly unknown[]): unknown {
   const Kind = method === "writeBatches" ? WritingChain : Chain;
-  const next = new Kind({ type: "step", of, method, given: given.map(asItIsNow) }, of.runner);
+  // A sink or a job may keep state in its own fields.
+  const kept = given.map((each, n) =>
+    method === "through" || (method === "write" && n === 0) ? each : asItIsNow(each),
+  );
+  const next = new Kind({ type: "step", of, method, given: kept }, of.runner);
   if (method !== "split") return next;
   const labels = [...Object.keys(given[0] ?? {}), "rest"];
   return Object.fromEntries(
@@ -122,9 +143,81 @@ function withStep(of: Chain, method: string, given: readonly unknown[]): unknown
   );
 }
 
-/** A plan reads its arguments at once, so a program may reuse a list of fields for its next step. */
-function asItIsNow(given: unknown): unknown {
-  return Array.isArray(given) ? [...given] : given;
+/** The deepest options are those of a window function: `{ n: { given: [{ rows }] } }`. */
+const optionLevels = 4;
+
+/** A plan reads its arguments at once, so a program may change its lists and options for the next step. */
+function asItIsNow(given: unknown, levels = optionLevels): unknown {
+  if (levels === 0 || given instanceof Chain) return given;
+  if (Array.isArray(given)) return given.map((each) => asItIsNow(each, levels - 1));
+  if (typeof given !== "object" || given === null) return given;
+  const isAggregator = "add" in given && "finish" in given && typeof given.add === "function";
+  const prototype = Object.getPrototypeOf(given) as object | null;
+  if (isAggregator || (prototype !== null && Object.getPrototypeOf(prototype) !== null)) return given;
+  return Object.fromEntries(Object.entries(given).map(([name, each]) => [name, asItIsNow(each, levels - 1)]));
+}
+
+export function isCheck({ link }: Chain): boolean {
+  return link.type === "step" && link.method === "check";
+}
+
+/** Lists a check as unjudged at each of its inputs. */
+export function awaitVerdict(check: Chain): void {
+  for (const { link, unjudged } of ancestorsOf([check])) if (!("of" in link)) unjudged.add(check);
+}
+
+/** Calls `make`, and then removes the checks that it has added to earlier chains, so that another call gives the same. */
+export function withOwnChecks<T>(make: () => T): T {
+  const [first, checks] = [chainsMade, [] as Chain[]];
+  openChecks = checks;
+  try {
+    return make();
+  } finally {
+    openChecks = undefined;
+    for (const check of checks) {
+      if (lineOf(check).at(-1)!.number < first) check.guard(undefined);
+      for (const { unjudged } of ancestorsOf([check])) unjudged.delete(check);
+    }
+  }
+}
+
+/** Returns a chain and those that it continues, back to its `from()`. */
+export function lineOf(chain: Chain): readonly Chain[] {
+  const line = [chain];
+  for (const { link } of line) if ("of" in link) line.push(link.of);
+  return line;
+}
+
+/** Returns the chains and all that they use. */
+export function ancestorsOf(chains: readonly Chain[]): ReadonlySet<Chain> {
+  const found = new Set(chains);
+  for (const chain of found) for (const used of usedBy(chain)) found.add(used);
+  return found;
+}
+
+export function usedBy({ link, round }: Chain): readonly Chain[] {
+  const used = [...("of" in link ? [link.of] : []), ...(round?.loop ? [round.loop] : [])];
+  const given =
+    link.type === "step"
+      ? link.given
+      : link.type === "loop"
+        ? link.rounds.map(({ returned }) => returned)
+        : [];
+  for (const each of given) withChainsReplaced(each, (chain) => used.push(chain));
+  return used;
+}
+
+/** An argument is a chain, has chains as its fields, or has them in a field such as `side`. Any other keeps its identity. */
+export function withChainsReplaced(given: unknown, replace: (chain: Chain) => unknown, depth = 2): unknown {
+  if (given instanceof Chain) return replace(given);
+  if (depth === 0 || Object.prototype.toString.call(given) !== "[object Object]") return given;
+  const entries = Object.entries(given as object);
+  const replaced = entries.map(
+    ([name, value]) => [name, withChainsReplaced(value, replace, depth - 1)] as const,
+  );
+  return replaced.every(([, value], n) => Object.is(value, entries[n]![1]))
+    ? given
+    : Object.fromEntries(replaced);
 }
 
 /** Implements `from()`. @throws `USAGE` */

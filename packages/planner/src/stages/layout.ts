@@ -33,6 +33,8 @@ export interface Draft extends Origin {
   readonly within: number[];
 }
 
+const rowByRow: readonly Step["type"][] = ["map", "filter", "withFields", "select", "rename", "drop"];
+
 export class Layout {
   /** How each step gets its input, by step number. Unused steps have no entry. */
   readonly needs: Needs[] = [];
@@ -44,13 +46,22 @@ export class Layout {
   readonly #levels: number[] = [];
   readonly #origins: Origin[] = [];
   readonly #stages = new Map<number, Draft[]>();
+  /** The level of the stage that each check joins, so that its rows need not be stored for it. */
+  readonly #checkLevels = new Map<number | undefined, number>();
 
   constructor(graph: StepGraph, decided: Decisions) {
     this.#graph = graph;
     this.#decided = decided;
-    const { steps, needed } = graph;
+    const drafts = this.#laidOut();
+    if (graph.pipeline.runsOnce) for (const id of graph.needed) this.#placeCheck(id);
+    this.drafts = this.#checkLevels.size === 0 ? drafts : this.#laidOut();
+  }
+
+  #laidOut(): readonly Draft[] {
+    const { steps, needed } = this.#graph;
+    this.#stages.clear();
     for (const id of needed) {
-      const needs = needsOf(steps, id, decided);
+      const needs = needsOf(steps, id, this.#decided);
       this.needs[id] = needs;
       this.#levels[id] = this.#levelOf(id);
       // The number of a source is also the number of its input step. Using it as the head puts a `withPath()`
@@ -58,8 +69,30 @@ export class Layout {
       const head = needs.type === "source" ? needs.source : id;
       this.#origins[id] = needs.type === "sameTask" ? this.originAfter(needs.of) : { head, isStored: false };
     }
-    this.drafts = this.#drafts();
-    for (const draft of this.drafts) this.#fill(draft);
+    const drafts = this.#drafts();
+    for (const draft of drafts) this.#fill(draft);
+    return drafts;
+  }
+
+  /** Puts a check into the first stage that computes its rows anyway. Stored rows would reach later functions as copies. */
+  #placeCheck(id: number): void {
+    const { steps, skipsRecords } = this.#graph;
+    const step = steps[id]!;
+    if (step.type !== "check" || this.#decided.stored.has(step.of)) return;
+    const host = this.stagesOf(step.of).find(
+      ({ exchanges, outputs }) =>
+        outputs.length > 0 || exchanges.some(({ by }) => steps[by ?? -1]?.type !== "check"),
+    );
+    if (host === undefined || host.unless !== undefined) return;
+    if (!skipsRecords || this.#seesEveryRecord(step.of, host)) this.#checkLevels.set(id, host.level);
+  }
+
+  /** Whether each record gives at most one row of this step, before any other branch can fail on that record. */
+  #seesEveryRecord(id: number, host: Draft): boolean {
+    const [{ type }, parent] = [this.#graph.steps[id]!, this.parentOf(id)];
+    if (parent === undefined) return type === "input";
+    const hasSibling = host.within.some((other) => other !== id && this.parentOf(other) === parent);
+    return rowByRow.includes(type) && !hasSibling && this.#seesEveryRecord(parent, host);
   }
 
   /**
@@ -163,10 +196,11 @@ export class Layout {
     return this.#levels[id]! + (this.#decided.stored.has(id) ? 1 : 0);
   }
 
-  #levelOfExchange({ of, isStored, spread, unless, awaits }: Wanted): number {
+  #levelOfExchange({ of, by, isStored, spread, unless, awaits }: Wanted): number {
     if (isStored) return this.#levels[of]!;
     const level = Math.max(
       this.#levelAfter(of),
+      this.#checkLevels.get(by) ?? 0,
       unless === undefined ? 0 : this.#levels[unless]! + 1,
       awaits === undefined ? 0 : this.#levelOfExchange(this.placesOfValue(awaits)[0]!) + 1,
     );
@@ -212,7 +246,10 @@ export class Layout {
       const [level, isSampled] = [this.#levelOfExchange(wanted), this.#isSampled(spread)];
       // A skipped record is undone in its whole stage, so an error in another branch would hide a row from a check.
       const isAlone =
-        isSampled || (this.#graph.skipsRecords && this.#graph.steps[by ?? -1]?.type === "check");
+        isSampled ||
+        (this.#graph.skipsRecords &&
+          this.#graph.steps[by ?? -1]?.type === "check" &&
+          !this.#checkLevels.has(by));
       const name = [level, origin.head, origin.isStored, unless, isAlone && by].join();
       const draft = drafts.get(name) ?? {
         ...origin,
