@@ -267,7 +267,6 @@ describe.skipIf(!hasPostgres)("a merge into PostgreSQL", () => {
 
   it.each<[Options, string]>([
     [{ update: true, sync: true }, "choose one"],
-    [{ commitEvery: 10 }, "needs update, upsert or sync"],
     [{ update: true, commitEvery: 0.5 }, "whole number"],
     [{ update: true, within: "v" }, "need sync"],
     [{ sync: true, maxDeleted: 20 }, "from 0 to 1"],

@@ -191,7 +191,7 @@ result = [[text(at) for at in versions], len({uri for at in range(versions[0], v
       );
       const { warnings } = await from([{ id: 3 }]).save(table, delta({ fields, compact: true }), append);
       expect(warnings.join()).toMatch(/are committed to .* compaction failed.*lost-0/);
-      expect(() => delta({ fields, vacuum: "7" })).toThrow(/with a unit/);
+      expect(() => delta({ fields, sync: "id", vacuum: "7" })).toThrow(/with a unit/);
     });
 
     it("leaves old jobs out of a checkpoint, and still recognizes their commits", async () => {

@@ -1,4 +1,5 @@
 /** Formats errors of user code as one sentence that names the function, what it threw, and the record or key that it was given. */
+
 import { inspect } from "node:util";
 import {
   Decimal,
@@ -7,6 +8,7 @@ import {
   FanfoldError,
   isTransientError,
   missingModuleAdvice,
+  withoutHoistedFields,
 } from "@fanfold/job";
 
 /** Where user code was when it failed. */
@@ -103,7 +105,10 @@ function whereOf(place: UserPlace): string {
 
 /** Returns the beginning of a row for messages. */
 export function printRow(row: unknown): string {
-  return inspect(row, { breakLength: Number.POSITIVE_INFINITY, compact: true }).slice(0, 2 * printedMax);
+  return inspect(withoutHoistedFields(row), { breakLength: Number.POSITIVE_INFINITY, compact: true }).slice(
+    0,
+    2 * printedMax,
+  );
 }
 
 /** Returns a key as short text for messages. */

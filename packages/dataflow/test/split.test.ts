@@ -93,7 +93,7 @@ describe("split", () => {
     for (const row of [range(256), [[[[[[1, []]]]]]], ring]) expect(wholeHasher(7)(row)).toBe(hashOf(row, 7));
   });
 
-  it("reads a large table that all rows refer to only once", () => {
+  it("reads a constant table that all rows refer to only once", () => {
     let reads = 0;
     const table = [
       ...range(20_000),
@@ -105,8 +105,28 @@ describe("split", () => {
     ];
     range(5)
       .map((n) => ({ n, table }))
-      .map(wholeHasher(0));
+      .map(wholeHasher(0, undefined, true));
     expect(reads).toBe(1);
+  });
+
+  it("draws by the present content of a large object that a function changes", async () => {
+    const weights = range(11_000);
+    const { outputs } = await run(range(100), (rows) => ({
+      half: rows
+        .map((n) => [Object.assign(weights, { 9000: n })])
+        .split({ half: 0.5 })
+        .half.map(([own]) => own![9000]),
+    }));
+    expect(outputs["half"]).toEqual(
+      (
+        await run(range(100), (rows) => ({
+          half: rows
+            .map((n) => [weights.with(9000, n)])
+            .split({ half: 0.5 })
+            .half.map(([own]) => own![9000]),
+        }))
+      ).outputs["half"],
+    );
   });
 
   it("keeps the rows of a key together, however the key is given", async () => {

@@ -10,7 +10,16 @@ export {
   type WithField,
 } from "./aggregators/aggregator.js";
 export { aggregatorFacts } from "./aggregators/aggregator-facts.js";
-export { collect, count, countDistinct, distinct, first, mean, sum } from "./aggregators/aggregators.js";
+export {
+  collect,
+  count,
+  countDistinct,
+  countOfCondition,
+  distinct,
+  first,
+  mean,
+  sum,
+} from "./aggregators/aggregators.js";
 export { approxDistinct } from "./aggregators/approx-distinct.js";
 export {
   type AggregatorPart,
@@ -32,6 +41,7 @@ export {
   takenOf,
   thrownInField,
 } from "./aggregators/composition.js";
+export { distinctIdentityOf } from "./aggregators/distinct-identity.js";
 export { ExactSum } from "./aggregators/exact-sum.js";
 export { median } from "./aggregators/median.js";
 export { corr, stddev, variance } from "./aggregators/moments.js";
@@ -192,6 +202,7 @@ export {
   mergeModeOf,
   mergeOptionsProblem,
   syncOfNewFilesProblem,
+  withoutUnusable,
 } from "./formats/merge-options.js";
 export { type Moment, type OnCut, secondsOfZone, timeOf } from "./formats/moment.js";
 export {
@@ -240,6 +251,7 @@ export {
 } from "./formats/text.js";
 export { isInProgram, range, values } from "./formats/values.js";
 export { fieldCode, generated, literalCode } from "./generated.js";
+export { aggregatorOfField, hoistedField, withOwnFields, withoutHoistedFields } from "./hoisted-fields.js";
 export {
   checkedJobOptions,
   type JobOption,

@@ -22,6 +22,15 @@ export interface StepOutput {
   readonly isWrittenByCalls?: true;
 }
 
+/** A field that was declared with an exact type, and may have passed a function that the plan cannot follow. */
+export interface LostField {
+  readonly output: string;
+  readonly field: string;
+  /** A task gives the warning if it writes a value of this type in the field. */
+  readonly valueType: "bigint" | "string";
+  readonly warning: string;
+}
+
 export interface PipelineSteps {
   readonly name: string;
   readonly sources: Sources;
@@ -37,6 +46,7 @@ export interface PipelineSteps {
    * sample, and no function is called twice for a row.
    */
   readonly runsOnce?: boolean;
+  readonly lostFields?: readonly LostField[];
   /** Warnings about the plan, which are shown when it is submitted. */
   readonly warnings: readonly string[];
   /**

@@ -2,7 +2,7 @@
  * Schemas list the fields of a step's rows, where the plan knows them. With a schema, a misspelled field name
  * is rejected before any task runs.
  */
-import { noSuchField, shownOption as shown } from "@fanfold/job";
+import { aggregatorOfField, noSuchField, shownOption as shown } from "@fanfold/job";
 
 export { shown };
 
@@ -15,7 +15,13 @@ export class StepMistake extends Error {}
 /** @throws {StepMistake} for a field that the rows are known to lack */
 export function checkFields(schema: Schema | undefined, fields: readonly string[], side = ""): void {
   const unknown = schema === undefined ? undefined : fields.find((field) => !schema.has(field));
-  if (unknown !== undefined) throw new StepMistake(`${side}${noSuchField(unknown, [...schema!.keys()])}`);
+  if (unknown !== undefined)
+    throw new StepMistake(
+      `${side}${noSuchField(
+        unknown,
+        [...schema!.keys()].filter((name) => !aggregatorOfField(name)),
+      )}`,
+    );
 }
 
 /** Returns one name or a list of names as a list. @throws {StepMistake} */

@@ -5,7 +5,7 @@
  * A group is encoded for the shuffle as the count of its numbers and those numbers or, if it has other values, as an
  * array with the aggregator's saved state: the list of all its values.
  */
-import { identityOf, isMissing } from "@fanfold/job";
+import { distinctIdentityOf, isMissing } from "@fanfold/job";
 import {
   copyBytes,
   grown,
@@ -44,7 +44,7 @@ abstract class DistinctValues implements Accumulator {
   protected abstract addOther(group: number, identity: unknown): void;
 
   add(group: number, value: unknown): void {
-    if (!isMissing(value)) this.addIdentity(group, identityOf(value));
+    if (!isMissing(value)) this.addIdentity(group, distinctIdentityOf(value));
   }
 
   addNumbers(groups: Int32Array, given: Float64Array, from: number, to: number): void {
@@ -131,7 +131,7 @@ export class DistinctPairs extends DistinctValues {
   /** Takes the value of a row, whose group `place` gives later. @throws `VALUE_UNSUPPORTED` */
   append(value: unknown, place: number): void {
     this.check(value);
-    this.#places[this.#waiting.push(identityOf(value)) - 1] = place;
+    this.#places[this.#waiting.push(distinctIdentityOf(value)) - 1] = place;
   }
 
   place(groups: Int32Array): void {

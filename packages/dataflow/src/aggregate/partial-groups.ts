@@ -13,6 +13,7 @@ import {
   type Aggregator,
   type AggregatorPart,
   aggregatorFacts,
+  countOfCondition,
   fieldCode,
   generated,
   partsOf,
@@ -308,13 +309,18 @@ export class PartialGroups {
  * Returns the JavaScript expression for the value that one part of an aggregator adds. `taken` returns the
  * expression for the part's input: a field, a function's result or the whole value.
  */
-export function takenCode({ by }: AggregatorPart, taken: () => string): string {
+export function takenCode(
+  { by }: AggregatorPart,
+  taken: () => string,
+  bind: (value: unknown) => string,
+): string {
   if (by.kind === "count") return "1";
-  return by.kind === "countWhere" ? `(${taken()} ? 1 : 0)` : taken();
+  return by.kind === "countWhere" ? `${bind(countOfCondition)}(${taken()})` : taken();
 }
 
 function takenBy({ field, of, by }: AggregatorPart, value: unknown): unknown {
   const taken = of ? of(value) : field === undefined ? value : takenOf(value, field);
+  if (by.kind === "countWhere") return countOfCondition(taken);
   return by.kind === "count" ? 1 : taken;
 }
 
@@ -334,7 +340,7 @@ function emitterOf(by: Aggregator<unknown, unknown>, groups: PartialGroups): Par
   const puts = parts.map((part, n) => {
     const { field, of } = part;
     const taken = field === undefined ? "value" : `value == null ? undefined : ${fieldCode("value", field)}`;
-    const own = takenCode(part, () => (of === undefined ? taken : `${bind(of)}(value)`));
+    const own = takenCode(part, () => (of === undefined ? taken : `${bind(of)}(value)`), bind);
     return `const taken${n} = ${own}; ${groups.putCode(n, "place", `taken${n}`, bind)}`;
   });
   const source = `return (key, value) => {

@@ -6,6 +6,7 @@ import {
   type Aggregator,
   aggregatorFacts,
   aggregatorName,
+  aggregatorOfField,
   fieldOf,
   fieldsShownMax,
   nearestField,
@@ -67,7 +68,7 @@ export class FieldCheck {
   see(row: unknown): void {
     this.#rows += 1;
     if (this.#others.length === 0 && typeof row === "object" && row !== null)
-      this.#others = Object.keys(row).filter((name) => name !== unparsedField);
+      this.#others = Object.keys(row).filter((name) => name !== unparsedField && !aggregatorOfField(name));
     if (this.#pending.some((probe) => has(row, probe))) {
       const found = this.#pending.filter((probe) => has(row, probe));
       for (const { field } of found) this.#observer.add({ type: "has", step: this.#step, field });

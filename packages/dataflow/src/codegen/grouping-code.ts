@@ -40,7 +40,7 @@ export function addCode(groups: PartialGroups, given: GroupedRow, code: Code): v
     const { field, of } = part;
     const taken = (): string =>
       of ? code.call(of, row) : field === undefined ? code.whole(row) : row.cell(field).code;
-    const value = code.compute(takenCode(part, taken));
+    const value = code.compute(takenCode(part, taken, (each) => code.bind(each)));
     put(index, value);
     return value;
   });

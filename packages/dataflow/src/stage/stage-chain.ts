@@ -20,6 +20,7 @@ import type { MapChain, ReduceChain, RunningTask } from "../program/program.js";
 import { sharedAmong } from "../sharing/shared-rows.js";
 import { wholeRows } from "../steps/sort.js";
 import { operatorOf } from "./known-operators.js";
+import { watchingLostFields } from "./lost-fields.js";
 import { parsingLines } from "./parsed-lines.js";
 import { selectionOf } from "./selection.js";
 import { StageValues } from "./stage-values.js";
@@ -78,7 +79,9 @@ export class StageChain {
       this.#consumers.get(exchange.of)!.push(writer);
     }
     for (const { name, of } of work.outputs)
-      this.#consumers.get(of)!.push({ operator: this.#outputOf(name), mayModify: false });
+      this.#consumers
+        .get(of)!
+        .push({ operator: watchingLostFields(pipeline, name, this.#outputOf(name)), mayModify: false });
     for (const [id, parent] of [...work.parents].reverse()) {
       const [step, at] = [pipeline.steps[id]!, this.#at(id)];
       const operator = operatorOf(step).run!(step, this.#nextOf(id), at);

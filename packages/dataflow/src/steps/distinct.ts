@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { first, identityOf, isMissing, partsOf, takenOf } from "@fanfold/job";
+import { distinctIdentityOf, first, isMissing, partsOf, takenOf } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { encodeValue, type Utf8Texts } from "@fanfold/records";
 import { checkOfShuffle } from "../checks/field-check.js";
@@ -27,7 +27,7 @@ export const distinct: OperatorKind<StepOf<"distinct">> = {
   shuffle: () => ({ reduce: first(), combine: first() as never }),
   write: (_step, emit) => ({
     push(row) {
-      const key = identityOf(row) ?? null;
+      const key = distinctIdentityOf(row) ?? null;
       emit(isLong(key) ? digestOf(key) : key, row);
     },
   }),
@@ -91,7 +91,7 @@ function isOwnKey({ length, bounds, bytes }: Utf8Texts, index: number): boolean 
 /** @throws `VALUE_UNSUPPORTED` */
 function keyOf(value: unknown): unknown {
   if (typeof value === "function" || typeof value === "symbol") encodeValue(value);
-  const key = identityOf(value);
+  const key = distinctIdentityOf(value);
   // No identity begins like this.
   return isLong(key) ? `\u0000#${digestOf(key).toString("base64")}` : key;
 }

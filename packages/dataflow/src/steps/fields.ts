@@ -1,9 +1,10 @@
 /** The operators of `select` and `withFields`. */
+import { aggregatorOfField, fieldOf } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
 import { RowCode } from "../codegen/row-code.js";
-import { copied, extenderOf, flatRow, rowMaker } from "../codegen/row-literal.js";
+import { copied, extenderOf, flatRow, getterOf, rowMaker } from "../codegen/row-literal.js";
 import { settled } from "./map.js";
 
 export const select: OperatorKind<StepOf<"select">> = {
@@ -24,22 +25,31 @@ export const select: OperatorKind<StepOf<"select">> = {
 };
 
 export const withFields: OperatorKind<StepOf<"withFields">> = {
-  run({ fields, runs, side }, next, at) {
+  run({ fields, runs, side, hoistedFor }, next, at) {
     const [sides, { context }] = [at.sides(side), at];
-    const makers = extenderOf("withFields()", fields);
+    const labels = fields.map((field) => aggregatorOfField(field) ?? "withFields");
+    const makers = extenderOf(`${labels[0] ?? "withFields"}()`, fields);
+    const named = (hoistedFor ?? []).map((name) => ({ name, get: getterOf(name) }));
     const values: unknown[] = [];
     const push = (row: unknown): void => {
       const make = makers.of(row);
-      for (let i = 0; i < runs.length; i++) values[i] = settled(runs[i]!(row, sides, context), "withFields");
-      next.push(make(row, values));
+      for (let i = 0; i < runs.length; i++) values[i] = settled(runs[i]!(row, sides, context), labels[i]!);
+      const made = make(row, values);
+      for (const { name, get } of named) {
+        const inherited = get(made) === undefined ? fieldOf(row as object, name) : undefined;
+        if (inherited !== undefined) made[name] = inherited;
+      }
+      next.push(made);
     };
     return {
       push,
       generate(row, code) {
         const names = row.cells?.keys();
         if (names === undefined) return code.line(`${code.bind(push)}(${row.code});`);
-        const results = runs.map((run) =>
-          code.compute(`${code.bind(settled)}(${code.call(run, row, sides, context)}, "withFields")`),
+        const results = runs.map((run, n) =>
+          code.compute(
+            `${code.bind(settled)}(${code.call(run, row, sides, context)}, ${JSON.stringify(labels[n])})`,
+          ),
         );
         const cells = new Map([...names].map((name) => [name, row.cell(name)]));
         for (const [index, field] of fields.entries()) cells.set(field, { code: results[index]! });

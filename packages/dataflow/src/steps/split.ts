@@ -1,5 +1,5 @@
 /** The operators of `split` and its branches. A split passes each row to all branches, and only the chosen one passes it on. */
-import { fieldOf, hashOf, identityOf, mixBits, wholeHasher } from "@fanfold/job";
+import { distinctIdentityOf, fieldOf, hashOf, mixBits, wholeHasher } from "@fanfold/job";
 import { hasShares, type StepOf } from "@fanfold/planner";
 import { FieldCheck } from "../checks/field-check.js";
 import { checkOfFields } from "../codegen/named-fields.js";
@@ -65,8 +65,9 @@ function hasherOf({ of, by, seed, counters }: StepOf<"split">, at: RunningPlace)
     seed,
     -countUpTo(at.pipeline, at.id, (step) => step.type === "split" && hasShares(step)),
   );
-  if (by === undefined) return wholeHasher(start);
-  const hashOfKey = (parts: readonly unknown[]): number => hashOf(identityOf(parts.map(asDrawn)), start);
+  if (by === undefined) return wholeHasher(start, undefined, keepsObjectsConstant(at));
+  const hashOfKey = (parts: readonly unknown[]): number =>
+    hashOf(distinctIdentityOf(parts.map(asDrawn)), start);
   if (typeof by === "function") {
     // The name tells the splits of one stage apart.
     const probe = { field: `by() for "${counters[0]}"`, of: (part: unknown) => part, isError: false };
@@ -82,6 +83,12 @@ function hasherOf({ of, by, seed, counters }: StepOf<"split">, at: RunningPlace)
     if (check.isOpen) check.see(row);
     return hashOfKey(by.flatMap((field) => fieldOf(Object(row), field)));
   };
+}
+
+/** Whether no code of the user's can fill an object again for a later row. */
+function keepsObjectsConstant({ pipeline: { steps, sources, runsOnce } }: RunningPlace): boolean {
+  const hasOwnReader = sources.some(({ reader }) => reader.kind === "source" || reader.kind === "own");
+  return !runsOnce && !hasOwnReader && steps.every(({ isPure }) => isPure);
 }
 
 /** An id must stay in its branch whether it is read as a number or as a bigint. */

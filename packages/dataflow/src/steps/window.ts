@@ -41,10 +41,13 @@ export const window: OperatorKind<StepOf<"window">> = {
     const { steps } = at.pipeline;
     const breaksTies =
       !isInInputOrder(at.pipeline, of) && pathToSameGroups(steps, steps[at.id]!) === undefined;
+    // A job has no hoisted fields, and must order ties alike. They come last, and a row hashes as the list of its values.
+    const input = steps[of]!;
+    const hoisted = input.type === "withFields" && input.hoistedFor ? input.fields.length : 0;
     const sortKeyOf = (row: FieldValues): unknown => {
       const key = keyOf(row);
       appendOrder(key, row);
-      if (breaksTies) key.push(tieBreakOf(row));
+      if (breaksTies) key.push(tieBreakOf(hoisted === 0 ? row : Object.values(row).slice(0, -hoisted)));
       return key;
     };
     const fields = breaksTies ? undefined : [...by, ...order];

@@ -4,7 +4,7 @@ import { FanfoldError } from "../errors/fanfold-error.js";
 import { copyOf } from "../values/copy-of.js";
 import { Decimal } from "../values/decimal.js";
 import type { StepKey } from "../values/key.js";
-import { identityOf, isMissing, keyTypeOf } from "../values/key-order.js";
+import { isMissing, keyTypeOf } from "../values/key-order.js";
 import type {
   Aggregator,
   AggregatorRoom,
@@ -16,6 +16,7 @@ import type {
   WithField,
 } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
+import { distinctIdentityOf } from "./distinct-identity.js";
 import { ExactSum } from "./exact-sum.js";
 
 /** The exact sum of numbers, bigints and Decimals, and their count. */
@@ -61,6 +62,16 @@ class Total {
     this.bigints = undefined;
     return this.numbers;
   }
+}
+
+/** Returns 1 or 0 for a result of the function of `count`. @throws `USER_CODE_FAILED` for a promise */
+export function countOfCondition(result: unknown): number {
+  if (typeof result === "object" && typeof (result as PromiseLike<unknown> | null)?.then === "function")
+    throw new FanfoldError(
+      "USER_CODE_FAILED",
+      "the function of count returned a promise; use mapAsync() for a function that awaits",
+    );
+  return result ? 1 : 0;
 }
 
 export function notNumeric(kind: string, value: unknown): FanfoldError {
@@ -190,7 +201,7 @@ export function count(where?: (value: never) => boolean): Aggregator<never, numb
     return ofField(where, {
       ...counting,
       kind: "countWhere",
-      add: (state: number, is) => (is ? state + 1 : state),
+      add: (state: number, is) => state + countOfCondition(is),
     });
   return {
     ...counting,
@@ -259,17 +270,21 @@ export function collect(of?: Taken): Aggregator<never, unknown[]> {
  * sales.total("result", distinct("shop"))
  * // ["a", "b"]
  */
-export function distinct<V extends StepKey>(): Aggregator<V, V[]> & ListsKeys<V, V>;
+export function distinct<V extends StepKey, _Inferred>(): Aggregator<V, V[]> & ListsKeys<V, V>;
+export function distinct<V extends StepKey>(): Aggregator<V, V[]>;
 export function distinct<V, R>(of: (value: V) => R): Aggregator<V, R[]>;
-export function distinct<F extends string, T extends WithField<F, StepKey | undefined>>(
+export function distinct<F extends string, T extends WithField<F, StepKey | undefined>, _Inferred>(
   field: F,
 ): Aggregator<T, T[F][]> & ListsKeys<T, T[F]>;
+export function distinct<F extends string, T extends WithField<F, StepKey | undefined>>(
+  field: F,
+): Aggregator<T, T[F][]>;
 export function distinct(of?: Taken): Aggregator<never, unknown[]> {
   return ofField(of, {
     kind: "distinct",
     initial: () => new Map(),
     add: (state: Map<unknown, unknown>, value) => {
-      const identity = identityOf(value);
+      const identity = distinctIdentityOf(value);
       if (!state.has(identity)) state.set(identity, value);
       return state;
     },
@@ -292,7 +307,7 @@ export function countDistinct(of?: Taken): Aggregator<never, number> {
     kind: "countDistinct",
     isSpread: true,
     initial: (room) => new Identities(room),
-    add: (state: Identities, value) => (isMissing(value) ? state : state.add(identityOf(value))),
+    add: (state: Identities, value) => (isMissing(value) ? state : state.add(distinctIdentityOf(value))),
     save: ({ few, many }: Identities) => (many === undefined ? few : [...(many as Set<unknown>)]),
     merge: (state: Identities, later: readonly unknown[]) => {
       for (const identity of later) state.add(identity);

@@ -6,10 +6,11 @@
  * the input is split.
  */
 
-import { identityOf, isMissing } from "../values/key-order.js";
+import { isMissing } from "../values/key-order.js";
 import { hashOf } from "../values/value-hash.js";
 import type { Aggregator, FieldOf, WithField } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
+import { distinctIdentityOf } from "./distinct-identity.js";
 
 /** The number of HyperLogLog registers. The standard error of the estimate is 1.04 / √registers. */
 const registers = 2 ** 14;
@@ -37,7 +38,7 @@ export function approxDistinct(of?: Taken): Aggregator<never, number> {
     initial: () => new Set(),
     add: (sketch: Sketch, value) => {
       if (isMissing(value)) return sketch;
-      const identity = identityOf(value);
+      const identity = distinctIdentityOf(value);
       return added(
         sketch,
         (hashOf(identity, 1) & (registers - 1)) * 2 ** rankBits + (hashOf(identity, 2) >>> 0),

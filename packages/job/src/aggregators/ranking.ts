@@ -117,7 +117,10 @@ type Ranked = readonly [rank: Key, value: unknown];
  * sales.map((sale) => sale.price).total("result", topK(2))
  * // [8, 5]
  */
-export function topK<V extends StepKey | undefined>(k: number): Aggregator<V, V[]> & ListsKeys<V, V>;
+export function topK<V extends StepKey | undefined, _Inferred>(
+  k: number,
+): Aggregator<V, V[]> & ListsKeys<V, V>;
+export function topK<V extends StepKey | undefined>(k: number): Aggregator<V, V[]>;
 export function topK<V>(
   k: number,
   by: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),

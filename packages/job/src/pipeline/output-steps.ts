@@ -6,6 +6,9 @@ import type { FileSizes } from "./file-sizes.js";
 import type { Given, NoSides, Sides } from "./planned.js";
 import type { RunnableWrite } from "./runnable.js";
 
+/** The further arguments in `writers.map(rows.write, rows)`. With an overload for them, a union of rows could not be written. */
+type MapArguments = [index: number, writers: readonly unknown[]];
+
 export interface OutputSteps<T> {
   /**
    * Sets the format or sink for these rows as an output of the pipeline. The default is `jsonLines()`. With `sizes`,
@@ -14,8 +17,10 @@ export interface OutputSteps<T> {
    * @example
    * sales.write(inFolders(["shop"], parquet()))
    */
-  write(to: Writer | TransactionalSink<T>): Written<T>;
-  write(to: Writer | TransactionalSink<T>, sizes?: FileSizes): Written<T>;
+  write(
+    to: Writer | TransactionalSink<T>,
+    ...sizes: [sizes?: FileSizes | undefined] | MapArguments
+  ): Written<T>;
   /**
    * Makes an output that `f` writes with any client library. Each row is written at least once, and so is each duplicate.
    *

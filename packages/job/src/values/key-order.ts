@@ -1,5 +1,7 @@
 /** The order and equality of keys, for values that are not encoded. `dataflow` tests compare them with the encoded form. */
+
 import { Decimal, shortestText } from "./decimal.js";
+import { type HiddenState, hiddenStateOf } from "./hidden-state.js";
 import type { Key } from "./key.js";
 
 /** The types of keys, in their order. */
@@ -73,24 +75,36 @@ function compareTexts(a: string, b: string): number {
   return before || (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
 }
 
+/** Is told of an object whose state cannot be read in full. `isBlank`: it is the whole value, and shows nothing. */
+export type OnUnreadable = (className: string, isBlank: boolean) => void;
+
+/** Getters may make new instances without end, so hidden state is followed only through this many instances. */
+const hiddenLevels = 3;
+
 /**
  * Returns a primitive that is equal (SameValueZero) for equal values. Keys are equal as in a shuffle; objects, maps and sets are equal if
  * their contents are. A field that is `null` equals one that is absent.
+ *
+ * @param onUnreadable if given, the hidden state of class instances counts too
  */
-export function identityOf(value: unknown): unknown {
+export function identityOf(value: unknown, onUnreadable?: OnUnreadable): unknown {
   const isPlain = typeof value === "string" ? value.charCodeAt(0) !== 0 : typeof value !== "object";
-  return isPlain || value === null ? value : `\u0000${canonicalText(value)}`;
+  return isPlain || value === null
+    ? value
+    : `\u0000${canonicalText(value, onUnreadable, hiddenLevels, true)}`;
 }
 
-function canonicalText(value: unknown): string {
+function canonicalText(value: unknown, report?: OnUnreadable, levels = 0, isWhole = false): string {
   if (typeof value === "string") return `s${value.length}:${value}`;
   if (isMissing(value)) return "n;";
   if (typeof value !== "object") return `${typeof value}:${String(value)};`;
   if (value instanceof Date) return `d${value.getTime()};`;
   if (value instanceof Decimal) return `m${shortestText(value)};`;
-  if (Array.isArray(value)) return `[${value.map(canonicalText).join("")}]`;
+  if (Array.isArray(value)) return `[${textsOf(value, report, levels).join("")}]`;
   if (value instanceof Map || value instanceof Set)
-    return `<${[...value].map(canonicalText).sort().join("")}>`;
+    return `<${textsOf([...value], report, levels)
+      .sort()
+      .join("")}>`;
   if (value instanceof ArrayBuffer) return canonicalText(new Uint8Array(value));
   if (ArrayBuffer.isView(value))
     return `b${new Uint8Array(value.buffer, value.byteOffset, value.byteLength).join()};`;
@@ -98,9 +112,27 @@ function canonicalText(value: unknown): string {
   let text = "{";
   for (const { name, head } of sortedFields(Object.keys(value))) {
     const field = (value as Readonly<Record<string, unknown>>)[name];
-    if (!isMissing(field)) text += `${head}${canonicalText(field)}]`;
+    if (!isMissing(field)) text += `${head}${canonicalText(field, report, levels)}]`;
   }
-  return `${text}}`;
+  const state = report && hiddenStateOf(value);
+  if (state === undefined) return `${text}}`;
+  const hidden = hiddenText(state, report!, levels);
+  if (!state.isComplete || hidden === "")
+    report!(state.className, isWhole && state.parts.length === 0 && Object.keys(value).length === 0);
+  return `${text}${hidden}}`;
+}
+
+function textsOf(values: readonly unknown[], report: OnUnreadable | undefined, levels: number): string[] {
+  return values.map((each) => canonicalText(each, report, levels));
+}
+
+function hiddenText({ parts }: HiddenState, report: OnUnreadable, levels: number): string {
+  try {
+    return levels === 0 || parts.length === 0 ? "" : `#${canonicalText(parts, report, levels - 1)}`;
+  } catch {
+    // The parts have a cycle.
+    return "";
+  }
 }
 
 interface SortedField {

@@ -1,5 +1,8 @@
 /** A fast hash of values, the same on every machine. It is not cryptographic. */
+
 import { Decimal, shortestText } from "./decimal.js";
+import { hiddenStateOf } from "./hidden-state.js";
+import { identityOf } from "./key-order.js";
 
 const double = new Float64Array(1);
 const words = new Uint32Array(double.buffer);
@@ -42,6 +45,7 @@ export function hashOf(
   if (value instanceof Decimal) return hashOf(shortestText(value), mixBits(seed, 5));
   let hash = mixBits(seed, 4);
   if (depth === 0 && onCut === undefined) return hash;
+  if (onCut !== undefined && hasHiddenParts(value)) onCut();
   let count = 0;
   for (const part of partsOf(value)) {
     if (depth === 0 || count++ === partsMax) {
@@ -53,11 +57,20 @@ export function hashOf(
   return hash;
 }
 
-function partsOf(value: object): Iterable<unknown> {
+function isContainer(value: object): value is Iterable<unknown> {
   const isList = Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value);
-  return isList || value instanceof Map || value instanceof Set
-    ? (value as Iterable<unknown>)
-    : Object.values(value);
+  return isList || value instanceof Map || value instanceof Set;
+}
+
+function partsOf(value: object): Iterable<unknown> {
+  return isContainer(value) ? value : Object.values(value);
+}
+
+/** Whether `identityOf` can read more of an object than `partsOf` does. */
+function hasHiddenParts(value: object): boolean {
+  if (value.constructor === Object || isContainer(value)) return false;
+  const isOpaque = [ArrayBuffer, DataView, RegExp, Error].some((kind) => value instanceof kind);
+  return isOpaque || (hiddenStateOf(value)?.parts.length ?? 0) > 0;
 }
 
 /**
@@ -68,16 +81,19 @@ const partsMax = 256;
 
 /** A value with more levels is taken for a cycle. */
 const levelsMax = 500;
-/** The hash of an object with this many parts is remembered, because it may be a table that all rows refer to. */
+/** The hash of an object with this many parts is worth remembering, because it may be a table that all rows refer to. */
 const tablePartsMin = 10_000;
 
 /**
  * Returns a function that hashes all parts of a value. Its result is that of `hashOf` for a value within the limits
  * of that function, and for one with a cycle.
+ *
+ * @param isConstant whether no object can change between two calls, so that the hashes of large ones may be remembered
  */
 export function wholeHasher(
   seed: number,
   ofText: typeof hashOfText = hashOfText,
+  isConstant = false,
 ): (value: unknown) => number {
   const tables = new WeakMap<object, number>();
   let [isCut, parts] = [false, 0];
@@ -97,8 +113,8 @@ export function wholeHasher(
       if (own === undefined) return undefined;
       hash = mixBits(hash, own);
     }
-    // A function may fill the same row or typed array again.
-    if (parts - before >= tablePartsMin && level > 0 && !ArrayBuffer.isView(value)) tables.set(value, hash);
+    if (hasHiddenParts(value)) hash = ofText(String(identityOf(value, () => undefined)), hash);
+    if (isConstant && parts - before >= tablePartsMin) tables.set(value, hash);
     return hash;
   };
   return (value) => {

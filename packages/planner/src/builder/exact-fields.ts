@@ -7,7 +7,7 @@
 import { digitsOf, isDecimalType, isExactTime, isExactType } from "@fanfold/job";
 import { type Certainty, typesOfAll } from "../column-types.js";
 import { fieldsReturnedBy, mayAddFields } from "../function-fields.js";
-import { nameOf, type PipelineSteps, type Step, type StepOutput } from "../pipeline-steps.js";
+import { type LostField, nameOf, type PipelineSteps, type Step, type StepOutput } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
 import type { FieldMatch, FieldUse, Operands, TypedPlace } from "../step-kind.js";
 import { kindOf } from "../steps/known-steps.js";
@@ -61,9 +61,9 @@ export function withExactFields(pipeline: PipelineSteps, list: StepList): Pipeli
       warnings.add(`The step "${nameOf(step)}" ${doubt}.`);
     return { ...step, ...inUnits } as Step;
   });
-  for (const output of pipeline.outputs)
-    for (const warning of lostInOutput(output, { written, kept, named })) warnings.add(warning);
-  return { ...pipeline, steps, warnings: [...warnings] };
+  const lost = pipeline.outputs.flatMap((output) => lostInOutput(output, { written, kept, named }));
+  for (const { isThere, warning } of lost) if (isThere) warnings.add(warning);
+  return { ...pipeline, steps, warnings: [...warnings], lostFields: lost.filter(({ isThere }) => !isThere) };
 }
 
 function placeOf(pipeline: PipelineSteps, certainty: Certainty): TypedPlace {
@@ -97,22 +97,24 @@ function doubtAbout(
     : "applies a duration to a field that was declared as an exact time, but whose type the plan has lost, so the duration counts as milliseconds. Give it as a number in the field's unit";
 }
 
-/** Returns a warning for each field that an output stores as plain text or integers, because its type is lost. */
+/** Returns the fields that an output would store as plain text or integers. `isThere`: the rows are known to have one. */
 function lostInOutput(
   { name, of, writer, sink }: StepOutput,
   { written, kept, named }: Readonly<Record<"written" | "kept" | "named", TypedPlace>>,
-): readonly string[] {
+): readonly (LostField & { readonly isThere: boolean })[] {
   const isText = writer.kind === "csv" || writer.kind === "jsonLines";
   const infersTypes = (writer.kind === "parquet" || writer.kind === "arrow") && writer.fields === undefined;
   if (sink !== undefined || !(isText || infersTypes)) return [];
+  const { schema } = named.steps[of]!;
   return named.typedFields(of).flatMap((field) => {
     const type = named.typeOf(of, field);
-    const isThere = kept.typeOf(of, field) === type || named.steps[of]!.schema?.has(field) === true;
-    if (!isThere || written.typeOf(of, field) !== "any" || !(isText ? isExactTime(type) : isExactType(type)))
-      return [];
+    const isThere = kept.typeOf(of, field) === type || schema?.has(field) === true;
+    if (written.typeOf(of, field) !== "any" || !(isText ? isExactTime(type) : isExactType(type))) return [];
+    if (!isThere && schema !== undefined) return [];
     if (isText && writer.dates?.columns.some((column) => column.name === field && column.type)) return [];
     if (writer.kind === "csv" && writer.columns?.includes(field) === false) return [];
-    return `The output ${shown(name)} stores ${shown(field)} as ${isExactTime(type) ? "an integer" : "text"}, because the plan has lost its type ${type} in a function. Declare it with ${writer.kind}({ fields }).`;
+    const warning = `The output ${shown(name)} stores ${shown(field)} as ${isExactTime(type) ? "an integer" : "text"}, because the plan has lost its type ${type} in a function. Declare it with ${writer.kind}({ fields }).`;
+    return { output: name, field, valueType: isExactTime(type) ? "bigint" : "string", warning, isThere };
   });
 }
 

@@ -25,16 +25,11 @@ export class WrittenRows {
 function writerOf({ list, step }: Planned, to: unknown): WriterSpec {
   const writer = (to as { readonly writer?: WriterSpec } | undefined)?.writer;
   if (writer === undefined) throw list.invalid("write() takes a writer such as tsv(), or a sink");
-  if (list.steps[step]!.hasVaryingFields === true && takesColumnsFromRows(writer))
+  if (list.steps[step]!.hasVaryingFields === true && writer.kind === "csv" && writer.columns === undefined)
     list.refuse(
       `the columns of ${writer.kind}() are not known: in an outer join of undeclared fields, rows without a match lack the other side's fields. Name them with select() before write()`,
     );
   return writer;
-}
-
-function takesColumnsFromRows(writer: WriterSpec): boolean {
-  if (writer.kind === "csv") return writer.columns === undefined;
-  return writer.kind === "parquet" && writer.fields === undefined;
 }
 
 const effects = {

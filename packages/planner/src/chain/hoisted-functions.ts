@@ -8,6 +8,8 @@ import {
   type AggregatorPart,
   aggregatorName,
   composed,
+  fieldsTakenBy,
+  hoistedField,
   isComposition,
   maxBy,
   minBy,
@@ -15,8 +17,9 @@ import {
   partsWithin,
   topK,
   type WindowCall,
+  withOwnFields,
 } from "@fanfold/job";
-import { KeyedRows, type PlannedRows } from "../builder/planned-rows.js";
+import { KeyedRows, PlannedRows } from "../builder/planned-rows.js";
 import { treeOf } from "../syntax-tree.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
@@ -31,29 +34,37 @@ export function withHoistedFunctions(
 ): unknown {
   const fields: Record<string, Take> = {};
   const hoisted = (by: unknown): unknown => (isAggregator(by) ? withFieldsFor(by, fields) : by);
+  const extendedRows = (hoistedFor: readonly string[]): PlannedRows => {
+    const own = { fields: Object.keys(fields), runs: Object.values(fields), side: {}, hoistedFor };
+    return new PlannedRows(rows.list, rows.list.add({ type: "withFields", of: rows.step, ...own }));
+  };
+  const namedBy = (all: readonly unknown[]): readonly string[] =>
+    all
+      .filter(isAggregator)
+      .flatMap(fieldsTakenBy)
+      .filter((name) => !Object.hasOwn(fields, name));
   const entries: [string, unknown][] = Object.entries(second ?? {});
   if (method === "groupBy" && hasFunctions(entries.map(([, by]) => by))) {
     const aggregators = Object.fromEntries(entries.map(([name, by]) => [name, hoisted(by)]));
-    return rows.withFields(fields).groupBy(first, aggregators, third);
+    const keys = [first].flat().filter((name) => typeof name === "string");
+    return extendedRows([...keys, ...namedBy(Object.values(aggregators))]).groupBy(first, aggregators, third);
   }
   const givenTo = (call: unknown): readonly unknown[] => (call as WindowCall | undefined)?.given ?? [];
   if (method === "window" && hasFunctions(entries.flatMap(([, call]) => givenTo(call)))) {
     const calls = Object.fromEntries(
       entries.map(([name, call]) => [name, { ...(call as object), given: givenTo(call).map(hoisted) }]),
     );
-    return rows.withFields(fields).window(first, calls).drop(Object.keys(fields));
+    return extendedRows([]).window(first, calls).drop(Object.keys(fields));
   }
   if (!(method === "total" || (method === "reduce" && rows instanceof KeyedRows)) || !hasFunctions([second]))
     return undefined;
   const by = hoisted(second);
-  if (method === "total" && rows.schema !== undefined) return rows.withFields(fields).total(first, by);
+  const named = namedBy([by]);
+  if (method === "total" && rows.schema !== undefined) return extendedRows(named).total(first, by);
   // These rows need not be objects.
   const takes = Object.entries(fields);
-  const needsFields = partsOf(second as AnyAggregator).some(
-    (part) => part.by.kind !== "count" && takesFields(part),
-  );
   const extended = (row: unknown): object => {
-    const own: Record<string, unknown> = needsFields ? { ...(row as object) } : {};
+    const own: Record<string, unknown> = named.length > 0 ? { ...(withOwnFields(row, named) as object) } : {};
     for (const [name, take] of takes) own[name] = take(row);
     return own;
   };
@@ -93,7 +104,7 @@ function withFieldsFor(
       };
     if (takesFields(part)) return part;
     const { of = (row) => row, by } = part;
-    const field = `${aggregatorName(by.kind)}(…) ${Object.keys(fields).length + 1}`;
+    const field = hoistedField(aggregatorName(by.kind), Object.keys(fields).length + 1);
     const rank = typeof by.rank === "function" ? (by.rank as Take) : undefined;
     const take: Take = rank ? (row) => ({ rank: rank(row), row }) : withOneArgument(of);
     fields[field] = reaches ? (row) => (reaches(row) ? take(row) : undefined) : take;

@@ -13,6 +13,11 @@ export interface WithFieldsStep {
   /** The function of each field in `fields`. */
   readonly runs: readonly RowFunction[];
   readonly side: SideSteps;
+  /**
+   * Set if the fields are the engine's own (see `chain/hoisted-functions.ts`). It lists the fields that the next step names,
+   * which the new row must have even if they are getters or inherited.
+   */
+  readonly hoistedFor?: readonly string[];
 }
 
 export const withFields: StepKind<WithFieldsStep> = {

@@ -94,7 +94,7 @@ function problemOf(options: PostgresSinkOptions): string | undefined {
     : undefined;
 }
 
-function batchProblemOf(options: PostgresSinkOptions): string | undefined {
+export function batchProblemOf(options: PostgresSinkOptions): string | undefined {
   const { commitEvery, replace, addColumns } = options;
   if (commitEvery === undefined) return undefined;
   if (!Number.isSafeInteger(commitEvery) || commitEvery < 1)

@@ -10,6 +10,7 @@
  * | commit | `COMMIT PREPARED` | `INSERT … SELECT`, the note and `DROP`, in one transaction | finds the note |
  * | abort | `ROLLBACK PREPARED`, and a note that stops late runs of `prepare` | `DROP`, and that note | finds the note |
  */
+
 import {
   type LoadingTransaction,
   type MergeCounts,
@@ -22,6 +23,7 @@ import {
   type TransactionalSink,
   warned,
   warnJob,
+  withoutUnusable,
 } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedText } from "../server/quoting.js";
@@ -44,7 +46,7 @@ import { abortOutput, commitOutput, goneError, type SinkSession } from "./outcom
 import { watchingBlockers } from "./prepared-blockers.js";
 import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
-import { checkOptions, optionNames, type PostgresSinkOptions } from "./sink-options.js";
+import { batchProblemOf, checkOptions, optionNames, type PostgresSinkOptions } from "./sink-options.js";
 import { StagingTables } from "./staging-tables.js";
 import { emptying } from "./statements.js";
 import { checkTarget, usesStaging } from "./target-checks.js";
@@ -66,10 +68,13 @@ import { openTarget, type TargetTable } from "./target-table.js";
  */
 export function postgresSink(options: PostgresSinkOptions): TransactionalSink<PostgresRow> {
   checkServer("postgresSink", options);
-  const names = namesKnownTo(options, optionNames, ["update", "sync", "within", "maxDeleted", "commitEvery"]);
-  const warnings = warned("postgresSink", options, names, oddOptions(options));
-  checkOptions(options);
-  const sink = new PostgresSink(options);
+  const [usable, ignored] = withoutUnusable("postgresSink", options, {
+    commitEvery: batchProblemOf(options),
+  });
+  const names = namesKnownTo(usable, optionNames, ["update", "sync", "within", "maxDeleted", "commitEvery"]);
+  const warnings = warned("postgresSink", usable, names, [...oddOptions(usable), ...ignored]);
+  checkOptions(usable);
+  const sink = new PostgresSink(usable);
   const extension: SinkExtension = {
     open: (transaction, loadsFiles) => sink.stateOf(transaction, loadsFiles),
     commit: (transaction, onProgress) => sink.commitCounted(transaction, onProgress),
