@@ -12,6 +12,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { linkedPath, linkPackages } from "./test/linked-packages.js";
 import { runSeed } from "./test/run-seed.js";
 import { RunSummary } from "./test/run-summary.js";
+import { SkipSummary } from "./test/skip-summary.js";
 import { testSets } from "./test/test-sets.js";
 
 const seed = runSeed(process.env["FANFOLD_TEST_SEED"]);
@@ -68,6 +69,8 @@ const builtLibrary = new RegExp(
   `^${fileURLToPath(new URL("dist/", import.meta.url)).replaceAll(/[^\w/]/g, "\\$&")}`,
 );
 
+const networkGuard = fileURLToPath(new URL("test/isolation/network-guard.cjs", import.meta.url));
+
 /** A set does not extend the root configuration: the `maxWorkers` that it would inherit overrides the one on the command line. */
 function testSet(name: string, include: string[], exclude: string[]): TestProjectInlineConfiguration {
   return {
@@ -82,7 +85,9 @@ function testSet(name: string, include: string[], exclude: string[]): TestProjec
       hookTimeout: 240_000,
       // Node loads what is built already, so Vite does not transform it for the tests.
       server: { deps: { external: [/\/packages\/[^/]+\/dist\//, builtLibrary] } },
+      setupFiles: ["test/isolation/setup.ts"],
       env: {
+        NODE_OPTIONS: `--require ${JSON.stringify(networkGuard)}`,
         FANFOLD_TEST_SEED: String(seed),
         // `pnpm test` needs only Node, also in a CI job that has not installed the other programs.
         FANFOLD_ORACLES: process.env["FANFOLD_ORACLES"] ?? (name === "quick" ? "optional" : ""),
@@ -97,7 +102,8 @@ function testSet(name: string, include: string[], exclude: string[]): TestProjec
 export default defineConfig({
   test: {
     projects: Object.entries(testSets).map(([name, { include, exclude }]) => testSet(name, include, exclude)),
-    reporters: ["default", new RunSummary(seed)],
+    globalSetup: ["test/isolation/homes.ts"],
+    reporters: ["default", new RunSummary(seed), new SkipSummary()],
     // The reporter lists every test that takes longer than this.
     slowTestThreshold: 20_000,
     sequence: { sequencer: LongestFirst },

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { notTested } from "./oracles.js";
 
 /** Returns the path of a program in `PATH` or in one of the other folders. */
 export function programPath(name: string, others: readonly string[] = []): string | undefined {
@@ -9,4 +10,11 @@ export function programPath(name: string, others: readonly string[] = []): strin
 
 export function isInstalled(name: string): boolean {
   return programPath(name) !== undefined;
+}
+
+/** For `runIf`. Reports that `what` is not tested if the program is missing. */
+export function hasProgram(name: string, what: string): boolean {
+  if (isInstalled(name)) return true;
+  notTested(`${what}: ${name} is not installed`);
+  return false;
 }

@@ -1,7 +1,8 @@
-/** A run of the tests must say what went wrong. This file runs Vitest on itself, with `FAILING` set. */
+/** A run of the tests must say what went wrong, and must not depend on its caller. This file runs Vitest on itself, with `FANFOLD_TEST_INNER` set. */
 
 import { execFileSync, spawnSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
+import { homedir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AnyJob, runJob } from "fanfold";
@@ -20,22 +21,50 @@ function vitest(env: Record<string, string>): { status: number | null; printed: 
   return { status, printed: stdout + stderr };
 }
 
-if (process.env["FAILING"] === "error") {
+if (process.env["FANFOLD_TEST_INNER"] === "error") {
   it("submits a job that is not there", () => runJob<AnyJob>("/absent/job.ts", { inputs: "/absent" }));
-} else if (process.env["FAILING"] === "oracle") {
+} else if (process.env["FANFOLD_TEST_INNER"] === "oracle") {
   it.skipIf(!hasPython(["an_absent_module"], "a comparison"))("compares", () => expect.unreachable());
+} else if (process.env["FANFOLD_TEST_INNER"] === "isolation") {
+  it("sees nothing of the caller", () => {
+    expect(Object.entries(process.env).filter(([, value]) => value?.includes("of-the-caller"))).toEqual([]);
+    expect(process.env["AWS_EC2_METADATA_DISABLED"]).toBe("true");
+    expect(readdirSync(homedir())).toEqual([]);
+    console.log(`home: ${homedir()}`);
+  });
 } else {
+  it("hides the caller's variables and home from a test, and removes the test's own home", () => {
+    const names = [
+      "HOME",
+      "XDG_CONFIG_HOME",
+      "AWS_PROFILE",
+      "AWS_EC2_METADATA_DISABLED",
+      "FANFOLD_TOKEN",
+      "PGPASSFILE",
+      "ANY_KEY",
+    ];
+    const own = Object.fromEntries(names.map((name) => [name, join(homedir(), "of-the-caller")]));
+    const { status, printed } = vitest({ FANFOLD_TEST_INNER: "isolation", ...own });
+    expect(status, printed).toBe(0);
+    expect(existsSync(/^home: (.+)$/m.exec(printed)![1]!)).toBe(false);
+  });
+
   it("names a test whose error has passed through the library, and says how to repeat it", () => {
-    const { status, printed } = vitest({ FAILING: "error" });
+    const { status, printed } = vitest({ FANFOLD_TEST_INNER: "error" });
     expect(status).toBe(1);
     expect(printed).toMatch(/FAIL .*submits a job that is not there\n.*\/absent\/job\.ts/);
     expect(printed).toMatch(new RegExp(`FANFOLD_TEST_SEED=77 .*npx vitest run ${file}`));
   });
 
-  it("fails without an oracle if CI is set, and otherwise warns", () => {
+  it("fails without an oracle if CI is set, and otherwise ends with what was skipped", () => {
     const printed = expect.stringContaining("NOT TESTED: a comparison");
-    expect(vitest({ FAILING: "oracle", CI: "true" })).toEqual({ status: 1, printed });
-    expect(vitest({ FAILING: "oracle", CI: "" })).toEqual({ status: 0, printed });
+    expect(vitest({ FANFOLD_TEST_INNER: "oracle", CI: "true" })).toEqual({ status: 1, printed });
+    expect(vitest({ FANFOLD_TEST_INNER: "oracle", CI: "" })).toEqual({
+      status: 0,
+      printed: expect.stringMatching(
+        /Skipped tests: 1\n +1 +test\/ci\/reports.test.ts\n.*\n +a comparison.*pip install an_absent_module.*\n.*\n +bash \.ci\/install/,
+      ),
+    });
   });
 
   it("has every test file in one set, and quick tests for every package", () => {

@@ -177,7 +177,8 @@ describe("a job's code on a worker", () => {
       }),
     );
     expect(seen.get("env")?.split(" ")).toContain("FOR_JOBS");
-    expect(seen.get("env")).not.toMatch(/AWS|FANFOLD/);
+    // The isolation of the tests gives this one to every process.
+    expect(seen.get("env")?.match(/\S*(AWS|FANFOLD)\S*/g)).toEqual(["AWS_EC2_METADATA_DISABLED"]);
     for (const where of ["values", "argv", "proc"]) {
       expect(seen.get(where), where).not.toContain(token);
       expect(seen.get(where), where).not.toContain("hush");

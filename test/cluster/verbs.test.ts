@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { notTested } from "../oracles.js";
+import { hasProgram } from "../programs.js";
 import { command, FanfoldProcess, fanfold, jobs, outputLines, tempFolder } from "./fanfold-process.js";
 
 const wordCount = join(jobs, "word-count.ts");
@@ -148,34 +148,32 @@ describe("verbs on this machine", () => {
     expect(printed).toBe("submit\ndown\n--coordinators\n--detach\n");
   });
 
-  it("complete file names with blanks in them at a bash prompt", () => {
-    const dir = tempFolder();
-    for (const name of ["my job.ts", "other.ts"]) writeFileSync(join(dir, name), "");
-    const typed = [
-      `source <(${process.execPath} ${command} completion bash)`,
-      `fanfold() { printf 'typed:'; printf '<%s>' "$@"; echo; }`,
-      "fanfold run my\t oth\t",
-      "exit",
-    ];
-    // A terminal of its own, where readline works as at a prompt.
-    const args = ["-qec", "bash --norc --noprofile -i", "/dev/null"];
-    const { error, stdout } = spawnSync("script", args, {
-      cwd: dir,
-      encoding: "utf8",
-      env: { ...process.env, TERM: "dumb", HOME: dir },
-      input: `${typed.join("\n")}\n`,
-    });
-    if (error === undefined) expect(stdout).toContain("typed:<run><my job.ts><other.ts>");
-    else notTested("script(1) is not installed, so no prompt has been typed at.");
-  });
+  it.runIf(hasProgram("script", "completion at a prompt"))(
+    "complete file names with blanks in them at a bash prompt",
+    () => {
+      const dir = tempFolder();
+      for (const name of ["my job.ts", "other.ts"]) writeFileSync(join(dir, name), "");
+      const typed = [
+        `source <(${process.execPath} ${command} completion bash)`,
+        `fanfold() { printf 'typed:'; printf '<%s>' "$@"; echo; }`,
+        "fanfold run my\t oth\t",
+        "exit",
+      ];
+      // A terminal of its own, where readline works as at a prompt.
+      const args = ["-qec", "bash --norc --noprofile -i", "/dev/null"];
+      const { stdout } = spawnSync("script", args, {
+        cwd: dir,
+        encoding: "utf8",
+        env: { ...process.env, TERM: "dumb", HOME: dir },
+        input: `${typed.join("\n")}\n`,
+      });
+      expect(stdout).toContain("typed:<run><my job.ts><other.ts>");
+    },
+  );
 });
 
-/** Completions that a shell offers for a line; `undefined` where the shell is not on this machine. */
-function completed(shell: string, script: string): readonly string[] | undefined {
-  if (spawnSync(shell, ["--version"]).error !== undefined) {
-    notTested(`${shell} is not installed, so its completion has not been run.`);
-    return undefined;
-  }
+/** Completions that a shell offers for a line. */
+function completed(shell: string, script: string): readonly string[] {
   const env = { ...process.env, HOME: tempFolder(), TERM: "dumb" };
   return execFileSync(shell, ["-c", script], { encoding: "utf8", cwd: tempFolder(), env })
     .trimEnd()
@@ -187,16 +185,18 @@ const lines = ["fanfold su", "fanfold cluster d", "fanfold cluster up --co", "fa
 const offered = ["submit", "down", "--coordinators", "--role"];
 
 describe("completion", () => {
-  it("works in a real fish, and keeps verbs of the same name apart", () => {
-    const asked = [...lines, "fanfold cluster status --fol", "fanfold status --fol"];
-    const script = [`${said} completion fish | source`, ...asked.map((line) => `complete -C '${line}'`)];
-    const words = completed("fish", script.join("\n"));
-    if (words === undefined) return;
-    expect(words.map((line) => line.split("\t")[0])).toEqual([...offered, "--follow"]);
-    expect(words[0]).toContain("submit a job to a cluster");
-  });
+  it.runIf(hasProgram("fish", "completion"))(
+    "works in a real fish, and keeps verbs of the same name apart",
+    () => {
+      const asked = [...lines, "fanfold cluster status --fol", "fanfold status --fol"];
+      const script = [`${said} completion fish | source`, ...asked.map((line) => `complete -C '${line}'`)];
+      const words = completed("fish", script.join("\n"));
+      expect(words.map((line) => line.split("\t")[0])).toEqual([...offered, "--follow"]);
+      expect(words[0]).toContain("submit a job to a cluster");
+    },
+  );
 
-  it("works in a real zsh, through its own completion system", () => {
+  it.runIf(hasProgram("zsh", "completion"))("works in a real zsh, through its own completion system", () => {
     // A zsh at a terminal of its own, where somebody types a line and a tab; what is offered goes through compadd.
     const typed = [
       "PS1=; unsetopt prompt_sp prompt_cr; autoload -Uz compinit && compinit -u",
@@ -218,7 +218,6 @@ describe("completion", () => {
       "zpty -d shell",
     ];
     const printed = completed("zsh", script.join("\n"));
-    if (printed === undefined) return;
     const words = printed.flatMap((line) => /OFFERED ([\w-]+)/.exec(line)?.[1] ?? []);
     expect(words).toEqual(offered);
   });

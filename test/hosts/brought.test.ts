@@ -2,10 +2,11 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ArchiveBuilder } from "@fanfold/worker";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { PackageTree } from "../../packages/fanfold/src/submission/package-tree.js";
 import { FanfoldProcess, fanfold, jobs, outputLines, tempFolder } from "../cluster/fanfold-process.js";
-import { type } from "../npm.js";
+import { installEnvironment } from "../isolation/environment.js";
+import { install, type } from "../npm.js";
 import { notTested } from "../oracles.js";
 import { isSample } from "../sweeps.js";
 import { closeNetworks, desk, Fleet } from "./fleet.js";
@@ -32,7 +33,7 @@ const job = `import { fileURLToPath } from "node:url";
 function project(packages: string): string {
   const dir = tempFolder();
   writeFileSync(join(dir, "package.json"), "{}");
-  type(`npm install --ignore-scripts ${packages}`, dir);
+  install(`npm install --ignore-scripts ${packages}`, dir);
   return dir;
 }
 
@@ -137,7 +138,8 @@ it("fetches the binaries of sharp for workers of another platform", async () => 
   const dir = project("sharp@0.34");
   const archive = new ArchiveBuilder({ bytes: 0, files: 0 });
   const tree = new PackageTree(archive, { platforms: ["linux-arm64-musl"], project: dir, dir });
-  process.env["NODE_EXTRA_CA_CERTS"] = process.env["REGISTRY_CA_CERTS"];
+  for (const [name, value] of Object.entries(installEnvironment)) vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
   await tree.add("sharp", join(dir, "node_modules/sharp"), false);
   const binaries = archive.files.filter(({ path }) => /\.node$|\.so\b/.test(path));
   expect(binaries.map(({ path }) => /@img\/([^/]+)/.exec(path)?.[1]).sort()).toEqual([

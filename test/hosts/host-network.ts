@@ -45,10 +45,10 @@ export const hostsProblem: string | undefined =
 /** `pnpm test:hosts`; without it, one test of each kind is enough. */
 export const areAllWanted: boolean = process.env["FANFOLD_HOSTS"] === "all";
 
-/** Runs a command in the namespaces of a process. */
+/** Runs a command in the namespaces of a process. No route leads out of them, so it may use any address. */
 function entering(pid: number): readonly string[] {
   const user = way === "user" ? ["--user", "--preserve-credentials"] : [];
-  return ["nsenter", "--target", String(pid), ...user, "--net", "--"];
+  return ["nsenter", "--target", String(pid), ...user, "--net", "--", "env", "TEST_NETWORK=open"];
 }
 
 export class Namespace {

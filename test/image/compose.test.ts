@@ -8,6 +8,7 @@ import { parse } from "yaml";
 import { jobs, outputLines, tempFolder } from "../cluster/fanfold-process.js";
 import { hostsProblem } from "../hosts/host-network.js";
 import { notTested } from "../oracles.js";
+import { hasProgram } from "../programs.js";
 import { ComposeHosts, type Service } from "./compose-hosts.js";
 
 if (hostsProblem !== undefined) notTested(`compose.yaml as processes: ${hostsProblem}`);
@@ -38,30 +39,32 @@ describe("compose.yaml", () => {
     }
   });
 
-  it("is what Compose itself reads in it, merges and all", () => {
-    const asked = ["-f", join(docker, "compose.yaml"), "--profile", "client", "config"];
-    const { error, status, stdout, stderr } = spawnSync("docker-compose", asked, { encoding: "utf8" });
-    if (error !== undefined) {
-      notTested("docker-compose is not installed, so compose.yaml was read by our own parser alone.");
-      return;
-    }
-    expect(status, stderr).toBe(0);
-    const theirs = parse(stdout) as Compose;
-    expect(Object.keys(theirs.services).sort()).toEqual(Object.keys(compose.services).sort());
-    for (const [name, ours] of Object.entries(compose.services)) {
-      const { command, environment, depends_on: needs, volumes = [] } = theirs.services[name] ?? {};
-      expect({ name, command, environment, needs }).toEqual({
-        name,
-        command: ours.command,
-        environment: ours.environment,
-        needs: ours.depends_on,
+  it.runIf(hasProgram("docker-compose", "compose.yaml in Compose"))(
+    "is what Compose itself reads in it, merges and all",
+    () => {
+      const asked = ["-f", join(docker, "compose.yaml"), "--profile", "client", "config"];
+      const { status, stdout, stderr } = spawnSync("docker-compose", asked, { encoding: "utf8" });
+      expect(status, stderr).toBe(0);
+      const theirs = parse(stdout) as Compose;
+      expect(Object.keys(theirs.services).sort()).toEqual(Object.keys(compose.services).sort());
+      for (const [name, ours] of Object.entries(compose.services)) {
+        const { command, environment, depends_on: needs, volumes = [] } = theirs.services[name] ?? {};
+        expect({ name, command, environment, needs }).toEqual({
+          name,
+          command: ours.command,
+          environment: ours.environment,
+          needs: ours.depends_on,
+        });
+        const mounts = volumes.map((mount) => mount.replace(/:rw$/, "")).sort();
+        expect(mounts).toEqual([...(ours.volumes ?? [])].sort());
+      }
+      const chaos = ["-f", join(docker, "compose.yaml"), "-f", join(docker, "chaos.yaml"), "config", "-q"];
+      expect(spawnSync("docker-compose", chaos, { encoding: "utf8" })).toMatchObject({
+        status: 0,
+        stderr: "",
       });
-      const mounts = volumes.map((mount) => mount.replace(/:rw$/, "")).sort();
-      expect(mounts).toEqual([...(ours.volumes ?? [])].sort());
-    }
-    const chaos = ["-f", join(docker, "compose.yaml"), "-f", join(docker, "chaos.yaml"), "config", "-q"];
-    expect(spawnSync("docker-compose", chaos, { encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
-  });
+    },
+  );
 
   it.skipIf(hostsProblem !== undefined)(
     "starts a cluster that runs a job, over TLS, and drains at its end",

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { freePort } from "../../scripts/free-ports.js";
-import { type } from "../npm.js";
+import { install, type } from "../npm.js";
 import { notTested } from "../oracles.js";
 import { root } from "../released/built-release.js";
 import { isSample } from "../sweeps.js";
@@ -51,8 +51,8 @@ beforeAll(() => {
     writeFileSync(join(app, name), text);
   }
   mkdirSync(bare);
-  type(`npm pack --ignore-scripts --pack-destination ${dir}`, root);
-  type(`npm install --omit=peer ${dir}/*.tgz tsx@4`, app);
+  install(`npm pack --ignore-scripts --pack-destination ${dir}`, root);
+  install(`npm install --omit=peer ${dir}/*.tgz tsx@4`, app);
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
@@ -99,7 +99,7 @@ it.each([
 it.skipIf(isSample).each(["--turbopack", "--webpack"])(
   "answers in a Next.js route that is built with %s",
   async (bundler) => {
-    type("npm install --omit=peer next@16 react@19 react-dom@19", app);
+    install("npm install --omit=peer next@16 react@19 react-dom@19", app);
     type(`rm -f main.ts; NEXT_TELEMETRY_DISABLED=1 node_modules/.bin/next build ${bundler}`, app);
     const port = await freePort();
     const env = { ...process.env, NEXT_TELEMETRY_DISABLED: "1", NODE_ENV: "production" };

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type } from "../npm.js";
+import { install, type } from "../npm.js";
 import { isSample } from "../sweeps.js";
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
@@ -17,11 +17,11 @@ let fanfold = "";
 
 beforeAll(() => {
   dir = mkdtempSync(join(tmpdir(), "fanfold-package-"));
-  type(`npm pack --ignore-scripts --pack-destination ${dir}`, root);
+  install(`npm pack --ignore-scripts --pack-destination ${dir}`, root);
   packed = join(dir, readdirSync(dir).find((name) => name.endsWith(".tgz")) ?? "");
   mkdirSync(join(dir, "home"));
   fanfold = join(dir, "home/node_modules/.bin/fanfold");
-  type(`npm install ${packed}`, join(dir, "home"));
+  install(`npm install ${packed}`, join(dir, "home"));
 });
 
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
@@ -41,7 +41,7 @@ describe("the installed package", () => {
       );
     expect(counts).toContain("line\t4");
     type("npx tsc --noEmit --skipLibCheck false", words);
-    type("npm install", words);
+    install("npm install", words);
     expect(type("npm test", words)).toMatch(/^# pass 2$/m);
     const readme = readFileSync(join(root, "README.md"), "utf8");
     const [, program = ""] = /^```ts program\n([\s\S]*?)^```$/m.exec(readme) ?? [];
@@ -50,10 +50,11 @@ describe("the installed package", () => {
   });
 
   it.skipIf(isSample)("starts a project from a global installation, to which the project links", () => {
-    type(`npm install --global --omit=peer --prefix prefix ${packed}`, dir);
+    install(`npm install --global --omit=peer --prefix prefix ${packed}`, dir);
     type("prefix/bin/fanfold init linked", dir);
     // npm runs `prepare` of a linked package, which has no sources to build.
-    expect(type("npm install && npm test", join(dir, "linked"))).toMatch(/^# pass 2$/m);
+    install("npm install", join(dir, "linked"));
+    expect(type("npm test", join(dir, "linked"))).toMatch(/^# pass 2$/m);
   });
 
   it.skipIf(isSample)("starts projects from the other templates, whose types and tests pass", () => {
@@ -61,7 +62,7 @@ describe("the installed package", () => {
     for (const template of ["tables", "api-calls"])
       type(`${fanfold} init ${template} --template ${template}`, home);
     // The other project finds Fanfold in the folder above.
-    type("npm install", join(home, "tables"));
+    install("npm install", join(home, "tables"));
     const project = { extends: "./tables/tsconfig.json", include: ["tables", "api-calls"] };
     writeFileSync(join(home, "templates.json"), JSON.stringify(project));
     type("npx tsc -p templates.json", home);
@@ -103,7 +104,7 @@ export default definePipeline({ name: "copy", inputs: { rows: ${input} }, plan: 
       writeFileSync(join(old, "package.json"), '{ "name": "old", "scripts": { "test": "exit 1" } }');
       const said = type(`${fanfold} init`, old);
       expect(readFileSync(join(old, "package.json"), "utf8")).toContain("exit 1");
-      type(/^ {2}(npm install .*)$/m.exec(said)?.[1] ?? "no command", old);
+      install(/^ {2}(npm install .*)$/m.exec(said)?.[1] ?? "no command", old);
     },
   );
 

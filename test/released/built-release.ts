@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type } from "../npm.js";
+import { install } from "../npm.js";
 
 /** The commit of each release, oldest first. */
 export const releases = Object.values<string>(
@@ -24,13 +24,13 @@ export function builtRelease(commit: string): string {
     "npx -y pnpm@10 build",
     "touch .built",
   ].join(" && ");
-  type(`flock "${dir}.lock" sh -c '[ -e "$0/.built" ] || { ${build}; }' "${dir}"`, root);
+  install(`flock "${dir}.lock" sh -c '[ -e "$0/.built" ] || { ${build}; }' "${dir}"`, root);
   return dir;
 }
 
 /** Packs the commit, and installs it in a new project in `dir`. Returns the path of its command. */
 export function installRelease(commit: string, dir: string): string {
-  type(`npm pack --ignore-scripts --pack-destination ${dir}`, builtRelease(commit));
-  type("echo {} >package.json && npm install --omit=peer ./fanfold-*.tgz", dir);
+  install(`npm pack --ignore-scripts --pack-destination ${dir}`, builtRelease(commit));
+  install("echo {} >package.json && npm install --omit=peer ./fanfold-*.tgz", dir);
   return join(dir, "node_modules/.bin/fanfold");
 }

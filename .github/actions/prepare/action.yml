@@ -5,7 +5,7 @@ runs:
   steps:
     - shell: bash
       run: |
-        git config --global --add safe.directory "$GITHUB_WORKSPACE"
+        git config --system --add safe.directory "$GITHUB_WORKSPACE"
         apt-get update -qq
         apt-get install -y -qq python3-venv
     - uses: mamba-org/setup-micromamba@v2

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, createServer } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { notTested } from "../../../test/oracles.js";
+import { hasProgram } from "../../../test/programs.js";
 import { createCertificates } from "../src/commands/certs.js";
 
 const dir = mkdtempSync(join(tmpdir(), "fanfold-certs-"));
@@ -47,7 +47,7 @@ describe("certificates of `fanfold certs create`", () => {
     expect(await isTrusted("old", read("new/ca.pem"))).toBe(false);
   });
 
-  it("pass a strict reading of RFC 5280", () => {
+  it.runIf(hasProgram("openssl", "strict certificates"))("pass a strict reading of RFC 5280", () => {
     writeFileSync(at("both.pem"), read("old/ca.pem") + read("new/ca.pem"));
     const args = [
       "verify",
@@ -57,11 +57,7 @@ describe("certificates of `fanfold certs create`", () => {
       at("old/node.pem"),
       at("new/node.pem"),
     ];
-    const { error, stdout, stderr } = spawnSync("openssl", args, { encoding: "utf8" });
-    if (error !== undefined) {
-      notTested("openssl is not installed, so nothing has verified the certificates strictly.");
-      return;
-    }
+    const { stdout, stderr } = spawnSync("openssl", args, { encoding: "utf8" });
     expect(stdout + stderr).toBe(`${at("old/node.pem")}: OK\n${at("new/node.pem")}: OK\n`);
   });
 });

@@ -1,5 +1,4 @@
 /** Proxies, private authorities and the demands of particular services. Servers on loopback stand in for them. */
-import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -10,6 +9,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { objectOutputError, useS3Access } from "@fanfold/stores";
 import { expect, onTestFinished, test } from "vitest";
+import { createCertificates } from "../../cli/src/commands/certs.js";
 import { temporaryFolder } from "../../formats/test/files.js";
 import { proxyFor } from "../../stores/src/objects/http-connections.js";
 import { S3AccessSource } from "../../stores/src/objects/s3-access.js";
@@ -58,13 +58,9 @@ test("a proxy gets plain requests with its password, and the bucket may be in th
 });
 
 test("TLS goes through a tunnel, and is verified by the CA bundle", async () => {
-  const [key, cert] = [join(folder, "key.pem"), join(folder, "cert.pem")];
-  const subject = ["-subj", "/CN=s3", "-addext", "subjectAltName=IP:127.0.0.1"];
-  execFileSync(
-    "openssl",
-    ["req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", key, "-out", cert, ...subject],
-    { stdio: "ignore" },
-  );
+  const options = { role: "worker", ttl: 3_600_000, force: false, keep: false, secret: false, json: false };
+  await createCertificates(["s3"], { ...options, dir: folder, host: ["127.0.0.1"] });
+  const [key, cert, ca] = [join(folder, "s3-key.pem"), join(folder, "s3.pem"), join(folder, "ca.pem")];
   const requests: IncomingMessage[] = [];
   const service = await listening(
     createTlsServer({ key: readFileSync(key), cert: readFileSync(cert) }, recording(requests)),
@@ -83,13 +79,13 @@ test("TLS goes through a tunnel, and is verified by the CA bundle", async () => 
   const address = await listening(proxy);
   const refusal = () =>
     store.write("a", bytes).catch((error) => objectOutputError("s3://bucket/a", error).message);
-  await use(`https://${service}`, { https_proxy: `me:secret@${address}`, AWS_CA_BUNDLE: cert });
+  await use(`https://${service}`, { https_proxy: `me:secret@${address}`, AWS_CA_BUNDLE: ca });
   for (const name of ["a", "b"]) await store.write(name, bytes);
   expect([tunnels, requests.length]).toEqual([[service], 2]);
   expect(requests[0]!.headers["proxy-authorization"]).toBeUndefined();
   await use(`https://${service}`, { https_proxy: `me:secret@${address}` });
   expect(await refusal()).toContain("AWS_CA_BUNDLE");
-  await use(`https://${service}`, { https_proxy: address, AWS_CA_BUNDLE: cert });
+  await use(`https://${service}`, { https_proxy: address, AWS_CA_BUNDLE: ca });
   expect(await refusal()).toContain(`the proxy ${address}: 407 Who are you`);
 });
 
