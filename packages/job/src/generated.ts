@@ -3,7 +3,7 @@
  * rows is several times as fast as a general loop. Names of fields enter the source only as JSON strings, and values only as arguments.
  */
 
-import { isSwitchedOff } from "./switches.js";
+import { isSwitchedOff, notePath } from "./switches.js";
 
 type Factory = (...values: readonly unknown[]) => unknown;
 
@@ -33,6 +33,7 @@ export function generated<T>(source: string, values: Readonly<Record<string, unk
     if (factories.size >= factoriesMax) factories.clear();
     factories.set(text, factory);
   }
+  notePath("generated-code");
   return factory(...Object.values(values)) as T;
 }
 

@@ -383,7 +383,7 @@ export {
 export { type SkipDigest, skipDigestsIn, withoutSkipDigests, withSkipDigests } from "./skip-digests.js";
 export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
-export { isSwitchedOff, type Switch, switchedOff, switches } from "./switches.js";
+export { isSwitchedOff, notePath, type Switch, switchedOff, switches, watchPaths } from "./switches.js";
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
 export {
   extensionOf,

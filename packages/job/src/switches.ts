@@ -66,3 +66,15 @@ export function switchedOff(): readonly string[] {
 export function isSwitchedOff(name: Switch): boolean {
   return switchedOff().includes(name);
 }
+
+let taken: Set<Switch> | undefined;
+
+/** Collects the optimizations that this process takes from now on, so that `pnpm sweep` knows what it has tested. */
+export function watchPaths(into: Set<Switch> | undefined): void {
+  taken = into;
+}
+
+/** Call it where an optimization has passed all its conditions: once per plan, task or batch, and not per row. */
+export function notePath(name: Switch): void {
+  taken?.add(name);
+}

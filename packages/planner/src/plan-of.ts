@@ -2,7 +2,7 @@
  * Applies the rules to a pipeline's steps, and groups the steps into stages. Only the client does this;
  * workers get the result from the log.
  */
-import { FanfoldError, type Plan, stagesMax, switchedOff } from "@fanfold/job";
+import { FanfoldError, notePath, type Plan, stagesMax, switchedOff, switches } from "@fanfold/job";
 import { noDecisions } from "./decisions.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
 import { knownRules } from "./rules/known-rules.js";
@@ -32,6 +32,9 @@ export function planOf(
     const names = Object.keys(before) as (keyof typeof before)[];
     if (names.some((name) => decided[name].size > before[name].size)) applied.push(rule.name);
   }
+  // Two rules only permit something, so tasks note whether it happens.
+  for (const name of switches)
+    if (applied.includes(name) && name !== "skip-data" && name !== "split-partitions") notePath(name);
   const stages = stagesOf(graph, decided);
   if (stages.length <= stagesMax) return { stages, rules: applied };
   throw new FanfoldError(

@@ -47,6 +47,8 @@ export class Simulation {
   /** How two runs without faults differ; undefined if they are the same, as they should be. */
   readonly nonDeterminism: string | undefined;
   readonly splits: number;
+  /** The output of a run without faults, which that of every seed must equal. */
+  readonly expectedDir: string;
   readonly #job: SimulatedJob;
   readonly #options: SimulationOptions;
   readonly #dir: string;
@@ -74,6 +76,7 @@ export class Simulation {
     this.#options = options;
     this.impurities = prepared.impurities;
     this.nonDeterminism = prepared.nonDeterminism;
+    this.expectedDir = prepared.job.expected.out;
     this.splits = prepared.job.expected.splits.length;
   }
 

@@ -3,6 +3,7 @@
  * comes unchanged from a reader's column or a broadcast table is passed as an index into that column, so the
  * writer processes each dictionary entry only once.
  */
+import { notePath } from "@fanfold/job";
 import { type Column, type ColumnBatch, rowsOf } from "@fanfold/records";
 import type { RowOutput } from "../program/program.js";
 import type { Cell, Operator } from "./row-code.js";
@@ -67,7 +68,10 @@ class PendingColumns {
       return { ...source.kind, name, values: sources[n]!, indices: (list as Int32Array).subarray(0, count) };
     });
     const batch: ColumnBatch = { count, columns };
-    if (this.#output.writeColumns(batch)) return;
+    if (this.#output.writeColumns(batch)) {
+      notePath("column-output");
+      return;
+    }
     // Write the rows one by one, because the writer may refuse one of them, and the error must name its
     // record.
     const current = position.index;

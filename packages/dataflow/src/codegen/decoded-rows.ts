@@ -4,6 +4,7 @@
  *
  * Columns cannot hold objects. At the first row that contains one, the task goes back to passing single rows.
  */
+import { notePath } from "@fanfold/job";
 import { type Column, type ColumnBatch, copyBytes, decodeKeyAt, rowsOf } from "@fanfold/records";
 import type { GroupStream } from "../group/group-stream.js";
 import type { PendingRows } from "../program/program.js";
@@ -45,6 +46,7 @@ export abstract class DecodedRows implements PendingRows {
 
   deliver(rows: number): boolean {
     if (this.count > 0) {
+      notePath("decoded-columns");
       this.#batch ??= { count: this.count, columns: this.columns() };
       const to = Math.min(this.count, this.#delivered + rows);
       this.#pass(this.#batch, this.#delivered, to);

@@ -3,7 +3,7 @@
  * as a group number, is cached for each combination of dictionary entries. Generated code then looks up a key
  * once per combination instead of once per row.
  */
-import { isSwitchedOff } from "@fanfold/job";
+import { isSwitchedOff, notePath } from "@fanfold/job";
 import type { Cell, Code } from "./row-code.js";
 
 /**
@@ -23,6 +23,7 @@ export class DictionaryMemo {
   slotsFor(dictionaries: readonly ArrayLike<unknown>[]): Int32Array | undefined {
     if (dictionaries.every((values, index) => values === this.#dictionaries[index])) return this.#slots;
     const count = dictionaries.reduce((product, { length }) => product * (length + 1), 1);
+    if (count <= slotsMax) notePath("dictionary-memo");
     this.#dictionaries = dictionaries;
     this.#slots = count > slotsMax ? undefined : new Int32Array(count);
     return this.#slots;

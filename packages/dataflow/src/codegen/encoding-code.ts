@@ -2,6 +2,7 @@
  * Generates the code that encodes keys and values from the fields of a row, without creating a tuple, an array or a
  * string. Numbers are encoded inline, because V8 would allocate a double on the heap to pass it to a call.
  */
+import { notePath } from "@fanfold/job";
 import {
   encodeValue,
   partBytesMax,
@@ -60,6 +61,7 @@ export class EncodingCode {
       code.line(fallback);
       return;
     }
+    notePath("direct-encoding");
     const [done, unusual] = [code.label(), code.label()];
     code.block(`${done}:`, () => {
       code.block(`${unusual}:`, () => {

@@ -4,7 +4,7 @@
  * fields that it reads, which lets V8 inline it and allocate nothing.
  */
 
-import { fieldCode, generated, isSwitchedOff, literalCode } from "@fanfold/job";
+import { fieldCode, generated, isSwitchedOff, literalCode, notePath } from "@fanfold/job";
 import { type Fields, fieldsReadBy } from "@fanfold/planner";
 import { type Column, type ColumnBatch, columnsCode, layoutOf, valueCode } from "@fanfold/records";
 import type { EmitFunction } from "../program/emitter.js";
@@ -159,6 +159,7 @@ export class Code {
   part(row: RowCode, fields: Fields): string {
     const { cells } = row;
     if (fields === undefined || cells === undefined) return this.whole(row);
+    notePath("analysis");
     return new RowCode({ cells: new Map([...cells].filter(([name]) => fields.has(name))) }).code;
   }
 
@@ -270,7 +271,7 @@ export function columnLoops(operator: Operator): (batch: ColumnBatch) => ColumnL
 }
 
 /** Returns the loop that hands the rows of batches with this layout to an operator. */
-export function columnLoop(batch: ColumnBatch, operator: Operator): ColumnLoop | undefined {
+function columnLoop(batch: ColumnBatch, operator: Operator): ColumnLoop | undefined {
   const code = new Code();
   const { head, places } = columnsCode(batch);
   code.batchEnd = [];

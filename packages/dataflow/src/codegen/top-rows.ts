@@ -3,7 +3,7 @@
  * Such a row needs no key, and its other fields are never made. A row for which that is not certain takes the
  * usual way, which also reports invalid values and mixed types.
  */
-import { compareKeys, isMissing, isNumeric, type Key, keyTypeOf } from "@fanfold/job";
+import { compareKeys, isMissing, isNumeric, type Key, keyTypeOf, notePath } from "@fanfold/job";
 import type { LimitedTarget } from "../shuffle/limited-target.js";
 import type { RowOrder } from "./order-key.js";
 import { type Cell, type Code, type RowCode, textsOf } from "./row-code.js";
@@ -24,6 +24,7 @@ export function topRows(
       return value instanceof Date ? new Date(value) : value;
     });
   return (row, code, keep) => {
+    notePath("top-bound");
     const [own, cells] = [code.bind(target), fields.map((field) => row.cell(field))];
     const last = code.compute(`${own}.last`);
     const order = cells.map((cell, n) => orderCode(cell, `${last}[${n}]`, descending[n] ? -1 : 1, code));

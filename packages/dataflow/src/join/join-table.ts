@@ -1,5 +1,6 @@
 /** The rows of one side of a join, by key. */
 
+import { notePath } from "@fanfold/job";
 import type { Column, Reservation } from "@fanfold/records";
 import {
   copyBytes,
@@ -131,6 +132,7 @@ export class MemoryTable implements JoinTable {
       if (!guard.isSharing) guard.watch(row);
       else if ((known as number) < unsharedMatches) kept[entry] = (known as number) + 1;
       else if (guard.bufferedBytes < 2 * this.#bytesMax) {
+        notePath("shared-matches");
         guard.watchBuffered(row);
         memory.resize(guard.bufferedBytes);
         kept[entry] = row;

@@ -2,7 +2,7 @@
  * The collector's table for a numeric combiner, such as a sum. It aggregates numbers in a hash table as
  * they are emitted. Kernels may also add to that table directly.
  */
-import { isMissing } from "@fanfold/job";
+import { isMissing, notePath } from "@fanfold/job";
 import type { Kernel, RecordPosition } from "@fanfold/records";
 import {
   entryBytes,
@@ -96,6 +96,7 @@ export class NumberPairs {
   /** Returns the whole segment if the table holds all pairs. Otherwise it moves its entries to `SinglePairs`. */
   finish(): SortedEntries | undefined {
     this.#flushShortKeys();
+    if (this.#table.count > 0) notePath("number-table");
     const sorted = this.#sortedSums() ?? this.#sortedTable();
     if (sorted === undefined) this.#emptyTable();
     return sorted;

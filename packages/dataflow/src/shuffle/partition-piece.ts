@@ -10,7 +10,7 @@
  * every task finds the same cuts, on any machine, and also after an output was recomputed.
  */
 import { join } from "node:path";
-import type { PartitionPiece } from "@fanfold/job";
+import { notePath, type PartitionPiece } from "@fanfold/job";
 import { compareBytes } from "@fanfold/records";
 import { BlockReader, type SegmentSlice } from "../segment/block-reader.js";
 import { blockHeaderBytes } from "../segment/segment-format.js";
@@ -57,6 +57,7 @@ export function slicesOfPiece(
   { index, of, by }: PartitionPiece,
   options: PieceOptions,
 ): readonly (readonly SegmentSlice[])[] {
+  notePath("split-partitions");
   const opened = sides.map((slices) =>
     [...slices]
       .sort((a, b) => a.order - b.order)

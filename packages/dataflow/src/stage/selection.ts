@@ -2,8 +2,8 @@
 import { fieldsReadBy, type Step, type StepOf } from "@fanfold/planner";
 import type { RunningPlace } from "../codegen/operator.js";
 import type { Operator } from "../codegen/row-code.js";
-import { columnLoop } from "../codegen/row-code.js";
-import type { ColumnLoop, Selection } from "../program/program.js";
+import { columnLoops } from "../codegen/row-code.js";
+import type { Selection } from "../program/program.js";
 import { filter } from "../steps/map.js";
 
 /**
@@ -25,21 +25,18 @@ export function selectionOf(places: readonly RunningPlace[]): Selection {
     },
   };
   const position = { index: 0 };
-  let loop: ColumnLoop | null | undefined;
+  let loopFor: ReturnType<typeof columnLoops> | undefined;
   return {
     fields: new Set(places.flatMap((at) => [...fieldsReadBy(stepAt(at).run)!])),
     select(batch) {
       if (kept.rows.length < batch.count) kept.rows = new Int32Array(batch.count);
       kept.count = 0;
       position.index = 0;
+      loopFor ??= columnLoops(places.reduceRight((next, at) => filter.run!(stepAt(at), next, at), last));
+      const loop = loopFor(batch);
       try {
-        loop ??=
-          columnLoop(
-            batch,
-            places.reduceRight((next, at) => filter.run!(stepAt(at), next, at), last),
-          ) ?? null;
         loop?.(batch, 0, batch.count, position);
-        if (loop !== null) position.index = batch.count;
+        if (loop !== undefined) position.index = batch.count;
       } catch {
         // Stop at the row that failed. The JavaScript path gets the same error there, and reports its
         // position.

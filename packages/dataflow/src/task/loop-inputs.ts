@@ -2,7 +2,7 @@
  * Keeps the splits that a loop reads in every round in the memory of a process. Their records are kept encoded, so that their
  * size is known and each round gets objects of its own. Flat records are not kept, because kernels read those as quickly.
  */
-import type { Split } from "@fanfold/job";
+import { notePath, type Split } from "@fanfold/job";
 import { decodeValueAt, type RecordBatch, type RecordSource, ValueEncoder } from "@fanfold/records";
 import { isLiteral, isObject } from "../sharing/object-parts.js";
 
@@ -34,7 +34,10 @@ export class LoopInputs {
   ): AsyncIterable<RecordBatch> | Iterable<RecordBatch> {
     const key = JSON.stringify([scan, split.ranges]);
     const kept = this.#splits.get(key);
-    if (kept) return decoded(kept);
+    if (kept) {
+      notePath("loop-inputs");
+      return decoded(kept);
+    }
     return kept === null || this.bytes > 0.9 * this.#bytesMax ? read() : this.#keeping(key, read());
   }
 

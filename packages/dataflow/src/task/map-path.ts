@@ -11,6 +11,7 @@ import {
   isIdentity,
   type MapperSpec,
   mapperSpecOf,
+  notePath,
 } from "@fanfold/job";
 import { builtInEqualTo } from "@fanfold/planner";
 import type { NumericFold } from "@fanfold/records";
@@ -33,6 +34,7 @@ export function kernelPathOf(program: MapProgram): KernelPath | Obstacle | undef
   if (spec === undefined) return fold === undefined ? undefined : "map";
   const path = fold === undefined ? pairsPathOf(program, spec, shuffle) : foldPathOf(program, spec, fold);
   if (typeof path !== "object") return path;
+  if (mapperSpecOf(program.map) === undefined) notePath("analysis");
   if (shuffle.groupBy !== undefined) return "groupBy";
   return typeof shuffle.partitioner === "function" ? "partitioner" : path;
 }

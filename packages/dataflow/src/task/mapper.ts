@@ -4,7 +4,7 @@
  * The synchronous path is a plain loop; it only awaits if `map` returns a promise. It checks the clock every
  * few records, so that a slow `map` cannot block the executor's messages.
  */
-import { copyOf, type FanfoldError, type MapContext } from "@fanfold/job";
+import { copyOf, type FanfoldError, type MapContext, notePath } from "@fanfold/job";
 import type { RecordBatch, RecordPosition } from "@fanfold/records";
 import { type ColumnBatch, type Numbers, type RowReader, rowReader, touchTexts } from "@fanfold/records";
 import type { Guard } from "../guard.js";
@@ -76,6 +76,7 @@ export class Mapper {
     position.batch = batch;
     const { columns } = batch;
     const loop = columns && stride === 1 ? chain.loopFor?.(columns) : undefined;
+    if (loop !== undefined) notePath("column-loops");
     const numbered = collector === undefined ? undefined : batch.numbered;
     const count = columns?.count ?? numbered?.numbers.length ?? batch.records.length;
     this.#next = 0;
@@ -207,6 +208,7 @@ export class Mapper {
     const map = chain.map;
     const emit = this.#emit;
     const { numbers, texts } = numbered;
+    notePath("numbered-words");
     collector.expectTexts(numbered, position);
     for (let i = this.#next; i < numbers.length; i++) {
       if ((i & (clockInterval - 1)) === 0) {

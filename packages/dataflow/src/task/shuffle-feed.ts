@@ -3,7 +3,7 @@
  * single rows. If pairs are output unchanged, it can also copy them to the writer without decoding them.
  */
 
-import type { Aggregator } from "@fanfold/job";
+import { type Aggregator, notePath } from "@fanfold/job";
 import { decodeKeyAt, decodeValueAt } from "@fanfold/records";
 import { aggregationOf } from "../aggregate/aggregation.js";
 import { HashAggregation } from "../aggregate/hash-aggregation.js";
@@ -35,6 +35,7 @@ export class ShuffleFeed extends PartitionFeed {
     if (table !== undefined) return await this.#writeAggregation(table);
     const stream = await this.#openStream();
     const isPassedOn = path.reduce === "undecoded" && outputs.takesRaw;
+    if (isPassedOn) notePath("undecoded-pairs");
     const layout = isPassedOn ? outputs.gathers : undefined;
     if (layout !== undefined && stream instanceof PlacesStream)
       return await this.#passAll(stream, new GatheredOutput(stream, outputs, layout));
@@ -89,7 +90,10 @@ export class ShuffleFeed extends PartitionFeed {
     const reserved = memory.reserve("merge");
     const aggregation = HashAggregation.take({ partition, aggregator, memoryBytes: reserved.bytes, pace });
     this.#aggregation = aggregation;
-    if (await aggregation?.fill([...segments].sort((a, b) => a.order - b.order))) return aggregation;
+    if (await aggregation?.fill([...segments].sort((a, b) => a.order - b.order))) {
+      notePath("hash-reduce");
+      return aggregation;
+    }
     this.#aggregation = undefined;
     aggregation?.close();
     reserved.resize(0);

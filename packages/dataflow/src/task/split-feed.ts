@@ -2,6 +2,7 @@
  * Delivers the records of a split to a kernel if one can replace the mapper, or else to the program's code.
  */
 
+import { notePath } from "@fanfold/job";
 import type { RecordBatch, RecordBlock, RecordSource } from "@fanfold/records";
 import { FallbackLines } from "@fanfold/records";
 import type { MapChain } from "../program/program.js";
@@ -92,6 +93,7 @@ export class SplitFeed implements Feed {
   #mapBatch(batch: RecordBatch): Promise<void> | undefined {
     if (batch.fixed !== undefined && this.#path.kind === "fixedRecords") {
       this.#attempt.exchanges!.only!.appendFixed(batch.fixed);
+      notePath("kernel-map");
       this.#kernelRecords += batch.fixed.count;
       this.#mapper.pass(batch.fixed.count, batch.inputBytes);
       return undefined;
@@ -131,6 +133,7 @@ export class SplitFeed implements Feed {
     let bytesLeft = batch.inputBytes;
     for (let at = block.start; at < block.end; ) {
       const { end, records, pairs = records } = this.#blockMapper!.mapBlock(block, at);
+      if (records > 0) notePath("kernel-map");
       this.#kernelRecords += pairs;
       const bytes = Math.min(bytesLeft, end - at);
       this.#mapper.pass(records, bytes);

@@ -6,7 +6,7 @@
  */
 
 import { deserialize, serialize } from "node:v8";
-import { type ColumnSpec, hasDecimal, isSwitchedOff, copyOf as plainCopy } from "@fanfold/job";
+import { type ColumnSpec, hasDecimal, isSwitchedOff, notePath, copyOf as plainCopy } from "@fanfold/job";
 import { type Column, storedAt, Utf8Texts } from "@fanfold/records";
 import type { SpilledPart, SpillFile } from "@fanfold/stores";
 import {
@@ -231,8 +231,10 @@ export class OutputColumn {
     const kind = isFirst ? inferredKinds.find((each) => tests[each](value)) : undefined;
     if (isFirst && kind === undefined && this.#takesNested) {
       const type = typeOfAll([value], this.spec.name);
-      if (type.kind === "list" || type.kind === "object")
+      if (type.kind === "list" || type.kind === "object") {
+        notePath("nested-columns");
         this.#refill(bufferFor(type), "none", this.buffer.toArray());
+      }
     }
     const { buffer } = this;
     if (buffer instanceof NestedBuffer) {

@@ -1,5 +1,5 @@
 /** Reads JSON objects with a kernel that makes only the values at some paths. */
-import { type FieldPath, isSwitchedOff } from "@fanfold/job";
+import { type FieldPath, isSwitchedOff, notePath } from "@fanfold/job";
 import { canScan, FallbackLines, type RecordBlock, type TextNumberer } from "@fanfold/records";
 import { type BlockFormat, blockBatch, type MadeRecords, type ReadSession } from "../text/block-batch.js";
 import type { BatchParser } from "../text/text-batches.js";
@@ -51,6 +51,7 @@ function pickedRecords(
     const picked =
       count === 0 ? [] : recordsOf(scan.records, { bytes: block.bytes, bounds, textBytes: scan.textBytes });
     if (picked !== undefined) {
+      if (count > 0) notePath("json-paths");
       records.push(...picked);
       starts.push(...bounds.slice(0, count));
       at = scan.end - shift;

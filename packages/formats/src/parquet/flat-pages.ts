@@ -1,5 +1,5 @@
 /** Decodes the pages of a column without lists to distinct values and an index for each row, so that a dictionary is converted only once. */
-import { isSwitchedOff } from "@fanfold/job";
+import { isSwitchedOff, notePath } from "@fanfold/job";
 import { areKernelsOn, type Utf8Texts } from "@fanfold/records";
 import type { ColumnDecoder, DataPageHeader, DecodedArray, PageHeader } from "hyparquet/src/types.js";
 import type { StoredCells } from "../columns/table-columns.js";
@@ -172,7 +172,10 @@ function plainPage(next: NextValues, rows: number, isThere: Int32Array | undefin
 }
 
 function stringsUnless(keepsBytes: boolean, texts: Utf8Texts | string[]): Utf8Texts | string[] {
-  return keepsBytes || Array.isArray(texts) ? texts : texts.toArray();
+  if (Array.isArray(texts)) return texts;
+  if (!keepsBytes) return texts.toArray();
+  notePath("text-bytes");
+  return texts;
 }
 
 function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {

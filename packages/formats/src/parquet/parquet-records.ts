@@ -3,7 +3,7 @@
  * can be split anywhere without opening them. Only declared columns are read and decompressed.
  */
 
-import { type ColumnSpec, type InputRange, isSwitchedOff, type ScanRequest } from "@fanfold/job";
+import { type ColumnSpec, type InputRange, isSwitchedOff, notePath, type ScanRequest } from "@fanfold/job";
 import { MemoryBudget, type RecordBatch, type Reservation } from "@fanfold/records";
 import type { InputFile } from "@fanfold/stores";
 import { inputName } from "@fanfold/stores";
@@ -208,7 +208,9 @@ function layoutOf(
       if (!mayPrune || isSwitchedOff("parquet-paths")) return leavesIn(tree);
       const declared = spec.fields?.filter((field) => table.names.indexOf(field.name) === index);
       const within = declared?.flatMap(declaredPaths) ?? table.pathsWithin(name, paths);
-      return chosenLeaves(tree, within, (leaf) => !isAlwaysValid(file.metadata, leaf, undefined));
+      const chosen = chosenLeaves(tree, within, (leaf) => !isAlwaysValid(file.metadata, leaf, undefined));
+      if (chosen.length < leavesIn(tree).length) notePath("parquet-paths");
+      return chosen;
     });
     const wanted = new Set(leaves.map(({ path }) => leafKey(path)));
     checkNotEncrypted(file, wanted, range.path);
@@ -216,7 +218,10 @@ function layoutOf(
       field,
       tree: columns[table.names.indexOf(field.name)]?.tree,
     }));
-    return { table, columns, wanted, rowGroups: rowGroupsOf(file).filter(groupChoice(file, fields, where)) };
+    const all = rowGroupsOf(file);
+    const rowGroups = all.filter(groupChoice(file, fields, where));
+    if (rowGroups.length < all.length) notePath("skip-data");
+    return { table, columns, wanted, rowGroups };
   } catch (error) {
     throw corrupt(range, error);
   }

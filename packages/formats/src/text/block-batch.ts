@@ -5,7 +5,7 @@
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
-import type { FieldPath } from "@fanfold/job";
+import { notePath, type FieldPath } from "@fanfold/job";
 import {
   areKernelsOn,
   type BlockLayout,
@@ -136,7 +136,8 @@ class BlockBatch implements RecordBatch {
   constructor(format: BlockFormat, block: LineBlock, context: BlockContext, session: ReadSession) {
     this.path = context.path;
     this.inputBytes = context.inputBytes;
-    this.#format = format;
+    notePath("kernels");
+this.#format = format;
     this.#lines = block;
     this.#context = context;
     this.#session = session;

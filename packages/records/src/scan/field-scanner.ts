@@ -3,7 +3,7 @@
  * fields. The kernel stops at any line that it cannot handle, and the format's JavaScript parser reads that
  * line.
  */
-import { type FieldSpec, isDecimalType } from "@fanfold/job";
+import { type FieldSpec, isDateType, isExactTime } from "@fanfold/job";
 import type { Kernel } from "../kernel/kernel.js";
 
 /** The maximum number of records that one scan reads. */
@@ -91,7 +91,10 @@ const fieldsMax = { json: 64, delimited: 512 } as const;
 export function fitsScanner({ fields, kind }: Pick<FieldLayout, "fields" | "kind">): boolean {
   return (
     fields.length <= fieldsMax[kind] &&
-    fields.every(({ type, path }) => path === undefined && type !== "any" && !isDecimalType(type))
+    fields.every(
+      ({ type, path }) =>
+        path === undefined && (type in typeNumbers || isDateType(type) || isExactTime(type)),
+    )
   );
 }
 
@@ -185,6 +188,7 @@ export class FieldScanner {
 
   /** Address of a field's column. */
   columnAt(field: number): number {
+    if (this.#layout.fields[field] === undefined) throw new Error(`the scanned layout has no field ${field}`);
     return this.#columnsAt + field * scanRecordsMax * 8;
   }
 

@@ -39,6 +39,7 @@ export class PathScanner {
   readonly #recordWords: number;
 
   constructor(kernel: Kernel, paths: readonly FieldPath[]) {
+    if (!canScan(paths)) throw new Error(`no kernel can scan the paths ${JSON.stringify(paths)}`);
     this.#kernel = kernel;
     // A value that is wanted whole must be a leaf, even if another path leads into it.
     for (const leaf of paths.map((path) => path.reduce(childOf, this.#root))) leaf.children.length = 0;
