@@ -795,12 +795,24 @@ importers:
 
   scripts:
     devDependencies:
+      '@fanfold/dataflow':
+        specifier: workspace:^
+        version: link:../packages/dataflow
+      '@fanfold/job':
+        specifier: workspace:^
+        version: link:../packages/job
       '@fanfold/monitor':
         specifier: workspace:^
         version: link:../packages/monitor
       '@fanfold/planner':
         specifier: workspace:^
         version: link:../packages/planner
+      '@fanfold/simulation':
+        specifier: workspace:^
+        version: link:../packages/simulation
+      '@fanfold/tables':
+        specifier: workspace:^
+        version: link:../packages/tables
       assemblyscript:
         specifier: ^0.28.20
         version: 0.28.20

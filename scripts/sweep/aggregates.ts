@@ -1,0 +1,66 @@
+/** Aggregators, each with the plain loop that it must equal. */
+import { type Draft, need } from "./draft.js";
+import {
+  columnsOf,
+  compare,
+  fieldOf,
+  groupsOf,
+  isMissing,
+  type Kind,
+  keyKinds,
+  type Row,
+  sumOf,
+} from "./plain-values.js";
+import { literal } from "./source-text.js";
+
+export type AggregateName = "count" | "sum" | "mean" | "min" | "max" | "countDistinct" | "median";
+
+interface Aggregate {
+  readonly kinds: readonly Kind[];
+  of(present: unknown[], count: number): unknown;
+}
+
+const aggregates: Readonly<Record<AggregateName, Aggregate>> = {
+  count: { kinds: keyKinds, of: (_, count) => count },
+  sum: { kinds: ["number", "bigint", "decimal"], of: sumOf },
+  mean: { kinds: ["number"], of: (values) => Number(sumOf(values)) / values.length },
+  min: { kinds: keyKinds, of: (values) => values.sort(compare)[0] },
+  max: { kinds: keyKinds, of: (values) => values.sort((a, b) => compare(a, b, -1))[0] },
+  countDistinct: { kinds: keyKinds, of: (values) => groupsOf(values, (value) => value).size },
+  median: {
+    kinds: ["number"],
+    of(values) {
+      const sorted = (values as number[]).filter((value) => !Number.isNaN(value)).sort(compare);
+      return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
+    },
+  },
+};
+
+export interface Aggregated {
+  readonly field: string;
+  readonly code: string;
+  of(rows: readonly Row[]): unknown;
+}
+
+/** Applies an aggregator to some field that suits it. */
+export function aggregated(draft: Draft, name: AggregateName): Aggregated {
+  const { kinds, of } = aggregates[name];
+  const field = draft.field(kinds);
+  const kind = columnsOf(draft.rows).get(field);
+  const valuesOf = (rows: readonly Row[]): unknown[] => rows.map((row) => fieldOf(row, field));
+  if (!name.startsWith("count"))
+    draft.isLax ||= valuesOf(draft.rows).some(
+      (value) => Object.is(value, -0) || (isMissing(value) && name !== "sum"),
+    );
+  const taken = draft.draws.chance(0.15) ? draft.function([field], (value) => value)[0] : literal(field);
+  return {
+    field,
+    code: name === "count" ? "count()" : `${name}(${taken})`,
+    of(rows) {
+      const present = valuesOf(rows).filter((value) => !isMissing(value));
+      // The type of an empty sum of decimals depends on whether the plan knows the column.
+      need(name !== "sum" || present.length > 0 || kind !== "decimal");
+      return of(present, rows.length);
+    },
+  };
+}

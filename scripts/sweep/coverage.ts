@@ -1,0 +1,65 @@
+/** Counts the optimizations that runs have taken, alone and in pairs. */
+import { type Switch, switches } from "@fanfold/job";
+
+/** Only the `identity()` of a `defineJob` passes pairs undecoded. Such a job has no steps, and aggregates nothing. */
+const withUndecodedPairs: readonly Switch[] = [
+  "kernels",
+  "generated-code",
+  "analysis",
+  "split-partitions",
+  "kernel-map",
+  "json-paths",
+  "parquet-paths",
+  "text-bytes",
+];
+
+/** The paths that only some readers have. A kernel maps flat records, which a loop does not keep. */
+const readersOf: Readonly<Partial<Record<Switch, readonly string[]>>> = {
+  "json-paths": ["nested JSON"],
+  "parse-late": ["nested JSON"],
+  "loop-inputs": ["nested JSON", "Parquet"],
+  "parquet-paths": ["Parquet"],
+  "text-bytes": ["Parquet"],
+  "skip-data": ["Parquet"],
+  "numbered-words": ["words"],
+  "kernel-map": ["flat text"],
+};
+
+type Pair = readonly [Switch, Switch];
+
+/** Whether the rows of one input can take both paths. */
+function canMeet(pair: Pair): boolean {
+  if (pair.includes("undecoded-pairs")) return pair.some((name) => withUndecodedPairs.includes(name));
+  const [first, second] = pair.map((name) => readersOf[name]);
+  return first === undefined || second === undefined || first.some((reader) => second.includes(reader));
+}
+
+export class Coverage {
+  readonly runs: Map<Switch, number> = new Map(switches.map((name) => [name, 0]));
+  readonly #met = new Map(switches.map((name) => [name, new Set<Switch>()]));
+
+  add(taken: ReadonlySet<Switch>): void {
+    for (const name of taken) {
+      this.runs.set(name, this.runs.get(name)! + 1);
+      for (const other of taken) this.#met.get(name)!.add(other);
+    }
+  }
+
+  rarest(count: number): Switch[] {
+    return switches.toSorted((a, b) => this.runs.get(a)! - this.runs.get(b)!).slice(0, count);
+  }
+
+  get neverRan(): Switch[] {
+    return switches.filter((name) => this.runs.get(name) === 0);
+  }
+
+  /** The pairs that one run could take, but none did. */
+  get neverMet(): Pair[] {
+    const pairs = switches.flatMap((a, n) => switches.slice(n + 1).map((b): Pair => [a, b]));
+    return pairs.filter((pair) => canMeet(pair) && !this.haveMet(pair));
+  }
+
+  haveMet([a, b]: Pair): boolean {
+    return this.#met.get(a)!.has(b);
+  }
+}

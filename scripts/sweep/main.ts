@@ -1,0 +1,71 @@
+/** `pnpm sweep`: long sweeps of generated tables, or of the files in a folder. */
+import { randomInt } from "node:crypto";
+import { readdirSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { flagsOf, whole } from "../command-line.js";
+import { tuneForShortRuns } from "./short-runs.js";
+import { Sweep } from "./sweep.js";
+
+const usage = `pnpm sweep [--comparisons 20000] [--seed S] [--folder PATH] [--failures 10]
+
+Asks simple questions of generated tables, or of each table in a folder, and compares the answers with plain loops.
+It stops early after --failures wrong answers. The same seed repeats a sweep.`;
+const flags = flagsOf(usage, {
+  comparisons: "20000",
+  seed: String(randomInt(1, 2 ** 30)),
+  folder: "",
+  failures: "10",
+});
+const [comparisons, failuresMax] = [
+  whole("--comparisons", flags.comparisons),
+  whole("--failures", flags.failures),
+];
+const seed = whole("--seed", flags.seed);
+/** A shorter sweep may miss a path by chance. */
+const coveringComparisons = 2000;
+const aimsPerTable = 5;
+const tablesPerCombination = 10;
+const tablesPerReport = 25;
+
+const folder = flags.folder && resolve(process.env["INIT_CWD"] ?? "", flags.folder);
+const files = (folder === "" ? [] : readdirSync(folder, { recursive: true, encoding: "utf8" }))
+  .map((name) => resolve(folder, name))
+  .filter((path) => statSync(path).isFile())
+  .sort();
+tuneForShortRuns();
+const sweep = new Sweep();
+// Chains keep their shuffles there.
+process.env["TMPDIR"] = sweep.dir;
+console.log(`seed ${seed}`);
+
+let tables = 0;
+const report = (): void =>
+  console.log(`${tables} tables, ${sweep.comparisons} comparisons, ${sweep.failures.length} failures`);
+for (let n = 0; folder === "" ? sweep.comparisons < comparisons : n < files.length; n++) {
+  const before = sweep.failures.length;
+  try {
+    const reason = await (folder === ""
+      ? sweep.generated(seed + n)
+      : sweep.file(files[n]!, seed + n, Math.ceil(comparisons / files.length)));
+    if (reason !== undefined) console.log(`skipped ${files[n]}: ${reason}`);
+    else if (++tables % tablesPerReport === 0) report();
+    for (const path of folder === "" ? sweep.coverage.rarest(aimsPerTable) : [])
+      await sweep.aimAt(path, seed + n);
+    if (folder === "" && n % tablesPerCombination === tablesPerCombination - 1) await sweep.combine(seed + n);
+  } catch (error) {
+    sweep.failures.push(`${files[n] ?? `seed ${seed + n}`}: ${error}`);
+  }
+  for (const failure of sweep.failures.slice(before)) console.log(`FAILED ${failure}\n`);
+  if (sweep.failures.length >= failuresMax) break;
+}
+sweep.close();
+
+const { runs, neverRan, neverMet } = sweep.coverage;
+const mustCover = folder === "" && sweep.comparisons >= coveringComparisons;
+console.log(`Runs by path: ${[...runs].map((entry) => entry.join(" ")).join(", ")}`);
+if (mustCover) {
+  console.log(`Paths that never ran: ${neverRan.join(", ") || "none"}`);
+  console.log(`Pairs that never met: ${neverMet.map((pair) => pair.join(" + ")).join(", ") || "none"}`);
+}
+report();
+process.exitCode = sweep.failures.length > 0 || tables === 0 || (mustCover && neverRan.length > 0) ? 1 : 0;

@@ -1,0 +1,206 @@
+/** Runs a question in this process: as a chain, or as the tasks of a job. */
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { env } from "node:process";
+import { compile, localAttempts, type PlanHost, PlanRun } from "@fanfold/dataflow";
+import {
+  type AnyJob,
+  type AnyPipeline,
+  copyOf,
+  type Reader,
+  type Rows,
+  type Switch,
+  switches,
+  type Writer,
+} from "@fanfold/job";
+import { createRecordSource, guessReader, listSplits, taskPorts } from "@fanfold/tables";
+import { from, memoryBytesMin } from "fanfold";
+import { runOnCluster } from "./cluster-run.js";
+import type { Draft } from "./draft.js";
+import type { Row } from "./plain-values.js";
+import { evaluate, literal } from "./source-text.js";
+
+export interface Input {
+  readonly path: string;
+  /** Source text. Without it, the reader is guessed. */
+  readonly reader: string | undefined;
+  readonly rows: readonly Row[];
+}
+
+export type WriterName = "jsonLines" | "csv" | "parquet" | "arrow" | "textLines";
+
+/** The circumstances of a run. None may change its rows. */
+export interface Setting {
+  readonly off: readonly Switch[];
+  /** Set if the rows are written to files, and read back. */
+  readonly writer: WriterName | undefined;
+  /** Set if the chain is the job of a simulated cluster. */
+  readonly clusterSeed?: number;
+  /** Absent for a chain. */
+  readonly job: JobSetting | undefined;
+}
+
+export interface JobSetting {
+  readonly partitions: number;
+  readonly splitBytes: number;
+  readonly blockBytes: number | undefined;
+  readonly memoryBytes: number;
+  /** The sizes that the planner is told, so that small inputs get the plans of large ones. */
+  readonly sourceBytes: readonly number[];
+  /** The tasks per partition, where the plan allows several. */
+  readonly pieces: number;
+  /** Whether each task runs twice, as it does when its first result is lost with a worker. */
+  readonly losesResults: boolean;
+}
+
+export interface Run {
+  readonly question: Draft;
+  readonly inputs: readonly Input[];
+  readonly setting: Setting;
+  /** A folder that the run creates. */
+  readonly dir: string;
+}
+
+/** With the default memory, allocating buffers would take most of the time. */
+export const quiet: { onWarning(): void; memoryBytes: number } = {
+  onWarning: () => undefined,
+  memoryBytes: memoryBytesMin,
+};
+const inputNames = ["rows", "other"];
+const guessed = new WeakMap<Input, Reader<unknown>>();
+
+async function without<T>(off: readonly Switch[], run: () => Promise<T>): Promise<T> {
+  const before = env["FANFOLD_OFF"] ?? "";
+  env["FANFOLD_OFF"] = [before, ...off].join();
+  try {
+    return await run();
+  } finally {
+    env["FANFOLD_OFF"] = before;
+  }
+}
+
+/** Reads files with every optimization off. */
+export function readPlainly(paths: string | readonly string[], reader: string | undefined): Promise<Row[]> {
+  const rows = reader === undefined ? from<Row>(paths as string) : from(paths, evaluate<Reader<Row>>(reader));
+  return without(switches, () => rows.toArray(quiet));
+}
+
+export function inputsCode(inputs: readonly Input[]): string[] {
+  return inputs.map(
+    ({ path, reader }, n) =>
+      `const ${inputNames[n]} = from(${literal(path)}${reader === undefined ? "" : `, ${reader}`});`,
+  );
+}
+
+export async function rowsOfRun(run: Run): Promise<unknown[]> {
+  const { off, writer, job } = run.setting;
+  try {
+    const { rows, files } = await without(off, () => (job === undefined ? runChain(run) : runJob(run, job)));
+    for (const file of files) for (const row of await readBack(file, writer!)) rows.push(row);
+    return rows;
+  } finally {
+    rmSync(run.dir, { recursive: true, force: true });
+  }
+}
+
+async function readBack(file: string, writer: WriterName): Promise<unknown[]> {
+  if (writer === "csv")
+    return readPlainly(file, `csv({ delimiter: ",", header: true, quote: '"', escape: '"' })`);
+  if (writer === "parquet" || writer === "arrow") return readPlainly(file, `${writer}()`);
+  const lines = readFileSync(file, "utf8").split("\n").slice(0, -1);
+  return writer === "textLines" ? lines : lines.map((line) => JSON.parse(line));
+}
+
+interface Output {
+  readonly rows: unknown[];
+  readonly files: string[];
+}
+
+async function runChain({ question, inputs, setting: { writer, clusterSeed }, dir }: Run): Promise<Output> {
+  const declarations = [...inputsCode(inputs), ...question.declarations];
+  if (clusterSeed !== undefined) {
+    const source = [...declarations, `export default ${question.code}.write(${writer}());`].join("\n");
+    return { rows: [], files: await runOnCluster(source, clusterSeed, dir) };
+  }
+  const chain = evaluate<Rows<Row>>(question.code, declarations);
+  if (writer === undefined) return { rows: await chain.toArray(quiet), files: [] };
+  const file = join(dir, `rows.${writer === "jsonLines" ? "jsonl" : writer}`);
+  await chain.save(file, evaluate<Writer>(`${writer}()`), quiet);
+  return { rows: [], files: [file] };
+}
+
+async function definitionOf({ question, inputs, setting }: Run): Promise<AnyJob | AnyPipeline> {
+  const readers: unknown[] = [];
+  for (const input of inputs) {
+    if (input.reader === undefined && !guessed.has(input))
+      guessed.set(input, (await guessReader([input.path], {})) as Reader<unknown>);
+    readers.push(guessed.get(input) ?? evaluate(input.reader!));
+  }
+  const [names, writer] = [inputNames.slice(0, inputs.length).join(), `${setting.writer ?? "jsonLines"}()`];
+  const code = question.isJob
+    ? `defineJob({ name: "sweep", input: rows, ${question.code}, output: ${writer} })`
+    : `definePipeline({ name: "sweep", inputs: { ${names} }, plan: ({ ${names} }, { repeat, value }) => ({ answer: ${question.code}.write(${writer}) }) })`;
+  return evaluate<(...readers: unknown[]) => AnyJob | AnyPipeline>(
+    `(${names}) => ${code}`,
+    question.declarations,
+  )(...readers);
+}
+
+async function runJob(run: Run, job: JobSetting): Promise<Output> {
+  const code = compile(await definitionOf(run), {});
+  const plan = code.plan({ sourceBytes: job.sourceBytes.slice(0, run.inputs.length) });
+  const sources = code.sources.map(({ reader }, n) => ({ inputs: [run.inputs[n]!.path], reader }));
+  const listed = await listSplits(sources, { splitBytes: job.splitBytes, warn: quiet.onWarning });
+  const splits = listed.flatMap((own, source) => own.map((split) => ({ ...split, source })));
+  const partitions = plan.stages.some(({ output }) => output.type === "shuffle") ? job.partitions : 0;
+  const divided = plan.stages.filter((stage) => job.pieces > 1 && stage.cut !== undefined);
+  const pieces = new Map(divided.map(({ id }) => [id, Array<number>(partitions).fill(job.pieces)]));
+  const output: Output = { rows: [], files: [] };
+  const planned = { plan, splits, partitions, code, pieces };
+  if (job.losesResults)
+    await new PlanRun(
+      planned,
+      hostOf({ ...run, dir: join(run.dir, "lost") }, job, { rows: [], files: [] }),
+    ).all();
+  await new PlanRun(planned, hostOf(run, job, output)).all();
+  return output;
+}
+
+function hostOf({ dir, setting }: Run, { memoryBytes, blockBytes }: JobSetting, output: Output): PlanHost {
+  return {
+    onWarning: quiet.onWarning,
+    attempt: localAttempts({
+      jobId: "sweep",
+      params: {},
+      workDir: dir,
+      memoryBytes,
+      limits: { memoryBytesMin: 0 },
+    }),
+    ports(task) {
+      const [{ source, sinks }, { program }] = [taskPorts(task), task];
+      const isCut = program.kind === "map" && blockBytes !== undefined;
+      return {
+        source: isCut ? createRecordSource(program.reader, { ...program.scan, blockBytes }) : source,
+        sinks: setting.writer === undefined ? sinksTo(output.rows) : sinks,
+      };
+    },
+    onOutcome(_stage, _task, { outputs }) {
+      for (const { path, records } of outputs) if (records > 0) output.files.push(path);
+    },
+  };
+}
+
+function sinksTo(rows: unknown[]): ReturnType<PlanHost["ports"]>["sinks"] {
+  return {
+    canUndo: true,
+    open(_writer, path) {
+      const before = rows.length;
+      return {
+        writeValue: (row) => rows.push(copyOf(row)),
+        writePair: (key, value) => rows.push(copyOf({ key, value })),
+        close: () => ({ path, bytes: 0, records: 0, sha256: "" }),
+        abort: () => rows.splice(before),
+      };
+    },
+  };
+}
