@@ -107,7 +107,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
     "display",
     "files",
   ],
-  planner: ["chain", "builder", "rules", "stages", "steps"],
+  planner: ["chain", "builder", "rules", "stages", "steps", "effects"],
   records: ["scan", "hash", "kernel", "codec"],
   stores: ["objects", "bytes", "disk"],
   tables: ["survey", "kinds", "output", "input"],
@@ -152,7 +152,7 @@ const pure: ReadonlySet<string> = new Set([
 const impure: readonly (readonly [RegExp, string])[] = [
   [/\bDate\.now\b|\bnew Date\(\)/, "the time"],
   [/\bMath\.random\b/, "chance"],
-  [/(?<!-)\basync\b(?!-)|\bawait\b/, "async code"],
+  [/(?<![-.])\basync\b(?!-)|\bawait\b/, "async code"],
   [/\bsetTimeout\b|\bsetInterval\b|\bsetImmediate\b/, "timers"],
   [/\bprocess\.|\bconsole\./, "the process"],
   [/from "node:/, "Node"],

@@ -60,7 +60,7 @@ export async function runPipeline(
       onWarning: given.onWarning ?? (() => undefined),
       onOutcome: (_stage, _task, outcome) => onOutcome?.(outcome),
       ports: (_task, _stage, split) => {
-        const sinks = Object.assign(new MemorySinks(), { canUndo: true });
+        const sinks = new MemorySinks();
         const open = sinks.open.bind(sinks);
         sinks.open = (writer, stem) => {
           const sink = open(writer, stem);

@@ -169,12 +169,25 @@ describe("rows that several stages need", () => {
 
   it("fail the job if their counts differ, and the error names the fix", async () => {
     let calls = 0;
-    const isKept = () => ++calls > 5;
-    const failure = run(range(300), (rows) => shares(rows.filter(isKept).map((n) => ({ n, lot: 0 }))));
+    const rowsOf = (n: number) => (++calls > 5 ? [{ n, lot: 0 }] : []);
+    const failure = run(range(300), (rows) => shares(rows.flatMap((n) => rowsOf(n))));
     await expect(failure).rejects.toMatchObject({
-      message: expect.stringMatching(/map\(\) after "rows".* not deterministic.*persist\(\)/),
+      message: expect.stringMatching(/flatMap\(\) after "rows".* not deterministic.*persist\(\)/),
       details: { reason: "notDeterministic" },
     });
+  });
+
+  it.each([0, 5])("are all compared, with a limit of %i skipped records", async (skipBadRecords) => {
+    const warningsOf = async (drawn: number) => {
+      const rowOf = (n: number) => ({
+        n: skipBadRecords > 0 && n === 3 ? JSON.parse("") : n,
+        lot: n === drawn ? draw() : 1,
+      });
+      const plan: Plan<number> = (rows) => shares(rows.map((n) => rowOf(n)));
+      return (await run(range(1_500), plan, { splitRecords: 1_500, skipBadRecords })).warnings;
+    };
+    expect(await warningsOf(1_301)).toEqual([expect.stringContaining("is not deterministic")]);
+    expect(await warningsOf(-1)).toEqual([]);
   });
 
   it("come from a new closure each time", async () => {

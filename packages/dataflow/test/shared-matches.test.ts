@@ -117,43 +117,53 @@ it.each(seeds({ sample: 40, full: 600 }))(
 );
 
 it.each(range(joins.length))(
-  "shares objects in join %i, and repeats a task only once, for a late change",
+  "calls a function once for each match of join %i, whatever it modifies or keeps",
   async (n) => {
     const table = tableOf(3, 4);
-    const workOf = async (change: (match: Match, previous: Match | undefined) => unknown) => {
-      const objects = new Set<object>();
-      let calls = 0;
-      const plan = (rows: Input<Row>) => {
-        let [number, previous]: [number, Match?] = [0];
-        const use = (match: Match): number => {
-          calls += 1;
-          objects.add(match.tags!);
-          change(match, previous);
-          previous = match;
-          return number++;
-        };
-        return { numbers: joins[n]!(rows).map((match) => use(match)) };
+    const late: readonly ((match: Match, previous: Match | undefined) => unknown)[] = [
+      // The second reversal would undo the first.
+      ({ a, right }) => (a === 400 || a === 580) && right.list.reverse(),
+      ({ a, left }) => a === 590 && left.list.reverse(),
+      ({ a }, kept) => a > 500 && kept?.right.list.push(1) && kept.a !== a && kept.left.list.push(1),
+    ];
+    for (const change of late) {
+      let [calls, previous]: [number, Match?] = [0];
+      const use = (match: Match): string => {
+        calls += 1;
+        change(match, previous);
+        previous = match;
+        return shown(match.left) + shown(match.right);
       };
-      const { outputs } = await run(table, plan, {
+      const options = { partitions: 1, splitRecords: 1_000, memoryBytes: 2 ** 26 };
+      const { outputs } = await run(
+        table,
+        (rows) => ({ texts: joins[n]!(rows).map((match) => use(match)) }),
+        options,
+      );
+      expect(calls).toBe(2_400);
+      expect(outputs["texts"]!.toSorted()).toEqual(matchesOf(table).map(use).sort());
+    }
+  },
+);
+
+it.each(range(joins.length))(
+  "shares the objects of join %i among functions that cannot modify them",
+  async (n) => {
+    const objectsOf = async (steps: (matches: Rows<Match>) => Rows<unknown>) => {
+      const objects = new Set<unknown>();
+      const onRow = (_name: string, row: unknown) => void objects.add(row);
+      await run(tableOf(3, 4), (rows) => ({ tags: steps(joins[n]!(rows)) }), {
         partitions: 1,
         splitRecords: 1_000,
         memoryBytes: 2 ** 26,
+        onRow,
       });
-      expect(outputs["numbers"]).toEqual(range(2_400));
-      return { runs: Math.ceil(calls / 2_400), isShared: objects.size < 400 };
+      return objects.size;
     };
-    expect(await workOf(() => undefined)).toEqual({ runs: 1, isShared: true });
-    expect(await workOf((match) => Object.assign(match, { score: 1 }))).toEqual({ runs: 1, isShared: true });
-    expect(await workOf(({ right }) => right.list.reverse())).toEqual({ runs: 1, isShared: false });
-    // Four reversals cancel out.
-    expect(await workOf(({ a, left }) => a === 590 && left.list.reverse())).toEqual({
-      runs: 2,
-      isShared: false,
-    });
-    expect(await workOf(({ a }, kept) => kept?.a === 590 && a !== 590 && kept.left.list.push(1))).toEqual({
-      runs: 2,
-      isShared: false,
-    });
+    expect(await objectsOf((all) => all.map(({ tags }) => tags))).toBeLessThan(400);
+    expect(
+      await objectsOf((all) => all.map(({ tags }) => tags!).map((tags) => Object.assign(tags, [0]))),
+    ).toBe(2_400);
   },
 );
 

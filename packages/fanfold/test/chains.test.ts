@@ -281,9 +281,9 @@ describe("objects that the matches of a join share", () => {
       )
       .map(({ id, tags }) => (id < first ? 2 : tags.push(id)));
 
-  it("are copied for a function that modifies them from the start, and a late change is an error", async () => {
+  it("are copied for a function that modifies them from the start, or only late", async () => {
     expect(await tagged(from(ids), 0).toArray()).toEqual(ids.map(() => 2));
-    await expect(tagged(from(ids), 1_500).toArray()).rejects.toThrow(/several matches.*Modify a copy/);
+    expect(await tagged(from(ids), 1_500).toArray()).toEqual(ids.map(() => 2));
   });
 
   it("are always copied by testJob", async () => {

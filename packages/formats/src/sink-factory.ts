@@ -23,7 +23,7 @@ import { WideningSink } from "./widening-sink.js";
  * format cannot carry.
  */
 export function createSinkFactory(): SinkFactory {
-  return { open: openSink, load, measure, writeEmpty, canUndo: true };
+  return { open: openSink, load, measure, writeEmpty };
 }
 
 function load(writers: readonly InternalWriterSpec[]): Promise<void> | undefined {

@@ -118,7 +118,7 @@ export interface StageSteps {
   readonly joins?: readonly { readonly step: number; readonly fields: readonly (readonly string[])[] }[];
   /**
    * Steps whose rows another stage also computes. Both stages report a hash of the rows, to detect functions that
-   * are not deterministic.
+   * are not deterministic. If this stage stores the rows of a listed step, only the fallback computes them twice.
    */
   readonly compares?: readonly number[];
   /**
@@ -196,8 +196,8 @@ export interface Plan {
   /** The input sizes that joins were planned with. A resume reuses them. */
   readonly sourceBytes?: SourceBytes;
   /**
-   * Set if the plan has broadcast joins: the stages with shuffle joins instead. The job switches to them if a
-   * broadcast side outgrows its memory, or if it skips bad records, and is then marked `hasFallenBack`.
+   * The stages without broadcast joins, or with fewer stored rows. The job switches to them if a broadcast side outgrows
+   * its memory, if it skips bad records, or if rows cannot be stored. It is then marked `hasFallenBack`.
    */
   readonly fallback?: readonly Stage[];
   readonly hasFallenBack?: true;

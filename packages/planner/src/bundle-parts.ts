@@ -10,3 +10,14 @@ export function bundleParts(source: string): { readonly engine: string; readonly
     users: modules.filter((text) => !isEngine(text)).join(""),
   };
 }
+
+/** Separates the code of a job's own files from its packages and its imported JSON. Neither has Fanfold's main module. */
+export function ownModules(bundle: string): { readonly own: string; readonly packages: string } {
+  const modules = bundleParts(bundle).users.split(/(?=\n\/\/ )/);
+  const isPackage = (text: string): boolean =>
+    /^\n\/\/ .*(?:node_modules\/|dist\/(?:postgres|duckdb)\.js|\.json\n)/.test(text);
+  return {
+    own: modules.filter((text) => !isPackage(text)).join(""),
+    packages: modules.filter(isPackage).join(""),
+  };
+}

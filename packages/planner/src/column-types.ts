@@ -6,9 +6,9 @@
 
 import type { ColumnSpec } from "@fanfold/job";
 import type { ColumnTypes, FieldType, TypeEntries, TypeEntry } from "./field-types.js";
-import { mayModifyObjects } from "./function-effects.js";
 import { fieldsNamedIn, mayAddFields, objectReturnedBy } from "./function-fields.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
+import { hasSimpleSource } from "./simple-source.js";
 import { functionsOf, kindOf } from "./steps/known-steps.js";
 
 /**
@@ -74,11 +74,11 @@ function assumedTypes(
  * Returns the field types that the step's functions cannot have changed. A function may assign to a field. It
  * may also modify a `Date`, an array or an object in place, without assigning to its field.
  */
-function unchangedBy(step: Step, types: ColumnTypes, { helpers }: PipelineSteps): ColumnTypes {
+function unchangedBy(step: Step, types: ColumnTypes, { code }: PipelineSteps): ColumnTypes {
   const functions = types.size === 0 ? [] : functionsOf(step);
   if (functions.some(mayAddFields)) return new Map();
   const exposed = functions
-    .filter((f) => mayModifyObjects(f) || helpers.passesModifier(f))
+    .filter((f) => !hasSimpleSource(f) || code.effectsOf(f, "all").modifiesParts !== "cannot")
     .flatMap((f) => [...fieldsNamedIn(f)!]);
   const isFragile = ({ type, elements, nested }: FieldType): boolean =>
     type === "date" || (elements ?? nested) !== undefined;

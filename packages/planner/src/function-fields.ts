@@ -5,10 +5,12 @@
 import { type Aggregator, isSwitchedOff, partsWithin } from "@fanfold/job";
 import {
   type AnyNode,
+  assignedBy,
   type FunctionNode,
   forEachChild,
   isReadAt,
   nameOf,
+  nodesOf,
   perFunction,
   sourceOf,
 } from "./syntax-tree.js";
@@ -136,11 +138,7 @@ function copiedField(value: AnyNode, { params: [row], body }: FunctionNode): str
 }
 
 function assigns(node: AnyNode): boolean {
-  let isFound = node.type === "AssignmentExpression" || node.type === "UpdateExpression";
-  forEachChild(node, (child) => {
-    isFound ||= assigns(child);
-  });
-  return isFound;
+  return nodesOf(node).some((each) => assignedBy(each).length > 0);
 }
 
 /** Returns the fields of the object literal that a function returns, if it can return nothing else. */

@@ -1,34 +1,7 @@
-/**
- * Checks on a function's source code that determine warnings, errors and how rows are copied. Unlike the
- * analysis that is used for optimizations, they cannot be switched off.
- */
+/** Simple questions about the text of a function. `effects/` answers what it does when it runs. */
 
-import {
-  type AnyNode,
-  calledName,
-  declarationsOf,
-  lookups,
-  nodesOf,
-  perFunction,
-  treeOf,
-} from "./syntax-tree.js";
+import { type AnyNode, calledName, declarationsOf, nodesOf, perFunction, treeOf } from "./syntax-tree.js";
 import type { UserFunction } from "./user-function.js";
-
-const randomPattern =
-  /^(Math\.random|Date\.now|performance\.now|(.*\.)?(hrtime|random[A-Z]\w*|getRandomValues|uuid\w*|nanoid))$/;
-
-const callsRandom = perFunction((tree) =>
-  (tree === undefined ? [] : nodesOf(tree as AnyNode)).some((node) =>
-    node.type === "NewExpression"
-      ? node.arguments.length === 0 && calledName(node.callee) === "Date"
-      : node.type === "CallExpression" && randomPattern.test(calledName(node.callee)),
-  ),
-);
-
-/** Whether a function's own source code uses random numbers or the clock. */
-export function isRandom(f: UserFunction): boolean {
-  return (f as unknown) === Math["random"] || callsRandom(f);
-}
 
 /** Whether a function may use the parameter at index `from`, or any later one. */
 export function usesParameter(f: UserFunction, from: number): boolean {
@@ -42,34 +15,6 @@ export function usesParameter(f: UserFunction, from: number): boolean {
       return node.type === "Identifier" && ["arguments", "eval"].includes(node.name);
     return declared !== node && declared.start >= start && declared.start < tree.body.start;
   });
-}
-
-const comparesParameter = perFunction((tree) => {
-  const declarations = tree && declarationsOf(tree);
-  const isOutside = (node: AnyNode): boolean =>
-    node.type === "MemberExpression"
-      ? isOutside(node.object)
-      : node.type === "Identifier" && node.name !== "undefined" && !declarations!.has(node);
-  const isParameter = (node: AnyNode): boolean =>
-    (declarations!.get(node)?.end ?? Number.NaN) <= tree!.body.start;
-  return (tree === undefined ? [] : nodesOf(tree as AnyNode))
-    .flatMap((node): readonly AnyNode[] => {
-      if (node.type === "BinaryExpression" && /^[=!]==?$/.test(node.operator))
-        return [node.left, node.right].some(isOutside) ? [node.left, node.right] : [];
-      if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return [];
-      return isOutside(node.callee) && lookups.includes(calledName(node.callee.property))
-        ? node.arguments
-        : [];
-    })
-    .some(isParameter);
-});
-
-/**
- * Whether a function's own source code depends on the object identity of a parameter, as in `names.get(row)`,
- * so that passing a copy would change its result.
- */
-export function usesIdentity(f: UserFunction): boolean {
-  return comparesParameter(f);
 }
 
 const valueGlobals =

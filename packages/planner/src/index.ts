@@ -21,21 +21,20 @@ export {
 export { ChainPipeline } from "./chain/chain-pipeline.js";
 export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep } from "./column-types.js";
+export type { Effects } from "./effects/effects.js";
+export { codeOf, noteBundle } from "./effects/job-code.js";
 export { builtInEqualTo } from "./emitted-fields.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
-export { isHarmless } from "./function-effects.js";
 export { type Fields, fieldsCopiedBy, fieldsOfAggregators, fieldsReadBy } from "./function-fields.js";
 export {
   canonicalSource,
   reachesOutside,
   sortsFirst,
-  usesIdentity,
   usesParameter,
 } from "./function-source.js";
-export { helperWritesOf, noteBundle } from "./helper-writes.js";
 export { importsIn } from "./imports-in.js";
 export { type OuterNames, outerNamesIn, outerNamesOf } from "./outer-names.js";
-export { nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
+export { isPersisted, nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
 export { planOf } from "./plan-of.js";
 export { isInInputOrder, pathToSameGroups } from "./row-order.js";
 export { knownRules } from "./rules/known-rules.js";

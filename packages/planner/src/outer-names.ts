@@ -3,7 +3,14 @@
  * names, but never misses one.
  */
 import { parse, parseExpressionAt } from "acorn";
-import { type AnyNode, declarationsOf, type FunctionNode, forEachChild, nodesOf } from "./syntax-tree.js";
+import {
+  type AnyNode,
+  assignedBy,
+  declarationsOf,
+  type FunctionNode,
+  forEachChild,
+  nodesOf,
+} from "./syntax-tree.js";
 
 export interface OuterNames {
   readonly used: readonly string[];
@@ -80,11 +87,4 @@ function usesOuterReceiver(node: AnyNode): boolean {
     isUsed ||= usesOuterReceiver(child);
   });
   return isUsed;
-}
-
-function assignedBy(node: AnyNode): readonly AnyNode[] {
-  const isAssignment = ["AssignmentExpression", "ForInStatement", "ForOfStatement"].includes(node.type);
-  const target =
-    node.type === "UpdateExpression" ? node.argument : isAssignment && "left" in node ? node.left : undefined;
-  return target === undefined || target.type === "MemberExpression" ? [] : nodesOf(target);
 }

@@ -4,12 +4,14 @@
  */
 
 import type { TransactionalSink, WriterSpec } from "@fanfold/job";
-import type { HelperWrites } from "./helper-writes.js";
+import type { Effects } from "./effects/effects.js";
+import type { JobCode } from "./effects/job-code.js";
 import type { RecordedStep, Round, Sources } from "./step-kind.js";
 import type { KindOfStep } from "./steps/known-steps.js";
 import type { UserFunction } from "./user-function.js";
 
-export type Step = KindOfStep & RecordedStep;
+/** Optimizations do not use `effects`, but `mayModify`, `isHarmless` and `isPure`, which follow `FANFOLD_OFF`. */
+export type Step = KindOfStep & RecordedStep & { readonly effects: Effects };
 
 export interface StepOutput {
   readonly name: string;
@@ -22,12 +24,12 @@ export interface StepOutput {
   readonly isWrittenByCalls?: true;
 }
 
-/** A field that was declared with an exact type, and may have passed a function that the plan cannot follow. */
+/** A field that was declared as a day or with an exact type, and may have passed a function that the plan cannot follow. */
 export interface LostField {
   readonly output: string;
   readonly field: string;
   /** A task gives the warning if it writes a value of this type in the field. */
-  readonly valueType: "bigint" | "string";
+  readonly valueType: "bigint" | "string" | "day";
   readonly warning: string;
 }
 
@@ -40,7 +42,7 @@ export interface PipelineSteps {
   readonly verdicts: readonly number[];
   /** The steps whose results one round of a loop passes to the next. */
   readonly rounds: readonly number[];
-  readonly helpers: HelperWrites;
+  readonly code: JobCode;
   /**
    * Set for a chain in the calling process, whose functions may have state. Each stage has one task, so sorts need no
    * sample, and no function is called twice for a row.
@@ -63,4 +65,8 @@ export function nameOf(step: Step): string | undefined {
 /** Returns the name of a step within a round, such as `ranks/shares#3`. */
 export function nameIn(round: Round | undefined, name: string): string {
   return round === undefined ? name : `${round.loop}/${name}#${round.number}`;
+}
+
+export function isPersisted(step: Step | undefined): boolean {
+  return step?.type === "hint" && step.hint === "persist";
 }

@@ -4,13 +4,15 @@
  *
  * The bundler gives each top-level variable a name that nothing shadows, so a path such as `config.limit` identifies a value.
  */
-import { parse } from "acorn";
-import { bundleParts } from "./bundle-parts.js";
+import { ownModules } from "./bundle-parts.js";
+import { changedBy } from "./effects/built-ins.js";
 import {
   type AnyNode,
   declarationsOf,
   type FunctionNode,
   forEachChild,
+  leavesOf,
+  moduleOf,
   nameOf,
   nodesOf,
   sourceCharsMax,
@@ -23,7 +25,6 @@ interface Definition {
 }
 
 const mentions = /\bisMain|Meta\.main|\bargv\b|\bparseArgs|Deno\.args|\.parse(?:Sync|Async)?\(\)/;
-const builtInMutators = /^(?:add|set|delete|clear|push|pop|shift|unshift|splice|sort|reverse|fill)$/;
 const advice = "Pass the value in params.";
 
 /** Returns the warnings for a job's bundle. @param hasArguments whether this process has command-line arguments */
@@ -53,16 +54,8 @@ export function scriptWarnings(bundle: string, hasArguments: boolean): readonly 
 
 /** Returns the top-level statements of the user's own modules; none if there is nothing to look for. */
 function statementsOf(bundle: string): readonly AnyNode[] {
-  const modules = bundleParts(bundle).users.split(/(?=\n\/\/ )/);
-  const source = modules
-    .filter((text) => !/^\n\/\/ .*(?:node_modules\/|dist\/(?:postgres|duckdb)\.js)/.test(text))
-    .join("");
-  if (source.length > sourceCharsMax || !mentions.test(source)) return [];
-  try {
-    return parse(source, { ecmaVersion: "latest", sourceType: "module" }).body;
-  } catch {
-    return [];
-  }
+  const { own } = ownModules(bundle);
+  return own.length <= sourceCharsMax && mentions.test(own) ? moduleOf(own).body : [];
 }
 
 class Script {
@@ -170,19 +163,10 @@ function definitionsIn(node: AnyNode): Definition[] {
 
 /** Returns the expressions whose values a node assigns or modifies. */
 function targetsOf(node: AnyNode): readonly AnyNode[] {
-  if (node.type === "AssignmentExpression") return leavesOf(node.left);
-  if (node.type === "UpdateExpression" || (node.type === "UnaryExpression" && node.operator === "delete"))
-    return [node.argument];
-  if (
-    node.type === "CallExpression" &&
-    /^(?:Object\.(?:assign|defineProperty)|Reflect\.set)$/.test(pathOf(node.callee) ?? "")
-  )
-    return node.arguments.slice(0, 1);
   const method = methodOf(node);
-  if (method === undefined) return [];
   // A parser of the command line keeps its result, as in `program.option(…).parse()`.
-  if (method.name?.startsWith("parse") && readsArguments(node)) return [method.object];
-  return builtInMutators.test(method.name ?? "") && pathOf(rootOf(method.object)) ? [method.object] : [];
+  if (method?.name?.startsWith("parse") && readsArguments(node)) return [method.object];
+  return changedBy(node).filter((target) => pathOf(rootOf(target)));
 }
 
 /** Whether a function modifies the object that `name` holds. */
@@ -194,16 +178,6 @@ function changes(f: AnyNode, name: string | undefined): boolean {
         pathOf(rootOf(target)) === name && (target.type !== "Identifier" || node.type === "CallExpression"),
     ),
   );
-}
-
-/** Returns the variables and fields that a pattern assigns. */
-function leavesOf(pattern: AnyNode): readonly AnyNode[] {
-  if (pattern.type === "Identifier" || pattern.type === "MemberExpression") return [pattern];
-  const leaves: AnyNode[] = [];
-  forEachChild(pattern, (child, place) => {
-    if (place !== "right" && place !== "key") leaves.push(...leavesOf(child));
-  });
-  return leaves;
 }
 
 function readsArguments(code: AnyNode): boolean {

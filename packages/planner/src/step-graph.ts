@@ -1,7 +1,6 @@
 /** The steps that a pipeline's outputs need, and the steps that read each of them. */
 import type { SourceBytes, Stage } from "@fanfold/job";
 import type { BundledFunctions } from "./function-fields.js";
-import { HelperLookups } from "./helper-lookups.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import { usedBy } from "./steps/known-steps.js";
 import { TopFunctions } from "./syntax-tree.js";
@@ -20,6 +19,11 @@ export interface PlanHints {
    * when they are not plain data.
    */
   readonly recomputesAll?: boolean | undefined;
+  /**
+   * Which rows are stored if several stages need them, and their function is not known to be deterministic. `all` needs a
+   * fallback, because the rows may turn out not to be plain data. `none` gives the plans of 0.6.0. Default: `plain`.
+   */
+  readonly storesUnproven?: "all" | "plain" | "none" | undefined;
   /** Whether the rows of a step may be stored to keep a sort's sample from computing them. Default: always. */
   readonly mayStoreForSort?: ((step: number) => boolean) | undefined;
   /** The stages of a job that is resumed. Its async steps keep their number of tasks. */
@@ -38,13 +42,13 @@ export class StepGraph {
   readonly sourceBytes: SourceBytes;
   readonly shufflesAll: boolean;
   readonly recomputesAll: boolean;
+  readonly storesUnproven: PlanHints["storesUnproven"];
   readonly mayStoreForSort: (step: number) => boolean;
   readonly earlier: readonly Stage[];
   readonly isIncremental: boolean;
   readonly skipsRecords: boolean;
   readonly isRepeated: boolean;
   readonly top: BundledFunctions;
-  readonly helpers: Pick<HelperLookups, "mayLookUp">;
   /** The steps that the outputs depend on, in ascending order. */
   readonly needed: readonly number[];
   /** Maps each step to its only reader, or to `null` if it has several readers or is an output. */
@@ -57,6 +61,7 @@ export class StepGraph {
       bundle = "",
       shufflesAll = false,
       recomputesAll = false,
+      storesUnproven = "plain",
       mayStoreForSort = () => true,
       earlier = [],
       isIncremental = false,
@@ -66,13 +71,13 @@ export class StepGraph {
   ) {
     this.shufflesAll = shufflesAll;
     this.recomputesAll = recomputesAll;
+    this.storesUnproven = storesUnproven;
     this.earlier = earlier;
     this.mayStoreForSort = mayStoreForSort;
     this.isIncremental = isIncremental;
     this.skipsRecords = skipsRecords;
     this.isRepeated = isRepeated;
     this.top = new TopFunctions(bundle);
-    this.helpers = new HelperLookups(bundle);
     this.sourceBytes = sourceBytes;
     this.pipeline = pipeline;
     this.steps = pipeline.steps;

@@ -69,9 +69,11 @@ export interface RecordedStep {
    * closure.
    */
   readonly isPlain?: boolean;
-  /** Whether the step's functions are known to neither modify nor keep their arguments. */
+  /** `row`: its functions may set the fields of their row. `parts`: they may also keep it, or modify the objects in it. */
+  readonly mayModify?: "row" | "parts" | undefined;
+  /** Whether its functions do nothing but compute their results. */
   readonly isHarmless?: boolean;
-  /** Whether the step's functions neither modify nor keep their arguments, and are known to have no state. */
+  /** Whether they are harmless, and give the same results for the same arguments. */
   readonly isPure?: boolean;
   /** The arguments of the `versioned()` calls on the step's rows. */
   readonly versions?: readonly string[];

@@ -72,18 +72,33 @@ export function calledName(node: AnyNode): string {
 /** Returns the syntax tree of a function; `undefined` if it has no source. */
 export const treeOf: (f: UserFunction) => FunctionNode | undefined = perFunction((tree) => tree);
 
-/** Built-in methods that compare their argument by its identity. */
-export const lookups: readonly string[] = [
-  "get",
-  "has",
-  "includes",
-  "indexOf",
-  "lastIndexOf",
-  "set",
-  "add",
-  "delete",
-  "is",
-];
+/** Returns the syntax tree of some modules of a bundle; an empty one if they cannot be parsed. */
+export function moduleOf(source: string): Extract<AnyNode, { type: "Program" }> {
+  try {
+    return parse(source, { ecmaVersion: "latest", sourceType: "module" });
+  } catch {
+    return moduleOf("");
+  }
+}
+
+/** Returns the variables and fields that a node assigns or deletes, apart from declarations. */
+export function assignedBy(node: AnyNode): readonly AnyNode[] {
+  if (node.type === "UpdateExpression" || (node.type === "UnaryExpression" && node.operator === "delete"))
+    return leavesOf(node.argument);
+  const assigns =
+    node.type === "AssignmentExpression" || node.type === "ForInStatement" || node.type === "ForOfStatement";
+  return assigns && node.left.type !== "VariableDeclaration" ? leavesOf(node.left) : [];
+}
+
+/** Returns the variables and fields of a pattern. */
+export function leavesOf(pattern: AnyNode): readonly AnyNode[] {
+  if (pattern.type === "Identifier" || pattern.type === "MemberExpression") return [pattern];
+  const leaves: AnyNode[] = [];
+  forEachChild(pattern, (child, place) => {
+    if (place !== "right" && place !== "key") leaves.push(...leavesOf(child));
+  });
+  return leaves;
+}
 
 /** Returns a node and all nodes below it. */
 export function nodesOf(root: AnyNode): readonly AnyNode[] {
@@ -100,7 +115,9 @@ export function declarationsOf(tree: FunctionNode): ReadonlyMap<AnyNode, AnyNode
   const declarations = new Map<AnyNode, AnyNode>();
   const visit = (node: AnyNode, outer: ReadonlyMap<string, AnyNode>): void => {
     if (node.type === "Identifier" && outer.has(node.name)) declarations.set(node, outer.get(node.name)!);
-    const own = declaredIn(node).flatMap(namesIn);
+    const own = declaredIn(node)
+      .flatMap(leavesOf)
+      .filter((id) => id.type === "Identifier");
     const scope = own.length === 0 ? outer : new Map([...outer, ...own.map((id) => [id.name, id] as const)]);
     forEachChild(node, (child) => visit(child, scope));
   };
@@ -121,15 +138,6 @@ function declaredIn(node: AnyNode): readonly AnyNode[] {
     else if (child.type === "FunctionDeclaration" && child.id) patterns.push(child.id);
   });
   return patterns;
-}
-
-function namesIn(pattern: AnyNode): Extract<AnyNode, { type: "Identifier" }>[] {
-  if (pattern.type === "Identifier") return [pattern];
-  const names: ReturnType<typeof namesIn> = [];
-  forEachChild(pattern, (child, place) => {
-    if (place !== "right" && place !== "key") names.push(...namesIn(child));
-  });
-  return names;
 }
 
 /** The maximum length of a source that is parsed. Parsing more would delay the start of a job. */
@@ -258,29 +266,4 @@ export function isReadAt(parent: AnyNode, place: string, isParentRead: boolean):
   if (parent.type === "ChainExpression" || parent.type === "Property") return isParentRead;
   if (parent.type === "UnaryExpression") return parent.operator !== "delete";
   return parent.type !== "ObjectPattern" && !notReads.has(`${parent.type}.${place}`);
-}
-
-/**
- * Maps each name to all values that the source assigns to it: as a variable, a parameter, a member or a
- * method.
- */
-export function valuesByName(source: string): ReadonlyMap<string, readonly AnyNode[]> {
-  const values = new Map<string, AnyNode[]>();
-  const note = (target: AnyNode | null | undefined, value: AnyNode | null | undefined): void => {
-    const name = target && calledName(target).split(".").at(-1)!;
-    if (name && value) values.get(name)?.push(value) ?? values.set(name, [value]);
-  };
-  try {
-    for (const node of nodesOf(parse(source, { ecmaVersion: "latest", sourceType: "module" }))) {
-      if ("params" in node) for (const param of node.params) note(param, param);
-      if (node.type === "FunctionDeclaration") note(node.id, node);
-      else if (node.type === "VariableDeclarator") note(node.id, node.init);
-      else if (node.type === "AssignmentExpression") note(node.left, node.right);
-      else if ("key" in node) note(node.key, node.value);
-    }
-  } catch {
-    // If the source cannot be analyzed, all helpers count as unknown.
-    values.clear();
-  }
-  return values;
 }

@@ -1,7 +1,7 @@
 import { type AnyPipeline, count, definePipeline, type Input, jsonLines, sum, topK } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
-import { isHarmless, isPure, isSelfContained } from "../src/function-effects.js";
-import { isRandom } from "../src/function-source.js";
+import { cannot } from "../src/effects/effects.js";
+import { withoutBundle } from "../src/effects/job-code.js";
 import { fingerprintsOf, planOf, stepsOfPipeline } from "../src/index.js";
 
 type Rows = Input<{ a: number; b: number }>;
@@ -57,6 +57,14 @@ it.each<[string, (rows: Rows) => unknown, string[]]>([
 
 describe("the source of a function", () => {
   const made = (source: string) => new Function(`return ${source}`)() as () => unknown;
+  const effectsOf = (f: () => unknown, isPlain = true) =>
+    withoutBundle.effectsOf(f, isPlain ? "row" : "none");
+  const isHarmless = (f: () => unknown, isPlain: boolean) =>
+    cannot(effectsOf(f, isPlain), "modifies", "keeps", "acts");
+  const isPure = (f: () => unknown, isPlain: boolean) =>
+    isHarmless(f, isPlain) && cannot(effectsOf(f, isPlain), "hasState", "draws");
+  const isSelfContained = (f: () => unknown) => cannot(effectsOf(f), "leaks", "keeps");
+  const isRandom = (f: () => unknown) => effectsOf(f).draws === "does";
 
   it.each([
     "(row) => row.a >= 1 && row.b !== 2",

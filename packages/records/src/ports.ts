@@ -186,8 +186,6 @@ export type InternalWriterSpec = WriterSpec | { readonly kind: "records" };
  * Opens the sinks for an attempt's output files. `fileStem` is a file's path without the writer's extension.
  */
 export interface SinkFactory {
-  /** Set if aborting a sink takes back its records, so that a task can start again. */
-  readonly canUndo?: boolean;
   /** Loads the libraries that these formats need. Await it before `open`. */
   load?(writers: readonly InternalWriterSpec[]): Promise<void> | undefined;
   open(writer: InternalWriterSpec, fileStem: string, memory?: MemoryBudget): RecordSink;

@@ -85,7 +85,7 @@ async function runFrom(
 ): Promise<JobResult> {
   const submittedMs = Date.now();
   const bundle = await bundleJob(jobFile, options);
-  const prepared = await prepareRun(bundle, options, { dir, collectRecords: false });
+  const prepared = await prepareRun(bundle, options, { dir, collectRecords: false, cannotFallBack: true });
   const { spec } = prepared;
   const brought = await broughtToEngine(bundle, options, dir);
   if (engine.runsLoops !== true && spec.plan.stages.some(({ unless }) => unless !== undefined))

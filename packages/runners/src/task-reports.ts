@@ -65,9 +65,9 @@ export class TaskReports {
     const stage = {
       observed: Object.entries(summed(this.#doneOf(id).map(({ outcome }) => outcome.observed ?? {}))),
     };
-    const others = (): ObservedStage[] => (this.#skips.size > 0 ? [] : this.#observed);
-    this.error ??= errorOfStage(stage, others);
-    for (const text of warningsOfStage(stage, others)) this.warnings.set(text, text);
+    const others = (): ObservedStage[] => this.#observed;
+    this.error ??= errorOfStage(stage, others, this.#skips.size > 0);
+    for (const text of warningsOfStage(stage, others, this.#skips.size > 0)) this.warnings.set(text, text);
     this.#observed.push(stage);
   }
 

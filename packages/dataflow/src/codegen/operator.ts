@@ -46,6 +46,8 @@ export interface RunningPlace extends Place {
   table(): Given | undefined;
   /** Whether a later function of this stage may modify the step's rows. */
   readonly mayBeModified: boolean;
+  /** The same for the objects inside those rows. */
+  readonly mayPartsBeModified: boolean;
   /** Whether a later function of this stage may look the step's rows up by object identity. */
   readonly usesIdentity: boolean;
 }

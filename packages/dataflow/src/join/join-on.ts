@@ -6,11 +6,10 @@ import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { EncodingCode, encodedCellsMax } from "../codegen/encoding-code.js";
 import { JoinKey, unmatchedKey } from "../codegen/join-key.js";
-import type { OperatorKind, Place } from "../codegen/operator.js";
-import type { Operator } from "../codegen/row-code.js";
+import type { OperatorKind } from "../codegen/operator.js";
 import { type Cell, type Code, cellOf, RowCode } from "../codegen/row-code.js";
 import { type FieldValues, getterOf } from "../codegen/row-literal.js";
-import type { MatchGuard } from "../sharing/match-guard.js";
+import { copiesMatches, copyingDecoded } from "../sharing/copied-matches.js";
 import { sharedAmong } from "../sharing/shared-rows.js";
 import { RecordBuffer } from "../shuffle/record-buffer.js";
 import { broadcastTableAt } from "./broadcast-table.js";
@@ -67,8 +66,8 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
   },
   read(step, next, at) {
     const give = joinedRows(step, next, at);
-    const guard = at.mayBeModified ? at.task.guardMatches({ name: step.name, isPlain: true }) : undefined;
-    const giveCopy = guard === undefined ? give : joinedRows(step, copying(next, guard, at), at);
+    const copies = copiesMatches(at.mayPartsBeModified);
+    const giveCopy = copies ? joinedRows(step, { push: copyingDecoded(next.push) }, at) : give;
     const carried = carriedAt(at);
     const isDecoded =
       carried !== undefined && carried.flat().length <= encodedCellsMax && at.task.path.decode !== "objects";
@@ -77,11 +76,9 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
       take: (_key, pair) => give((pair as Pair)[0], (pair as Pair)[1]),
       takeShared(_key, pair) {
         const [left, right] = [(pair as Pair)[0], (pair as Pair)[1]];
-        if (guard === undefined || guard.isSharing || (holdsScalars(left) && holdsScalars(right)))
-          give(left, right);
+        if (!copies || (holdsScalars(left) && holdsScalars(right))) give(left, right);
         else giveCopy(left, right);
       },
-      matches: guard && { guard, isShared: (value) => !holdsScalars(value) },
     };
   },
   run(step, given, at) {
@@ -107,53 +104,48 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
             code.pass(given, row),
           ),
       };
-    const guard = at.task.guardMatches(step);
-    const matchAt = table.sharedRows?.(guard, at.task.memory.open()) ?? ((entry: number) => table.row(entry));
+    const copies = copiesMatches(at.mayPartsBeModified);
+    const matchAt = table.keptRows?.(copies, at.task.memory.open()) ?? ((entry: number) => table.row(entry));
     // All matches of one row share its values.
-    const isShared = at.mayBeModified && !table.isUnique;
-    const next = isShared ? copying(given, guard, at) : given;
+    const shared =
+      copies && !table.isUnique ? sharedAmong("matches", at.pipeline.steps[at.id]!.isPlain) : undefined;
+    const next = shared === undefined ? given : { push: (row: unknown) => shared.pass(row, given.push) };
     const carried = carriedAt(at);
     const carry = carrier(carried?.[1 - small]);
-    const join = joinedRows(step, next, at);
-    const give = small === 1 ? join : (row: unknown, match: unknown) => join(match, row);
+    const [join, joinCopy] = [joinedRows(step, given, at), shared && joinedRows(step, next, at)];
     const keepsRow = keepsUnmatched(kind, 1 - small);
     const giveAll = (row: unknown, firstEntry: number): void => {
       if (firstEntry < 0 && !keepsRow) return;
       const own = carry(row);
-      if (isShared) watchFields(own, guard);
+      const give = joinCopy === undefined || holdsScalars(own) ? join : joinCopy;
       let entry = firstEntry;
       do {
-        give(own, entry < 0 ? undefined : matchAt(entry));
-        guard.endMatch();
+        const match = entry < 0 ? undefined : matchAt(entry);
+        if (small === 1) give(own, match);
+        else give(match, own);
         if (entry >= 0) entry = table.next(entry);
       } while (entry >= 0);
-      guard.endRow();
     };
     return {
       push: (row) => giveAll(row, first(key.of(row))),
       generate(row, code) {
-        const [entry, rows, guarding] = [firstCode(row, code), code.bind(table), code.bind(guard)];
+        const [entry, rows] = [firstCode(row, code), code.bind(table)];
         const test = `if (${keepsRow || `${entry} >= 0`})`;
         if (carried === undefined) return code.line(`${test} ${code.bind(giveAll)}(${row.code}, ${entry});`);
         const width = carried[small]!.length;
-        const watched = isShared
-          ? carried[1 - small]!.map((name) => row.cell(name)).filter(({ isScalar }) => !isScalar)
-          : [];
-        const isGuarded = watched.length > 0 || table.columns?.(width) === undefined;
+        const hasObjects =
+          shared !== undefined && carried[1 - small]!.some((name) => !row.cell(name).isScalar);
         const body = (): void => {
           const matched = matchedCells({ table, matchAt }, width, entry, code);
           const cells = sourcesOf(carried, 1 - small).map(({ name, from, field }): [string, Cell] => [
             name,
             from === small ? matched[field as number]! : row.cell(name),
           ]);
-          code.pass(watched.length > 0 ? next : given, new RowCode({ cells: new Map(cells) }));
-          if (isGuarded) code.line(`${guarding}.endMatch();`);
+          code.pass(hasObjects ? next : given, new RowCode({ cells: new Map(cells) }));
         };
         code.block(test, () => {
-          for (const cell of watched) code.line(`${guarding}.watch(${cell.code});`);
           if (table.isUnique) body();
           else code.block("do", body, `while (${entry} >= 0 && (${entry} = ${rows}.next(${entry})) >= 0);`);
-          if (isGuarded) code.line(`${guarding}.endRow();`);
         });
       },
     };
@@ -182,28 +174,6 @@ function matchedCells(
     const index = code.compute(`${entry} < 0 ? ${code.bind(column.values.length)} : ${own}`);
     return cellOf(column, { values: code.bind(column.values), index }, code);
   });
-}
-
-/** Returns an operator that passes on copies of the joined rows, unless the guard lets them share. */
-function copying(next: Operator, guard: MatchGuard, { id, pipeline }: Place): Operator {
-  const shared = sharedAmong("matches", pipeline.steps[id]!.isPlain);
-  const pushCopy = (row: unknown): void => {
-    watchFields(row, guard);
-    next.push(row);
-  };
-  const push = (row: unknown): void => (guard.isSharing ? next.push(row) : shared.pass(row, pushCopy));
-  return {
-    push,
-    generate(row, code) {
-      code.line(`if (!${code.bind(guard)}.isSharing) ${code.bind(push)}(${row.code});`);
-      code.block("else", () => code.pass(next, row));
-    },
-  };
-}
-
-/** The row itself is new for each match. */
-function watchFields(row: unknown, guard: MatchGuard): void {
-  for (const name in row as object) guard.watch((row as FieldValues)[name]);
 }
 
 /**

@@ -13,7 +13,7 @@ import {
   textSlackBytes,
 } from "@fanfold/records";
 import type { RecordView } from "../segment/record-view.js";
-import type { MatchGuard } from "../sharing/match-guard.js";
+import { copyOfDecoded } from "../sharing/copied-matches.js";
 
 export type TableColumns = readonly Omit<Column, "name">[];
 
@@ -34,8 +34,8 @@ export interface JoinTable {
   /** Returns the next entry for the key that was last passed to `first`; -1 if there is none. */
   next(entry: number): number;
   row(entry: number): unknown;
-  /** Returns a replacement for `row` that gives all matches of one task the same objects, while the guard allows it. */
-  sharedRows?(guard: MatchGuard, memory: Reservation): (entry: number) => unknown;
+  /** Returns a replacement for `row` that decodes a frequent row once per task. Its matches get the same objects, or `copies` of them. */
+  keptRows?(copies: boolean, memory: Reservation): (entry: number) => unknown;
   /**
    * Returns the rows as `width` columns, each indexed by entry number. Returns `undefined` unless all rows
    * are arrays that contain no objects.
@@ -43,6 +43,8 @@ export interface JoinTable {
   columns?(width: number): TableColumns | undefined;
 }
 
+/** How many times larger a row with objects usually is once it is decoded. */
+const decodedFactor = 4;
 /** The memory that an entry takes besides its key and value. It counts towards a table's size limit. */
 const entryBytes = 16;
 /** Keeping and guarding a row costs about as much as decoding it this often. */
@@ -120,22 +122,22 @@ export class MemoryTable implements JoinTable {
     return this.#rows[entry] ?? this.#decode(entry);
   }
 
-  sharedRows(guard: MatchGuard, memory: Reservation): (entry: number) => unknown {
+  keptRows(copies: boolean, memory: Reservation): (entry: number) => unknown {
     // For each entry, its row or the number of its matches so far.
-    let kept: unknown[] | undefined;
+    let kept: (object | number | undefined)[] | undefined;
+    let bytes = 0;
     return (entry) => {
       const known = kept?.[entry] ?? 0;
-      if (typeof known !== "number" && guard.isSharing) return known;
+      if (typeof known !== "number") return copies ? (copyOfDecoded(known) ?? this.row(entry)) : known;
       const row = this.row(entry);
       if (row === this.#rows![entry]) return row;
       kept ??= new Array(this.#count).fill(undefined);
-      if (!guard.isSharing) guard.watch(row);
-      else if ((known as number) < unsharedMatches) kept[entry] = (known as number) + 1;
-      else if (guard.bufferedBytes < 2 * this.#bytesMax) {
-        notePath("shared-matches");
-        guard.watchBuffered(row);
-        memory.resize(guard.bufferedBytes);
-        kept[entry] = row;
+      if (known < unsharedMatches) kept[entry] = known + 1;
+      else if (bytes < 2 * this.#bytesMax) {
+        bytes += decodedFactor * (this.#starts[entry + 1]! - this.#starts[entry]! + 32);
+        memory.resize(bytes);
+        kept[entry] = copies ? (this.row(entry) as object) : (row as object);
+        if (!copies) notePath("shared-matches");
       }
       return row;
     };

@@ -1,6 +1,7 @@
 import { foldedChain, type StepOf } from "@fanfold/planner";
 import { contextAt, type OperatorKind, ofPairs, type Place, pairsTo } from "../codegen/operator.js";
 import type { JoinSpec } from "../program/program.js";
+import { copiesMatches, copyingDecoded } from "../sharing/copied-matches.js";
 import { sharedAmong } from "../sharing/shared-rows.js";
 import { settled } from "../steps/map.js";
 import { shuffleOfAggregator } from "../steps/reduce.js";
@@ -31,19 +32,15 @@ export const join: OperatorKind<StepOf<"join">> = {
         ),
     };
   },
-  read(step, next, { id, pipeline, task, mayBeModified }) {
+  read(_step, next, { id, pipeline, stage, mayBeModified }) {
     const take = pairsTo(next);
-    if (!mayBeModified) return { take };
-    const [shared, guard] = [sharedAmong("matches", pipeline.steps[id]!.isPlain), task.guardMatches(step)];
-    const pushCopy = (row: unknown): void => {
-      guard.watch(row);
-      next.push(row);
-    };
-    return {
-      take,
-      takeShared: (key, pair) => (guard.isSharing ? take(key, pair) : shared.pass([key, pair], pushCopy)),
-      matches: { guard, isShared: () => true },
-    };
+    if (!copiesMatches(mayBeModified)) return { take };
+    const shared = sharedAmong("matches", pipeline.steps[id]!.isPlain);
+    // The result of a fold comes from the user's functions.
+    const pushCopy = stage.folds?.length
+      ? (row: unknown) => shared.pass(row, next.push)
+      : copyingDecoded(next.push);
+    return { take, takeShared: (key, pair) => pushCopy([key, pair]) };
   },
 };
 

@@ -9,7 +9,7 @@ import type { JoinOnKind } from "@fanfold/job";
 import { compareBytes, decodeValueAt } from "@fanfold/records";
 import type { KeyCheck } from "../checks/key-check.js";
 import type { GroupStream } from "../group/group-stream.js";
-import type { JoinFold, ReduceChain } from "../program/program.js";
+import type { JoinFold } from "../program/program.js";
 import type { RecordView } from "../segment/record-view.js";
 import { RepeatedValues } from "./repeated-values.js";
 
@@ -27,7 +27,6 @@ export interface JoinSide {
 export interface JoinOptions {
   readonly kind: JoinOnKind;
   readonly keys: KeyCheck;
-  readonly matches?: ReduceChain["matches"];
   /** The folder for values that do not fit in memory. */
   readonly workDir: string;
   /** The limit for buffered values, in encoded bytes. */
@@ -136,44 +135,25 @@ export class JoinedGroups {
   /** `first` and `other` are the first values of the two sides, which have been read already. */
   #giveSeveral(key: unknown, first: unknown, other: unknown, take: TakeJoined): Remainder {
     const hasLefts = this.#left.groups.isInGroup;
-    const { guard, isShared } = this.#options.matches ?? {};
-    if (isShared?.(key)) guard!.watchBuffered(key);
     if (hasLefts && this.#right.groups.isInGroup) return this.#giveProduct(key, first, other, take);
     const single = hasLefts ? other : first;
-    if (isShared?.(single)) guard!.watchBuffered(single);
-    const withSingle = (value: unknown): void => {
-      take(key, hasLefts ? [value, single] : [single, value]);
-      guard?.endMatch();
-    };
+    const withSingle = (value: unknown): void => take(key, hasLefts ? [value, single] : [single, value]);
     withSingle(hasLefts ? first : other);
-    return forEachValue(hasLefts ? this.#left : this.#right, withSingle, guard && (() => guard.endKey()));
+    return forEachValue(hasLefts ? this.#left : this.#right, withSingle);
   }
 
   /** Emits the cross product of both sides. */
   #giveProduct(key: unknown, first: unknown, other: unknown, take: TakeJoined): Remainder {
     const { workDir, heldBytesMax: bytesMax } = this.#options;
-    const { guard, isShared } = this.#options.matches ?? {};
     const pathOf = (): string => join(workDir, `join-${this.group}.values`);
     const rights = new RepeatedValues(other, this.#right.groups, { pathOf, bytesMax });
-    const withAll = (left: unknown, isFirst = false): void => {
-      if (isShared?.(left)) guard!.watch(left);
-      for (const right of rights.inMemory) {
-        if (isFirst && isShared?.(right)) guard!.watchBuffered(right);
-        take(key, [left, right]);
-        guard?.endMatch();
-      }
-      for (const right of rights.onDisk()) {
-        take(key, [left, right]);
-        guard?.endMatch();
-      }
-      guard?.endRow();
+    const withAll = (left: unknown): void => {
+      for (const right of rights.inMemory) take(key, [left, right]);
+      for (const right of rights.onDisk()) take(key, [left, right]);
     };
     // After an error, a spill is removed with the attempt's folder.
-    withAll(first, true);
-    return forEachValue(this.#left, withAll, () => {
-      rights.close();
-      guard?.endKey();
-    });
+    withAll(first);
+    return forEachValue(this.#left, withAll, () => rights.close());
   }
 }
 

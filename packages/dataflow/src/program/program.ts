@@ -27,7 +27,6 @@ import type { KeyRange } from "../calls/call-keys.js";
 import type { Observer } from "../checks/observer.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { RecordView } from "../segment/record-view.js";
-import type { GuardedStep, MatchGuard } from "../sharing/match-guard.js";
 import type { LimitedTarget } from "../shuffle/limited-target.js";
 import type { RecordBuffer } from "../shuffle/record-buffer.js";
 import type { Shuffle } from "../shuffle-spec.js";
@@ -91,8 +90,10 @@ export interface RunningTask {
    * undoes its effects if it fails.
    */
   readonly tried?: { row(take: () => void, row: unknown): void } | undefined;
-  /** Returns a new guard for a join, which the attempt checks when it ends. */
-  guardMatches(step: GuardedStep): MatchGuard;
+  /** Set if the task may skip bad records. `emitterTo` holds back the calls of `emit` until their record has succeeded. */
+  readonly trial: { emitterTo(emit: EmitFunction, check: EmitFunction): EmitFunction } | undefined;
+  /** `hash` identifies the records that were skipped so far. */
+  readonly skipped: { readonly hash: number };
   /** Calls `release` when the attempt has ended in any way. */
   atClose(release: () => void): void;
   output(name: string): RowOutput;
@@ -196,10 +197,6 @@ export interface PendingJoined extends PendingRows {
 
 /** The chain of operators that receives the records of a shuffle. */
 export interface ReduceChain extends ChainParts {
-  /** Set if a function may modify the values that the matches of a join share. `isShared` says whether it can reach a value. */
-  readonly matches?:
-    | { readonly guard: MatchGuard; readonly isShared: (value: unknown) => boolean }
-    | undefined;
   /** Takes each key with its aggregate or joined pair, or each pair that `reduce` emits. */
   readonly take?: EmitFunction;
   /**

@@ -38,7 +38,7 @@ const savedPartsMax = 2 ** 16;
  */
 const wideParts = 1024;
 /** The same for all objects of a match, where it covers embeddings. Only joins whose functions modify something pay for it. */
-const matchParts = 16 * 1024 + 1;
+export const matchParts: number = 16 * 1024 + 1;
 
 /**
  * Which objects of a row are copied before a consumer gets it. `outer` leaves out plain objects that are

@@ -1,7 +1,6 @@
 /** Connects the operators of a stage's steps for one attempt, from the last to the first. */
-import { FanfoldError, hashOf, type StepExchange } from "@fanfold/job";
-import { functionsOf, kindOf, nameOf, type StageWork, type Step, usesIdentity } from "@fanfold/planner";
-import { ValueEncoder } from "@fanfold/records";
+import type { StepExchange } from "@fanfold/job";
+import { isPersisted, kindOf, nameOf, type StageWork, type Step } from "@fanfold/planner";
 import { columnOutput } from "../codegen/column-output.js";
 import { unkeyedRows } from "../codegen/keyed-rows.js";
 import {
@@ -22,6 +21,7 @@ import { wholeRows } from "../steps/sort.js";
 import { operatorOf } from "./known-operators.js";
 import { watchingLostFields } from "./lost-fields.js";
 import { parsingLines } from "./parsed-lines.js";
+import { digesting, storingIfPlain } from "./recomputed-rows.js";
 import { selectionOf } from "./selection.js";
 import { StageValues } from "./stage-values.js";
 
@@ -40,16 +40,11 @@ export interface GivenValues {
 interface Consumer {
   readonly operator: Operator;
   readonly mayModify: boolean;
+  /** Set if it modifies at most the fields of the row itself. */
+  readonly sparesParts?: boolean;
   readonly usesIdentity?: boolean;
   readonly isCheck?: boolean;
 }
-
-/**
- * A step's digest covers this many rows at the start of each task, and after them only one in every
- * `hashedInterval` rows. That interval must be a power of two.
- */
-const hashedFirst = 1024;
-const hashedInterval = 64;
 
 export class StageChain {
   readonly #place: Place;
@@ -73,8 +68,11 @@ export class StageChain {
     for (const id of ids) this.#consumers.set(id, []);
     for (const [index, exchange] of stage.exchanges.entries()) {
       const [step, emit] = [pipeline.steps[exchange.of]!, task.emits[index]!];
-      const isTentative = exchange.isStored && canFallBack && step.type !== "hint" && !step.isPlain;
-      const writer = this.#writerOf(exchange, isTentative ? storingIfPlain(emit) : emit);
+      const isTentative = exchange.isStored && canFallBack && !isPersisted(step) && !step.isPlain;
+      const writer = this.#writerOf(
+        exchange,
+        isTentative ? storingIfPlain(emit, stage.compares?.includes(exchange.of) === true) : emit,
+      );
       if (writer.operator.end !== undefined) this.#ends.push(writer.operator.end);
       this.#consumers.get(exchange.of)!.push(writer);
     }
@@ -88,11 +86,13 @@ export class StageChain {
       if (operator.end !== undefined) this.#ends.unshift(operator.end);
       this.#consumers.get(parent)!.unshift({
         operator,
-        mayModify: at.mayBeModified || !step.isHarmless,
+        mayModify: at.mayBeModified || step.mayModify !== undefined,
+        // The row that a function returns may be a part of the one that it got.
+        sparesParts:
+          step.mayModify !== "parts" &&
+          !(kindOf(step).rows?.fields === "kept" ? at.mayPartsBeModified : at.mayBeModified),
         usesIdentity:
-          at.usesIdentity ||
-          stage.lends?.includes(id) === true ||
-          functionsOf(step).some((f) => usesIdentity(f)),
+          at.usesIdentity || stage.lends?.includes(id) === true || step.effects.comparesRow === "does",
       });
     }
   }
@@ -155,6 +155,8 @@ export class StageChain {
       sides: (side) => Object.fromEntries(Object.entries(side).map(([name, of]) => [name, value(of)])),
       table: () => this.#tables.get(id),
       mayBeModified: this.#mayBeModified(id),
+      mayPartsBeModified:
+        this.#consumers.get(id)?.some((each) => each.mayModify && !each.sparesParts) ?? false,
       usesIdentity: this.#consumers.get(id)?.some((consumer) => consumer.usesIdentity) ?? false,
     };
   }
@@ -171,7 +173,9 @@ export class StageChain {
     const isWhole = stage.shows !== undefined && stage.early !== undefined;
     const parsed = isWhole ? undefined : stage.parses?.find(({ step }) => step === id);
     if (parsed !== undefined) return parsingLines(parsed.keeps, next);
-    return compiled(stage.compares?.includes(id) === true ? this.#digesting(id, next) : next);
+    const isCompared =
+      stage.compares?.includes(id) && !stage.exchanges.some(({ of, isStored }) => isStored && of === id);
+    return compiled(isCompared ? digesting(next, { id, step: this.#labelOf(id) }, this.#task) : next);
   }
 
   #writerOf(exchange: StepExchange, emit: EmitFunction): Consumer {
@@ -181,7 +185,7 @@ export class StageChain {
     if (kindOf(steps[of]!).rows === undefined) return { operator: withoutKey(emit), mayModify: false };
     const step = by === undefined ? undefined : steps[by]!;
     const operator = (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
-    return { operator, mayModify: step !== undefined && !step.isHarmless, isCheck: step?.type === "check" };
+    return { operator, mayModify: step?.mayModify !== undefined, isCheck: step?.type === "check" };
   }
 
   #outputOf(name: string): Operator {
@@ -197,32 +201,6 @@ export class StageChain {
     };
   }
 
-  /** Reports the number of a step's rows and a sum of their hashes, to be compared with those of other stages. */
-  #digesting(id: number, next: Operator): Operator {
-    const { observer } = this.#task;
-    let [rows, hashes] = [0, 0];
-    observer.atEnd(() => {
-      const step = this.#labelOf(id);
-      observer.add({ type: "rows", step, id }, rows);
-      observer.add({ type: "hashes", step, id }, hashes >>> 0);
-    });
-    const isHashed = (): boolean => rows++ < hashedFirst || (rows & (hashedInterval - 1)) === 0;
-    const hash = (row: unknown): void => {
-      hashes = (hashes + hashOf(row, 0)) | 0;
-    };
-    const { push } = compiled(next);
-    return {
-      push(row) {
-        if (isHashed()) hash(row);
-        push(row);
-      },
-      generate(row, code) {
-        code.line(`if (${code.bind(isHashed)}()) ${code.bind(hash)}(${row.code});`);
-        code.pass(next, row);
-      },
-    };
-  }
-
   /** Returns a step's name for a message. An unnamed step is described by the step that its rows come from. */
   #labelOf(id: number): string {
     const { pipeline, stage } = this.#place;
@@ -230,26 +208,6 @@ export class StageChain {
     const origin = `"${head.type === "input" ? pipeline.sources[head.source]!.name : (nameOf(head) ?? "stored rows")}"`;
     return this.#work.parents.has(id) ? `${step.type}() after ${origin}, or a step before it,` : origin;
   }
-}
-
-/**
- * Wraps `emit` for rows that are stored for later stages. If a row cannot be encoded, it makes the job switch
- * to a plan that recomputes the rows instead.
- */
-function storingIfPlain(emit: EmitFunction): EmitFunction {
-  const encoder = new ValueEncoder();
-  return (key, row) => {
-    try {
-      encoder.encode(row);
-    } catch (thrown) {
-      const { code, details } = FanfoldError.from(thrown, "VALUE_UNSUPPORTED");
-      if (code !== "VALUE_UNSUPPORTED") throw thrown;
-      const message = `A function may give other results when it runs again, but its rows cannot be stored because they hold ${details["what"]}. Each stage that needs them computes them again.`;
-      // Setting `function` keeps the error from being wrapped as a failure of the user's code.
-      throw new FanfoldError(code, message, { details: { fallsBack: true, function: "setup" } });
-    }
-    emit(key, row);
-  };
 }
 
 /** A check is done with a row before any other consumer gets it, so those need no copy on its account. */

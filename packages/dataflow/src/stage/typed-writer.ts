@@ -23,7 +23,7 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
   const spelled = planned.flatMap(({ name, type, elements, nested }): DateColumn[] => {
     const own = dates?.columns.find((column) => column.name === name);
     if (elements !== undefined || own?.type !== undefined || own?.nested !== undefined) return [];
-    if (nested !== undefined) return writer.kind === "jsonLines" ? [{ name, nested }] : [];
+    if (nested !== undefined) return writer.kind === "jsonLines" ? [{ name, nested, isPlanned: true }] : [];
     if (isExactType(type))
       return [
         { ...(dates?.dateFormat && { dateFormat: dates.dateFormat }), ...own, name, type, isPlanned: true },

@@ -15,8 +15,6 @@ import type { SkipSummary } from "./skips.js";
 export interface AttemptOptions<P extends Program = Program> extends AttemptSettings {
   readonly program: P;
   readonly loopInputs?: LoopInputs | undefined;
-  /** Returns the same program with unused functions and side values, for an attempt that starts again. */
-  readonly newProgram?: (() => Program) | undefined;
 }
 
 /** How a task divides its shuffle output into partitions. */

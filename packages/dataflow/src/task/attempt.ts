@@ -4,18 +4,14 @@
  * in their feed, which delivers the input to the program's code.
  */
 
-import { existsSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
 import {
   collectWarnings,
   type FanfoldError,
-  isSwitchedOff,
   type JobWarning,
   type MapContext,
   readerFacts,
   type Split,
   type WriterSpec,
-  warnJob,
   withoutQuery,
 } from "@fanfold/job";
 import type { MemoryBudget, RecordPosition } from "@fanfold/records";
@@ -28,7 +24,6 @@ import { isThenable, Pace } from "../pace.js";
 import { createEmitter, type EmitFunction, type Emitter } from "../program/emitter.js";
 import type { RowOutput, RunningTask } from "../program/program.js";
 import type { TaskPath } from "../program/task-path.js";
-import { type GuardedStep, MatchGuard, type Sharing } from "../sharing/match-guard.js";
 import { nameAttempt, thrownByUser, type UserPlace } from "../user-error.js";
 import type {
   AttemptMetrics,
@@ -82,42 +77,17 @@ export async function runAttempt<O extends Options>(
   ports: AttemptPorts,
   feedOf: (attempt: Attempt, options: O) => Feed,
 ): Promise<ReduceAttemptResult> {
-  // Readers give a warning only once, so those of a first run are kept.
-  let warnings: readonly JobWarning[] = [];
-  const run = async (told: O, late: LateCalls): Promise<ReduceAttemptResult> => {
-    const files = (): string[] => (existsSync(told.workDir) ? readdirSync(told.workDir) : []);
-    const given = new Set(files());
+  return await untilNothingIsLate(options, async (told, late) => {
     const attempt = new Attempt(told, ports, late);
     try {
-      return await attempt.run(() => {
-        for (const { text, topic } of warnings) warnJob(text, topic);
-        return feedOf(attempt, told);
-      });
+      return await attempt.run(() => feedOf(attempt, told));
     } catch (thrown) {
-      warnings = attempt.abort();
-      // Any error may be the result of a modified object.
-      const modification = attempt.modification();
-      if (modification === undefined || told.isGuest) throw nameAttempt(modification ?? thrown, options);
+      attempt.abort();
+      throw nameAttempt(thrown, options);
     } finally {
       attempt.close();
     }
-    for (const name of files()) if (!given.has(name)) rmSync(join(told.workDir, name), { recursive: true });
-    told.log.info(
-      "A function has modified an object that the matches of a join share, so the task starts again with copies.",
-    );
-    return await run(
-      { ...told, program: { ...told.newProgram!(), outputs: told.program.outputs }, newProgram: undefined },
-      late,
-    );
-  };
-  return await untilNothingIsLate(options, run);
-}
-
-function sharingOf({ program, newProgram, isGuest }: Options, { sinks }: AttemptPorts): Sharing {
-  if (isSwitchedOff("shared-matches")) return "copies";
-  if (isGuest) return "fails";
-  const hasEffects = program.kind === "reduce" && (program.makesCalls || program.merge !== undefined);
-  return newProgram !== undefined && sinks.canUndo && !hasEffects ? "restarts" : "copies";
+  });
 }
 
 const discarded = { named: () => ({ write: () => undefined }) };
@@ -151,8 +121,6 @@ export class Attempt implements RunningTask {
   readonly workDir: string;
   readonly merges: AttemptPorts["merges"];
   readonly #releases: (() => void)[] = [];
-  readonly #matchGuards: MatchGuard[] = [];
-  readonly #sharing: Sharing;
   readonly #options: Options;
   readonly #counters: Counters = new Counters();
   readonly #emitters: Emitter[];
@@ -164,7 +132,6 @@ export class Attempt implements RunningTask {
     const { program, sampleRecordsMax, skipBadRecords: max = 0, stage, taskIndex: task } = options;
     const guard = new Guard(late);
     this.#options = options;
-    this.#sharing = sharingOf(options, ports);
     this.guard = guard;
     this.workDir = options.workDir;
     this.merges = ports.merges;
@@ -222,22 +189,6 @@ export class Attempt implements RunningTask {
     return this.outputs.sizeOfFile(writer, rows, this.workDir);
   }
 
-  guardMatches(step: GuardedStep): MatchGuard {
-    this.#matchGuards.push(new MatchGuard(step, this.#sharing));
-    return this.#matchGuards.at(-1)!;
-  }
-
-  /** Returns the error for a shared object that a function has modified. */
-  modification(): FanfoldError | undefined {
-    for (const guard of this.#matchGuards)
-      try {
-        guard.checkAll();
-      } catch {
-        return guard.failure;
-      }
-    return undefined;
-  }
-
   atClose(release: () => void): void {
     this.#releases.push(release);
   }
@@ -278,7 +229,6 @@ export class Attempt implements RunningTask {
     await this.#callHook("teardown");
     this.returned.end();
     this.#call(() => this.exchanges?.flush());
-    for (const guard of this.#matchGuards) guard.checkAll();
     this.#end("returned");
     const segment = await this.exchanges?.finish(this.pace);
     const outputs = await this.outputs.close(this.pace);
@@ -314,15 +264,13 @@ export class Attempt implements RunningTask {
     };
   }
 
-  abort(): readonly JobWarning[] {
+  abort(): void {
     this.#end("failed");
     this.exchanges?.abort();
     this.outputs.abort();
     // Take the pending warnings, so that they do not reach the next job of this process. Log them, in case
     // they explain the failure.
-    const warnings = this.#takeWarnings();
-    for (const { text } of warnings) this.#options.log.warn(text);
-    return warnings;
+    for (const { text } of this.#takeWarnings()) this.#options.log.warn(text);
   }
 
   close(): void {

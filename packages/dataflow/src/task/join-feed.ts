@@ -33,7 +33,6 @@ export class JoinFeed extends PartitionFeed {
       keys,
       workDir,
       heldBytesMax,
-      matches: this.chain.matches,
     });
     this.use(joined);
     const taker = (take: TakeJoined): TakeJoined => {

@@ -149,10 +149,10 @@ export class PlanRun {
   }
 
   #judge(stage: ObservedStage): void {
-    const others = (): ObservedStage[] => (this.#hasSkips ? [] : this.#observed);
-    const error = errorOfStage(stage, others);
+    const others = (): ObservedStage[] => this.#observed;
+    const error = errorOfStage(stage, others, this.#hasSkips);
     if (error !== undefined) throw FanfoldError.fromReport(error);
-    for (const text of warningsOfStage(stage, others)) this.#warn(text, text);
+    for (const text of warningsOfStage(stage, others, this.#hasSkips)) this.#warn(text, text);
     this.#observed.push(stage);
   }
 

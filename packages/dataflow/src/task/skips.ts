@@ -3,7 +3,14 @@
  * winning attempt count.
  */
 import { createHash } from "node:crypto";
-import { FanfoldError, type SkipDigest, userStack, withoutQuery, withSkipDigests } from "@fanfold/job";
+import {
+  FanfoldError,
+  hashOf,
+  type SkipDigest,
+  userStack,
+  withoutQuery,
+  withSkipDigests,
+} from "@fanfold/job";
 import type { LineNumbers } from "@fanfold/records";
 import { skipMessageMax, skipsNamedMax } from "@fanfold/records";
 import type { AttemptOutputs } from "./attempt-outputs.js";
@@ -41,6 +48,8 @@ export type SkipPlace =
   | { readonly partition: number; readonly key: unknown; readonly isShortened?: true };
 
 export class Skips {
+  /** The sum of the hashes of the skipped places. */
+  hash = 0;
   readonly #options: SkipOptions;
   /**
    * The outputs that save skipped records. Absent in a sample task, which saves and counts nothing because
@@ -80,6 +89,7 @@ export class Skips {
   add(place: SkipPlace, error: FanfoldError, stage: string = this.#options.stage): void {
     if (this.#outputs === undefined) return;
     this.#count += 1;
+    this.hash = (this.hash + hashOf(place, 0)) | 0;
     const message = this.#messageOf(place, error).slice(0, skipMessageMax);
     if (this.#first.length < skipsNamedMax) this.#first.push(`${error.code}: ${message}`);
     const { max, task } = this.#options;

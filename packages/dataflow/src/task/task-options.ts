@@ -3,7 +3,6 @@
 import type { PartitionPiece, Split } from "@fanfold/job";
 import type { AttemptSettings } from "../attempt-settings.js";
 import { budgetOf } from "../attempt-settings.js";
-import type { Program } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Compiled, StageOfTask } from "../stage/compile.js";
 import type { Partitioning } from "./attempt-options.js";
@@ -32,8 +31,6 @@ export interface TaskInputs extends Partitioning {
 interface JobState {
   readonly jobId: string;
   readonly loopInputs: LoopInputs;
-  /** Later tasks cannot restart, and so copy the matches of their joins from the beginning. */
-  hasRestarted: boolean;
 }
 
 const states = new WeakMap<Compiled, JobState>();
@@ -44,7 +41,6 @@ function stateOf(compiled: Compiled, settings: AttemptSettings): JobState {
     states.set(compiled, {
       jobId,
       loopInputs: new LoopInputs(budgetOf(settings).bytes),
-      hasRestarted: false,
     });
   return states.get(compiled)!;
 }
@@ -60,10 +56,6 @@ export function taskOptionsOf(
   const valueBytesMax = budgetOf(settings).limitOf("sideValue");
   const given = { values, valueBytesMax, canFallBack, task: settings.taskIndex, tasks };
   const [program, job] = [compiled.programOf(stage, given), stateOf(compiled, settings)];
-  const newProgram = (): Program => {
-    job.hasRestarted = true;
-    return compiled.programOf(stage, given);
-  };
   const sampled = sampleRecordsMax === undefined ? {} : { sampleRecordsMax };
   const options = {
     ...settings,
@@ -71,7 +63,6 @@ export function taskOptionsOf(
     partitions,
     boundaries,
     compression,
-    ...(!job.hasRestarted && { newProgram }),
     loopInputs: job.loopInputs,
   };
   if (program.kind === "map") return { ...options, program, split };

@@ -14,6 +14,7 @@ import {
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
 import { tableOf } from "@fanfold/tables";
+import { planWithFallback } from "./fallback-plan.js";
 import { fileList, type GivenFiles, type GivenInputs, refuseFiles } from "./given-inputs.js";
 import { onlyRecords, type RecordInputs } from "./given-records.js";
 
@@ -31,13 +32,24 @@ interface PipelineGiven {
   readonly skipsRecords: boolean;
   readonly isIncremental: boolean;
   readonly isRepeated?: boolean | undefined;
+  readonly cannotFallBack?: boolean | undefined;
 }
 
 /** @throws `JOB_INVALID` for an invalid plan, `PLAN_DIFFERS` for one that is not deterministic, `USAGE` */
 export async function pipelinePart(
   pipeline: AnyPipeline,
   code: Compiled,
-  { inputs = [], records, params, bundle, earlier, skipsRecords, isIncremental, isRepeated }: PipelineGiven,
+  {
+    inputs = [],
+    records,
+    params,
+    bundle,
+    earlier,
+    skipsRecords,
+    isIncremental,
+    isRepeated,
+    cannotFallBack,
+  }: PipelineGiven,
 ): Promise<Pick<JobSpec, "name" | "plan" | "inputs" | "reader" | "sources">> {
   const sources = sourcesOf(pipeline, inputs, records);
   const sourceBytes = earlier === undefined ? await sourceBytesOf(code, sources) : earlier.sourceBytes;
@@ -47,14 +59,13 @@ export async function pipelinePart(
     isRepeated,
     skipsRecords,
     earlier: earlier?.stages,
-    mayStoreForSort: earlier && storingLike(earlier),
     bundle: new TextDecoder().decode(bundle),
   };
-  const hasFallenBack = earlier === undefined ? skipsRecords && hasJoin(code) : earlier.hasFallenBack;
-  const recomputesAll = earlier !== undefined && !storesTentatively(earlier, code);
-  const plan: Plan = hasFallenBack
-    ? { ...code.plan({ ...hints, shufflesAll: true, recomputesAll }), hasFallenBack: true }
-    : withFallback(code, hints);
+  const plan = planWithFallback(code, hints, {
+    earlier,
+    shufflesAll: skipsRecords && hasJoin(code),
+    cannotFallBack,
+  });
   compile(pipeline, params, earlier && plan.digest).check(plan.digest);
   const listed = skipsRecords ? sources : sources.map((source, index) => withConditions(source, index, plan));
   return { name: pipeline.name, plan, ...sources[0]!, sources: listed };
@@ -91,43 +102,6 @@ export async function sourceBytesOf(
   const sizes: (number | null)[] = [];
   for (const source of sources) sizes.push((await tableOf(source).statistics()).bytes ?? null);
   return sizes;
-}
-
-/** A resumed job must keep its stages, and releases up to 0.5.0 stored no rows for a sort's sample. */
-function storingLike({ stages }: Plan): (step: number) => boolean {
-  const samples = stages.flatMap(({ kind, steps }) => (kind === "sample" && steps ? [steps] : []));
-  const computed = samples.filter(
-    ({ head, isStored, exchanges }) => !isStored || exchanges.some(({ of }) => of !== head),
-  );
-  // Changed code may have other step numbers, so they are used only if the sorts differ.
-  if (samples.length > 0 && computed.length === samples.length) return () => false;
-  return (step) => !computed.some(({ exchanges }) => exchanges.some(({ of }) => of === step));
-}
-
-/** Whether the planner has chosen to store rows without a `persist()`. That fails at run time if the rows are not plain data. */
-function storesTentatively({ stages }: Plan, code: Compiled): boolean {
-  const exchanges = stages.flatMap(({ steps }) => steps!.exchanges);
-  return exchanges.some(({ of, isStored }) => isStored && code.pipeline!.steps[of]?.type !== "hint");
-}
-
-/**
- * Plans a pipeline, with fallback stages because coordinators cannot plan. The fallback has no broadcast
- * joins or, if there are none anyway, no automatically stored rows.
- */
-function withFallback(code: Compiled, hints: NonNullable<Parameters<Compiled["plan"]>[0]>): Plan {
-  const plan = code.plan(hints);
-  const broadcasts = plan.stages.some(({ steps }) => steps?.broadcasts?.length);
-  if (!broadcasts && !storesTentatively(plan, code)) return plan;
-  try {
-    return {
-      ...plan,
-      fallback: code.plan({ ...hints, shufflesAll: true, recomputesAll: !broadcasts }).stages,
-    };
-  } catch (error) {
-    // The fallback has too many stages. Without it, tasks keep an oversized broadcast side on disk.
-    if (error instanceof FanfoldError && error.code === "JOB_INVALID") return plan;
-    throw error;
-  }
 }
 
 function sourcesOf(pipeline: AnyPipeline, given: GivenInputs, records: RecordInputs): readonly JobSource[] {

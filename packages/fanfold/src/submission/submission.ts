@@ -32,7 +32,7 @@ import {
   warningsMax,
   warningsOfPart,
 } from "@fanfold/job";
-import { functionsOf, helperWritesOf, type PipelineSteps, scriptWarnings } from "@fanfold/planner";
+import { type PipelineSteps, scriptWarnings } from "@fanfold/planner";
 import { encodeValue, memoryBytesDefault } from "@fanfold/records";
 import { cacheDirOf } from "@fanfold/reuse";
 import type { JobSpec } from "@fanfold/scheduler";
@@ -43,6 +43,7 @@ import { checkBatchWrites } from "./batch-writes.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
 import { bundleOptions } from "./bundle-job.js";
 import { withCombinedInputs } from "./combined-inputs.js";
+import { jobEffectWarnings, pipelineEffectWarnings } from "./effect-warnings.js";
 import { fileList, type GivenInputs, refuseFiles } from "./given-inputs.js";
 import { type GivenRecords, onlyRecords, type RecordInputs, recordInputsOf } from "./given-records.js";
 import { withMappedStacks } from "./mapped-stacks.js";
@@ -120,6 +121,8 @@ interface Place {
   readonly accepted?: string | undefined;
   /** The plan serves all runs of a schedule. */
   readonly isRepeated?: boolean;
+  /** Set for a runner that cannot switch to `Plan.fallback`. */
+  readonly cannotFallBack?: boolean;
   /** Records in place of input files. They are written to `dir`. */
   readonly records?: GivenRecords | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -171,7 +174,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
     const spec = {
       ...common,
       ...jobPart(job, options, records),
-      ...toldPart(bundle, [...warningsOf(job), ...sampleWarnings(job)]),
+      ...toldPart(bundle, [...warningsOf(job), ...jobEffectWarnings(job)]),
     };
     return { bundle, job, spec: withCombinedInputs(withInputMarks(spec), code) };
   }
@@ -189,6 +192,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       bundle: bundle.code,
       earlier: place.earlier,
       isRepeated: place.isRepeated,
+      cannotFallBack: place.cannotFallBack,
       skipsRecords: (common.options.skipBadRecords ?? 0) > 0,
       isIncremental: options.incremental === true,
     }),
@@ -199,7 +203,10 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
     ...common,
     ...spec,
     ...sinks,
-    ...toldPart(bundle, [...steps.warnings, ...stateWarnings(bundle, steps)]),
+    ...toldPart(bundle, [
+      ...steps.warnings,
+      ...pipelineEffectWarnings(steps, resolved, chainBindingOf(bundle.code) !== undefined),
+    ]),
   };
   checkBatchWrites(steps, whole);
   return { bundle, pipeline, steps, spec: withCombinedInputs(withInputMarks(whole), code) };
@@ -221,28 +228,6 @@ export function withInputMarks(spec: JobSpec): JobSpec {
     ...(spec.sources && { sources: spec.sources.map((source) => ({ ...source, reader: marked(source) })) }),
     ...(listed.length > 0 && { options: { ...spec.options, listedFiles } }),
   };
-}
-
-/** The functions of a chain may have been written for a script, in which one process sees all rows. */
-function stateWarnings({ code }: Bundle, { steps, helpers }: PipelineSteps): readonly string[] {
-  if (chainBindingOf(code) === undefined) return [];
-  return [
-    ...new Map(steps.flatMap((step) => (step.isPure ? [] : functionsOf(step)).map((f) => [String(f), f]))),
-  ]
-    .filter(([, f]) => helpers.hasState(f))
-    .map(
-      ([text]) =>
-        `This function seems to change a variable outside itself: ${text.replace(/\s+/g, " ").slice(0, 80)}. In a job, each process has its own copy of that variable, and sees only some rows. Use distinctOn() in place of a set, and total(), window() or context.counters in place of a counter.`,
-    );
-}
-
-/** A pipeline stores the rows of such a function, but a job cannot. Its hooks may reset the state. */
-function sampleWarnings(job: AnyJob): readonly string[] {
-  const isSampled = compilePlan(job).stages.some(({ kind }) => kind === "sample");
-  if (!isSampled || job.setup || job.teardown || !helperWritesOf(job).hasState(job.map)) return [];
-  return [
-    "map seems to change a variable outside itself, and runs more than once for the records that are sampled for the sort. If that changes what it emits, reset the variable in setup.",
-  ];
 }
 
 /** Returns the options of a spec that say how its outputs are written. @throws `USAGE`, `JOB_INVALID` */

@@ -41,9 +41,13 @@ export class DateWriter {
 
   /** Returns what JSON stores for a field: its text as in `textOf`, its declared parts, or else the value itself. */
   jsonOf(value: unknown, name: string): unknown {
-    const nested = this.#columns.get(name)?.nested;
+    const { nested, isPlanned } = this.#columns.get(name) ?? {};
     if (nested === undefined) return this.textOf(value, name) ?? value;
-    return nestedValue(value, { name, type: "any", isOptional: true, nested }, this.#parts);
+    return nestedValue(
+      value,
+      { name, type: "any", isOptional: true, nested },
+      isPlanned ? this.#plannedParts : this.#parts,
+    );
   }
 
   readonly #parts: PartRules = {
@@ -54,6 +58,9 @@ export class DateWriter {
     error: ({ name }, problem) =>
       new FanfoldError("VALUE_UNSUPPORTED", `${this.#format}(): the field "${name}" ${problem}`),
   };
+
+  /** Only a declaration may leave fields out. */
+  readonly #plannedParts: PartRules = { ...this.#parts, keepsOthers: true };
 
   #textOf(value: unknown, name: string, { type, dateFormat }: Omit<DateColumn, "name">): string | undefined {
     if (type !== undefined && isExactType(type) && value !== undefined && value !== null) {

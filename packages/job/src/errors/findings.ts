@@ -40,8 +40,11 @@ export type Observation = { readonly step: string } & (
       readonly others?: readonly string[];
       readonly isError: boolean;
     }
-  /** The count and the summed hashes of rows that another stage computes too. */
-  | { readonly type: "rows" | "hashes"; readonly id: number }
+  /**
+   * For rows that another stage computes too: their count, the sum of their hashes, and that of the skipped records.
+   * Tasks of 0.6.0 and earlier reported `hashes`, which cover a sample of the rows.
+   */
+  | { readonly type: "rows" | "digest" | "skips" | "hashes"; readonly id: number }
 );
 
 /** How often each observation was made, keyed by the observation's JSON text. */
@@ -51,7 +54,7 @@ export type Observed = Readonly<Record<string, number>>;
 export interface ObservedStage {
   readonly observed: Iterable<readonly [string, number]>;
   /**
-   * For each partition, the number of tasks that it was split among. Hashes cover a sample of each task's
+   * For each partition, the number of tasks that it was split among. `hashes` cover a sample of each task's
    * rows, so they are comparable only between stages that were split in the same way.
    */
   readonly pieces?: readonly number[] | undefined;
@@ -69,9 +72,11 @@ function countedOf<T extends Observation["type"]>({ observed }: ObservedStage, t
 export function warningsOfStage(
   stage: ObservedStage,
   others: () => readonly ObservedStage[],
+  hasSkips: boolean,
 ): readonly string[] {
   // The rows may differ only in a field that one of the stages ignores, so the result can be right.
-  const differing = differingStep(stage, others, "hashes");
+  const differing =
+    differingStep(stage, others, "digest") ?? (hasSkips ? undefined : differingStep(stage, others, "hashes"));
   const changed = differing === undefined ? [] : [notDeterministic(differing)];
   const nulls = countedOf(stage, "nullMatches").map(
     ({ step }) =>
@@ -83,19 +88,16 @@ export function warningsOfStage(
   );
 }
 
-/**
- * Returns the error that a finished stage reveals, alone or in comparison with other finished stages. If the
- * job has skipped records, `others` must be empty, because a stage stops computing a record's rows at the
- * first one that fails.
- */
+/** Returns the error that a finished stage reveals, alone or in comparison with other finished stages. */
 export function errorOfStage(
   stage: ObservedStage,
   others: () => readonly ObservedStage[],
+  hasSkips: boolean,
 ): ErrorReport | undefined {
   const lacking = lackingFields(stage).find(({ isError }) => isError);
   if (lacking !== undefined)
     return { code: "USER_CODE_FAILED", message: lackText(lacking), details: { field: lacking.field } };
-  const step = differingStep(stage, others, "rows");
+  const step = hasSkips ? undefined : differingStep(stage, others, "rows");
   if (step === undefined) return undefined;
   return { code: "JOB_FAILED", message: notDeterministic(step), details: { reason: "notDeterministic" } };
 }
@@ -104,18 +106,33 @@ export function errorOfStage(
 function differingStep(
   stage: ObservedStage,
   others: () => readonly ObservedStage[],
-  type: "rows" | "hashes",
+  type: "rows" | "digest" | "hashes",
 ): string | undefined {
   const own = countedOf(stage, type);
   for (const other of own.length === 0 ? [] : others()) {
     if (type === "hashes" && String(stage.pieces) !== String(other.pieces)) continue;
+    // After an upgrade, a stage may have tasks of both kinds.
+    const rival = type === "digest" ? "hashes" : "digest";
+    if (type !== "rows" && [stage, other].some((each) => countedOf(each, rival).length > 0)) continue;
     const theirs = countedOf(other, type);
-    const differing = own.find(({ id, count }) =>
-      theirs.some((each) => each.id === id && each.count !== count),
+    const differing = own.find(
+      ({ id, count }) =>
+        theirs.some((each) => each.id === id && differ(each.count, count)) &&
+        !differ(skipsOf(stage, id), skipsOf(other, id)),
     );
     if (differing !== undefined) return differing.step;
   }
   return undefined;
+}
+
+/** Each task sums its hashes in 32 bits. */
+function differ(a: number, b: number): boolean {
+  return (a - b) % 2 ** 32 !== 0;
+}
+
+/** Stages that have skipped different records have different rows. */
+function skipsOf(stage: ObservedStage, id: number): number {
+  return countedOf(stage, "skips").find((each) => each.id === id)?.count ?? 0;
 }
 
 function notDeterministic(step: string): string {

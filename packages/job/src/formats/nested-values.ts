@@ -5,6 +5,8 @@ import { type ColumnSpec, nestingOf } from "./schema.js";
 export interface PartRules {
   /** The result for an optional part that is missing. */
   readonly missing: null | undefined;
+  /** Set if the fields that a struct does not list are kept as they are. */
+  readonly keepsOthers?: true;
   /** Converts a scalar that is present. `keys` lead to it from the whole value, and are valid only during the call. */
   scalar(value: unknown, part: ColumnSpec, keys: readonly string[]): unknown;
   /** Converts a `"json"` part, for which null is a value. */
@@ -70,9 +72,11 @@ export function nestedValue(
     );
     return rules.map?.(entries, part) ?? Object.fromEntries(entries);
   }
-  return Object.fromEntries(
+  const fields = Object.fromEntries(
     nested.fields.map(([key, field]) => [key, inner(key, ownField(value!, key), field)]),
   );
+  const hasOthers = rules.keepsOthers && Object.keys(value!).some((key) => !Object.hasOwn(fields, key));
+  return hasOthers ? { ...value, ...fields } : fields;
 }
 
 /** JSON has no such numbers, so they are written as text. */

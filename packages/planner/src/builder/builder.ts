@@ -8,7 +8,7 @@ import {
   jsonLines,
   mergeOutputOf,
 } from "@fanfold/job";
-import { helperWritesOf } from "../helper-writes.js";
+import { codeOf } from "../effects/job-code.js";
 import type { PipelineSteps, StepOutput } from "../pipeline-steps.js";
 import { StepMistake, shown } from "../schema.js";
 import { needsOf } from "../steps/known-steps.js";
@@ -33,7 +33,8 @@ export function stepsOfPipeline(
   options: BuildOptions = {},
 ): PipelineSteps {
   const sources = Object.entries(pipeline.inputs).map(([name, { reader }]) => ({ name, reader }));
-  const list = new StepList({ name: pipeline.name, sources }, options);
+  const code = codeOf(pipeline);
+  const list = new StepList({ name: pipeline.name, sources, code }, options);
   const inputs = Object.fromEntries(
     sources.map(({ name }, source) => [
       name,
@@ -56,7 +57,6 @@ export function stepsOfPipeline(
     ...list.warnings,
   ];
   const { steps, rounds, verdicts } = list;
-  const helpers = helperWritesOf(pipeline);
   const built = {
     name: pipeline.name,
     sources,
@@ -66,7 +66,7 @@ export function stepsOfPipeline(
     verdicts,
     warnings,
     origin,
-    helpers,
+    code,
     runsOnce: options.runsOnce === true,
   };
   if (options.isAccepted !== true) warnings.push(...unusedStepWarnings(built, [...list.written.values()]));

@@ -12,6 +12,7 @@ import { shown } from "../schema.js";
 import type { FieldMatch, FieldUse, Operands, TypedPlace } from "../step-kind.js";
 import { kindOf } from "../steps/known-steps.js";
 import { decimalsIn, textDecimalsOf } from "../text-decimals.js";
+import { lostDays } from "./lost-days.js";
 import type { StepList } from "./step-list.js";
 
 /**
@@ -23,8 +24,9 @@ import type { StepList } from "./step-list.js";
  * @throws `JOB_INVALID` if a step sorts by or computes with a decimal, or a join or union mixes units
  */
 export function withExactFields(pipeline: PipelineSteps, list: StepList): PipelineSteps {
+  const days = lostDays(pipeline);
   if (!pipeline.sources.some(({ reader }) => "fields" in reader && hasExactType(reader.fields)))
-    return pipeline;
+    return days.length === 0 ? pipeline : { ...pipeline, lostFields: days };
   const [written, certain, kept, named] = (["written", "certain", "kept", "named"] as const).map(
     (certainty) => placeOf(pipeline, certainty),
   ) as [TypedPlace, TypedPlace, TypedPlace, TypedPlace];
@@ -63,7 +65,12 @@ export function withExactFields(pipeline: PipelineSteps, list: StepList): Pipeli
   });
   const lost = pipeline.outputs.flatMap((output) => lostInOutput(output, { written, kept, named }));
   for (const { isThere, warning } of lost) if (isThere) warnings.add(warning);
-  return { ...pipeline, steps, warnings: [...warnings], lostFields: lost.filter(({ isThere }) => !isThere) };
+  return {
+    ...pipeline,
+    steps,
+    warnings: [...warnings],
+    lostFields: [...days, ...lost.filter(({ isThere }) => !isThere)],
+  };
 }
 
 function placeOf(pipeline: PipelineSteps, certainty: Certainty): TypedPlace {

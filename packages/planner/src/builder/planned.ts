@@ -10,7 +10,6 @@ import {
   type Value,
   warningsOfPart,
 } from "@fanfold/job";
-import { isRandom } from "../function-source.js";
 import { checkFields, type Schema, StepMistake, shown } from "../schema.js";
 import type { RowFunction, SideSteps } from "../step-kind.js";
 import type { KindOfStep } from "../steps/known-steps.js";
@@ -160,13 +159,12 @@ export class PlannedValue extends Planned implements MethodsOf<Value<unknown>> {
   map(f: unknown, side?: unknown): PlannedValue {
     const given = this.function<RowFunction>(f, "map");
     const run = this.list.options.runsOnce ? calledOnce(given) : given;
-    if (isRandom(run))
+    const id = this.list.add({ type: "mapped", of: this.step, run, side: this.sides(side, "map") });
+    const { draws, drawn } = this.list.steps[id]!.effects;
+    if (draws === "does" && drawn.length === 0)
       this.list.warnings.add(
         "The map() of a value uses random numbers or the time. It runs in every task that needs the value, so tasks can see different values. Pass a seed or the time as a parameter.",
       );
-    return new PlannedValue(
-      this.list,
-      this.list.add({ type: "mapped", of: this.step, run, side: this.sides(side, "map") }),
-    );
+    return new PlannedValue(this.list, id);
   }
 }

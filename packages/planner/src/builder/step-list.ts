@@ -1,11 +1,11 @@
 /** The steps that `plan` has made so far, and their names. */
-import { FanfoldError } from "@fanfold/job";
-import { isHarmless, isPure, isSelfContained } from "../function-effects.js";
+import { FanfoldError, isSwitchedOff } from "@fanfold/job";
+import { cannot, joinedEffects } from "../effects/effects.js";
 import { mayAddFields } from "../function-fields.js";
 import { nameIn, type PipelineSteps, type Step } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
 import type { Round } from "../step-kind.js";
-import { functionsOf, type KindOfStep, kindOf } from "../steps/known-steps.js";
+import { functionsOf, type KindOfStep, kindOf, sidesOf } from "../steps/known-steps.js";
 import { listedFieldsOf } from "./listed-fields.js";
 
 /** The maximum number of steps. It is large because a loop adds a few steps per round. */
@@ -33,11 +33,11 @@ export class StepList {
   readonly options: BuildOptions;
   /** The results of `write()`, with the steps of their rows. */
   readonly written: Map<object, number> = new Map();
-  readonly #pipeline: Pick<PipelineSteps, "name" | "sources">;
+  readonly #pipeline: Pick<PipelineSteps, "name" | "sources" | "code">;
   readonly #names = new Set<string>();
   #isOver = false;
 
-  constructor(pipeline: Pick<PipelineSteps, "name" | "sources">, options: BuildOptions) {
+  constructor(pipeline: Pick<PipelineSteps, "name" | "sources" | "code">, options: BuildOptions) {
     this.#pipeline = pipeline;
     this.options = options;
   }
@@ -74,7 +74,7 @@ export class StepList {
   #effectsOf(
     step: KindOfStep,
     inputs: readonly Step[],
-  ): Pick<Step, "mayHaveMoreFields" | "isPlain" | "isHarmless" | "isPure"> {
+  ): Pick<Step, "mayHaveMoreFields" | "isPlain" | "isHarmless" | "isPure" | "effects" | "mayModify"> {
     const { rows } = kindOf(step);
     const functions = functionsOf(step);
     const getsPlain = inputs.every(({ isPlain }) => isPlain);
@@ -82,13 +82,21 @@ export class StepList {
     // A step without inputs gives the user's objects, unless it reads a built-in format.
     const isUsers =
       inputs.length === 0 && (reader === undefined || reader.kind === "source" || reader.kind === "own");
+    const hasPlainSides = Object.values(sidesOf(step)).every((id) => this.steps[id]!.isPlain);
+    const plain = !getsPlain ? "none" : hasPlainSides ? "all" : "row";
+    const effects = joinedEffects(functions.map((f) => this.#pipeline.code.effectsOf(f, plain)));
+    const isTrusted = functions.length === 0 || !isSwitchedOff("analysis");
+    const sparesParts = isTrusted && cannot(effects, "modifiesParts", "keeps");
+    const isHarmless = sparesParts && cannot(effects, "modifies", "acts");
     return {
+      effects,
+      mayModify: !sparesParts ? "parts" : cannot(effects, "modifies") ? undefined : "row",
       mayHaveMoreFields:
         rows?.fields !== "listed" &&
         (inputs.some((input) => input.mayHaveMoreFields) || functions.some(mayAddFields)),
-      isPlain: !isUsers && (getsPlain || rows?.isDecoded === true) && functions.every(isSelfContained),
-      isHarmless: functions.every((f) => isHarmless(f, getsPlain)),
-      isPure: functions.every((f) => isPure(f, getsPlain)),
+      isPlain: !isUsers && (getsPlain || rows?.isDecoded === true) && cannot(effects, "leaks", "keeps"),
+      isHarmless,
+      isPure: isHarmless && cannot(effects, "hasState", "draws"),
     };
   }
 

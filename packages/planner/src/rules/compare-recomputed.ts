@@ -1,3 +1,4 @@
+import { cannot } from "../effects/effects.js";
 import { Layout } from "../stages/layout.js";
 import type { Rule } from "./rule.js";
 
@@ -16,10 +17,15 @@ export const compareRecomputed: Rule = {
       const needs = layout.needs[id]!;
       const isSource =
         needs.type === "source" && graph.pipeline.sources[needs.source]!.reader.kind === "source";
-      if (isSource || unproven.has(layout.parentOf(id) ?? -1) || !layout.isPureAt(id)) unproven.add(id);
+      if (
+        isSource ||
+        unproven.has(layout.parentOf(id) ?? -1) ||
+        !cannot(layout.effectsAt(id), "draws", "hasState")
+      )
+        unproven.add(id);
     }
     const isFork = (id: number): boolean =>
       layout.stagesOf(id).length > 1 && layout.onlyFollowerOf(id) === undefined;
-    return { compared: new Set([...unproven].filter(isFork)) };
+    return { compared: new Set([...decided.compared, ...[...unproven].filter(isFork)]) };
   },
 };

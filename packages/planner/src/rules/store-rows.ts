@@ -1,5 +1,7 @@
 import { aggregatorFacts, partsWithin } from "@fanfold/job";
-import { isRandom } from "../function-source.js";
+import { cannot, joinedEffects } from "../effects/effects.js";
+import { withoutBundle } from "../effects/job-code.js";
+import { isPersisted } from "../pipeline-steps.js";
 import { Layout } from "../stages/layout.js";
 import type { StepGraph } from "../step-graph.js";
 import { kindOf } from "../steps/known-steps.js";
@@ -12,24 +14,19 @@ const chainStepsMax = 2_500;
 
 /**
  * Stores rows that must be computed only once. These are rows marked by `persist()`, and rows that several
- * stages need and that come from a database, a split or a function that uses random numbers. Other rows are
+ * stages need and that come from a database, a split or a function that is not known to be deterministic. Other rows are
  * computed again by each stage, which needs no disk space and also works for rows that are not plain data.
  */
 export const storeRows: Rule = {
   name: "store-rows",
   apply(graph, decided) {
-    const stored = new Set(
-      graph.needed.filter((id) => {
-        const step = graph.steps[id]!;
-        return step.type === "hint" && step.hint === "persist";
-      }),
-    );
+    const stored = new Set(graph.needed.filter((id) => isPersisted(graph.steps[id])));
+    const compared = new Set<number>();
     // Storing rows moves their readers to a later stage, which can cause more recomputation. Repeat until
     // nothing changes.
     for (let size = -1; size < stored.size; ) {
       size = stored.size;
       const layout = new Layout(graph, { ...decided, stored: new Set(stored) });
-      // The rows of a split do not say which branch has taken them.
       for (const id of [
         ...longChains(graph, layout),
         ...(graph.pipeline.runsOnce ? repeatedCalls : volatile)(graph, layout),
@@ -37,13 +34,20 @@ export const storeRows: Rule = {
         ...sortedGroups(graph, layout),
         ...lateBranches(graph, layout),
       ])
-        for (const each of graph.steps[id]!.type === "split" ? branchesOf(graph, id) : [id]) stored.add(each);
+        for (const each of storableOf(graph, id)) stored.add(each);
+      if (size < stored.size) continue;
+      for (const id of unproven(graph, layout).flatMap((each) => storableOf(graph, each))) {
+        stored.add(id);
+        if (!graph.steps[id]!.isPlain) compared.add(id);
+      }
     }
-    return { stored };
+    return { stored, compared };
   },
 };
 
-function branchesOf({ needed, steps }: StepGraph, split: number): readonly number[] {
+/** The rows of a split do not say which branch has taken them, so its branches are stored instead. */
+function storableOf({ needed, steps }: StepGraph, split: number): readonly number[] {
+  if (steps[split]!.type !== "split") return [split];
   return needed.filter((id) => steps[id]!.type === "branch" && steps[id]!.of === split);
 }
 
@@ -61,16 +65,8 @@ function lateBranches({ needed, steps, recomputesAll }: StepGraph, layout: Layou
  * Returns the inputs of sorts that come from a function that may have state, which the sort's sample would change. These rows
  * are shuffled anyway, so they can be stored.
  */
-function statefulSamples(
-  { pipeline, steps, recomputesAll, mayStoreForSort }: StepGraph,
-  layout: Layout,
-): readonly number[] {
-  const mayHaveState = (id: number): boolean => {
-    const ownsRow = steps[layout.parentOf(id) ?? -1]?.isPlain === true;
-    return (
-      !layout.isPureAt(id) && !layout.functionsAt(id).every((f) => pipeline.helpers.isStateless(f, ownsRow))
-    );
-  };
+function statefulSamples({ recomputesAll, mayStoreForSort }: StepGraph, layout: Layout): readonly number[] {
+  const mayHaveState = (id: number): boolean => !cannot(layout.effectsAt(id), "hasState");
   return layout.drafts.flatMap(({ isSampled, within, exchanges }) =>
     isSampled && !recomputesAll && within.some(mayHaveState)
       ? exchanges.map(({ of }) => of).filter(mayStoreForSort)
@@ -115,9 +111,41 @@ function volatile(graph: StepGraph, layout: Layout): readonly number[] {
       const isRepeated = stages.length > 1 || stages.some(({ isSampled }) => isSampled);
       return reader.kind === "source" && reader.isPlain === true && isRepeated ? [id] : [];
     }
-    if (stages.length < 2 || graph.recomputesAll || !layout.functionsAt(id).some(isRandom)) return [];
-    return [lastShared(id, layout)];
+    if (stages.length < 2 || graph.recomputesAll) return [];
+    const drawsItself = layout.functionsAt(id).some((f) => withoutBundle.effectsOf(f).draws === "does");
+    return drawsItself ? [lastShared(id, layout)] : [];
   });
+}
+
+/** Returns the rows that several stages would get from a function that may give each of them other results. */
+function unproven(graph: StepGraph, layout: Layout): readonly number[] {
+  const { needed, steps, storesUnproven } = graph;
+  return needed.flatMap((id) => {
+    if (storesUnproven === "none" || layout.stagesOf(id).length < 2) return [];
+    if (kindOf(steps[id]!).rows === undefined || cannot(layout.effectsAt(id), "draws", "hasState")) return [];
+    const last = lastShared(id, layout);
+    return steps[last]!.isPlain || (storesUnproven === "all" && !needsIdentity(last, graph, layout))
+      ? [last]
+      : [];
+  });
+}
+
+/** Whether a later function may recognize an object of these rows, as in `row.tier === tiers.gold`. A stored copy would fail that test. */
+function needsIdentity(id: number, { needed, steps }: StepGraph, layout: Layout): boolean {
+  const [makers, inTask] = [[id], new Set([id])];
+  for (const each of makers) makers.push(...[layout.parentOf(each) ?? []].flat());
+  const readers = needed.filter((each) => {
+    if (inTask.has(layout.parentOf(each) ?? -1)) inTask.add(each);
+    return kindOf(steps[each]!)
+      .inputs(steps[each]!)
+      .some((input) => inTask.has(input));
+  });
+  const [before, after] = [makers, readers].map((ids) =>
+    joinedEffects(ids.map((each) => layout.effectsAt(each))),
+  );
+  // Evidence of a draw yields only to evidence of a comparison.
+  if (before!.draws !== "does") return after!.comparesParts !== "cannot";
+  return after!.comparesParts === "does" && (before!.leaks === "does" || before!.keeps === "does");
 }
 
 /** Returns the rows that several stages would get from the same function or source, or whose bad records they would each count. */

@@ -8,6 +8,7 @@
  */
 
 import type { Decisions } from "../decisions.js";
+import { type Effects, joinedEffects } from "../effects/effects.js";
 import type { Step } from "../pipeline-steps.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Needs, Wanted } from "../step-kind.js";
@@ -123,6 +124,10 @@ export class Layout {
   /** Returns the user's functions of a step and of those that it absorbs. */
   functionsAt(id: number): readonly UserFunction[] {
     return this.#stepsAt(id).flatMap(functionsOf);
+  }
+
+  effectsAt(id: number): Effects {
+    return joinedEffects(this.#stepsAt(id).map(({ effects }) => effects));
   }
 
   isPureAt(id: number): boolean {

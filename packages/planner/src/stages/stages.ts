@@ -11,8 +11,7 @@ import type { Decisions } from "../decisions.js";
 import { nameIn, nameOf, type Step } from "../pipeline-steps.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Wanted } from "../step-kind.js";
-import { functionsOf, kindOf, usedBy } from "../steps/known-steps.js";
-import type { UserFunction } from "../user-function.js";
+import { kindOf, usedBy } from "../steps/known-steps.js";
 import { type Draft, Layout, storeOf } from "./layout.js";
 import { resourcesOfStage } from "./stage-resources.js";
 
@@ -143,18 +142,17 @@ class StageList {
    * impossible for plain rows, because they are new objects that no function has stored.
    */
   #mayLookUpRows(id: number, within: readonly number[]): boolean {
-    const { steps, helpers } = this.#graph;
-    const step = steps[id]!;
-    const getsPlain = usedBy(step).every((of) => steps[of]!.isPlain);
-    if (getsPlain || step.isHarmless) return false;
-    const earlier: UserFunction[] = [];
-    for (let at = id; ; ) {
+    const { steps } = this.#graph;
+    const { comparesRow } = steps[id]!.effects;
+    if (comparesRow === "cannot" || usedBy(steps[id]!).every((of) => steps[of]!.isPlain)) return false;
+    if (comparesRow === "does") return true;
+    // Unknown code is assumed to look the row up, unless its branch keeps the row, and so certainly needs a copy.
+    for (let at = id; steps[at]!.effects.keepsRow !== "does"; ) {
       const [of] = usedBy(steps[at]!);
-      if (of === undefined || !within.includes(of) || this.#graph.onlyReaderOf(of) !== at) break;
-      earlier.push(...functionsOf(steps[of]!));
+      if (of === undefined || !within.includes(of) || this.#graph.onlyReaderOf(of) !== at) return true;
       at = of;
     }
-    return functionsOf(step).some((f) => helpers.mayLookUp(f, earlier));
+    return false;
   }
 
   #stepsOf(draft: Draft): StageSteps {

@@ -1,11 +1,11 @@
 import { type Aggregator, aggregatorSignature } from "@fanfold/job";
 import { type TypeEntry, typeOfResult } from "../field-types.js";
-import { functionsOfAggregator } from "../function-effects.js";
 import { fieldsOfAggregators, unionOf } from "../function-fields.js";
 import { pathsOfAggregators } from "../function-paths.js";
 import { schemaOf } from "../schema.js";
 import { groupedSize } from "../size.js";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
+import { functionsOfAggregator } from "../user-function.js";
 import { orderedBy } from "./reduce.js";
 
 /**

@@ -1,9 +1,9 @@
 import { type Aggregator, aggregatorSignature } from "@fanfold/job";
-import { functionsOfAggregator } from "../function-effects.js";
 import { fieldsOfAggregators } from "../function-fields.js";
 import { pathsOfAggregators } from "../function-paths.js";
 import { sameSize } from "../size.js";
 import type { StepKind } from "../step-kind.js";
+import { functionsOfAggregator } from "../user-function.js";
 
 /**
  * Gives a row `{ value }` for each value that a `countDistinct` would take. Those fields are valid keys, and are

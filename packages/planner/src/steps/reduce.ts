@@ -7,7 +7,6 @@ import {
   mergesStates,
   partsWithin,
 } from "@fanfold/job";
-import { functionsOfAggregator } from "../function-effects.js";
 import { fieldsOfAggregators } from "../function-fields.js";
 import { groupedSize } from "../size.js";
 import {
@@ -19,6 +18,7 @@ import {
   type StepPlace,
   type Wanted,
 } from "../step-kind.js";
+import { functionsOfAggregator } from "../user-function.js";
 import type { KeyByStep } from "./key-by.js";
 
 interface Aggregation<T extends string> {

@@ -1,6 +1,6 @@
 import type { AnyJob } from "@fanfold/job";
-import { opaque } from "../function-effects.js";
 import { byKey, type StepKind } from "../step-kind.js";
+import { opaque } from "../user-function.js";
 
 /** A step that runs a job's `map` and `reduce` on the rows. */
 export interface ThroughStep {

@@ -1,10 +1,10 @@
 import { type Aggregator, aggregatorSignature, fieldsTakenBy, type WindowCall } from "@fanfold/job";
 import { type ColumnTypes, counted, type FieldType, type TypeEntry, typeOfResult } from "../field-types.js";
-import { functionsOfAggregator } from "../function-effects.js";
 import { fieldList, StepMistake, schemaOf, shown } from "../schema.js";
 import { sameSize } from "../size.js";
 import type { FieldUse, StepKind } from "../step-kind.js";
 import { type Distance, distanceOf, fieldsOf, inUnitOf, whole } from "../step-options.js";
+import { functionsOfAggregator } from "../user-function.js";
 import { orderedBy } from "./reduce.js";
 import { inGroups, type SortedGroups } from "./sorted-groups.js";
 

@@ -214,7 +214,15 @@ function whole(step: Step): object {
 }
 
 /** Returns a step without the functions that run only after its shuffle, and without the analysis of its functions. */
-function beforeShuffle({ isPure, isPlain, isHarmless, mayHaveMoreFields, ...step }: Step): object {
+function beforeShuffle({
+  effects,
+  mayModify,
+  isPure,
+  isPlain,
+  isHarmless,
+  mayHaveMoreFields,
+  ...step
+}: Step): object {
   if (step.type === "groups") return { ...step, run: undefined, side: undefined };
   if (step.type === "mapAsync") return { ...step, run: undefined, side: undefined, policy: step.policy.key };
   if (step.type === "through")

@@ -300,7 +300,7 @@ export class JobTable {
           const job = this.#jobs.get(failure.attempt.jobId);
           applyFailure(job, failure, command.atMs, events);
           if (job?.takesResults && asksForFallback(failure))
-            fallBack(job, failure.error.message, command.atMs, events);
+            fallBack(job, failure.error, command.atMs, events);
         }
         break;
       case "jobDiscarded":

@@ -131,14 +131,13 @@ export function skipRounds(job: JobRecord, last: StageTable, events: TableEvent[
  * Finishes a stage. Call it when the stage's last task is done, for the first time or after a recomputation.
  */
 export function closeStage(job: JobRecord, stage: StageTable, atMs: number, events: TableEvent[]): void {
-  const comparable = (): StageTable[] =>
-    job.skips.size > 0 ? [] : job.stages.filter((other) => other !== stage && other.isDone);
-  const error = errorOfStage(stage, comparable);
+  const comparable = (): StageTable[] => job.stages.filter((other) => other !== stage && other.isDone);
+  const error = errorOfStage(stage, comparable, job.skips.size > 0);
   if (error !== undefined) {
     job.fail(error, atMs, events);
     return;
   }
-  for (const text of warningsOfStage(stage, comparable)) job.warn(text);
+  for (const text of warningsOfStage(stage, comparable, job.skips.size > 0)) job.warn(text);
   stage.finishedMs = atMs;
   if (stage.stage.output.type === "boundaries") {
     const samples = [...stage.keySamples].sort(([a], [b]) => a - b).map(([, sample]) => sample);

@@ -92,12 +92,14 @@ function withoutBroadcasts(job: JobRecord, change: JobChange): JobChange {
   return { ...change, plan: { ...plan, stages, hasFallenBack: true }, anew: [...change.anew, ...anew] };
 }
 
-/** Switches a running job from broadcast joins to shuffle joins, because a broadcast side is too large. */
-export function fallBack(job: JobRecord, why: string, atMs: number, events: TableEvent[]): void {
+/** Switches a running job to its fallback plan, because a broadcast side is too large or some rows cannot be stored. */
+export function fallBack(job: JobRecord, why: ErrorReport, atMs: number, events: TableEvent[]): void {
   const { bundle, options, plan } = job.spec;
   // Several tasks may report the same oversized side, and the job has then already fallen back.
   if (plan.fallback === undefined) return;
-  job.warn(why);
+  // If the fallback broadcasts too, its tasks warn of a large side themselves.
+  const broadcasts = plan.fallback.some(({ steps }) => steps?.broadcasts?.length);
+  if (why.details?.["isExpected"] !== true && !broadcasts) job.warn(why.message);
   changeRunning(job, withoutBroadcasts(job, { bundle, options, plan, anew: [] }), atMs, events);
 }
 

@@ -1,0 +1,85 @@
+/** Plans a pipeline together with the stages that it falls back to, because coordinators cannot plan. */
+import type { Compiled } from "@fanfold/dataflow";
+import { FanfoldError, type Plan, type Stage } from "@fanfold/job";
+import { isPersisted, type PlanHints } from "@fanfold/planner";
+
+interface Circumstances {
+  /** The plan of a job that is resumed, which should keep its stages. */
+  readonly earlier: Plan | undefined;
+  readonly shufflesAll: boolean;
+  readonly cannotFallBack: boolean | undefined;
+}
+
+export function planWithFallback(
+  code: Compiled,
+  given: PlanHints,
+  { earlier, shufflesAll, cannotFallBack }: Circumstances,
+): Plan {
+  const hasFallenBack =
+    earlier === undefined ? shufflesAll : earlier.hasFallenBack === true && !broadcasts(earlier);
+  const hints: PlanHints = {
+    ...given,
+    mayStoreForSort: earlier && storingLike(earlier),
+    shufflesAll: hasFallenBack,
+    recomputesAll: hasFallenBack && earlier !== undefined && unmarkedStores(earlier, code).length === 0,
+  };
+  const planned = (own: PlanHints): Plan =>
+    hasFallenBack ? { ...code.plan(own), hasFallenBack } : withFallback(code, own);
+  const plan = planned(hints);
+  const fuller = cannotFallBack ? undefined : storingAll(code, plan, hints);
+  if (earlier === undefined) return fuller ?? plan;
+  const stores = (each: Plan): number => unmarkedStores(each, code).length;
+  const candidates = [plan, ...(fuller ? [fuller] : []), planned({ ...hints, storesUnproven: "none" })];
+  return candidates.find((each) => stores(each) === stores(earlier)) ?? fuller ?? plan;
+}
+
+/** Returns a plan that tries to store the rows that `plan` only compares, and falls back to `plan`. */
+function storingAll(code: Compiled, plan: Plan, hints: PlanHints): Plan | undefined {
+  if (!plan.stages.some(({ steps }) => steps?.compares)) return undefined;
+  // A job falls back only once. It can do without that for a large broadcast side, but not for other stored rows.
+  const mayFail = unmarkedStores(plan, code).some((id) => !code.pipeline!.steps[id]!.isPlain);
+  if (mayFail && plan.fallback !== undefined && !broadcasts(plan)) return undefined;
+  const stages = stagesIfFew(code, { ...hints, storesUnproven: "all" });
+  const storesMore = stages && unmarkedStores({ stages }, code).length > unmarkedStores(plan, code).length;
+  return storesMore ? { ...plan, stages, fallback: plan.stages } : undefined;
+}
+
+/** The fallback has no broadcast joins or, if there are none anyway, no stored rows that may fail to be plain data. */
+function withFallback(code: Compiled, hints: PlanHints): Plan {
+  const plan = code.plan(hints);
+  if (!broadcasts(plan) && unmarkedStores(plan, code).length === 0) return plan;
+  // Without a fallback, tasks keep an oversized broadcast side on disk.
+  const fallback = stagesIfFew(code, { ...hints, shufflesAll: true, recomputesAll: !broadcasts(plan) });
+  return fallback === undefined ? plan : { ...plan, fallback };
+}
+
+/** Returns `undefined` if the plan has too many stages. */
+function stagesIfFew(code: Compiled, hints: PlanHints): readonly Stage[] | undefined {
+  try {
+    return code.plan(hints).stages;
+  } catch (error) {
+    if (error instanceof FanfoldError && error.code === "JOB_INVALID") return undefined;
+    throw error;
+  }
+}
+
+function broadcasts({ stages }: Plan): boolean {
+  return stages.some(({ steps }) => steps?.broadcasts?.length);
+}
+
+/** Returns the steps whose rows the planner has chosen to store without a `persist()`. */
+function unmarkedStores({ stages }: Plan, { pipeline }: Compiled): readonly number[] {
+  const exchanges = stages.flatMap(({ steps }) => steps!.exchanges);
+  return exchanges.flatMap(({ of, isStored }) => (isStored && !isPersisted(pipeline!.steps[of]) ? of : []));
+}
+
+/** A resumed job must keep its stages, and releases up to 0.5.0 stored no rows for a sort's sample. */
+function storingLike({ stages }: Plan): (step: number) => boolean {
+  const samples = stages.flatMap(({ kind, steps }) => (kind === "sample" && steps ? [steps] : []));
+  const computed = samples.filter(
+    ({ head, isStored, exchanges }) => !isStored || exchanges.some(({ of }) => of !== head),
+  );
+  // Changed code may have other step numbers, so they are used only if the sorts differ.
+  if (samples.length > 0 && computed.length === samples.length) return () => false;
+  return (step) => !computed.some(({ exchanges }) => exchanges.some(({ of }) => of === step));
+}

@@ -1,0 +1,43 @@
+/** The types that only the plan has assumed never cost a value, and are not lost silently. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { from } from "fanfold";
+import { afterAll, expect, it } from "vitest";
+
+const folder = mkdtempSync(join(tmpdir(), "fanfold-planned-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const options = { force: true, onWarning: () => undefined };
+
+it("warns exactly if a function has turned a day into a time", async () => {
+  type Loan = { due: Date; fee: number };
+  const [input, out] = [join(folder, "loans.csv"), join(folder, "due.csv")];
+  writeFileSync(input, "due,fee\n2025-07-09,3\n");
+  const [loans, hasFee] = [from<Loan>(input), (loan: Loan) => loan.fee > 0];
+  const chains = [
+    [loans.filter(hasFee), false],
+    [loans.filter((loan) => hasFee(loan)), true],
+    [loans.map((loan) => ({ ...loan })), true],
+    [loans.map((loan) => Object.assign(loan, { due: "soon" })), false],
+  ] as const;
+  for (const [chain, isTime] of chains) {
+    const { warnings } = await (chain as typeof loans).save(out, options);
+    expect([readFileSync(out, "utf8").includes("T00:00"), warnings.length]).toEqual([isTime, Number(isTime)]);
+  }
+});
+
+it.each(["jsonl", "parquet", "arrow"])(
+  "drops no nested field that the plan did not expect in %s",
+  async (ending) => {
+    const [input, out] = [join(folder, "books.jsonl"), join(folder, `marked.${ending}`)];
+    writeFileSync(input, '{"shelf":{"row":4}}\n');
+    // biome-ignore lint/suspicious/noShadowRestrictedNames: in a script, the analysis takes this name for the built-in
+    const Boolean = (shelf: object) => Object.assign(shelf, { isFull: true });
+    const saved = from<{ shelf: object }>(input)
+      .filter((book) => Boolean(book.shelf) !== null)
+      .save(out, options);
+    if (ending !== "jsonl") return await expect(saved).rejects.toThrow('has the field "isFull"');
+    await saved;
+    expect(await from(out).toArray()).toEqual([{ shelf: { row: 4, isFull: true } }]);
+  },
+);

@@ -1,0 +1,66 @@
+/** Finds a function in its job's own files, so that the analysis can follow its helpers and constants. */
+import { ownModules } from "../bundle-parts.js";
+import { type AnyNode, moduleOf, sourceCharsMax, treeOf } from "../syntax-tree.js";
+import type { UserFunction } from "../user-function.js";
+import { allAnswers, type Effects, joinedEffects, noEffects, type PlainArguments } from "./effects.js";
+import { Interpreter } from "./interpreter.js";
+import { Scopes } from "./scopes.js";
+
+const unknown: Effects = { ...allAnswers("unknown"), drawn: [] };
+const natives = new Map<unknown, Effects>([
+  ...[Number, String, Boolean, BigInt].map((f) => [f, noEffects] as const),
+  [Math["random"], { ...noEffects, draws: "does", acts: "does" }],
+]);
+
+export class JobCode {
+  readonly #read: () => string;
+  #bundle: { readonly scopes: Scopes; readonly packages: string } | undefined;
+  readonly #found = new WeakMap<object, Partial<Record<PlainArguments, Effects>>>();
+
+  /** @param read returns the job's bundle. It is called only for a function that uses an outer name. */
+  constructor(read: () => string) {
+    this.#read = read;
+  }
+
+  effectsOf(f: UserFunction, plain: PlainArguments = "none"): Effects {
+    const tree = treeOf(f) as AnyNode | undefined;
+    if (tree === undefined) return natives.get(f) ?? unknown;
+    const found = this.#found.get(tree) ?? {};
+    this.#found.set(tree, found);
+    found[plain] ??= this.#analyzed(tree, Function.prototype.toString.call(f), plain);
+    return found[plain];
+  }
+
+  #analyzed(tree: AnyNode, text: string, plain: PlainArguments): Effects {
+    const own = new Scopes(tree);
+    if (own.hasOuterNames) {
+      this.#bundle ??= parsed(this.#read());
+      const { scopes, packages } = this.#bundle;
+      // Only its text identifies a function, so it may be any of those that have this text.
+      const places = packages.includes(text) ? [] : scopes.functionsWith(text);
+      if (places.length > 0)
+        return joinedEffects(places.map((node) => new Interpreter(scopes, plain).effectsOf(node)));
+    }
+    return new Interpreter(own, plain).effectsOf(tree);
+  }
+}
+
+function parsed(bundle: string): { readonly scopes: Scopes; readonly packages: string } {
+  const { own, packages } = ownModules(bundle);
+  const source = own.length <= sourceCharsMax ? own : "";
+  return { scopes: new Scopes(moduleOf(source), source, packages), packages };
+}
+
+/** Analyzes functions by their own source alone, as in a script. */
+export const withoutBundle: JobCode = new JobCode(() => "");
+
+const bundled = new WeakMap<object, JobCode>();
+
+/** Notes the bundle that a definition was loaded from. */
+export function noteBundle(definition: object, read: () => string): void {
+  if (!bundled.has(definition)) bundled.set(definition, new JobCode(read));
+}
+
+export function codeOf(definition: object): JobCode {
+  return bundled.get(definition) ?? withoutBundle;
+}

@@ -1,0 +1,112 @@
+/** Resolves the names in some source to their variables, and finds where each variable gets its values. */
+import { type AnyNode, assignedBy, forEachChild, leavesOf, nameOf } from "../syntax-tree.js";
+import { changedBy } from "./built-ins.js";
+
+export interface Variable {
+  readonly name: string;
+  /** The function that declares it, or else the root. */
+  readonly owner: AnyNode;
+  /** The nodes that declare or assign it. For a parameter, the first is its function. */
+  readonly definitions: AnyNode[];
+  /** Whether a function inside its owner visibly assigns it or modifies its object. */
+  isChanged: boolean;
+  /** For an import, its module and name, such as `crypto.randomUUID`. */
+  imported?: string;
+}
+
+const blocks = /^(BlockStatement|StaticBlock|SwitchStatement|For\w*Statement)$/;
+
+export class Scopes {
+  readonly source: string;
+  readonly hasOuterNames: boolean;
+  readonly #packages: string;
+  readonly #parents = new Map<AnyNode, AnyNode>();
+  readonly #declared = new Map<AnyNode, Map<string, Variable>>();
+  readonly #functions: AnyNode[] = [];
+
+  /** @param packages the source of other modules, whose top-level variables are in scope too */
+  constructor(root: AnyNode, source = "", packages = "") {
+    this.source = source;
+    this.#packages = packages;
+    const nodes = [root];
+    for (const node of nodes)
+      forEachChild(node, (child) => {
+        this.#parents.set(child, node);
+        nodes.push(child);
+      });
+    for (const node of nodes) this.#declareIn(node);
+    for (const node of nodes) {
+      for (const target of assignedBy(node)) this.variableOf(target)?.definitions.push(node);
+      for (let target of changedBy(node)) {
+        while (target.type === "MemberExpression") target = target.object;
+        const variable = this.variableOf(target);
+        if (variable !== undefined && variable.owner !== this.ownerOf(node)) variable.isChanged = true;
+      }
+    }
+    this.hasOuterNames = nodes.some((node) => node.type === "Identifier" && !this.variableOf(node));
+  }
+
+  variableOf(node: AnyNode): Variable | undefined {
+    if (node.type !== "Identifier") return undefined;
+    return this.#declared
+      .get(this.#around(node, (at) => this.#declared.get(at)?.has(node.name)))
+      ?.get(node.name);
+  }
+
+  ownerOf(node: AnyNode): AnyNode {
+    return this.#around(node, (at) => "params" in at);
+  }
+
+  /** Whether a package declares a variable with the name of this built-in. */
+  isShadowed(name: string): boolean {
+    return new RegExp(`^(var|function) ${name}\\b`, "m").test(this.#packages);
+  }
+
+  functionsWith(text: string): readonly AnyNode[] {
+    const hasText = ({ start, end }: AnyNode): boolean =>
+      end - start === text.length && this.source.startsWith(text, start);
+    // The text of a method begins with its name.
+    return this.#functions.filter((node) => {
+      const parent = this.#parents.get(node)!;
+      return hasText(node) || ("key" in parent && hasText(parent));
+    });
+  }
+
+  /** Returns the nearest node around this one that passes the test, or else the root. */
+  #around(node: AnyNode, test: (at: AnyNode) => boolean | undefined): AnyNode {
+    let at = this.#parents.get(node) ?? node;
+    while (!test(at) && this.#parents.has(at)) at = this.#parents.get(at)!;
+    return at;
+  }
+
+  #declareIn(node: AnyNode): void {
+    const block = (): AnyNode => this.#around(node, ({ type }) => blocks.test(type));
+    if ("params" in node) {
+      this.#functions.push(node);
+      for (const param of node.params) this.#declare(param, node, node);
+    }
+    if (node.type === "VariableDeclaration")
+      for (const each of node.declarations)
+        this.#declare(each.id, node.kind === "var" ? this.ownerOf(node) : block(), each);
+    else if (node.type === "CatchClause" && node.param) this.#declare(node.param, node, node);
+    else if (node.type === "ImportDeclaration")
+      for (const each of node.specifiers) {
+        this.#declare(each.local, block(), each);
+        const member = each.type === "ImportSpecifier" ? `.${nameOf(each.imported, false)}` : "";
+        this.variableOf(each.local)!.imported = String(node.source.value).replace(/^node:/, "") + member;
+      }
+    else if ("body" in node && "id" in node && node.id)
+      this.#declare(node.id, node.type.endsWith("Declaration") ? block() : node, node);
+  }
+
+  #declare(pattern: AnyNode, scope: AnyNode, definition: AnyNode): void {
+    const variables = this.#declared.get(scope) ?? new Map<string, Variable>();
+    this.#declared.set(scope, variables);
+    const owner = "params" in scope ? scope : this.ownerOf(scope);
+    for (const leaf of leavesOf(pattern)) {
+      const name = nameOf(leaf, false)!;
+      if (!variables.has(name)) variables.set(name, { name, owner, definitions: [], isChanged: false });
+      variables.get(name)!.definitions.push(definition);
+    }
+  }
+}
