@@ -192,7 +192,6 @@ function hostOf({ dir, setting }: Run, { memoryBytes, blockBytes }: JobSetting, 
 
 function sinksTo(rows: unknown[]): ReturnType<PlanHost["ports"]>["sinks"] {
   return {
-    canUndo: true,
     open(_writer, path) {
       const before = rows.length;
       return {
