@@ -26,6 +26,7 @@ export interface Aim extends Wishes {
   readonly steps: readonly Step[];
   /** The extensions of the formats. Default: any. */
   readonly formats?: readonly string[];
+  readonly rowsMin?: number;
   readonly isNested?: boolean;
   readonly isUndeclared?: boolean;
 }
@@ -39,7 +40,7 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "keep-partitions": { steps: [regroup] },
   "reduce-in-join": { steps: [reduce(true)] },
   "top-n": { steps: [top] },
-  "top-bound": { steps: [top] },
+  "top-bound": { steps: [top], rowsMin: 70 },
   "broadcast-join": { steps: joins, job: { sourceBytes: [1e8, 1e3] } },
   "filter-join": { steps: joins, job: { sourceBytes: [1e11, 1e8] } },
   "split-partitions": { steps: [orderBy, ...joins], job: { pieces: 2 } },
@@ -48,6 +49,7 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "kernel-map": { steps: [countAndSum, inTurn(modify, countAndSum), ...pairJobs], formats: ["jsonl", "csv"] },
   "undecoded-pairs": { steps: [sorting("string")], writer: "textLines" },
   "dictionary-memo": { steps: [countAndSum, groupBy(2, "count"), ...joins], formats: ["parquet"] },
+  "decoded-columns": { steps: [orderBy, ...joins], formats: ["jsonl"], isUndeclared: true },
   "column-output": { steps: [select, modify, ...filters], formats: ["parquet", "csv"], writer: "parquet" },
   "nested-columns": {
     steps: [select, filter(1)],
@@ -57,6 +59,7 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
     writer: "parquet",
   },
   "shared-matches": {
+    rowsMin: 200,
     steps: [joinOn("inner"), inTurn(joinOn("left"), modify)],
     formats: ["jsonl"],
     isNested: true,

@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
 import { resolve } from "node:path";
+import { switches } from "@fanfold/job";
 import { flagsOf, whole } from "../command-line.js";
 import { tuneForShortRuns } from "./short-runs.js";
 import { Sweep } from "./sweep.js";
@@ -23,8 +24,9 @@ const [comparisons, failuresMax] = [
 const seed = whole("--seed", flags.seed);
 /** A shorter sweep may miss a path by chance. */
 const coveringComparisons = 2000;
-const aimsPerTable = 5;
-const tablesPerCombination = 10;
+/** Most pairs of paths meet by themselves in these rounds. */
+const roundsBeforePairs = 12;
+const extensions = ["jsonl", "csv", "parquet", "jsonl", "tsv", "arrow", "json"];
 const tablesPerReport = 25;
 
 const folder = flags.folder && resolve(process.env["INIT_CWD"] ?? "", flags.folder);
@@ -38,6 +40,14 @@ const sweep = new Sweep();
 process.env["TMPDIR"] = sweep.dir;
 console.log(`seed ${seed}`);
 
+async function round(n: number): Promise<undefined> {
+  if (n % 3 === 0) await sweep.besideUnread(extensions[(n / 3) % extensions.length]!, seed + n);
+  await sweep.generated(seed + n);
+  const inTurn = switches.filter((_, index) => (index + n) % 8 === 0);
+  for (const path of new Set([...sweep.coverage.rarest(2), ...inTurn])) await sweep.aimAt(path, seed + n);
+  if (n >= roundsBeforePairs && n % 2 === 0) await sweep.combine(seed + n);
+}
+
 let tables = 0;
 const report = (): void =>
   console.log(`${tables} tables, ${sweep.comparisons} comparisons, ${sweep.failures.length} failures`);
@@ -45,13 +55,10 @@ for (let n = 0; folder === "" ? sweep.comparisons < comparisons : n < files.leng
   const before = sweep.failures.length;
   try {
     const reason = await (folder === ""
-      ? sweep.generated(seed + n)
+      ? round(n)
       : sweep.file(files[n]!, seed + n, Math.ceil(comparisons / files.length)));
     if (reason !== undefined) console.log(`skipped ${files[n]}: ${reason}`);
     else if (++tables % tablesPerReport === 0) report();
-    for (const path of folder === "" ? sweep.coverage.rarest(aimsPerTable) : [])
-      await sweep.aimAt(path, seed + n);
-    if (folder === "" && n % tablesPerCombination === tablesPerCombination - 1) await sweep.combine(seed + n);
   } catch (error) {
     sweep.failures.push(`${files[n] ?? `seed ${seed + n}`}: ${error}`);
   }

@@ -60,15 +60,23 @@ function objectsOf({ columns, rows }: Table, draws: Draws): string[] {
     draws.chance(0.2),
     draws.chance(0.3),
   ];
+  // Such a file has exponents, and repeats names, of which the last one counts.
+  const isOdd = draws.chance(0.2);
   const jsonOf = (value: unknown, column: Column): string => {
     if (value === undefined || column.type.isNested) return JSON.stringify(value ?? null);
     const isBare = Number.isFinite(value) || ["boolean", "bigint", "decimal"].includes(kindOf(value));
+    if (isOdd && Number.isFinite(value) && value !== 0 && draws.chance(0.3))
+      return (value as number).toExponential();
     return isBare ? cellOf(value, column) : literal(cellOf(value, column));
   };
   return rows.map((row) => {
     const text = (isShuffled ? draws.shuffled(columns) : columns)
       .filter(({ name }) => row[name] !== undefined || draws.chance(nullShare))
-      .map((column) => `${literal(column.name)}:${space}${jsonOf(row[column.name], column)}`)
+      .flatMap((column) =>
+        [...(isOdd && draws.chance(0.1) ? [draws.one(rows)] : []), row].map(
+          (own) => `${literal(column.name)}:${space}${jsonOf(own[column.name], column)}`,
+        ),
+      )
       .join(`,${space}`);
     const escaped = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
     return `{${isAscii ? text.replace(/[\u0080-\uffff]/g, escaped) : text}}`;
@@ -141,7 +149,9 @@ export async function store(
   await writeFiles(table, format, path, draws);
   const readerOf = (fields: string): string => `${format.reader}({ ${format.options ?? ""} ${fields} })`;
   if (isDeclared) {
-    const columns = draws.shuffled(table.columns).slice(0, draws.chance(0.3) ? 3 : undefined);
+    const columns = draws
+      .shuffled(table.columns)
+      .slice(0, table.columns.length < 20 && draws.chance(0.3) ? 3 : undefined);
     const rows = table.rows.map((row) => Object.fromEntries(columns.map(({ name }) => [name, row[name]])));
     return { path, reader: readerOf(fieldsCode(columns)), rows };
   }

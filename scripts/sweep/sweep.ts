@@ -12,9 +12,19 @@ import { kindOf, type Likeness, textOf } from "./plain-values.js";
 import { type Input, inputsCode, type Run, readPlainly, rowsOfRun } from "./runs.js";
 import { drawSetting, type Wishes } from "./settings.js";
 import { inline, spellings } from "./source-text.js";
-import { countAndSum, neutralSteps, readmeExample, reduce, type Step, scanSteps, steps } from "./steps.js";
+import {
+  countAndSum,
+  filter,
+  modify,
+  neutralSteps,
+  readmeExample,
+  reduce,
+  type Step,
+  scanSteps,
+  steps,
+} from "./steps.js";
 import { store, storeUnnamed, turnOf } from "./stored-tables.js";
-import { drawTable } from "./tables.js";
+import { drawTable, tableBeside, unreadKinds } from "./tables.js";
 
 type Question = readonly Step[];
 
@@ -87,7 +97,7 @@ export class Sweep {
     const draws = new Draws(seed * switches.length + switches.indexOf(path));
     const isWords = path === "numbered-words";
     const aim: Aim = aims[path] ?? { steps: isWords ? [wordCount, reduce(false)] : steps };
-    const table = drawTable(draws, aim.isNested);
+    const table = drawTable(draws, aim.isNested, aim.rowsMin);
     const turn = turnOf(aim.formats, aim.isUndeclared === true, draws);
     const input = isWords
       ? storeUnnamed(table, join(dir, "words"), draws).words
@@ -96,6 +106,27 @@ export class Sweep {
     for (let n = 0; n < questionsPerAim && input !== undefined; n++) {
       const parts = [...(isWords ? [wordRows] : []), draws.one(aim.steps)];
       await this.#ask({ ...aim, parts, inputs: [input, other!], seed: draws.below(2 ** 30) });
+    }
+    if (this.#kept === before) rmSync(dir, { recursive: true });
+  }
+
+  /** Aggregates two fields beside each kind of unread field, in the format with this extension. */
+  async besideUnread(extension: string, seed: number): Promise<void> {
+    const [draws, dir, before] = [new Draws(seed), mkdtempSync(join(this.dir, "unread-")), this.#kept];
+    for (let kind = 0; kind < unreadKinds; kind++) {
+      const stored = await store(
+        tableBeside(kind, draws),
+        turnOf([extension], false, draws),
+        join(dir, `${kind}`),
+        draws,
+      );
+      const input = { ...stored!, rows: stored!.rows.map(({ shop, amount }) => ({ shop, amount })) };
+      for (const parts of [
+        [countAndSum],
+        [draws.one([filter(1), modify]), countAndSum],
+        [draws.one(pairJobs)],
+      ])
+        await this.#ask({ parts, inputs: [input, { ...input, rows: [] }], seed: draws.below(2 ** 30) });
     }
     if (this.#kept === before) rmSync(dir, { recursive: true });
   }

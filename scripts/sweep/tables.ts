@@ -51,7 +51,12 @@ const texts = [
 ];
 
 const types: readonly ColumnType[] = [
-  { code: '"string"', share: 0.85, usual: (n) => `w${n.toString(36)}`, awkward: texts },
+  {
+    code: '"string"',
+    share: 0.85,
+    usual: (n) => `${n % 5 === 4 ? "ü" : "w"}${n.toString(36)}`,
+    awkward: texts,
+  },
   {
     code: '"int32"',
     share: 0.6,
@@ -119,11 +124,18 @@ const types: readonly ColumnType[] = [
       { a: 0.5, b: '}"é', c: [1, 2] },
     ],
   },
+  {
+    code: '"json"',
+    share: 0.1,
+    isNested: true,
+    usual: (n) => ({ id: n }),
+    awkward: [1, "1", true, [], [1, "a"], {}, { id: { deep: null } }],
+  },
 ];
 
 const awkwardNames = ["a b", "größe", "7", "a.b", "key", "value", "length", "constructor", "n".repeat(70)];
 
-export function drawTable(draws: Draws, isNested = false): Table {
+export function drawTable(draws: Draws, isNested = false, rowsMin = 0): Table {
   const present = types.filter((type) => draws.chance(isNested && type.isNested ? 0.8 : type.share));
   const chosen = present.length === 0 ? types.slice(0, 2) : present;
   const isWide = draws.chance(0.06);
@@ -137,8 +149,27 @@ export function drawTable(draws: Draws, isNested = false): Table {
   const columns = draws.shuffled([...chosen, ...more]).map((type, n) => ({
     name: names[n] ?? `c${n}`,
     type,
-    isOptional: draws.chance(optionalShare),
+    // In JSON, `null` is a value of this type and not a missing one.
+    isOptional: type.code !== '"json"' && draws.chance(optionalShare),
   }));
+  return filled(columns, Math.max(count, rowsMin), draws);
+}
+
+/** One for each type, and one for many fields. */
+export const unreadKinds: number = types.length + 1;
+
+/** Returns the simplest table, with `shop` and `amount` in every row, and other fields of only one kind. */
+export function tableBeside(kind: number, draws: Draws): Table {
+  const others = kind < types.length ? [types[kind]!] : Array<ColumnType>(70).fill(types[1]!);
+  const columns = [
+    { name: "shop", type: types[0]!, isOptional: false },
+    { name: "amount", type: draws.one(types.slice(1, 3)), isOptional: false },
+    ...others.map((type, n) => ({ name: `c${n}`, type, isOptional: draws.chance(0.5) })),
+  ];
+  return filled(draws.shuffled(columns), 12, draws);
+}
+
+function filled(columns: readonly Column[], count: number, draws: Draws): Table {
   const cells = columns.map((column) => drawCells(column, count, draws));
   const rowAt = (row: number): Row =>
     Object.fromEntries(columns.map(({ name }, n) => [name, cells[n]![row]]));
@@ -147,6 +178,8 @@ export function drawTable(draws: Draws, isNested = false): Table {
 
 function drawCells({ type, isOptional }: Column, count: number, draws: Draws): unknown[] {
   const awkward = draws.some(type.awkward, draws.one([0, 0.2, 0.6, 1]));
+  if (awkward.length > 2 && draws.chance(0.3))
+    awkward.splice(0, Infinity, draws.one(awkward), draws.one(awkward));
   const distinct = draws.one([2, 5, count, 10 * count]);
   const [awkwardShare, missingShare] = [draws.one([0.05, 0.4, 0.9]), isOptional ? draws.one([0.05, 0.5]) : 0];
   // Values that appear late find code that has settled on the first rows.
