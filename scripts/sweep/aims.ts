@@ -3,11 +3,12 @@
  * drawn, so some runs meet the path's conditions, and others just miss them.
  */
 import type { Switch } from "@fanfold/job";
-import { pairJobs, sorting } from "./pair-jobs.js";
+import { counting, pairJobs, sorting } from "./pair-jobs.js";
 import type { Wishes } from "./settings.js";
 import {
   countAndSum,
   filter,
+  flatMap,
   groupBy,
   inTurn,
   joinOn,
@@ -15,19 +16,19 @@ import {
   loop,
   mapNested,
   modify,
+  nest,
   orderBy,
   reduce,
   regroup,
   type Step,
   select,
 } from "./steps.js";
+import type { Shape } from "./tables.js";
 
-export interface Aim extends Wishes {
+export interface Aim extends Wishes, Shape {
   readonly steps: readonly Step[];
   /** The extensions of the formats. Default: any. */
   readonly formats?: readonly string[];
-  readonly rowsMin?: number;
-  readonly isNested?: boolean;
   readonly isUndeclared?: boolean;
 }
 
@@ -36,30 +37,50 @@ const filters = [filter(1), filter(2), inTurn(modify, filter(1))];
 const top = inTurn(orderBy, limit);
 
 export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
+  kernels: {
+    steps: [filter(1), select],
+    formats: ["jsonl"],
+    only: /^"(?:string|int32)/,
+    isWide: true,
+    optionalShare: 0.8,
+  },
+  analysis: {
+    steps: [counting],
+    formats: ["jsonl", "csv"],
+    only: /^"(?:string|int32|boolean)/,
+    optionalShare: 0,
+  },
+  "number-table": {
+    steps: [groupBy(1, "count"), countAndSum],
+    formats: ["csv", "tsv"],
+    only: /^"int32/,
+    optionalShare: 0,
+  },
+  "column-loops": { steps: [modify, filter(2)], only: /^"(?:date|timestamp)/, writer: "jsonLines" },
   "split-distinct": { steps: [groupBy(0, "countDistinct")], job: {} },
   "keep-partitions": { steps: [regroup] },
   "reduce-in-join": { steps: [reduce(true)] },
   "top-n": { steps: [top] },
-  "top-bound": { steps: [top], rowsMin: 70 },
+  "top-bound": { steps: [top], rowsMin: 70, only: /^"(?:number|timestamp)/ },
   "broadcast-join": { steps: joins, job: { sourceBytes: [1e8, 1e3] } },
   "filter-join": { steps: joins, job: { sourceBytes: [1e11, 1e8] } },
   "split-partitions": { steps: [orderBy, ...joins], job: { pieces: 2 } },
   "parse-late": { steps: [...filters, top], formats: ["jsonl"], isNested: true, isUndeclared: true },
-  "skip-data": { steps: filters, formats: ["parquet"] },
+  "skip-data": { steps: [filter(1), ...filters], formats: ["parquet"] },
   "kernel-map": { steps: [countAndSum, inTurn(modify, countAndSum), ...pairJobs], formats: ["jsonl", "csv"] },
   "undecoded-pairs": { steps: [sorting("string")], writer: "textLines" },
   "dictionary-memo": { steps: [countAndSum, groupBy(2, "count"), ...joins], formats: ["parquet"] },
-  "decoded-columns": { steps: [orderBy, ...joins], formats: ["jsonl"], isUndeclared: true },
+  "decoded-columns": { steps: [orderBy, inTurn(flatMap, orderBy), joinOn("inner", "full")] },
   "column-output": { steps: [select, modify, ...filters], formats: ["parquet", "csv"], writer: "parquet" },
   "nested-columns": {
-    steps: [select, filter(1)],
+    steps: [select, nest, nest],
     formats: ["jsonl"],
     isNested: true,
     isUndeclared: true,
     writer: "parquet",
   },
   "shared-matches": {
-    rowsMin: 200,
+    rowsMin: 400,
     steps: [joinOn("inner"), inTurn(joinOn("left"), modify)],
     formats: ["jsonl"],
     isNested: true,

@@ -45,7 +45,7 @@ async function round(n: number): Promise<undefined> {
   await sweep.generated(seed + n);
   const inTurn = switches.filter((_, index) => (index + n) % 8 === 0);
   for (const path of new Set([...sweep.coverage.rarest(2), ...inTurn])) await sweep.aimAt(path, seed + n);
-  if (n >= roundsBeforePairs && n % 2 === 0) await sweep.combine(seed + n);
+  if (n >= roundsBeforePairs) await sweep.combine(seed + n);
 }
 
 let tables = 0;

@@ -20,8 +20,10 @@ function define(draft: Draft, code: string, pairs: readonly Row[]): void {
 
 /** Returns a mapper that emits a field, or else 1, and the groups that it makes. */
 function mapper(draft: Draft, value?: string): [code: string, groups: { key: unknown; rows: Row[] }[]] {
-  const isTuple = draft.draws.chance(0.3);
-  const keys = [...new Set([pairKey(draft), ...(isTuple ? [pairKey(draft)] : [])])];
+  const isTuple = draft.draws.chance(0.45);
+  const keys = [
+    ...new Set([pairKey(draft), ...(isTuple && draft.draws.chance(0.6) ? [pairKey(draft)] : [])]),
+  ];
   need(value === undefined || !(value in {}));
   const nameOf = (name: string): string => (Array.isArray(draft.rows[0]) ? name : literal(name));
   const listed = (parts: readonly string[]): string => (isTuple ? `[${parts.join(", ")}]` : parts[0]!);
@@ -46,7 +48,7 @@ const counters = [
   "combine: sum(), reduce: (key, all, emit) => emit(key, [...all].reduce((a, b) => a + b))",
 ];
 
-const counting: Step = (draft) => {
+export const counting: Step = (draft) => {
   const [map, groups] = mapper(draft);
   define(
     draft,

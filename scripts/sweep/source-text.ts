@@ -24,7 +24,12 @@ export function literal(value: unknown): string {
   const kind = kindOf(value);
   if (kind === "date") return `new Date(${Number(value)})`;
   if (kind === "bigint") return `${value}n`;
-  return kind === "number" || kind === "decimal" ? String(value) : JSON.stringify(value);
+  return kind === "number" || kind === "decimal" ? String(value) : withOwnProto(JSON.stringify(value));
+}
+
+/** In an object literal, only a computed `__proto__` is a field. */
+export function withOwnProto(code: string): string {
+  return code.replaceAll('"__proto__":', '["__proto__"]:');
 }
 
 export function member(object: string, name: string): string {

@@ -95,7 +95,7 @@ const withFields: Step = (draft) => {
     (value) => `${value} == null ? null : ${value} + 0.5`,
   );
   draft.add(
-    `.withFields({ ${literal(name)}: ${code} })`,
+    `.withFields({ [${literal(name)}]: ${code} })`,
     draft.rows.map((row) => ({ ...row, [name]: run(row) })),
   );
 };
@@ -118,10 +118,18 @@ export const mapNested: Step = (draft) => {
   draft.add(`.map(${code})`, draft.rows.map(run));
 };
 
-const flatMap: Step = (draft) => {
+export const nest: Step = (draft) => {
+  const [code, run] = draft.function<Row>(
+    draft.fields(2, ["string", "number", "boolean"]),
+    (a, b = a) => `{ a: ${a}, inner: { a: ${a}, b: [${b}] } }`,
+  );
+  draft.add(`.map(${code})`, draft.rows.map(run));
+};
+
+export const flatMap: Step = (draft) => {
   const [code, run] = draft.function<Row[]>(
     draft.fields(2, "any"),
-    (a, b = a) => `${a} == null ? [] : [{ a: ${a}, b: ${b} }, { b: ${b} }]`,
+    (a, b = a) => `${a} == null ? [] : [{ a: ${a} }, { a: ${a}, b: ${b} }, { b: ${b} }]`,
   );
   draft.add(`.flatMap(${code})`, draft.rows.flatMap(run));
 };
@@ -344,7 +352,20 @@ export const readmeExample: Step = (draft) => {
 };
 
 export const steps: readonly Step[] = [
-  ...[filter(1), filter(2), filterMissing, select, drop, rename, withFields, map, mapNested, flatMap, modify],
+  ...[
+    filter(1),
+    filter(2),
+    filterMissing,
+    select,
+    drop,
+    rename,
+    withFields,
+    map,
+    mapNested,
+    nest,
+    flatMap,
+    modify,
+  ],
   ...[groupBy(1, "count"), groupBy(1, "sum"), countAndSum, groupBy(1, "mean"), groupBy(1, "min")],
   ...[groupBy(2, "max"), groupBy(2, "count"), groupBy(1, "min", "max", "sum"), groupBy(1, "countDistinct")],
   ...[groupBy(1, "median", "count"), groupBy(0, "count", "sum"), groupBy(0, "countDistinct"), groupBy(2)],

@@ -7,7 +7,7 @@ import type { Draws } from "./draws.js";
 import { copyWithDuckdb } from "./duckdb-copy.js";
 import { fieldOf, kindOf, type Row, textOf } from "./plain-values.js";
 import { type Input, quiet, readPlainly } from "./runs.js";
-import { evaluate, literal } from "./source-text.js";
+import { evaluate, literal, withOwnProto } from "./source-text.js";
 import type { Column, Table } from "./tables.js";
 
 interface Format {
@@ -116,7 +116,7 @@ function fieldsCode(columns: readonly Column[]): string {
   const fields = columns.map(
     ({ name, type, isOptional }) => `${literal(name)}: ${isOptional ? `optional(${type.code})` : type.code}`,
   );
-  return `fields: { ${fields.join(", ")} }`;
+  return withOwnProto(`fields: { ${fields.join(", ")} }`);
 }
 
 /** Draws a turn for `store` that has one of these formats. */
@@ -157,7 +157,7 @@ export async function store(
   }
   // These readers choose the types, so the questions are about the rows that they give without any fast path.
   const reader = turn % 4 === 1 ? undefined : readerOf("");
-  const rows = await readPlainly(path, reader);
+  const rows = (await readPlainly(path, reader)).map((row) => ({ ...row }));
   const integers = table.columns.filter(({ type }) => type.code === '"int32"');
   const [read, written] = [rows, table.rows].map((own) =>
     textOf(

@@ -35,7 +35,7 @@ interface Example extends Wishes {
   readonly seed: number;
 }
 
-const [examplesMax, exampleRowsMax] = [100, 200];
+const [examplesMax, exampleRowsMax] = [100, 400];
 const questionsPerAim = 6;
 const formsPerTable = 3;
 /** A prime. Multiplying by it visits every sequence of steps once, with unlike ones next to each other. */
@@ -97,7 +97,7 @@ export class Sweep {
     const draws = new Draws(seed * switches.length + switches.indexOf(path));
     const isWords = path === "numbered-words";
     const aim: Aim = aims[path] ?? { steps: isWords ? [wordCount, reduce(false)] : steps };
-    const table = drawTable(draws, aim.isNested, aim.rowsMin);
+    const table = drawTable(draws, aim);
     const turn = turnOf(aim.formats, aim.isUndeclared === true, draws);
     const input = isWords
       ? storeUnnamed(table, join(dir, "words"), draws).words
@@ -139,7 +139,13 @@ export class Sweep {
       if (first === undefined || second === undefined || this.coverage.haveMet(pair)) continue;
       const job = draws.one([first.job ?? second.job, second.job ?? first.job]);
       const parts = [...first.parts, ...second.parts.filter((step) => step !== wordRows)];
-      await this.#ask({ ...first, parts, job, writer: second.writer ?? first.writer });
+      const inputs = [
+        draws.chance(0.3) && ![...first.parts, ...second.parts].includes(wordRows)
+          ? second.inputs[0]!
+          : first.inputs[0]!,
+        draws.one([first, second]).inputs[1]!,
+      ];
+      await this.#ask({ ...first, inputs, parts, job, writer: second.writer ?? first.writer });
     }
   }
 
@@ -188,6 +194,7 @@ export class Sweep {
     this.coverage.add(taken);
     const isExample =
       !question.isJob &&
+      given[1]!.rows.length > 0 &&
       parts.length <= 2 &&
       question.rows.length > 0 &&
       given[0]!.rows.length <= exampleRowsMax;

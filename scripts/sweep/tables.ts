@@ -77,7 +77,7 @@ const types: readonly ColumnType[] = [
       1e21,
       -1e21,
       1.5e100,
-      Number.NaN,
+      ...Array(4).fill(Number.NaN),
       Infinity,
       -Infinity,
     ],
@@ -133,19 +133,47 @@ const types: readonly ColumnType[] = [
   },
 ];
 
-const awkwardNames = ["a b", "größe", "7", "a.b", "key", "value", "length", "constructor", "n".repeat(70)];
+const awkwardNames = [
+  "a b",
+  "größe",
+  "7",
+  "a.b",
+  "key",
+  "value",
+  "length",
+  "constructor",
+  "__proto__",
+  "n".repeat(70),
+];
 
-export function drawTable(draws: Draws, isNested = false, rowsMin = 0): Table {
-  const present = types.filter((type) => draws.chance(isNested && type.isNested ? 0.8 : type.share));
+/** The properties of a table that are not left to chance. */
+export interface Shape {
+  readonly isNested?: boolean;
+  /** Matches the declarations of its only types. */
+  readonly only?: RegExp;
+  readonly isWide?: boolean;
+  readonly optionalShare?: number;
+  readonly rowsMin?: number;
+}
+
+export function drawTable(draws: Draws, shape: Shape = {}): Table {
+  const {
+    isNested,
+    only,
+    isWide = draws.chance(0.05),
+    optionalShare = draws.one([0, 0, 0.3, 0.8]),
+    rowsMin = 0,
+  } = shape;
+  const present = types.filter(
+    (type) => only?.test(type.code) ?? draws.chance(isNested && type.isNested ? 0.8 : type.share),
+  );
   const chosen = present.length === 0 ? types.slice(0, 2) : present;
-  const isWide = draws.chance(0.06);
-  const more = Array.from({ length: isWide ? draws.one([28, 62, 70]) : 1 + draws.below(3) }, () =>
+  const more = Array.from({ length: isWide ? draws.one([28, 62, 70, 100]) : 1 + draws.below(3) }, () =>
     draws.one(chosen),
   );
   const count =
     !isWide && draws.chance(0.02) ? draws.one([1100, 4500]) : draws.one([1, 3, 8, 20, 20, 40, 70, 150]);
   const names = draws.chance(0.2) ? draws.shuffled(awkwardNames) : [];
-  const optionalShare = draws.one([0, 0, 0.3, 0.8]);
   const columns = draws.shuffled([...chosen, ...more]).map((type, n) => ({
     name: names[n] ?? `c${n}`,
     type,
