@@ -1,12 +1,11 @@
 /** Counts the optimizations that runs have taken, alone and in pairs. */
 import { type Switch, switches } from "@fanfold/job";
 
-/** Only the `identity()` of a `defineJob` passes pairs undecoded. Such a job has no steps, and aggregates nothing. */
+/** Only the `identity()` of a `defineJob` passes pairs undecoded. Such a job has no planner rules, and aggregates nothing. */
 const withUndecodedPairs: readonly Switch[] = [
   "kernels",
   "generated-code",
   "analysis",
-  "split-partitions",
   "kernel-map",
   "json-paths",
   "parquet-paths",
