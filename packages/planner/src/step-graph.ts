@@ -21,7 +21,8 @@ export interface PlanHints {
   readonly recomputesAll?: boolean | undefined;
   /**
    * Which rows are stored if several stages need them, and their function is not known to be deterministic. `all` needs a
-   * fallback, because the rows may turn out not to be plain data. `none` gives the plans of 0.6.0. Default: `plain`.
+   * fallback, because the rows may turn out not to be plain data. `none` gives the plans of 0.6.0. The default,
+   * `plain`, stores the plain rows of functions that visibly draw.
    */
   readonly storesUnproven?: "all" | "plain" | "none" | undefined;
   /** Whether the rows of a step may be stored to keep a sort's sample from computing them. Default: always. */

@@ -107,10 +107,20 @@ it.each([
   ["var run = { at: Date.now() }", ["run"]],
   ["var run = new Date(2020, 1)", []],
   ["var run = () => Date.now()", []],
+  ["var run = {}; run.id = crypto.randomUUID()", ["run"]],
+  ["var stamp = (run) => (row) => ({ ...row, run }); stamp(Date.now())", ["run"]],
+  ["var run = class { id = crypto.randomUUID(); }", []],
   ["var run = randomLcg(42)", []],
 ])("finds the variables that are drawn in %j", (top, names) => {
   expect(effectsOf("({ ...row, run })", top).drawn.map(([name]) => name)).toEqual(names);
 });
+
+it.each(["console.log(start)", "Date.now() - start > 1e3", "options.rate"])(
+  "finds no drawn value in %s",
+  (body) => {
+    expect(effectsOf(body, "var start = Date.now(), options = { start, rate: 2 }").drawn).toEqual([]);
+  },
+);
 
 it("knows nothing of a package's function, whatever its name or text", () => {
   const withPackage = (code: string) => `\n// node_modules/a/a.js\n${code}\n// job.js\n${source}`;

@@ -1,19 +1,24 @@
 /** Handles rows that several stages need, and that may differ if they are computed again. They are stored if possible, and compared otherwise. */
-import { FanfoldError, fieldsBesideElements, wholeHasher } from "@fanfold/job";
+
+import { types } from "node:util";
+import { Decimal, FanfoldError, wholeHasher } from "@fanfold/job";
+import { needsIdentity } from "@fanfold/planner";
 import { ValueEncoder } from "@fanfold/records";
+import type { Place } from "../codegen/operator.js";
 import { compiled, type Operator } from "../codegen/row-code.js";
 import type { EmitFunction } from "../program/emitter.js";
 import type { RunningTask } from "../program/program.js";
-import { isLiteral, isObject } from "../sharing/object-parts.js";
+import { isObject } from "../sharing/object-parts.js";
 
 /**
  * Wraps `emit` for rows that are stored for later stages. If a row cannot be encoded, it makes the job switch
  * to a plan that recomputes the rows instead.
- *
- * @param isPrecaution whether the rows are stored only because their function is unknown. The switch then needs no
- * warning, and it is also made for a row that would lose anything.
  */
-export function storingIfPlain(emit: EmitFunction, isPrecaution: boolean): EmitFunction {
+export function storingIfPlain(emit: EmitFunction, { id, pipeline, stage }: Place): EmitFunction {
+  // If the rows are stored only because their function is unknown, the switch needs no warning, and no row may lose anything.
+  const isPrecaution = stage.compares?.includes(id) === true;
+  const mustBeFlat =
+    isPrecaution && !pipeline.steps[id]!.isPlain && needsIdentity(pipeline.steps, id, "comparesParts");
   const encoder = new ValueEncoder();
   const fallBack = (what: unknown): FanfoldError =>
     new FanfoldError(
@@ -31,7 +36,9 @@ export function storingIfPlain(emit: EmitFunction, isPrecaution: boolean): EmitF
       throw code === "VALUE_UNSUPPORTED" || isPrecaution ? fallBack(details["what"] ?? "too much") : thrown;
     }
     if (isPrecaution && bytes > rowBytesMax) throw fallBack("a large object");
-    if (isPrecaution && hasHiddenParts(row)) throw fallBack("fields that are not plain data");
+    if (isPrecaution && !isTree(row, new Set())) throw fallBack("more than a tree of plain data");
+    if (mustBeFlat && isObject(row) && Object.values(row).some(mayBeConstant))
+      throw fallBack("objects that a function may compare");
     emit(key, row);
   };
 }
@@ -39,14 +46,23 @@ export function storingIfPlain(emit: EmitFunction, isPrecaution: boolean): EmitF
 /** A larger row may refer to a table that all rows share, of which each would store a copy. */
 const rowBytesMax = 256 * 1024;
 
-/** Whether a value has fields that its encoding leaves out, such as the `groups` of a match. */
-function hasHiddenParts(value: unknown): boolean {
-  if (!isObject(value)) return false;
-  if (Array.isArray(value) || value instanceof Map || value instanceof Set)
-    return fieldsBesideElements(value).length > 0 || [...value].some(hasHiddenParts);
-  if (!isLiteral(value)) return value instanceof Error;
-  const parts = Object.values(value);
-  return Reflect.ownKeys(value).length > parts.length || parts.some(hasHiddenParts);
+const mayBeConstant = (part: unknown): boolean =>
+  isObject(part) && !(part instanceof Date || part instanceof Decimal);
+
+/** Whether a decoded copy would behave like the value. It has no getters, no holes, no hidden fields, and no object twice. */
+function isTree(value: unknown, seen: Set<object>): boolean {
+  if (!isObject(value) || value instanceof Decimal) return true;
+  if (seen.size === seen.add(value).size || types.isProxy(value)) return false;
+  if (ArrayBuffer.isView(value))
+    return value instanceof Buffer || value.byteLength === value.buffer.byteLength;
+  const [names, isBranch] = [Reflect.ownKeys(value), (part: unknown): boolean => isTree(part, seen)];
+  if (value instanceof Date) return names.length === 0;
+  if (value instanceof Map || value instanceof Set) return names.length === 0 && [...value].every(isBranch);
+  if (Array.isArray(value)) return names.length === value.length + 1 && value.every(isBranch);
+  return names.every((name) => {
+    const field = Object.getOwnPropertyDescriptor(value, name)!;
+    return typeof name === "string" && field.enumerable && "value" in field && isBranch(field.value);
+  });
 }
 
 /** Reports the number of a step's rows and the sum of their hashes, to be compared with those of other stages. */

@@ -68,10 +68,14 @@ export class StageChain {
     for (const id of ids) this.#consumers.set(id, []);
     for (const [index, exchange] of stage.exchanges.entries()) {
       const [step, emit] = [pipeline.steps[exchange.of]!, task.emits[index]!];
-      const isTentative = exchange.isStored && canFallBack && !isPersisted(step) && !step.isPlain;
+      const isTentative =
+        exchange.isStored &&
+        canFallBack &&
+        !isPersisted(step) &&
+        (!step.isPlain || stage.compares?.includes(exchange.of));
       const writer = this.#writerOf(
         exchange,
-        isTentative ? storingIfPlain(emit, stage.compares?.includes(exchange.of) === true) : emit,
+        isTentative ? storingIfPlain(emit, { ...place, id: exchange.of }) : emit,
       );
       if (writer.operator.end !== undefined) this.#ends.push(writer.operator.end);
       this.#consumers.get(exchange.of)!.push(writer);

@@ -46,5 +46,5 @@ function drawnWarnings({ drawn }: Effects, params: unknown): readonly string[] {
 }
 
 function excerpt(source: string): string {
-  return source.replace(/\s+/g, " ").slice(0, 80);
+  return source.replaceAll("/* @__PURE__ */", "").replace(/\s+/g, " ").slice(0, 80);
 }

@@ -94,7 +94,7 @@ export class StepList {
       mayHaveMoreFields:
         rows?.fields !== "listed" &&
         (inputs.some((input) => input.mayHaveMoreFields) || functions.some(mayAddFields)),
-      isPlain: !isUsers && (getsPlain || rows?.isDecoded === true) && cannot(effects, "leaks", "keeps"),
+      isPlain: !isUsers && (getsPlain || rows?.isDecoded === true) && cannot(effects, "leaks"),
       isHarmless,
       isPure: isHarmless && cannot(effects, "hasState", "draws"),
     };

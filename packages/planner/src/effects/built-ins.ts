@@ -83,7 +83,7 @@ const functionNamed = tableOf({
     return [];
   },
   [`(new:)?${errors} new:URL crypto\\.createHash`]: (heap, { make, args }) =>
-    heap.filled(make("instance"), [make("instance")], ...args.slice(1)),
+    heap.filled(make("instance"), [make("instance")], heap.read(args[1] ?? [], "cause")),
   "new:RegExp": making("pattern"),
   "new:Date": (heap, call) => (call.args.length === 0 ? drawing(making("list")) : making("list"))(heap, call),
   "Object\\.keys": making("list"),
@@ -219,14 +219,10 @@ export function callMethod(heap: Heap, name: string | undefined, call: Call): Va
   const known = call.self.filter((thing) => heap.hasKnownMethods(thing) && !thing.is("record"));
   const others = call.self.filter((thing) => !known.includes(thing));
   if (model === undefined) return callValue(heap, heap.read(call.self, name), call);
-  if (lookups.test(name!))
-    heap.compare(
-      call.args[0] ?? [],
-      heap
-        .within(call.self)
-        .filter((thing) => thing !== heap.row || !call.self.includes(thing))
-        .filter((thing) => thing !== heap.named),
-    );
+  const elements = heap
+    .within(call.self)
+    .filter((thing) => !(thing.is("row", "part") && call.self.includes(thing)));
+  if (lookups.test(name!)) heap.compare(call.args[0] ?? [], union(elements, heap.read(known)));
   // Data cannot be called, so a method of a known object is the built-in one, or a function that known code has put there.
   const isCallable = (thing: Thing): boolean => !heap.hasKnownMethods(thing);
   const own = union(

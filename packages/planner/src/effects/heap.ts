@@ -200,6 +200,8 @@ export class Heap {
     if (this.plain === "none") this.note("unknown", "modifies", "modifiesParts");
     const own = this.within(value).filter(({ isOuter }) => !isOuter);
     if (own.length > 0) this.note(answer, "keeps");
+    // It has become an outer object.
+    if (own.length > 0) this.note("unknown", "leaks");
     if (own.includes(this.row)) this.note(answer, "keepsRow");
     if (own.some((thing) => thing.is("function"))) this.note("unknown", "keepsRow");
     // Any later call may modify what is kept, and a closure may hold the arguments.

@@ -34,7 +34,7 @@ const inert =
   /^((Block|Break|Continue|DoWhile|Empty|Expression|For|If|Labeled|Try|While)Statement|SwitchCase|Template(Literal|Element)|VariableDeclaration)$/;
 /** The names of unknown functions that certainly draw, and of those that probably do. */
 const drawing =
-  /(^|\.)(performance\.now|hrtime(\.bigint)?|random(UUID|Bytes)|getRandomValues|nanoid|v[47]_default|v[47])$/;
+  /(^|\.)(performance\.now|hrtime(\.bigint)?|random(UUID|Bytes)|getRandomValues|nanoid|v[47]_default|uuid\.v[47])$/;
 const likelyDrawing = /(^|\.)(random[A-Z]|uuid)\w*$/;
 const reporting = /^(counters\d*\.add|log\d*\.(debug|info|warn|error))$/;
 
@@ -112,7 +112,14 @@ export class Interpreter {
       case "ObjectExpression":
         return this.#object(node, node.properties, frame);
       case "ClassExpression":
-        return union(this.#object(node, node.body.body, frame), this.#unknown());
+        return union(
+          this.#object(
+            node,
+            node.body.body.filter(({ type }) => type === "MethodDefinition"),
+            frame,
+          ),
+          this.#unknown(),
+        );
       case "ChainExpression":
         return value(node.expression);
       case "SequenceExpression":
@@ -273,7 +280,7 @@ export class Interpreter {
         ? heap.builtIn(variable.imported)
         : [heap.foreign];
     const home = this.#frameOf(variable, frame);
-    if (home === this.#module) this.#load(variable);
+    if (home === this.#module) this.#load(variable, node);
     // A function can be called before its declaration.
     else
       for (const each of variable.definitions)
@@ -285,8 +292,8 @@ export class Interpreter {
   }
 
   /** Evaluates the definitions of an outer variable. Of their effects, only a draw matters to the call. */
-  #load(variable: Variable): void {
-    const [heap, { name, owner, definitions }] = [this.#heap, variable];
+  #load(variable: Variable, use: AnyNode): void {
+    const [heap, { name, owner, definitions, sources }] = [this.#heap, variable];
     const { answers, isLoading } = heap;
     if (!this.#loaded.has(variable)) {
       this.#loaded.set(variable, "cannot");
@@ -298,13 +305,15 @@ export class Interpreter {
           this.#value(each, this.#module);
         else heap.add(this.#module.cells, variable, [isParams(variable) ? heap.params : heap.foreign]);
       }
+      for (const each of sources) this.#value(each, this.#module);
       this.#loaded.set(variable, heap.answers.draws);
       [heap.answers, heap.isLoading] = [answers, isLoading];
     }
     const draws = this.#loaded.get(variable)!;
     heap.note(draws, "draws");
-    if (draws === "does" && !isLoading && !variable.isChanged)
-      this.#drawn.set(name, this.#scopes.source.slice(definitions.at(-1)!.start, definitions.at(-1)!.end));
+    if (draws !== "does" || isLoading || variable.isChanged || this.#scopes.isSideUse(use)) return;
+    const places = [...definitions.filter((each) => each !== owner), ...sources];
+    this.#drawn.set(name, places.map(({ start, end }) => this.#scopes.source.slice(start, end)).join(" … "));
   }
 
   #call(node: NodeOf<"CallExpression" | "NewExpression">, frame: Frame): Value {

@@ -1,5 +1,5 @@
 /** Resolves the names in some source to their variables, and finds where each variable gets its values. */
-import { type AnyNode, assignedBy, forEachChild, leavesOf, nameOf } from "../syntax-tree.js";
+import { type AnyNode, assignedBy, calledName, forEachChild, leavesOf, nameOf } from "../syntax-tree.js";
 import { changedBy } from "./built-ins.js";
 
 export interface Variable {
@@ -8,6 +8,8 @@ export interface Variable {
   readonly owner: AnyNode;
   /** The nodes that declare or assign it. For a parameter, the first is its function. */
   readonly definitions: AnyNode[];
+  /** Expressions whose values may reach it otherwise: the arguments for a parameter, and what its owner assigns to its fields. */
+  readonly sources: AnyNode[];
   /** Whether a function inside its owner visibly assigns it or modifies its object. */
   isChanged: boolean;
   /** For an import, its module and name, such as `crypto.randomUUID`. */
@@ -41,7 +43,10 @@ export class Scopes {
         while (target.type === "MemberExpression") target = target.object;
         const variable = this.variableOf(target);
         if (variable !== undefined && variable.owner !== this.ownerOf(node)) variable.isChanged = true;
+        else if (node.type === "AssignmentExpression" && node.left !== target)
+          variable?.sources.push(node.right);
       }
+      if (node.type === "CallExpression") this.#noteArguments(node.callee, node.arguments);
     }
     this.hasOuterNames = nodes.some((node) => node.type === "Identifier" && !this.variableOf(node));
   }
@@ -55,6 +60,28 @@ export class Scopes {
 
   ownerOf(node: AnyNode): AnyNode {
     return this.#around(node, (at) => "params" in at);
+  }
+
+  /** Whether a use of a variable cannot bring a drawn value into rows: it is logged, starts a duration, or picks a literal field. */
+  isSideUse(use: AnyNode): boolean {
+    const parent = this.#parents.get(use)!;
+    const called = (node: AnyNode): string => (node.type === "CallExpression" ? calledName(node.callee) : "");
+    const isLog = (node: AnyNode): boolean => /^(console|log\d*|counters\d*)\./.test(called(node));
+    if (isLog(this.#around(use, (at) => isLog(at) || "params" in at))) return true;
+    if (parent.type === "BinaryExpression")
+      return parent.operator === "-" && called(parent.left).endsWith(".now");
+    const {
+      definitions: [definition],
+      sources,
+    } = this.variableOf(use)!;
+    const object = definition?.type === "VariableDeclarator" ? definition.init : undefined;
+    if (parent.type !== "MemberExpression" || object?.type !== "ObjectExpression" || sources.length > 0)
+      return false;
+    const name = nameOf(parent.property, parent.computed);
+    return object.properties.some(
+      (each) =>
+        each.type === "Property" && each.value.type === "Literal" && nameOf(each.key, each.computed) === name,
+    );
   }
 
   /** Whether a package declares a variable with the name of this built-in. */
@@ -77,6 +104,15 @@ export class Scopes {
     let at = this.#parents.get(node) ?? node;
     while (!test(at) && this.#parents.has(at)) at = this.#parents.get(at)!;
     return at;
+  }
+
+  #noteArguments(callee: AnyNode, given: readonly AnyNode[]): void {
+    const variable = this.variableOf(callee);
+    const definition = variable?.definitions[0];
+    const f = definition?.type === "VariableDeclarator" ? definition.init : definition;
+    if (!f || !("params" in f) || f === variable!.owner) return;
+    for (const [n, param] of f.params.slice(0, given.length).entries())
+      this.variableOf(param)?.sources.push(given[n]!);
   }
 
   #declareIn(node: AnyNode): void {
@@ -105,7 +141,8 @@ export class Scopes {
     const owner = "params" in scope ? scope : this.ownerOf(scope);
     for (const leaf of leavesOf(pattern)) {
       const name = nameOf(leaf, false)!;
-      if (!variables.has(name)) variables.set(name, { name, owner, definitions: [], isChanged: false });
+      if (!variables.has(name))
+        variables.set(name, { name, owner, definitions: [], sources: [], isChanged: false });
       variables.get(name)!.definitions.push(definition);
     }
   }

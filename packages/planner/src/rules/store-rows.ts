@@ -1,6 +1,7 @@
 import { aggregatorFacts, partsWithin } from "@fanfold/job";
-import { cannot, joinedEffects } from "../effects/effects.js";
+import { cannot } from "../effects/effects.js";
 import { withoutBundle } from "../effects/job-code.js";
+import { needsIdentity } from "../needs-identity.js";
 import { isPersisted } from "../pipeline-steps.js";
 import { Layout } from "../stages/layout.js";
 import type { StepGraph } from "../step-graph.js";
@@ -36,9 +37,13 @@ export const storeRows: Rule = {
       ])
         for (const each of storableOf(graph, id)) stored.add(each);
       if (size < stored.size) continue;
-      for (const id of unproven(graph, layout).flatMap((each) => storableOf(graph, each))) {
+      const found = unproven(graph, layout);
+      const certain = found.filter(({ isCertain }) => isCertain);
+      for (const id of (certain.length > 0 ? certain : found).flatMap(({ last }) =>
+        storableOf(graph, last),
+      )) {
         stored.add(id);
-        if (!graph.steps[id]!.isPlain) compared.add(id);
+        if (certain.length === 0) compared.add(id);
       }
     }
     return { stored, compared };
@@ -118,34 +123,21 @@ function volatile(graph: StepGraph, layout: Layout): readonly number[] {
 }
 
 /** Returns the rows that several stages would get from a function that may give each of them other results. */
-function unproven(graph: StepGraph, layout: Layout): readonly number[] {
+function unproven(
+  graph: StepGraph,
+  layout: Layout,
+): readonly { readonly last: number; readonly isCertain: boolean }[] {
   const { needed, steps, storesUnproven } = graph;
   return needed.flatMap((id) => {
     if (storesUnproven === "none" || layout.stagesOf(id).length < 2) return [];
     if (kindOf(steps[id]!).rows === undefined || cannot(layout.effectsAt(id), "draws", "hasState")) return [];
     const last = lastShared(id, layout);
-    return steps[last]!.isPlain || (storesUnproven === "all" && !needsIdentity(last, graph, layout))
-      ? [last]
-      : [];
+    // Tasks check any other rows as they store them, and fall back if a copy would differ.
+    const isCertain = steps[last]!.isPlain === true && layout.effectsAt(id).draws === "does";
+    const mayTry =
+      storesUnproven === "all" && (steps[last]!.isPlain || !needsIdentity(steps, last, "comparesRow"));
+    return isCertain || mayTry ? [{ last, isCertain }] : [];
   });
-}
-
-/** Whether a later function may recognize an object of these rows, as in `row.tier === tiers.gold`. A stored copy would fail that test. */
-function needsIdentity(id: number, { needed, steps }: StepGraph, layout: Layout): boolean {
-  const [makers, inTask] = [[id], new Set([id])];
-  for (const each of makers) makers.push(...[layout.parentOf(each) ?? []].flat());
-  const readers = needed.filter((each) => {
-    if (inTask.has(layout.parentOf(each) ?? -1)) inTask.add(each);
-    return kindOf(steps[each]!)
-      .inputs(steps[each]!)
-      .some((input) => inTask.has(input));
-  });
-  const [before, after] = [makers, readers].map((ids) =>
-    joinedEffects(ids.map((each) => layout.effectsAt(each))),
-  );
-  // Evidence of a draw yields only to evidence of a comparison.
-  if (before!.draws !== "does") return after!.comparesParts !== "cannot";
-  return after!.comparesParts === "does" && (before!.leaks === "does" || before!.keeps === "does");
 }
 
 /** Returns the rows that several stages would get from the same function or source, or whose bad records they would each count. */
