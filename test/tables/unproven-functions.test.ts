@@ -13,7 +13,7 @@ writeFileSync(
   "exports.issue = () => String(Math.random()); exports.same = (x) => x; exports.link = (n) => new URL('https://a.example/' + n);",
 );
 const input = join(folder, "seats.jsonl");
-writeFileSync(input, Array.from({ length: 1_500 }, (_, seat) => `{"seat":${seat}}\n`).join(""));
+writeFileSync(input, Array.from({ length: 1_500 }, (_, seat) => `{"seat":${seat},"meals":[]}\n`).join(""));
 
 let jobs = 0;
 async function run(plan: string, options = {}) {

@@ -96,6 +96,8 @@ export interface ReturnedObject {
   readonly hasOthers: boolean;
   /** Whether the literal also has all fields of the row. */
   readonly spreadsRow: boolean;
+  /** Whether it has no unknown fields but those. */
+  readonly isComplete: boolean;
 }
 
 /** Describes the object literal that a function returns, from an expression or a block. */
@@ -118,7 +120,8 @@ export function objectReturnedBy(f: UserFunction): ReturnedObject | undefined {
       row?.type === "Identifier" &&
       each.argument.name === row.name,
   );
-  return { fields, hasOthers: literalOf(tree!) === undefined, spreadsRow };
+  const isComplete = !isChanged && result.properties.length === fields.size + Number(spreadsRow);
+  return { fields, hasOthers: literalOf(tree!) === undefined, spreadsRow, isComplete };
 }
 
 /** Like `sourceOf`, but it also follows the constants of a block, as in `const { price } = row`. */

@@ -33,7 +33,7 @@ export {
   usesParameter,
 } from "./function-source.js";
 export { importsIn } from "./imports-in.js";
-export { needsIdentity } from "./needs-identity.js";
+export { fieldsWithConstants, needsIdentity } from "./needs-identity.js";
 export { type OuterNames, outerNamesIn, outerNamesOf } from "./outer-names.js";
 export { isPersisted, nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
 export { planOf } from "./plan-of.js";

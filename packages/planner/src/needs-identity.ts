@@ -39,3 +39,18 @@ function hasNewRows(steps: readonly Step[], id: number): boolean {
     ? objectReturnedBy(step.run) !== undefined
     : ["select", "withFields", "rename", "drop"].includes(step.type);
 }
+
+/** Returns the only fields of a step's rows that may hold outer objects; `undefined` if any may. */
+export function fieldsWithConstants(steps: readonly Step[], id: number): readonly string[] | undefined {
+  const fields: string[] = [];
+  for (let step = steps[id]!; !step.isPlain; step = steps[step.of]!) {
+    if (step.effects.keeps !== "cannot" || step.effects.modifies === "does") return undefined;
+    if (step.type === "withFields") fields.push(...step.fields);
+    else if (step.type === "map") {
+      const returned = objectReturnedBy(step.run);
+      if (!returned?.isComplete) return undefined;
+      fields.push(...returned.fields.keys());
+    } else if (step.type !== "filter" && step.type !== "select" && step.type !== "hint") return undefined;
+  }
+  return fields;
+}

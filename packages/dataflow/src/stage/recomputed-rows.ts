@@ -2,7 +2,7 @@
 
 import { types } from "node:util";
 import { Decimal, FanfoldError, wholeHasher } from "@fanfold/job";
-import { needsIdentity } from "@fanfold/planner";
+import { fieldsWithConstants, needsIdentity } from "@fanfold/planner";
 import { ValueEncoder } from "@fanfold/records";
 import type { Place } from "../codegen/operator.js";
 import { compiled, type Operator } from "../codegen/row-code.js";
@@ -17,8 +17,10 @@ import { isObject } from "../sharing/object-parts.js";
 export function storingIfPlain(emit: EmitFunction, { id, pipeline, stage }: Place): EmitFunction {
   // If the rows are stored only because their function is unknown, the switch needs no warning, and no row may lose anything.
   const isPrecaution = stage.compares?.includes(id) === true;
-  const mustBeFlat =
-    isPrecaution && !pipeline.steps[id]!.isPlain && needsIdentity(pipeline.steps, id, "comparesParts");
+  const compared =
+    isPrecaution && needsIdentity(pipeline.steps, id, "comparesParts")
+      ? fieldsWithConstants(pipeline.steps, id)
+      : [];
   const encoder = new ValueEncoder();
   const fallBack = (what: unknown): FanfoldError =>
     new FanfoldError(
@@ -37,7 +39,7 @@ export function storingIfPlain(emit: EmitFunction, { id, pipeline, stage }: Plac
     }
     if (isPrecaution && bytes > rowBytesMax) throw fallBack("a large object");
     if (isPrecaution && !isTree(row, new Set())) throw fallBack("more than a tree of plain data");
-    if (mustBeFlat && isObject(row) && Object.values(row).some(mayBeConstant))
+    if (isObject(row) && (compared ?? Object.keys(row)).some((name) => mayBeConstant(Reflect.get(row, name))))
       throw fallBack("objects that a function may compare");
     emit(key, row);
   };
