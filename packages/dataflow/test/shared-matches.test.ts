@@ -167,6 +167,19 @@ it.each(range(joins.length))(
   },
 );
 
+it("copies the arrays of a streamed row for each match, with their fields and their aliases", async () => {
+  const listsOf = (n: number) =>
+    [[[n], [n]], Array(2).fill([n]), [Object.assign([n], { note: "x" }), [n]]][n % 3]!;
+  const use = ([first, second]: number[][]) => JSON.stringify([first!.push(0), { ...first }, second]);
+  const { outputs } = await run(range(6), (rows) => ({
+    texts: rows
+      .map((n) => ({ k: 1, lists: listsOf(n) }))
+      .joinOn(rows.map((n) => ({ k: 1, n })).broadcast(), "k")
+      .map(({ lists }) => use(lists)),
+  }));
+  expect(outputs["texts"]).toEqual(range(36).map((n) => use(listsOf(Math.floor(n / 6)))));
+});
+
 type Marked = { k: number; id: number; inner: object; vector: Float32Array; long: number[] };
 const mark = Symbol("mark");
 

@@ -9,8 +9,7 @@ import { JoinKey, unmatchedKey } from "../codegen/join-key.js";
 import type { OperatorKind } from "../codegen/operator.js";
 import { type Cell, type Code, cellOf, RowCode } from "../codegen/row-code.js";
 import { type FieldValues, getterOf } from "../codegen/row-literal.js";
-import { copiesMatches, copyingDecoded } from "../sharing/copied-matches.js";
-import { sharedAmong } from "../sharing/shared-rows.js";
+import { copiesMatches, copyingDecoded, copyingStreamed } from "../sharing/copied-matches.js";
 import { RecordBuffer } from "../shuffle/record-buffer.js";
 import { broadcastTableAt } from "./broadcast-table.js";
 import { holdsScalars, type JoinTable } from "./join-table.js";
@@ -108,8 +107,10 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
     const matchAt = table.keptRows?.(copies, at.task.memory.open()) ?? ((entry: number) => table.row(entry));
     // All matches of one row share its values.
     const shared =
-      copies && !table.isUnique ? sharedAmong("matches", at.pipeline.steps[at.id]!.isPlain) : undefined;
-    const next = shared === undefined ? given : { push: (row: unknown) => shared.pass(row, given.push) };
+      copies && !table.isUnique
+        ? copyingStreamed(given.push, at.pipeline.steps[at.id]!.isPlain === true)
+        : undefined;
+    const next = shared ?? given;
     const carried = carriedAt(at);
     const carry = carrier(carried?.[1 - small]);
     const [join, joinCopy] = [joinedRows(step, given, at), shared && joinedRows(step, next, at)];
@@ -118,6 +119,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
       if (firstEntry < 0 && !keepsRow) return;
       const own = carry(row);
       const give = joinCopy === undefined || holdsScalars(own) ? join : joinCopy;
+      if (give === joinCopy) shared!.begin(own as object);
       let entry = firstEntry;
       do {
         const match = entry < 0 ? undefined : matchAt(entry);
@@ -133,17 +135,20 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
         const test = `if (${keepsRow || `${entry} >= 0`})`;
         if (carried === undefined) return code.line(`${test} ${code.bind(giveAll)}(${row.code}, ${entry});`);
         const width = carried[small]!.length;
-        const hasObjects =
-          shared !== undefined && carried[1 - small]!.some((name) => !row.cell(name).isScalar);
+        const objects = shared
+          ? carried[1 - small]!.map((name) => row.cell(name)).filter(({ isScalar }) => !isScalar)
+          : [];
         const body = (): void => {
           const matched = matchedCells({ table, matchAt }, width, entry, code);
           const cells = sourcesOf(carried, 1 - small).map(({ name, from, field }): [string, Cell] => [
             name,
             from === small ? matched[field as number]! : row.cell(name),
           ]);
-          code.pass(hasObjects ? next : given, new RowCode({ cells: new Map(cells) }));
+          code.pass(objects.length > 0 ? next : given, new RowCode({ cells: new Map(cells) }));
         };
         code.block(test, () => {
+          if (objects.length > 0)
+            code.line(`${code.bind(shared)}.begin([${objects.map((cell) => cell.code)}]);`);
           if (table.isUnique) body();
           else code.block("do", body, `while (${entry} >= 0 && (${entry} = ${rows}.next(${entry})) >= 0);`);
         });

@@ -2,7 +2,7 @@
  * Gives each match of a join its own objects. Decoded values are trees without hidden parts, and no function has seen
  * them, so they can be copied without the checks of `SharedRows`.
  */
-import { Decimal, isSwitchedOff } from "@fanfold/job";
+import { Decimal, fieldsBesideElements, isSwitchedOff } from "@fanfold/job";
 import { isLiteral, isObject } from "./object-parts.js";
 import { matchParts, sharedAmong } from "./shared-rows.js";
 
@@ -19,6 +19,41 @@ export function copyingDecoded(push: (row: unknown) => void): (row: unknown) => 
     if (copy === undefined) shared.pass(row, push);
     else push(copy);
   };
+}
+
+/** Copies the matches of a row that was not decoded. `begin` inspects its values once for all its matches. */
+export function copyingStreamed(
+  push: (row: unknown) => void,
+  isPlain: boolean,
+): { begin(values: object): void; push(row: unknown): void } {
+  const shared = sharedAmong("matches", isPlain);
+  let isSimple = false;
+  return {
+    begin(values) {
+      isSimple = isLikeDecoded(values, isPlain);
+    },
+    push(row) {
+      const copy = isSimple ? copyOfDecoded(row as object) : undefined;
+      if (copy === undefined) shared.pass(row, push);
+      else push(copy);
+    },
+  };
+}
+
+/** Unless the values are plain, a record or a frozen array may be a constant, which `SharedRows` lends. */
+function isLikeDecoded(values: object, isPlain: boolean): boolean {
+  const objects = new Set([values]);
+  let count = 0;
+  for (const each of objects) {
+    if (ArrayBuffer.isView(each) || each instanceof Decimal) continue;
+    count += Array.isArray(each) ? each.length : 1;
+    if (count >= matchParts || Object.isFrozen(each)) return false;
+    const isContainer = each.constructor === Array || each.constructor === Date;
+    if (isContainer ? fieldsBesideElements(each).length > 0 : !(isPlain || each === values)) return false;
+    for (const part of Object.values(each))
+      if (isObject(part) && objects.size === objects.add(part).size) return false;
+  }
+  return true;
 }
 
 let partsLeft = 0;
