@@ -3,6 +3,7 @@
  * drawn, so some runs meet the path's conditions, and others just miss them.
  */
 import type { Switch } from "@fanfold/job";
+import { need } from "./draft.js";
 import { counting, pairJobs, sorting } from "./pair-jobs.js";
 import type { Wishes } from "./settings.js";
 import {
@@ -13,6 +14,7 @@ import {
   inTurn,
   joinOn,
   limit,
+  lookUp,
   loop,
   mapNested,
   modify,
@@ -22,6 +24,7 @@ import {
   regroup,
   type Step,
   select,
+  withSomeLists,
 } from "./steps.js";
 import type { Shape } from "./tables.js";
 
@@ -91,3 +94,18 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "parquet-paths": { steps: [mapNested], formats: ["parquet"], isNested: true, isUndeclared: true },
   "text-bytes": { steps: [select, orderBy, countAndSum], formats: ["parquet"] },
 };
+
+/** Changes the aim at another path so that its questions may take this one too. */
+export const additions: Readonly<Partial<Record<Switch, (aim: Aim) => Aim>>> = {
+  "shared-matches": followedBy(lookUp(["x"])),
+  "dictionary-memo": followedBy(lookUp("x")),
+  "nested-columns": (aim) => ({ ...followedBy(withSomeLists)(aim), writer: "parquet" }),
+  "parquet-paths": (aim) => ({ ...aim, formats: ["parquet"], only: /^(?:struct|"string|"int32)/ }),
+};
+
+function followedBy(last: Step): (aim: Aim) => Aim {
+  return (aim) => ({
+    ...aim,
+    steps: aim.steps.map((step) => inTurn(step, ({ isJob }) => need(!isJob), last)),
+  });
+}

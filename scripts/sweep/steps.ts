@@ -287,6 +287,34 @@ export const joinOn =
     if (draft.draws.chance(0.4)) select(draft, draft.fields(6, "any"));
   };
 
+/** Joins any rows with a small table, often enough for the paths of a broadcast side with a list, or with a text to group by. */
+export const lookUp =
+  (tag: string | readonly string[]): Step =>
+  (draft) => {
+    const [field, length] = [draft.field("any"), Math.ceil(40 / draft.rows.length)];
+    const [code, run] = draft.function<Row[]>(
+      [field],
+      (value) => `Array.from({ length: ${length} }, () => ({ kept: ${value}, k: 0 }))`,
+    );
+    const side = `other.limit(1).map(() => ({ k: 0, tag: ${literal(tag)} })).select("k", "tag").broadcast()`;
+    draft.regroup(
+      `.flatMap(${code}).select("kept", "k").joinOn(${side}, "k")`,
+      draft.rows.flatMap(run).map((row) => ({ ...row, tag })),
+    );
+    if (typeof tag === "string") group(draft, ["tag"], ["count"]);
+  };
+
+/** Adds a list to only some rows. */
+export const withSomeLists: Step = (draft) => {
+  const [name, field] = [draft.newName(), draft.field(["number", "string"])];
+  const test = comparison(draft, field);
+  const [code, run] = draft.function([field], (value) => `${test(value)} ? [1] : null`);
+  draft.add(
+    `.withFields({ ${name}: ${code} })`,
+    draft.rows.map((row) => ({ ...row, [name]: run(row) })),
+  );
+};
+
 /** Draws a field that every row has, as the key of a pair must be. */
 export function pairKey(draft: Draft): string {
   const key = draft

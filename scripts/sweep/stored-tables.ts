@@ -152,8 +152,17 @@ export async function store(
     const columns = draws
       .shuffled(table.columns)
       .slice(0, table.columns.length < 20 && draws.chance(0.3) ? 3 : undefined);
-    const rows = table.rows.map((row) => Object.fromEntries(columns.map(({ name }) => [name, row[name]])));
-    return { path, reader: readerOf(fieldsCode(columns)), rows };
+    // A reader may declare only a part of a struct.
+    const cut = columns.filter(({ type }) => type.code.startsWith("struct") && draws.chance(0.5));
+    const declared = columns.map((each) =>
+      cut.includes(each) ? { ...each, type: { ...each.type, code: 'struct({ b: "string" })' } } : each,
+    );
+    const cellIn = (row: Row, each: Column): unknown =>
+      cut.includes(each) ? row[each.name] && { b: (row[each.name] as Row)["b"] } : row[each.name];
+    const rows = table.rows.map((row) =>
+      Object.fromEntries(columns.map((each) => [each.name, cellIn(row, each)])),
+    );
+    return { path, reader: readerOf(fieldsCode(declared)), rows };
   }
   // These readers choose the types, so the questions are about the rows that they give without any fast path.
   const reader = turn % 4 === 1 ? undefined : readerOf("");

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { FanfoldError, type Switch, switches, watchPaths } from "@fanfold/job";
-import { type Aim, aims } from "./aims.js";
+import { type Aim, additions, aims } from "./aims.js";
 import { Coverage } from "./coverage.js";
 import { Draft, unfit } from "./draft.js";
 import { Draws } from "./draws.js";
@@ -92,11 +92,11 @@ export class Sweep {
   }
 
   /** Asks a few questions that may take this path, about a table of their own. */
-  async aimAt(path: Switch, seed: number): Promise<void> {
+  async aimAt(path: Switch, seed: number, changed: (aim: Aim) => Aim = (aim) => aim): Promise<void> {
     const [dir, before] = [mkdtempSync(join(this.dir, `${path}-`)), this.#kept];
     const draws = new Draws(seed * switches.length + switches.indexOf(path));
     const isWords = path === "numbered-words";
-    const aim: Aim = aims[path] ?? { steps: isWords ? [wordCount, reduce(false)] : steps };
+    const aim = changed(aims[path] ?? { steps: isWords ? [wordCount, reduce(false)] : steps });
     const table = drawTable(draws, aim);
     const turn = turnOf(aim.formats, aim.isUndeclared === true, draws);
     const input = isWords
@@ -135,6 +135,9 @@ export class Sweep {
   async combine(seed: number): Promise<void> {
     const draws = new Draws(seed);
     for (const pair of this.coverage.neverMet) {
+      for (const [n, path] of pair.entries())
+        if (path in additions && !this.coverage.haveMet(pair))
+          await this.aimAt(pair[1 - n]!, seed, additions[path]);
       const [first, second] = draws.shuffled(pair).map((name) => draws.one(this.#examples.get(name) ?? []));
       if (first === undefined || second === undefined || this.coverage.haveMet(pair)) continue;
       const job = draws.one([first.job ?? second.job, second.job ?? first.job]);

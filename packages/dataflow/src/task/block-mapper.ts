@@ -134,13 +134,13 @@ export class BlockMapper {
    * if the collector has stopped using the combiner's hash table.
    */
   canMap(block: RecordBlock): boolean {
-return this.#fits(block) && this.#hasTable();
-}
+    return this.#fits(block) && this.#hasTable();
+  }
 
-#fits({ layout, start, end }: RecordBlock): boolean {
-if (end - start > blockBytesMax) return false;
-if (this.#lines === undefined) return layout.kind === "words";
-return layout === this.#lines.layout || JSON.stringify(layout) === this.#layoutText;
+  #fits({ layout, start, end }: RecordBlock): boolean {
+    if (end - start > blockBytesMax) return false;
+    if (this.#lines === undefined) return layout.kind === "words";
+    return layout === this.#lines.layout || JSON.stringify(layout) === this.#layoutText;
   }
 
   /**
@@ -171,7 +171,7 @@ return layout === this.#lines.layout || JSON.stringify(layout) === this.#layoutT
 
   /** Copies the block's bytes from `start` into the kernel's memory, so that they end at address `to`. */
   #load(block: RecordBlock, start: number, to: number): void {
-if (!this.#fits(block)) throw new Error("a kernel got a block that it was not planned for");
+    if (!this.#fits(block)) throw new Error("a kernel got a block that it was not planned for");
     const { bytes } = this.#borrowed.kernel;
     copyBytes(bytes, to + start - block.end, block.bytes, start, block.end);
     bytes[to] = this.#scanner === undefined ? space : lineFeed;

@@ -5,7 +5,7 @@
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
-import { notePath, type FieldPath } from "@fanfold/job";
+import { type FieldPath, notePath } from "@fanfold/job";
 import {
   areKernelsOn,
   type BlockLayout,
@@ -137,7 +137,7 @@ class BlockBatch implements RecordBatch {
     this.path = context.path;
     this.inputBytes = context.inputBytes;
     notePath("kernels");
-this.#format = format;
+    this.#format = format;
     this.#lines = block;
     this.#context = context;
     this.#session = session;
