@@ -45,7 +45,7 @@ export interface JobSetting {
   readonly splitBytes: number;
   readonly blockBytes: number | undefined;
   readonly memoryBytes: number;
-  /** The sizes that the planner is told, so that small inputs get the plans of large ones. */
+  /** The input sizes for the planner, so that small inputs get the plans of large ones. */
   readonly sourceBytes: readonly number[];
   /** The tasks per partition, where the plan allows several. */
   readonly pieces: number;

@@ -224,7 +224,7 @@ export const limit: Step = (draft) => {
 
 /** Ties keep their order only if it is that of the input. */
 function sortedGroups(draft: Draft, by: string): [order: string, groups: Row[][]] {
-  draft.isOrdered &&= !draft.code.includes(".orderBy(");
+  draft.isOrdered &&= !/\.(?:orderBy|limit)\(/.test(draft.code);
   const [code, sorted] = order(draft, draft.fields(2), [by]);
   return [code, groupsBy(sorted, [by])];
 }
