@@ -7,9 +7,9 @@
  */
 const { env, versions } = process;
 const preload = `--require ${JSON.stringify(__filename)}`;
-/** As a destination, the unspecified address means loopback too. */
+/** As a destination, the unspecified address means loopback too. `127.1` is short for `127.0.0.1`. */
 const loopback =
-  /^(?:localhost|(?:::ffff:)?127(?:\.(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){3}|::1?|0\.0\.0\.0)$/i;
+  /^(?:localhost|(?:::ffff:)?127(?:\.(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){1,3}|::1?|0\.0\.0\.0)$/i;
 
 function wrap(holder, name, around) {
   const original = holder[name];
