@@ -52,7 +52,8 @@ describe.skipIf(!hasPython(["duckdb"], "dictionary columns"))("a pipeline on dic
       const words = ["run", job, ...inputs, "--out", join(dir, kernels), "--memory", "8M", "--quiet"];
       expect(await fanfold(words, { env: { FANFOLD_KERNELS: kernels } })).toMatchObject({
         exitCode: 0,
-        stderr: "",
+        // The function of `moved` modifies its days, so they lose their type.
+        stderr: expect.stringMatching(/^warning: The days in "day" are written as times.*\n$/),
       });
     }
     for (const [name, [columns, sql]] of Object.entries(answers)) {

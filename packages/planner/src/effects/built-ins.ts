@@ -69,6 +69,7 @@ const numbers: Model = (heap, call) => {
 const functionNamed = tableOf({
   "Math\\.random Date Date\\.now (perf_hooks\\.)?performance\\.now crypto\\.random(UUID|Int)":
     drawing(primitive),
+  "path\\.(posix\\.)?(basename|dirname|extname|join|normalize)": primitive,
   "crypto\\.randomBytes": drawing(making("numbers")),
   [`${conversions} (Math|Number|String|BigInt)\\.\\w+ Date\\.(UTC|parse) Array\\.isArray Object\\.hasOwn Decimal\\.from`]:
     primitive,

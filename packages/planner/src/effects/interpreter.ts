@@ -276,7 +276,7 @@ export class Interpreter {
       return globals.test(name) && !this.#scopes.isShadowed(name) ? heap.builtIn(name) : [heap.foreign];
     }
     if (variable.imported !== undefined)
-      return /^(crypto|perf_hooks)(\.|$)/.test(variable.imported)
+      return /^(crypto|path|perf_hooks)(\.|$)/.test(variable.imported)
         ? heap.builtIn(variable.imported)
         : [heap.foreign];
     const home = this.#frameOf(variable, frame);
