@@ -165,7 +165,9 @@ export async function store(
     return { path, reader: readerOf(fieldsCode(declared)), rows };
   }
   // These readers choose the types, so the questions are about the rows that they give without any fast path.
-  const reader = turn % 4 === 1 ? undefined : readerOf("");
+  // A guess may refuse a header with a number, because it looks like data.
+  const isAmbiguous = format.reader === "csv" && table.columns.some(({ name }) => /^\d+$/.test(name));
+  const reader = turn % 4 === 1 && !isAmbiguous ? undefined : readerOf("");
   const rows = (await readPlainly(path, reader)).map((row) => ({ ...row }));
   const integers = table.columns.filter(({ type }) => type.code === '"int32"');
   const [read, written] = [rows, table.rows].map((own) =>
