@@ -42,6 +42,10 @@ it.each([
   ["ids that a package inspects", joined("issue()", "0", "same(row)")],
   ["one object twice", joined("issue() && 'a'", "Array(2).fill({})", "row.extra[0] === row.extra[1]")],
   ["a getter", joined("'a'", "({ n: 0, get next() { return this.n; } })", "++row.extra.n && row.extra.next")],
+  [
+    "one object twice, beside a helper that draws",
+    joined("own() && 'a'", "Array(2).fill({})", "row.extra[0] === row.extra[1]"),
+  ],
   ["instances", joined("'a'", "link(seat)", "row.extra.pathname.length > 1")],
   ["the groups of a match", joined("'a'", "same('ab').match(/(?<head>a)/)", "row.extra.groups.head")],
   ["constants", joined("'a'", "same(classes.first)", "row.extra === classes.first")],

@@ -20,11 +20,10 @@ export interface PlanHints {
    */
   readonly recomputesAll?: boolean | undefined;
   /**
-   * Which rows are stored if several stages need them, and their function is not known to be deterministic. `all` needs a
-   * fallback, because the rows may turn out not to be plain data. `none` gives the plans of 0.6.0. The default,
-   * `plain`, stores the plain rows of functions that visibly draw.
+   * Whether rows are stored if several stages need them, and their function is not known to be deterministic. That needs a
+   * fallback, because the rows may turn out not to be plain data.
    */
-  readonly storesUnproven?: "all" | "plain" | "none" | undefined;
+  readonly storesUnproven?: boolean | undefined;
   /** Whether the rows of a step may be stored to keep a sort's sample from computing them. Default: always. */
   readonly mayStoreForSort?: ((step: number) => boolean) | undefined;
   /** The stages of a job that is resumed. Its async steps keep their number of tasks. */
@@ -43,7 +42,7 @@ export class StepGraph {
   readonly sourceBytes: SourceBytes;
   readonly shufflesAll: boolean;
   readonly recomputesAll: boolean;
-  readonly storesUnproven: PlanHints["storesUnproven"];
+  readonly storesUnproven: boolean;
   readonly mayStoreForSort: (step: number) => boolean;
   readonly earlier: readonly Stage[];
   readonly isIncremental: boolean;
@@ -62,7 +61,7 @@ export class StepGraph {
       bundle = "",
       shufflesAll = false,
       recomputesAll = false,
-      storesUnproven = "plain",
+      storesUnproven = false,
       mayStoreForSort = () => true,
       earlier = [],
       isIncremental = false,

@@ -23,14 +23,11 @@ export function planWithFallback(
     shufflesAll: hasFallenBack,
     recomputesAll: hasFallenBack && earlier !== undefined && unmarkedStores(earlier, code).length === 0,
   };
-  const planned = (own: PlanHints): Plan =>
-    hasFallenBack ? { ...code.plan(own), hasFallenBack } : withFallback(code, own);
-  const plan = planned(hints);
+  const plan: Plan = hasFallenBack ? { ...code.plan(hints), hasFallenBack } : withFallback(code, hints);
   const fuller = cannotFallBack ? undefined : storingAll(code, plan, hints);
   if (earlier === undefined) return fuller ?? plan;
   const stores = (each: Plan): number => unmarkedStores(each, code).length;
-  const candidates = [plan, ...(fuller ? [fuller] : []), planned({ ...hints, storesUnproven: "none" })];
-  return candidates.find((each) => stores(each) === stores(earlier)) ?? fuller ?? plan;
+  return stores(plan) === stores(earlier) ? plan : (fuller ?? plan);
 }
 
 /** Returns a plan that tries to store the rows that `plan` only compares, and falls back to `plan`. */
@@ -39,7 +36,7 @@ function storingAll(code: Compiled, plan: Plan, hints: PlanHints): Plan | undefi
   // A job falls back only once. It can do without that for a large broadcast side, but not for other stored rows.
   const mayFail = unmarkedStores(plan, code).some((id) => !code.pipeline!.steps[id]!.isPlain);
   if (mayFail && plan.fallback !== undefined && !broadcasts(plan)) return undefined;
-  const stages = stagesIfFew(code, { ...hints, storesUnproven: "all" });
+  const stages = stagesIfFew(code, { ...hints, storesUnproven: true });
   const storesMore = stages && unmarkedStores({ stages }, code).length > unmarkedStores(plan, code).length;
   return storesMore ? { ...plan, stages, fallback: plan.stages } : undefined;
 }

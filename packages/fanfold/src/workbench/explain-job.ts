@@ -251,7 +251,7 @@ function partsOfPipeline(
   const planHints = {
     sourceBytes: plan.sourceBytes,
     shufflesAll: plan.hasFallenBack,
-    ...(plan.stages.some(({ steps }) => steps?.isStored) && { storesUnproven: "all" as const }),
+    ...(plan.stages.some(({ steps }) => steps?.isStored) && { storesUnproven: true }),
     isIncremental: options.incremental,
     skipsRecords: Boolean(options.skipBadRecords),
     bundle: new TextDecoder().decode(bundle),

@@ -37,13 +37,9 @@ export const storeRows: Rule = {
       ])
         for (const each of storableOf(graph, id)) stored.add(each);
       if (size < stored.size) continue;
-      const found = unproven(graph, layout);
-      const certain = found.filter(({ isCertain }) => isCertain);
-      for (const id of (certain.length > 0 ? certain : found).flatMap(({ last }) =>
-        storableOf(graph, last),
-      )) {
+      for (const id of unproven(graph, layout).flatMap((each) => storableOf(graph, each))) {
         stored.add(id);
-        if (certain.length === 0) compared.add(id);
+        compared.add(id);
       }
     }
     return { stored, compared };
@@ -123,20 +119,14 @@ function volatile(graph: StepGraph, layout: Layout): readonly number[] {
 }
 
 /** Returns the rows that several stages would get from a function that may give each of them other results. */
-function unproven(
-  graph: StepGraph,
-  layout: Layout,
-): readonly { readonly last: number; readonly isCertain: boolean }[] {
+function unproven(graph: StepGraph, layout: Layout): readonly number[] {
   const { needed, steps, storesUnproven } = graph;
   return needed.flatMap((id) => {
-    if (storesUnproven === "none" || layout.stagesOf(id).length < 2) return [];
+    if (!storesUnproven || layout.stagesOf(id).length < 2) return [];
     if (kindOf(steps[id]!).rows === undefined || cannot(layout.effectsAt(id), "draws", "hasState")) return [];
     const last = lastShared(id, layout);
-    // Tasks check any other rows as they store them, and fall back if a copy would differ.
-    const isCertain = steps[last]!.isPlain === true && layout.effectsAt(id).draws === "does";
-    const mayTry =
-      storesUnproven === "all" && (steps[last]!.isPlain || !needsIdentity(steps, last, "comparesRow"));
-    return isCertain || mayTry ? [{ last, isCertain }] : [];
+    // Tasks check these rows as they store them, and fall back if a copy would differ.
+    return steps[last]!.isPlain || !needsIdentity(steps, last, "comparesRow") ? [last] : [];
   });
 }
 
