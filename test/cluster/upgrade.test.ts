@@ -1,4 +1,4 @@
-/** A cluster of the packed 0.5.0 is upgraded while a schedule loads files. Its client is never upgraded. */
+/** A cluster of the packed 0.6.0 is upgraded while a schedule loads files. Its client is never upgraded. */
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ const loaded: string[] = [];
 let old = "";
 
 beforeAll(() => {
-  old = installRelease("5007397e", cwd);
+  old = installRelease("cb983cca", cwd);
   writeFileSync(join(cwd, "job.ts"), job);
   mkdirSync(join(cwd, "in"));
 }, 900_000);

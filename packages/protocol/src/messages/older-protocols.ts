@@ -7,11 +7,13 @@ import type { ErrorReport } from "@fanfold/job";
 import type { ClientRequest, CoordinatorToClient } from "./client-messages.js";
 import { protocol8 } from "./protocol-8.js";
 import { protocol9 } from "./protocol-9.js";
+import { protocol10 } from "./protocol-10.js";
 import { type Projection, Projector, type ReleasedShapes } from "./released-shapes.js";
 
 const released: ReadonlyMap<number, { readonly release: string; readonly shapes: ReleasedShapes }> = new Map([
   [8, { release: "0.4.0", shapes: protocol8 }],
   [9, { release: "0.5.0", shapes: protocol9 }],
+  [10, { release: "0.6.0", shapes: protocol10 }],
 ]);
 
 /** The earlier protocol versions that this build speaks between clients and coordinators. */

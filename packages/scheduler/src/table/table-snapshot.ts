@@ -22,7 +22,7 @@ import type { OutputFile, SkippedRecords } from "./task-result.js";
  * command or snapshot changes, or the effect of a command. Otherwise, replicas with different builds would derive
  * different tables from the same log.
  */
-export const tableFormat = 8;
+export const tableFormat = 9;
 /**
  * The formats that can be read. Each adds only optional fields, whose absence keeps the old meaning. Format 4
  * adds pipeline plans, and stages that were skipped, dropped or split. Format 5 adds the roster, former
@@ -31,7 +31,7 @@ export const tableFormat = 8;
  * Format 8 adds the counters of a sink's commit, the command `jobLogKept`, `supersedes`, the paths of skipped files,
  * the topics of notices, and schedules that are updated or follow another.
  */
-export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, tableFormat];
+export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, tableFormat];
 
 export interface TableSnapshot {
   /** The format version of this snapshot, one of `tableFormatsRead`. */
