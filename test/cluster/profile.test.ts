@@ -88,7 +88,8 @@ it("profiles a task in a synchronous loop, with the user's names and lines, thro
 
   // A profile ends with its task, and has at most 5,000 samples per minute.
   writeFileSync(gate, "");
-  const answer = (await Promise.all(both)).find(({ status }) => status === 200);
+  const answer = (await Promise.all(both)).find(({ status }) => status !== 429);
+  expect(answer?.status, await answer?.clone().text()).toBe(200);
   const { deltasUs } = ((await answer!.json()) as { profile: { deltasUs: number[] } }).profile;
   const tookUs = deltasUs.reduce((sum, us) => sum + us, 0);
   expect(tookUs).toBeLessThan(55e6);

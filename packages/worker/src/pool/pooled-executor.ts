@@ -1,5 +1,5 @@
 /** The pool's record of one executor process, from its start as a spare to its end. */
-import type { DaemonToExecutor } from "@fanfold/protocol";
+import { type DaemonToExecutor, profileSlackMs } from "@fanfold/protocol";
 import type { AttemptId } from "@fanfold/scheduler";
 import type { Cancel, Clock, Link } from "@fanfold/transport";
 import type { PrintedBytes } from "../printed-lines.js";
@@ -95,10 +95,15 @@ export class PooledExecutor {
     for (const then of waiting) then();
   }
 
-  /** Ends an idle process, after it has disposed of its resources. */
+  /** Ends an idle process, after it has disposed of its resources and sent the profile of its last task. */
   retire(): Promise<void> | undefined {
     this.isLeaving = true;
     const releases = [...this.#held.keys()].map((jobId) => this.release(jobId));
+    const profiled = this.process?.profiler?.finish();
+    if (profiled !== undefined) {
+      releases.push(profiled);
+      this.limit(releaseMsMax + profileSlackMs, () => this.kill());
+    }
     if (releases.length > 0) return Promise.all(releases).then(() => this.kill());
     this.kill();
     return undefined;

@@ -9,6 +9,7 @@ export class ProfilerPipe {
   #bytes = 0;
   /** Set while a profile is being taken. */
   #settle: ((result: CpuProfile | FanfoldError) => void) | undefined;
+  readonly #onEnded: (() => void)[] = [];
 
   constructor(pipe: Duplex) {
     this.#pipe = pipe;
@@ -39,6 +40,13 @@ export class ProfilerPipe {
     if (this.#settle !== undefined) this.#pipe.write("stop\n");
   }
 
+  /** Ends the profile early, and resolves when it has arrived. Returns `undefined` if none is being taken. */
+  finish(): Promise<void> | undefined {
+    if (this.#settle === undefined) return undefined;
+    this.stop();
+    return new Promise((resolve) => this.#onEnded.push(resolve));
+  }
+
   #take(chunk: Buffer): void {
     if (this.#settle === undefined) return;
     this.#bytes += chunk.length;
@@ -62,6 +70,7 @@ export class ProfilerPipe {
     this.#settle = undefined;
     this.#chunks = [];
     this.#bytes = 0;
+    for (const then of this.#onEnded.splice(0)) then();
   }
 }
 
