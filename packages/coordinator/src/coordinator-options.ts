@@ -30,7 +30,7 @@ export interface CoordinatorDependencies {
   readonly log: NodeLog;
   /** The clock, network and locks. Default: those of this machine. */
   readonly surroundings?: Surroundings;
-  /** Opens the folder of the replica's log. Default: on this machine's disk. */
+  /** Opens the folder of the replica's log, or that of its bundles. Default: on this machine's disk. */
   openFiles?(dir: string): Promise<LogFiles>;
   /** Signs certificates. Without it, the cluster has no invitations. */
   readonly issuer?: Issuer | undefined;

@@ -1,10 +1,9 @@
 /** Connects those parts of a coordinator that need none of its own state. */
-import { join } from "node:path";
 import type { ClusterSnapshotData } from "@fanfold/protocol";
 import { type Authenticator, type Clock, type ListenOptions, refusedPeerText } from "@fanfold/transport";
 import { Enrolment } from "./admin/enrolment.js";
 import { BundleReplicas } from "./bundles/bundle-replicas.js";
-import { BundleStore } from "./bundles/bundle-store.js";
+import type { BundleStore } from "./bundles/bundle-store.js";
 import type { CoordinatorDependencies, CoordinatorOptions } from "./coordinator-options.js";
 import type { ReplicatedLog } from "./log/replicated-log.js";
 import type { ClusterSnapshot } from "./peers/cluster-snapshot.js";
@@ -13,16 +12,17 @@ import type { NodeLog } from "./ports.js";
 export function bundlesOf(
   replica: CoordinatorOptions["replica"],
   replicated: ReplicatedLog | undefined,
-  clock: Clock,
+  { store, clock, log }: { readonly store: BundleStore; readonly clock: Clock; readonly log: NodeLog },
 ): BundleReplicas {
   const network = replicated?.network;
-  return new BundleReplicas(new BundleStore(replica && join(replica.dataDir, "bundles")), {
+  return new BundleReplicas(store, {
     others: () => [...(replicated?.peers.keys() ?? [])].filter((id) => id !== replica?.id),
     send: (to, message) => network?.send(to, message),
     broadcast: (message) => network?.broadcast(message),
     transferredBytes: () => network?.transferredBytes ?? 0,
     isExposed: () => network?.isExposed ?? false,
     clock,
+    log,
   });
 }
 

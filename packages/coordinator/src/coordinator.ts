@@ -24,6 +24,7 @@ import {
 import { administer } from "./admin/administration.js";
 import { ClusterChecks } from "./admin/cluster-checks.js";
 import type { BundleReplicas } from "./bundles/bundle-replicas.js";
+import { BundleStore } from "./bundles/bundle-store.js";
 import { BundleUpkeep } from "./bundles/bundle-upkeep.js";
 import { type AdminRequest, ClientService } from "./clients/client-service.js";
 import { newClusterId } from "./cluster-id.js";
@@ -118,7 +119,8 @@ export class Coordinator implements CommandLogEvents {
         },
       );
     }
-    const coordinator = new Coordinator(options, dependencies, replicated);
+    const store = await BundleStore.open(replica?.dataDir, dependencies.openFiles);
+    const coordinator = new Coordinator(options, dependencies, { replicated, store });
     const authenticator = coordinator.#authenticator;
     dependencies.watcher?.start(coordinator.#inside());
     coordinator.#refuseRevoked();
@@ -141,7 +143,7 @@ export class Coordinator implements CommandLogEvents {
   private constructor(
     options: CoordinatorOptions,
     dependencies: CoordinatorDependencies,
-    replicated: ReplicatedLog | undefined,
+    { replicated, store }: { readonly replicated: ReplicatedLog | undefined; readonly store: BundleStore },
   ) {
     this.#options = options;
     this.#dependencies = dependencies;
@@ -152,7 +154,8 @@ export class Coordinator implements CommandLogEvents {
     this.#hostNames = new Set(options.hostNames?.map(hostNameOf));
     this.#noteHostNames();
     const { replica } = options;
-    this.#bundles = bundlesOf(replica, replicated, this.#surroundings.clock);
+    const { clock } = this.#surroundings;
+    this.#bundles = bundlesOf(replica, replicated, { store, clock, log: dependencies.log });
     const life = this.#surroundings.randomBytes(4).toString("hex");
     this.#snapshot = new ClusterSnapshot(this.#log.describe().id, life, {
       clock: this.#surroundings.clock,
@@ -160,7 +163,6 @@ export class Coordinator implements CommandLogEvents {
       sendPart: (initiator, part) =>
         this.#network?.send(initiator, { type: "snapshotPart", initiator, part }),
     });
-    const { clock } = this.#surroundings;
     this.#authenticator = new Authenticator({ secret: options.token, nowMs: () => clock.nowMs() });
     this.#workers = this.#createWorkerService();
     this.#jobLogs = new JobLogs(this.#log);
@@ -266,9 +268,9 @@ export class Coordinator implements CommandLogEvents {
     this.#engine = undefined;
     this.#dismiss("the coordinator is shutting down", "The coordinator is shutting down.");
     this.#network?.close();
-    this.#dependencies.watcher?.close();
+    const watcherClosed = this.#dependencies.watcher?.close();
     await this.#listener?.close();
-    await this.#log.close();
+    await Promise.all([this.#log.close(), this.#bundles.close(), watcherClosed]);
     await this.#lock?.release();
   }
 

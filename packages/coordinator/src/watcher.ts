@@ -50,7 +50,7 @@ export interface CoordinatorWatcher {
   notice(event: WatchedEvent): void;
   /** Answers a request on the coordinator's port that is not an upgrade. */
   serve(request: IncomingMessage, response: ServerResponse): void;
-  close(): void;
+  close(): Promise<void> | void;
 }
 
 /** The questions and requests that a watcher may make. */
@@ -69,7 +69,7 @@ export interface CoordinatorInside {
   confirm(): Promise<void>;
   describeJob(jobId: string): JobSummary | undefined;
   /** Returns all schedules, or the named one with its runs. @throws `SCHEDULE_UNKNOWN` */
-  describeSchedules(name?: string): readonly ScheduleSummary[];
+  describeSchedules(name?: string): Promise<readonly ScheduleSummary[]>;
   describeCluster(): ClusterSummary;
   /** Whether this replica can only get a leader after further peers have been upgraded. */
   awaitsUpgrade(): boolean;

@@ -1,5 +1,6 @@
 /** A leader's bundles and two other coordinators that are played by hand, on a clock that is moved by hand. */
 import { createHash } from "node:crypto";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ReplicaMessage } from "@fanfold/protocol";
 import type { Clock } from "@fanfold/transport";
 import { beforeEach, describe, expect, it } from "vitest";
@@ -12,15 +13,22 @@ const digest = createHash("sha256").update(code).digest("hex");
 const stepMs = 500;
 
 class Bench {
-  readonly store = new BundleStore(undefined);
+  readonly store: BundleStore;
+  readonly errors: string[] = [];
+  /** Gets the messages, and plays "b". */
+  peer: Bench | undefined;
   readonly sent: ReplicaMessage["type"][] = [];
   readonly bundles: BundleReplicas;
   movedBytes = 0;
   #nowMs = 0;
   readonly #timers = new Set<{ dueMs: number; readonly everyMs?: number; readonly call: () => void }>();
 
-  constructor() {
-    const send = ({ type }: ReplicaMessage): void => void this.sent.push(type);
+  constructor(store: BundleStore) {
+    this.store = store;
+    const send = (message: ReplicaMessage): void => {
+      this.sent.push(message.type);
+      if ("digest" in message) this.peer?.bundles.receive("b", message);
+    };
     const start = (delayMs: number, call: () => void, more: { readonly everyMs?: number }) => {
       const timer = { dueMs: this.#nowMs + delayMs, call, ...more };
       this.#timers.add(timer);
@@ -34,12 +42,14 @@ class Bench {
     };
     this.bundles = new BundleReplicas(this.store, {
       ...{ others: () => ["b", "c"], clock, broadcast: send, transferredBytes: () => this.movedBytes },
-      send: (_to, message) => send(message),
+      send: (to, message) => (this.peer === undefined || to === "b" ? send(message) : undefined),
+      log: { error: (_, text) => void this.errors.push(text) },
     });
   }
 
   /** Time passes; `moves` says whether something large is on its way meanwhile. */
   async pass(forMs: number, moves: boolean): Promise<void> {
+    await nextTurn();
     for (const endMs = this.#nowMs + forMs; this.#nowMs < endMs; ) {
       this.#nowMs += stepMs;
       if (moves) this.movedBytes += 1;
@@ -50,14 +60,14 @@ class Bench {
         timer.call();
       }
       // What was promised is settled before the next step.
-      await Promise.resolve();
+      await nextTurn();
     }
   }
 }
 
 let bench: Bench;
-beforeEach(() => {
-  bench = new Bench();
+beforeEach(async () => {
+  bench = new Bench(await BundleStore.open(undefined));
 });
 
 /** What becomes of a promise, as far as it is known. */
@@ -95,6 +105,7 @@ describe("a bundle on a quorum of coordinators", () => {
   it("need not be sent again by clients, nor to the others, once it is there", async () => {
     expect(await bench.bundles.has(digest)).toBe(false);
     const stored = bench.bundles.put(digest, code);
+    await nextTurn();
     bench.bundles.receive("b", { type: "bundleStored", digest });
     await stored;
     expect(bench.sent.splice(0)).toEqual(["storeBundle"]);
@@ -103,12 +114,13 @@ describe("a bundle on a quorum of coordinators", () => {
   });
 
   it("that only the leader has is given to the others before it counts as there", async () => {
-    bench.store.put(digest, code);
+    await bench.store.put(digest, code);
     const answer = bench.bundles.has(digest);
     const fate = fateOf(answer);
     await bench.pass(stepMs, false);
     expect([fate.value, new Set(bench.sent)]).toEqual(["open", new Set(["offerBundle"])]);
     bench.bundles.receive("c", { type: "wantBundle", digest });
+    await nextTurn();
     expect(bench.sent.at(-1)).toBe("storeBundle");
     bench.bundles.receive("c", { type: "bundleStored", digest });
     expect(await answer).toBe(true);
@@ -117,18 +129,81 @@ describe("a bundle on a quorum of coordinators", () => {
 
 it("does not send a bundle again that a quorum has", async () => {
   const first = bench.bundles.put(digest, code);
+  await nextTurn();
   bench.bundles.receive("b", { type: "bundleStored", digest });
   await first;
-  const second = bench.bundles.put(digest, code);
+  await bench.bundles.put(digest, code);
   expect(bench.sent).toEqual(["storeBundle"]);
-  await second;
+});
+
+describe("the only follower that answers", () => {
+  async function followerWith(sync: () => Promise<void>): Promise<Bench> {
+    const done = (): Promise<void> => Promise.resolve();
+    const create = async () => ({ write: done, truncate: done, close: done, sync });
+    const read = () => Promise.reject(new Error("absent"));
+    const files = {
+      list: async () => [],
+      read,
+      create,
+      open: create,
+      rename: done,
+      remove: done,
+      syncDirectory: done,
+    };
+    const follower = new Bench(await BundleStore.open("data", async () => files));
+    [bench.peer, follower.peer] = [follower, bench];
+    return follower;
+  }
+  const copies = (): number => bench.sent.filter((type) => type === "storeBundle").length;
+
+  it("gets a bundle once however slow its disk is, and confirms it only after the sync", async () => {
+    let endSync = (): void => undefined;
+    await followerWith(
+      () =>
+        new Promise((resolve) => {
+          endSync = resolve;
+        }),
+    );
+    const fate = fateOf(bench.bundles.put(digest, code));
+    await bench.pass(60_000, false);
+    expect(fate.value).toBe("open");
+    endSync();
+    await nextTurn();
+    expect([fate.value, copies()]).toEqual([undefined, 1]);
+    expect(bench.sent.length).toBeLessThan(20);
+  });
+
+  it("gets a bundle again that was lost on its way", async () => {
+    const fate = fateOf(bench.bundles.put(digest, code));
+    await bench.pass(2_000, false);
+    await followerWith(() => Promise.resolve());
+    await bench.pass(2_000, false);
+    expect([fate.value, copies()]).toEqual([undefined, 2]);
+  });
+
+  it("logs a failed write, and does not ask for the bundle again and again", async () => {
+    const follower = await followerWith(() => Promise.reject(new Error("broken")));
+    const fate = fateOf(bench.bundles.put(digest, code));
+    await bench.pass(20_000, false);
+    expect([fate.value, copies(), follower.errors]).toEqual([
+      "NOT_LEADER",
+      1,
+      [expect.stringContaining("broken")],
+    ]);
+  });
+
+  it("does not keep a bundle with another digest", async () => {
+    bench.bundles.receive("b", { type: "storeBundle", digest, code: Buffer.from("else") });
+    await nextTurn();
+    expect([bench.bundles.isHere(digest), bench.sent, bench.errors.length]).toEqual([false, [], 1]);
+  });
 });
 
 describe("a bundle that nothing refers to", () => {
   const isKeptAfter = async (ms: number, wanted: readonly string[] = []): Promise<boolean> => {
     await bench.pass(ms, false);
     bench.bundles.keepOnly(new Set(wanted));
-    return bench.store.get(digest) !== undefined;
+    return (await bench.store.get(digest)) !== undefined;
   };
 
   beforeEach(() => bench.bundles.receive("b", { type: "storeBundle", digest, code }));

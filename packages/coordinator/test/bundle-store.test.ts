@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { BundleStore } from "../src/bundles/bundle-store.js";
+import { BundleStore, checkDigest } from "../src/bundles/bundle-store.js";
 
 const code = Buffer.from("export default {};");
 const digest = createHash("sha256").update(code).digest("hex");
@@ -15,32 +15,44 @@ beforeEach(() => {
 
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-it("keeps a bundle under its digest, and refuses what has another", () => {
-  for (const store of [new BundleStore(dir), new BundleStore(undefined)]) {
-    expect(() => store.put(digest, Buffer.from("else"))).toThrow("does not match its digest");
-    expect(store.get(digest)).toBeUndefined();
-    store.put(digest, code);
-    expect(Buffer.from(store.get(digest) ?? []).equals(code)).toBe(true);
-  }
+it("checks the digest of a large bundle without holding up other work", async () => {
+  const large = Buffer.alloc(3_500_000, "abc");
+  const checking = checkDigest(createHash("sha256").update(large).digest("hex"), large);
+  expect(await Promise.race([checking, new Promise((resolve) => setImmediate(resolve, "other"))])).toBe(
+    "other",
+  );
+  await checking;
+  await expect(checkDigest(digest, large)).rejects.toThrow("does not match its digest");
 });
 
-it("writes a bundle again only if the stored one is damaged", () => {
-  const [store, path] = [new BundleStore(dir), join(dir, `${digest}.mjs`)];
-  store.put(digest, code);
+it("keeps a bundle under its digest, also one that is stored again during its deletion", async () => {
+  for (const store of [await BundleStore.open(dir), await BundleStore.open(undefined)]) {
+    expect(await store.get(digest)).toBeUndefined();
+    await store.put(digest, code);
+    store.delete(digest);
+    expect(await store.get(digest)).toBeUndefined();
+    await store.put(digest, code);
+    expect(Buffer.from((await store.get(digest)) ?? [])).toEqual(code);
+  }
+  expect([...(await BundleStore.open(dir)).digests]).toEqual([digest]);
+});
+
+it("writes a bundle again only if the stored one is damaged", async () => {
+  const [store, path] = [await BundleStore.open(dir), join(dir, "bundles", `${digest}.mjs`)];
+  await store.put(digest, code);
   const { ino } = statSync(path);
-  store.put(digest, code);
+  await store.put(digest, code);
   expect(statSync(path).ino).toBe(ino);
   writeFileSync(path, "export default [];");
-  store.put(digest, code);
-  expect(store.get(digest)).toEqual(code);
+  await store.put(digest, code);
+  expect(await store.get(digest)).toEqual(code);
 });
 
-it("says that its disk is full, and not that the job's output cannot be written", () => {
-  const store = new BundleStore(dir);
+it("says that its disk is full, and not that the job's output cannot be written", async () => {
+  const [store, path] = [await BundleStore.open(dir), join(dir, "bundles", `${digest}.mjs.new`)];
   // What is written there is refused as by a disk without space.
-  symlinkSync("/dev/full", join(dir, `${digest}.mjs.new`));
-  expect(() => store.put(digest, code)).toThrow(expect.objectContaining({ code: "DISK_FULL" }));
-  rmSync(join(dir, `${digest}.mjs.new`));
-  mkdirSync(join(dir, `${digest}.mjs.new`));
-  expect(() => store.put(digest, code)).toThrow(expect.objectContaining({ code: "LOG_UNWRITABLE" }));
+  symlinkSync("/dev/full", path);
+  await expect(store.put(digest, code)).rejects.toMatchObject({ code: "DISK_FULL" });
+  mkdirSync(path);
+  await expect(store.put(digest, code)).rejects.toMatchObject({ code: "LOG_UNWRITABLE" });
 });

@@ -2,9 +2,10 @@
  * Keeps the history of jobs in a file, so that it survives a restart of the whole cluster. The file is only for display:
  * one that is damaged or of another format is ignored, and jobs run the same without it.
  */
-import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
-import { deserialize, serialize } from "node:v8";
+import { readFileSync } from "node:fs";
+import { rename, writeFile } from "node:fs/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { DefaultDeserializer, DefaultSerializer } from "node:v8";
 import { crc32 } from "node:zlib";
 import type { CoordinatorInside, NodeLog } from "@fanfold/coordinator";
 import { type ClusterHistory, type StoredHistory, storedHistoryFormat } from "@fanfold/history";
@@ -16,10 +17,13 @@ import type { ClusterEvent } from "@fanfold/protocol";
  */
 const pausePerWrite = 100;
 const checksumBytes = 4;
+const checkedBytesPerTurn: number = 4 * 1024 * 1024;
 
 interface Content extends StoredHistory {
   /** The events that `fanfold events` lists. Files from earlier builds lack this field. */
   readonly listed?: readonly ClusterEvent[];
+  /** How many more jobs follow in the file, each as a value of its own. */
+  readonly laterJobs?: number;
 }
 
 interface HistoryFileDependencies {
@@ -35,7 +39,7 @@ export class HistoryFile {
   readonly #log: NodeLog | undefined;
   #writtenIndex = 0;
   #nextMs = 0;
-  #isWriting = false;
+  #writing: Promise<void> | undefined;
   #isClosed = false;
 
   constructor(path: string, { history, events, log }: HistoryFileDependencies) {
@@ -45,7 +49,7 @@ export class HistoryFile {
     this.#log = log;
   }
 
-  /** Restores the history from the file, if there is one. */
+  /** Restores the history from the file, if there is one. Call it only at start-up. */
   read(): void {
     try {
       const stored = decode(readFileSync(this.#path));
@@ -62,46 +66,33 @@ export class HistoryFile {
 
   /** Writes the history if it has changed and the pause is over. `nowMs` must be monotonic. */
   beat(nowMs: number): void {
-    if (this.#isWriting || nowMs < this.#nextMs || this.#history.index === this.#writtenIndex) return;
-    this.#isWriting = true;
-    const bytes = this.#encode();
-    void this.#write(bytes).finally(() => {
-      this.#isWriting = false;
+    if (this.#writing || this.#isClosed || nowMs < this.#nextMs || this.#history.index === this.#writtenIndex)
+      return;
+    this.#writing = this.#write().finally(() => {
+      this.#writing = undefined;
       const tookMs = performance.now() - nowMs;
       this.#nextMs = performance.now() + pausePerWrite * tookMs;
     });
   }
 
   /** Saves the remaining changes before the process ends. */
-  close(): void {
+  async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    // Skip the write only if the file is current and no background write is running. A background write is discarded at close.
-    if (!this.#isWriting && this.#history.index === this.#writtenIndex) return;
-    const part = `${this.#path}.last`;
-    try {
-      writeFileSync(part, this.#encode());
-      renameSync(part, this.#path);
-    } catch (error) {
-      this.#tell(`cannot be written: ${error}`);
-    }
+    await this.#writing;
+    if (this.#history.index !== this.#writtenIndex) await this.#write();
   }
 
-  async #write(bytes: Buffer): Promise<void> {
+  async #write(): Promise<void> {
     const part = `${this.#path}.part`;
+    this.#writtenIndex = this.#history.index;
+    const content = { ...this.#history.stored(), listed: this.#events.list({ afterIndex: 0 }) };
     try {
-      await writeFile(part, bytes);
-      // `close` has already written a newer history, which this one must not replace.
-      if (this.#isClosed) rmSync(part, { force: true });
-      else renameSync(part, this.#path);
+      await writeFile(part, await encode(content));
+      await rename(part, this.#path);
     } catch (error) {
       this.#tell(`cannot be written: ${error}`);
     }
-  }
-
-  #encode(): Buffer {
-    this.#writtenIndex = this.#history.index;
-    return encode({ ...this.#history.stored(), listed: this.#events.list({ afterIndex: 0 }) });
   }
 
   #tell(problem: string): void {
@@ -109,17 +100,36 @@ export class HistoryFile {
   }
 }
 
-export function encode(stored: Content): Buffer {
-  const data = serialize(stored);
-  const checksum = Buffer.alloc(checksumBytes);
-  checksum.writeUInt32BE(crc32(data));
-  return Buffer.concat([checksum, data]);
+/** Running jobs change, so they are encoded at once. Finished jobs are most of the file, and each gets a turn of the event loop. */
+export async function encode(stored: Content): Promise<Buffer[]> {
+  const ended = new Set(stored.ended);
+  const jobs = stored.jobs.filter(({ jobId }) => !ended.has(jobId));
+  const later = stored.jobs.filter(({ jobId }) => ended.has(jobId));
+  const serializer = new DefaultSerializer();
+  serializer.writeHeader();
+  serializer.writeValue({ ...stored, jobs, laterJobs: later.length });
+  for (const job of later) {
+    await nextTurn();
+    serializer.writeValue(job);
+  }
+  const [checksum, data] = [Buffer.alloc(checksumBytes), serializer.releaseBuffer()];
+  for (let start = 0; start < data.length; start += checkedBytesPerTurn) {
+    await nextTurn();
+    checksum.writeUInt32BE(crc32(data.subarray(start, start + checkedBytesPerTurn), checksum.readUInt32BE()));
+  }
+  return [checksum, data];
 }
 
 /** Undefined if the file is damaged or of another format. */
 function decode(bytes: Buffer): Content | undefined {
   const data = bytes.subarray(checksumBytes);
   if (bytes.length <= checksumBytes || crc32(data) !== bytes.readUInt32BE()) return undefined;
-  const stored = deserialize(data) as Content;
-  return stored.format === storedHistoryFormat ? stored : undefined;
+  const deserializer = new DefaultDeserializer(data);
+  deserializer.readHeader();
+  const stored = deserializer.readValue() as Content;
+  if (stored.format !== storedHistoryFormat) return undefined;
+  const later: Content["jobs"] = Array.from({ length: stored.laterJobs ?? 0 }, () =>
+    deserializer.readValue(),
+  );
+  return { ...stored, jobs: [...later, ...stored.jobs] };
 }

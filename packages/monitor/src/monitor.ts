@@ -11,7 +11,7 @@ import type {
 } from "@fanfold/coordinator";
 import { ClusterHistory, type HistoryEvent } from "@fanfold/history";
 import { FanfoldError } from "@fanfold/job";
-import { isFinalState, type JobSummary, type SchedulerInput } from "@fanfold/scheduler";
+import { describeSchedule, isFinalState, type JobSummary, type SchedulerInput } from "@fanfold/scheduler";
 import type { RateLimit, TlsIdentity } from "@fanfold/transport";
 import { type Tracer, trace } from "@opentelemetry/api";
 import { HistoryFile } from "./history-file.js";
@@ -189,9 +189,9 @@ export class Monitor implements CoordinatorWatcher {
     this.#http.serve(request, response);
   }
 
-  close(): void {
-    this.#file?.close();
+  async close(): Promise<void> {
     this.#streams.close();
+    await this.#file?.close();
   }
 
   #told(input: SchedulerInput, nowMs: number): void {
@@ -312,7 +312,10 @@ export class Monitor implements CoordinatorWatcher {
           sync: this.#sync,
           cluster: this.#inside.describeCluster(),
           jobs: this.#jobs(),
-          schedules: this.#inside.describeSchedules(),
+          schedules: this.#inside
+            .table()
+            .schedules.all()
+            .map((each) => describeSchedule(each, this.#inside.table())),
           notices: this.#inside.table().notices.pending.length,
           workers: this.#workers.views(this.#inside.describeWorkers(), Date.now()),
           terms: this.#history.terms.length,

@@ -1,5 +1,5 @@
 /** Observes one worker and serves its metrics and probes, with the same checks as a coordinator. */
-import { statfsSync } from "node:fs";
+import { statfs } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { RateLimit } from "@fanfold/transport";
 import type { WorkerEvent, WorkerInside, WorkerStatus, WorkerWatcher } from "@fanfold/worker";
@@ -27,6 +27,7 @@ export class WorkerMonitor implements WorkerWatcher {
   readonly #counts = new WorkerCounts();
   #inside!: WorkerInside;
   #router!: RequestRouter;
+  #measuring: Promise<Sample[]> | undefined;
 
   constructor(options: WorkerMonitorOptions) {
     this.#options = options;
@@ -43,10 +44,11 @@ export class WorkerMonitor implements WorkerWatcher {
         answer: () => undefined,
         answered: (route, status) => this.#counts.answered(route, status),
         readiness: () => this.#options.problem?.() ?? readiness(inside.status()),
-        metricsText: () =>
+        metricsText: async () =>
           metricsText(
             [
               ...this.#samples(),
+              ...(await this.#diskSamples()),
               ...this.#counts.samples(),
               ...credentialSamples(this.#options.expiries?.() ?? []),
             ],
@@ -65,8 +67,16 @@ export class WorkerMonitor implements WorkerWatcher {
     this.#router.serve(request, response);
   }
 
+  /** Requests share one call, so that a hanging disk takes only one of Node's threads for files. */
+  #diskSamples(): Promise<Sample[]> {
+    this.#measuring ??= diskSamples(this.#inside.dataDir).finally(() => {
+      this.#measuring = undefined;
+    });
+    return this.#measuring;
+  }
+
   #samples(): Sample[] {
-    const { slots, dataDir } = this.#inside;
+    const { slots } = this.#inside;
     const { isConnected, isDraining, running, unsettled, heldJobs, executorPids } = this.#inside.status();
     const executorBytes = executorPids.reduce((sum, pid) => sum + this.#options.rssOf(pid), 0);
     return [
@@ -78,7 +88,6 @@ export class WorkerMonitor implements WorkerWatcher {
       { name: "worker_held_jobs", value: heldJobs },
       { name: "worker_executors", value: executorPids.length },
       { name: "worker_executors_resident_memory_bytes", value: executorBytes },
-      ...diskSamples(dataDir),
     ];
   }
 }
@@ -92,9 +101,9 @@ function readiness({ isConnected, isDraining, problem }: WorkerStatus): string {
 }
 
 /** Returns no samples if the file system does not report its size. */
-function diskSamples(dir: string): Sample[] {
+async function diskSamples(dir: string): Promise<Sample[]> {
   try {
-    const { bsize, blocks, bavail } = statfsSync(dir);
+    const { bsize, blocks, bavail } = await statfs(dir);
     return [
       { name: "worker_disk_size_bytes", value: bsize * blocks },
       { name: "worker_disk_free_bytes", value: bsize * bavail },

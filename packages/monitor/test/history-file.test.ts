@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { ClusterHistory, type StoredHistory } from "@fanfold/history";
 import { afterAll, describe, expect, it } from "vitest";
 import { encode, HistoryFile } from "../src/history-file.js";
@@ -44,39 +45,52 @@ function read(path: string): ClusterHistory {
 }
 
 describe("the file of the history", () => {
-  it("has at the next start what it was given before the last end", () => {
+  it("has at the next start what it was given before the last end", async () => {
     const path = join(folder, "whole");
-    withTerm(path, "a").file.close();
-    withTerm(path, "b").file.close();
+    await withTerm(path, "a").file.close();
+    await withTerm(path, "b").file.close();
     const again = read(path);
     expect(again.terms.map(({ leader }) => leader)).toEqual(["a", "b"]);
     expect(again.events(undefined).map(({ id }) => id)).toEqual(["1.1", "2.1"]);
     expect(warnings).toEqual([]);
   });
 
-  it("is complete when the process ends during a write", () => {
+  it("keeps running and finished jobs, and lets other work run between the finished ones", async () => {
+    const path = join(folder, "jobs");
+    const history = emptyHistory();
+    const ids = ["j1", "j2", "j3", "j4"];
+    for (const [task, jobId] of ids.entries())
+      history.assigned("w", { attempt: { jobId, stage: 0, task, attempt: 1, epoch: 1 } } as never, 5);
+    const stored = { ...history.stored(), ended: ids.slice(0, 3) };
+    const encoding = encode(stored);
+    for (const _ of stored.ended) expect(await Promise.race([encoding, nextTurn("other")])).toBe("other");
+    writeFileSync(path, Buffer.concat(await encoding));
+    expect(ids.map((id) => read(path).job(id)?.attempts.task[0])).toEqual([0, 1, 2, 3]);
+  });
+
+  it("is complete when the process ends during a write", async () => {
     const path = join(folder, "interrupted");
     const { file } = withTerm(path, "a");
     file.beat(performance.now());
-    file.close();
+    await file.close();
     expect(read(path).terms).toMatchObject([{ leader: "a" }]);
   });
 
-  it("is ignored when it is damaged or of another format, and written anew", () => {
+  it("is ignored when it is damaged or of another format, and written anew", async () => {
     const path = join(folder, "damaged");
     const { history, file } = withTerm(path, "a");
-    file.close();
+    await file.close();
     const bytes = readFileSync(path);
     bytes[bytes.length - 3]! ^= 1;
     const later = { ...history.stored(), format: 99 } as unknown as StoredHistory;
-    for (const broken of [bytes, bytes.subarray(0, 9), Buffer.alloc(0), encode(later)]) {
+    for (const broken of [bytes, bytes.subarray(0, 9), Buffer.alloc(0), Buffer.concat(await encode(later))]) {
       writeFileSync(path, broken);
       expect(read(path).terms).toEqual([]);
       expect(warnings.splice(0)).toEqual([
         expect.stringContaining("is damaged or was written by another build"),
       ]);
     }
-    withTerm(path, "b").file.close();
+    await withTerm(path, "b").file.close();
     expect(read(path).terms).toMatchObject([{ leader: "b" }]);
   });
 });

@@ -49,7 +49,7 @@ export async function restore(file: string, options: RestoreOptions): Promise<vo
     if (hasLog(dataDir))
       throw new FanfoldError("USAGE", `${dataDir} already contains a log. Restore into an empty --data-dir.`);
     credentials?.copyTo(IdentityFolder.of(dataDir));
-    const bundles = new BundleStore(join(dataDir, "bundles"));
+    const bundles = await BundleStore.open(dataDir);
     await readBackup(file, (digest, code) => bundles.put(digest, code));
     const successor = await writeSuccessor(dataDir, { id, url: "" }, { table, index: header.index });
     if (!json)

@@ -67,7 +67,7 @@ async function writePart(file: FileHandle, part: Uint8Array): Promise<void> {
 /** Reads and checks the whole file, and passes on each job's code. @throws `BACKUP_INVALID`, `FORMAT_UNSUPPORTED` */
 export async function readBackup(
   path: string,
-  onBundle: (digest: string, code: Uint8Array) => void,
+  onBundle: (digest: string, code: Uint8Array) => unknown,
 ): Promise<{ readonly header: BackupHeader; readonly table: Uint8Array }> {
   const invalid = (why: string): FanfoldError =>
     new FanfoldError("BACKUP_INVALID", `${path} ${why}.`, { details: { path } });
@@ -95,7 +95,7 @@ export async function readBackup(
     const header = JSON.parse((await readPart()).toString()) as BackupHeader;
     const table = await readPart();
     for (let code = await readPart(); code.length > 0; code = await readPart())
-      onBundle(digestOf(code).toString("hex"), code);
+      await onBundle(digestOf(code).toString("hex"), code);
     return { header, table };
   } finally {
     await file.close();

@@ -1,15 +1,24 @@
 /**
  * Stores bundles on a quorum of coordinators. The log names a bundle by its digest, so a leader must have it or get
  * it from another coordinator.
+ *
+ * A bundle is sent once. After that only its digest is offered, and a peer that lacks the bundle asks for it.
  */
 import { FanfoldError } from "@fanfold/job";
 import type { ReplicaMessage } from "@fanfold/protocol";
-import { afterIdle, type Clock, isSealed } from "@fanfold/transport";
-import type { BundleStore } from "./bundle-store.js";
+import { afterIdle, type Cancel, type Clock, isSealed } from "@fanfold/transport";
+import type { NodeLog } from "../ports.js";
+import { type BundleStore, checkDigest } from "./bundle-store.js";
 
-/** How long to wait for answers of other coordinators while no data moves. */
+/** How long to wait for answers of other coordinators while no data moves and none of them is writing. */
 const answerTimeoutMs = 10_000;
-const resendMs = 500;
+/** The first pause between offers. It doubles, but stays short enough for an answer within the timeout. */
+const offerMs = 500;
+const offerMsMax = 4_000;
+/** How long offers of a bundle are ignored after a failed write, so that the sender times out instead of sending it for ever. */
+const failureMs: number = 3 * answerTimeoutMs;
+/** How many received bytes may wait for a slow disk. Further bundles are dropped, and asked for later. */
+const backlogBytesMax: number = 128 * 1024 * 1024;
 /** How long a bundle is kept for a submission that has not arrived. An upload of gigabytes may take long. */
 const claimMs = 3_600_000;
 /** The same for a bundle that a job has referred to since. Another client may be about to submit it too. */
@@ -26,11 +35,14 @@ interface Peers {
   /** Whether a link to a peer leaves this machine without TLS. */
   isExposed?(): boolean;
   readonly clock: Clock;
+  readonly log: Pick<NodeLog, "error">;
 }
 
 interface Wait {
   readonly digest: string;
   readonly stored: Set<string>;
+  /** How often a peer has answered that its disk is still busy. */
+  delays: number;
   isEnough(stored: ReadonlySet<string>): boolean;
   settle(error?: Error): void;
 }
@@ -45,6 +57,10 @@ export class BundleReplicas {
   /** The bundles that were recently stored or asked about, for a job that may not be in the log yet. */
   readonly #claims = new Map<string, { readonly atMs: number; isUsed: boolean }>();
   readonly #wanted = new Map<string, ((code: Uint8Array | undefined) => void)[]>();
+  /** The bundles from peers that are being checked or written, with the peers that wait for that. */
+  readonly #receiving = new Map<string, Set<string>>();
+  readonly #failed = new Set<string>();
+  #backlogBytes = 0;
 
   constructor(store: BundleStore, peers: Peers) {
     this.#store = store;
@@ -94,25 +110,32 @@ export class BundleReplicas {
   }
 
   /** Returns a bundle without asking other coordinators. */
-  local(digest: string): Uint8Array | undefined {
+  local(digest: string): Promise<Uint8Array | undefined> {
     return this.#store.get(digest);
   }
 
   /**
    * Resolves when a quorum has the bundle. @throws `NOT_LEADER` if a quorum does not answer in time; a retry can
-   * help. `USAGE` for secrets that would cross a network unencrypted.
+   * help. `USAGE` for secrets that would cross a network unencrypted. Also the errors of `checkDigest` and `BundleStore.put`.
    */
-  put(digest: string, code: Uint8Array): Promise<void> {
+  async put(digest: string, code: Uint8Array): Promise<void> {
     if (isSealed(code) && this.#peers.isExposed?.())
       throw new FanfoldError(
         "USAGE",
         "Secrets need TLS, and the coordinators connect to each other without it.",
       );
-    this.#store.put(digest, code);
+    await checkDigest(digest, code);
     this.#claim(digest);
-    return this.#stored.has(digest)
-      ? Promise.resolve()
-      : this.#replicate({ type: "storeBundle", digest, code });
+    await Promise.all([
+      this.#store.put(digest, code),
+      this.#stored.has(digest) || this.#replicate({ type: "storeBundle", digest, code }),
+    ]);
+    // On a slow disk, the first claim may have run out.
+    this.#claim(digest);
+  }
+
+  close(): Promise<void> {
+    return this.#store.close();
   }
 
   /** Forgets which bundles a quorum has. */
@@ -124,10 +147,12 @@ export class BundleReplicas {
   async spread(digests: Iterable<string>, peers: readonly string[]): Promise<void> {
     for (const digest of digests) {
       if ((await this.get(digest)) === undefined || peers.length === 0) continue;
-      const offer = (stored: ReadonlySet<string>): void => {
-        for (const to of peers) if (!stored.has(to)) this.#peers.send(to, { type: "offerBundle", digest });
-      };
-      await this.#until(digest, offer, (stored) => peers.every((id) => stored.has(id)));
+      for (const to of peers) this.#peers.send(to, { type: "offerBundle", digest });
+      await this.#until(
+        digest,
+        () => peers,
+        (stored) => peers.every((id) => stored.has(id)),
+      );
     }
   }
 
@@ -137,54 +162,61 @@ export class BundleReplicas {
       const others = this.#peers.others();
       return others.filter((id) => stored.has(id)).length >= Math.floor((others.length + 1) / 2);
     };
-    const send = (): void => this.#peers.broadcast(message);
-    if (isQuorum(new Set())) {
-      // Send it anyway, because a coordinator may be joining.
-      send();
-      return Promise.resolve();
-    }
+    // It is sent even if this coordinator is a quorum, because another one may be joining.
+    if (!this.#storing.has(digest)) this.#peers.broadcast(message);
+    if (isQuorum(new Set())) return Promise.resolve();
     const storing =
       this.#storing.get(digest) ??
-      this.#until(digest, send, isQuorum)
+      this.#until(digest, () => this.#peers.others(), isQuorum)
         .then(() => void this.#stored.add(digest))
         .finally(() => this.#storing.delete(digest));
     this.#storing.set(digest, storing);
     return storing;
   }
 
-  /** Repeats `send` until enough peers have confirmed that they have the bundle. */
-  #until(
-    digest: string,
-    send: (stored: ReadonlySet<string>) => void,
-    isEnough: Wait["isEnough"],
-  ): Promise<void> {
+  /** Offers the bundle at growing intervals, until enough peers have confirmed that they have it. */
+  #until(digest: string, peers: () => readonly string[], isEnough: Wait["isEnough"]): Promise<void> {
     const { clock, transferredBytes } = this.#peers;
     return new Promise((resolve, reject) => {
       const settle = (error?: Error): void => {
         cancelTimeout();
-        stopResending();
+        stopOffering();
         this.#waits.delete(wait);
         if (error === undefined) resolve();
         else reject(error);
       };
-      const wait: Wait = { digest, stored: new Set(), isEnough, settle };
+      const wait: Wait = { digest, stored: new Set(), delays: 0, isEnough, settle };
       // A peer that was away may have connected again.
-      const stopResending = clock.every(resendMs, () => send(wait.stored));
-      const cancelTimeout = afterIdle(clock, answerTimeoutMs, transferredBytes, () => {
+      const offerAfter = (delayMs: number): Cancel =>
+        clock.after(delayMs, () => {
+          stopOffering = offerAfter(Math.min(2 * delayMs, offerMsMax));
+          for (const to of peers())
+            if (!wait.stored.has(to)) this.#peers.send(to, { type: "offerBundle", digest });
+        });
+      let stopOffering = offerAfter(offerMs);
+      const progress = (): number => transferredBytes() + wait.delays;
+      const cancelTimeout = afterIdle(clock, answerTimeoutMs, progress, () => {
         settle(
           new FanfoldError("NOT_LEADER", "The job's code could not be stored on a quorum of coordinators."),
         );
       });
       this.#waits.add(wait);
-      send(wait.stored);
     });
   }
 
+  /** Gets a bundle that is missing here, and returns whether it is stored now. It takes as long as the disk does. */
+  async fetch(digest: string): Promise<boolean> {
+    const code = await this.get(digest);
+    // This joins the write that the bundle's arrival has begun, which reports a failure.
+    if (code !== undefined) await this.#store.put(digest, code).catch(() => undefined);
+    return this.isHere(digest);
+  }
+
   /** Returns the bundle from this coordinator or any peer that has it; `undefined` if none has. */
-  get(digest: string): Promise<Uint8Array | undefined> {
-    const stored = this.#store.get(digest);
-    if (stored !== undefined || this.#peers.others().length === 0) return Promise.resolve(stored);
-    return new Promise((resolve) => {
+  async get(digest: string): Promise<Uint8Array | undefined> {
+    const stored = await this.#store.get(digest);
+    if (stored !== undefined || this.#peers.others().length === 0) return stored;
+    return await new Promise((resolve) => {
       const { clock, transferredBytes } = this.#peers;
       const giveUp = (): void => this.#arrived(digest, undefined);
       const cancelTimeout = afterIdle(clock, answerTimeoutMs, transferredBytes, giveUp);
@@ -202,24 +234,56 @@ export class BundleReplicas {
     const { digest } = message;
     switch (message.type) {
       case "storeBundle":
-        this.#store.put(digest, message.code);
-        this.#claim(digest);
-        this.#arrived(digest, message.code);
-        this.#peers.send(from, { type: "bundleStored", digest });
+        if (this.#receiving.has(digest)) this.#receiving.get(digest)?.add(from);
+        else if (this.#backlogBytes < backlogBytesMax || this.#wanted.has(digest))
+          void this.#keep(from, digest, message.code);
+        return;
+      case "bundleDelayed":
+        for (const wait of this.#waits) if (wait.digest === digest) wait.delays += 1;
         return;
       case "bundleStored":
         for (const wait of this.#waits)
           if (wait.digest === digest && wait.isEnough(wait.stored.add(from))) wait.settle();
         return;
       case "offerBundle":
-        if (this.isHere(digest)) this.#claim(digest);
-        this.#peers.send(from, { type: this.isHere(digest) ? "bundleStored" : "wantBundle", digest });
+        this.#answerOffer(from, digest);
         return;
-      case "wantBundle": {
-        const code = this.#store.get(digest);
-        if (code !== undefined) this.#peers.send(from, { type: "storeBundle", digest, code });
+      case "wantBundle":
+        void this.#store.get(digest).then((code) => {
+          if (code !== undefined) this.#peers.send(from, { type: "storeBundle", digest, code });
+        });
         return;
-      }
+    }
+  }
+
+  #answerOffer(from: string, digest: string): void {
+    if (this.isHere(digest)) {
+      this.#claim(digest);
+      this.#peers.send(from, { type: "bundleStored", digest });
+    } else if (this.#receiving.has(digest) || this.#backlogBytes >= backlogBytesMax)
+      this.#peers.send(from, { type: "bundleDelayed", digest });
+    else if (!this.#failed.has(digest)) this.#peers.send(from, { type: "wantBundle", digest });
+  }
+
+  async #keep(from: string, digest: string, code: Uint8Array): Promise<void> {
+    const senders = new Set([from]);
+    this.#receiving.set(digest, senders);
+    this.#backlogBytes += code.length;
+    this.#claim(digest);
+    try {
+      await checkDigest(digest, code);
+      this.#arrived(digest, code);
+      // Someone may begin to wait during the write, and the answer to that request is dropped as a duplicate.
+      await this.#store.put(digest, code).finally(() => this.#arrived(digest, code));
+      for (const to of senders) this.#peers.send(to, { type: "bundleStored", digest });
+    } catch (thrown) {
+      const error = FanfoldError.from(thrown);
+      this.#peers.log.error({ peer: from, code: error.code }, error.message);
+      this.#failed.add(digest);
+      this.#peers.clock.after(failureMs, () => this.#failed.delete(digest), true);
+    } finally {
+      this.#receiving.delete(digest);
+      this.#backlogBytes -= code.length;
     }
   }
 

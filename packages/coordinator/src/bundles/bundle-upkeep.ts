@@ -19,7 +19,7 @@ export class BundleUpkeep {
   #sweptMs: number | undefined;
   #sweptIndex = -1;
   #isFetching = false;
-  /** When each digest that no other coordinator had was last asked for. */
+  /** When each digest that could not be fetched was last asked for. */
   #askedMs = new Map<string, number>();
 
   constructor(bundles: BundleReplicas, clock: Clock) {
@@ -54,7 +54,7 @@ export class BundleUpkeep {
     );
     this.#isFetching = true;
     for (const digest of missing.filter((each) => !this.#askedMs.has(each)))
-      if ((await this.#bundles.get(digest)) === undefined) this.#askedMs.set(digest, this.#clock.elapsedMs());
+      if (!(await this.#bundles.fetch(digest))) this.#askedMs.set(digest, this.#clock.elapsedMs());
     this.#isFetching = false;
   }
 }

@@ -14,8 +14,8 @@ export class ScheduleSecrets {
   }
 
   /** Returns `null` if this coordinator does not have the secrets. */
-  namesOf(ref: SecretsRef): readonly string[] | null {
-    const secrets = this.#names.has(ref) ? undefined : opened(this.#bundles.local(ref.digest), ref);
+  async namesOf(ref: SecretsRef): Promise<readonly string[] | null> {
+    const secrets = this.#names.has(ref) ? undefined : opened(await this.#bundles.local(ref.digest), ref);
     if (secrets !== undefined) this.#names.set(ref, Object.keys(secrets).sort());
     return this.#names.get(ref) ?? null;
   }

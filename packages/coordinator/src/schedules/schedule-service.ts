@@ -111,19 +111,21 @@ export class ScheduleService {
   }
 
   /** Returns all schedules, or the named one with its runs. Any coordinator can do this. @throws `SCHEDULE_UNKNOWN` */
-  describe(name?: string): ScheduleSummary[] {
+  async describe(name?: string): Promise<ScheduleSummary[]> {
     const { table } = this.#with.log;
-    if (name === undefined) return table.schedules.all().map((schedule) => this.#summaryOf(schedule));
+    if (name === undefined)
+      return await Promise.all(table.schedules.all().map((schedule) => this.#summaryOf(schedule)));
     const schedule = table.schedules.get(name);
     if (schedule === undefined) throw FanfoldError.fromReport(unknownSchedule(name));
-    return [{ ...this.#summaryOf(schedule), runs: describeRuns(name, table) }];
+    const runs = describeRuns(name, table);
+    return [{ ...(await this.#summaryOf(schedule)), runs }];
   }
 
-  #summaryOf(schedule: Schedule): ScheduleSummary {
+  async #summaryOf(schedule: Schedule): Promise<ScheduleSummary> {
     const { secrets } = schedule.spec;
     return {
       ...describeSchedule(schedule, this.#with.log.table),
-      ...(secrets && { secrets: this.#secrets.namesOf(secrets) }),
+      ...(secrets && { secrets: await this.#secrets.namesOf(secrets) }),
     };
   }
 
@@ -154,7 +156,7 @@ export class ScheduleService {
       else await this.#change(name, changeOf(request.action, before!, afterMs), user);
     }
     const after = log.table.schedules.get(name) ?? before;
-    return after === undefined ? [] : [this.#summaryOf(after)];
+    return after === undefined ? [] : [await this.#summaryOf(after)];
   }
 
   async #updateOf(

@@ -32,7 +32,7 @@ export interface ReceptionHandlers {
   answered(route: string, status: number): void;
   /** Returns "ok", or why the process is not ready. */
   readiness(query: URLSearchParams): string;
-  metricsText(): string;
+  metricsText(): Promise<string> | string;
   log(): DaemonLogView;
 }
 
@@ -118,9 +118,10 @@ export class RequestRouter {
         return answerJson(response, status === "ok" ? 200 : 503, { status });
       }
       case "metrics":
-        response.writeHead(200, { "content-type": metricsType, "cache-control": "no-store" });
-        response.end(this.#handlers.metricsText());
-        return undefined;
+        return Promise.resolve(this.#handlers.metricsText()).then((text) => {
+          response.writeHead(200, { "content-type": metricsType, "cache-control": "no-store" });
+          response.end(text);
+        });
       case "log":
         return answerJson(response, 200, this.#handlers.log());
       default:

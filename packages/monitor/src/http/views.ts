@@ -42,7 +42,7 @@ export interface ViewSources {
   jobs(): readonly JobSummary[];
   job(jobId: string): JobSummary | undefined;
   /** Returns all schedules, or the named one with its runs. */
-  schedules(name?: string): readonly ScheduleSummary[];
+  schedules(name?: string): Promise<readonly ScheduleSummary[]>;
   record(jobId: string): JobRecord | undefined;
   workers(): WorkersView["workers"];
   replica(): ReplicaView;
@@ -73,10 +73,10 @@ export async function viewOf(found: FoundRoute, query: Query, sources: ViewSourc
       return { workers: sources.workers(), gone: sources.history.goneWorkers() };
     case "schedules":
       query.refuseOthers();
-      return { schedules: sources.schedules() };
+      return { schedules: await sources.schedules() };
     case "schedule":
       query.refuseOthers();
-      return sources.schedules(params["schedule"])[0]!;
+      return (await sources.schedules(params["schedule"]))[0]!;
     case "events":
       return eventsView(sources, query, undefined);
     case "jobEvents":

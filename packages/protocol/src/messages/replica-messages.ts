@@ -75,11 +75,13 @@ export type ReplicaMessage =
   /** Keep this bundle; answered by `bundleStored`. */
   | { readonly type: "storeBundle"; readonly digest: string; readonly code: Uint8Array }
   | { readonly type: "bundleStored"; readonly digest: string }
+  /** The bundle waits for the sender's disk. The receiver keeps offering it, and does not time out. */
+  | { readonly type: "bundleDelayed"; readonly digest: string }
   /**
    * Job log lines that the leader got from a worker, so that the next leader has them too. They may be lost.
    */
   | { readonly type: "jobLog"; readonly entries: readonly JobLogEntry[] }
-  /** Asks whether the bundle is stored; answered by `bundleStored` or `wantBundle`. */
+  /** Asks whether the bundle is stored; answered by `bundleStored`, `bundleDelayed` or `wantBundle`. */
   | { readonly type: "offerBundle"; readonly digest: string }
   /** Asks for a bundle. A replica that has it answers with `storeBundle`. */
   | { readonly type: "wantBundle"; readonly digest: string };
@@ -139,6 +141,7 @@ const replicaMessage = s.variant<ReplicaMessage>("type", [
   }),
   s.record<Kind<"storeBundle">>({ type: s.literal("storeBundle"), digest: s.digest, code: s.bytes }),
   s.record<Kind<"bundleStored">>({ type: s.literal("bundleStored"), digest: s.digest }),
+  s.record<Kind<"bundleDelayed">>({ type: s.literal("bundleDelayed"), digest: s.digest }),
   s.record<Kind<"jobLog">>({ type: s.literal("jobLog"), entries: s.list(jobLogEntry) }),
   s.record<Kind<"offerBundle">>({ type: s.literal("offerBundle"), digest: s.digest }),
   s.record<Kind<"wantBundle">>({ type: s.literal("wantBundle"), digest: s.digest }),
@@ -163,6 +166,8 @@ function laneToReplica(message: ReplicaMessage): string {
       return message.message.length <= smallPaxosBytesMax ? "paxos" : paxosLane;
     case "replicaStatus":
       return message.type;
+    // An offer that overtook its bundle would make the peer ask for a second copy.
+    case "offerBundle":
     case "storeBundle":
       return message.digest;
     default:

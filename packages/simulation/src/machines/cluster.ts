@@ -27,7 +27,7 @@ export interface ClusterOptions {
   readonly slots: number;
   readonly taskLength: number;
   readonly leaseMs: number;
-  /** A real folder for the workers' segments and the coordinators' bundles. */
+  /** A real folder for the workers' segments. */
   readonly dir: string;
   /** The job's input paths. */
   readonly inputs: readonly string[];
