@@ -1,6 +1,7 @@
 /** `pnpm bench:scale`: the costs that grow with a cluster, and what overload does to it. */
 import { execFileSync, spawn } from "node:child_process";
 import { join, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
 import { commandOf, root } from "./fleet.js";
 import { cpuSecondsOf, fleetProcesses, residentMiB } from "./proc.js";
@@ -16,15 +17,17 @@ import {
   textOf,
 } from "./timed-job.js";
 
-const usage = `pnpm bench:scale [--only NAME] [--checkout DIR] [--width 1000]
+const usage = `pnpm bench:scale [--only NAME] [--checkout DIR] [--width 1000] [--tasks 200000]
 
   local     CPU time of fanfold run for a shuffle of --width maps and as many reduces, with four records per block
   network   the same on six workers that fetch over the network
   memory    the coordinators' peak memory for 20,000 maps; at most 300 MiB
+  plan      each daemon's longest computation without a pause, in CPU time, while a job of --tasks maps is planned,
+            runs for 20 s and is cancelled; at most 100 ms
   submit    one program submits 200 jobs at once; at most 20 s
   overload  40 workers run 2,000 tasks beside 20 busy processes; less than 5 % may be repeated
 Exits with 1 if a limit is exceeded. --checkout runs another built checkout instead.`;
-const flags = flagsOf(usage, { only: "", checkout: root, width: "1000" });
+const flags = flagsOf(usage, { only: "", checkout: root, width: "1000", tasks: "200000" });
 const checkout = resolve(flags.checkout);
 const width = whole("--width", flags.width);
 const wide: TimedJob = { maps: width, reducers: width, pairs: 4 * width, keys: 4 * width };
@@ -86,6 +89,51 @@ function memory(): Promise<string> {
   });
 }
 
+/** Logs the CPU time of the main thread between two turns of the event loop. Other load on the machine does not add to it. */
+const stallMeter = `
+  const { readFileSync } = require("node:fs");
+  const cpuMs = () => Number.parseInt(readFileSync("/proc/thread-self/schedstat", "utf8")) / 1e6;
+  let beforeMs = cpuMs();
+  if (require("node:worker_threads").isMainThread) setInterval(() => {
+    const nowMs = cpuMs();
+    if (nowMs - beforeMs > 10) console.error("computed for " + Math.round(nowMs - beforeMs) + " ms");
+    beforeMs = nowMs;
+  }, 2).unref();`;
+
+function plan(): Promise<string> {
+  return onFleet({ ...sixWorkers, workers: 1, preload: stallMeter }, async (trial) => {
+    const { dir, fleet, api } = trial;
+    const maps = whole("--tasks", flags.tasks);
+    const { input, params } = prepare(dir, { maps, reducers: 10, pairs: 1, keys: 10 });
+    const leader = await fleet.leader(performance.now() + 60_000);
+    const logOf = (name: string): string => textOf(join(dir, `${name}.log`));
+    const daemons = [...fleet.coordinators, ...fleet.workers].map((each) => ({
+      name: each.name,
+      role: each === leader ? "leader" : fleet.workers.includes(each) ? "worker" : "follower",
+      startUpChars: logOf(each.name).length,
+    }));
+    const job = { inputs: input, out: join(dir, "out"), params, reducers: 10, splitBytes: lineBytes };
+    const run = await api.submitJob(join(dir, "job.ts"), { ...fleet.target, ...job });
+    const began = async (): Promise<void> => {
+      while (textOf(join(dir, "notes")) === "") await sleep(200, undefined, { ref: false });
+    };
+    await Promise.race([began(), run.result()]);
+    await sleep(20_000);
+    await run.cancel();
+    await sleep(2_000);
+    const figures = daemons.map(({ name, role, startUpChars }) => {
+      const found = logOf(name)
+        .slice(startUpChars)
+        .matchAll(/computed for (\d+) ms/g);
+      const stalls = [...found].map(([, ms]) => Number(ms));
+      const longestMs = Math.max(10, ...stalls);
+      within(longestMs, 100);
+      return `${role} ${longestMs} ms (${stalls.filter((ms) => ms > 100).length} over 100)`;
+    });
+    return `${maps} tasks: ${figures.join(", ")}; ${setbacksOf(trial)}`;
+  });
+}
+
 function submit(): Promise<string> {
   return onFleet(sixWorkers, async ({ dir, fleet, api }) => {
     const job = { maps: 1, reducers: 1, pairs: 1, keys: 1 };
@@ -127,5 +175,5 @@ function setbacksOf({ dir, fleet }: Trial): string {
   return `${count("worker considered lost")} workers declared lost, ${count('"msg":"leading"') - 1} changes of leader`;
 }
 
-for (const [name, trial] of Object.entries({ local, network, memory, submit, overload }))
+for (const [name, trial] of Object.entries({ local, network, memory, plan, submit, overload }))
   if (flags.only === "" || flags.only === name) console.log(`${name}: ${await trial()}`);
