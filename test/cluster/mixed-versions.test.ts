@@ -54,10 +54,13 @@ it("coordinators, workers and commands of two versions refuse each other by code
   await replica.printed(new RegExp(`peer a at .* refuses: .* runs another version of Fanfold: ${there}`));
   await a.process.printed(new RegExp(`refused c at .*, who asked for /v1/replica: ${here}`));
   await a.process.printed(new RegExp(`peer c at .* refuses: .* runs another version of Fanfold: ${here}`));
-  const joins = ["worker", "--name", "w2", "--coordinators", a.url, "--data-dir", join(dir, "w2")];
+  const joins = ["worker", "--name", "w2", "--coordinators", replicas.urls, "--data-dir", join(dir, "w2")];
   const worker = new FanfoldProcess(joins, options);
   await worker.printed(new RegExp(`PROTOCOL_MISMATCH: ${a.url} runs another version of Fanfold: ${there}`));
   await a.process.printed(new RegExp(`refused .*, who asked for /v1/worker: ${here}`));
+  const shown = async (): Promise<string> =>
+    (await fanfold(["cluster", "--coordinators", replicas.urls])).stdout;
+  await expect.poll(shown, { timeout: 90_000 }).toContain(`w2 at 127.0.0.1 is refused: ${here}`);
   worker.child.kill("SIGKILL");
   const { stderr: said } = await worker.finished;
   expect(said).toContain("worker is connecting to");

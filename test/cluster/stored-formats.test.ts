@@ -79,7 +79,7 @@ it("a folder of a format that is not known is refused at once, with its file, wh
   const log = writeLog(dir, Buffer.from("FFPAXOS7 and whatever that format holds"));
   const { exitCode, stderr } = await fanfold(["coordinator", "--listen", "127.0.0.1:0", "--data-dir", dir]);
   expect(stderr).toBe(
-    `error FORMAT_UNSUPPORTED: ${log} was written by another build of Fanfold: the replica's log has format 7, and this build reads formats 2 and 3. Nothing was changed. Run the build that wrote it. To switch builds, let its jobs finish, then start this build on all coordinators with an empty --data-dir (after \`fanfold cluster up\`: fanfold cluster down --purge).\n`,
+    `error FORMAT_UNSUPPORTED: ${log} was written by another build of Fanfold: the replica's log has format 7, and this build reads formats 2 and 3. Nothing was changed. Run the build that wrote it. To roll back, restore a backup that this build has taken: fanfold cluster restore. Without one, let the jobs finish, then start this build on all coordinators with an empty --data-dir, which loses all schedules and past jobs (after \`fanfold cluster up\`: fanfold cluster down --purge).\n`,
   );
   expect(exitCode).toBe(2);
   expect(readFileSync(log, "utf8")).toContain("FFPAXOS7 and");

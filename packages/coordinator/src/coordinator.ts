@@ -1,4 +1,5 @@
 /** Runs one replica of the job table. While it leads, it also runs the scheduler with a real clock and network. */
+
 import { FanfoldError } from "@fanfold/job";
 import { type ClientResult, type ClusterSummary, frameBytesMax, type JobLogEntry } from "@fanfold/protocol";
 import {
@@ -46,6 +47,7 @@ import { coordinatorState } from "./view/coordinator-state.js";
 import { EventHistory } from "./view/event-history.js";
 import { JobLogs } from "./view/job-logs.js";
 import type { CoordinatorInside } from "./watcher.js";
+import { RefusedWorkers } from "./workers/refused-workers.js";
 import { WorkerService } from "./workers/worker-service.js";
 
 const defaultHeartbeatIntervalMs = 500;
@@ -71,6 +73,7 @@ export class Coordinator implements CommandLogEvents {
   readonly #notifier: Notifier;
   readonly #snapshot: ClusterSnapshot;
   readonly #workers: WorkerService;
+  readonly #refused: RefusedWorkers;
   readonly #clients: ClientService;
   readonly #events = new EventHistory();
   readonly #jobLogs: JobLogs;
@@ -165,6 +168,7 @@ export class Coordinator implements CommandLogEvents {
     });
     this.#authenticator = new Authenticator({ secret: options.token, nowMs: () => clock.nowMs() });
     this.#workers = this.#createWorkerService();
+    this.#refused = new RefusedWorkers(clock);
     this.#jobLogs = new JobLogs(this.#log);
     this.#clients = this.#createClientService();
     this.#upkeep = new BundleUpkeep(this.#bundles, clock);
@@ -307,7 +311,9 @@ export class Coordinator implements CommandLogEvents {
   }
 
   #routes(): Route[] {
-    const routes = [this.#workers.route(), this.#clients.route()];
+    const onOtherProtocol: RefusedWorkers["dialled"] = (...who) =>
+      this.#engine && this.#refused.dialled(...who);
+    const routes = [{ ...this.#workers.route(), onOtherProtocol }, this.#clients.route()];
     return this.#network === undefined ? routes : [...routes, this.#network.route()];
   }
 
@@ -360,6 +366,7 @@ export class Coordinator implements CommandLogEvents {
         this.#engine?.describeWorkers() ?? [],
         this.#surroundings.clock.elapsedMs(),
       ),
+      refusedWorkers: this.#refused.list(this.#workers.workers()),
       slackMs: this.#ownSlackMs,
       clusterId: this.#log.clusterId,
       formerClusters: this.#log.table.formerClusters,

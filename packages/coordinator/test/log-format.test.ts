@@ -216,7 +216,7 @@ describe("a folder that this build cannot read", () => {
       expect(refused).toMatchObject({ code: "FORMAT_UNSUPPORTED", message: expect.stringContaining(text) });
       expect(refused).toMatchObject({ details: { path: expect.stringMatching(/^replica/) } });
       expect((refused as Error).message).toMatch(
-        /Nothing was changed\. Run the build that wrote it\. To switch builds, .* empty --data-dir/,
+        /Nothing was changed\. Run the build that wrote it\. To roll back, restore a backup .* empty --data-dir/,
       );
       expect(disk.contents()).toEqual(before);
     },

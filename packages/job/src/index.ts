@@ -90,6 +90,7 @@ export {
   reducersMax,
   type TaskContext,
 } from "./definition.js";
+export { engineFeatures, forEngine } from "./engine-features.js";
 export { chainOf, describeThrown, missingModuleAdvice } from "./errors/describe-thrown.js";
 export {
   type ErrorCode,

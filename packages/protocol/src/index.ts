@@ -46,6 +46,7 @@ export {
   type CoordinatorToClient,
   clientCodec,
   clientServiceCodec,
+  type RefusedWorker,
 } from "./messages/client-messages.js";
 export { commandProblem, isCommand } from "./messages/command-schema.js";
 export {
@@ -81,7 +82,7 @@ export {
   type ShuffleRequest,
   type StoredSegment,
 } from "./messages/shuffle-messages.js";
-export { coordinatorCodec, workerCodec } from "./messages/worker-codecs.js";
+export { coordinatorCodec, greetingCodec, workerCodec } from "./messages/worker-codecs.js";
 export type { CoordinatorToWorker, WorkerOrder, WorkerToCoordinator } from "./messages/worker-messages.js";
 export type { ClusterEvent, ClusterEventType } from "./schemas/cluster-events.js";
 export type { ClusterMembers, MembersChange } from "./schemas/cluster-members.js";

@@ -1,7 +1,7 @@
 export { Authenticator, grantOf } from "./access/authenticator.js";
 export { hostNameOf, isLoopback, isOwnHost } from "./access/host-header.js";
 export { linkRates, MessageRate, type RateLimit } from "./access/message-rate.js";
-export { protocolHeader } from "./access/protocol-header.js";
+export { mismatchText, protocolHeader } from "./access/protocol-header.js";
 export { clockSkewText, clockSkewToldMs } from "./access/refusal-text.js";
 export { type RefusedPeer, refusedPeerText } from "./access/refused-peers.js";
 export {

@@ -90,6 +90,8 @@ export interface Route {
   /** Earlier protocol versions that are accepted too. */
   readonly olderProtocols?: readonly number[];
   accept(upgrade: AcceptUpgrade, peer: Peer): void;
+  /** Called for a caller that has access, but speaks another protocol. It is refused unless this returns a substitute for `accept`. */
+  onOtherProtocol?(address: string, protocol: string): Route["accept"] | undefined;
 }
 
 /**
@@ -142,14 +144,15 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
       if (refusedPeers.refused(refused)) options.onRefused?.(refused);
       return;
     }
-    refusedPeers.admitted(caller);
+    const { peer, substitute } = admission;
+    if (substitute === undefined) refusedPeers.admitted(caller);
     let isAccepted = false;
-    route.accept((codec, handlersOf) => {
+    (substitute ?? route.accept.bind(route))((codec, handlersOf) => {
       isAccepted = true;
       sockets.handleUpgrade(request, socket, head, (webSocket) => {
         let handlers: LinkHandlers<never> | undefined;
         const told = (why: LinkCut["why"]): void =>
-          options.onLinkCut?.({ path: route.path, why, peer: admission.name });
+          options.onLinkCut?.({ path: route.path, why, peer: peer.name });
         const link = new WebSocketLink(
           webSocket,
           codec,
@@ -162,13 +165,13 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
         );
         // Skip the liveness checks for an executor's link, because user code may block the executor for
         // minutes. Its daemon watches the process, and the stall timeout limits the task.
-        if (route.access !== "execute") watchOver(webSocket, link, { ...admission, ...options }, told);
+        if (route.access !== "execute") watchOver(webSocket, link, { ...peer, ...options }, told);
         limitRate(webSocket, link, route.access ?? "control", options.rates ?? {}, told);
         const isAdmitted = (): boolean => typeof admit(request, route, options) !== "number";
         webSocket.once("close", open.add({ link, request, isAdmitted }));
         handlers = handlersOf(link) as LinkHandlers<never>;
       });
-    }, admission);
+    }, peer);
     if (!isAccepted) refuse(socket, 503);
   });
   await bind(server, host, options.port ?? 0);
@@ -219,7 +222,7 @@ function admit(
   request: IncomingMessage,
   route: Route | undefined,
   { authenticator, hostNames, protocolVersion = ownVersion }: ListenOptions,
-): Peer | number {
+): { readonly peer: Peer; readonly substitute?: Route["accept"] } | number {
   // Only browsers send Origin, and no page opens links. Refusing it prevents cross-site WebSockets.
   if (request.headers.origin !== undefined) return 403;
   if (!isOwnHost(request.headers.host, hostNames ?? noNames)) return 403;
@@ -229,7 +232,10 @@ function admit(
   const refusal = isOpen ? undefined : authorize(route.access as Access, peer);
   if (refusal !== undefined) return refusal;
   const spoken = [protocolVersion, ...(route.olderProtocols ?? [])];
-  return spoken.some((each) => String(each) === request.headers[protocolHeader]) ? peer : mismatchStatus;
+  const theirs = request.headers[protocolHeader];
+  if (spoken.some((each) => String(each) === theirs)) return { peer };
+  const substitute = route.onOtherProtocol?.(request.socket.remoteAddress ?? "", spokenProtocol(theirs));
+  return substitute === undefined ? mismatchStatus : { peer, substitute };
 }
 
 /** Tells the three causes of status 403 apart, for the log. */

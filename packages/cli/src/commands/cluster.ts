@@ -28,6 +28,8 @@ export async function showCluster(options: JobCommandOptions): Promise<void> {
     ...view.replicas.flatMap(({ id, problem }) => (problem === null ? [] : [`${id}: ${problem}`])),
   ];
   if (view.isLeader) lines.push("", workersText(view), ...view.workers.flatMap(quarantineLine));
+  for (const { name, address, reason } of view.refusedWorkers ?? [])
+    lines.push(`${name} at ${address} is refused: ${reason}`);
   lines.push(...view.replicas.flatMap(({ id, clockSkewMs }) => skewLine(id, clockSkewMs)));
   lines.push(...view.workers.flatMap(({ workerId, clockSkewMs }) => skewLine(workerId, clockSkewMs)));
   process.stdout.write(`${terminalSafe(lines.join("\n"))}\n`);
@@ -37,8 +39,9 @@ function skewLine(node: string, skewMs: number | undefined): string[] {
   return skewMs === undefined ? [] : [`${node}: its clock is ${clockSkewText(skewMs)} the leader's`];
 }
 
-function workersText({ workers }: ClusterSummary): string {
-  if (workers.length === 0) return "No worker is connected. Start one: fanfold worker";
+function workersText({ workers, refusedWorkers }: ClusterSummary): string {
+  if (workers.length === 0)
+    return `No worker is connected.${refusedWorkers ? "" : " Start one: fanfold worker"}`;
   const rows = workers.map((worker) => {
     const { workerId, slots, running, phi } = worker;
     return [

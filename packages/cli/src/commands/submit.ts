@@ -72,9 +72,12 @@ export async function submit(
 }
 
 async function warnWithoutWorkers(options: SubmitCommandOptions): Promise<void> {
-  const { isLeader, workers } = await CoordinatorClient.describe(targetOf(options));
+  const { isLeader, workers, refusedWorkers } = await CoordinatorClient.describe(targetOf(options));
   if (!isLeader || workers.length > 0) return;
-  process.stderr.write("No worker is connected, so the job waits. Start one: fanfold worker\n");
+  const advice = refusedWorkers
+    ? "Workers of another version are refused: see fanfold cluster"
+    : "Start one: fanfold worker";
+  process.stderr.write(`No worker is connected, so the job waits. ${advice}\n`);
 }
 
 function tellDetached(run: JobRun, isJson: boolean): void {

@@ -44,7 +44,7 @@ export function formatUnsupported(
 
 /** The advice for someone who starts a build on the data folder of an incompatible one. */
 const formatAdvice =
-  "Nothing was changed. Run the build that wrote it. To switch builds, let its jobs finish, then start this build on all coordinators with an empty --data-dir (after `fanfold cluster up`: fanfold cluster down --purge).";
+  "Nothing was changed. Run the build that wrote it. To roll back, restore a backup that this build has taken: fanfold cluster restore. Without one, let the jobs finish, then start this build on all coordinators with an empty --data-dir, which loses all schedules and past jobs (after `fanfold cluster up`: fanfold cluster down --purge).";
 
 type RecordType = StoredRecord["type"];
 

@@ -2,7 +2,7 @@
  * Summarizes the cluster's health, including how many more failures it tolerates. A replica counts only if it
  * and this one hear each other, because a one-way link is of no use to a leader.
  */
-import type { ClusterReplica, ClusterSummary, ClusterWorker } from "@fanfold/protocol";
+import type { ClusterReplica, ClusterSummary, ClusterWorker, RefusedWorker } from "@fanfold/protocol";
 import type { PeerStatus } from "../peers/replica-network.js";
 import type { LogSummary } from "../ports.js";
 
@@ -17,12 +17,13 @@ export interface ClusterViewSources {
   /** Where each member can be reached. */
   readonly peers: ReadonlyMap<string, string>;
   readonly workers: readonly ClusterWorker[];
+  readonly refusedWorkers?: readonly RefusedWorker[];
   statusOf(id: string): PeerStatus | undefined;
   problemOf(id: string): string | undefined;
 }
 
 export function clusterView(sources: ClusterViewSources): ClusterSummary {
-  const { log, epoch, clusterId, formerClusters = [], slackMs = 0 } = sources;
+  const { log, epoch, clusterId, formerClusters = [], refusedWorkers = [], slackMs = 0 } = sources;
   const replicas = log.members.map((id) => replicaView(id, sources));
   const voting = replicas.filter(
     ({ reachable, role }) => reachable && role !== "rejoining" && role !== "halted",
@@ -40,6 +41,7 @@ export function clusterView(sources: ClusterViewSources): ClusterSummary {
     replicas,
     toleratedFailures: voting.length - quorum,
     workers: sources.workers,
+    ...(refusedWorkers.length > 0 && { refusedWorkers }),
     ...(slackMs > 0 && { slackMs }),
   };
 }

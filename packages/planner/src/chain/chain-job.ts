@@ -2,6 +2,7 @@
 import {
   type AnyPipeline,
   checkPipeline,
+  engineFeatures,
   FanfoldError,
   hashOf,
   loggedReader,
@@ -41,9 +42,10 @@ const starts = {
   from: (given: unknown, format: unknown) => chainFrom(refusing, given, format),
   value: (value: unknown) => new Chain({ type: "value", value }, refusing),
   repeat: chainLoop,
+  features: engineFeatures(),
 };
 
-/** Call it before a bundle is loaded. A bundle has no planner, so its `from()` is that of the process. */
+/** Call it before a bundle is loaded. A bundle has no planner, so its `from()` is that of the process. It also learns the engine's features here. */
 export function provideChains(): void {
   Reflect.set(globalThis, Symbol.for("fanfold.chains"), starts);
 }

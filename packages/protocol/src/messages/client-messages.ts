@@ -130,7 +130,15 @@ export interface ClusterSummary {
   readonly slackMs?: number;
   /** The workers; only the leader knows them. */
   readonly workers: readonly ClusterWorker[];
+  /** The workers that the leader refuses because they run another version. Absent if there are none. */
+  readonly refusedWorkers?: readonly {
+    readonly name: string;
+    readonly address: string;
+    readonly reason: string;
+  }[];
 }
+
+export type RefusedWorker = NonNullable<ClusterSummary["refusedWorkers"]>[number];
 
 export interface ClusterReplica {
   readonly id: string;
@@ -345,6 +353,9 @@ const clusterSummary = s.record<ClusterSummary>({
   ),
   slackMs: s.optional(s.whole),
   toleratedFailures: s.amount,
+  refusedWorkers: s.optional(
+    s.list(s.record<RefusedWorker>({ name: s.name, address: s.text, reason: s.text })),
+  ),
   workers: s.list(
     s.record<ClusterWorker>({
       workerId: s.name,

@@ -1,5 +1,7 @@
 /** The codecs of the link between a worker and the leader. */
+import * as v from "valibot";
 import { createCodec, defaultLane, type MessageCodec } from "../frames/codec.js";
+import * as s from "../schemas/schemas.js";
 import {
   type CoordinatorToWorker,
   coordinatorToWorker,
@@ -53,3 +55,7 @@ function encodingBundlesOnce(
 export const coordinatorCodec: MessageCodec<WorkerToCoordinator, CoordinatorToWorker> = encodingBundlesOnce(
   createCodec(workerToCoordinator, { laneOf: laneToWorker }),
 );
+
+/** Reads only the name in a `workerHello`, which all protocol versions have in the same place. */
+export const greetingCodec: MessageCodec<{ readonly worker?: { readonly name: string } | undefined }, never> =
+  createCodec(v.object({ worker: v.optional(v.object({ name: s.name })) }));
