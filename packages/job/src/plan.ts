@@ -289,7 +289,8 @@ export function splitIndexOf(stage: Stage, task: number, planned: PlannedInput):
   const { input } = stage;
   if (input.type === "shuffle" || input.type === "exchanges") return undefined;
   const source = input.source ?? 0;
-  const first = planned.sources.slice(0, source).reduce((sum, splits) => sum + splits, 0);
+  let first = 0;
+  for (let earlier = 0; earlier < source; earlier++) first += planned.sources[earlier] ?? 0;
   return first + Math.floor((task * (planned.sources[source] ?? 0)) / taskCount(stage, planned));
 }
 

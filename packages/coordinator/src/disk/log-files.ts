@@ -32,7 +32,7 @@ export interface LogFiles {
   syncDirectory(): Promise<void>;
 }
 
-const temporarySuffix = ".tmp";
+export const temporarySuffix = ".tmp";
 
 /** Whether this is a temporary file, which only a crash leaves behind. */
 export function isTemporary(name: string): boolean {

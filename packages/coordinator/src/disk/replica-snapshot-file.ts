@@ -4,11 +4,12 @@
  */
 import { createHash } from "node:crypto";
 import type { LogSnapshot } from "@fanfold/paxos";
-import { createWhole, type LogFiles } from "./log-files.js";
+import { type LogFiles, temporarySuffix } from "./log-files.js";
 import { logDamage } from "./log-segment.js";
 import { decodeStored, encodeStored, type SnapshotReference } from "./stored-record.js";
 
 const namePattern = /^snapshot-\d{16}-[0-9a-f]{16}$/;
+const bytesPerWrite: number = 4 * 1024 * 1024;
 
 export function isSnapshotName(name: string): boolean {
   return namePattern.test(name);
@@ -23,11 +24,20 @@ export function snapshotPrefix(index: number): string {
   return `snapshot-${String(index).padStart(16, "0")}`;
 }
 
-/** Writes a snapshot durably. */
+/** Writes a snapshot durably. It is hashed between its writes, so that a large one does not hold up the event loop. */
 export async function writeSnapshot(files: LogFiles, snapshot: LogSnapshot): Promise<SnapshotReference> {
   const bytes = encodeStored(snapshot);
-  const reference = { index: snapshot.index, digest: digestOf(bytes) };
-  const file = await createWhole(files, snapshotName(reference), bytes);
+  const [hash, temporary] = [createHash("sha256"), snapshotPrefix(snapshot.index) + temporarySuffix];
+  const file = await files.create(temporary);
+  for (let start = 0; start < bytes.length; start += bytesPerWrite) {
+    const part = bytes.subarray(start, start + bytesPerWrite);
+    hash.update(part);
+    await file.write(start, part);
+  }
+  const reference = { index: snapshot.index, digest: hash.digest("hex") };
+  await file.sync();
+  await files.rename(temporary, snapshotName(reference));
+  await files.syncDirectory();
   await file.close();
   return reference;
 }

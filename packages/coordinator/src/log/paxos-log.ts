@@ -17,10 +17,11 @@ import {
   type PaxosStorage,
   type StateMachine,
 } from "@fanfold/paxos";
-import { decodeCommand, decodePlain, encodeCommand, encodePlain } from "@fanfold/protocol";
+import { decodeCommand, decodePlain, encodeCommand } from "@fanfold/protocol";
 import { type Command, JobTable, type TableEvent, type TableSnapshot } from "@fanfold/scheduler";
 import type { Cancel, Clock } from "@fanfold/transport";
 import type { CommandLog, CommandLogEvents, LogSummary, NodeLog } from "../ports.js";
+import { encodeSplitBlocks, encodeTable } from "./table-encoder.js";
 
 /** A tick of the replica's clock. An election timeout has ten ticks, so a dead leader is replaced within a second. */
 const tickMs = 20;
@@ -217,11 +218,12 @@ export class PaxosLog implements CommandLog {
         const { command, events } = this.#applied(bytes, index);
         this.#learnName();
         if (command.type === "membersChanged") this.#onMembersChanged();
+        if (command.type === "jobPlanned") encodeSplitBlocks(this.#table.job(command.jobId)?.splits ?? []);
         // Runs at once, because the scheduler must see the table exactly as it is after this command.
         this.#events?.decided(index, command, events);
         return null;
       },
-      snapshot: () => encodePlain(this.#table.toSnapshot()),
+      snapshot: () => encodeTable(this.#table),
       restore: (state) => {
         this.#table = JobTable.fromSnapshot(decodePlain(state) as TableSnapshot);
         this.#learnName();

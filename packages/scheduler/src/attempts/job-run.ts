@@ -1,6 +1,6 @@
 /** The leader's in-memory state of a job: which attempts run on which workers. A new leader rebuilds it. */
 
-import { inputBytesOf, mergedResources, type Plan, type Split } from "@fanfold/job";
+import { mergedResources, type Plan, type Split, splitIndexOf } from "@fanfold/job";
 import { textHash } from "@fanfold/placement";
 import type { AttemptId } from "../attempt-id.js";
 import { prefetchShare } from "../limits.js";
@@ -13,6 +13,7 @@ import type { StageTable } from "../table/stage-table.js";
 import { taskDone, taskOutputLost } from "../table/task-columns.js";
 import { OutputHolders } from "./output-holders.js";
 import { PendingTasks } from "./pending-tasks.js";
+import { measureSplits } from "./split-measures.js";
 import { StagePace } from "./stage-pace.js";
 import { emptyProgress, type Progress, StageRates } from "./stage-rates.js";
 import { StorageAccess } from "./storage-access.js";
@@ -385,8 +386,9 @@ function readsFiles({ stage: { input } }: StageTable): boolean {
  * worker that has the file cached.
  */
 export function taskHash(job: JobRecord, stage: StageTable, task: number): number {
-  const range = splitOf(job, stage, task)?.ranges[0];
-  return textHash(range ? `${range.path}:${range.start}` : `${job.id}:${stage.stage.id}:${task}`);
+  const index = splitIndexOf(stage.stage, task, job.planned);
+  const ofSplit = index === undefined ? undefined : measureSplits(job.splits).hashes[index];
+  return ofSplit ?? textHash(`${job.id}:${stage.stage.id}:${task}`);
 }
 
 function taskHashes(job: JobRecord, stage: StageTable): Uint32Array {
@@ -398,10 +400,10 @@ function taskHashes(job: JobRecord, stage: StageTable): Uint32Array {
 /** Returns the input bytes of each task; `undefined` for a stage that reads a shuffle. */
 function splitSizes(job: JobRecord, stage: StageTable): Float64Array | undefined {
   if (!readsFiles(stage)) return undefined;
-  return Float64Array.from({ length: stage.tasks }, (_, task) => {
-    const split = splitOf(job, stage, task);
-    return split === undefined ? 0 : inputBytesOf(split);
-  });
+  const [{ bytes }, sizes] = [measureSplits(job.splits), new Float64Array(stage.tasks)];
+  for (let task = 0; task < stage.tasks; task++)
+    sizes[task] = bytes[splitIndexOf(stage.stage, task, job.planned)!] ?? 0;
+  return sizes;
 }
 
 /**

@@ -101,14 +101,15 @@ export class PendingTasks {
 
   #arrange(sizes: ArrayLike<number> | undefined): void {
     const count = this.#taskHashes.length;
-    const packed = Float64Array.from(this.#taskHashes, (hash, task) => hash * taskLimit + task).sort();
+    const packed = sortKeys(this.#taskHashes);
     const tiers = tiersOf(count, sizes);
     const ends = new Uint32Array(tiersMax + 1);
-    for (const tier of tiers) ends[tier + 1]! += 1;
+    for (let task = 0; task < count; task++) ends[tiers[task]! + 1]! += 1;
     for (let tier = 0; tier < tiersMax; tier++) ends[tier + 1]! += ends[tier]!;
     this.#tierStarts = [...new Set(ends)];
     const places = ends.slice();
-    for (const each of packed) {
+    for (let index = 0; index < count; index++) {
+      const each = packed[index]!;
       const hash = Math.floor(each / taskLimit);
       const task = each - hash * taskLimit;
       const position = places[tiers[task]!]!++;
@@ -256,6 +257,12 @@ export class PendingTasks {
     }
     return low;
   }
+}
+
+function sortKeys(hashes: Uint32Array): Float64Array {
+  const keys = new Float64Array(hashes.length);
+  for (let task = 0; task < hashes.length; task++) keys[task] = hashes[task]! * taskLimit + task;
+  return keys.sort();
 }
 
 function firstOf(tiers: readonly number[], take: (tier: number) => number | undefined): number | undefined {

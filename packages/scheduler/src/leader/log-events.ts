@@ -6,6 +6,7 @@
 import { type AttemptId, isSameAttempt } from "../attempt-id.js";
 import { type AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
 import { outputsFor } from "../attempts/output-locations.js";
+import { measureSplits } from "../attempts/split-measures.js";
 import { handOverLingerMs } from "../limits.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
 import type { TableEvent } from "../table/table-event.js";
@@ -30,6 +31,7 @@ export class LogEvents {
     for (const event of events) this.#follow(event);
     if (command.type === "jobPlanned") {
       const { backgroundWork, runs, nowMs } = this.#leader;
+      measureSplits(runs.get(command.jobId)?.job.splits ?? []);
       backgroundWork.proposeSplits(runs.get(command.jobId), command.from + command.splits.length, nowMs);
     }
     if ("jobId" in command) {

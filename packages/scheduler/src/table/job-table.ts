@@ -22,7 +22,7 @@ import { JobRecord } from "./job-record.js";
 import { codeOf, isFinalState, type JobSpec, updatesOutput } from "./job-spec.js";
 import { changeNotices, type NoticeBox, noNotices, noteOutcome, noteStopped } from "./notice-box.js";
 import { foldersOf } from "./participants.js";
-import { listChecksum, plainBytes, plainChecksum } from "./plain-checksum.js";
+import { listChecksum, plainBytes, plainChecksum, withColumnChecksums } from "./plain-checksum.js";
 import { checkPlan } from "./plan-rules.js";
 import { addCopies } from "./replica-rules.js";
 import { applyResult, changesLayout } from "./result-rules.js";
@@ -448,5 +448,10 @@ function isSettled(job: JobRecord): boolean {
 }
 
 function checksumOf(job: JobRecord): string {
-  return plainChecksum({ ...takeJob(job), splits: listChecksum(job.splits) });
+  const taken = takeJob(job);
+  const stages = taken.stages.map((stage, id) => ({
+    ...stage,
+    columns: withColumnChecksums(job.stages[id]!.columns, stage.columns),
+  }));
+  return plainChecksum({ ...taken, stages, splits: listChecksum(job.splits) });
 }

@@ -21,11 +21,43 @@ export function listChecksum(list: readonly unknown[]): string {
   return known.sum.digits;
 }
 
+interface SummedColumn {
+  items: readonly unknown[];
+  /** The checksums of the items that are not `null`, each with its position, combined by XOR. */
+  readonly sum: Checksum;
+}
+
+const summedColumns = new WeakMap<object, Map<string, SummedColumn>>();
+
+/**
+ * Replaces each array among these fields by a checksum. Only items that were replaced since the last call for the same
+ * `owner` are read. So the arrays must be copies of a fixed length, and their items must never be modified.
+ */
+export function withColumnChecksums(owner: object, columns: object): object {
+  const known = summedColumns.get(owner) ?? new Map<string, SummedColumn>();
+  summedColumns.set(owner, known);
+  const fields = Object.entries(columns).map(([name, items]) => {
+    if (!Array.isArray(items) || items.length === 0) return [name, items];
+    const column = known.get(name) ?? { items: [], sum: new Checksum() };
+    known.set(name, column);
+    for (let index = 0; index < items.length; index++) {
+      const before = column.items[index] ?? null;
+      if (before === items[index]) continue;
+      if (before !== null) column.sum.toggle([index, before]);
+      if (items[index] !== null) column.sum.toggle([index, items[index]]);
+    }
+    column.items = items;
+    return [name, column.sum.digits];
+  });
+  return Object.fromEntries(fields);
+}
+
+const number = new Float64Array(1);
+const words = new Uint32Array(number.buffer);
+
 class Checksum {
   #low = 0x811c9dc5;
   #high = 0x9747b28c;
-  readonly #number = new Float64Array(1);
-  readonly #words: Uint32Array = new Uint32Array(this.#number.buffer);
 
   get digits(): string {
     return hex(this.#high) + hex(this.#low);
@@ -41,9 +73,17 @@ class Checksum {
     else this.#addObject(value);
   }
 
+  /** Adds a value regardless of order. A second call with an equal value takes it out again. */
+  toggle(value: unknown): void {
+    const own = new Checksum();
+    own.add(value);
+    this.#low ^= own.#low;
+    this.#high ^= own.#high;
+  }
+
   #addNumber(value: number): void {
-    this.#number[0] = value;
-    this.#mix(1, this.#words[0]!, this.#words[1]!);
+    number[0] = value;
+    this.#mix(1, words[0]!, words[1]!);
   }
 
   #addText(value: string): void {

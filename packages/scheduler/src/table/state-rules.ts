@@ -1,10 +1,12 @@
 /** Applies the commands that change the state of one unfinished job. */
+
 import { counterNamesMax, keepMsDefault, tasksPerStageMax } from "../limits.js";
 import type { Command, JobPlanned, ParticipantCommitted, ParticipantPrepared } from "./command.js";
 import { findOutputs } from "./found-outputs.js";
 import type { JobRecord } from "./job-record.js";
 import type { JobState } from "./job-spec.js";
 import type { ParticipantState } from "./participants.js";
+import { listChecksum } from "./plain-checksum.js";
 import { createStages, openStages } from "./plan-rules.js";
 import { addCopies, loseCopies } from "./replica-rules.js";
 import type { TableEvent } from "./table-event.js";
@@ -130,6 +132,8 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
   if (command.from === 0) job.splits = [];
   if (command.from !== job.splits.length) return;
   for (const split of command.splits) job.splits.push(split);
+  // Otherwise the next checksum of the table would read the whole plan at once.
+  listChecksum(job.splits);
   if (Math.max(job.splits.length, command.partitions) > tasksPerStageMax) {
     const message = `the job has more than ${tasksPerStageMax} splits or partitions`;
     job.fail({ code: "LIMIT_EXCEEDED", message }, command.atMs, events);

@@ -186,7 +186,14 @@ export class WebSocketLink<In, Out> implements Link<Out> {
     const whole = this.#assembler.add(part);
     this.#assembledBytes += part.bytes.length;
     this.#sendFrame(encodePart({ type: "taken", count: part.bytes.length }));
+    if (whole !== undefined) this.#pauseForTurn();
     return whole;
+  }
+
+  /** Node reads up to 2 MiB from a socket in one go. Decoding so many large messages in a row would delay timers and other links. */
+  #pauseForTurn(): void {
+    this.#socket.pause();
+    setImmediate(() => this.#socket.resume());
   }
 
   #wake(): void {
