@@ -1,4 +1,4 @@
-/** Examples of pipelines among the jobs of chaos: joins, side values, loops, several outputs. */
+/** Examples of pipelines among the jobs of chaos: joins, side values, loops, several outputs, random ids. */
 import { join } from "node:path";
 import { root } from "./fleet.js";
 import type { JobKind } from "./job-kinds.js";
@@ -36,6 +36,11 @@ export function pipelineKinds(
       name: "two-joins",
       module: join(root, "bench/chaos/jobs/two-joins.ts"),
       options: { ...options, inputs: orders },
+    },
+    {
+      name: "drawn-ids",
+      module: join(root, "packages/simulation/test/fixtures/drawn-ids.ts"),
+      options: { ...options, inputs: {} },
     },
     kind("pipelines/orders-with-customers", {
       orders,

@@ -207,24 +207,44 @@ describe("a worker that is told to drain", () => {
   });
 });
 
-describe("a map that gives other data each time", () => {
-  it("fails its job when the first data are lost after a reduce task has used them", async () => {
-    writeFileSync(input, "first\nsecond\n");
-    const gate = join(dir, "gate");
-    process.env["GATE"] = gate;
-    const network = ["--slots", "1", "--network-shuffle"];
-    const holder = await startWorker("w1", url, join(dir, "w1"), network);
-    const submitted = submitting("fickle.ts", out);
-    // The holder of the map's output waits in one partition; the other is done.
-    await submitted.printed(/reducing the second key/);
-    await startWorker("w2", url, join(dir, "w2"), network);
-    delete process.env["GATE"];
-    holder.child.kill("SIGKILL");
-    writeFileSync(gate, "");
-    const error = await failureOf(submitted);
+describe("a job that draws keys, and whose only worker dies", () => {
+  const lines = Array.from({ length: 40 }, (_, n) => `line ${n}`).sort();
+
+  async function losingItsWorker(...more: string[]): Promise<FanfoldProcess> {
+    writeFileSync(input, `${lines.join("\n")}\n`);
+    const first = await startWorker("w1", url, join(dir, "w1"), ["--slots", "1"]);
+    const submitted = submitting("fickle.ts", out, ["--reducers", "4", "--set", `dir=${dir}`, ...more]);
+    await first.finished;
+    await startWorker("w2", url, join(dir, "w2"), ["--slots", "1"]);
+    return submitted;
+  }
+
+  it("is rolled back: its outputs agree, and the calls of finished tasks are not repeated", async () => {
+    const { exitCode, stderr } = await (await losingItsWorker()).finished;
+    expect(exitCode, stderr).toBe(0);
+    expect((await jobNamed("fickle")).rollbacks).toBe(1);
+    const rowsOf = (name: string) => outputLines(join(out, name)).map((line) => JSON.parse(line));
+    expect(rowsOf("called").sort()).toEqual(lines);
+    expect(
+      rowsOf("shuffled")
+        .map(({ line }) => line)
+        .sort(),
+    ).toEqual(lines);
+    const counted = rowsOf("keys").flatMap(({ key, n }) => Array(n).fill(key));
+    expect(counted.sort()).toEqual(
+      rowsOf("shuffled")
+        .map(({ key }) => key)
+        .sort(),
+    );
+    // Only the task that died, one of four, may call again.
+    expect(readFileSync(join(dir, "calls"), "utf8").trim().split("\n").length).toBeLessThan(58);
+  });
+
+  it("fails if writeBatches has sent rows", async () => {
+    const error = await failureOf(await losingItsWorker("--set", "writes=yes"));
     expect(error).toMatchObject({ code: "JOB_FAILED", details: { reason: "notDeterministic" } });
-    expect(String(error["message"])).toContain("is not deterministic");
-    expect(() => readFileSync(join(out, "part-00000.tsv"))).toThrow();
+    expect(String(error["message"])).toContain('"save" has begun to write rows');
+    expect(readdirSync(dir)).not.toContain("out");
   });
 });
 

@@ -211,3 +211,26 @@ export const harmful: TestJob = {
     });`,
   inputs: { "a.txt": "one\ncrash\nloop\ntwo\n" },
 };
+
+/** Groups 200 numbers by random keys. The task that reduces the 151st waits until it is killed. */
+export const drawnKeys: TestJob = {
+  code: `import { appendFileSync, existsSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
+import { defineJob, textLines, tsv } from "fanfold";
+export default defineJob({
+  name: "drawn-keys",
+  input: textLines(),
+  map: (line, emit) => emit(crypto.randomUUID(), line),
+  async reduce(_id, lines, emit, { params: { meet } }) {
+    appendFileSync(meet + "/rows", ".");
+    if (statSync(meet + "/rows").size > 150 && !existsSync(meet + "/pid")) {
+      writeFileSync(meet + "/own", String(process.pid));
+      renameSync(meet + "/own", meet + "/pid");
+      await setTimeout(600_000);
+    }
+    for (const line of lines) emit(line, Date.now());
+  },
+  output: tsv(),
+});`,
+  inputs: { "a.txt": Array.from({ length: 200 }, (_, n) => `${n}\n`).join("") },
+};

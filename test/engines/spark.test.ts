@@ -1,6 +1,6 @@
 /** Jobs on a real Spark: a standalone cluster on loopback, with two executors. Needs Java, and the commands of the package `pyspark`. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -8,7 +8,7 @@ import { s3Problem } from "../../packages/stores/test/s3-server.js";
 import { fanfold, jobs, parentOf, processesWith } from "../cluster/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { expectDeltaUpdate } from "../tables/delta-runs.js";
-import { longLoop, shares } from "./engine-jobs.js";
+import { drawnKeys, longLoop, shares } from "./engine-jobs.js";
 import {
   type EngineCommand,
   expectEndWithCommand,
@@ -97,6 +97,19 @@ describe.skipIf(!hasSpark)("a job on Spark", { timeout: 600_000 }, () => {
       expect(processesWith("CoarseGrainedExecutorBackend")).toContain(executor);
       return executor;
     }));
+
+  it("fails clearly if it has random keys, and loses a map output that some tasks have read", async () => {
+    const place = new JobPlace(drawnKeys);
+    const options = ["in", "--out", "out", "--reducers", "4", "--set", `meet=${place.dir}`];
+    const run = place.start(options, spark("spark.cores.max=1"));
+    const executor = parentOf(parentOf(parentOf(await place.waitingTask(run))!)!)!;
+    expect(processesWith("CoarseGrainedExecutorBackend")).toContain(executor);
+    process.kill(executor, "SIGKILL");
+    expect(JSON.parse((await run.finished).stdout).error.details).toMatchObject({
+      reason: "notDeterministic",
+    });
+    expect(existsSync(join(place.dir, "out"))).toBe(false);
+  });
 
   it("sorts in total order", () => expectTotalOrder(spark()));
 

@@ -50,6 +50,8 @@ export const unreachedWindowMs = 60_000;
  * assumed not to recover.
  */
 export const fetchRoundsMax = 4;
+/** How often a job is rolled back to one stage. After that, its workers are assumed to die faster than it can finish. */
+export const rollbacksMax = 8;
 
 /**
  * The maximum total number of failed fetches of one reduce task. It stops a task that reaches no worker, even

@@ -322,7 +322,7 @@ describe("a map that gives other data when it is run again", () => {
     return table.apply(finished(0, 0, { attempt: 2, workerId: "w2", digest }));
   }
 
-  it("fails the job if a reduce task has finished with the first data", () => {
+  it("fails the job in a log of 0.6.0, if a reduce task has finished with the first data", () => {
     const table = tableOf(1, 2);
     table.apply(finished(0, 0));
     table.apply(finished(1, 0));

@@ -58,6 +58,8 @@ export interface SimulatedJob {
   readonly code: UserCode;
   readonly spec: JobSpec;
   readonly expected: SequentialRun;
+  /** Whether the code asks for the time or for random numbers. */
+  readonly isImpure: boolean;
 }
 
 export interface SeedResult {
@@ -77,6 +79,8 @@ export interface SeedResult {
   readonly snapshots: number;
   /** How many runs of tasks were repetitions. */
   readonly repeats: number;
+  /** How often the job was rolled back. */
+  readonly rollbacks: number;
   /** Calls of the job's code whose results differ between runs. */
   readonly impurities: ReadonlyMap<string, number>;
 }
@@ -105,6 +109,7 @@ export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<
   let summary: JobSummary | undefined;
   let failure: string | undefined;
   let snapshots = 0;
+  let rollbacks = 0;
   try {
     const scheduled = { code: job.code, spec: { ...job.spec, out: join(options.dir, "out", "result") } };
     const life = options.isScheduled
@@ -112,6 +117,7 @@ export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<
       : new Life(job, cluster, plan, options.dir);
     ({ summary, failure } = await life.run());
     snapshots = life.snapshots;
+    if (life instanceof Life) rollbacks = life.rollbacks;
   } catch (error) {
     failure = `the cluster broke: ${FanfoldError.from(error).message}`;
   } finally {
@@ -132,6 +138,7 @@ export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<
     virtualMs: world.nowMs,
     snapshots,
     repeats: repeatsOf(cluster),
+    rollbacks,
     impurities: cluster.impurities,
   };
 }
@@ -156,6 +163,8 @@ class Life {
   readonly #plan: FaultPlan;
   /** How often the job has been resumed. */
   #resumed = 0;
+  /** How often the job was rolled back before its last resume. */
+  #earlierRollbacks = 0;
   #jobId: string | undefined;
   /**
    * What went wrong with the competing job of a second user (see `rival.ts`); `null` while it runs, and
@@ -186,6 +195,7 @@ class Life {
       .catch((error: unknown) => world.fail(error as Error));
     this.#nemesis.begin();
     this.#startRival();
+    if (this.#job.isImpure) this.#nemesis.killThroughout(this.#job.expected.tasks);
     const isOver = (): boolean => this.#summary !== undefined && this.#rivalFailure !== null;
     await world.run(() => isOver() || this.#nemesis.isOver, Number.POSITIVE_INFINITY);
     this.#nemesis.heal();
@@ -199,6 +209,10 @@ class Life {
       failure:
         this.#judge() ?? this.#rivalFailure ?? leftovers ?? onlooker.violation ?? this.#repeatedTooMuch(),
     };
+  }
+
+  get rollbacks(): number {
+    return this.#earlierRollbacks + (this.#summary?.rollbacks ?? 0);
   }
 
   #startRival(): void {
@@ -284,6 +298,7 @@ class Life {
         if (keptUntilMs === undefined) return found.job;
         const goesOn = isLegitimate(error) && this.#resumed < resumedMax && executorCrashes > 0;
         if (goesOn) this.#resumed += 1;
+        if (goesOn) this.#earlierRollbacks += found.job.rollbacks ?? 0;
         await client.request({ type: goesOn ? "resume" : "cancel", jobId });
       }
       await rest();
@@ -322,9 +337,10 @@ class Life {
     const allowed = this.#nemesis.blows.reduce((sum, hosts) => sum + costOf(hosts), unplaced * busiest);
     // The job's own code may fail, and is tried again.
     const failed = this.#summary?.stages.reduce((sum, stage) => sum + stage.failed, 0) ?? 0;
-    // After a fallback, the same task number may have run once in each plan.
-    const stages = this.#job.expected.hasFallenBack ? (this.#summary?.stages ?? []) : [];
-    const replanned = stages.reduce((sum, { tasks }) => sum + tasks, 0);
+    // After a fallback or a rollback, each task may run once more.
+    const stages = this.#summary?.stages ?? [];
+    const restarts = (this.#job.expected.hasFallenBack ? 1 : 0) + this.rollbacks;
+    const replanned = restarts * stages.reduce((sum, { tasks }) => sum + tasks, 0);
     const bound = (sparesWorkers ? 0 : allowed) + failed + replanned;
     const repeats = repeatsOf(this.#cluster);
     return repeats <= bound

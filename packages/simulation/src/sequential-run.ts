@@ -25,6 +25,7 @@ export interface SequentialRun {
   readonly counters: Readonly<Record<string, number>>;
   /** Input records of all maps, and output records of all sinks. */
   readonly recordsIn: number;
+  readonly tasks: number;
   /** Set if the run has switched to the job's fallback plan, which has no broadcast joins. */
   readonly hasFallenBack?: true;
 }
@@ -122,5 +123,5 @@ async function runPlan(
   const counters = Object.fromEntries(run.counters);
   const manifest = { jobId, jobName: job.name, counters, totals: {}, fanfoldVersion: "", createdAt: "" };
   await publish({ ...manifest, out, force: false, tasks, inFolders });
-  return { out, splits, counters, recordsIn };
+  return { out, splits, counters, recordsIn, tasks: tasks.length };
 }

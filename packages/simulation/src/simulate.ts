@@ -123,7 +123,7 @@ async function prepareIn(dir: string, jobFile: string, options: SimulationOption
   const first = await sequentially(code, spec, { dir: join(dir, "first"), seed: 1, impurities });
   const second = await sequentially(code, spec, { dir: join(dir, "second"), seed: 2, impurities });
   const nonDeterminism = outputDifference(first.out, second.out);
-  const job = { code, spec, expected: first };
+  const job = { code, spec, expected: first, isImpure: impurities.size > 0 };
   return new Simulation({ job, dir, impurities, nonDeterminism }, options);
 }
 

@@ -1,23 +1,34 @@
-/** Emits something else every time it is run; but for a process's first, its keys wait until the file `GATE` is there. */
-import { existsSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
-import { defineJob, type Emit, textLines, tsv } from "fanfold";
+/** Draws a key for each line, and kills its worker in the last task of an async step, unless the file `killed` exists. */
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { count, definePipeline, textLines } from "fanfold";
 
-let reduced = 0;
-
-export default defineJob({
+export default definePipeline({
   name: "fickle",
-  input: textLines(),
-  map(line, emit: Emit<string, string>) {
-    emit(line, `${process.pid}-${Math.random()}`);
+  inputs: { lines: textLines() },
+  plan({ lines }, { params }) {
+    const [calls, killed] = ["calls", "killed"].map((name) => join(String(params["dir"]), name)) as [
+      string,
+      string,
+    ];
+    const call = async (line: string): Promise<string> => {
+      appendFileSync(calls, `${line}\n`);
+      if (!existsSync(killed) && readFileSync(calls, "utf8").split("\n").length > 40) {
+        writeFileSync(killed, "");
+        process.kill(process.ppid, "SIGKILL");
+        process.exit();
+      }
+      return line;
+    };
+    const drawn = lines.map((line) => ({ line, key: Math.floor(Math.random() * 5), at: Date.now() }));
+    const shuffled = drawn.distinctOn(["key", "line"], { order: "at" });
+    const texts = shuffled.map(({ line }) => line);
+    return {
+      shuffled,
+      keys: drawn.groupBy("key", { n: count() }),
+      called: params["writes"]
+        ? texts.writeBatches("save", (batch) => call(batch[0]!), { size: 1 })
+        : texts.mapAsync("ask", call),
+    };
   },
-  partitioner: (key) => (key === "first" ? 0 : 1),
-  reducers: 2,
-  async reduce(key, values, emit: Emit<string, string>, context) {
-    reduced += 1;
-    if (reduced === 2) context.log.info("reducing the second key");
-    while (reduced > 1 && !existsSync(process.env["GATE"] ?? "")) await sleep(10);
-    emit(key, [...values].join());
-  },
-  output: tsv(),
 });

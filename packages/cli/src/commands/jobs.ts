@@ -145,6 +145,8 @@ function statusText(job: JobSummary): string {
   if (job.owner !== undefined) lines.push(`  owner: ${job.owner}`);
   if (job.schedule !== undefined)
     lines.push(`  schedule: ${job.schedule.name}, due ${new Date(job.schedule.dueMs).toISOString()}`);
+  if (job.rollbacks !== undefined)
+    lines.push(`  rollbacks: ${job.rollbacks} (lost outputs were recomputed with other rows)`);
   if (job.stoppedBy !== undefined) lines.push(`  stopped by: ${job.stoppedBy}`);
   for (const warning of job.warnings ?? []) lines.push(`  warning: ${warning}`);
   if (job.skippedRecords > 0) lines.push(`  skipped ${countText(job.skippedRecords)} bad records`);

@@ -57,6 +57,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     type: s.literal("tasksFinished"),
     atMs,
     results: s.list(finished),
+    mayRollBack: s.optional(s.literalTrue),
   }),
   attemptsFailed: s.record<Kind<"attemptsFailed">>({
     type: s.literal("attemptsFailed"),

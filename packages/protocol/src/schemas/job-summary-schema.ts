@@ -58,6 +58,7 @@ export const jobSummary: s.SchemaOf<JobSummary> = s.record<JobSummary>({
   owner: s.optional(s.text),
   schedule: s.optional(s.scheduledRun),
   stoppedBy: s.optional(s.text),
+  rollbacks: s.optional(s.whole),
   state: s.oneOf(["pending", "running", "paused", "committing", "succeeded", "failed", "cancelled"]),
   commit: s.orNull(s.oneOf(["preparing", "decided"])),
   out: s.orNull(s.path),

@@ -404,6 +404,7 @@ export const taskResult: SchemaOf<TaskResult> = record<TaskResult>({
   ),
   keySample: optional(bytes),
   endsLoop: optional(literalTrue),
+  writingSteps: optional(list(whole)),
   shown: optional(bytes),
   outputs: list(outputFile, outputFilesMax),
   counters: numbersByName,

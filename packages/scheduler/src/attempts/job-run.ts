@@ -93,23 +93,18 @@ export class JobRun {
   isDecisionProposed = false;
   isOutcomeProposed = false;
 
-  /** If the job is resumed after a failure, `before` is the state that this leader had for it until then. */
+  /** If the job is resumed or rolled back, `before` is the state that this leader had for it until then. */
   constructor(job: JobRecord, isRecovering: boolean, before?: JobRun) {
     this.job = job;
     this.plan = job.spec.plan;
     this.isRecovering = isRecovering;
     this.access = new StorageAccess(job.storage);
-    if (job.isPlanned && !job.isFinished) this.createStages();
-    for (const [index, { attempts }] of before?.stages.entries() ?? []) {
-      const stage = this.stages[index];
-      if (stage === undefined) continue;
-      for (const task of stage.attempts.keys()) stage.noteAttempt(task, attempts[task] ?? 0);
-    }
+    if (job.isPlanned && !job.isFinished) this.createStages(before);
     this.dropped = before?.dropped ?? new Set();
   }
 
-  createStages(): void {
-    this.stages = this.job.stages.map((stage) => new StageRun(this.job, stage));
+  createStages(before?: JobRun): void {
+    this.stages = this.job.stages.map((stage, id) => new StageRun(this.job, stage, before?.stages[id]));
   }
 
   get owner(): string {
@@ -164,7 +159,8 @@ export class JobRun {
   /** Returns how many workers should hold each output of a stage; 0 if it writes no shuffle. */
   copiesOf({ table }: StageRun): number {
     if (!table.feedsShuffle) return 0;
-    return Math.min(2, this.job.spec.options.shuffleReplicas ?? (table.stage.isKeptTwice ? 2 : 1));
+    const isCostly = table.stage.isKeptTwice || this.job.rollbacks.length > 0;
+    return Math.min(2, this.job.spec.options.shuffleReplicas ?? (isCostly ? 2 : 1));
   }
 
   /** Returns the attempts that read a stage's outputs and have not ended. */
@@ -281,6 +277,8 @@ export class StageRun {
    * may be some commands ahead.
    */
   doneHeard: number;
+  /** Which tasks count in `doneHeard`. A stage that was built from the table may hear of a change that it already has. */
+  readonly #isHeard: Uint8Array;
   /**
    * The number of `outputsLost` commands that are proposed but not yet decided. No task that reads this stage
    * may start meanwhile.
@@ -299,15 +297,20 @@ export class StageRun {
   readonly live: Progress = emptyProgress();
   readonly rates: StageRates = new StageRates();
 
-  constructor(job: JobRecord, table: StageTable) {
+  /** Attempt numbers continue after those of `before`, because they name files. */
+  constructor(job: JobRecord, table: StageTable, before?: StageRun) {
     this.table = table;
     const isPlaceless = !readsFiles(table);
     this.doneHeard = table.done;
+    this.#isHeard = table.columns.state.map((state) => Number(state === taskDone));
     this.needs = Object.entries(mergedResources([job.spec.options.needs, table.stage.needs]) ?? {});
     this.sizes = new TaskSizes(splitSizes(job, table));
     const sizes = withNewestFirst(job, table, this.sizes.bytes);
     this.pending = new PendingTasks(taskHashes(job, table), { sizes, isPlaceless });
-    this.attempts = table.columns.attempt.slice();
+    // A stage that runs again has fewer tasks until its partitions are split again.
+    this.attempts = new Uint32Array(Math.max(table.columns.length, before?.attempts.length ?? 0));
+    this.attempts.set(table.columns.attempt);
+    for (const [task, attempt] of before?.attempts.entries() ?? []) this.noteAttempt(task, attempt);
     for (const [task, records] of table.failures) {
       for (const { attempt } of records) this.noteAttempt(task, attempt);
     }
@@ -366,6 +369,11 @@ export class StageRun {
    */
   allAttempts(): AttemptRun[] {
     return [...this.backups.values(), ...this.current.values()];
+  }
+
+  noteDone(task: number, isDone: boolean): void {
+    this.doneHeard += Number(isDone) - (this.#isHeard[task] ?? 0);
+    this.#isHeard[task] = Number(isDone);
   }
 
   noteAttempt(task: number, attempt: number): void {

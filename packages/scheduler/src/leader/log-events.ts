@@ -154,10 +154,7 @@ export class LogEvents {
     const before = run?.stages[id];
     if (run === undefined || before === undefined) return;
     for (const attempt of before.allAttempts()) this.#leader.registry.stop(attempt, "superseded");
-    const stage = new StageRun(run.job, before.table);
-    for (const [task, attempt] of before.attempts.entries())
-      if (attempt > 0) stage.noteAttempt(task, attempt);
-    run.stages[id] = stage;
+    run.stages[id] = new StageRun(run.job, before.table, before);
     this.#stageDone(jobId);
   }
 
@@ -242,7 +239,7 @@ export class LogEvents {
     this.#endAttempts(stage, id, isReused);
     this.#leader.health.noteWin(workerId, this.#leader.nowMs);
     stage.pending.remove(id.task);
-    stage.doneHeard += 1;
+    stage.noteDone(id.task, true);
     if (partitionSizes !== undefined) stage.partitionSizes.add(partitionSizes);
     this.#outputMade(run, stage, id.task, isRemade);
     this.#leader.registry.review(run);
@@ -282,7 +279,7 @@ export class LogEvents {
     if (run === undefined || stage === undefined) return;
     for (const attempt of stage.attemptsOf(task).reverse()) this.#leader.registry.stop(attempt, "superseded");
     stage.pending.remove(task);
-    stage.doneHeard += 1;
+    stage.noteDone(task, true);
     if (stage.table.isDropped) stage.noteHolders(run.job, task);
     else this.#outputMade(run, stage, task, true);
     this.#leader.registry.review(run);
@@ -325,7 +322,7 @@ export class LogEvents {
     const stage = run?.stages[event.stage];
     if (run === undefined || stage === undefined) return;
     if (event.reason === "outputLost") {
-      stage.doneHeard -= 1;
+      stage.noteDone(event.task, false);
       stage.holders?.clear(event.task);
       stage.replicas?.clear(event.task);
       // The task must run again, so check whether the outputs that it reads were lost too.

@@ -38,6 +38,6 @@ export class ReportBatch {
     const results = this.#results.slice(0, resultsPerCommandMax);
     this.#results = this.#results.slice(resultsPerCommandMax);
     this.#inFlight = results[0]!.attempt;
-    outbox.propose({ type: "tasksFinished", atMs, results });
+    outbox.propose({ type: "tasksFinished", atMs, results, mayRollBack: true });
   }
 }

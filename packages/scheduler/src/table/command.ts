@@ -86,6 +86,8 @@ export interface TasksFinished {
   readonly type: "tasksFinished";
   readonly atMs: number;
   readonly results: readonly FinishedAttempt[];
+  /** Absent before format 9, whose logs must replay to the same decisions. See `rollback-rules.ts`. */
+  readonly mayRollBack?: true;
 }
 
 /** Logs attempts without a result, for any jobs. */

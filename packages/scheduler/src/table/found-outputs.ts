@@ -16,9 +16,19 @@ export function findOutputs(job: JobRecord, command: OutputsFound, events: Table
     markDone(job, stage, output.task, events);
     changed.add(stage);
   }
-  if (changed.size === 0) return;
-  // The loss may have reopened earlier stages whose outputs were deleted, in a loop as far back as the first
-  // round. Close those that are no longer needed.
+  if (changed.size > 0) closeUnneeded(job, changed, command.atMs, events);
+}
+
+/**
+ * A loss may have reopened earlier stages whose outputs were deleted, in a loop as far back as the first round. Closes
+ * those that are no longer needed, and the complete ones among `changed`.
+ */
+export function closeUnneeded(
+  job: JobRecord,
+  changed: Set<StageTable>,
+  atMs: number,
+  events: TableEvent[],
+): void {
   for (const stage of job.stages.toReversed()) {
     const isReopened = stage.feedsShuffle && !stage.isDone && stage.won === stage.tasks && stage.tasks > 0;
     if (!isReopened || job.isNeeded(stage)) continue;
@@ -28,7 +38,7 @@ export function findOutputs(job: JobRecord, command: OutputsFound, events: Table
     events.push({ type: "outputsDropped", jobId: job.id, stage: stage.stage.id });
     changed.add(stage);
   }
-  for (const stage of changed) if (stage.done === stage.tasks) closeStage(job, stage, command.atMs, events);
+  for (const stage of changed) if (stage.done === stage.tasks) closeStage(job, stage, atMs, events);
 }
 
 function markDone(job: JobRecord, stage: StageTable, task: number, events: TableEvent[]): void {

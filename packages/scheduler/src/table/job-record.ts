@@ -40,7 +40,7 @@ export class JobRecord {
   isKept = false;
   /**
    * The lowest inputs version (see `inputsVersionOf`) that is still accepted. Attempts with a lower one started
-   * before the job was resumed.
+   * before the job was resumed or rolled back.
    */
   firstVersion = 0;
   /**
@@ -48,6 +48,8 @@ export class JobRecord {
    * sinks.
    */
   publicationRound = 0;
+  /** The stage to which each rollback went back, since the job was submitted or resumed. */
+  rollbacks: number[] = [];
   readonly counters: Totals = new Map();
   readonly skips: Skips = new Map();
   /** The text of each warning, by topic. */

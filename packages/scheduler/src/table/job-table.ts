@@ -27,6 +27,7 @@ import { checkPlan } from "./plan-rules.js";
 import { addCopies } from "./replica-rules.js";
 import { applyResult, changesLayout } from "./result-rules.js";
 import { fallBack, publicationRefusal, resumeFailed, startOver, supersede } from "./resume-rules.js";
+import { rollBackFor } from "./rollback-rules.js";
 import type { Roster } from "./roster.js";
 import { ScheduleList, type StopReason } from "./schedule-list.js";
 import { checkSnapshot } from "./snapshot-fields.js";
@@ -292,7 +293,9 @@ export class JobTable {
         for (const result of command.results) {
           const job = this.#jobs.get(result.attempt.jobId);
           if (job !== undefined && changesLayout(job, result)) startOver(job, command.atMs, events);
-          applyResult(job, result, command.atMs, events);
+          const fitting =
+            job && command.mayRollBack ? rollBackFor(job, result, command.atMs, events) : result;
+          applyResult(job, fitting, command, events);
         }
         break;
       case "attemptsFailed":

@@ -4,11 +4,14 @@
  *
  * If user code is not deterministic, a rerun map task may produce different data, which does not fit what
  * reduce tasks have read. If no reduce task has finished, the running ones start over: results carry the
- * version of their inputs, and older versions are refused here. If one has finished, the job fails. But if an
- * earlier release wrote the old data, the code is not to blame, and the whole job starts over.
+ * version of their inputs, and older versions are refused here. If one has finished, the job is rolled back
+ * first (`rollback-rules.ts`); in the logs of 0.6.0 and earlier, it fails. If an earlier release wrote the old data,
+ * the whole job starts over.
  */
 
+import { type ErrorReport, warningsMax } from "@fanfold/job";
 import { counterNamesMax } from "../limits.js";
+import type { TasksFinished } from "./command.js";
 import type { JobRecord } from "./job-record.js";
 import { keepMsOf } from "./job-spec.js";
 import { closeStage, skipRounds } from "./plan-rules.js";
@@ -29,7 +32,7 @@ const observationsMax = 4_096;
 export function applyResult(
   job: JobRecord | undefined,
   finished: FinishedAttempt,
-  atMs: number,
+  command: TasksFinished,
   events: TableEvent[],
 ): void {
   const { attempt, workerId } = finished;
@@ -45,7 +48,7 @@ export function applyResult(
   } else if (finished.inputsVersion !== job.inputsVersionOf(stage)) {
     refuseStale(job, finished, events);
   } else {
-    acceptWinner(job, stage, finished, atMs, events);
+    acceptWinner(job, stage, finished, command, events);
   }
 }
 
@@ -62,6 +65,11 @@ export function changesLayout(job: JobRecord, { attempt, result, inputsVersion }
   const counts =
     stage.columns.state[attempt.task] !== taskDone && inputsVersion === job.inputsVersionOf(stage);
   return counts && contentOf(before) !== contentOf(now) && job.consumersOf(stage).some(({ won }) => won > 0);
+}
+
+/** Returns whether a result has other rows than the task's winner. */
+export function isOtherOutput({ columns }: StageTable, { attempt, result }: FinishedAttempt): boolean {
+  return contentOf(columns.segmentDigest[attempt.task]) !== contentOf(result.segment?.digest);
 }
 
 function markOf(digest: string): string {
@@ -91,17 +99,19 @@ function refuseStale(job: JobRecord, { attempt, workerId }: FinishedAttempt, eve
 function acceptWinner(
   job: JobRecord,
   stage: StageTable,
-  { attempt, workerId, result, isBackup }: FinishedAttempt,
-  atMs: number,
+  finished: FinishedAttempt,
+  { atMs, mayRollBack }: TasksFinished,
   events: TableEvent[],
 ): void {
+  const { attempt, workerId, result, isBackup } = finished;
   const { columns } = stage;
   const task = attempt.task;
   const isRemade = columns.hasWinner(task);
-  const isDifferent =
-    isRemade && contentOf(columns.segmentDigest[task]) !== contentOf(result.segment?.digest);
+  const isDifferent = isRemade && isOtherOutput(stage, finished);
   if (isDifferent && job.consumersOf(stage).some((consumer) => consumer.won > 0)) {
-    job.fail(notDeterministic(stage, task), atMs, events);
+    const why =
+      "which finished reduce tasks had already read; the result must depend only on the input and params";
+    job.fail(notDeterministic(stage, task, why), atMs, events);
     events.push({ type: "attemptRefused", attempt, workerId, reason: "jobOver" });
     return;
   }
@@ -120,13 +130,21 @@ function acceptWinner(
       addTotals(stage.metrics, { [name]: count }, 1, 2 * metricNamesMax);
   }
   addTotals(stage.observed, result.observed ?? {}, 1, observationsMax);
-  for (const { text, topic } of result.warnings ?? []) job.warn(text, topic);
+  for (const { text, topic } of result.warnings ?? []) {
+    job.warn(text, topic);
+    if (mayRollBack && stage.warnings.size < warningsMax && !stage.warnings.has(topic))
+      stage.warnings.set(topic, text);
+  }
   const replica = result.segment?.replica;
   const workers = {
     worker: job.workerIndex(result.segment?.holder ?? workerId),
     replica: replica === undefined || replica.workerId === workerId ? -1 : job.workerIndex(replica.workerId),
   };
-  const mayRunAgain = stage.feedsShuffle || keepMsOf(job.spec) > 0 || job.spec.plan.fallback !== undefined;
+  const mayRunAgain =
+    stage.feedsShuffle ||
+    keepMsOf(job.spec) > 0 ||
+    job.spec.plan.fallback !== undefined ||
+    (mayRollBack === true && stage.stage.after.length > 0);
   columns.setWinner(attempt, workers, result, mayRunAgain);
   noteSkipped(job.skips, attempt, result.skipped);
   if (isBackup === true) stage.backupsWon += 1;
@@ -157,14 +175,11 @@ export function takeOut(job: JobRecord, stage: StageTable, task: number): void {
   addTotals(stage.observed, before.observed ?? {}, -1, observationsMax);
 }
 
-function notDeterministic(stage: StageTable, task: number): Parameters<JobRecord["fail"]>[0] {
+export function notDeterministic(stage: StageTable, task: number, why: string): ErrorReport {
   const { kind, id } = stage.stage;
   return {
     code: "JOB_FAILED",
-    message:
-      `${taskLabel(stage.stage, task)} is not deterministic: its output was lost and recomputed, and ` +
-      "differs from the first, which finished reduce tasks had already read; the result must depend " +
-      "only on the input and params",
+    message: `${taskLabel(stage.stage, task)} is not deterministic: its output was lost and recomputed, and differs from the first, ${why}`,
     details: { stage: id, task, kind, reason: "notDeterministic" },
   };
 }

@@ -53,6 +53,7 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
   job.isKept = false;
   job.error = undefined;
   job.finishedMs = null;
+  job.rollbacks = [];
   if ((change ?? job.spec).options.deadlineMs !== undefined) job.resumedMs = atMs;
   if (!job.isPlanned) {
     if (change !== undefined) job.spec = changedSpec(job.spec, change);
@@ -71,7 +72,8 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
   // If bad records are now skipped, use the plan without broadcast joins, as a submission with that option
   // does. A broadcast join would skip all matches of a row because of one bad match.
   const skips = change !== undefined && (change.options.skipBadRecords ?? 0) > 0;
-  restart(job, skips ? withoutBroadcasts(job, change) : change, atMs, events);
+  resetStages(job, skips ? withoutBroadcasts(job, change) : change, events);
+  restart(job, atMs, events);
   if (job.isFinished) return;
   // Emit this event last, because the leader rebuilds its state of the job when it sees the event.
   events.push({ type: "jobStateChanged", jobId: job.id, from: "failed", state: "running" });
@@ -114,16 +116,25 @@ export function startOver(job: JobRecord, atMs: number, events: TableEvent[]): v
   changeRunning(job, change, atMs, events);
 }
 
-function changeRunning(job: JobRecord, change: JobChange, atMs: number, events: TableEvent[]): void {
+/** Applies a change to a running job. The stages in `skipped` stay skipped even if the change resets them. */
+export function changeRunning(
+  job: JobRecord,
+  change: JobChange,
+  atMs: number,
+  events: TableEvent[],
+  skipped: Iterable<number> = [],
+): void {
   const restarted: TableEvent[] = [];
-  restart(job, change, atMs, restarted);
+  resetStages(job, change, restarted);
+  for (const id of skipped) job.stages[id]!.isSkipped = true;
+  restart(job, atMs, restarted);
   // Order the events so that the leader rebuilds its state of the job after the old outputs are dropped, and before the job can end.
   const isDrop = ({ type }: TableEvent): boolean => type === "outputsDropped";
   events.push(...restarted.filter(isDrop), { type: "jobFellBack", jobId: job.id });
   events.push(...restarted.filter(({ type }) => type === "jobStateChanged"));
 }
 
-function restart(job: JobRecord, change: JobChange | undefined, atMs: number, events: TableEvent[]): void {
+function resetStages(job: JobRecord, change: JobChange | undefined, events: TableEvent[]): void {
   job.firstVersion = 1 + Math.max(...job.stages.map((stage) => job.inputsVersionOf(stage)));
   if (change !== undefined) changePlan(job, change, events);
   for (const stage of job.stages) {
@@ -131,6 +142,9 @@ function restart(job: JobRecord, change: JobChange | undefined, atMs: number, ev
     stage.fetchFailures.clear();
     stage.fetchRounds = 0;
   }
+}
+
+function restart(job: JobRecord, atMs: number, events: TableEvent[]): void {
   for (const stage of job.stages) reopenSources(job, stage, events);
   // Close the stages whose last result was logged after the failure.
   for (const stage of job.stages) {
@@ -179,14 +193,15 @@ function changePlan(job: JobRecord, change: JobChange, events: TableEvent[]): vo
     old.consumers = undefined;
     return old;
   });
-  for (const { stage, isDone } of job.stages) {
+  for (const { stage, isDone, warnings } of job.stages) {
+    for (const [topic, text] of warnings) job.warn(text, topic);
     if (stage.output.type === "boundaries" && isDone)
       job.stages[stage.output.to]!.boundaries = before[stage.output.to]?.boundaries;
   }
 }
 
 /** Returns the stages for which `isFirst` holds, and all that depend on them. */
-function stagesToReset({ stages }: Plan, isFirst: (id: number) => boolean): ReadonlySet<number> {
+export function stagesToReset({ stages }: Plan, isFirst: (id: number) => boolean): ReadonlySet<number> {
   const reset = new Set<number>();
   for (const { id, after } of stages) {
     if (isFirst(id) || after.some((source) => reset.has(source))) reset.add(id);
@@ -194,8 +209,9 @@ function stagesToReset({ stages }: Plan, isFirst: (id: number) => boolean): Read
   return reset;
 }
 
-/** Subtracts the results of a stage that will run again from the job's totals. */
+/** Subtracts the results of a stage that will run again from the job's totals and warnings. */
 function forgetResults(job: JobRecord, stage: StageTable): void {
+  for (const topic of stage.warnings.keys()) job.warnings.delete(topic);
   for (let task = 0; task < stage.columns.length; task++) {
     takeOut(job, stage, task);
     job.skips.delete(`${stage.stage.id}/${task}`);

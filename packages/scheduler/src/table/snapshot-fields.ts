@@ -56,6 +56,7 @@ const jobOptionalFields: { readonly [K in JobOption]: true } = {
   warnings: true,
   firstVersion: true,
   publicationRound: true,
+  rollbacks: true,
   storage: true,
   stoppedBy: true,
   resumedMs: true,
@@ -66,6 +67,7 @@ type JobOption =
   | "warnings"
   | "firstVersion"
   | "publicationRound"
+  | "rollbacks"
   | "storage"
   | "stoppedBy"
   | "resumedMs"
@@ -98,8 +100,9 @@ const stageOptions: { readonly [K in StageOption]: true } = {
   pieces: true,
   sizes: true,
   observed: true,
+  warnings: true,
 };
-type StageOption = "isSkipped" | "isDropped" | "pieces" | "sizes" | "observed";
+type StageOption = "isSkipped" | "isDropped" | "pieces" | "sizes" | "observed" | "warnings";
 
 const columnFields: { readonly [K in keyof ColumnsSnapshot]: true } = {
   length: true,

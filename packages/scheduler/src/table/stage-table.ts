@@ -70,6 +70,8 @@ export class StageTable {
    * `findings.ts` in `job`.
    */
   readonly observed: Totals = new Map();
+  /** The warnings of the stage's tasks, by topic. The job loses them if the stage runs again. */
+  readonly warnings: Map<string, string> = new Map();
 
   constructor(stage: Stage, tasks: number) {
     this.stage = stage;
@@ -109,6 +111,7 @@ export class StageTable {
     this.fetchFailures.clear();
     this.keySamples.clear();
     this.observed.clear();
+    this.warnings.clear();
     this.boundaries = undefined;
   }
 

@@ -28,7 +28,7 @@ export type TableEvent =
   /** A failed job has released the results that it kept, and can no longer be resumed. */
   | { readonly type: "jobReleased"; readonly jobId: string; readonly out: string | null }
   /**
-   * The job has switched to its fallback plan (`Plan.fallback`), or starts over. Attempts that began earlier
+   * The job has switched to its fallback plan (`Plan.fallback`), starts over, or is rolled back. Attempts that began earlier
    * no longer count.
    */
   | { readonly type: "jobFellBack"; readonly jobId: string }
@@ -87,8 +87,7 @@ export type TableEvent =
   /** Nothing reads the stage's outputs any more, so they can be deleted. */
   | { readonly type: "outputsDropped"; readonly jobId: string; readonly stage: number }
   /**
-   * A recomputed output of this stage differs from the old one, and no reader had finished. Its readers start
-   * over.
+   * A recomputed output of this stage differs from the old one. Its readers start over.
    */
   | { readonly type: "outputsChanged"; readonly jobId: string; readonly stage: number }
   /** A participant of the publication has voted, committed or aborted. */

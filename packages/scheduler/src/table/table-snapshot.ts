@@ -77,6 +77,7 @@ export interface JobSnapshot {
   readonly firstVersion?: number;
   readonly warnings?: readonly (readonly [topic: string, text: string])[];
   readonly publicationRound?: number;
+  readonly rollbacks?: readonly number[];
   readonly storage?: JobStorage;
   readonly stoppedBy?: string;
   readonly resumedMs?: number;
@@ -105,6 +106,7 @@ export interface StageSnapshot {
   /** Present only if the stage's partitions are or can be split. */
   readonly pieces?: readonly number[];
   readonly sizes?: readonly number[];
+  readonly warnings?: readonly (readonly [topic: string, text: string])[];
   readonly observed?: readonly (readonly [string, number])[];
   readonly metrics: readonly (readonly [string, number])[];
   readonly columns: ColumnsSnapshot;
@@ -156,6 +158,7 @@ export function takeJob(job: JobRecord): JobSnapshot {
     ...(job.isKept ? { isKept: true as const } : {}),
     ...(job.firstVersion === 0 ? {} : { firstVersion: job.firstVersion }),
     ...(job.publicationRound === 0 ? {} : { publicationRound: job.publicationRound }),
+    ...(job.rollbacks.length === 0 ? {} : { rollbacks: [...job.rollbacks] }),
     ...(job.storage === undefined ? {} : { storage: job.storage }),
     ...(job.stoppedBy === undefined ? {} : { stoppedBy: job.stoppedBy }),
     ...(job.resumedMs === undefined ? {} : { resumedMs: job.resumedMs }),
@@ -186,6 +189,7 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.isKept = taken.isKept ?? false;
   job.firstVersion = taken.firstVersion ?? 0;
   job.publicationRound = taken.publicationRound ?? 0;
+  job.rollbacks = [...(taken.rollbacks ?? [])];
   job.storage = taken.storage;
   job.stoppedBy = taken.stoppedBy;
   job.resumedMs = taken.resumedMs;
@@ -214,6 +218,7 @@ function takeStage(stage: StageTable): StageSnapshot {
     ...(stage.isDropped ? { isDropped: true as const } : {}),
     ...(stage.pieces === undefined ? {} : { pieces: stage.pieces }),
     ...(stage.sizes === undefined ? {} : { sizes: stage.sizes.take() }),
+    ...(stage.warnings.size === 0 ? {} : { warnings: [...stage.warnings] }),
     ...(stage.observed.size === 0 ? {} : { observed: [...stage.observed] }),
     metrics: [...stage.metrics],
     columns: takeColumns(stage.columns),
@@ -241,6 +246,7 @@ function restoreStage(job: JobSnapshot, taken: StageSnapshot, id: number): Stage
   stage.isDropped = taken.isDropped ?? false;
   stage.pieces = taken.pieces;
   stage.sizes = taken.sizes === undefined ? undefined : new PartitionSizes(taken.sizes);
+  for (const [topic, text] of taken.warnings ?? []) stage.warnings.set(topic, text);
   for (const [name, value] of taken.observed ?? []) stage.observed.set(name, value);
   for (const [name, value] of taken.metrics) stage.metrics.set(name, value);
   return stage;

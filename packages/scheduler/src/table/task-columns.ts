@@ -45,7 +45,7 @@ export class TaskColumns {
   readonly outputs: (readonly OutputFile[] | undefined)[];
   /**
    * Each winning attempt's share of the job's totals. Set only if the stage's outputs can be lost, or the job
-   * can be resumed.
+   * can be resumed or rolled back.
    */
   readonly contributions: (Contribution | undefined)[];
 

@@ -56,6 +56,8 @@ export interface TaskResult {
   readonly keySample?: Uint8Array;
   /** Set if the task has evaluated a loop's `done` as true. */
   readonly endsLoop?: true;
+  /** The pipeline's `writeBatches` steps, which cannot be rolled back. Stored plans do not tell them from other async steps. */
+  readonly writingSteps?: readonly number[];
   /** The rows of a preview, as JSON lines. They are never logged. */
   readonly shown?: Uint8Array;
   readonly outputs: readonly OutputFile[];

@@ -24,6 +24,7 @@ export function describeJob(job: JobRecord, live: readonly StageRun[] = []): Job
     out: job.spec.out,
     stages: job.stages.map((stage, id) => describeStage(job, stage, live[id])),
     ...skippedCounts(job.skips),
+    ...(job.rollbacks.length > 0 && { rollbacks: job.rollbacks.length }),
     ...(warnings.length === 0 ? {} : { warnings }),
     counters: Object.fromEntries(job.counters),
     outputs: job.manifest?.files ?? [],

@@ -19,6 +19,8 @@ export interface JobSummary {
   readonly schedule?: { readonly name: string; readonly dueMs: number };
   /** The user who paused or cancelled the job. */
   readonly stoppedBy?: string;
+  /** How often stages ran again because a lost output was recomputed with other rows, since the submission or the last resume. */
+  readonly rollbacks?: number;
   readonly state: ShownJobState;
   /** How far the commit has come; `null` in any state but `committing`. */
   readonly commit: CommitStep | null;

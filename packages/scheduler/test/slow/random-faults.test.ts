@@ -8,18 +8,8 @@ import {
   type TaskResult,
 } from "../../src/index.js";
 import { Driver, replicaOf, resultOf } from "../driver.js";
+import { randomFrom } from "../random.js";
 import { spec } from "../specs.js";
-
-/** A generator of numbers from 0 to 1 (mulberry32), so that a seed replays a run. */
-function randomFrom(seed: number): () => number {
-  let state = seed;
-  return () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-  };
-}
 
 /** One cluster under random faults, and what must be true of it at every moment. */
 class Ordeal {
@@ -284,14 +274,18 @@ function check(ordeal: Ordeal): void {
   for (const job of driver.table.jobs()) {
     if (job.state === "failed") expect(statedReasons).toContain(job.error?.code);
     else expect(["succeeded", "cancelled"]).toContain(job.state);
+    expect(job.error?.details?.["reason"]).not.toBe("notDeterministic");
     expect(driver.scheduler.describeJob(job.id)?.stages.every((stage) => stage.running === 0)).toBe(true);
     expect(driver.running().filter(({ attempt }) => attempt.jobId === job.id)).toEqual([]);
   }
-  // A task has one winner, and another only after the first one's output was lost.
+  // A task has one winner, and another only after the first one's output was lost, or its input has changed.
   const winners = new Set<string>();
   for (const event of driver.events) {
     if (event.type === "taskRequeued" && event.reason === "outputLost") {
       expect(winners.delete(`${event.jobId}/${event.stage}/${event.task}`)).toBe(true);
+    } else if (event.type === "outputsChanged") {
+      for (const task of winners)
+        if (task.startsWith(`${event.jobId}/${event.stage + 1}/`)) winners.delete(task);
     } else if (event.type === "attemptWon" && !event.isRepeat) {
       const task = `${event.attempt.jobId}/${event.attempt.stage}/${event.attempt.task}`;
       expect(winners.has(task)).toBe(false);

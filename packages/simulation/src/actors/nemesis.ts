@@ -23,6 +23,7 @@ const starvedShare = 0.25;
 const stallMs = { least: 50, most: 900 } as const;
 const slownessMax = 25;
 const slowLinkFactor = 40;
+const progressCheckMs = 20;
 
 export class Nemesis {
   readonly #cluster: Cluster;
@@ -55,6 +56,26 @@ export class Nemesis {
     this.#again(cutEveryMs, () => this.#cut());
     this.#again(slowEveryMs, () => this.#slowDown());
     this.#cluster.world.after(untilMs, () => this.heal());
+  }
+
+  /**
+   * Kills workers at random points of a job with about this many tasks. The other faults end after a few seconds, when
+   * few readers of a long pipeline have finished, so they rarely cause a rollback.
+   */
+  killThroughout(tasks: number): void {
+    if (this.#plan.killWorkerEveryMs === undefined) return;
+    const { world, workers, runs } = this.#cluster;
+    const chance = world.chance("kills throughout");
+    for (let kills = 1 + chance.below(3); kills > 0; kills -= 1) {
+      const [started, host] = [chance.below(tasks), chance.pick(workers)];
+      const look = (): void => {
+        if (runs.size <= started) return void world.after(progressCheckMs, look);
+        this.blows.push([host.name]);
+        this.#cluster.kill(host, false);
+        world.after(chance.between(restartMs.least, restartMs.most), () => this.#cluster.restart(host));
+      };
+      look();
+    }
   }
 
   /** Ends all faults, and restarts every process that is down. */

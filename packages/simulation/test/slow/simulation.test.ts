@@ -227,9 +227,7 @@ describe("a simulated cluster", () => {
       for (let seed = 1; seed <= seeds; seed += 1) {
         const { failure } = await simulation.run(seed);
         if (failure === undefined) continue;
-        expect(failure).toMatch(
-          /^the output is wrong: part-0000\d\.tsv: |^the job failed: map task \d is not deterministic: /,
-        );
+        expect(failure).toMatch(/^the output is wrong: part-0000\d\.tsv: /);
         return;
       }
       expect.unreachable("no seed has shown it");

@@ -315,7 +315,8 @@ export class Executor {
       const delivered = await uploadedOutputs(assignment, written, () => this.#showLife(assignment), signal);
       const which = assignment.options.collectRecords ? "twins" : "all";
       const outputs = run.heldDir === undefined ? delivered : await holdFiles(delivered, run.heldDir, which);
-      return this.#resultOf(run, { ...outcome, outputs, metrics: { ...outcome.metrics, ...waited() } });
+      const metrics = { ...outcome.metrics, ...waited() };
+      return { ...this.#resultOf(run, { ...outcome, outputs, metrics }), ...writingStepsOf(code) };
     } catch (error) {
       throw fetchFailureOf(error, run, { segments, known }) ?? error;
     }
@@ -482,4 +483,11 @@ function fetchFailureOf(
 /** Keeps only the fields of each file that the replicated log stores. */
 function outputFiles(files: readonly OutputFile[]): OutputFile[] {
   return files.map(({ name, path, bytes, records, sha256 }) => ({ name, path, bytes, records, sha256 }));
+}
+
+function writingStepsOf({ pipeline }: ReturnType<typeof compiledHere>): Pick<TaskResult, "writingSteps"> {
+  const ids = pipeline?.steps.flatMap((step, id) =>
+    step.type === "mapAsync" && step.policy.isWrite ? id : [],
+  );
+  return ids?.length ? { writingSteps: ids } : {};
 }
