@@ -113,6 +113,15 @@ await build({
   entryPoints: ["packages/worker/dist/executor/profiler-thread.js"],
   outfile: join(root, "packages/worker/dist/bundle/profiler.cjs"),
 });
+await build({
+  ...common,
+  plugins: [lazyBuiltins, directImports],
+  entryPoints: ["packages/worker/dist/disk/disk-thread.js"],
+  outfile: join(root, "packages/worker/dist/bundle/disk.cjs"),
+  minifyWhitespace: true,
+  define: ownPlace,
+  banner: { js: placeBanner("packages/worker/dist/bundle") },
+});
 writeFileSync(
   join(root, "packages/worker/dist/bundle/outer-names.json"),
   JSON.stringify(outerNamesIn(readFileSync(join(root, "dist/job-entry.js"), "utf8"))),

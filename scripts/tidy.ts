@@ -6,6 +6,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { blockingBreaches } from "./blocking-calls.js";
 import { formatBreaches } from "./format-imports.js";
 import { circlesIn, importsOf } from "./import-circles.js";
 
@@ -133,7 +134,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
   transport: ["links", "access"],
   monitor: ["http", "metrics"],
   postgres: ["sink", "source", "values", "server"],
-  worker: ["daemon", "pool", "executor", "sent", "shuffle"],
+  worker: ["daemon", "storage", "pool", "executor", "shuffle", "disk", "sent"],
   fanfold: ["workbench", "client", "library", "submission", "testing", "laws"],
 };
 /** Packages whose code decides and does nothing else. */
@@ -206,6 +207,7 @@ for (const file of trackedFiles()) {
   const imported = importsOf(file, withoutComments(text));
   imports.set(file.replace(/\.tsx?$/, ""), imported);
   checkFloors(file, imported, packageName);
+  breaches.push(...blockingBreaches(file, withoutComments(text)));
   breaches.push(...formatBreaches(file, withoutComments(text)));
   if (packageName !== "stores" && !knowsStores.has(file) && /\bisInStore\b/.test(withoutComments(text)))
     breaches.push(`${file}: may not ask whether a path is on a disk or in a store; use \`Files\``);

@@ -4,7 +4,13 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type OutputService, outputService, publishOutput, WorkerDaemon } from "@fanfold/worker";
+import {
+  type OutputService,
+  outputService,
+  publishOutput,
+  storageInThisThread,
+  WorkerDaemon,
+} from "@fanfold/worker";
 import { submitJob } from "fanfold";
 import { afterEach, describe, expect, it } from "vitest";
 import { fanfold, jobs, tempFolder, token } from "./fanfold-process.js";
@@ -73,7 +79,7 @@ describe("a job whose leader is killed within its commit", () => {
     const coordinators = replicas.urls.split(",");
     worker = new WorkerDaemon(
       { name: "w1", slots: 2, coordinators, token, dataDir: join(dir, "w1") },
-      { log: silent, outputs },
+      { log: silent, storage: storageInThisThread(outputs) },
     );
     await worker.start();
     const out = join(dir, "out");
@@ -104,7 +110,7 @@ describe("a job whose leader is killed within its commit", () => {
     };
     worker = new WorkerDaemon(
       { name: "w1", slots: 1, coordinators, token, dataDir: join(dir, "w1") },
-      { log: silent, outputs },
+      { log: silent, storage: storageInThisThread(outputs) },
     );
     await worker.start();
     const options = { coordinators, token, inputs: input, out: join(dir, "out"), key: "nightly" };

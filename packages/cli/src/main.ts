@@ -34,14 +34,16 @@ process.on("warning", (warning) => {
   else tellAny?.(warning);
 });
 
-createProgram(process.argv[2])
-  .parseAsync(process.argv)
-  .catch((error: unknown) => {
-    tell(error);
-    process.exitCode = exitCodeOf(error);
-  })
-  // Exit explicitly, because a job may have left open handles. Standard output is flushed first.
-  .finally(() => process.stdout.write("", () => process.exit()));
+if (process.argv[2] === "--serve-storage" && process.send !== undefined) void import("./storage-main.js");
+else
+  createProgram(process.argv[2])
+    .parseAsync(process.argv)
+    .catch((error: unknown) => {
+      tell(error);
+      process.exitCode = exitCodeOf(error);
+    })
+    // Exit explicitly, because a job may have left open handles. Standard output is flushed first.
+    .finally(() => process.stdout.write("", () => process.exit()));
 
 function tell(error: unknown): void {
   const isTold = error instanceof ExitError && error.isTold;

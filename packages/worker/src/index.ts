@@ -2,10 +2,10 @@ export { decodeValue as decodeParams } from "@fanfold/records";
 export { WorkerDaemon } from "./daemon/daemon.js";
 export { DiskWatch } from "./daemon/disk-watch.js";
 export { runInquired } from "./daemon/inquired-process.js";
-export { listInputs } from "./daemon/list-inputs.js";
-export { type OutputService, outputService, publishOutput } from "./daemon/output-service.js";
-export { type Publication, publishAll } from "./daemon/publish-all.js";
 export { RowInquiry } from "./daemon/row-inquiry.js";
+export { startDiskThread } from "./daemon/start-disk-thread.js";
+export { StoragePool } from "./daemon/storage-pool.js";
+export { storageStarter } from "./daemon/storage-process.js";
 export { forecastOf, stageHashesOf } from "./executor/code-inspection.js";
 export { reportOf } from "./executor/error-report.js";
 export { Executor, type ExecutorMeans, strayError } from "./executor/executor.js";
@@ -36,4 +36,9 @@ export {
   withSentList,
 } from "./sent/sent-list.js";
 export { linkFiles, unpackArchive } from "./sent/unpack-archive.js";
+export { listInputs } from "./storage/list-inputs.js";
+export { type OutputService, outputService, publishOutput } from "./storage/output-service.js";
+export { type Publication, publishAll } from "./storage/publish-all.js";
+export { serveStorage } from "./storage/serve-storage.js";
+export { storageInThisThread } from "./storage/storage-calls.js";
 export type { WorkerEvent, WorkerInside, WorkerStatus, WorkerWatcher } from "./watcher.js";

@@ -105,7 +105,7 @@ export function traced<Task extends Pick<AttemptOptions, "program">>(task: Task,
   return { ...task, program: { ...program, open } };
 }
 
-/** Returns the notes of an attempt; `undefined` if it has no trace file. Runs in the daemon. */
+/** Returns the notes of an attempt; `undefined` if it has no trace file. */
 export function readRecordTrace(workDir: string): readonly RowNote[] | undefined {
   try {
     return readFileSync(join(workDir, fileName), "utf8").split("\n").flatMap(noteIn);

@@ -5,10 +5,11 @@ import type { Resources } from "@fanfold/job";
 import type { HostLoad } from "@fanfold/protocol";
 import type { Surroundings } from "@fanfold/transport";
 import type { DiskState } from "./daemon/disk-watch.js";
-import type { OutputService } from "./daemon/output-service.js";
+import type { Disk } from "./disk/disk-calls.js";
 import { withoutOwnVariables } from "./executor-environment.js";
 import type { PoolDependencies, PoolOptions } from "./pool/executor-pool.js";
 import type { NodeLog } from "./ports.js";
+import type { Storage } from "./storage/storage-calls.js";
 import type { WorkerWatcher } from "./watcher.js";
 
 export interface WorkerOptions {
@@ -69,8 +70,12 @@ export interface WorkerDependencies {
   readonly surroundings?: Surroundings;
   /** Starts an executor. Default: as a child process. */
   readonly startExecutor?: PoolDependencies["startExecutor"];
-  /** Lists inputs and publishes outputs. Default: on the storage that this process can access. */
-  readonly outputs?: OutputService;
+  /**
+   * Make the calls on the jobs' storage, and on the data folder. Default: in the daemon's thread, which they block. That
+   * suits an embedded cluster, whose coordinator pauses with it.
+   */
+  readonly storage?: Storage;
+  readonly files?: Disk;
   /** Measures the machine's load, which is reported to the coordinator. Default: no load is reported. */
   readonly hostLoad?: (executorPids: readonly number[]) => HostLoad;
   /** The state of the data folder's disk. Default: it is not watched. */
@@ -79,10 +84,14 @@ export interface WorkerDependencies {
   readonly watcher?: WorkerWatcher;
 }
 
+export function tempDirOf({ dataDir }: WorkerOptions): string {
+  return join(dataDir, "tmp");
+}
+
 export function poolOptionsOf(options: WorkerOptions): PoolOptions {
   const { slots, slotsAhead, cwd = process.cwd(), nodeFlags = [], tlsCa, executorBytesMax } = options;
   const env = options.env ?? withoutOwnVariables(process.env);
-  const tempDir = join(options.dataDir, "tmp");
+  const tempDir = tempDirOf(options);
   const { isForOneJob, sharesProcesses } = options;
   return {
     slots,

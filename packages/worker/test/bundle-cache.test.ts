@@ -5,7 +5,9 @@ import { join } from "node:path";
 import { systemSurroundings } from "@fanfold/transport";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { BundleCache } from "../src/daemon/bundle-cache.js";
+import { DiskCalls } from "../src/disk/disk-calls.js";
 import { ArchiveBuilder, withSentList } from "../src/index.js";
+import { inThisThread } from "../src/remote-calls.js";
 
 let dir: string;
 let cache: BundleCache;
@@ -13,7 +15,7 @@ const stored = new Map<string, Uint8Array>();
 const asked: string[] = [];
 const disk = { freeBytes: 0, sizeBytes: 1e6 };
 
-beforeEach(() => {
+beforeEach(async () => {
   dir = mkdtempSync(join(tmpdir(), "fanfold-bundles-"));
   disk.freeBytes = 1e6;
   const send = ({ digest }: { readonly digest: string }): void => {
@@ -23,9 +25,9 @@ beforeEach(() => {
   const state = { problem: undefined, space: { disk } } as never;
   cache = new BundleCache(
     { dir: join(dir, "bundles"), cwd: dir },
-    { send, clock: systemSurroundings.clock, disk: state },
+    { send, files: inThisThread(new DiskCalls(dir)), clock: systemSurroundings.clock, disk: state },
   );
-  cache.start();
+  await cache.start();
 });
 
 afterEach(() => rmSync(dir, { recursive: true, force: true }));

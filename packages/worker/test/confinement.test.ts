@@ -26,9 +26,10 @@ import {
 } from "@fanfold/transport";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { BundleCache } from "../src/daemon/bundle-cache.js";
+import { DiskCalls } from "../src/disk/disk-calls.js";
 import { JobFolders } from "../src/job-folders.js";
+import { inThisThread } from "../src/remote-calls.js";
 import { ReplicaStore } from "../src/shuffle/replica-store.js";
-import { SegmentCache } from "../src/shuffle/segment-cache.js";
 import { createShuffleRoute, shufflePath } from "../src/shuffle/shuffle-holder.js";
 import { WorkerSnapshot } from "../src/shuffle/worker-snapshot.js";
 
@@ -43,13 +44,13 @@ let holder: Listener;
 beforeEach(async () => {
   dir = mkdtempSync(join(tmpdir(), "fanfold-confinement-"));
   folders = new JobFolders(join(dir, "worker"));
-  const store = new ReplicaStore({ dataDir: dir }, folders);
+  const store = new ReplicaStore({}, folders);
   const unseen = new WorkerSnapshot("w1", { epoch: () => 7, attempts: () => [], send: () => undefined });
   const authenticator = new Authenticator({ secret, nowMs: () => Date.now() });
   holder = await listen({ frameBytesMax, authenticator }, [
     createShuffleRoute(
       secret,
-      { folders, cache: new SegmentCache(), nextTurn: () => new Promise((resolve) => setImmediate(resolve)) },
+      { folders, nextTurn: () => new Promise((resolve) => setImmediate(resolve)) },
       store,
       unseen,
     ),
@@ -127,8 +128,8 @@ describe("a link in a worker's folder", () => {
     mkdirSync(join(elsewhere, name), { recursive: true });
     writeFileSync(join(elsewhere, name, "segment"), "hush");
     const places = {
-      segment: () =>
-        symlinkSync(join(elsewhere, name, "segment"), join(folders.createWorkDir(attempt), "segment")),
+      segment: async () =>
+        symlinkSync(join(elsewhere, name, "segment"), join(await folders.createWorkDir(attempt), "segment")),
       attempt: () => {
         mkdirSync(join(dir, "worker", "jobs", "job-1"));
         symlinkSync(join(elsewhere, name), folders.workDir(attempt));
@@ -137,14 +138,16 @@ describe("a link in a worker's folder", () => {
     };
     for (const [what, place] of Object.entries(places)) {
       rmSync(join(dir, "worker", "jobs", "job-1"), { recursive: true, force: true });
-      place();
+      await place();
       const reply = await answerTo(secret, fetchOf("job-1"));
       expect(reply, what).toMatchObject({ type: "missing", error: { code: "PATH_ESCAPES" } });
     }
     // Nor is anything behind it replaced or removed.
-    expect(() => folders.createWorkDir(attempt)).toThrow(expect.objectContaining({ code: "PATH_ESCAPES" }));
+    await expect(folders.createWorkDir(attempt)).rejects.toThrow(
+      expect.objectContaining({ code: "PATH_ESCAPES" }),
+    );
     folders.removeWorkDir(attempt);
-    folders.removeJob("job-1");
+    await folders.removeJob("job-1");
     expect(readFileSync(join(elsewhere, name, "segment"), "utf8")).toBe("hush");
     expect(existsSync(join(dir, "worker", "jobs", "job-1"))).toBe(false);
   });
@@ -157,8 +160,11 @@ describe("a link in a worker's folder", () => {
     const bundles = join(dir, "bundles");
     const asked: string[] = [];
     const send = (request: { readonly digest: string }): void => void asked.push(request.digest);
-    const cache = new BundleCache({ dir: bundles, cwd: dir }, { send, clock: systemSurroundings.clock });
-    cache.start();
+    const cache = new BundleCache(
+      { dir: bundles, cwd: dir },
+      { send, files: inThisThread(new DiskCalls(dir)), clock: systemSurroundings.clock },
+    );
+    await cache.start();
     symlinkSync(victim, join(bundles, `${digest}.mjs`));
     symlinkSync(victim, join(bundles, `${digest}.mjs.new`));
     const path = cache.pathOf(digest, "j1");

@@ -12,12 +12,14 @@ import type {
   WorkerToCoordinator,
 } from "@fanfold/protocol";
 import type { AttemptId, AttemptReport, TaskAssignment, TaskResult } from "@fanfold/scheduler";
-import type { Link, LinkHandlers, Route, Surroundings } from "@fanfold/transport";
+import type { LinkHandlers, Route, Surroundings } from "@fanfold/transport";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { WorkerDaemon } from "../src/daemon/daemon.js";
 import { drainTimeoutMsDefault } from "../src/daemon/drain.js";
 import { executorPath } from "../src/pool/executor-pool.js";
 import { shufflePath } from "../src/shuffle/shuffle-holder.js";
+import { HangingDisk } from "./hanging-disk.js";
+import { End } from "./link-end.js";
 
 const code = Buffer.from("export default {};");
 const bundle = createHash("sha256").update(code).digest("hex");
@@ -38,27 +40,6 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-/** The other end of a link: what was sent to it, and what it says. */
-class End<Heard, Said> {
-  readonly heard: Heard[] = [];
-  handlers: LinkHandlers<Said> | undefined;
-  readonly link: Link<Heard> = {
-    send: (message) => void this.heard.push(message),
-    close: (reason) => this.handlers?.onClose(reason),
-    cut: (reason) => this.handlers?.onClose(reason),
-    drained: () => Promise.resolve(),
-    bufferedBytes: 0,
-    receivedBytes: 0,
-    transferredBytes: 0,
-    pendingBytes: () => 0,
-    isOpen: true,
-  };
-
-  say(message: Said): void {
-    this.handlers?.onMessage(message);
-  }
-}
-
 class Stage {
   readonly leaders: End<WorkerToCoordinator, CoordinatorToWorker>[] = [];
   readonly executors: End<DaemonToExecutor, ExecutorToDaemon>[] = [];
@@ -66,6 +47,7 @@ class Stage {
   readonly #exits: ((how: string) => void)[] = [];
   readonly daemon: WorkerDaemon;
   nowMs = 0;
+  readonly disk = new HangingDisk(dir);
   #epoch = 0;
   #routes: readonly Route[] = [];
   readonly #regularly = new Set<() => void>();
@@ -106,6 +88,7 @@ class Stage {
       {
         log: { debug: log, info: log, warn: log, error: log },
         surroundings,
+        files: this.disk.calls,
         startExecutor: ({ handshake }, { onExit }) => {
           const end = new End<DaemonToExecutor, ExecutorToDaemon>();
           const route = this.#routes.find(({ path }) => path === executorPath);
@@ -299,8 +282,10 @@ describe("a daemon", () => {
     stage.pass(900);
     stage.executors[0]?.say({ type: "progress", attempt, metrics: {} });
     stage.pass(900);
+    await settled();
     expect(stage.reports).toEqual([]);
     stage.pass(900);
+    await settled();
     expect(stage.reports).toMatchObject([{ type: "failed", attempt, error: { code: "TASK_STALLED" } }]);
   });
 
@@ -315,6 +300,7 @@ describe("a daemon", () => {
     expect(stage.executors[0]?.heard.at(-1)).toMatchObject({ type: "sources", sources: { entries } });
     expect(stage.reports).toEqual([]);
     stage.pass(1_500);
+    await settled();
     expect(stage.reports).toMatchObject([{ type: "failed", attempt, error: { code: "TASK_STALLED" } }]);
   });
 
@@ -331,6 +317,7 @@ describe("a daemon", () => {
     expect(stage.reports).toEqual([{ type: "stopped", attempt: stopped }]);
     const died = await stage.assign(1);
     stage.exit("exited with code 1");
+    await settled();
     expect(stage.reports.at(-1)).toMatchObject({
       type: "exited",
       attempt: died,
@@ -456,5 +443,48 @@ describe("a daemon that drains", () => {
     const state = draining();
     stage.pass(drainTimeoutMsDefault);
     await until(() => state.isDone);
+  });
+});
+
+describe("a daemon whose disk hangs", () => {
+  it("tells a new leader what it holds", async () => {
+    const attempt = await stage.assign(0);
+    stage.finish(attempt);
+    const resume = stage.disk.hang();
+    await stage.loseLeader();
+    await stage.welcome(2);
+    expect(stage.leader.heard[0]).toMatchObject({ heldJobs: ["j1"], heldOutputs: [attempt] });
+    resume();
+  });
+
+  it.each([0, 1, 2])(
+    "leaves nothing of a job that ends after %i disk calls of an attempt's start",
+    async (calls) => {
+      const attempt = { jobId: "j1", stage: 0, task: 0, attempt: 1, epoch: 1 };
+      let resume = stage.disk.hang();
+      stage.order({ type: "assignTask", assignment: assignmentOf(attempt) });
+      await settled();
+      for (let call = 0; call < calls; call += 1) {
+        resume();
+        resume = stage.disk.hang();
+        await settled();
+      }
+      const discarded = stage.daemon.discardJob("j1", null);
+      resume();
+      await discarded;
+      await settled();
+      expect(stage.reports).toEqual([{ type: "stopped", attempt }]);
+      expect([stage.runs, readdirSync(join(dir, "jobs"))]).toEqual([[], []]);
+    },
+  );
+
+  it("reports an attempt once if it is stopped while the trace of its dead process is read", async () => {
+    const attempt = await stage.assign(0);
+    const resume = stage.disk.hang();
+    stage.exit("was killed");
+    stage.order({ type: "stopAttempt", attempt });
+    resume();
+    await settled();
+    expect(stage.reports).toEqual([{ type: "stopped", attempt }]);
   });
 });

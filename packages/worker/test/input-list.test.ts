@@ -4,10 +4,11 @@ import { join } from "node:path";
 import { type InputRange, inputBytesOf, type Split, textLines } from "@fanfold/job";
 import { encodePlain } from "@fanfold/protocol";
 import { assert, expect, onTestFinished, test, vi } from "vitest";
-import { expandedSplit } from "../src/daemon/compressed-split.js";
 import { JobWork } from "../src/daemon/job-work.js";
-import { listInputs } from "../src/daemon/list-inputs.js";
-import { checkStorage } from "../src/daemon/storage-view.js";
+import { expandedSplit } from "../src/storage/compressed-split.js";
+import { listInputs } from "../src/storage/list-inputs.js";
+import { storageInThisThread } from "../src/storage/storage-calls.js";
+import { checkStorage } from "../src/storage/storage-view.js";
 
 const order = {
   type: "listInputs",
@@ -81,7 +82,7 @@ test("an order that is repeated during a listing gets its answer, and a later on
   const code = { maskAnswer: (_jobId: string, answer: unknown) => answer };
   const work = new JobWork(
     { clock: { every: () => () => undefined } } as never,
-    { outputs, track, code } as never,
+    { storage: storageInThisThread(outputs as never), folders: {}, track, code } as never,
   );
   // The order of a new leader has another epoch and mark.
   for (const each of [

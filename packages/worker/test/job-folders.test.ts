@@ -16,9 +16,10 @@ const entries = () => readdirSync(dir);
 it("stops offering a dropped stage at once, and frees its disk space afterwards", async () => {
   const folders = new JobFolders(dir);
   for (const attempt of [attemptOf(0, 0), attemptOf(0, 1), attemptOf(1, 0)])
-    writeFileSync(join(folders.createWorkDir(attempt), "segment"), "bytes");
-  folders.removeStage("j1", 0, new Set());
+    writeFileSync(join(await folders.createWorkDir(attempt), "segment"), "bytes");
+  await folders.removeStage("j1", 0, new Set());
   expect(folders.held().heldOutputs).toEqual([attemptOf(1, 0)]);
+  expect(new JobFolders(dir).held()).toEqual(folders.held());
   await expect.poll(entries, { timeout: 60_000 }).toEqual(["jobs"]);
 });
 
@@ -30,7 +31,7 @@ it("finishes a removal that a killed worker has left", async () => {
 
 it("removes a link in place of a work folder, and not its target", async () => {
   const folders = new JobFolders(dir);
-  const work = folders.createWorkDir(attemptOf(0, 0));
+  const work = await folders.createWorkDir(attemptOf(0, 0));
   rmSync(work, { recursive: true });
   mkdirSync(join(dir, "other/kept"), { recursive: true });
   symlinkSync(join(dir, "other"), work);

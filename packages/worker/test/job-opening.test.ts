@@ -5,7 +5,10 @@ import { JobOpenings } from "../src/executor/job-opening.js";
 /** Opens a job whose code is missing, with a clock on which every time limit has passed at once. */
 function open(files: readonly string[]): Promise<unknown> {
   const { clock } = systemSurroundings;
-  const openings = new JobOpenings({ clock: { ...clock, after: (_, call) => clock.after(0, call) } });
+  const openings = new JobOpenings(
+    { clock: { ...clock, after: (_, call) => clock.after(0, call) } },
+    {} as never,
+  );
   const order = {
     jobId: "j",
     sources: [],

@@ -5,16 +5,17 @@ import type { SegmentSlice } from "@fanfold/dataflow";
 import type { ShuffleReply } from "@fanfold/protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { segmentFooter } from "../../dataflow/src/segment/segment-index.js";
+import { createCopyPath, segmentIn } from "../src/disk/data-folder.js";
+import { DiskCalls } from "../src/disk/disk-calls.js";
+import { SegmentCache } from "../src/disk/segment-cache.js";
 import { JobFolders } from "../src/job-folders.js";
-import { PartitionSender } from "../src/shuffle/partition-sender.js";
-import { SegmentCache } from "../src/shuffle/segment-cache.js";
+import { inThisThread } from "../src/remote-calls.js";
+import { sendPartition } from "../src/shuffle/partition-sender.js";
 import { SegmentReceiver, type Unfetched } from "../src/shuffle/segment-receiver.js";
 
 let dir: string;
-let folders: JobFolders;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "fanfold-sender-"));
-  folders = new JobFolders(dir);
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
@@ -32,7 +33,7 @@ function write(sizes: readonly (number | undefined)[]): void {
       digest: Buffer.alloc(32),
     });
     writeFileSync(
-      folders.createCopyPath(attemptOf(task)),
+      createCopyPath(dir, attemptOf(task)),
       Buffer.concat([Buffer.from("abc"), partOf(task, bytes), footer]),
     );
   }
@@ -61,10 +62,11 @@ async function fetchAll(tasks: number, cache: SegmentCache) {
   };
   const nextTurn = async (): Promise<void> => void counts.turns++;
   const outputs = entries.map(({ task }) => [task, 1, 1] as const);
-  await new PartitionSender(
+  await sendPartition(
+    { type: "fetch", link: "l", node: "n", jobId: "j", stage: 0, partition: 1, outputs },
     { send, drained: () => Promise.resolve(), isOpen: true },
-    { folders, cache, nextTurn },
-  ).send({ type: "fetch", link: "l", node: "n", jobId: "j", stage: 0, partition: 1, outputs });
+    { folders: new JobFolders(dir, inThisThread(new DiskCalls(dir, cache))), nextTurn },
+  );
   closeSync(target.file);
   const file = readFileSync(path);
   const parts = new Map(
@@ -108,7 +110,7 @@ it("does not follow a link that has replaced a segment since its index was read"
   write([100_000]);
   const cache = new SegmentCache();
   await fetchAll(1, cache);
-  const path = folders.segmentOf(attemptOf(0));
+  const path = segmentIn(dir, attemptOf(0));
   writeFileSync(join(dir, "secret"), Buffer.alloc(200_000));
   rmSync(path);
   symlinkSync(join(dir, "secret"), path);

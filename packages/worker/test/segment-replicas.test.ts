@@ -36,12 +36,13 @@ import {
   systemSurroundings,
 } from "@fanfold/transport";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { createCopyPath } from "../src/disk/data-folder.js";
+import { SegmentCache } from "../src/disk/segment-cache.js";
 import { Executor, ownMeans } from "../src/executor/executor.js";
 import { JobFolders } from "../src/job-folders.js";
 import { FetchSnapshot } from "../src/shuffle/fetch-snapshot.js";
 import { KnownSegments } from "../src/shuffle/known-segments.js";
 import { ReplicaStore } from "../src/shuffle/replica-store.js";
-import { SegmentCache } from "../src/shuffle/segment-cache.js";
 import { SegmentReplicator } from "../src/shuffle/segment-replicator.js";
 import { FetchFailure, fetchSegments } from "../src/shuffle/shuffle-fetch.js";
 import { createShuffleRoute, shufflePath } from "../src/shuffle/shuffle-holder.js";
@@ -65,15 +66,10 @@ let holder: Listener;
 beforeEach(async () => {
   dir = mkdtempSync(join(tmpdir(), "fanfold-replicas-"));
   folders = new JobFolders(join(dir, "holder"));
-  store = new ReplicaStore({ dataDir: dir }, folders);
-  holder = await listen({ frameBytesMax }, [
-    createShuffleRoute(
-      token,
-      { folders, cache: new SegmentCache(), nextTurn: () => new Promise((resolve) => setImmediate(resolve)) },
-      store,
-      unseen("w2"),
-    ),
-  ]);
+  store = new ReplicaStore({}, folders);
+  const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+  const route = createShuffleRoute(token, { folders, nextTurn }, store, unseen("w2"));
+  holder = await listen({ frameBytesMax }, [route]);
 });
 
 afterEach(async () => {
@@ -81,41 +77,45 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-async function copyOf(path: string, shuffleUrl = holder.url) {
-  const replicator = new SegmentReplicator(settings, systemSurroundings, silent, unseen("w1"));
-  return (await replicator.copy([{ attempt, path }], { workerId: "w2", shuffleUrl }))[0];
+const sender = () => ({ folders: new JobFolders(dir), log: silent, snapshot: unseen("w1") });
+
+async function copyOf(shuffleUrl = holder.url) {
+  const replicator = new SegmentReplicator(settings, systemSurroundings, sender());
+  return (await replicator.copy([attempt], { workerId: "w2", shuffleUrl }))[0];
 }
 
 function fileOf(bytes: number): string {
-  const path = join(dir, "segment");
+  const path = createCopyPath(dir, attempt);
   writeFileSync(path, Buffer.alloc(bytes, "fanfold"));
   return path;
 }
 
 describe("a second copy of a segment", () => {
-  test.each([0, 1, 3 * 1024 * 1024 + 5])("of %i bytes is held whole, and where is told", async (bytes) => {
+  test.each([0, 1, 19 * 1024 * 1024 + 5])("of %i bytes is held whole, and where is told", async (bytes) => {
     const path = fileOf(bytes);
-    const replica = await copyOf(path);
+    const replica = await copyOf();
     expect(readFileSync(replica?.path ?? "").equals(readFileSync(path))).toBe(true);
   });
 
   test("travels with others in one stream, without those whose file is gone", async () => {
     const segments = [700_000, 0, 5, 700_000, undefined, 1].map((bytes, task) => {
-      const path = join(dir, `segment-${task}`);
+      const path = createCopyPath(dir, { ...attempt, task });
       if (bytes !== undefined) writeFileSync(path, Buffer.alloc(bytes, `segment ${task}`));
       return { attempt: { ...attempt, task }, path };
     });
-    const replicator = new SegmentReplicator(settings, systemSurroundings, silent, unseen("w1"));
-    const copies = await replicator.copy(segments, { workerId: "w2", shuffleUrl: holder.url });
+    const replicator = new SegmentReplicator(settings, systemSurroundings, sender());
+    const attempts = segments.map((each) => each.attempt);
+    const copies = await replicator.copy(attempts, { workerId: "w2", shuffleUrl: holder.url });
     expect(copies.map((copy) => copy.attempt.task)).toEqual([0, 1, 2, 3, 5]);
     for (const copy of copies)
       expect(readFileSync(copy.path).equals(readFileSync(segments[copy.attempt.task]!.path))).toBe(true);
   });
 
   test("stays whole when a repetition of it breaks off", async () => {
-    const replica = await copyOf(fileOf(10));
+    fileOf(10);
+    const replica = await copyOf();
     const again = store.open([{ attempt, bytes: 10 }]);
-    again.take(Buffer.alloc(4));
+    await again.take(Buffer.alloc(4));
     again.close();
     expect(readFileSync(replica?.path ?? "", "utf8")).toBe("fanfoldfan");
   });
@@ -137,28 +137,30 @@ describe("a second copy of a segment", () => {
       return network.dial(...how);
     };
     const surroundings = { ...systemSurroundings, network: { ...network, dial } };
-    const replicator = new SegmentReplicator(settings, surroundings, silent, unseen("w1"));
+    const replicator = new SegmentReplicator(settings, surroundings, sender());
     const target = { workerId: "w2", shuffleUrl: holder.url };
-    const [replica] = await replicator.copy([{ attempt, path }], target);
+    const [replica] = await replicator.copy([attempt], target);
     expect(readFileSync(replica?.path ?? "", "utf8")).toHaveLength(100);
   });
 
   test("is not made where the disk would get too full, nor for a job that is over, nor where nobody is", async () => {
-    const path = fileOf(100);
-    const full = new ReplicaStore({ dataDir: dir, reservedBytes: Number.MAX_SAFE_INTEGER }, folders);
-    expect(() => full.open([{ attempt, bytes: 1 }])).toThrow("no room");
-    expect(await copyOf(path, "ws://127.0.0.1:1")).toBeUndefined();
+    fileOf(100);
+    const full = new ReplicaStore({ reservedBytes: Number.MAX_SAFE_INTEGER }, folders);
+    await expect(full.open([{ attempt, bytes: 1 }]).take(Buffer.alloc(1))).rejects.toThrow("no room");
+    expect(await copyOf("ws://127.0.0.1:1")).toBeUndefined();
     store.forget("job-1");
-    expect(await copyOf(path)).toBeUndefined();
+    expect(await copyOf()).toBeUndefined();
     expect(existsSync(folders.workDir(attempt))).toBe(false);
   });
 
-  test("is dropped when it breaks off", () => {
+  test("is dropped when it breaks off", async () => {
     const incoming = store.open([{ attempt, bytes: 10 }]);
-    incoming.take(Buffer.alloc(4));
+    await incoming.take(Buffer.alloc(4));
     incoming.close();
     expect(readdirSync(folders.workDir(attempt))).toEqual([]);
-    expect(() => store.open([{ attempt, bytes: 2 }]).take(Buffer.alloc(3))).toThrow("longer than announced");
+    await expect(store.open([{ attempt, bytes: 2 }]).take(Buffer.alloc(3))).rejects.toThrow(
+      "longer than announced",
+    );
   });
 
   test("is fetched when the first holder does not answer", async () => {

@@ -8,9 +8,9 @@ import type { AttemptId } from "@fanfold/scheduler";
 import { type Listener, listen, type Route, systemSurroundings } from "@fanfold/transport";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { segmentFooter } from "../../dataflow/src/segment/segment-index.js";
+import { SegmentCache } from "../src/disk/segment-cache.js";
 import { FetchSnapshot } from "../src/shuffle/fetch-snapshot.js";
 import { KnownSegments } from "../src/shuffle/known-segments.js";
-import { SegmentCache } from "../src/shuffle/segment-cache.js";
 import { asFetchFailure, type FetchRequest, fetchSegments } from "../src/shuffle/shuffle-fetch.js";
 import { shufflePath } from "../src/shuffle/shuffle-holder.js";
 

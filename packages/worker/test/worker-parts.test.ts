@@ -7,8 +7,10 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { BundleCache } from "../src/daemon/bundle-cache.js";
 import { currentHostId } from "../src/daemon/host-id.js";
 import { MapOutputs } from "../src/daemon/map-outputs.js";
+import { DiskCalls } from "../src/disk/disk-calls.js";
 import { loadJob, resolveParams } from "../src/executor/load-job.js";
 import { JobFolders } from "../src/job-folders.js";
+import { inThisThread } from "../src/remote-calls.js";
 
 let dir: string;
 
@@ -20,10 +22,13 @@ afterEach(() => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-function bundleCache(dir: string, asked: string[] = []): BundleCache {
+async function bundleCache(dir: string, asked: string[] = []): Promise<BundleCache> {
   const send = ({ digest }: { readonly digest: string }): void => void asked.push(digest);
-  const cache = new BundleCache({ dir, cwd: dir }, { send, clock: systemSurroundings.clock });
-  cache.start();
+  const cache = new BundleCache(
+    { dir, cwd: dir },
+    { send, files: inThisThread(new DiskCalls(dir)), clock: systemSurroundings.clock },
+  );
+  await cache.start();
   return cache;
 }
 
@@ -33,7 +38,7 @@ describe("the bundle cache", () => {
 
   it("asks for a bundle once, however many attempts wait for it", async () => {
     const asked: string[] = [];
-    const cache = bundleCache(dir, asked);
+    const cache = await bundleCache(dir, asked);
     const waiting = [cache.pathOf(digest, "j1"), cache.pathOf(digest, "j1")];
     expect(asked).toEqual([digest]);
     cache.requestAgain();
@@ -47,7 +52,7 @@ describe("the bundle cache", () => {
   });
 
   it("refuses a bundle that is not what it was asked for by", async () => {
-    const cache = bundleCache(dir);
+    const cache = await bundleCache(dir);
     const waiting = cache.pathOf(digest, "j1");
     cache.store(digest, Buffer.from("export default 2;"));
     await expect(waiting).rejects.toMatchObject({ code: "JOB_LOAD_FAILED" });
@@ -96,14 +101,14 @@ describe("the places of map outputs", () => {
 });
 
 describe("a job's folders", () => {
-  it("are one an attempt, and go with the job while its records stay", () => {
+  it("are one an attempt, and go with the job while its records stay", async () => {
     const folders = new JobFolders(dir);
     const attempt = { jobId: "j1", stage: 0, task: 1, attempt: 1, epoch: 1 };
-    const work = folders.createWorkDir(attempt);
-    expect(work).not.toBe(folders.createWorkDir({ ...attempt, epoch: 2 }));
+    const work = await folders.createWorkDir(attempt);
+    expect(work).not.toBe(await folders.createWorkDir({ ...attempt, epoch: 2 }));
     writeFileSync(join(work, "x"), "");
     expect(folders.heldJobs()).toEqual(["j1"]);
-    folders.removeJob("j1");
+    await folders.removeJob("j1");
     expect(existsSync(work)).toBe(false);
     expect(folders.heldJobs()).toEqual([]);
     expect(folders.recordsDir("j1").startsWith(dir)).toBe(true);

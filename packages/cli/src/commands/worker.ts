@@ -1,17 +1,21 @@
 /** `fanfold worker`: runs a worker until it is stopped. After a SIGTERM it first finishes its tasks. */
 import { hostname, totalmem } from "node:os";
 import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { NodeLog } from "@fanfold/coordinator";
 import { FanfoldError, type Resources } from "@fanfold/job";
 import { RecentLines, WorkerMonitor } from "@fanfold/monitor";
-import { AddressBook, isWildcardUrl } from "@fanfold/transport";
+import { AddressBook, type Clock, isWildcardUrl, type MemberMemory } from "@fanfold/transport";
 import {
   availableCores,
   DiskWatch,
   readHostLoad,
   rssOf,
+  StoragePool,
   scrubbedEnvironment,
+  startDiskThread,
   startProfilableExecutor,
+  storageStarter,
   WorkerDaemon,
 } from "@fanfold/worker";
 import { CoordinatorClient } from "fanfold";
@@ -109,7 +113,8 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
   if (joined !== undefined) renewInBackground(joined, dataDir, log);
   const credentials = new Credentials(options, token, log);
   credentials.watch();
-  const surroundings = { ...credentials.surroundings, members: memberMemoryIn(join(dataDir, "members")) };
+  const files = startDiskThread(dataDir);
+  const surroundings = { ...credentials.surroundings, members: membersIn(join(dataDir, "members"), files) };
   const disk = new DiskWatch(dataDir, log, options.diskLimit);
   const versions = { fanfold: version, node: process.versions.node };
   const signalled = untilSignalled();
@@ -140,6 +145,8 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
       log,
       hostLoad: (pids) => ({ ...readHostLoad(pids), ...disk.space, versions }),
       disk,
+      files,
+      storage: startStorage(surroundings.clock, log),
       startExecutor: startProfilableExecutor,
       watcher: new WorkerMonitor({
         rssOf,
@@ -159,6 +166,21 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
   await Promise.race([daemon.drain(options.drainTimeout), untilSignalled()]);
   disk.close();
   await daemon.close();
+}
+
+/** The bundled command also serves as the storage process, because it has that code already. */
+function startStorage(clock: Clock, log: NodeLog): StoragePool {
+  const program = fileURLToPath(new URL("./main.cjs", import.meta.url));
+  return new StoragePool(storageStarter(program, ["--serve-storage"]), { clock, log });
+}
+
+/** Returns a cache of the coordinators' addresses that is written by the disk thread. */
+function membersIn(dir: string, files: ReturnType<typeof startDiskThread>): MemberMemory {
+  return memberMemoryIn(
+    dir,
+    (path, text) =>
+      void Promise.allSettled([files.makeFolder(dir), files.replaceFile(path, Buffer.from(text))]),
+  );
 }
 
 function renewInBackground({ folder, identity }: Joined, dataDir: string, log: NodeLog): void {

@@ -4,6 +4,8 @@
  * connections end when the old ones expire, and are then reopened.
  */
 import { X509Certificate } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { setTimeout } from "node:timers/promises";
 import { createSecureContext } from "node:tls";
 import type { NodeLog } from "@fanfold/coordinator";
 import { type Expiry, expiryWarningMs } from "@fanfold/monitor";
@@ -100,8 +102,28 @@ export class Credentials {
       this.#warnedMs.clear();
       if (!this.#reload()) this.#log.info({}, "SIGHUP: the credentials are unchanged");
     });
-    setInterval(() => this.#reload(), pollMs).unref();
+    void this.#poll();
     this.#warnOfExpiry();
+  }
+
+  /** Reads the files without blocking, so that a slow disk delays no heartbeat. A reload then finds them in the system's cache. */
+  async #poll(): Promise<void> {
+    const { tokenFile, tlsCa, tlsCert, tlsKey } = this.#options;
+    for (;;) {
+      await setTimeout(pollMs, undefined, { ref: false });
+      const { ca, cert, key } = this.#tls ?? {};
+      let isSame = true;
+      for (const [path, used] of [
+        [tokenFile, this.#token],
+        [tlsCa, ca],
+        [tlsCert, cert],
+        [tlsKey, key],
+      ])
+        if (path !== undefined && (await readFile(path, "utf8").catch(() => "")).trim() !== used?.trim())
+          isSame = false;
+      if (isSame) this.#warnOfExpiry();
+      else this.#reload();
+    }
   }
 
   /** Returns whether anything has changed. A file that is missing or half written leaves the old credential in use. */

@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { ClusterMembers } from "@fanfold/protocol";
 import type { MemberMemory } from "@fanfold/transport";
 
@@ -12,7 +12,10 @@ import type { MemberMemory } from "@fanfold/transport";
  * Returns a cache of clusters' current coordinators, with one file in `dir` per list of addresses that the
  * user has given. A file that cannot be read or written is ignored.
  */
-export function memberMemoryIn(dir: string): MemberMemory {
+export function memberMemoryIn(
+  dir: string,
+  save: (path: string, text: string) => void = saveNow,
+): MemberMemory {
   const pathOf = (given: readonly string[]): string =>
     join(dir, `${createHash("sha256").update(given.join()).digest("hex").slice(0, 16)}.json`);
   return {
@@ -26,15 +29,17 @@ export function memberMemoryIn(dir: string): MemberMemory {
         return undefined;
       }
     },
-    write: (given, cluster) => {
-      const part = `${pathOf(given)}.${process.pid}`;
-      try {
-        mkdirSync(dir, { recursive: true, mode: 0o700 });
-        writeFileSync(part, `${JSON.stringify(cluster)}\n`);
-        renameSync(part, pathOf(given));
-      } catch {
-        // Ignore a failed write. The given addresses still work, as long as one of them is a member's.
-      }
-    },
+    write: (given, cluster) => save(pathOf(given), `${JSON.stringify(cluster)}\n`),
   };
+}
+
+function saveNow(path: string, text: string): void {
+  const part = `${path}.${process.pid}`;
+  try {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    writeFileSync(part, text);
+    renameSync(part, path);
+  } catch {
+    // Ignore a failed write. The given addresses still work, as long as one of them is a member's.
+  }
 }

@@ -53,6 +53,8 @@ export type ShuffleReply =
   | { readonly type: "missing"; readonly attempt: AttemptId; readonly error: ErrorReport }
   /** The request is complete. */
   | { readonly type: "done" }
+  /** One more `part` is on the disk, but not the last. The sender limits the parts that are not. */
+  | { readonly type: "written" }
   /** All copies are held, in these files. */
   | { readonly type: "stored"; readonly paths: readonly string[] }
   | { readonly type: "refused"; readonly error: ErrorReport };
@@ -88,6 +90,7 @@ const reply = s.variant<ShuffleReply>("type", [
   s.record<Reply<"chunk">>({ type: s.literal("chunk"), data: s.bytes }),
   s.record<Reply<"missing">>({ type: s.literal("missing"), attempt: s.attemptId, error: s.errorReport }),
   s.record<Reply<"done">>({ type: s.literal("done") }),
+  s.record<Reply<"written">>({ type: s.literal("written") }),
   s.record<Reply<"stored">>({ type: s.literal("stored"), paths: s.list(s.path) }),
   s.record<Reply<"refused">>({ type: s.literal("refused"), error: s.errorReport }),
 ]);

@@ -4,7 +4,14 @@ import { Coordinator, type NodeLog } from "@fanfold/coordinator";
 import type { ClusterMembers, WorkerToCoordinator } from "@fanfold/protocol";
 import type { Member } from "@fanfold/scheduler";
 import { pause } from "@fanfold/transport";
-import { listInputs, type OutputService, outputService, publishOutput, WorkerDaemon } from "@fanfold/worker";
+import {
+  listInputs,
+  type OutputService,
+  outputService,
+  publishOutput,
+  storageInThisThread,
+  WorkerDaemon,
+} from "@fanfold/worker";
 import { CoordinatorClient } from "fanfold";
 import type { Chance } from "../world/chance.js";
 import type { World } from "../world/world.js";
@@ -217,7 +224,7 @@ export class Cluster {
             this.#mayCrash(executor);
           },
         }),
-        outputs: this.#outputsOf(process),
+        storage: storageInThisThread(this.#outputsOf(process)),
       },
     );
     daemon.start().catch((error: unknown) => this.world.fail(error as Error));

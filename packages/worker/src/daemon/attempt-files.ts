@@ -1,81 +1,67 @@
 /**
- * Creates and removes the files of one attempt: its work folder on this worker's disk, and its staged output.
+ * Creates and removes the files of one attempt: its work folder on this worker's disk, and its staged output. Each method
+ * makes all its calls before it awaits one, so a removal always comes after the creation that it undoes.
  */
-import { mkdirSync } from "node:fs";
-import { join } from "node:path";
-import { formatAttemptId, type TaskAssignment } from "@fanfold/scheduler";
-import { outputError, removeTree } from "@fanfold/stores";
-import { sharedStagingOf } from "@fanfold/tables";
+import type { TaskAssignment } from "@fanfold/scheduler";
+import { mountedLocations, outputError } from "@fanfold/stores";
 import type { JobFolders } from "../job-folders.js";
+import type { RunOrder } from "../pool/executor-pool.js";
+import type { Storage } from "../storage/storage-calls.js";
 
 export class AttemptFiles {
   readonly #folders: JobFolders;
+  readonly #storage: Storage;
 
-  constructor(folders: JobFolders) {
+  constructor(folders: JobFolders, storage: Storage) {
     this.#folders = folders;
+    this.#storage = storage;
   }
 
   /** @throws `DISK_FULL`, `OUTPUT_UNWRITABLE`, `PATH_ESCAPES` */
-  create(assignment: TaskAssignment): {
-    readonly workDir: string;
-    readonly outputDir: string;
-    readonly heldDir?: string;
-  } {
-    const workDir = this.#createWorkDir(assignment);
-    try {
-      const held = assignment.options.holdsOutput && {
-        heldDir: this.#folders.heldDir(assignment.attempt.jobId),
-      };
-      return { workDir, outputDir: this.#createOutputDir(assignment), ...held };
-    } catch (error) {
-      throw outputError(
-        this.#outputDirOf(assignment),
-        error,
-        isHere(assignment) ? "temporary files" : "output",
-      );
-    }
+  async create(assignment: TaskAssignment): Promise<Pick<RunOrder, "workDir" | "outputDir" | "heldDir">> {
+    const { attempt, options } = assignment;
+    const [workDir, outputDir, heldDir] = await Promise.all([
+      this.#folders.createWorkDir(attempt).catch(failsAt(this.#folders.workDir(attempt))),
+      this.#createOutputDir(assignment),
+      options.holdsOutput ? this.#folders.heldDir(attempt.jobId) : undefined,
+    ]);
+    return { workDir, outputDir, ...(heldDir !== undefined && { heldDir }) };
   }
 
-  #createWorkDir({ attempt }: TaskAssignment): string {
-    try {
-      return this.#folders.createWorkDir(attempt);
-    } catch (error) {
-      throw outputError(this.#folders.workDir(attempt), error, "temporary files");
-    }
-  }
-
-  #createOutputDir(assignment: TaskAssignment): string {
-    const outputDir = this.#outputDirOf(assignment);
-    // The staging folder was created when the job was planned. If it is gone, the job has ended, so it must
-    // not be recreated. A job may have many map tasks and few of them write outputs, so their folders are
-    // created with their first file.
-    if (isHere(assignment)) mkdirSync(outputDir, { recursive: true });
-    else if (assignment.split === undefined) mkdirSync(outputDir);
-    return outputDir;
+  async #createOutputDir(assignment: TaskAssignment): Promise<string> {
+    const { attempt, split } = assignment;
+    const out = sharedOutOf(assignment);
+    // A job may have many map tasks and few of them write outputs, so their folders are created with their
+    // first file.
+    if (out !== undefined)
+      return await this.#storage.of(attempt.jobId).stageAttempt(out, attempt, split === undefined);
+    const dir = this.#folders.outputDir(attempt);
+    await this.#folders.disk.createEmpty(dir).catch(failsAt(dir));
+    return dir;
   }
 
   /** Removes all files of an attempt that will not win. Never rejects: leftovers are removed with the job. */
   async remove(assignment: TaskAssignment): Promise<void> {
+    const { attempt } = assignment;
+    const out = sharedOutOf(assignment);
+    this.#folders.removeWorkDir(attempt);
     try {
-      this.#folders.removeWorkDir(assignment.attempt);
-      await removeTree(this.#outputDirOf(assignment));
+      if (out === undefined) await this.#folders.disk.removeTree(this.#folders.outputDir(attempt));
+      else await this.#storage.of(attempt.jobId).unstageAttempt(out, attempt);
     } catch {
       // Ignore an unreachable storage, because the job's whole staging folder is removed later.
     }
   }
+}
 
-  #outputDirOf(assignment: TaskAssignment): string {
-    const { attempt, out } = assignment;
-    const staging = sharedStagingOf(out, attempt.jobId);
-    if (staging === undefined) return this.#folders.outputDir(attempt);
-    return join(staging, "attempts", formatAttemptId(attempt));
-  }
+function failsAt(dir: string): (error: unknown) => Promise<never> {
+  return (error) => Promise.reject(outputError(dir, error, "temporary files"));
 }
 
 /**
- * Whether the attempt writes its output to this worker's disk. For an object store, the executor uploads it
- * from there.
+ * Returns the output in whose staging the attempt writes; `undefined` if it writes to this worker's disk. For an object
+ * store, the executor uploads the files from there.
  */
-function isHere({ out, attempt }: TaskAssignment): boolean {
-  return sharedStagingOf(out, attempt.jobId) === undefined;
+function sharedOutOf({ out }: TaskAssignment): string | undefined {
+  return out === null ? undefined : mountedLocations([out])[0];
 }

@@ -2,6 +2,8 @@
  * Runs the assigned attempts in the worker's executors, and keeps the report of each until the leader has
  * acknowledged (*settled*) it.
  */
+
+import type { RowNote } from "@fanfold/dataflow";
 import { type ErrorReport, FanfoldError, type JobWarning, warningsMax } from "@fanfold/job";
 import type { WorkerToCoordinator } from "@fanfold/protocol";
 import {
@@ -16,8 +18,8 @@ import type { JobFolders } from "../job-folders.js";
 import { executorEnded } from "../pool/executor-end.js";
 import { type AttemptMessage, ExecutorPool, type PoolDependencies } from "../pool/executor-pool.js";
 import type { NodeLog } from "../ports.js";
-import { readRecordTrace } from "../record-trace.js";
 import type { WorkerSnapshot } from "../shuffle/worker-snapshot.js";
+import type { Storage } from "../storage/storage-calls.js";
 import type { WorkerEvent } from "../watcher.js";
 import { poolOptionsOf, type WorkerOptions } from "../worker-options.js";
 import { AttemptFiles } from "./attempt-files.js";
@@ -25,13 +27,14 @@ import { AttemptInputs } from "./attempt-inputs.js";
 import * as states from "./attempt-states.js";
 import type { JobCode } from "./job-code.js";
 import type { JobLogBuffer } from "./job-log-buffer.js";
-import { type LaunchMeans, launchMeansOf } from "./launch-means.js";
+import { launchMeansOf } from "./launch-means.js";
 import { RowInquiry } from "./row-inquiry.js";
 import type { ShuffleService } from "./shuffle-service.js";
 import { StallWatch, stallCheckMs } from "./stall-watch.js";
 
 interface AttemptRunnerDependencies extends PoolDependencies {
   readonly folders: JobFolders;
+  readonly storage: Storage;
   readonly code: JobCode;
   readonly lines: JobLogBuffer;
   readonly snapshot: WorkerSnapshot;
@@ -51,8 +54,8 @@ export class AttemptRunner {
   /** Ended attempts whose report the leader has not acknowledged yet. */
   readonly unsettled: Map<string, states.EndedAttempt> = new Map();
   readonly #with: AttemptRunnerDependencies;
-  /** Attempts that have ended and whose segment is being copied to another worker. */
-  readonly #copying = new Set<string>();
+  /** Attempts whose trace is being read to see whether they are blocked. */
+  readonly #inspected = new Set<string>();
   readonly #files: AttemptFiles;
   readonly #stalls = new StallWatch();
   #stopStallTimer: Cancel | undefined;
@@ -67,8 +70,9 @@ export class AttemptRunner {
       {
         onBegun: (assignment) => this.#watchForStall(assignment),
         onMessage: (message) => this.#heard(message),
-        onDeath: (attempt, how, printed, wasStopped) => this.#died(attempt, how, printed, wasStopped),
+        onDeath: (attempt, how, printed, wasStopped) => void this.#died(attempt, how, printed, wasStopped),
         onOverLimit: (attempt, how) => this.#overLimit(attempt, how),
+        onTempUnused: (dir) => void this.#with.folders.removeTemp(dir),
         onStopped: (attempt) => this.#stopped(attempt),
         onPrinted: (attempt, stream, line) =>
           attempt === undefined
@@ -86,7 +90,7 @@ export class AttemptRunner {
       },
       { clock: dependencies.clock, startExecutor: dependencies.startExecutor },
     );
-    this.#files = new AttemptFiles(this.#with.folders);
+    this.#files = new AttemptFiles(this.#with.folders, this.#with.storage);
     const { workerId, hostId, readsLocalSegments = true, isAlone = false } = options;
     this.inputs = new AttemptInputs({ workerId, hostId, readsLocalSegments, isAlone });
   }
@@ -115,15 +119,33 @@ export class AttemptRunner {
     };
     this.live.set(key, live);
     this.inputs.expect(live);
-    this.#start(key, assignment);
+    void this.#start(key, live);
   }
 
-  #start(key: string, assignment: TaskAssignment): void {
-    const { attempt } = assignment;
-    launchMeansOf(assignment, this.#with.code.of(attempt.jobId, assignment.bundle)).then(
-      (means) => this.#launch(key, assignment, means),
-      (error: unknown) => this.#failed(attempt, FanfoldError.from(error).toReport()),
-    );
+  /** Gives an attempt to the pool, unless it is stopped while it waits for its code or its folders. */
+  async #start(key: string, live: states.LiveAttempt): Promise<void> {
+    const { assignment, inquiry } = live;
+    const { attempt, bundle } = assignment;
+    const isStopped = (): boolean => this.live.get(key) !== live;
+    try {
+      if (isStopped()) return;
+      const { secrets, ...means } = await launchMeansOf(
+        assignment,
+        this.#with.code.of(attempt.jobId, bundle),
+      );
+      if (isStopped()) return;
+      const files = await this.#files
+        .create(assignment)
+        .catch((error: unknown) => Promise.reject(FanfoldError.from(error, "OUTPUT_UNWRITABLE")));
+      if (isStopped()) return;
+      const findings = inquiry && { findings: inquiry.findings };
+      this.pool.run(
+        { type: "run", ...means, ...files, ...this.inputs.of(live), ...findings },
+        secrets && { variables: secrets },
+      );
+    } catch (error) {
+      if (!isStopped()) this.#failed(attempt, FanfoldError.from(error).toReport());
+    }
   }
 
   /**
@@ -140,21 +162,6 @@ export class AttemptRunner {
   #watchForStall(assignment: TaskAssignment): void {
     if (this.inputs.isWaiting(formatAttemptId(assignment.attempt))) return;
     this.#stalls.begin(assignment, this.#with.clock.elapsedMs());
-  }
-
-  #launch(key: string, assignment: TaskAssignment, { secrets, ...means }: LaunchMeans): void {
-    const live = this.live.get(key);
-    if (live === undefined) return;
-    try {
-      const findings = live.inquiry && { findings: live.inquiry.findings };
-      const files = this.#files.create(assignment);
-      this.pool.run(
-        { type: "run", ...means, ...files, ...this.inputs.of(live), ...findings },
-        secrets && { variables: secrets },
-      );
-    } catch (error) {
-      this.#failed(assignment.attempt, FanfoldError.from(error, "OUTPUT_UNWRITABLE").toReport());
-    }
   }
 
   #heard(message: AttemptMessage): void {
@@ -195,13 +202,9 @@ export class AttemptRunner {
     const { assignment } = live;
     if (result.segment !== undefined) this.#with.snapshot.holds(key);
     const copying = this.#with.shuffle.reportAfterCopy(assignment, result);
-    if (copying !== undefined) {
-      this.#stalls.end(key);
-      this.#copying.add(key);
-    }
+    if (copying !== undefined) this.#stalls.end(key);
     const { attempt, inputsVersion } = assignment;
     const report = copying && (await copying);
-    this.#copying.delete(key);
     // The attempt may have been stopped meanwhile.
     if (this.live.get(key) !== live) return;
     this.#report(assignment, report ?? { type: "finished", attempt, inputsVersion, result });
@@ -231,36 +234,52 @@ export class AttemptRunner {
   /** Kills the process of user code that hangs, because it cannot be asked to stop. `#died` reports the attempt. */
   #endStalled(): void {
     const nowMs = this.#with.clock.elapsedMs();
-    const blocked = [...this.#stalls.silences(nowMs)].flatMap(([key, silentMs]) => {
-      const { inquiry, assignment } = this.live.get(key) ?? {};
-      const read = (): ReturnType<typeof readRecordTrace> =>
-        readRecordTrace(this.#with.folders.workDir(assignment!.attempt));
-      return inquiry?.isBlocked(read, silentMs - (assignment!.slackMs ?? 0), nowMs) ? key : [];
-    });
-    for (const key of new Set([...this.#stalls.takeStalled(nowMs), ...blocked])) {
-      const live = this.live.get(key);
-      if (live === undefined) continue;
-      this.#with.log.warn({ attempt: key }, "the attempt shows no progress: its executor is killed");
-      this.pool.kill(live.assignment.attempt);
-    }
+    for (const key of this.#stalls.takeStalled(nowMs)) this.#killStalled(key);
+    for (const [key, silentMs] of this.#stalls.silences(nowMs)) void this.#endIfBlocked(key, silentMs);
   }
 
-  #died(attempt: AttemptId, how: string, printed: string, wasStopped: boolean): void {
+  async #endIfBlocked(key: string, silentMs: number): Promise<void> {
+    const { inquiry, assignment } = this.live.get(key) ?? {};
+    if (inquiry === undefined || this.#inspected.has(key)) return;
+    const { attempt, slackMs = 0 } = assignment!;
+    this.#inspected.add(key);
+    const notes = inquiry.needsNotes(silentMs - slackMs) ? await this.#traceOf(attempt) : undefined;
+    this.#inspected.delete(key);
+    // The process may have spoken or died meanwhile.
+    const nowMs = this.#with.clock.elapsedMs();
+    const stillSilentMs = new Map(this.#stalls.silences(nowMs)).get(key) ?? 0;
+    if (inquiry.isBlocked(() => notes, stillSilentMs - slackMs, nowMs)) this.#killStalled(key);
+  }
+
+  #killStalled(key: string): void {
+    const live = this.live.get(key);
+    if (live === undefined) return;
+    this.#with.log.warn({ attempt: key }, "the attempt shows no progress: its executor is killed");
+    this.pool.kill(live.assignment.attempt);
+  }
+
+  #traceOf(attempt: AttemptId): Promise<readonly RowNote[] | undefined> {
+    const { folders } = this.#with;
+    return folders.disk.readRecordTrace(folders.workDir(attempt));
+  }
+
+  async #died(attempt: AttemptId, how: string, printed: string, wasStopped: boolean): Promise<void> {
     this.#with.snapshot.fetchBroke(attempt, how);
     if (wasStopped) this.#stopped(attempt);
     const key = formatAttemptId(attempt);
     const live = this.live.get(key);
     if (live === undefined) return;
     const { assignment, inquiry } = live;
-    const notes = readRecordTrace(this.#with.folders.workDir(attempt));
     const silentMs = this.#stalls.timeoutOf(key) ?? inquiry?.exceededMs;
+    this.#stalls.end(key);
+    const notes = await this.#traceOf(attempt);
+    if (this.live.get(key) !== live) return;
     const end = { how, printed, details: notes?.[0]?.place, silentMs };
     const report = executorEnded(assignment, end);
     if (inquiry?.died(notes, end)) {
       const message = `${report.error.message}\nThe task starts again in a new process, to find the row.`;
       this.#with.lines.addLogged({ type: "log", attempt, level: "warn", message });
-      this.#stalls.end(key);
-      void this.#files.remove(assignment).then(() => this.#start(key, assignment));
+      void this.#files.remove(assignment).then(() => this.#start(key, live));
       return;
     }
     this.#with.lines.addFailure(attempt, report.error);
@@ -283,9 +302,10 @@ export class AttemptRunner {
   stop(attempt: AttemptId, isUrgent = false): void {
     const key = formatAttemptId(attempt);
     const live = this.live.get(key);
-    if (live !== undefined) live.isStopping = true;
-    if (this.#copying.delete(key)) this.#stopped(attempt);
-    else if (!this.live.has(key) || !this.pool.stop(attempt, isUrgent)) this.#forget(attempt);
+    if (live === undefined) return void this.#forget(attempt);
+    live.isStopping = true;
+    // An attempt that is not in the pool waits for its code, its files or the copy of its segment.
+    if (!this.pool.stop(attempt, isUrgent)) this.#stopped(attempt);
   }
 
   /** Forgets an attempt whose result is not used, and removes its files. */

@@ -3,20 +3,12 @@
  * coordinator once. When no job uses a bundle any more, it stays as long as there is room.
  */
 import { createHash } from "node:crypto";
-import { lstatSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import { outputError } from "@fanfold/stores";
 import { type Clock, isSealed } from "@fanfold/transport";
-import {
-  archiveDirOf,
-  archivesNeeded,
-  movedPathOf,
-  rootDirOf,
-  type SentArchive,
-  sentListOf,
-} from "../sent/sent-list.js";
+import type { Disk } from "../disk/disk-calls.js";
+import { archiveDirOf, movedPathOf, rootDirOf, type SentArchive, sentListOf } from "../sent/sent-list.js";
 import { linkFiles, unpackArchive } from "../sent/unpack-archive.js";
 import type { DiskState } from "./disk-watch.js";
 
@@ -45,6 +37,7 @@ export interface BundleCacheDependencies {
   /** Asks the coordinator for a bundle. The reply arrives through `store` or `refuse`. */
   send(request: { readonly type: "getBundle"; readonly digest: string }): void;
   readonly clock: Clock;
+  readonly files: Disk;
   readonly disk?: DiskState | undefined;
 }
 
@@ -61,6 +54,8 @@ export class BundleCache {
   /** By folder. */
   readonly #archives = new Map<string, CachedArchive>();
   #removals = 0;
+  /** Resolves when the names of all removed bundles and archives are free. */
+  #removed: Promise<void> = Promise.resolve();
 
   /** `cwd` is the working directory of user code, where the worker's own packages are. */
   constructor(
@@ -73,9 +68,9 @@ export class BundleCache {
   }
 
   /** Empties the folder. The cache's files are never synced, so a power cut may have damaged those of an earlier process. */
-  start(): void {
-    rmSync(this.#dir, { recursive: true, force: true });
-    mkdirSync(this.#dir, { recursive: true });
+  async start(): Promise<void> {
+    await this.#with.files.removeTree(this.#dir);
+    await this.#with.files.makeFolder(this.#dir);
   }
 
   /**
@@ -85,44 +80,48 @@ export class BundleCache {
    */
   async pathOf(digest: string, jobId: string | undefined, code?: Uint8Array): Promise<string> {
     const path = this.#pathOf(digest);
-    let bundle = this.#bundles.get(digest);
-    // Job code can reach the file.
-    if (
-      bundle === undefined ||
-      (bundle.isReady && lstatSync(path, { throwIfNoEntry: false })?.isFile() !== true)
-    ) {
-      const ready = (code === undefined ? this.#fetchPart(digest) : Promise.resolve(code)).then((bytes) =>
-        this.#fill(made, path, bytes),
-      );
-      const made: CachedBundle = {
-        ready,
-        isReady: false,
-        bytes: 0,
-        archives: [],
-        jobs: bundle?.jobs ?? new Set(),
-        usedMs: 0,
-      };
-      ready.catch(() => this.#removeBundle(digest));
-      bundle = made;
-    }
+    const known = this.#bundles.get(digest);
+    const wasReady = known?.isReady === true;
+    let bundle = known ?? this.#load(digest, new Set(), code);
     this.#bundles.delete(digest);
     this.#bundles.set(digest, bundle);
     bundle.usedMs = this.#with.clock.elapsedMs();
     if (jobId !== undefined) bundle.jobs.add(jobId);
+    // Job code can reach the file.
+    if (wasReady && !(await this.#with.files.isFile(path))) {
+      // Another attempt may have noticed it first.
+      const latest = this.#bundles.get(digest) ?? bundle;
+      bundle = latest === bundle ? this.#load(digest, bundle.jobs, code) : latest;
+      this.#bundles.set(digest, bundle);
+    }
     await bundle.ready;
     return path;
   }
 
+  #load(digest: string, jobs: Set<string>, code: Uint8Array | undefined): CachedBundle {
+    const ready = (code === undefined ? this.#fetchPart(digest) : Promise.resolve(code)).then((bytes) =>
+      this.#fill(made, this.#pathOf(digest), bytes),
+    );
+    const made: CachedBundle = {
+      ready,
+      isReady: false,
+      bytes: 0,
+      archives: [],
+      jobs,
+      usedMs: this.#with.clock.elapsedMs(),
+    };
+    ready.catch(() => this.#removeBundle(digest));
+    return made;
+  }
+
   async #fill(bundle: CachedBundle, path: string, code: Uint8Array): Promise<void> {
     try {
-      rmSync(`${path}.new`, { force: true });
-      writeFileSync(`${path}.new`, code, { flag: "wx" });
-      renameSync(`${path}.new`, path);
+      await this.#with.files.replaceFile(path, code);
     } catch (cause) {
       throw outputError(path, cause, "temporary files");
     }
     bundle.bytes = code.length;
-    const archives = archivesNeeded(code, this.#cwd);
+    const archives = await this.#with.files.archivesNeeded(code, this.#cwd);
     bundle.archives = archives.map((archive) => archiveDirOf(path, archive));
     for (const [at, archive] of archives.entries()) await this.#unpacked(archive, bundle.archives[at]!);
     if (archives.length > 0) await linkFiles(path, sentListOf(code)!);
@@ -139,7 +138,9 @@ export class BundleCache {
     };
     const made = {
       bytes: 0,
-      ready: unpackArchive(archive, dir, { fetch: (digest) => this.#fetchPart(digest), reserve }),
+      ready: this.#removed.then(() =>
+        unpackArchive(archive, dir, { fetch: (digest) => this.#fetchPart(digest), reserve }),
+      ),
     };
     made.ready.catch(() => this.#archives.delete(dir));
     this.#archives.set(dir, made);
@@ -230,12 +231,8 @@ export class BundleCache {
       // Rename first, because a job may need the same name again before a large folder is gone.
       this.#removals += 1;
       const removed = join(this.#dir, `removed-${this.#removals}`);
-      try {
-        renameSync(each, removed);
-        rm(removed, { recursive: true, force: true }).catch(() => undefined);
-      } catch {
-        // Most bundles have only the first of these paths.
-      }
+      // Most bundles have only the first of these paths.
+      this.#removed = this.#with.files.removeAs(each, removed).catch(() => undefined);
     }
   }
 

@@ -16,6 +16,7 @@ import type { SnapshotSignal } from "@fanfold/snapshot";
 import { AddressBook, type Cancel, Lateness, type Link, type Surroundings } from "@fanfold/transport";
 import type { NodeLog } from "../ports.js";
 import { LeaderSearch, type MembersNews, workerPath } from "./leader-search.js";
+import { ListingSender } from "./listing-sender.js";
 
 /** The shortest and the longest pause between rounds of dialling. */
 const redial: Backoff = { firstMs: 50, maxMs: 1_000 };
@@ -94,6 +95,7 @@ export class CoordinatorLink {
   #problem: string | undefined;
   #intervalMs = defaultHeartbeatMs;
   #link: Link<WorkerToCoordinator> | undefined;
+  #listings: ListingSender | undefined;
   #isWelcome = false;
   #hasJoined = false;
   #isClosed = false;
@@ -161,7 +163,7 @@ export class CoordinatorLink {
    * has accepted this worker again.
    */
   send(message: WorkerToCoordinator): void {
-    if (this.#isWelcome) this.#link?.send(message);
+    if (this.#isWelcome) (message.type === "inputsListed" ? this.#listings : this.#link)?.send(message);
   }
 
   /**
@@ -263,6 +265,7 @@ export class CoordinatorLink {
 
   #greet(link: Link<WorkerToCoordinator>): void {
     this.#link = link;
+    this.#listings = new ListingSender(link, this.#options.surroundings.clock);
     this.#heardMs = this.#options.surroundings.clock.elapsedMs();
     const hello = this.#handlers.hello();
     const clusterId = this.#clusterId;

@@ -1,14 +1,14 @@
 import { protocolVersion, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
 import type { RunningAttempt } from "@fanfold/scheduler";
-import { currentLockWaits } from "@fanfold/tables";
 import { type Cancel, type FolderLock, type Surroundings, systemSurroundings } from "@fanfold/transport";
 import { JobFolders } from "../job-folders.js";
 import { startExecutorProcess } from "../pool/executor-process.js";
 import { everyFewBeats } from "../pool/host-load.js";
 import type { NodeLog } from "../ports.js";
 import { WorkerSnapshot } from "../shuffle/worker-snapshot.js";
+import { type Storage, storageInThisThread } from "../storage/storage-calls.js";
 import type { WorkerStatus } from "../watcher.js";
-import type { WorkerDependencies, WorkerOptions } from "../worker-options.js";
+import { tempDirOf, type WorkerDependencies, type WorkerOptions } from "../worker-options.js";
 import { AttemptRunner } from "./attempt-runner.js";
 import * as states from "./attempt-states.js";
 import { BundleCache, cacheSweepMs } from "./bundle-cache.js";
@@ -21,7 +21,6 @@ import { JobDiscards } from "./job-discards.js";
 import { JobLogBuffer } from "./job-log-buffer.js";
 import { JobWork } from "./job-work.js";
 import { renewStoreAccess } from "./launch-means.js";
-import { outputService } from "./output-service.js";
 import { ShuffleService } from "./shuffle-service.js";
 import { WorkerListener } from "./worker-listener.js";
 
@@ -30,6 +29,7 @@ export class WorkerDaemon {
   readonly #log: NodeLog;
   readonly #listener: WorkerListener;
   readonly #folders: JobFolders;
+  readonly #storage: Storage;
   readonly #bundles: BundleCache;
   readonly #code: JobCode;
   #stopSweeping: Cancel | undefined;
@@ -59,7 +59,7 @@ export class WorkerDaemon {
     this.#listener = new WorkerListener(options, surroundings, dependencies.watcher);
     this.#hostId = options.hostId ?? currentHostId();
     this.#workerId = `${options.name}-${surroundings.randomBytes(4).toString("hex")}`;
-    this.#folders = new JobFolders(options.dataDir);
+    this.#folders = new JobFolders(options.dataDir, dependencies.files);
     this.#lines = new JobLogBuffer({
       clock: surroundings.clock,
       workerId: this.#workerId,
@@ -86,15 +86,21 @@ export class WorkerDaemon {
     });
     this.#bundles = new BundleCache(
       { dir: `${options.dataDir}/bundles`, cwd: options.cwd ?? process.cwd() },
-      { send: (message) => this.#link.send(message), clock: surroundings.clock, disk: this.#disk },
+      {
+        send: (message) => this.#link.send(message),
+        clock: surroundings.clock,
+        disk: this.#disk,
+        files: this.#folders.disk,
+      },
     );
     this.#code = new JobCode(this.#bundles, surroundings.clock);
-    const { outputs = outputService } = dependencies;
+    const { storage = storageInThisThread() } = dependencies;
+    this.#storage = storage;
     this.#work = new JobWork(
       { ...options, clock: surroundings.clock },
       {
-        ...{ outputs, folders: this.#folders, code: this.#code, lines: this.#lines, log: this.#log },
-        prober: { workerId: this.#workerId, surroundings, token: this.#listener.token },
+        ...{ storage, folders: this.#folders, code: this.#code, lines: this.#lines, log: this.#log },
+        prober: { workerId: this.#workerId, surroundings, storage, token: this.#listener.token },
         executors: () => this.#attempts.pool.busy,
         track: (what, work) => this.#snapshot.trackWork(what, work),
       },
@@ -103,7 +109,7 @@ export class WorkerDaemon {
       { ...options, workerId: this.#workerId, hostId: this.#hostId },
       {
         ...{ folders: this.#folders, code: this.#code, lines: this.#lines, snapshot: this.#snapshot },
-        ...{ shuffle: this.#shuffle, clock: surroundings.clock, startExecutor, log: this.#log },
+        ...{ shuffle: this.#shuffle, clock: surroundings.clock, startExecutor, storage, log: this.#log },
         notice: this.#listener.notice,
         send: (message) => this.#link.send(this.#drain.limitRequest(message)),
         onEnded: () => this.#tidyUp(),
@@ -111,13 +117,18 @@ export class WorkerDaemon {
     );
     this.#discards = new JobDiscards({
       folders: this.#folders,
-      outputs,
+      storage,
+      onRemoved: () => this.#checkDrained(),
       release: (jobId) => this.#attempts.pool.endJob(jobId),
       memories: [this.#attempts.inputs, this.#shuffle, this.#snapshot, this.#work, this.#code],
       log: this.#log,
     });
-    this.#link = new CoordinatorLink(
-      { ...options, surroundings },
+    this.#link = this.#newLink();
+  }
+
+  #newLink(): CoordinatorLink {
+    return new CoordinatorLink(
+      { ...this.#options, surroundings: this.#surroundings },
       {
         hello: () => this.#hello(),
         heartbeat: () => this.#heartbeat(),
@@ -139,7 +150,7 @@ export class WorkerDaemon {
   async start(): Promise<string> {
     this.#lock = await this.#surroundings.lockFolder(this.#options.dataDir);
     if (this.#lock.gap !== undefined) this.#log.warn({}, this.#lock.gap);
-    this.#bundles.start();
+    await Promise.all([this.#bundles.start(), this.#folders.removeTemp(tempDirOf(this.#options))]);
     this.#stopSweeping = this.#surroundings.clock.every(cacheSweepMs, () => this.#bundles.sweep(), true);
     const routes = [this.#attempts.pool.route(), this.#shuffle.route];
     const url = await this.#listener.open(routes, () => this.status);
@@ -201,6 +212,7 @@ export class WorkerDaemon {
     this.#link.close();
     this.#work.close();
     this.#attempts.close();
+    this.#storage.close();
     await this.#listener.close();
     if (this.#drain.hasBegun) await this.#folders.removeAll();
     await this.#lock?.release();
@@ -231,7 +243,7 @@ export class WorkerDaemon {
     this.#snapshot.tick();
     const [progress, clockMs] = [states.progressOf(this.#attempts.live), this.#surroundings.clock.nowMs()];
     const problem = this.#disk?.problem;
-    const lockWaits = currentLockWaits();
+    const lockWaits = this.#storage.lockWaits();
     return {
       type: "heartbeat",
       progress,

@@ -1,6 +1,6 @@
 import type { JobFolders } from "../job-folders.js";
 import type { NodeLog } from "../ports.js";
-import type { OutputService } from "./output-service.js";
+import type { Storage } from "../storage/storage-calls.js";
 
 /** A component that keeps state per job or stage, and drops it when `forget` is called. */
 interface Memory {
@@ -9,11 +9,13 @@ interface Memory {
 
 interface JobDiscardsOptions {
   readonly folders: JobFolders;
-  readonly outputs: OutputService;
+  readonly storage: Storage;
   /** Ends the processes of a job. Returns a promise only if they first dispose of resources. */
   readonly release: (jobId: string) => Promise<unknown> | undefined;
   readonly memories: readonly Memory[];
   readonly log: NodeLog;
+  /** Called when the removal of a job has ended. */
+  onRemoved(): void;
 }
 
 /**
@@ -25,13 +27,14 @@ export class JobDiscards {
   /** The jobs whose files are still to be removed, each with its output folder. */
   readonly #waiting = new Map<string, string | null>();
   readonly #onDone = new Map<string, () => void>();
+  #removing = 0;
 
   constructor(options: JobDiscardsOptions) {
     this.#options = options;
   }
 
   get size(): number {
-    return this.#waiting.size;
+    return this.#waiting.size + this.#removing;
   }
 
   add(jobId: string, out: string | null, onDone?: () => void): void {
@@ -46,9 +49,7 @@ export class JobDiscards {
     for (const [jobId, out] of this.#waiting) {
       if (busy.has(jobId)) continue;
       this.#waiting.delete(jobId);
-      const removing = this.#removeJob(jobId, out);
-      if (removing === undefined) this.#done(jobId);
-      else void removing.then(() => this.#done(jobId));
+      void this.#removeJob(jobId, out);
     }
   }
 
@@ -57,39 +58,30 @@ export class JobDiscards {
     { jobId, stage }: { readonly jobId: string; readonly stage: number },
     live: { has(attempt: string): boolean },
   ): void {
-    this.#remove(jobId, () => this.#options.folders.removeStage(jobId, stage, live), stage);
-  }
-
-  #done(jobId: string): void {
-    this.#onDone.get(jobId)?.();
-    this.#onDone.delete(jobId);
-  }
-
-  /**
-   * Removes a job's work files and staged output. Returns a promise only if the removal continues in the
-   * background.
-   */
-  #removeJob(jobId: string, out: string | null): Promise<unknown> | undefined {
-    const { folders, outputs } = this.#options;
-    const removals: Promise<unknown>[] = [];
-    const follow = (removal: Promise<unknown> | undefined): void => {
-      if (removal !== undefined) removals.push(removal.catch((error: unknown) => this.#failed(jobId, error)));
-    };
-    this.#remove(jobId, () => {
-      follow(this.#options.release(jobId));
-      follow(folders.removeJob(jobId));
-      if (out !== null) follow(outputs.discardOutput(out, jobId));
-    });
-    return removals.length === 0 ? undefined : Promise.all(removals);
-  }
-
-  #remove(jobId: string, removeFiles: () => void, stage?: number): void {
     for (const memory of this.#options.memories) memory.forget(jobId, stage);
-    try {
-      removeFiles();
-    } catch (error) {
-      this.#failed(jobId, error);
-    }
+    this.#options.folders
+      .removeStage(jobId, stage, live)
+      .catch((error: unknown) => this.#failed(jobId, error));
+  }
+
+  /** Removes a job's work files and staged output. */
+  async #removeJob(jobId: string, out: string | null): Promise<void> {
+    const { folders, storage, release, memories, onRemoved } = this.#options;
+    const onDone = this.#onDone.get(jobId);
+    this.#onDone.delete(jobId);
+    for (const memory of memories) memory.forget(jobId);
+    this.#removing += 1;
+    const removals = [
+      release(jobId),
+      folders.removeJob(jobId),
+      out === null ? undefined : storage.of(jobId).discardOutput(out, jobId),
+    ];
+    await Promise.all(
+      removals.map((removal) => removal?.catch((error: unknown) => this.#failed(jobId, error))),
+    );
+    this.#removing -= 1;
+    onDone?.();
+    onRemoved();
   }
 
   #failed(jobId: string, error: unknown): void {

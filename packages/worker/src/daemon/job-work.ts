@@ -1,21 +1,23 @@
 /**
- * Runs a worker's job-level work, such as listing inputs and publishing outputs. The daemon handles folders
- * itself, and starts the job's code for sources and sinks.
+ * Runs a worker's job-level work, such as listing inputs and publishing outputs. Folders are handled by
+ * the daemon's `Storage`, and sources and sinks by the job's code.
  */
 
+import { once } from "node:events";
 import { isDeepStrictEqual } from "node:util";
+import { FanfoldError, type Split } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
-import { TaskCache } from "@fanfold/reuse";
 import type { SourceFiles } from "@fanfold/tables";
 import { JobOpenings, type OpeningOptions } from "../executor/job-opening.js";
-import { SinkSteps, type SinkStepsOptions } from "../executor/sink-step.js";
+import { type SinkFiles, SinkSteps, type SinkStepsOptions } from "../executor/sink-step.js";
 import type { JobFolders } from "../job-folders.js";
 import type { BusyExecutor } from "../pool/executor-pool.js";
 import type { NodeLog } from "../ports.js";
+import type { Storage } from "../storage/storage-calls.js";
+import { viewOfError } from "../storage/storage-view.js";
 import { answerQuestion, heldCheckMs, removeOldHeld } from "./client-questions.js";
 import type { JobCode } from "./job-code.js";
 import type { JobLogBuffer } from "./job-log-buffer.js";
-import type { OutputService } from "./output-service.js";
 import { answerProbe, type Prober } from "./probe.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
@@ -25,7 +27,7 @@ type WorkOrder = Extract<
 >;
 
 interface JobWorkDependencies {
-  readonly outputs: OutputService;
+  readonly storage: Storage;
   readonly folders: JobFolders;
   readonly code: JobCode;
   readonly lines: JobLogBuffer;
@@ -57,26 +59,30 @@ export class JobWork {
     this.#isAlone = options.isAlone ?? false;
     this.#cwd = options.cwd ?? process.cwd();
     this.#dependencies = dependencies;
-    this.#sinkSteps = new SinkSteps(options, dependencies.folders, (jobId, message) =>
+    const { folders, storage } = dependencies;
+    const files: SinkFiles = {
+      folders,
+      localValues: ({ signal, ...values }) =>
+        storage.of(values.jobId).sinkValues(values, async () => {
+          if (!signal.aborted) await once(signal, "abort");
+        }),
+    };
+    this.#sinkSteps = new SinkSteps(options, files, (jobId, message) =>
       dependencies.lines.addJobWarning(jobId, "publishing", message),
     );
-    this.#openings = new JobOpenings(options);
+    this.#openings = new JobOpenings(options, folders.disk);
     const { clock } = options;
-    this.#stopRemoving = clock.every(
-      heldCheckMs,
-      () => void removeOldHeld(dependencies.folders, clock.nowMs()),
-      true,
-    );
+    this.#stopRemoving = clock.every(heldCheckMs, () => void removeOldHeld(folders, clock.nowMs()), true);
   }
 
   obey(order: WorkOrder): void {
-    const { outputs, folders, lines, prober, log, executors, track } = this.#dependencies;
+    const { storage, folders, lines, prober, log, executors, track } = this.#dependencies;
     switch (order.type) {
       case "listInputs":
         track(`listInputs ${order.jobId}`, this.#listOnce(order));
         return;
       case "checkStorage":
-        track(`checkStorage ${order.jobId}`, outputs.checkStorage(order));
+        track(`checkStorage ${order.jobId}`, this.#check(order));
         return;
       case "leaveOut": {
         const message = `worker ${prober.workerId} is excluded from this job: it ${order.reason}`;
@@ -90,7 +96,12 @@ export class JobWork {
       case "question":
         track(
           `question ${order.id}`,
-          answerQuestion(order, folders, { clock: prober.surroundings.clock, executors, cwd: this.#cwd }),
+          answerQuestion(order, folders, {
+            clock: prober.surroundings.clock,
+            executors,
+            storage,
+            cwd: this.#cwd,
+          }),
         );
         return;
       case "probe":
@@ -118,8 +129,8 @@ export class JobWork {
     return answer;
   }
 
-  #list(order: ListOrder): Promise<WorkerToCoordinator> {
-    const { outputs, lines } = this.#dependencies;
+  async #list(order: ListOrder): Promise<WorkerToCoordinator> {
+    const { storage, lines } = this.#dependencies;
     const { code, jobId } = order;
     const onProgress = (message: string): void => lines.addPlanningProgress(jobId, message);
     const open =
@@ -127,24 +138,56 @@ export class JobWork {
         ? undefined
         : (files: SourceFiles) =>
             this.#openings.run(order, this.#dependencies.code.of(jobId, code.bundle), { files, onProgress });
-    return outputs.listInputs({ ...order, isAlone: this.#isAlone }, open, (message) =>
-      lines.addJobWarning(jobId, "planning", message),
-    );
+    const warn = (message: string): void => lines.addJobWarning(jobId, "planning", message);
+    const batches: (readonly Split[])[] = [];
+    // A repeated call begins at the first batch again.
+    const take = (index: number, batch: readonly Split[]): void =>
+      void batches.splice(index, batches.length, batch);
+    try {
+      const answer = await storage
+        .of(jobId)
+        .listInputs(take, { ...order, isAlone: this.#isAlone }, open, warn);
+      if (answer.type !== "inputsListed" || answer.splits === undefined) return answer;
+      return { ...answer, splits: answer.splits.concat(...batches) };
+    } catch (cause) {
+      // With a view, the leader tries other workers.
+      const error = FanfoldError.from(cause, "INPUT_UNREADABLE");
+      return { type: "inputsListed", jobId, error: error.toReport(), view: viewOfError(error) };
+    }
+  }
+
+  async #check(order: Extract<WorkerOrder, { type: "checkStorage" }>): Promise<WorkerToCoordinator> {
+    const { jobId, check } = order;
+    try {
+      return await this.#dependencies.storage.of(jobId).checkStorage(order);
+    } catch (error) {
+      return {
+        type: "storageChecked",
+        jobId,
+        check,
+        view: viewOfError(FanfoldError.from(error, "INPUT_UNREADABLE")),
+      };
+    }
   }
 
   async #publish(order: Extract<WorkerOrder, { type: "publishOutput" }>): Promise<WorkerToCoordinator> {
-    const { outputs, folders, code, lines } = this.#dependencies;
-    const { kind, jobId, bundle, round } = order;
+    const { storage, folders, code, lines } = this.#dependencies;
+    const { kind, jobId, bundle, round, step, participant } = order;
+    const failed = (cause: unknown): WorkerToCoordinator => {
+      const error = FanfoldError.from(cause, "OUTPUT_UNWRITABLE").toReport();
+      return { type: "outputPublished", jobId, step, participant, error };
+    };
     const warn = (message: string): void => lines.addJobWarning(jobId, "publishing", message);
     const answer = await (kind === "folder"
-      ? outputs.publishOutput(order, folders.recordsDir(jobId), { warn })
+      ? storage.of(jobId).publishOutput(order, folders.recordsDir(jobId), warn).catch(failed)
       : this.#sinkSteps.run(order, code.of(jobId, bundle)).then((done) => code.maskAnswer(jobId, done)));
     // An abort comes after the end of its job.
     if (order.step === "abort") code.forget(jobId);
     const isCommitted = order.step === "commit" && answer.type === "outputPublished" && !answer.error;
     if (isCommitted && order.cacheDir !== undefined)
-      await new TaskCache(order.cacheDir, order.jobName)
-        .noteSuccess(jobId)
+      await storage
+        .of(jobId)
+        .noteSuccess(order.cacheDir, order.jobName, jobId)
         .catch((error: Error) => warn(`The cache ${order.cacheDir} could not be pruned: ${error.message}`));
     return round !== undefined && answer.type === "outputPublished" ? { ...answer, round } : answer;
   }

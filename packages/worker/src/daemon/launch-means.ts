@@ -6,7 +6,7 @@ import type { TaskAssignment } from "@fanfold/scheduler";
 import { builtInSchemes, lentAccess } from "@fanfold/stores";
 import type { LoadableCode } from "../executor/user-process.js";
 import type { ExecutorPool, RunOrder } from "../pool/executor-pool.js";
-import { expandedSplit } from "./compressed-split.js";
+import { expandedSplit } from "../storage/compressed-split.js";
 
 export type LaunchMeans = Pick<RunOrder, "assignment" | "bundlePath" | "storeAccess"> & LoadableCode;
 

@@ -1,14 +1,14 @@
 /** A worker's part of `fanfold cluster check`: it tests a path, reads its clock, and connects to other workers. */
 import { FanfoldError } from "@fanfold/job";
 import { fetcherCodec, frameBytesMax, type Probe, type Probed } from "@fanfold/protocol";
-import type { StorageView } from "@fanfold/scheduler";
-import { listInputFiles, probeMarksAt } from "@fanfold/tables";
 import { dialReason, type Surroundings } from "@fanfold/transport";
 import { shufflePath } from "../shuffle/shuffle-holder.js";
-import { ViewOfFiles, viewOfError } from "./storage-view.js";
+import type { Storage } from "../storage/storage-calls.js";
+import { viewOfError } from "../storage/storage-view.js";
 
 export interface Prober {
   readonly workerId: string;
+  readonly storage: Storage;
   readonly surroundings: Surroundings;
   /** The token for other workers. */
   token(): string;
@@ -26,18 +26,21 @@ export async function answerProbe(order: Probe, prober: Prober): Promise<Probed>
 }
 
 async function findings({ probe, step, path, peers }: Probe, prober: Prober): Promise<Partial<Probed>> {
-  const marks = probeMarksAt(path, probe);
+  const storage = prober.storage.of(path);
   switch (step) {
     case "write":
-      return await Promise.resolve(marks?.write(prober.workerId)).then(
+      return await storage.writeProbeMark(path, probe, prober.workerId).then(
         () => ({}),
         (error: Error) => ({ writeError: error.message }),
       );
     case "read": {
       const reached = await Promise.all(peers.map((peer) => whyUnreached(peer, prober)));
-      const firstMark = await marks?.first();
+      const firstMark = await storage.firstProbeMark(path, probe).catch(() => undefined);
+      const view = await storage
+        .viewAt(path)
+        .catch((error: unknown) => viewOfError(FanfoldError.from(error, "INPUT_UNREADABLE")));
       const unreached = reached.filter((text) => text !== undefined);
-      return { view: await viewAt(path), unreached, ...(firstMark === undefined ? {} : { firstMark }) };
+      return { view, unreached, ...(firstMark === undefined ? {} : { firstMark }) };
     }
     case "reach": {
       const errors = await Promise.all(peers.map((peer) => dialError(peer, prober)));
@@ -48,22 +51,9 @@ async function findings({ probe, step, path, peers }: Probe, prober: Prober): Pr
       };
     }
     case "remove":
-      await marks?.remove(prober.workerId);
+      await storage.removeProbeMark(path, probe, prober.workerId).catch(() => undefined);
       return {};
   }
-}
-
-async function viewAt(path: string): Promise<StorageView> {
-  const view = new ViewOfFiles();
-  try {
-    for (const file of await listInputFiles([path], { skipsSpecialFiles: true }))
-      view.add({ ...file, fileBytes: file.bytes });
-  } catch (cause) {
-    const error = FanfoldError.from(cause, "INPUT_UNREADABLE");
-    // The path may be a future output, which has no files yet.
-    if (error.code !== "INPUT_NOT_FOUND") return viewOfError(error);
-  }
-  return view.end();
 }
 
 async function whyUnreached(peer: Probe["peers"][number], prober: Prober): Promise<string | undefined> {

@@ -52,12 +52,17 @@ export class RowInquiry {
     };
   }
 
+  /** Returns whether `isBlocked` needs the notes of a process that has been silent for this long. */
+  needsNotes(silentMs: number): boolean {
+    return this.#isAsync && silentMs >= timeoutGraceMs;
+  }
+
   /**
    * Returns whether calls have blocked the process beyond their timeout: it is silent, and no call has begun or
    * ended. Call it regularly.
    */
   isBlocked(read: () => readonly RowNote[] | undefined, silentMs: number, nowMs: number): boolean {
-    const notes = this.#isAsync && silentMs >= timeoutGraceMs ? read() : undefined;
+    const notes = this.needsNotes(silentMs) ? read() : undefined;
     const timeoutMs = notes?.[0]?.timeoutMs;
     const text = timeoutMs === undefined ? undefined : JSON.stringify(notes);
     if (text !== this.#seen?.text) this.#seen = text === undefined ? undefined : { text, sinceMs: nowMs };

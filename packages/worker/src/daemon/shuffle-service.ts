@@ -10,7 +10,6 @@ import type { Route, Surroundings } from "@fanfold/transport";
 import type { JobFolders } from "../job-folders.js";
 import type { NodeLog } from "../ports.js";
 import { ReplicaStore } from "../shuffle/replica-store.js";
-import { SegmentCache } from "../shuffle/segment-cache.js";
 import { SegmentReplicator } from "../shuffle/segment-replicator.js";
 import { createShuffleRoute } from "../shuffle/shuffle-holder.js";
 import type { WorkerSnapshot } from "../shuffle/worker-snapshot.js";
@@ -35,31 +34,25 @@ type CopyOrder = Extract<WorkerOrder, { type: "copyOutputs" }> & { readonly epoc
 
 export class ShuffleService {
   readonly route: Route;
-  readonly #folders: JobFolders;
-  readonly #cache = new SegmentCache();
   readonly #replicas: ReplicaStore;
   readonly #replicator: SegmentReplicator;
 
-  constructor({ token, dataDir }: WorkerOptions, dependencies: ShuffleServiceDependencies) {
+  constructor({ token }: WorkerOptions, dependencies: ShuffleServiceDependencies) {
     const { folders, listener, snapshot, surroundings, log, disk, slackMs, isUnsettled } = dependencies;
-    this.#folders = folders;
     this.#replicas = new ReplicaStore(
       {
-        dataDir,
         freeBytes: () => disk?.space.disk?.freeBytes,
         isUnsettled: (attempt) => isUnsettled(formatAttemptId(attempt)),
       },
       folders,
     );
-    this.#replicator = new SegmentReplicator({ token: listener.token, slackMs }, surroundings, log, snapshot);
-    const nextTurn = (): Promise<void> => new Promise((resolve) => surroundings.clock.after(0, resolve));
-    this.route = createShuffleRoute(
-      token,
-      { folders, cache: this.#cache, nextTurn },
-      this.#replicas,
+    this.#replicator = new SegmentReplicator({ token: listener.token, slackMs }, surroundings, {
+      folders,
+      log,
       snapshot,
-      listener.notice,
-    );
+    });
+    const nextTurn = (): Promise<void> => new Promise((resolve) => surroundings.clock.after(0, resolve));
+    this.route = createShuffleRoute(token, { folders, nextTurn }, this.#replicas, snapshot, listener.notice);
   }
 
   /**
@@ -72,23 +65,13 @@ export class ShuffleService {
 
   /** Resolves with the answer for the leader. Never rejects. */
   async copy({ jobId, outputs, target, order, epoch }: CopyOrder): Promise<WorkerToCoordinator> {
-    const segments = outputs.flatMap((output) => {
-      const attempt = { jobId, ...output };
-      try {
-        return [{ attempt, path: this.#folders.segmentOf(attempt) }];
-      } catch {
-        // Job code has replaced the segment with a symbolic link. Readers are refused too, so the output is
-        // recomputed.
-        return [];
-      }
-    });
-    const stored = await this.#replicator.copy(segments, target);
+    const attempts = outputs.map((output) => ({ jobId, ...output }));
+    const stored = await this.#replicator.copy(attempts, target);
     const copies = stored.map(({ attempt: { jobId: _jobId, ...output }, path }) => ({ ...output, path }));
     return { type: "outputsCopied", epoch, order, copies };
   }
 
   forget(jobId: string, stage?: number): void {
     this.#replicas.forget(jobId, stage);
-    this.#cache.forget(jobId, stage);
   }
 }

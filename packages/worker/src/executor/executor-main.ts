@@ -2,7 +2,7 @@
  * Starts an executor process: reads the daemon's address from standard input, and works for the daemon until it is
  * gone.
  */
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Worker } from "node:worker_threads";
 import { noteOwnResources, provideChains } from "@fanfold/dataflow";
@@ -153,9 +153,18 @@ function blame(thrown: unknown): void {
   process.exit(1);
 }
 
+function createTempFolder(dir: string): void {
+  useTempFolder(dir);
+  try {
+    mkdirSync(dir, { recursive: true });
+  } catch {
+    // The disk may be full. The attempts that need it report that.
+  }
+}
+
 async function serve(handshake: ExecutorHandshake): Promise<void> {
   const { url, path, token, tlsCa: ca, tempDir } = handshake;
-  if (tempDir !== undefined) useTempFolder(tempDir);
+  if (tempDir !== undefined) createTempFolder(tempDir);
   // User code runs in this process. So it gets the certificate authority to verify other nodes, but no
   // private key.
   const { network } = ca === undefined ? systemSurroundings : securedBy({ ca }, systemSurroundings);

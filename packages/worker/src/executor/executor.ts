@@ -28,12 +28,12 @@ import {
 import { acceptAccess, isAttached, useAttachedFiles } from "@fanfold/stores";
 import { holdFiles, taskPorts, withEarlierForms } from "@fanfold/tables";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
+import { SegmentCache, segmentCacheBytesMax } from "../disk/segment-cache.js";
 import { jobStartOf } from "../job-start.js";
 import type { PrintedBytes } from "../printed-lines.js";
 import { RepeatedSources } from "../repeated-sources.js";
 import { FetchSnapshot } from "../shuffle/fetch-snapshot.js";
 import { KnownSegments } from "../shuffle/known-segments.js";
-import { SegmentCache, segmentCacheBytesMax } from "../shuffle/segment-cache.js";
 import { asFetchFailure, FetchFailure, fetchSegments } from "../shuffle/shuffle-fetch.js";
 import { attemptLog } from "./attempt-log.js";
 import { awaitWatchOf } from "./await-watch.js";

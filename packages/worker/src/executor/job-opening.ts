@@ -15,8 +15,9 @@ import {
 } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
 import { decodeValue } from "@fanfold/records";
-import { attachedReader, attachmentOf } from "@fanfold/stores";
+import { attachedReader } from "@fanfold/stores";
 import { type SourceFiles, splitsOfSource, writeSourceFile } from "@fanfold/tables";
+import type { Disk } from "../disk/disk-calls.js";
 import { loadDefinition, resolveParams } from "./load-job.js";
 import { inUserProcess, type LoadableCode, type UserProcessOptions } from "./user-process.js";
 
@@ -60,9 +61,11 @@ export interface Opened {
 /** Tracks the processes on this worker that run a job's setup code. */
 export class JobOpenings {
   readonly #options: OpeningOptions;
+  readonly #disk: Disk;
   readonly #running = new Map<string, AbortController>();
 
-  constructor(options: OpeningOptions) {
+  constructor(options: OpeningOptions, disk: Disk) {
+    this.#disk = disk;
     this.#options = options;
   }
 
@@ -104,7 +107,7 @@ export class JobOpenings {
       const answer = await inUserProcess<OpeningAnswer>(opening, options);
       if (answer.error !== undefined) throw FanfoldError.fromReport(answer.error);
       const isAttached = order.sources.some(({ reader }) => isDeepStrictEqual(reader, attachedReader));
-      const attached = isAttached ? attachmentOf(opening.bundlePath)?.splits : undefined;
+      const attached = isAttached ? await this.#disk.attachedSplits(bundlePath) : undefined;
       // The cache of an incremental job would keep the records that a task skips for a sink's present state.
       const { sinks = {} } = order.cache === undefined ? (answer as OpeningAnswer) : {};
       return { splits: splitsIn(answer).map((own, index) => attached?.[index] ?? own), sinks };

@@ -18,7 +18,7 @@ import {
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { decodeValue } from "@fanfold/records";
 import type { PublicationStep } from "@fanfold/scheduler";
-import { localValues } from "@fanfold/tables";
+import type { localValues } from "@fanfold/tables";
 import { pause, systemSurroundings } from "@fanfold/transport";
 import type { JobFolders } from "../job-folders.js";
 import { loadDefinition, resolveParams } from "./load-job.js";
@@ -55,6 +55,11 @@ export interface SinkAnswer extends UserAnswer {
   readonly counters?: Readonly<Record<string, number>>;
 }
 
+export interface SinkFiles {
+  readonly folders: JobFolders;
+  readonly localValues: typeof localValues;
+}
+
 interface RunningStep {
   readonly step: PublicationStep;
   readonly round: number | undefined;
@@ -69,18 +74,14 @@ interface RunningStep {
  */
 export class SinkSteps {
   readonly #options: SinkStepsOptions;
-  readonly #folders: JobFolders;
+  readonly #files: SinkFiles;
   readonly #warn: (jobId: string, message: string) => void;
   readonly #running = new Map<string, RunningStep>();
 
-  constructor(
-    options: SinkStepsOptions,
-    folders: JobFolders,
-    warn: (jobId: string, message: string) => void,
-  ) {
+  constructor(options: SinkStepsOptions, files: SinkFiles, warn: (jobId: string, message: string) => void) {
     this.#warn = warn;
     this.#options = options;
-    this.#folders = folders;
+    this.#files = files;
   }
 
   /** Runs the step that an order asks for, and gives its answer. Never rejects. */
@@ -141,9 +142,9 @@ export class SinkSteps {
     if (step !== "prepare") return runWith([]);
     const files = winners.flatMap(({ outputs }) => outputs);
 
-    const dir = this.#folders.sinkValuesDir(jobId, participant);
+    const dir = await this.#files.folders.sinkValuesDir(jobId, participant);
     try {
-      return await runWith(await localValues({ out, jobId, files, dir, signal }));
+      return await runWith(await this.#files.localValues({ out, jobId, files, dir, signal }));
     } finally {
       await rm(dir, { recursive: true, force: true, maxRetries: 3 });
     }

@@ -3,7 +3,6 @@
  * ends, so no job meets what another one has left. Processes start ahead as *spares*, and the first attempt that
  * a spare gets binds it to its job.
  */
-import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { DaemonToExecutor, ExecutorToDaemon, FetchNode, JobEnvironment } from "@fanfold/protocol";
 import { daemonCodec } from "@fanfold/protocol";
@@ -56,7 +55,7 @@ export interface PoolOptions {
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
   readonly nodeFlags: readonly string[];
-  /** The parent folder of the executors' temporary folders. Each executor starts with an empty one. */
+  /** The parent folder of the executors' temporary folders. It must be empty at the start. */
   readonly tempDir?: string | undefined;
   /** The memory limit of one executor. A process that exceeds it is killed. */
   readonly executorBytesMax?: number | undefined;
@@ -92,6 +91,8 @@ export interface PoolHandlers {
   onDeath(attempt: AttemptId, how: string, lastPrinted: string, wasStopped: boolean): void;
   /** Called when an attempt that was told to stop has ended. */
   onStopped(attempt: AttemptId): void;
+  /** Called with the temporary folder of an executor that has exited. */
+  onTempUnused?(dir: string): void;
   onOverLimit?(attempt: AttemptId, how: string): void;
   onPrinted(attempt: AttemptId | undefined, stream: "stdout" | "stderr", line: string): void;
 }
@@ -153,7 +154,6 @@ export class ExecutorPool {
   /** Starts the executors. `url` is the address of the listener with the route. */
   start(url: string): void {
     this.#url = url;
-    removeFolder(this.#options.tempDir);
     while (this.#starts < this.#width) this.#spawn();
   }
 
@@ -274,7 +274,6 @@ export class ExecutorPool {
     const tlsCa = this.#tlsCa;
     const executor = new PooledExecutor(`executor-${this.#starts++}`, tlsCa, this.#dependencies.clock);
     const ownTemp = tempDir && join(tempDir, executor.executorId);
-    if (ownTemp !== undefined) makeFolder(ownTemp);
     const handshake = {
       url: this.#url,
       path: executorPath,
@@ -293,7 +292,7 @@ export class ExecutorPool {
         },
         onOverLimit: (how) => executor.running && this.#handlers.onOverLimit?.(executor.running.attempt, how),
         onExit: (how) => {
-          removeFolder(ownTemp);
+          if (ownTemp !== undefined) this.#handlers.onTempUnused?.(ownTemp);
           this.#exited(executor, how);
         },
       },
@@ -455,21 +454,5 @@ export class ExecutorPool {
       this.#dispatch();
     };
     this.#dependencies.clock.after(patienceMs, look, true);
-  }
-}
-
-function makeFolder(dir: string): void {
-  try {
-    mkdirSync(dir, { recursive: true });
-  } catch {
-    // A full disk must not end the worker. The attempts that need the disk report it.
-  }
-}
-
-function removeFolder(dir: string | undefined): void {
-  try {
-    if (dir !== undefined) rmSync(dir, { recursive: true, force: true });
-  } catch {
-    // User code may have left something that cannot be removed. No later process uses the folder.
   }
 }

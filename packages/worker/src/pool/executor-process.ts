@@ -37,8 +37,8 @@ const memoryCheckMs = 200;
 /** The memory that Node itself uses before any user code runs. It is added to the limit. */
 const ownBytes: number = 96 * 1024 * 1024;
 
-/** Guards all executors of this process. */
-const guard: ExecutorGuard = new ExecutorGuard();
+/** Guards all executors and storage processes of this process. */
+export const guard: ExecutorGuard = new ExecutorGuard();
 const exits = new Set<Promise<void>>();
 /** The longest wait for a killed executor. A process that is blocked on a disk does not exit. */
 const exitWaitMs = 1_000;

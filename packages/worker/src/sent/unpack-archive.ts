@@ -2,8 +2,7 @@
  * Unpacks the packages and files of a job. Any client can forge an archive, so nothing is written outside its folder:
  * paths have no `..`, links are made last, and no path leads through a link.
  */
-import { existsSync } from "node:fs";
-import { type FileHandle, mkdir, mkdtemp, open, rename, rm, symlink } from "node:fs/promises";
+import { type FileHandle, mkdir, mkdtemp, open, rename, rm, stat, symlink } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import { outputError } from "@fanfold/stores";
@@ -61,7 +60,7 @@ async function createAtomically(dir: string, fill: (staged: string) => Promise<v
     await rename(staged, dir);
   } catch (error) {
     if (staged !== undefined) await rm(staged, { recursive: true, force: true }).catch(() => undefined);
-    if (!existsSync(dir))
+    if ((await stat(dir).catch(() => undefined)) === undefined)
       throw error instanceof FanfoldError ? error : outputError(dir, error, "temporary files");
   }
 }

@@ -4,7 +4,7 @@ import type { SegmentSlice } from "@fanfold/dataflow";
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
 import type { ShuffleReply } from "@fanfold/protocol";
 import type { MapOutputEntry } from "@fanfold/scheduler";
-import { smallPartBytesMax } from "./segment-cache.js";
+import { smallPartBytesMax } from "../disk/segment-cache.js";
 
 export interface Unfetched {
   readonly entry: MapOutputEntry;
@@ -68,6 +68,7 @@ export class SegmentReceiver {
       case "holderHello":
       case "snapshotSignal":
         return;
+      case "written":
       case "stored":
       case "refused":
         throw new FanfoldError("MESSAGE_INVALID", "A fetch was answered as a store.");

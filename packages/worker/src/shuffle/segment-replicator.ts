@@ -6,7 +6,6 @@
  * copy is refused or makes no progress, the result is reported without it: a late result is worse than a
  * missing copy. Other workers cannot fetch from an edge worker, so its attempt fails if no copy arrives.
  */
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { FanfoldError } from "@fanfold/job";
 import {
   chunkBytesMax,
@@ -26,6 +25,7 @@ import type {
 } from "@fanfold/scheduler";
 import type { Link, Surroundings } from "@fanfold/transport";
 import PQueue from "p-queue";
+import type { JobFolders } from "../job-folders.js";
 import type { NodeLog } from "../ports.js";
 import { shufflePath } from "./shuffle-holder.js";
 import type { CopyLink } from "./shuffle-link-snapshots.js";
@@ -36,6 +36,8 @@ import type { WorkerSnapshot } from "./worker-snapshot.js";
 const copiesMax = 2;
 /** How many bytes may wait in memory for a slow receiver, besides the current chunk. */
 const unsentBytesMax: number = 2 * chunkBytesMax;
+/** How many chunks may be on their way to the receiver's disk. They wait in its memory if that disk is slow. */
+export const unwrittenChunksMax = 16;
 /** The copy is given up when the receiver takes nothing for this long. */
 const copySilenceMs = 5_000;
 
@@ -44,8 +46,10 @@ export interface LocalSegment {
   readonly path: string;
 }
 
-interface OpenSegment extends StoredSegment {
-  readonly file: number;
+interface OpenSegments {
+  readonly segments: readonly StoredSegment[];
+  /** Resolves to the next chunk of their bytes; `undefined` at the end. */
+  read(): Promise<Uint8Array | undefined>;
 }
 
 /** Settings that change over time, and so are read again for each copy. */
@@ -58,6 +62,7 @@ export interface CopySettings {
 export class SegmentReplicator {
   readonly #settings: CopySettings;
   readonly #surroundings: Pick<Surroundings, "clock" | "network">;
+  readonly #folders: JobFolders;
   readonly #log: NodeLog;
   readonly #snapshot: WorkerSnapshot;
   readonly #queue = new PQueue({ concurrency: copiesMax });
@@ -65,9 +70,13 @@ export class SegmentReplicator {
   constructor(
     settings: CopySettings,
     surroundings: Pick<Surroundings, "clock" | "network">,
-    log: NodeLog,
-    snapshot: WorkerSnapshot,
+    {
+      folders,
+      log,
+      snapshot,
+    }: { readonly folders: JobFolders; readonly log: NodeLog; readonly snapshot: WorkerSnapshot },
   ) {
+    this.#folders = folders;
     this.#settings = settings;
     this.#surroundings = surroundings;
     this.#log = log;
@@ -81,7 +90,7 @@ export class SegmentReplicator {
     if (segment === undefined || target === undefined) return undefined;
     const targets = target.second === undefined ? [target] : [target, target.second];
     const copyTo = async (to: WorkerAddress): Promise<SegmentReplica[]> =>
-      (await this.copy([{ attempt, path: segment.path }], to)).map(({ path }) => ({
+      (await this.copy([attempt], to)).map(({ path }) => ({
         workerId: to.workerId,
         path,
       }));
@@ -105,7 +114,7 @@ export class SegmentReplicator {
   }
 
   /** Resolves with the segments that were stored, and their paths on the target. Never rejects. */
-  copy(segments: readonly LocalSegment[], target: WorkerAddress): Promise<readonly LocalSegment[]> {
+  copy(attempts: readonly AttemptId[], target: WorkerAddress): Promise<readonly LocalSegment[]> {
     const warn = (error: unknown): [] => {
       this.#log.warn(
         { to: target.workerId },
@@ -115,27 +124,25 @@ export class SegmentReplicator {
     };
     return this.#queue.add(async () => {
       // The files are opened first, because an attempt may be stopped and its files removed before the receiver answers.
-      const opened = segments.flatMap(({ attempt, path }) => {
-        try {
-          const file = openSync(path, "r");
-          return [{ attempt, file, bytes: fstatSync(file).size }];
-        } catch (error) {
-          return warn(error);
-        }
-      });
-      const paths = opened.length === 0 ? [] : await this.#send(opened, target).catch(warn);
-      for (const { file } of opened) closeSync(file);
-      return paths.length === opened.length
-        ? opened.map(({ attempt }, index) => ({ attempt, path: paths[index]! }))
+      const { disk } = this.#folders;
+      const handle = this.#folders.newHandle();
+      const { segments, problems } = await disk.beginReading(handle, attempts);
+      for (const problem of problems) warn(FanfoldError.fromReport(problem));
+      const open = { segments, read: () => disk.read(handle) };
+      const paths = segments.length === 0 ? [] : await this.#send(open, target).catch(warn);
+      void disk.close(handle);
+      return paths.length === segments.length
+        ? segments.map(({ attempt }, index) => ({ attempt, path: paths[index]! }))
         : [];
     });
   }
 
-  async #send(segments: readonly OpenSegment[], target: WorkerAddress): Promise<readonly string[]> {
+  async #send(open: OpenSegments, target: WorkerAddress): Promise<readonly string[]> {
     const { clock, network } = this.#surroundings;
     const slackMs = this.#settings.slackMs();
     const silence = new Silence(clock, copySilenceMs + slackMs);
-    const copy = this.#snapshot.copyTo(target.workerId, segments[0]!.attempt);
+    const copy = this.#snapshot.copyTo(target.workerId, open.segments[0]!.attempt);
+    const window = new Window();
     const ended = new AbortController();
     try {
       return await new Promise<readonly string[]>((resolve, reject) => {
@@ -149,10 +156,14 @@ export class SegmentReplicator {
         const take = (reply: ShuffleReply, from: Link<ShuffleRequest>): void => {
           if (reply.type === "holderHello") {
             copy.opened(reply, from);
-            sendFiles(segments, from, { silence, copy, signal: ended.signal }).catch((error: unknown) =>
+            sendFiles(open, from, { silence, copy, window, signal: ended.signal }).catch((error: unknown) =>
               settle(() => reject(error)),
             );
             return;
+          }
+          if (reply.type === "written") {
+            silence.heard();
+            window.release();
           }
           if (copy.heard(reply)) return;
           if (reply.type === "stored" || reply.type === "refused") copy.closed(true, "done");
@@ -197,38 +208,46 @@ export class SegmentReplicator {
 
 /** Sends the segments as one stream, so that many small ones share a message. */
 async function sendFiles(
-  segments: readonly OpenSegment[],
+  { segments, read }: OpenSegments,
   link: Link<ShuffleRequest>,
   {
     silence,
     copy,
+    window,
     signal,
-  }: { readonly silence: Silence; readonly copy: CopyLink; readonly signal: AbortSignal },
+  }: {
+    readonly silence: Silence;
+    readonly copy: CopyLink;
+    readonly window: Window;
+    readonly signal: AbortSignal;
+  },
 ): Promise<void> {
-  const announced = segments.map(({ attempt, bytes }) => ({ attempt, bytes }));
-  link.send({ type: "store", link: copy.name, node: copy.node, segments: announced });
-  for (const data of chunksOf(segments)) {
+  link.send({ type: "store", link: copy.name, node: copy.node, segments });
+  for (let data = await read(); data !== undefined && !signal.aborted && link.isOpen; data = await read()) {
     const part = { type: "part", data } as const;
-    if (link.isOpen) copy.sent(part);
+    copy.sent(part);
     link.send(part);
-    await link.drained(unsentBytesMax);
+    await Promise.all([window.occupy(), link.drained(unsentBytesMax)]);
     silence.heard();
-    // The files are closed once the copy has ended.
-    if (signal.aborted || !link.isOpen) return;
   }
 }
 
-function* chunksOf(segments: readonly OpenSegment[]): Iterable<Uint8Array> {
-  let left = segments.reduce((sum, { bytes }) => sum + bytes, 0);
-  let [chunk, filled] = [Buffer.allocUnsafe(Math.min(chunkBytesMax, left)), 0];
-  for (const { file, bytes } of segments) {
-    for (let position = 0; position < bytes; ) {
-      const read = readSync(file, chunk, filled, Math.min(chunk.length - filled, bytes - position), position);
-      if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", "The segment is truncated.");
-      [position, filled, left] = [position + read, filled + read, left - read];
-      if (filled < chunk.length) continue;
-      yield chunk;
-      [chunk, filled] = [Buffer.allocUnsafe(Math.min(chunkBytesMax, left)), 0];
-    }
+/** Counts the chunks that the receiver has not written yet. */
+class Window {
+  #unwritten = 0;
+  #wake: (() => void) | undefined;
+
+  /** Counts a sent chunk. Returns a promise if the next one must wait. */
+  occupy(): Promise<void> | undefined {
+    this.#unwritten += 1;
+    if (this.#unwritten < unwrittenChunksMax) return undefined;
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+    });
+  }
+
+  release(): void {
+    this.#unwritten -= 1;
+    this.#wake?.();
   }
 }

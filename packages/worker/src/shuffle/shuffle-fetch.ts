@@ -17,9 +17,9 @@ import {
 import type { AssignedRead, MapOutputEntry, MapOutputRef } from "@fanfold/scheduler";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
 import PQueue from "p-queue";
+import { readRange, type SegmentCache, smallPartBytesMax } from "../disk/segment-cache.js";
 import type { FetchSnapshot } from "./fetch-snapshot.js";
 import type { KnownSegments } from "./known-segments.js";
-import { readRange, type SegmentCache, smallPartBytesMax } from "./segment-cache.js";
 import { type ReceptionTarget, SegmentReceiver, type Unfetched } from "./segment-receiver.js";
 import { shufflePath } from "./shuffle-holder.js";
 import { Silence } from "./silence.js";

@@ -6,7 +6,7 @@ import { FanfoldError } from "@fanfold/job";
 import { holderCodec, type ShuffleReply, type ShuffleRequest } from "@fanfold/protocol";
 import type { Link, Route } from "@fanfold/transport";
 import type { WorkerEvent } from "../watcher.js";
-import { PartitionSender, type Replies, type SegmentShelf } from "./partition-sender.js";
+import { type Replies, type SegmentShelf, sendPartition } from "./partition-sender.js";
 import type { IncomingCopies, ReplicaStore } from "./replica-store.js";
 import type { AcceptedLink } from "./shuffle-link-snapshots.js";
 import type { WorkerSnapshot } from "./worker-snapshot.js";
@@ -49,7 +49,7 @@ export function createShuffleRoute(
               return;
             }
             isServing = true;
-            new PartitionSender(replies, shelf).send(request).then(
+            sendPartition(request, replies, shelf).then(
               () => {
                 isServing = false;
               },
@@ -57,7 +57,7 @@ export function createShuffleRoute(
             );
           },
           onClose: () => {
-            // A running `PartitionSender` needs no notice, because it checks whether the link is open.
+            // A running `sendPartition` needs no notice, because it checks whether the link is open.
             copies.close();
             accepted.closed();
           },
@@ -78,19 +78,24 @@ function copyReceiver(
     incoming = undefined;
   };
   const take = (request: Extract<ShuffleRequest, { type: "store" | "part" }>): void => {
-    try {
-      if (request.type === "store") {
-        close();
-        incoming = replicas.open(request.segments);
-      }
-      // After a refusal, parts that were already in flight still arrive and are ignored.
-      const paths = incoming?.take(request.type === "part" ? request.data : new Uint8Array());
-      if (paths === undefined) return;
-      link.send({ type: "stored", paths });
-    } catch (error) {
-      link.send({ type: "refused", error: FanfoldError.from(error).toReport() });
+    if (request.type === "store") {
+      close();
+      incoming = replicas.open(request.segments);
     }
-    close();
+    // After a refusal, parts that were already in flight still arrive and are ignored.
+    const copies = incoming;
+    const answer = (reply: ShuffleReply): void => {
+      if (incoming !== copies) return;
+      link.send(reply);
+      if (reply.type !== "written") close();
+    };
+    copies?.take(request.type === "part" ? request.data : new Uint8Array()).then(
+      (paths) => {
+        if (paths !== undefined) answer({ type: "stored", paths });
+        else if (request.type === "part") answer({ type: "written" });
+      },
+      (error: unknown) => answer({ type: "refused", error: FanfoldError.from(error).toReport() }),
+    );
   };
   return { take, close };
 }

@@ -3,17 +3,16 @@
  * that fetch from it, and to its own reduce attempts while they fetch. Other executors are not nodes: their work
  * belongs to the daemon until they report it. So user code that never yields cannot delay a snapshot.
  */
-import {
-  type ClusterSnapshotPart,
-  type CoordinatorToWorker,
-  type DaemonToExecutor,
-  type ExecutorToDaemon,
-  type FetchNode,
-  listingParts,
-  type ShuffleReply,
-  type WorkerOrder,
-  type WorkerState,
-  type WorkerToCoordinator,
+import type {
+  ClusterSnapshotPart,
+  CoordinatorToWorker,
+  DaemonToExecutor,
+  ExecutorToDaemon,
+  FetchNode,
+  ShuffleReply,
+  WorkerOrder,
+  WorkerState,
+  WorkerToCoordinator,
 } from "@fanfold/protocol";
 import { type AttemptId, formatAttemptId } from "@fanfold/scheduler";
 import type { SnapshotSignal } from "@fanfold/snapshot";
@@ -173,7 +172,7 @@ export class WorkerSnapshot {
     this.#backgroundWork.add(what);
     void work.then((answer) => {
       this.#backgroundWork.delete(what);
-      for (const part of listingParts(answer)) this.#send(part);
+      this.#send(answer);
     });
   }
 

@@ -1,0 +1,19 @@
+/** The program of the thread that makes a daemon's calls on its own disk. */
+import { parentPort, workerData } from "node:worker_threads";
+import { CallChannel, type CallMessage } from "../remote-calls.js";
+import { DiskCalls } from "./disk-calls.js";
+
+const channel = new CallChannel(
+  (message) => parentPort!.postMessage(message, message.type === "returned" ? chunksIn(message.value) : []),
+  new DiskCalls(workerData as string),
+);
+parentPort!.on("message", (message: CallMessage) => channel.take(message));
+
+/** Returns the memory of the chunks in a result, to move it instead of copying it. Small chunks share Node's pool. */
+function chunksIn(value: unknown): ArrayBuffer[] {
+  const chunks: unknown[] = Array.isArray(value) ? value.map((reply) => reply?.data) : [value];
+  const large = chunks.flatMap((chunk) =>
+    chunk instanceof Uint8Array && chunk.length > Buffer.poolSize ? [chunk.buffer as ArrayBuffer] : [],
+  );
+  return [...new Set(large)];
+}
