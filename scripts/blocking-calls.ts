@@ -2,11 +2,14 @@
 
 /** The code that runs on the event loop of a daemon. */
 const daemonCode =
-  /^packages\/(worker\/src\/((daemon|pool|shuffle)\/|job-folders)|monitor\/src\/worker-monitor)/;
+  /^packages\/(worker\/src\/((daemon|pool|shuffle)\/|job-folders)|(coordinator|monitor)\/src\/)/;
 
 /** The files there that may block. */
 const mayBlock: ReadonlySet<string> = new Set([
   // Only at start-up.
+  "packages/coordinator/src/admin/successor-folder.ts",
+  "packages/coordinator/src/log/open-paxos-log.ts",
+  "packages/monitor/src/history-file.ts",
   "packages/worker/src/pool/executor-guard.ts",
   // Only /proc and /sys, which are in memory.
   "packages/worker/src/daemon/host-id.ts",

@@ -10,9 +10,9 @@ export type Fault =
   | { readonly type: "killWorker"; readonly worker: number; readonly restartMs: number }
   /** SIGSTOP to the daemon and its executors, and SIGCONT so much later: beyond its lease, or not. */
   | { readonly type: "freezeWorker"; readonly worker: number; readonly thawMs: number }
-  /** SIGKILL to one of its executors. */
+  /** SIGKILL to one of its executors or storage processes. */
   | { readonly type: "killExecutor"; readonly worker: number }
-  /** SIGSTOP to one of its executors: its daemon's heartbeats go on. */
+  /** SIGSTOP to one of them: its daemon's heartbeats go on. */
   | { readonly type: "freezeExecutor"; readonly worker: number; readonly thawMs: number }
   | { readonly type: "killLeader"; readonly restartMs: number }
   | { readonly type: "silenceLeader"; readonly way: Silence; readonly forMs: number };

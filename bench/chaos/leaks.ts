@@ -90,14 +90,14 @@ function openMore({ fleet, before }: LeakCheck, kind: "files" | "sockets"): stri
   return is > was ? [...lines, `coordinators: ${is} ${kind} open, ${was} before`] : lines;
 }
 
-/** Whoever is no daemon of the fleet and no executor of one that runs; or executors beyond the slots. */
+/** Whoever is no daemon of the fleet and no child of one that runs; or children beyond the slots and one storage process. */
 function leakedProcesses({ dir, fleet, slots }: LeakCheck): string[] {
   const daemons = new Set([...fleet.coordinators, ...fleet.workers].map(({ pid }) => pid));
   const others = fleetProcesses(dir).filter(({ pid }) => !daemons.has(pid));
   const orphans = others.filter(({ parent }) => !daemons.has(parent));
   const perDaemon = [...daemons].flatMap((daemon) => {
     const children = others.filter(({ parent }) => parent === daemon);
-    return children.slice(slots);
+    return children.slice(slots + 1);
   });
   return [...orphans, ...perDaemon].map(({ pid, parent, command }) => `${pid} of ${parent}: ${command}`);
 }

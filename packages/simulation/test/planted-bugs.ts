@@ -168,7 +168,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "worker/dist/job-folders.js",
-        find: "heldJobs: this.heldJobs(),",
+        find: "            heldJobs,\n",
         replace: "heldJobs: [],",
       },
     ],
@@ -226,7 +226,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "worker/dist/daemon/job-discards.js",
-        find: "            follow(folders.removeJob(jobId));\n",
+        find: "            folders.removeJob(jobId),\n",
         replace: "",
       },
     ],
