@@ -112,6 +112,11 @@ export class PaxosNode<Command, Result, State> {
     this.#give({ type: "message", from, message });
   }
 
+  /** Reports that the connection from `peer` was closed, so that the election does not wait `silenceTicks` for it. */
+  disconnected(peer: ReplicaId): void {
+    this.#give({ type: "disconnected", peer });
+  }
+
   /** Proposes a command; `done` is called once it is decided and applied here, or refused. Only a leader accepts. */
   propose(command: Command, done: (answer: Answer<Result>) => void, id?: CommandId): void {
     const { session, sequence } = id ?? { session: 0, sequence: ++this.#asked };

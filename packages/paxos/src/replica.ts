@@ -107,6 +107,7 @@ export class Replica {
       learner,
       acceptor,
       members,
+      now: () => this.#now,
       votes: () => this.#mayVote(),
       busyTicks: () => dependencies.machine.busyTicks?.() ?? 0,
       promiseOf: (ballot) => this.#promiseOf(ballot),
@@ -163,6 +164,9 @@ export class Replica {
         break;
       case "message":
         this.#receive(input.from, input.message);
+        break;
+      case "disconnected":
+        this.#candidacy.election.disconnected(input.peer);
         break;
       case "persisted":
         this.#outbox.persisted(input.upTo);
@@ -320,17 +324,19 @@ export class Replica {
     if (message.voting) this.#candidacy.onHeartbeatReply(from, message, this.#now);
   }
 
-  #onPrepare(from: ReplicaId, { ballot, disk }: Prepare): void {
+  #onPrepare(from: ReplicaId, message: Prepare): void {
+    const { ballot, disk } = message;
     if (!this.#mayVote() || !this.#applier.members.includes(from)) return;
     const { promised } = this.#acceptor;
     const isNews = compareBallots(ballot, promised) > 0;
-    if (isNews && this.#candidacy.withholdsPromise(from, this.#now)) return;
+    if (isNews && this.#candidacy.defersPromise(from, () => this.#onPrepare(from, message))) return;
     if (!this.#acceptor.promise(ballot)) {
       this.#outbox.send(from, { type: "rejected", ballot, promised });
       return;
     }
     this.#candidacy.yieldTo(ballot);
-    this.#outbox.sendDurably(from, { ...this.#promiseOf(ballot), ...(disk && { asker: disk.boot }) });
+    const promise = { ...this.#promiseOf(ballot), ...(disk && { asker: disk.boot }) };
+    this.#outbox.sendDurably(from, promise, `promise ${ballot.round} ${from}`);
   }
 
   #promiseOf(ballot: Ballot): Promised {
@@ -357,11 +363,7 @@ export class Replica {
     }
     this.#candidacy.yieldTo(message.ballot);
     this.#learner.decideAsLed(message.ballot, message.decidedIndex);
-    this.#acknowledge(from);
-  }
-
-  #acknowledge(to: ReplicaId): void {
-    this.#outbox.sendDurably(to, {
+    this.#outbox.sendDurably(from, {
       type: "accepted",
       ballot: this.#acceptor.termBallot,
       upTo: this.#acceptor.acknowledged(),
@@ -394,7 +396,7 @@ export class Replica {
 
   #onCatchUp(from: ReplicaId, message: Entries | SnapshotMessage): void {
     this.#catchUp.heard(from, message.decidedIndex, this.#now);
-    this.#catchUp.answered();
+    this.#catchUp.answered(from);
     // A later term has decided something, so a quorum has promised it and this term is over. It must end before the
     // entries are learned: requests that wait for this term's entries must not take them for their own.
     const ballots =
@@ -413,7 +415,7 @@ export class Replica {
     if (!above) return;
     const { leader, election } = this.#candidacy;
     election.notice(above);
-    if (leader && compareBallots(leader.ballot, above) <= 0) this.#candidacy.campaign(this.#now);
+    if (leader && compareBallots(leader.ballot, above) <= 0) this.#candidacy.campaign();
   }
 
   #isKnownIncarnation(from: ReplicaId, incarnation: number): boolean {

@@ -1,6 +1,6 @@
 /**
  * A cluster in lockstep for tests of single behaviours: every tick all replicas tick, then messages and writes are
- * carried out until nothing is on its way. No chance, no delay; only links that a test cuts.
+ * carried out until nothing is on its way. No chance, no delay; only links that a test cuts, and disks that it slows.
  */
 import {
   type DurableRecord,
@@ -30,6 +30,8 @@ export class Lockstep {
   readonly #mail: { from: ReplicaId; to: ReplicaId; message: Message }[] = [];
   /** Messages for which this returns false are lost. */
   passes: (from: ReplicaId, to: ReplicaId, message: Message) => boolean = () => true;
+  /** How long the writes of some replicas take. */
+  readonly writeTicks: Map<ReplicaId, number> = new Map();
   now = 0;
   #starts = 0;
 
@@ -143,15 +145,16 @@ export class Lockstep {
       }
       if (effect.type === "persist") {
         member.records.push(...structuredClone(effect.records));
-        this.#writes.push({ id, upTo: effect.upTo });
+        this.#writes.push({ id, upTo: effect.upTo, at: this.now + (this.writeTicks.get(id) ?? 0) });
       }
     }
   }
-  readonly #writes: { id: ReplicaId; upTo: number }[] = [];
+  readonly #writes: { id: ReplicaId; upTo: number; at: number }[] = [];
 
   #deliver(): void {
     for (;;) {
-      const write = this.#writes.shift();
+      const due = this.#writes.findIndex(({ at }) => at <= this.now);
+      const [write] = due < 0 ? [] : this.#writes.splice(due, 1);
       if (write) {
         this.#step(write.id, { type: "persisted", upTo: write.upTo });
         continue;

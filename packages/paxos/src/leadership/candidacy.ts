@@ -22,6 +22,7 @@ export interface CandidacyDependencies {
   readonly learner: Learner;
   readonly acceptor: ReplicaAcceptor;
   readonly members: () => readonly ReplicaId[];
+  readonly now: () => number;
   /** Whether this replica may vote, which requires its full state. */
   readonly votes: () => boolean;
   /** Returns how long an operation on the whole state, such as a snapshot, may block a replica. */
@@ -39,10 +40,14 @@ export class Candidacy {
   readonly #grant: LeaseGrant;
   #lease = new Lease();
   #leader: Leader | undefined;
-  /** This replica's next ballot, while it waits for it to become durable. */
-  #ballotToBe: Ballot | undefined;
+  /** Whether this replica waits for its next ballot to become durable. */
+  #isReserving = false;
+  /** Since when this replica has been connected to a quorum without a leader. */
+  #electingSince = 0;
   /** Whether this replica should campaign as soon as the lease that it granted is over. */
   #isWaiting = false;
+  /** Answers a `prepare` that came just before the end of a lease. */
+  #deferred: (() => void) | undefined;
   /** After a resignation, this replica does not campaign before this tick. */
   #abstainsUntil = 0;
 
@@ -75,45 +80,61 @@ export class Candidacy {
     // mistake that for silence.
     const lived = Math.min(count, heartbeatTicks(this.#with.settings));
     if (this.#election.tick(lived, this.#round.ticks(now) + this.#with.busyTicks())) this.#endRound(now);
-    if (this.#isWaiting && now >= this.#abstainsUntil) this.#campaignWhenFree(now);
+    const retry = this.#deferred;
+    this.#deferred = undefined;
+    retry?.();
+    if (this.#isWaiting && this.#isFree(now)) this.campaign();
     this.#leader?.tick(now);
   }
 
   #endRound(now: number): void {
     const { settings, members, rules, votes } = this.#with;
+    const busyTicks = this.#with.busyTicks();
     const shouldCampaign = this.#election.endRound({
       self: settings.id,
       members: members(),
       quorum: rules.quorum(members().length),
       leads: this.#leader !== undefined,
       votes: votes(),
+      silenceTicks: settings.silenceTicks + busyTicks,
     });
+    const isLed = this.#election.hearsLeader || (this.#leader?.isPreparing === false && !this.#isReserving);
+    if (isLed || !this.#election.connected) this.#electingSince = now;
     const isUnheard = !this.#election.happy && rules.stepsDownUnheard();
-    if (isUnheard || this.#leader?.isStuck(now, this.#with.busyTicks())) this.stepDown();
+    if (isUnheard || this.#leader?.isStuck(now, busyTicks, this.#electingSince)) this.stepDown();
     this.#isWaiting = shouldCampaign || (votes() && rules.campaignsUnasked());
   }
 
-  #campaignWhenFree(now: number): void {
-    const { settings, rules } = this.#with;
-    if (rules.withholdsPromise(this.#grant.heldBy(now), settings.id)) return;
-    this.campaign(now);
+  /** Returns whether neither a resignation nor a granted lease forbids a campaign. */
+  #isFree(now: number): boolean {
+    return now >= this.#abstainsUntil && !this.#withholdsPromise(this.#with.settings.id, now);
   }
 
-  /** Starts a ballot of its own that is later than any known one. No message mentions it before it is durable. */
-  campaign(now: number): void {
+  /**
+   * Starts a ballot of its own that is later than any known one. No message mentions it before it is durable.
+   *
+   * Until then the replica goes on as before, and it drops the ballot if it promises another one. So the candidate with
+   * the fastest disk wins, and slower ones do not outbid it.
+   */
+  campaign(): void {
     this.#isWaiting = false;
-    if (this.#ballotToBe) return;
-    const { acceptor, rules, settings, outbox } = this.#with;
-    const ballot = rules.nextBallot(laterBallot(this.#election.latest, acceptor.promised), settings.id);
-    if (!acceptor.promise(ballot)) return;
-    this.stepDown();
-    this.#ballotToBe = ballot;
-    outbox.whenDurable(() => this.#begin(ballot, now));
+    if (this.#isReserving) return;
+    const { acceptor, rules, settings, outbox, now } = this.#with;
+    const { promised } = acceptor;
+    const ballot = rules.nextBallot(laterBallot(this.#election.latest, promised), settings.id);
+    acceptor.reserve(ballot);
+    this.#isReserving = true;
+    outbox.whenDurable(() => {
+      this.#isReserving = false;
+      if (compareBallots(acceptor.promised, promised) === 0) this.#begin(ballot, now());
+    });
   }
 
   #begin(ballot: Ballot, now: number): void {
-    this.#ballotToBe = undefined;
-    if (compareBallots(this.#with.acceptor.promised, ballot) !== 0 || !this.#with.votes()) return;
+    const { acceptor, votes, members, settings } = this.#with;
+    const mayStand = votes() && members().includes(settings.id) && this.#isFree(now);
+    if (!mayStand || !acceptor.promise(ballot)) return;
+    this.stepDown();
     this.#election.follow(ballot);
     this.#lease = new Lease();
     this.#leader = new Leader(ballot, now, this.#with);
@@ -134,9 +155,9 @@ export class Candidacy {
     this.#with.onStepDown();
   }
 
-  /** This replica has promised `ballot` to another, so it cannot lead in an earlier one. */
+  /** This replica has promised `ballot` to another, so it cannot lead in an earlier one, and need not campaign. */
   yieldTo(ballot: Ballot): void {
-    if (this.#leader && compareBallots(ballot, this.#leader.ballot) > 0) this.stepDown();
+    if (compareBallots(ballot, this.#leader?.ballot ?? this.#election.leader) > 0) this.stepDown();
     this.#election.follow(ballot);
   }
 
@@ -154,8 +175,18 @@ export class Candidacy {
     if (this.#leader.onRejected(from)) this.stepDown();
   }
 
-  /** Returns whether a lease that was granted to another replica forbids a promise to `candidate`. */
-  withholdsPromise(candidate: ReplicaId, now: number): boolean {
+  /**
+   * Returns whether a lease that was granted to another replica forbids a promise to `candidate`. If the lease ends
+   * before the candidate would ask again, `retry` is called, so that this replica does not campaign against it.
+   */
+  defersPromise(candidate: ReplicaId, retry: () => void): boolean {
+    const now = this.#with.now();
+    if (!this.#withholdsPromise(candidate, now)) return false;
+    if (!this.#withholdsPromise(candidate, now + this.#with.settings.retransmitTicks)) this.#deferred = retry;
+    return true;
+  }
+
+  #withholdsPromise(candidate: ReplicaId, now: number): boolean {
     return this.#with.rules.withholdsPromise(this.#grant.heldBy(now), candidate);
   }
 

@@ -10,10 +10,13 @@
  * So a replica that has merely lost contact with a working leader keeps quiet, which avoids a livelock when
  * the links form a chain. A leader that is alive but cut off from its quorum is replaced. A replica that
  * returns after a partition does not campaign while anyone is happy, so leadership is stable.
+ *
+ * Rounds are short, so that a dead leader is replaced quickly. A peer whose connection is still open may only have
+ * paused, so its last answer counts in later rounds too, for a limited time.
  */
 import { type Ballot, compareBallots, laterBallot, type ReplicaId } from "../protocol/ballot.js";
 
-/** A peer's answer in the current round. */
+/** A peer's answer to a heartbeat. */
 export interface PeerView {
   readonly leader: Ballot;
   readonly happy: boolean;
@@ -33,15 +36,25 @@ export interface Standing {
   readonly leads: boolean;
   /** Whether this replica may vote, and so stand for election. */
   readonly votes: boolean;
+  /** How long the last answer of a connected peer counts. */
+  readonly silenceTicks: number;
+}
+
+interface Answer {
+  view: PeerView;
+  ageTicks: number;
+  isOfThisRound: boolean;
+  isConnected: boolean;
 }
 
 export class Election {
-  readonly #views = new Map<ReplicaId, PeerView>();
+  readonly #answers = new Map<ReplicaId, Answer>();
   #ticks = 0;
   #leader: Ballot;
   #latest: Ballot;
   #happy = false;
   #connected = false;
+  #hearsLeader = false;
 
   /** Starts from the stored promise. A ballot from before a restart is never led again. */
   constructor(promised: Ballot) {
@@ -63,9 +76,14 @@ export class Election {
     return this.#happy;
   }
 
-  /** Whether a quorum answered in the last round. */
+  /** Whether the answers of a quorum counted in the last round. */
   get connected(): boolean {
     return this.#connected;
+  }
+
+  /** Whether a peer led with the promises of a quorum in the last round. */
+  get hearsLeader(): boolean {
+    return this.#hearsLeader;
   }
 
   /** Records that a ballot exists, so that the next campaign uses a later one. */
@@ -79,6 +97,10 @@ export class Election {
     if (compareBallots(ballot, this.#leader) <= 0) return;
     this.#leader = ballot;
     this.#happy = true;
+    // The candidate's last answer predates its campaign, and would make this replica campaign against it.
+    const answer = this.#answers.get(ballot.replica);
+    if (answer && compareBallots(answer.view.leader, ballot) < 0)
+      answer.view = { leader: ballot, happy: true, leads: false };
   }
 
   /** This replica no longer leads in the ballot that it follows. */
@@ -87,13 +109,19 @@ export class Election {
   }
 
   heard(from: ReplicaId, view: PeerView): void {
-    this.#views.set(from, view);
+    this.#answers.set(from, { view, ageTicks: 0, isOfThisRound: true, isConnected: true });
     this.notice(view.leader);
+  }
+
+  disconnected(peer: ReplicaId): void {
+    const answer = this.#answers.get(peer);
+    if (answer) answer.isConnected = false;
   }
 
   /** Advances the time. Returns true when a round has ended, and {@link endRound} must be called. */
   tick(count: number, roundTicks: number): boolean {
     this.#ticks += count;
+    for (const answer of this.#answers.values()) answer.ageTicks += count;
     if (this.#ticks < roundTicks) return false;
     this.#ticks = 0;
     return true;
@@ -101,9 +129,9 @@ export class Election {
 
   /** Evaluates the round's answers. Returns true if this replica should campaign. */
   endRound(standing: Standing): boolean {
-    const { self, members, quorum, leads, votes } = standing;
-    const views = [...this.#views].filter(([id]) => id !== self && members.includes(id));
-    this.#views.clear();
+    const { self, members, quorum, leads, votes, silenceTicks } = standing;
+    const views = this.#takeViews(silenceTicks).filter(([id]) => id !== self && members.includes(id));
+    this.#hearsLeader = views.some(([, view]) => view.leads);
     this.#connected = views.length + (votes ? 1 : 0) >= quorum;
     if (!leads) this.#adoptLeader(views);
     if (leads) this.#happy = this.#supporters(views) >= quorum;
@@ -114,6 +142,16 @@ export class Election {
     const mayStand = votes && members.includes(self) && this.#connected;
     if (this.#happy) return mayStand && leads && this.#hasStray(views);
     return mayStand && views.every(([, view]) => !view.happy);
+  }
+
+  /** Returns the answers that count in the round that ends, and forgets the others. */
+  #takeViews(silenceTicks: number): (readonly [ReplicaId, PeerView])[] {
+    for (const [id, answer] of this.#answers) {
+      const counts = answer.isOfThisRound || (answer.isConnected && answer.ageTicks < silenceTicks);
+      if (!counts) this.#answers.delete(id);
+      answer.isOfThisRound = false;
+    }
+    return [...this.#answers].map(([id, { view }]) => [id, view]);
   }
 
   /**

@@ -98,10 +98,17 @@ export class Leader {
     this.#ended = true;
   }
 
-  /** Returns whether phase 1 has taken too long, including the time for leases to end. */
-  isStuck(now: number, busyTicks: number): boolean {
+  /**
+   * Returns whether phase 1 has taken too long, including the time for leases to end.
+   *
+   * Paxos is live only if this limit grows until a campaign succeeds. So a campaign also gets twice the time that the
+   * election had taken before it. That backs off exponentially, even if the candidates take turns.
+   */
+  isStuck(now: number, busyTicks: number, electingSince: number): boolean {
     const { electionTimeoutTicks, leaseTicks } = this.#with.settings;
-    return this.isPreparing && now - this.#begunAt > leaseTicks + 4 * (electionTimeoutTicks + busyTicks);
+    const backoffTicks = 2 * Math.max(0, this.#begunAt - electingSince);
+    const limitTicks = leaseTicks + 4 * (electionTimeoutTicks + busyTicks) + backoffTicks;
+    return this.isPreparing && now - this.#begunAt > limitTicks;
   }
 
   onPromise(from: ReplicaId, message: Promised): void {

@@ -31,11 +31,14 @@ export interface AcceptorDependencies {
 export class ReplicaAcceptor {
   readonly #with: AcceptorDependencies;
   #promised: Ballot;
+  /** The promise that a restart would find. It is later than `#promised` if a ballot was only reserved. */
+  #recorded: Ballot;
   #term: Term = newTerm(zeroBallot, 1);
 
   constructor(stored: DurableState, dependencies: AcceptorDependencies) {
     this.#with = dependencies;
     this.#promised = stored.promised;
+    this.#recorded = stored.promised;
   }
 
   /** Earlier ballots are neither promised nor accepted. The promise is durable once the outbox says so. */
@@ -53,6 +56,16 @@ export class ReplicaAcceptor {
     if (!this.#with.rules.mayPromise(this.#promised, ballot)) return false;
     this.#raise(ballot);
     return true;
+  }
+
+  /**
+   * Records a promise of `ballot` without making it yet. The record covers all earlier ballots too, because it is
+   * always safe to refuse more after a restart.
+   */
+  reserve(ballot: Ballot): void {
+    if (compareBallots(ballot, this.#recorded) <= 0) return;
+    this.#recorded = ballot;
+    this.#with.outbox.record({ type: "promised", ballot });
   }
 
   /** Returns the votes that a promise of `ballot` must report. */
@@ -107,9 +120,8 @@ export class ReplicaAcceptor {
   }
 
   #raise(ballot: Ballot): void {
-    if (compareBallots(ballot, this.#promised) === 0) return;
     this.#promised = ballot;
-    this.#with.outbox.record({ type: "promised", ballot });
+    this.reserve(ballot);
   }
 
   #enter(ballot: Ballot, base: number): void {

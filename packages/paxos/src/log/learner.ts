@@ -13,7 +13,7 @@ import type { Settings } from "../protocol/options.js";
 import type { Outbox } from "../protocol/outbox.js";
 import type { Rules } from "../protocol/rules.js";
 import type { Applier } from "./applier.js";
-import { Log } from "./log.js";
+import { bytesOf, commandBytes, Log } from "./log.js";
 
 export interface LearnerDependencies {
   readonly settings: Settings;
@@ -26,10 +26,6 @@ export interface LearnerDependencies {
 
 /** The expansion factor of Ongaro's thesis, section 5.1.2: snapshots then take at most a third of what is written. */
 const logPerSnapshot = 2;
-
-function bytesOf(value: unknown): number {
-  return value instanceof Uint8Array ? value.length : 0;
-}
 
 export class Learner {
   readonly #with: LearnerDependencies;
@@ -73,7 +69,7 @@ export class Learner {
       const { ballot, entry } = slot;
       this.#with.outbox.emit({ type: "decide", index: next, ballot, entry, outcome });
       this.#with.onDecided(next, slot, outcome);
-      if (entry.type === "command") this.#appliedBytes += bytesOf(entry.command);
+      this.#appliedBytes += commandBytes(entry);
       this.#snapshotIfDue();
     }
     return undefined;

@@ -1,13 +1,22 @@
 /**
  * Holds the log's untruncated slots, both accepted and decided. Gaps can occur only above the decided index.
  */
-import type { Slot } from "../protocol/messages.js";
+import type { Entry, Slot } from "../protocol/messages.js";
 
 /**
  * The size limit for the entries of one message. Encoding a larger one would delay heartbeats, and could cost
  * the sender its leadership.
  */
 const runBytesMax: number = 256 * 1024;
+
+/** Returns the size of a command or a state; 0 unless it consists of bytes. */
+export function bytesOf(value: unknown): number {
+  return value instanceof Uint8Array ? value.length : 0;
+}
+
+export function commandBytes(entry: Entry): number {
+  return entry.type === "command" ? bytesOf(entry.command) : 0;
+}
 
 export class Log {
   readonly #slots: Map<number, Slot>;
@@ -48,8 +57,7 @@ export class Log {
       const slot = this.#slots.get(index);
       if (slot === undefined) break;
       slots.push(slot);
-      const { entry } = slot;
-      if (entry.type === "command" && entry.command instanceof Uint8Array) bytes += entry.command.length;
+      bytes += commandBytes(slot.entry);
     }
     return slots;
   }

@@ -25,6 +25,8 @@ export type Input =
    */
   | { readonly type: "tick"; readonly count?: number }
   | { readonly type: "message"; readonly from: ReplicaId; readonly message: Message }
+  /** The connection from `peer` was closed, so the election does not wait `silenceTicks` for it. */
+  | { readonly type: "disconnected"; readonly peer: ReplicaId }
   /** Every record of the `persist` effects up to this number is on disk, fsynced. */
   | { readonly type: "persisted"; readonly upTo: number }
   /** A client's command. `session` is a number from `openSession`, or 0 for at-least-once. */

@@ -145,6 +145,7 @@ export interface Promised extends Marked {
 /**
  * Phase 2a for the slots `first, first + 1, …`. Leader → members. Every slot before `base` was decided before this
  * term; every slot from `base` on is proposed in it. Also tells how far the leader knows the log to be decided.
+ * Without entries it is a probe, which only asks for an {@link Accepted}.
  */
 export interface Accept extends Marked {
   readonly type: "accept";

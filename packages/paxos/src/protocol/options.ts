@@ -26,11 +26,17 @@ export interface ReplicaOptions {
    * replaced within four rounds. Default 10.
    */
   readonly electionTimeoutTicks?: number;
-  /** The duration of a lease, by the acceptor's clock. Default two election timeouts. */
+  /**
+   * How long a silent peer's last answer still counts in the election, unless it is reported as `disconnected`. A
+   * leader survives a shorter pause. It does not affect leases, so it may differ between replicas. Default 0: an answer
+   * counts for one round.
+   */
+  readonly silenceTicks?: number;
+  /** The duration of a lease, by the acceptor's clock. It must be equal on all replicas. Default two election timeouts. */
   readonly leaseTicks?: number;
   /** The bound on clock drift: any clock's rate is within `1 ± clockDrift` of true. Default 0.05. */
   readonly clockDrift?: number;
-  /** Ticks without an answer before something is sent again. Default 3. */
+  /** Ticks without an answer before the first retry. Retries for entries and snapshots back off. Default 3. */
   readonly retransmitTicks?: number;
   /**
    * The maximum number of proposed but undecided slots. Default 1024, a few milliseconds of work at full
@@ -80,6 +86,7 @@ export function settingsOf(options: ReplicaOptions): Settings {
     bootstrap: false,
     isNewcomer: false,
     electionTimeoutTicks,
+    silenceTicks: 0,
     leaseTicks: 2 * electionTimeoutTicks,
     clockDrift: 0.05,
     retransmitTicks: 3,

@@ -13,6 +13,7 @@ import type { Rules } from "./rules.js";
 interface Waiting {
   readonly after: number;
   readonly run: () => void;
+  readonly key: string | undefined;
 }
 
 export class Outbox {
@@ -62,16 +63,20 @@ export class Outbox {
     });
   }
 
-  /** Sends once everything recorded so far is durable. */
-  sendDurably(to: ReplicaId, message: Message): void {
-    if (this.#rules.waitsForDisk(message)) this.whenDurable(() => this.send(to, message));
+  /**
+   * Sends once everything recorded so far is durable. The message is dropped if one with the same `key` still waits, so
+   * that the answers to a repeated question do not pile up behind a slow disk.
+   */
+  sendDurably(to: ReplicaId, message: Message, key?: string): void {
+    if (key !== undefined && this.#waiting.some((waiting) => waiting.key === key)) return;
+    if (this.#rules.waitsForDisk(message)) this.whenDurable(() => this.send(to, message), key);
     else this.send(to, message);
   }
 
   /** Runs `action` once everything recorded so far is durable; at once if it is already. */
-  whenDurable(action: () => void): void {
+  whenDurable(action: () => void, key?: string): void {
     if (this.#durable >= this.#recorded) action();
-    else this.#waiting.push({ after: this.#recorded, run: action });
+    else this.#waiting.push({ after: this.#recorded, run: action, key });
   }
 
   /**

@@ -19,6 +19,8 @@ type Of<T extends Message["type"]> = Extract<Message, { readonly type: T }>;
 interface Disk {
   promised: Ballot;
   durablyPromised: Ballot;
+  /** The latest promise that its replica has sent since it started. */
+  toldPromise: Ballot;
   incarnation: number;
   remembered: Map<ReplicaId, number>;
   /** As it was when its replica last began a ballot of its own. */
@@ -75,6 +77,7 @@ export class Invariants {
     this.#disks.set(id, {
       promised,
       durablyPromised: promised,
+      toldPromise: zeroBallot,
       incarnation,
       remembered: copy,
       rememberedAtOwn: copy,
@@ -116,11 +119,18 @@ export class Invariants {
   }
 
   onSend(id: ReplicaId, message: Message): void {
+    // A leader with a slow disk sends its proposals before it starts to write them.
+    if (message.type === "accept")
+      for (const [i, entry] of message.entries.entries())
+        this.#term(message.ballot).proposals.set(message.first + i, entry);
     const isVote = message.type === "promise" || message.type === "accepted";
     if (isVote && this.#now.isToldInTime && !this.#disk(id).isHonest) {
       this.#now.fail(`${id} votes with a disk that went back in time`);
     }
+    if (isVote && compareBallots(message.ballot, this.#disk(id).toldPromise) < 0)
+      this.#now.fail(`${id} took back a promise`);
     if (message.type === "promise") {
+      this.#disk(id).toldPromise = message.ballot;
       if (compareBallots(this.#disk(id).durablyPromised, message.ballot) < 0) {
         this.#now.fail(`${id} tells of a promise that is not on its disk`);
       }
@@ -224,6 +234,7 @@ export class Invariants {
       disk = {
         promised: zeroBallot,
         durablyPromised: zeroBallot,
+        toldPromise: zeroBallot,
         incarnation: 0,
         remembered: new Map(),
         rememberedAtOwn: new Map(),

@@ -60,6 +60,8 @@ export class MachineNode {
   #isRolledBack = false;
   rolledBackAt = 0;
   slowDisk = false;
+  /** Units that each write takes in addition. */
+  throttle = 0;
 
   constructor(id: ReplicaId, options: NodeOptions, hooks: NodeHooks, queue: EventQueue, random: Random) {
     this.id = id;
@@ -212,7 +214,7 @@ export class MachineNode {
     this.#writing = records;
     this.#hooks.onWrite(this, records);
     const life = this.#life;
-    const duration = this.#hooks.writeTime() * (this.slowDisk ? 20 : 1);
+    const duration = this.#hooks.writeTime() * (this.slowDisk ? 20 : 1) + this.throttle;
     if (this.#hooks.failsAround()) {
       // Before, during, or just after the write became durable and before anybody was told.
       this.#queue.add(this.#queue.now + this.#random.below(duration + 2), () => {

@@ -26,6 +26,8 @@ export class Nemesis {
 
   begin(): void {
     const { plan, queue } = this.#world;
+    if (plan.throttledTicks > 0)
+      queue.add(this.#below(plan.faultTicks * unitsPerTick), () => this.#throttle());
     if (plan.faultEvery === 0) return;
     const next = (): void => {
       queue.add(queue.now + (1 + this.#below(2 * plan.faultEvery)) * unitsPerTick, () => {
@@ -35,6 +37,11 @@ export class Nemesis {
       });
     };
     next();
+  }
+
+  #throttle(): void {
+    const most = this.#world.plan.throttledTicks * unitsPerTick;
+    for (const node of this.#world.nodes) node.throttle = this.#pick([0, this.#below(most), most, most]);
   }
 
   restartLater(node: MachineNode): void {
@@ -153,6 +160,8 @@ export class Nemesis {
   #crash(node: MachineNode): void {
     if (!node.isUp) return;
     node.crash();
+    // Unlike a power cut in the midst of a write, this closes the connections.
+    for (const other of this.#world.nodes) other.give({ type: "disconnected", peer: node.id });
     this.restartLater(node);
   }
 

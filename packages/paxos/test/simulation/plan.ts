@@ -33,6 +33,10 @@ export interface Plan {
   /** Per 1000 messages: delayed ten times as long. */
   readonly stragglers: number;
   readonly diskDelayMax: number;
+  /** From some time on, a write takes up to this many ticks on most disks. That is never healed. 0 for none. */
+  readonly throttledTicks: number;
+  /** Each replica draws its own `silenceTicks`, up to this. */
+  readonly silenceTicksMax: number;
   /** Per 1000 writes: the machine fails before, during or after. */
   readonly crashOnWrite: number;
   /** Ticks between faults of the kinds below, on average; 0 for none. */
@@ -111,7 +115,7 @@ export function planOf(seed: number): Plan {
   const theme = themes[random.below(themes.length)]!;
   switch (theme) {
     case "mixture":
-      return mixture;
+      return slowedOf(mixture, random);
     case "duel":
       return duelOf(mixture, random);
     case "members":
@@ -123,6 +127,22 @@ export function planOf(seed: number): Plan {
     case "amnesia":
       return amnesiaOf(mixture, random);
   }
+}
+
+/** Adds patience and throttled disks to some mixtures. For a coordinator, 50 election timeouts are 10 s. */
+function slowedOf(mixture: Plan, random: Random): Plan {
+  const { electionTimeoutTicks, faultTicks, faultEvery } = mixture;
+  const silenceTicksMax = 8 * electionTimeoutTicks * random.below(2);
+  if (random.below(5) > 0) return { ...mixture, silenceTicksMax };
+  const throttledTicks = [4, 4, 12, 50][random.below(4)]! * electionTimeoutTicks;
+  // The faults are spread out, so that they also hit the later steps of a slow election.
+  return {
+    ...mixture,
+    silenceTicksMax,
+    throttledTicks,
+    faultTicks: 3 * faultTicks,
+    faultEvery: 3 * faultEvery,
+  };
 }
 
 /** Disks go back in time; whoever has heard of what was lost can say so in time. */
@@ -283,6 +303,8 @@ function mixtureOf(random: Random): Plan {
     crashOnWrite: pick(0, 0, 20, 80),
     faultEvery: pick(0, 4, 8, 15),
     restartTicks: 6,
+    throttledTicks: 0,
+    silenceTicksMax: 0,
     faults,
     skewPercent: pick(0, 0, 4),
     leaseTimeouts: pick(1, 2, 4, 8),

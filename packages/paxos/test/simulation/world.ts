@@ -25,6 +25,8 @@ import type { SwapState } from "./swap-machine.js";
 
 /** After a quorum is healed, everything that waits must be finished within this many election timeouts. */
 export const finishTimeouts = 60;
+/** On throttled disks, it may take this many writes longer. */
+const finishWrites = 40;
 /** A replica whose disk went back in time, and which nothing keeps from its peers, is told within so many ticks. */
 const toldWithinTicks = 12;
 
@@ -162,7 +164,8 @@ export class World {
     while (this.queue.runNext(faultsEnd));
     this.isFaulty = false;
     const healed = this.#nemesis.healQuorum();
-    this.#finish(healed, faultsEnd + finishTimeouts * this.plan.electionTimeoutTicks * unitsPerTick);
+    const ticks = finishTimeouts * this.plan.electionTimeoutTicks + finishWrites * this.plan.throttledTicks;
+    this.#finish(healed, faultsEnd + ticks * unitsPerTick);
   }
 
   /** The liveness phase: what waits must be answered, and the healed replicas must agree on everything. */
@@ -206,6 +209,7 @@ export class World {
       members: this.#members,
       electionTimeoutTicks: plan.electionTimeoutTicks,
       leaseTicks: plan.leaseTimeouts * plan.electionTimeoutTicks,
+      silenceTicks: plan.silenceTicksMax > 0 ? this.random.below(plan.silenceTicksMax) : 0,
       retransmitTicks: 2,
       snapshotEvery: plan.snapshotEvery,
       entriesKept: plan.entriesKept,
