@@ -21,6 +21,8 @@ export interface CoordinatorOptions extends NotifyOptions {
   readonly protectsJobs?: boolean;
   /** The maximum number of finished jobs that are remembered. */
   readonly historyJobs?: number | undefined;
+  /** How long a leader whose connections stay open may be silent before it is replaced. Default: 1000. */
+  readonly electionTimeoutMs?: number | undefined;
   readonly heartbeatIntervalMs?: number;
   readonly leaseMs?: number;
   readonly reconnectGraceMs?: number;

@@ -105,7 +105,7 @@ export class Coordinator implements CommandLogEvents {
       lock = await surroundings.lockFolder(replica.dataDir);
       if (lock.gap !== undefined) dependencies.log.warn({ dataDir: replica.dataDir }, lock.gap);
       replicated = await openPaxosLog(
-        { ...replica, token: options.token },
+        { ...replica, token: options.token, electionTimeoutMs: options.electionTimeoutMs },
         { ...dependencies, surroundings },
         {
           snapshot: {

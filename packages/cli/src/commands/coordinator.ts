@@ -27,6 +27,7 @@ export interface CoordinatorCommandOptions extends TlsOptions, NotifyOptions {
   readonly insecure: boolean;
   readonly protectJobs: boolean;
   readonly history?: number;
+  readonly electionTimeout?: number;
   readonly hostName: readonly string[];
   readonly listen: { readonly host: string; readonly port: number };
   readonly id: string;
@@ -165,6 +166,7 @@ async function run(options: CoordinatorCommandOptions, joined: Joined | undefine
       notifyFormat: options.notifyFormat,
       notifyWarnings: options.notifyWarnings,
       historyJobs: options.history,
+      electionTimeoutMs: options.electionTimeout,
     },
     {
       log,

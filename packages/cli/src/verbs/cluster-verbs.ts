@@ -334,6 +334,13 @@ export const clusterVerbs: readonly Verb[] = [
       ),
       coordinatorDir,
       ofCoordinator(flag("--protect-jobs", "let clients cancel, pause and resume only their own jobs")),
+      ofCoordinator(
+        option(
+          "--election-timeout <time>",
+          "replace a leader that is silent for this long (default: 1s)",
+          (text) => parseDuration(text),
+        ),
+      ),
       ...leaderOptions,
       tokenFile,
       ...tlsOptions,

@@ -2,9 +2,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
+import type { Message } from "@fanfold/paxos";
 import type { JobLogEntry, ReplicaMessage } from "@fanfold/protocol";
 import type { Surroundings } from "@fanfold/transport";
 import { newClusterId } from "../cluster-id.js";
+import type { CoordinatorOptions } from "../coordinator-options.js";
 import type { LogFiles } from "../disk/log-files.js";
 import { type MemberFile, readMemberFile, writeMemberFile } from "../disk/member-file.js";
 import { NodeLogFiles } from "../disk/node-log-files.js";
@@ -43,11 +45,11 @@ interface Handlers {
 
 /** @throws `FOLDER_MISMATCH`; `FORMAT_UNSUPPORTED`; `LOG_CORRUPT` when the disk does not hold what was acknowledged. */
 export async function openPaxosLog(
-  place: ReplicaPlace & { readonly token: string },
+  place: ReplicaPlace & Pick<CoordinatorOptions, "token" | "electionTimeoutMs">,
   { log, surroundings, openFiles = (dir) => NodeLogFiles.open(dir), onFatal, onRemoved }: Dependencies,
   { onBundle, onJobLog, onSynced, onMembersChanged, snapshot }: Handlers,
 ): Promise<ReplicatedLog> {
-  const { id, token, dataDir } = place;
+  const { id, token, dataDir, electionTimeoutMs } = place;
   const dir = join(dataDir, logFolder);
   if (existsSync(join(dataDir, newLogFolder)))
     throw new FanfoldError(
@@ -69,7 +71,13 @@ export async function openPaxosLog(
   if (file !== found) await store(file);
   const isNewcomer = file !== found && file.joins !== undefined && file.hasJoined !== true;
   const paxosLog = new PaxosLog(
-    { id, members: file.members.map((member) => member.id), seed: random() >>> 1, isNewcomer },
+    {
+      id,
+      members: file.members.map((member) => member.id),
+      seed: random() >>> 1,
+      isNewcomer,
+      electionTimeoutMs,
+    },
     {
       storage: timedStorage(storage, surroundings.clock, onSynced),
       stored,
@@ -79,7 +87,7 @@ export async function openPaxosLog(
       nameCluster: (clusterId) => storage.nameCluster(clusterId),
       onMembersChanged: () => replicated.refresh(),
       closeStorage: () => storage.close(),
-      send: (to, message) => network.send(to, { type: "paxos", message: encodeMessage(message) }),
+      send: (to, message) => sendPaxos(network, to, message),
     },
   );
   const members = new Members(place, file, {
@@ -106,6 +114,7 @@ export async function openPaxosLog(
         else if (!storage.hasOlderFormat || network.hasMajority)
           paxosLog.receive(from, decodeMessage(message.message));
       },
+      onDisconnected: (peer) => paxosLog.disconnected(peer),
       onSuperseded: (successor) => replicated.fence(successor),
       onFatal,
     },
@@ -123,4 +132,15 @@ export async function openPaxosLog(
     },
   );
   return replicated;
+}
+
+/**
+ * Small messages overtake large ones, so entries that are still on their way look lost. Probes and answers to `fetch`
+ * would only cause further copies then. They are dropped, and Paxos repeats them if they are still needed.
+ */
+function sendPaxos(network: ReplicaNetwork, to: string, message: Message): void {
+  const isProbe = message.type === "accept" && message.entries.length === 0;
+  const repairsLoss = isProbe || message.type === "entries" || message.type === "snapshot";
+  if (repairsLoss && network.isSendingLargePaxos(to)) return;
+  network.send(to, { type: "paxos", message: encodeMessage(message) });
 }

@@ -23,8 +23,13 @@ import type { Cancel, Clock } from "@fanfold/transport";
 import type { CommandLog, CommandLogEvents, LogSummary, NodeLog } from "../ports.js";
 import { encodeSplitBlocks, encodeTable } from "./table-encoder.js";
 
-/** A tick of the replica's clock. An election timeout has ten ticks, so a dead leader is replaced within a second. */
+/**
+ * A tick of the replica's clock. An election round has ten ticks, and a lease has twenty. No option changes them,
+ * because leases are safe only if all members agree on their length.
+ */
 const tickMs = 20;
+/** Long enough for a garbage collection, and short enough that workers find the next leader within their lease. */
+const defaultElectionTimeoutMs = 1_000;
 /**
  * The approximate number of splits for which a new leader can rebuild its scheduling state in one tick. A
  * checksum or a snapshot of the table takes a similar time.
@@ -49,6 +54,7 @@ export interface PaxosLogOptions {
   /** The seed of the replica's random numbers. */
   readonly seed: number;
   readonly isNewcomer?: boolean;
+  readonly electionTimeoutMs?: number | undefined;
 }
 
 export interface PaxosLogDependencies {
@@ -102,9 +108,10 @@ export class PaxosLog implements CommandLog {
       if (this.#events !== undefined) dependencies.onMembersChanged?.();
     };
     const { storage, stored, send } = dependencies;
+    const { electionTimeoutMs = defaultElectionTimeoutMs, ...replica } = options;
     this.#node = new PaxosNode(
       // An empty disk is trusted only if no peer remembers this replica; see `rejoin` in package `paxos`.
-      { ...options, bootstrap: true },
+      { ...replica, bootstrap: true, silenceTicks: Math.ceil(electionTimeoutMs / tickMs) },
       {
         machine: this.#machine(),
         transport: { send: (to, message) => send(to, message) },
@@ -148,6 +155,11 @@ export class PaxosLog implements CommandLog {
       this.#advance();
       this.#node.receive(from, message);
     });
+  }
+
+  /** Lets an election start without waiting for the timeout, if this peer was the leader. */
+  disconnected(peer: string): void {
+    this.#unlessStuck(() => this.#node.disconnected(peer));
   }
 
   propose(command: Command): void {

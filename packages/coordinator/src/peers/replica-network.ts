@@ -74,6 +74,8 @@ export interface ReplicaNetworkHandlers {
   readonly snapshot: PeerLinks;
   /** Processes a message. If it throws `MESSAGE_INVALID`, only that link is closed. */
   onMessage(from: string, message: PeerMessage): void;
+  /** The last link on which this peer sends was closed. */
+  onDisconnected?(peer: string): void;
   /** A peer says that its cluster has replaced this one. */
   onSuperseded?(successor: string): void;
   /** This process must end, because it does not belong to this cluster. */
@@ -199,6 +201,11 @@ export class ReplicaNetwork {
   send(to: string, message: ReplicaMessage): void {
     const link = this.#diallers.get(to)?.link;
     if (link !== undefined && this.#fits(to, message) && hasRoom(link, message)) link.send(message);
+  }
+
+  /** Returns whether a large Paxos message is on its way to this peer. */
+  isSendingLargePaxos(to: string): boolean {
+    return (this.#diallers.get(to)?.link?.pendingBytes(paxosLane) ?? 0) > 0;
   }
 
   /** Tells the replica at this address, if there is one, that its cluster was replaced by this one. */
@@ -338,7 +345,10 @@ export class ReplicaNetwork {
         if (from !== undefined) this.#handlers.snapshot.peerLeft(name, reason);
         this.#accepted.delete(link);
         const isLast = ![...this.#accepted.values()].some((peer) => peer.id === from);
-        if (from !== undefined && isLast) this.#statuses.delete(from);
+        if (from !== undefined && isLast) {
+          this.#statuses.delete(from);
+          if (this.#isRunning) this.#handlers.onDisconnected?.(from);
+        }
         this.#redial();
       },
     };

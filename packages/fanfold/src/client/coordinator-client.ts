@@ -82,10 +82,10 @@ const clientHandlers: OptionNames<ClientHandlers> = {
 };
 
 /**
- * How long a request may go unanswered before the coordinator counts as frozen or unreachable. The timer restarts
- * while a large message is being transferred, so it limits silence, not the length of an upload.
+ * How long a request may go unanswered while the coordinator answers pings. It allows for a commit that waits for
+ * several syncs of 10 s. The timer restarts while a large message is being transferred, so it does not limit an upload.
  */
-const requestTimeoutMs = 15_000;
+const requestTimeoutMs = 120_000;
 /** The interval between pings of a link. They are needed because a frozen leader's links stay open. */
 const aliveIntervalMs = 2_000;
 /** How long a link may be silent before it counts as lost. */
@@ -137,7 +137,7 @@ export function isPassing(error: unknown): boolean {
   return error instanceof FanfoldError && transientCodes.has(error.code);
 }
 
-/** How long a request is repeated while leaders change. */
+/** How long a request is repeated while leaders change, from its first failure. */
 const repeatTimeoutMs = 15_000;
 
 /**
@@ -148,11 +148,12 @@ const repeatTimeoutMs = 15_000;
  * @internal
  */
 export async function whileLeadersChange<T>(attempt: () => Promise<T>): Promise<T> {
-  const deadline = performance.now() + repeatTimeoutMs;
+  let deadline: number | undefined;
   for (;;) {
     try {
       return await attempt();
     } catch (error) {
+      deadline ??= performance.now() + repeatTimeoutMs;
       const isFinal = !(error instanceof FanfoldError) || !changing.has(error.code);
       if (isFinal || performance.now() > deadline) throw error;
       await new Promise((resolve) => setTimeout(resolve, electionPauseMs));

@@ -11,8 +11,8 @@ const stragglerTimeoutMs = 500;
 
 /** How long an election may take before a client gives up. */
 const electionTimeoutMs = 10_000;
-/** The longer limit that applies while a majority is reachable. Elections can be slow on overloaded machines. */
-const slowElectionTimeoutMs = 60_000;
+/** The longer limit that applies while a majority is reachable. An election may take twelve syncs of 10 s. */
+const slowElectionTimeoutMs = 150_000;
 /** An overloaded leader may accept no connection for minutes while its jobs go on. */
 const busyLeaderTimeoutMs = 600_000;
 
