@@ -67,6 +67,11 @@ export interface FaultPlan {
   readonly leaseMs: number;
   /** The duration of a sync on every coordinator, as a multiple of the usual one. */
   readonly diskSlowness: number;
+  /**
+   * From some time on, a sync takes up to this long on most coordinators, and they pause now and then. This outlasts the
+   * other faults, so the job must end in spite of it.
+   */
+  readonly throttleMs?: number;
   /** The copies of each segment, unless the job sets a number. */
   readonly shuffleReplicas: number;
   /**
@@ -96,6 +101,10 @@ const changingShare = 0.5;
 /** The fraction of seeds with faults of workers in which they also drain. */
 const drainingShare = 0.6;
 
+/** The fraction of seeds with slow hosts in which disks are throttled, and the times of a sync to draw from. */
+const throttledShare = 0.15;
+const throttlesMs = [300, 800, 1_500, 3_000, 10_000] as const;
+
 export function planFaults(faults: Faults, coordinators: number, chance: Chance): FaultPlan {
   const mixed = mixedFaults(faults, chance);
   const changeEveryMs =
@@ -103,7 +112,10 @@ export function planFaults(faults: Faults, coordinators: number, chance: Chance)
   const isSparing = chance.happens(sparingShare) && faults.killLeader && coordinators >= 3;
   const drainEveryMs =
     chance.happens(drainingShare) && faults.killWorkers ? chance.between(100, 1_200) : undefined;
-  if (!isSparing) return { ...mixed, changeEveryMs, drainEveryMs, sparesWorkers: false };
+  if (!isSparing) {
+    const plan = { ...mixed, changeEveryMs, drainEveryMs, sparesWorkers: false };
+    return faults.slow && chance.happens(throttledShare) ? throttled(plan, chance.pick(throttlesMs)) : plan;
+  }
   return {
     ...mixedFaults(noFaults, chance),
     drainEveryMs,
@@ -113,6 +125,23 @@ export function planFaults(faults: Faults, coordinators: number, chance: Chance)
     killLeaderEveryMs: chance.between(500, 1_500),
     taskLength: chance.pick([3, 10, 30]),
     leaseMs: 5_000,
+  };
+}
+
+/** Spreads the faults over a longer time, so that they still hit all phases of the slower job. */
+function throttled(plan: FaultPlan, throttleMs: number): FaultPlan {
+  const stretch = 1 + throttleMs / 300;
+  const stretched = (ms: number | undefined): number | undefined => ms && ms * stretch;
+  return {
+    ...plan,
+    throttleMs,
+    untilMs: plan.untilMs * stretch,
+    changeEveryMs: stretched(plan.changeEveryMs),
+    killWorkerEveryMs: stretched(plan.killWorkerEveryMs),
+    killLeaderEveryMs: stretched(plan.killLeaderEveryMs),
+    drainEveryMs: stretched(plan.drainEveryMs),
+    cutEveryMs: stretched(plan.cutEveryMs),
+    slowEveryMs: stretched(plan.slowEveryMs),
   };
 }
 

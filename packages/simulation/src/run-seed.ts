@@ -13,6 +13,7 @@ import { Nemesis } from "./actors/nemesis.js";
 import { Onlooker } from "./actors/onlooker.js";
 import { Operator } from "./actors/operator.js";
 import { runRival } from "./actors/rival.js";
+import { throttle } from "./actors/throttle.js";
 import { type FaultPlan, type Faults, planFaults } from "./faults.js";
 import { Cluster, clusterToken } from "./machines/cluster.js";
 import { ProcessEnded } from "./machines/process-global.js";
@@ -28,6 +29,8 @@ import { World } from "./world/world.js";
  * The slowest seed took half of this time.
  */
 const hangMs = 180_000;
+/** On throttled disks, the job may take this many syncs longer. A loop needs several for each round. */
+const hangSyncs = 1_000;
 /** How long after the end of a job the workers must have removed its files. */
 const cleanUpMs = 30_000;
 const stepMs = 100;
@@ -194,12 +197,14 @@ class Life {
       .work(() => this.#nemesis.isOver)
       .catch((error: unknown) => world.fail(error as Error));
     this.#nemesis.begin();
+    const endThrottling = throttle(this.#cluster, this.#plan);
     this.#startRival();
     if (this.#job.isImpure) this.#nemesis.killThroughout(this.#job.expected.tasks);
     const isOver = (): boolean => this.#summary !== undefined && this.#rivalFailure !== null;
     await world.run(() => isOver() || this.#nemesis.isOver, Number.POSITIVE_INFINITY);
     this.#nemesis.heal();
-    const ended = await world.run(isOver, world.nowMs + hangMs);
+    const ended = await world.run(isOver, world.nowMs + hangMs + hangSyncs * (this.#plan.throttleMs ?? 0));
+    endThrottling();
     if (!ended)
       return { summary: undefined, failure: "the job did not end, long after all faults had stopped" };
     const leftovers = await this.#cleanedUp();

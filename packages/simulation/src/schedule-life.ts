@@ -8,6 +8,7 @@ import { pause } from "@fanfold/transport";
 import { CoordinatorClient, isPassing } from "fanfold";
 import { Nemesis } from "./actors/nemesis.js";
 import { Operator } from "./actors/operator.js";
+import { throttle } from "./actors/throttle.js";
 import type { FaultPlan } from "./faults.js";
 import { type Cluster, clusterToken } from "./machines/cluster.js";
 import type { UserCode } from "./machines/user-code.js";
@@ -51,10 +52,12 @@ export class ScheduleLife {
     for (const work of [this.#follow(), operator.work(() => this.#nemesis.isOver)])
       work.catch((error: unknown) => world.fail(error as Error));
     this.#nemesis.begin();
+    const endThrottling = throttle(this.#cluster, this.#plan);
     this.#stepClocks();
-    // Long tasks make runs overlap their next due time, which is then skipped by design. So they end with the faults.
+    // Long tasks and slow disks make runs overlap their next due time, which is then skipped by design. So they end with the faults.
     world.after(faultsMs, () => {
       this.#cluster.taskLength = 1;
+      endThrottling();
     });
     const hasEnded = await world.run(() => this.#failure !== undefined || this.#isCalm, faultsMs + hangMs);
     const late = "the runs did not start at each due time again, long after all faults had stopped";

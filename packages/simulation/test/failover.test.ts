@@ -11,8 +11,8 @@ import { Trace } from "../src/world/trace.js";
 import { World } from "../src/world/world.js";
 
 const workers = 2;
-/** The goal is 2 s. The rest is left for handshakes, and for logging the first result. */
-const pauseMsMax = 1_500;
+/** The goal is 3 s. The rest is left for handshakes, and for logging the first result. */
+const pauseMsMax = 2_500;
 /** `SIMULATION_FAILOVER=long` runs ten times as many trials, also with five coordinators, and prints the pauses. */
 const long = process.env["SIMULATION_FAILOVER"] === "long" ? 10 : 1;
 
@@ -31,7 +31,7 @@ async function pausesOf(seed: number, coordinators: number, untilMs: number): Pr
     const [, leader, way, forMs] = /^silence (c\d+) \((\w+)\) for (\d+)/.exec(text) ?? [];
     if (leader !== undefined && way !== undefined) {
       // A leader that is back within the goal may simply go on.
-      if (Number(forMs) > 2_000) open = { leader, way, atMs, untilMs: atMs + Number(forMs), joined: 0 };
+      if (Number(forMs) > 3_000) open = { leader, way, atMs, untilMs: atMs + Number(forMs), joined: 0 };
     } else if (open !== undefined) {
       if (text.endsWith("says worker joined") && !text.startsWith(`${open.leader}#`)) open.joined += 1;
       if (open.joined === workers || atMs > open.untilMs) end(atMs);

@@ -38,6 +38,8 @@ export interface ClusterOptions {
   readonly dir: string;
   /** The job's input paths. */
   readonly inputs: readonly string[];
+  /** The `--election-timeout` of each coordinator that has one, by name. */
+  readonly electionTimeoutsMs?: Readonly<Record<string, number>>;
 }
 
 interface Host {
@@ -151,8 +153,16 @@ export class Cluster {
     const fail = (error: Error): void => {
       if (process.isAlive) this.world.fail(new Error(`coordinator ${host.name} ended: ${error.message}`));
     };
+    const electionTimeoutMs = this.#options.electionTimeoutsMs?.[host.name];
     Coordinator.start(
-      { host: host.name, port: coordinatorPort, token: clusterToken, replica, ...this.#timing() },
+      {
+        host: host.name,
+        port: coordinatorPort,
+        token: clusterToken,
+        replica,
+        electionTimeoutMs,
+        ...this.#timing(),
+      },
       {
         log: this.#logOf(process, () => {
           this.#leader = host;

@@ -20,6 +20,8 @@ export class SimulatedDisk {
   #names = new Map<string, Inode>();
   /** The factor by which this disk's syncs are slower than usual. */
   slowness = 1;
+  /** The time that each sync takes in addition. */
+  throttleMs = 0;
 
   constructor(chance: Chance) {
     this.#chance = chance;
@@ -51,7 +53,10 @@ export class SimulatedDisk {
   mount(clock: Clock): LogFiles {
     const synced = (): Promise<void> =>
       new Promise((resolve) => {
-        clock.after(this.#chance.between(syncMs.least, syncMs.most) * this.slowness, resolve);
+        clock.after(
+          this.#chance.between(syncMs.least, syncMs.most) * this.slowness + this.throttleMs,
+          resolve,
+        );
       });
     const handle = (inode: Inode): LogFile => ({
       write: (position, bytes) => {
