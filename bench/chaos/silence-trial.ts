@@ -74,7 +74,7 @@ export async function silenceTrial(
   return { pauseMs, repeated };
 }
 
-async function isWhole({ target, coordinators }: Fleet): Promise<boolean> {
+export async function isWhole({ target, coordinators }: Fleet): Promise<boolean> {
   const view = await CoordinatorClient.describe(target);
   return view.isLeader && view.toleratedFailures === Math.floor((coordinators.length - 1) / 2);
 }
@@ -95,7 +95,11 @@ async function hasEnded(client: CoordinatorClient, jobId: string): Promise<boole
   return typeof (await jobAt(client, jobId))?.times.finishedMs === "number";
 }
 
-async function until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + limitMs; !(await isSo()); await sleep(pollMs))
-    if (performance.now() > endMs) throw new Error(`waited ${limitMs / 1_000} s until ${what}`);
+export async function until(
+  what: string,
+  isSo: () => boolean | Promise<boolean>,
+  withinMs: number = limitMs,
+): Promise<void> {
+  for (const endMs = performance.now() + withinMs; !(await isSo()); await sleep(pollMs))
+    if (performance.now() > endMs) throw new Error(`waited ${withinMs / 1_000} s until ${what}`);
 }
