@@ -8,7 +8,7 @@ import { areAllWanted, hostsProblem } from "./host-network.js";
 
 const shape = ["--reducers", "6", "--split-size", "1K"];
 /** Ten ticks of twenty milliseconds. */
-const electionTimeoutMs = 200;
+const electionTimeoutMs = 1_000;
 /** Jobs one after the other, with a lease to wait for in each. */
 const longMs = 300_000;
 afterEach(closeNetworks);
@@ -49,7 +49,7 @@ async function nextLeader(
 
 function tell(what: string, { leader, ms }: { readonly leader: string; readonly ms: number }): void {
   console.log(
-    `${what}: ${leader} leads after ${Math.round(ms)} ms (four election timeouts are ${4 * electionTimeoutMs} ms)`,
+    `${what}: ${leader} leads after ${Math.round(ms)} ms (the election timeout is ${electionTimeoutMs} ms)`,
   );
 }
 

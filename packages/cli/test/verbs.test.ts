@@ -241,6 +241,7 @@ const coordinatorSettings: Readonly<Record<keyof CoordinatorConfig, true>> = {
   notifyFormat: true,
   notifyWarnings: true,
   history: true,
+  electionTimeout: true,
   ...daemonSettings,
   ...entrySettings,
   id: true,

@@ -54,6 +54,8 @@ export interface CoordinatorConfig extends DaemonConfig {
   readonly notifyWarnings?: boolean | string;
   /** The number of finished jobs that the cluster remembers. */
   readonly history?: number | string;
+  /** How long a leader may be silent before it is replaced, such as `"2s"`. Default: one second. */
+  readonly electionTimeout?: string;
   /** The coordinators of a running cluster to join. Requires an empty data folder. */
   readonly join?: readonly string[] | string;
   /** The `host:port` at which others reach this coordinator, if `peers` is not set. */

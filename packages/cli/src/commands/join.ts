@@ -236,9 +236,16 @@ function storedOptions({ dataDir: _dir, name: _name, json: _json, ...options }: 
 function assertNoWorkerOptions(options: DaemonOptions): void {
   const [name] = Object.keys(storedOptions(options)).filter(
     (each) =>
-      !["listen", "advertise", "hostName", "notifyUrl", "notifyFormat", "notifyWarnings", "history"].includes(
-        each,
-      ),
+      ![
+        "listen",
+        "advertise",
+        "hostName",
+        "notifyUrl",
+        "notifyFormat",
+        "notifyWarnings",
+        "history",
+        "electionTimeout",
+      ].includes(each),
   );
   const flag = name?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   if (flag !== undefined)

@@ -35,7 +35,7 @@ const ofCoordinator = (made: Option, isPath = false): Option =>
   settable(made, { section: "coordinator", isPath });
 const ofWorker = (made: Option, isPath = false): Option => settable(made, { section: "worker", isPath });
 
-/** The options that every coordinator of a cluster should be given, because whichever leads applies them. */
+/** The options that every coordinator of a cluster should be given, because any of them may lead, or elect the leader. */
 export const leaderOptions: readonly Option[] = [
   ofCoordinator(
     option(
@@ -56,6 +56,13 @@ export const leaderOptions: readonly Option[] = [
   ofCoordinator(option("--notify-warnings", "also notify of skipped files, and of checks that warn")),
   ofCoordinator(
     option("--history <n>", "number of finished jobs to remember (default and maximum: 2000)", parseHistory),
+  ),
+  ofCoordinator(
+    option(
+      "--election-timeout <time>",
+      "replace a leader that is silent for this long (default: 1s)",
+      (text) => parseDuration(text),
+    ),
   ),
 ];
 
@@ -334,13 +341,6 @@ export const clusterVerbs: readonly Verb[] = [
       ),
       coordinatorDir,
       ofCoordinator(flag("--protect-jobs", "let clients cancel, pause and resume only their own jobs")),
-      ofCoordinator(
-        option(
-          "--election-timeout <time>",
-          "replace a leader that is silent for this long (default: 1s)",
-          (text) => parseDuration(text),
-        ),
-      ),
       ...leaderOptions,
       tokenFile,
       ...tlsOptions,
