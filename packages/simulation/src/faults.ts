@@ -103,7 +103,7 @@ const drainingShare = 0.6;
 
 /** The fraction of seeds with slow hosts in which disks are throttled, and the times of a sync to draw from. */
 const throttledShare = 0.15;
-const throttlesMs = [300, 800, 1_500, 3_000, 10_000] as const;
+const throttlesMs = [10_000, 3_000, 1_500, 1_500, 800, 800, 800] as const;
 
 export function planFaults(faults: Faults, coordinators: number, chance: Chance): FaultPlan {
   const mixed = mixedFaults(faults, chance);

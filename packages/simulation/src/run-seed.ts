@@ -29,8 +29,8 @@ import { World } from "./world/world.js";
  * The slowest seed took half of this time.
  */
 const hangMs = 180_000;
-/** On throttled disks, the job may take this many syncs longer. A loop needs several for each round. */
-const hangSyncs = 1_000;
+/** On throttled disks, a job counts as hung only if it starts no new task for this many syncs more. */
+const hangSyncs = 60;
 /** How long after the end of a job the workers must have removed its files. */
 const cleanUpMs = 30_000;
 const stepMs = 100;
@@ -203,7 +203,7 @@ class Life {
     const isOver = (): boolean => this.#summary !== undefined && this.#rivalFailure !== null;
     await world.run(() => isOver() || this.#nemesis.isOver, Number.POSITIVE_INFINITY);
     this.#nemesis.heal();
-    const ended = await world.run(isOver, world.nowMs + hangMs + hangSyncs * (this.#plan.throttleMs ?? 0));
+    const ended = await this.#ends(isOver);
     endThrottling();
     if (!ended)
       return { summary: undefined, failure: "the job did not end, long after all faults had stopped" };
@@ -218,6 +218,16 @@ class Life {
 
   get rollbacks(): number {
     return this.#earlierRollbacks + (this.#summary?.rollbacks ?? 0);
+  }
+
+  async #ends(isOver: () => boolean): Promise<boolean> {
+    const { world, runs } = this.#cluster;
+    const { throttleMs = 0 } = this.#plan;
+    for (;;) {
+      const started = runs.size;
+      if (await world.run(isOver, world.nowMs + hangMs + hangSyncs * throttleMs)) return true;
+      if (throttleMs === 0 || runs.size === started) return false;
+    }
   }
 
   #startRival(): void {
