@@ -10,7 +10,7 @@ import {
 } from "../../packages/paxos/test/simulation/planted-bugs.js";
 
 const hunts = 5;
-const seedsMax = 3000;
+const seedsMax = 5000;
 
 describe.runIf(process.env["PAXOS_PLANTED_BUGS"] === "write")("the page of planted bugs", () => {
   it("is written", () => {
