@@ -7,7 +7,7 @@ export const foundSeeds: Readonly<Record<string, number>> = {
   "lost-output-kept": 9,
   "report-said-once": 4,
   "winner-dropped": 1,
-  "prefetch-untold": 2,
+  "prefetch-untold": 10,
   "prefetch-forgotten": 33,
   "files-not-named": 9,
   "submit-not-idempotent": 1,
