@@ -96,7 +96,7 @@ const stallMeter = `
   let beforeMs = cpuMs();
   if (require("node:worker_threads").isMainThread) setInterval(() => {
     const nowMs = cpuMs();
-    if (nowMs - beforeMs > 10) console.error("computed for " + Math.round(nowMs - beforeMs) + " ms");
+    if (nowMs - beforeMs > 10) console.error(process.pid + " computed for " + Math.round(nowMs - beforeMs) + " ms");
     beforeMs = nowMs;
   }, 2).unref();`;
 
@@ -109,6 +109,8 @@ function plan(): Promise<string> {
     const logOf = (name: string): string => textOf(join(dir, `${name}.log`));
     const daemons = [...fleet.coordinators, ...fleet.workers].map((each) => ({
       name: each.name,
+      // A daemon's child processes may write to its log too.
+      pid: each.pid,
       role: each === leader ? "leader" : fleet.workers.includes(each) ? "worker" : "follower",
       startUpChars: logOf(each.name).length,
     }));
@@ -121,10 +123,10 @@ function plan(): Promise<string> {
     await sleep(20_000);
     await run.cancel();
     await sleep(2_000);
-    const figures = daemons.map(({ name, role, startUpChars }) => {
+    const figures = daemons.map(({ name, pid, role, startUpChars }) => {
       const found = logOf(name)
         .slice(startUpChars)
-        .matchAll(/computed for (\d+) ms/g);
+        .matchAll(new RegExp(`\\b${pid} computed for (\\d+) ms`, "g"));
       const stalls = [...found].map(([, ms]) => Number(ms));
       const longestMs = Math.max(10, ...stalls);
       within(longestMs, 100);
