@@ -15,6 +15,10 @@ import {
 /** Blocks the first call that matches the file `rule` on a named pipe. On a share, it also takes all four threads for files. */
 const preload = `const fs = require("node:fs");
 const { readFileSync } = fs;
+const threads = require("node:worker_threads");
+threads.Worker = class extends threads.Worker {
+  constructor(file, options) { super(file, { ...options, execArgv: ["--require", __filename] }); }
+};
 for (const name of ["mkdirSync", "renameSync", "statSync", "lstatSync"]) {
   const act = fs[name];
   fs[name] = Object.assign((...args) => {
@@ -68,4 +72,24 @@ it("runs other jobs while a share hangs, and answers while its own disk hangs", 
     closeSync(gate);
     await delayed;
   }
+});
+
+it("runs jobs with a preloaded module that can start only once", async () => {
+  const dir = tempFolder();
+  writeFileSync(join(dir, "in.txt"), "one\n");
+  writeFileSync(
+    join(dir, "agent.cjs"),
+    'require("node:net").createServer().listen(__dirname + "/socket").unref();',
+  );
+  const { url } = await startCoordinator(join(dir, "c"));
+  const at = ["--coordinators", url];
+  const env = { NODE_OPTIONS: `--require ${join(dir, "agent.cjs")}` };
+  await new FanfoldProcess(["worker", "--slots", "1", "--data-dir", join(dir, "w"), ...at], { env }).printed(
+    /worker is up/,
+  );
+  const finished = await fanfold(["submit", join(jobs, "word-count.ts"), "in.txt", "--out", "out", ...at], {
+    cwd: dir,
+  });
+  expect(finished).toMatchObject({ exitCode: 0 });
+  expect(outputLines(join(dir, "out"))).toEqual(["one\t1"]);
 });

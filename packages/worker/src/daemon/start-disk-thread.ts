@@ -9,7 +9,13 @@ import { CallChannel, type CallMessage, remoteOf } from "../remote-calls.js";
  * and ends the process.
  */
 export function startDiskThread(dataDir: string): Disk {
-  const thread = new Worker(join(dirname(executorMain), "disk.cjs"), { workerData: dataDir });
+  // The modules that the daemon preloads, such as a tracer, must not start a second time.
+  const { NODE_OPTIONS: _, ...env } = process.env;
+  const thread = new Worker(join(dirname(executorMain), "disk.cjs"), {
+    workerData: dataDir,
+    env,
+    execArgv: [],
+  });
   const channel = new CallChannel((message) => thread.postMessage(message));
   thread.on("message", (message: CallMessage) => channel.take(message));
   return remoteOf((name, args) => channel.call(name, args));
