@@ -242,6 +242,7 @@ export {
   struct,
   vector,
 } from "./formats/schema.js";
+export { type SkippedInput, skippedSyncWarning, syncMayDelete } from "./formats/skipped-input.js";
 export {
   textLines,
   type WholeFile,

@@ -1,5 +1,6 @@
 import type { Basis } from "./basis.js";
 import type { WriterSpec } from "./formats/format.js";
+import type { SkippedInput } from "./formats/skipped-input.js";
 
 /** How a job changes an existing output: it adds its files, or replaces the partitions that it writes and keeps the others. */
 export type OutputMode = "append" | "replace-partitions";
@@ -18,6 +19,8 @@ export interface OutputOptions {
   readonly loading?: { readonly name: string; readonly reload: readonly string[] };
   /** Set once the inputs are listed, if the job depends on the state of its outputs. */
   readonly basis?: Basis;
+  /** Set for one task or sink, if the stages before it have skipped input. It is never stored. */
+  readonly skipped?: SkippedInput;
 }
 
 export interface OutputTable {

@@ -1,6 +1,8 @@
 /** The interface of custom sinks, which take part in a job's atomic commit. */
 import type { Load } from "./basis.js";
+import type { SourceSpec } from "./formats/format.js";
 import type { MergeCounts } from "./formats/merge-options.js";
+import type { SkippedInput } from "./formats/skipped-input.js";
 
 /** Identifies the commit that a step belongs to. It is the same when a step is repeated, and unique to the job. */
 export interface SinkTransaction {
@@ -40,6 +42,11 @@ export const sinkExtension: unique symbol = Symbol.for("fanfold.sink");
 /** The transaction as built-in sinks get it. */
 export interface LoadingTransaction extends SinkTransaction {
   readonly load?: Load | undefined;
+  readonly skipped?: SkippedInput | undefined;
+  /** The job's inputs other than files. */
+  readonly sources?: readonly SourceSpec[];
+  /** Adds a warning to the job. Commands and workers before 0.7.0 do not provide it. */
+  readonly warn?: (text: string) => void;
 }
 
 /** The state of a sink before the first task. */
@@ -55,9 +62,9 @@ export interface SinkExtension {
   /** The fields that the options of an upsert name, for the planner to check. */
   readonly upsert?: Readonly<Record<"newer" | "deleteIf", string | undefined>>;
   /** Runs in place of `check`. @throws also if the job loads new files, and the sink could not take each exactly once */
-  open(transaction: SinkTransaction, loadsFiles: boolean): Promise<SinkState>;
+  open(transaction: LoadingTransaction, loadsFiles: boolean): Promise<SinkState>;
   /** Runs in place of `commit`. Each call of `onProgress` starts the step's time limit again. */
-  commit?(transaction: SinkTransaction, onProgress: () => void): Promise<MergeCounts | undefined>;
+  commit?(transaction: LoadingTransaction, onProgress: () => void): Promise<MergeCounts | undefined>;
   /** Returns a function that throws for a row that the sink is certain to refuse. It needs no connection. */
   rowCheck(description: string): (row: unknown) => void;
 }

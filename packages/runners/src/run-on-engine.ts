@@ -122,7 +122,7 @@ async function runFrom(
     for (const part of brought.parts) writeFileSync(folder.partPath(part.digest), await part.code());
     const reports = new TaskReports(job, stages, submittedMs);
     await follow(engine, folder, reports, options);
-    return await published(reports, spec, { jobId, sinks: code.sinks, params, dir, createdMs: submittedMs });
+    return await published(reports, spec, { jobId, code, params, dir, createdMs: submittedMs });
   } catch (error) {
     for (const folder of foldersOf(spec)) await discardDestination(folder, jobId);
     throw error;
@@ -250,7 +250,7 @@ function adviceWithoutReports({ out }: EngineJob): string {
 async function published(
   reports: TaskReports,
   spec: JobSpec,
-  publication: Pick<Publication, "jobId" | "sinks" | "params" | "dir" | "createdMs">,
+  publication: Pick<Publication, "jobId" | "code" | "params" | "dir" | "createdMs">,
 ): Promise<JobResult> {
   const { jobId, createdMs } = publication;
   const summary = reports.summary("succeeded", spec.out);
@@ -263,7 +263,7 @@ async function published(
       outputs: outcome.outputs,
     }));
   const counters = { ...summary.counters };
-  const files = await publishAll({ ...publication, spec, winners, counters });
+  const files = await publishAll({ ...publication, spec, winners, counters, skips: reports.skips });
   return {
     jobId,
     name: spec.name,

@@ -22,7 +22,7 @@ export class TaskReports {
   readonly #errors = new Map<string, ErrorReport[]>();
   readonly #startedMs = new Map<number, number>();
   readonly #finishedMs = new Map<number, number>();
-  readonly #skips: Skips = new Map();
+  readonly skips: Skips = new Map();
   readonly #observed: ObservedStage[] = [];
   /** The stages that have ended their loop, and those that are skipped because of that. */
   readonly #loopEnds = new Set<number>();
@@ -51,9 +51,9 @@ export class TaskReports {
     else if (fingerprintOf(earlier.outcome) !== fingerprintOf(outcome))
       this.error ??= differs(this.#nameOf(report));
     if (outcome.endsLoop === true) this.#skipped = skippedStages(this.#stages, this.#loopEnds.add(stage));
-    noteSkipped(this.#skips, report, outcome.skipped);
+    noteSkipped(this.skips, report, outcome.skipped);
     // Each task checks the limit only for itself, but it applies to the whole job.
-    this.error ??= skipError(this.#skips, this.#job.options);
+    this.error ??= skipError(this.skips, this.#job.options);
     for (const { topic, text } of outcome.warnings ?? [])
       this.warnings.set(topic, this.warnings.get(topic) ?? text);
     if (this.#doneOf(stage).length < this.#tasksOf(stage)) return;
@@ -66,8 +66,8 @@ export class TaskReports {
       observed: Object.entries(summed(this.#doneOf(id).map(({ outcome }) => outcome.observed ?? {}))),
     };
     const others = (): ObservedStage[] => this.#observed;
-    this.error ??= errorOfStage(stage, others, this.#skips.size > 0);
-    for (const text of warningsOfStage(stage, others, this.#skips.size > 0)) this.warnings.set(text, text);
+    this.error ??= errorOfStage(stage, others, this.skips.size > 0);
+    for (const text of warningsOfStage(stage, others, this.skips.size > 0)) this.warnings.set(text, text);
     this.#observed.push(stage);
   }
 
@@ -97,7 +97,7 @@ export class TaskReports {
       out,
       stages: this.#stages.map((stage) => this.#stageSummary(stage)),
       counters: summed(this.done.map(({ outcome }) => outcome.counters)),
-      ...skippedCounts(this.#skips),
+      ...skippedCounts(this.skips),
       warnings: [...this.warnings.values()],
       outputs: [],
       manifest: null,

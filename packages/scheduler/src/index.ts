@@ -82,7 +82,14 @@ export {
   type Timing,
   unknownSchedule,
 } from "./table/schedule-list.js";
-export { noteSkipped, type Skips, skipError, skippedCounts } from "./table/skip-rules.js";
+export {
+  noteSkipped,
+  type Skips,
+  skipError,
+  skippedBefore,
+  skippedCounts,
+  skippedUpTo,
+} from "./table/skip-rules.js";
 export { stageLabel } from "./table/stage-table.js";
 export type { JobStorage, StorageView } from "./table/storage-view.js";
 export { successorTable } from "./table/successor-table.js";

@@ -40,9 +40,9 @@ export function schedulerInputOf(
       // Drop answers from other terms, because each term numbers its orders from 1.
       return message.epoch === epoch ? { ...message, workerId } : undefined;
     case "outputPublished": {
-      const { type, jobId, step, participant, round, manifest, counters, error } = message;
+      const { type, jobId, step, participant, round, manifest, counters, warnings, error } = message;
       const outcome =
-        error === undefined ? manifest && { manifest, ...(counters && { counters }) } : { error };
+        error === undefined ? manifest && { manifest, ...(counters && { counters }), warnings } : { error };
       return outcome && { type, workerId, jobId, step, participant, round, outcome };
     }
     case "draining":

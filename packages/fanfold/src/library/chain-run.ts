@@ -19,7 +19,15 @@ import {
 } from "@fanfold/job";
 import type { SinkFactory } from "@fanfold/records";
 import { cacheDirOf, journalsAt } from "@fanfold/reuse";
-import { type AttemptId, formatAttemptId, type JobSpec, type PublicationWinner } from "@fanfold/scheduler";
+import {
+  type AttemptId,
+  formatAttemptId,
+  type JobSpec,
+  noteSkipped,
+  type PublicationWinner,
+  type Skips,
+  skippedUpTo,
+} from "@fanfold/scheduler";
 import { isWithin } from "@fanfold/stores";
 import {
   checkDestination,
@@ -56,6 +64,7 @@ export class ChainRun {
   #spec: JobSpec;
   readonly #winners: PublicationWinner[] = [];
   #rows = 0;
+  readonly #skips: Skips = new Map();
   readonly #skipped = { records: 0, files: 0, first: "" };
 
   constructor(planned: PlannedChains, scope: RunScope) {
@@ -91,7 +100,8 @@ export class ChainRun {
       await publishAll({
         spec,
         jobId,
-        sinks: code.sinks,
+        code,
+        skips: this.#skips,
         params,
         dir,
         warn,
@@ -130,6 +140,7 @@ export class ChainRun {
         // A source that writes a file stops by itself, and must have stopped before its folder is removed.
         const opened = await (files.length > 0 ? opening : untilAborted(opening, signal));
         sinks = opened.sinks;
+        for (const text of opened.warnings ?? []) warn(text);
         return opened.splits;
       },
     );
@@ -187,12 +198,20 @@ export class ChainRun {
           source: input === undefined ? source : wholeInput(inputs[input]!, splits[input]!, source, signal),
           sinks: taker?.sinks ?? sinks,
           calls: { ...this.#callsOf(stage), isRealRun: true },
-          ...outputPorts({ attempt: this.#attemptOf(stage), out, options }, code),
+          ...outputPorts(
+            {
+              attempt: this.#attemptOf(stage),
+              out,
+              options: { ...options, ...skippedUpTo(this.#skips, plan, stage.after) },
+            },
+            code,
+          ),
         };
       },
       onWarning: warn,
       onOutcome: async (stage, _task, outcome) => {
         this.#countSkips(outcome);
+        noteSkipped(this.#skips, { stage: stage.id, task: 0 }, outcome.skipped);
         if (out !== null) await this.#keepOutputs(stage, outcome, out);
         // Otherwise a loop would keep the rows of all its rounds.
         for (const id of stage.after)

@@ -11,7 +11,9 @@ export function mergeCounters(output: string, counts: MergeCounts): Record<strin
   return Object.fromEntries(Object.entries(counts).map(([name, rows]) => [`${output}.${name}`, rows]));
 }
 
-type Given = Readonly<Partial<Record<MergeMode | "within" | "maxDeleted" | "newer" | "deleteIf", unknown>>>;
+type Given = Readonly<
+  Partial<Record<MergeMode | "within" | "maxDeleted" | "keepIfSkipped" | "newer" | "deleteIf", unknown>>
+>;
 
 /** An empty input must not empty a table. */
 export const maxDeletedDefault = 0.5;
@@ -41,6 +43,7 @@ export function withoutUnusable<O extends Given>(
   const unusable = Object.entries<string | undefined>({
     within: "within needs sync",
     maxDeleted: "maxDeleted needs sync",
+    keepIfSkipped: "keepIfSkipped needs sync",
     ...problems,
   }).filter(([name, problem]) => problem !== undefined && options[name as keyof O] !== undefined);
   if (unusable.length === 0) return [options, []];
@@ -63,6 +66,7 @@ export function mergeOptionsProblem(options: Given): string | undefined {
     return "newer and deleteIf cannot be used with sync, which stores exactly the job's rows: choose those with distinctOn() or filter()";
   if (maxDeleted !== undefined && !(typeof maxDeleted === "number" && maxDeleted >= 0 && maxDeleted <= 1))
     return "maxDeleted must be a share of the table, from 0 to 1";
+  if (typeof (options.keepIfSkipped ?? false) !== "boolean") return "keepIfSkipped must be true or false";
   const groups = [within].flat();
   if (within !== undefined && (groups.length === 0 || groups.some((name) => typeof name !== "string")))
     return 'within must name the columns of a group, as in within: "doc"';

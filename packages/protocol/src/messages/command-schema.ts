@@ -116,10 +116,12 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     atMs,
     participant: s.whole,
     files: manifestFiles,
+    warnings: s.optional(s.list(s.text)),
   }),
   participantCommitted: s.record<Kind<"participantCommitted">>({
     type: s.literal("participantCommitted"),
     counters: s.optional(s.numbersByName),
+    warnings: s.optional(s.list(s.text)),
     jobId,
     atMs,
     participant: s.whole,

@@ -123,6 +123,7 @@ export type WorkerToCoordinator =
       readonly round?: number;
       readonly manifest?: ManifestSummary;
       readonly counters?: Readonly<Record<string, number>> | undefined;
+      readonly warnings?: readonly string[] | undefined;
       readonly error?: ErrorReport;
     }
   /** The worker was told to leave: it finishes its tasks and takes no new ones. */
@@ -285,6 +286,7 @@ export const workerToCoordinator: s.SchemaOf<WorkerToCoordinator> = s.variant<Wo
     round: s.optional(s.whole),
     manifest: s.optional(manifestSummary),
     counters: s.optional(s.numbersByName),
+    warnings: s.optional(s.list(s.text)),
     error: s.optional(s.errorReport),
   }),
   s.record<FromWorker<"draining">>({ type: s.literal("draining") }),

@@ -287,6 +287,7 @@ export const outputOptions: {
   ),
   loading: optional(record<NonNullable<OutputOptions["loading"]>>({ name, reload: list(path, inputsMax) })),
   basis: optional(basis),
+  skipped: optional(record<NonNullable<OutputOptions["skipped"]>>({ records: whole, files: whole })),
 };
 
 export const jobSource: SchemaOf<JobSource> = record<JobSource>({

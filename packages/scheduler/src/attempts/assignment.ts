@@ -23,6 +23,7 @@ import {
   participantsOf,
 } from "../table/participants.js";
 import { splitOf } from "../table/plan-rules.js";
+import { skippedBefore, skippedUpTo } from "../table/skip-rules.js";
 import type { StageTable } from "../table/stage-table.js";
 import type { StageRun } from "./job-run.js";
 import type { PoolWorker } from "./worker-pool.js";
@@ -41,7 +42,9 @@ export function assignmentOf(
     bundle,
     jobName,
     params,
-    options,
+    options: options.tables
+      ? { ...options, ...skippedUpTo(job.skips, spec.plan, stage.stage.after) }
+      : options,
     out,
     ...(spec.folders === undefined ? {} : { folders: spec.folders }),
     partitions,
@@ -131,6 +134,7 @@ export function publicationOf(
     main: spec.out,
     others: index === mainParticipant ? others : [],
     ...outputOptionsOf(spec.options),
+    ...(participant.kind === "sink" && skippedBefore(participant.name, job.skips, spec.plan)),
     ...(cacheDir !== undefined && !spec.options.force && !spec.options.mode ? { replacesOwn: true } : {}),
     ...(cacheDir !== undefined && index === mainParticipant ? { cacheDir } : {}),
     collectRecords: index === mainParticipant && spec.options.collectRecords,

@@ -170,14 +170,21 @@ export class Publications {
 
   #done(
     asked: Asked,
-    { manifest, counters }: Extract<OutputPublished["outcome"], { manifest: unknown }>,
+    { manifest, counters, warnings }: Extract<OutputPublished["outcome"], { manifest: unknown }>,
     atMs: number,
   ): void {
     asked.isAnswered = true;
     const { job, step, participant } = asked;
     const jobId = job.id;
     if (step === "prepare") {
-      this.#outbox.propose({ type: "participantPrepared", jobId, participant, files: manifest.files, atMs });
+      this.#outbox.propose({
+        type: "participantPrepared",
+        jobId,
+        participant,
+        files: manifest.files,
+        atMs,
+        ...(warnings && { warnings }),
+      });
     } else if (step === "commit") {
       this.#outbox.propose({
         type: "participantCommitted",
@@ -185,6 +192,7 @@ export class Publications {
         participant,
         atMs,
         ...(counters && { counters }),
+        ...(warnings && { warnings }),
       });
     } else {
       this.#asked.delete(nameOf(jobId, step, participant));

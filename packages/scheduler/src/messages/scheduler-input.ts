@@ -137,6 +137,7 @@ export type SchedulerInput =
         | {
             readonly manifest: ManifestSummary;
             readonly counters?: Readonly<Record<string, number>> | undefined;
+            readonly warnings?: readonly string[] | undefined;
           }
         | { readonly error: ErrorReport };
     };

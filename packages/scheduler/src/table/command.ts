@@ -172,6 +172,7 @@ export interface ParticipantPrepared extends JobCommand {
   readonly participant: number;
   /** The files that the participant will publish. */
   readonly files: readonly PublishedFile[];
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /** Logs that an output folder or sink has committed, so that its output is visible. */
@@ -180,6 +181,7 @@ export interface ParticipantCommitted extends JobCommand {
   readonly participant: number;
   /** They are added to the job's counters. */
   readonly counters?: Readonly<Record<string, number>> | undefined;
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /** Logs that an output folder or sink has removed what it prepared for a failed job, or that the removal was abandoned. */

@@ -5,6 +5,8 @@
 import {
   type ErrorReport,
   type JobOptions,
+  type OutputOptions,
+  type Plan,
   type SkipDigest,
   skipDigestsIn,
   withoutSkipDigests,
@@ -43,6 +45,30 @@ export function skippedCounts(skips: Skips): {
       else if (stages.get(digest.hash) !== stage) totals[digest.unit] -= digest.count;
   }
   return { skippedRecords: totals.records, ...(totals.files > 0 && { skippedFiles: totals.files }) };
+}
+
+/** Returns what these stages, and all that they depend on, have skipped. */
+export function skippedUpTo(
+  skips: Skips,
+  { stages }: Plan,
+  last: readonly number[],
+): Pick<OutputOptions, "skipped"> {
+  if (skips.size === 0) return {};
+  const ids = new Set(last);
+  for (const id of ids) for (const earlier of stages[id]?.after ?? []) ids.add(earlier);
+  const own = new Map([...skips].filter(([name]) => ids.has(Number.parseInt(name, 10))));
+  const { skippedRecords: records, skippedFiles: files = 0 } = skippedCounts(own);
+  return own.size === 0 ? {} : { skipped: { records, files } };
+}
+
+/** Returns what was skipped on the way to an output. Any stage of a MapReduce job may write it. */
+export function skippedBefore(output: string, skips: Skips, plan: Plan): Pick<OutputOptions, "skipped"> {
+  const writers = plan.stages.filter(({ steps }) => steps?.outputs.includes(output) ?? true);
+  return skippedUpTo(
+    skips,
+    plan,
+    writers.map(({ id }) => id),
+  );
 }
 
 /** Returns the paths of the first few files that were skipped. */

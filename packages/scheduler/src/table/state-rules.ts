@@ -117,6 +117,7 @@ function noteParticipant(
   participant.state = isVote ? "prepared" : "committed";
   if (isVote) participant.files = command.files;
   else addTotals(job.counters, command.counters ?? {}, 1, counterNamesMax);
+  for (const text of command.warnings ?? []) job.warn(text);
   events.push({ type: "participantChanged", jobId: job.id, participant: command.participant });
 }
 

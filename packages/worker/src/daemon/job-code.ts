@@ -86,6 +86,8 @@ export class JobCode {
 
   /** Masks the error in the answer to a listing or to a step of a commit. */
   maskAnswer(jobId: string, answer: WorkerToCoordinator): WorkerToCoordinator {
+    if (answer.type === "outputPublished" && answer.warnings !== undefined)
+      return { ...answer, warnings: this.mask(jobId, answer.warnings) };
     const isOfCode = answer.type === "inputsListed" || answer.type === "outputPublished";
     return isOfCode && answer.error !== undefined
       ? { ...answer, error: this.#error(jobId, answer.error) }

@@ -19,6 +19,7 @@ import { attachedReader } from "@fanfold/stores";
 import { type SourceFiles, splitsOfSource, writeSourceFile } from "@fanfold/tables";
 import type { Disk } from "../disk/disk-calls.js";
 import { loadDefinition, resolveParams } from "./load-job.js";
+import { sourcesOf } from "./sink-step.js";
 import { inUserProcess, type LoadableCode, type UserProcessOptions } from "./user-process.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
@@ -48,6 +49,7 @@ export interface OpeningAnswer {
   /** The splits of each input of the job, each encoded and then in base64; `null` for an input of files. */
   readonly splits?: readonly (readonly string[] | null)[];
   readonly sinks?: Opened["sinks"];
+  readonly warnings?: Opened["warnings"];
   readonly error?: ErrorReport;
 }
 
@@ -56,6 +58,7 @@ export interface Opened {
   readonly splits: readonly (readonly Split[] | null)[];
   /** The state of each built-in sink, by the name of its output. */
   readonly sinks: Readonly<Record<string, SinkState>>;
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /** Tracks the processes on this worker that run a job's setup code. */
@@ -110,7 +113,11 @@ export class JobOpenings {
       const attached = isAttached ? await this.#disk.attachedSplits(bundlePath) : undefined;
       // The cache of an incremental job would keep the records that a task skips for a sink's present state.
       const { sinks = {} } = order.cache === undefined ? (answer as OpeningAnswer) : {};
-      return { splits: splitsIn(answer).map((own, index) => attached?.[index] ?? own), sinks };
+      return {
+        splits: splitsIn(answer).map((own, index) => attached?.[index] ?? own),
+        sinks,
+        warnings: (answer as OpeningAnswer).warnings,
+      };
     } finally {
       if (this.#running.get(jobId) === stopped) this.#running.delete(jobId);
     }
@@ -140,14 +147,14 @@ export async function performOpening(
   const { bundlePath, jobName } = order;
   const definition = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(definition, decodeValue(Buffer.from(order.params, "base64")));
-  const { splits, sinks } = await openJob(compileAccepted(definition, params), {
+  const { splits, ...opened } = await openJob(compileAccepted(definition, params), {
     ...order,
     params,
     onProgress,
   });
   return {
     splits: splits.map((own) => own?.map(({ data }) => Buffer.from(data!).toString("base64")) ?? null),
-    sinks,
+    ...opened,
   };
 }
 
@@ -158,11 +165,13 @@ type OpeningHere = Omit<OpeningOrder, "opensJob" | "bundlePath" | "params"> &
 export async function openJob({ sinks, sources }: Compiled, order: OpeningHere): Promise<Opened> {
   const { jobId, jobName, splitBytes, params, onProgress, signal } = order;
   const states: Record<string, SinkState> = {};
+  const warnings: string[] = [];
+  const means = { ...sourcesOf({ sinks, sources }), warn: (text: string) => void warnings.push(text) };
   for (const [output, sink] of order.skipsSinks ? [] : Object.entries(sinks)) {
     try {
       const [transaction, extension] = [{ jobId, jobName, output, params }, extensionOf(sink)];
       if (extension === undefined) await sink.check?.(transaction);
-      else states[output] = await extension.open(transaction, order.loadsFiles === true);
+      else states[output] = await extension.open({ ...transaction, ...means }, order.loadsFiles === true);
     } catch (thrown) {
       const message = `check of sink "${output}" threw ${describeThrown(thrown)}`;
       throw new FanfoldError("USER_CODE_FAILED", message, { cause: thrown });
@@ -176,5 +185,5 @@ export async function openJob({ sinks, sources }: Compiled, order: OpeningHere):
     const hasSplits = reader.kind === "source" && reader.file === undefined;
     splits.push(hasSplits ? await splitsOfSource(reader, { params, splitBytes }) : null);
   }
-  return { splits, sinks: states };
+  return { splits, sinks: states, warnings };
 }

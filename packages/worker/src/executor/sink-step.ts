@@ -3,7 +3,7 @@
  * The process ends with the step, so a sink that leaks or hangs affects nothing else.
  */
 import { rm } from "node:fs/promises";
-import { compileAccepted } from "@fanfold/dataflow";
+import { type Compiled, compileAccepted } from "@fanfold/dataflow";
 import { readRecords } from "@fanfold/formats";
 import {
   describeThrown,
@@ -11,8 +11,10 @@ import {
   FanfoldError,
   isTransientError,
   type Load,
+  type LoadingTransaction,
   mergeCounters,
   type SinkTransaction,
+  type SkippedInput,
   type TransactionalSink,
 } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
@@ -44,6 +46,7 @@ export interface SinkStepOrder {
   readonly paths: readonly string[];
   readonly ownerPid?: number | undefined;
   readonly load?: Load | undefined;
+  readonly skipped?: SkippedInput | undefined;
 }
 
 export interface SinkStepsOptions extends UserProcessOptions {
@@ -53,6 +56,7 @@ export interface SinkStepsOptions extends UserProcessOptions {
 
 export interface SinkAnswer extends UserAnswer {
   readonly counters?: Readonly<Record<string, number>>;
+  readonly warnings?: readonly string[];
 }
 
 export interface SinkFiles {
@@ -88,9 +92,14 @@ export class SinkSteps {
   async run(order: PublishOrder, loadable: Promise<LoadableCode>): Promise<WorkerToCoordinator> {
     const { jobId, step, participant } = order;
     const answer = { type: "outputPublished" as const, jobId, step, participant };
-    const { error, counters } = await this.#answerTo(order, loadable);
+    const { error, counters, warnings = [] } = await this.#answerTo(order, loadable);
     return error === undefined
-      ? { ...answer, manifest: { out: null, files: [] }, ...(counters && { counters }) }
+      ? {
+          ...answer,
+          manifest: { out: null, files: [] },
+          ...(counters && { counters }),
+          ...(warnings.length > 0 && { warnings }),
+        }
       : { ...answer, error };
   }
 
@@ -163,16 +172,15 @@ function stepOf(order: PublishOrder, bundlePath: string, paths: readonly string[
     params: Buffer.from(order.params as Uint8Array).toString("base64"),
     paths,
     load: order.basis?.load,
+    skipped: order.skipped,
   };
 }
 
 /** Runs the step, in the child process. @throws `USER_CODE_FAILED` with the sink's error */
 export async function performSinkStep(order: SinkStepOrder, onProgress: () => void): Promise<SinkAnswer> {
-  const { sinkStep, bundlePath, jobId, jobName, output, paths, ownerPid, load } = order;
+  const { bundlePath, jobId, jobName, output, ownerPid, load } = order;
   const job = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(job, decodeValue(Buffer.from(order.params, "base64")));
-  const sink = compileAccepted(job, params).sinks[output];
-  if (sink === undefined) throw new FanfoldError("JOB_INVALID", `the job has no sink "${output}"`);
   const transaction = {
     jobId,
     jobName,
@@ -181,34 +189,53 @@ export async function performSinkStep(order: SinkStepOrder, onProgress: () => vo
     ...(ownerPid === undefined ? {} : { ownerPid }),
     ...(load && { load }),
   };
-  return await runSinkStep(sink, transaction, { sinkStep, paths, onProgress, warn: console.warn });
+  return await runSinkStep(compileAccepted(job, params), transaction, {
+    ...order,
+    onProgress,
+    warn: console.warn,
+  });
 }
 
-interface StepHere extends Pick<SinkStepOrder, "sinkStep" | "paths"> {
+interface StepHere extends Pick<SinkStepOrder, "sinkStep" | "paths" | "skipped"> {
   readonly onProgress?: () => void;
   readonly warn: (message: string) => void;
 }
 
+/** Warnings are logged, and may quote the keys of rows. */
+const warningCharsMax = 4_000;
+
+export type SinkCode = Pick<Compiled, "sinks" | "sources">;
+
+export function sourcesOf({ sources }: SinkCode): Pick<LoadingTransaction, "sources"> {
+  return { sources: sources.flatMap(({ reader }) => (reader.kind === "source" ? reader : [])) };
+}
+
 /** Runs a step of a sink that this process has loaded. @throws `USER_CODE_FAILED` with the sink's error */
 export async function runSinkStep(
-  sink: TransactionalSink,
-  transaction: SinkTransaction,
+  code: SinkCode,
+  plain: SinkTransaction,
   step: StepHere,
 ): Promise<SinkAnswer> {
-  const [{ sinkStep }, { output }] = [step, transaction];
+  const [{ sinkStep, skipped }, { output }] = [step, plain];
+  const sink = code.sinks[output];
+  if (sink === undefined) throw new FanfoldError("JOB_INVALID", `the job has no sink "${output}"`);
+  const extension = extensionOf(sink);
+  const warnings: string[] = [];
+  const warn = (text: string): void => void warnings.push(text.slice(0, warningCharsMax));
+  const transaction = extension === undefined ? plain : { ...plain, skipped, warn, ...sourcesOf(code) };
   try {
-    const extension = extensionOf(sink);
     if (sinkStep === "commit" && extension?.commit !== undefined) {
       const counts = await extension.commit(transaction, () => step.onProgress?.());
-      return counts === undefined ? {} : { counters: mergeCounters(output, counts) };
+      return { warnings, ...(counts && { counters: mergeCounters(output, counts) }) };
     }
     if (sinkStep === "prepare") await prepare(sink, transaction, step);
     else await sink[sinkStep](transaction);
-    return {};
+    return { warnings };
   } catch (thrown) {
+    for (const text of warnings) step.warn(text);
     if (thrown instanceof FanfoldError && thrown.code !== "USER_CODE_FAILED") throw thrown;
     const { code, message: reason } = (thrown ?? {}) as Partial<FanfoldError>;
-    if (code === "OUTPUT_CONFLICT" && extensionOf(sink) !== undefined) throw new FanfoldError(code, reason!);
+    if (code === "OUTPUT_CONFLICT" && extension !== undefined) throw new FanfoldError(code, reason!);
     const message = `${sinkStep} of sink "${output}" threw ${describeThrown(thrown)}`;
     throw new FanfoldError("USER_CODE_FAILED", message, { cause: thrown });
   }

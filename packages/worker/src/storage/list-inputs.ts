@@ -47,6 +47,7 @@ export async function listInputs(
       (await withStagedSources(order, async (files) => {
         const opened = await open(files);
         sinks = opened.sinks;
+        for (const text of opened.warnings ?? []) warn?.(text);
         return opened.splits;
       }));
     const start = await openBasis({ ...options, out: order.out, sources, sinks, warn });

@@ -5,7 +5,7 @@
  */
 
 import { join } from "node:path";
-import { FanfoldError, isPipelinePlan, outputOptionsOf, type TransactionalSink } from "@fanfold/job";
+import { FanfoldError, isPipelinePlan, outputOptionsOf } from "@fanfold/job";
 import {
   foldersOf,
   type JobSpec,
@@ -15,16 +15,19 @@ import {
   type PublicationWinner,
   type PublishedFile,
   participantsOf,
+  type Skips,
+  skippedBefore,
 } from "@fanfold/scheduler";
 import { localValues } from "@fanfold/tables";
 import { pause, systemSurroundings } from "@fanfold/transport";
-import { runSinkStep } from "../executor/sink-step.js";
+import { runSinkStep, type SinkCode } from "../executor/sink-step.js";
 import { publishOutput } from "./output-service.js";
 
 export interface Publication {
   readonly spec: JobSpec;
   readonly jobId: string;
-  readonly sinks: Readonly<Record<string, TransactionalSink>>;
+  readonly code: SinkCode;
+  readonly skips: Skips;
   readonly params: unknown;
   /** A temporary folder of this machine. */
   readonly dir: string;
@@ -86,7 +89,7 @@ async function perform(
   const { spec, jobId, createdMs, counters, warn = console.warn } = publication;
   const winners = step === "abort" ? [] : winnersFor(participant, publication);
   if (participant.kind === "sink") {
-    const { sinks, params } = publication;
+    const { code, params, skips } = publication;
     const paths = step === "prepare" ? await valuePaths(winners, publication) : [];
     const [output, load] = [participant.name, spec.options.basis?.load];
     const transaction = {
@@ -97,7 +100,13 @@ async function perform(
       ownerPid: process.pid,
       ...(load && { load }),
     };
-    const answer = await runSinkStep(sinks[output]!, transaction, { sinkStep: step, paths, warn });
+    const answer = await runSinkStep(code, transaction, {
+      sinkStep: step,
+      paths,
+      warn,
+      ...skippedBefore(output, skips, spec.plan),
+    });
+    for (const text of answer.warnings ?? []) warn(text);
     for (const [name, rows] of Object.entries(answer.counters ?? {}))
       counters[name] = (counters[name] ?? 0) + rows;
     return [];
