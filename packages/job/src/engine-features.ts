@@ -34,6 +34,12 @@ const features: readonly Feature[] = [
     part: "writer",
     isUsedBy: ({ writer }) => writer?.table?.upsert?.mode === "update",
   },
+  {
+    name: "delta({ keepIfSkipped })",
+    since: "0.7.0",
+    part: "writer",
+    isUsedBy: ({ writer }) => writer?.table?.upsert?.keepIfSkipped === true,
+  },
   { name: "delta({ compact })", since: "0.6.0", isUsedBy: ({ writer }) => writer?.table?.compacts === true },
   {
     name: "delta({ vacuum })",

@@ -70,10 +70,14 @@ function checkUpsert(upsert: UpsertSpec, isJob: boolean, { mode, incremental }: 
       "JOB_INVALID",
       `delta() with ${option} adds stages to a plan, so it needs a pipeline: use definePipeline() and write().`,
     );
+  const instead =
+    option === "sync"
+      ? 'to keep the other partitions, leave out --mode and name the partition columns in within, as in within: "day"'
+      : "use --mode append";
   if (mode === "replace-partitions" || incremental === true)
     throw new FanfoldError(
       "USAGE",
-      `delta() with ${option} cannot be used with ${incremental ? "--incremental; to read only new files, use newFiles()" : "--mode replace-partitions; use --mode append"}.`,
+      `delta() with ${option} cannot be used with ${incremental ? "--incremental; to read only new files, use newFiles()" : `--mode replace-partitions; ${instead}`}.`,
     );
 }
 

@@ -29,6 +29,8 @@ export interface DeltaOptions<F extends NestedColumns> {
   readonly within?: (keyof F & string) | readonly (keyof F & string)[];
   /** With `sync`: the largest share of the table's rows to delete, from 0 to 1. Beyond it, the job fails. Default: 0.5. */
   readonly maxDeleted?: number;
+  /** With `sync`: deletes nothing in a run that has skipped a bad record. A run that has skipped a file never deletes. */
+  readonly keepIfSkipped?: boolean;
   /**
    * With `upsert` or `update`: a stored row is replaced or deleted only if this column of the new row is not smaller. Among the job's
    * rows with one key, the greatest wins. Without it, a repeated key fails the job.
@@ -49,7 +51,7 @@ export interface DeltaOptions<F extends NestedColumns> {
 
 type GivenOptions = Partial<DeltaOptions<NestedColumns>> & { readonly commitEvery?: unknown };
 
-const laterOptions = ["update", "sync", "within", "maxDeleted", "compact", "vacuum"];
+const laterOptions = ["update", "sync", "within", "maxDeleted", "keepIfSkipped", "compact", "vacuum"];
 const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
   fields: ["columns", "schema"],
   version: ["versionAsOf"],
@@ -60,6 +62,7 @@ const deltaOptions: OptionNames<DeltaOptions<NestedColumns>> = {
   sync: [],
   within: [],
   maxDeleted: [],
+  keepIfSkipped: [],
   newer: ["sequenceBy"],
   deleteIf: ["deleteWhen"],
   addColumns: ["mergeSchema"],
@@ -192,6 +195,7 @@ function upsertOf(options: GivenOptions, fields: readonly ColumnSpec[]): UpsertS
     ...((mode === "update" || mode === "sync") && { mode }),
     ...(within.length > 0 && { within }),
     ...(maxDeleted !== undefined && { maxDeleted }),
+    ...(mode === "sync" && options.keepIfSkipped && { keepIfSkipped: true }),
   };
 }
 

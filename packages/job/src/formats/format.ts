@@ -265,6 +265,7 @@ export interface UpsertSpec {
   readonly mode?: "update" | "sync";
   readonly within?: readonly string[];
   readonly maxDeleted?: number;
+  readonly keepIfSkipped?: true;
   readonly key: readonly string[];
   readonly newer?: string;
   readonly deleteIf?: string;

@@ -22,6 +22,7 @@ import { type AfterStep, manifestOf, type PublishRequest } from "../../output/pu
 import { filesOf, type ShortManifest, shortManifest } from "../../output/short-manifest.js";
 import { removeAbandoned } from "../../output/updates/abandoned-jobs.js";
 import { TableUpdate } from "../../output/updates/table-update.js";
+import { isTableAmong } from "./same-table.js";
 import { Snapshot } from "./snapshot.js";
 import { TableCommit, writableLogOf } from "./table-commit.js";
 import { snapshotFor } from "./table-jobs.js";
@@ -96,7 +97,7 @@ class DeltaCommitter implements Committer {
     const [tables, marks]: [TableBasis[], OutputMark[]] = [[], []];
     for (const target of this.#targets) {
       const { root, isMerged } = target;
-      const isRead = read.includes(root);
+      const isRead = await isTableAmong(root, read);
       if (!isLoad && !isRead && !isMerged) continue;
       const snapshot = await Snapshot.of(root);
       if (isRead || isMerged) tables.push({ root, version: snapshot.version, isRead });
@@ -128,7 +129,8 @@ class DeltaCommitter implements Committer {
       );
     const merged = await inParallel(open, 1, async ({ target, snapshot }) => {
       const merge = await mergeOf(target, request);
-      await merge?.checkDeletions(snapshot);
+      await merge?.check(snapshot);
+      for (const text of merge?.warnings ?? []) request.warn?.(text);
       return merge?.listed ?? [];
     });
     return summaryOf(request, [...listed, ...merged.flat()]);

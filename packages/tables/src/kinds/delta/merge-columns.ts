@@ -9,10 +9,11 @@ import {
   type UpsertSpec,
   type WriterSpec,
 } from "@fanfold/job";
+import { type Absence, OptionalFields } from "./absent-fields.js";
 import type { DeltaType } from "./delta-schema.js";
 
 /** A row of the job: the values of `MergeColumns.fields` or, if it deletes its key, those of `compared`. */
-export type Change = readonly [isDeletion: boolean, cells: readonly unknown[]];
+export type Change = readonly [isDeletion: boolean, cells: readonly unknown[], absent?: readonly Absence[]];
 
 export type Row = Readonly<Record<string, unknown>>;
 
@@ -33,6 +34,7 @@ export class MergeColumns {
   readonly compared: readonly ColumnSpec[];
   readonly partitions: readonly string[];
   readonly timeZone: string | undefined;
+  readonly optional: OptionalFields;
 
   constructor(writer: WriterSpec, table?: Layout) {
     this.upsert = writer.table!.upsert ?? { key: [] };
@@ -47,6 +49,12 @@ export class MergeColumns {
     this.within = within.map(named);
     this.keys = key.map(named);
     this.compared = newer === undefined ? this.keys : [...this.keys, named(newer)];
+    this.optional = new OptionalFields(key.length > 0 ? this.fields : []);
+  }
+
+  /** Whether one of the `optional` fields keeps its stored values if no row has it. A struct is always replaced as a whole. */
+  keepsAbsent(field: number): boolean {
+    return this.upsert.mode === "update" && this.optional.pathOf(field).length === 1;
   }
 
   /**
@@ -72,7 +80,11 @@ export class MergeColumns {
         throw unfit(`the field "${deleteIf}" of deleteIf must be true, false or missing`);
       const { cellsOf, keyAt } = isDeletion ? deletions : upserts;
       const cells = cellsOf(row);
-      return [keyFrom(keyAt.map((at) => unpadded(cells[at]))), [isDeletion, cells]];
+      const absent = isDeletion ? undefined : this.optional.absentIn(row);
+      return [
+        keyFrom(keyAt.map((at) => unpadded(cells[at]))),
+        absent ? [isDeletion, cells, absent] : [isDeletion, cells],
+      ];
     };
   }
 

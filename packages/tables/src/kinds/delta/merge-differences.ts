@@ -4,10 +4,11 @@
  * A sync shuffles only digests. An update shuffles the rows that may match, and writes each changed row to a new file, with the
  * stored values of the other columns. Both sides are read from files with the same types, so equal values have the same form.
  */
-import { type ColumnSpec, compareKeys, type Key, type MergeCounts } from "@fanfold/job";
+import { type ColumnSpec, compareKeys, type Key, type MergeCounts, syncMayDelete } from "@fanfold/job";
 import { mayHaveKey } from "./key-summary.js";
 import { type MergeColumns, type Row, unpadded } from "./merge-columns.js";
 import { type MergeFile, RowWriter } from "./merge-files.js";
+import { noteErased } from "./merge-losses.js";
 import {
   type Content,
   type Numbered,
@@ -41,7 +42,10 @@ export function contentsOf(
   const { mode, within, key } = columns.upsert;
   if (mode === undefined || role === "deletions") return undefined;
   const given = columns.fields.map(({ name }) => name);
-  const compared = given.filter((name) => !key.includes(name));
+  const kept = (summary.absent ?? []).flatMap(([field]) =>
+    columns.keepsAbsent(field) ? columns.optional.pathOf(field) : [],
+  );
+  const compared = given.filter((name) => !key.includes(name) && !kept.includes(name));
   const groupOf = within && columns.storedKeys(padded, within);
   const mayBeSynced = (row: Row): boolean => {
     if (groupOf === undefined) return mode === "sync";
@@ -74,12 +78,16 @@ class Differences {
   readonly #counts = { ...noCounts };
   readonly #updated: RowWriter;
   readonly #hasGroups: boolean;
+  readonly #mayDelete: boolean;
+  readonly #erased = new Set<number>();
+  #lacksRows = false;
   #lastGroup: string | undefined;
 
   constructor(task: PhaseTask) {
     this.#task = task;
     this.#updated = new RowWriter(task.files, task.index);
     this.#hasGroups = task.files.columns.within.length > 0;
+    this.#mayDelete = syncMayDelete(task.skipped, task.files.columns.upsert.keepIfSkipped);
   }
 
   async find(): Promise<void> {
@@ -107,14 +115,19 @@ class Differences {
     }
     for (const file of await this.#updated.end()) this.#send(0, { file });
     this.#send(0, { counts: this.#counts });
+    if (this.#lacksRows) this.#send(0, { lacksRows: true });
+    if (this.#erased.size > 0) this.#send(0, { erased: [...this.#erased].sort() });
   }
 
-  async #update([, , , ownRank, own]: Place, stored: readonly Place[]): Promise<void> {
+  async #update(given: Place, stored: readonly Place[]): Promise<void> {
+    const [, , , ownRank, own] = given;
     if (stored.length === 0) this.#counts.unmatched += 1;
-    for (const [file, row, , rank, content] of stored) {
+    for (const place of stored) {
+      const [file, row, , rank, content] = place;
       const stays = compareKeys(rank as Key, ownRank as Key) > 0 || own?.digest === content!.digest;
       this.#counts[stays ? "unchanged" : own === undefined ? "deleted" : "updated"] += 1;
       if (stays) continue;
+      noteErased(this.#erased, given, place);
       this.#send(file, row);
       if (own !== undefined) await this.#updated.write("rows", { ...content!.row, ...own.row });
     }
@@ -126,12 +139,15 @@ class Differences {
     this.#counts[equal ? "unchanged" : stored.length > 0 ? "updated" : "inserted"] += 1;
     this.#counts.deleted += Math.max(0, stored.length - 1);
     for (const place of [own, ...stored]) if (place !== (equal ?? own)) this.#send(place[0], place[1]);
+    if (equal === undefined) for (const place of stored) noteErased(this.#erased, own, place);
     if (group !== this.#lastGroup) this.#task.emit(group, true satisfies Member);
     this.#lastGroup = group;
   }
 
   #deleteUnmatched([file, row, , , content]: Place): void {
     if (!this.#hasGroups) {
+      this.#lacksRows = true;
+      if (!this.#mayDelete) return;
       this.#counts.deleted += 1;
       this.#send(file, row);
     } else if (content!.group !== undefined) this.#task.emit(content!.group, [file, row] satisfies Member);
@@ -144,8 +160,9 @@ class Differences {
 }
 
 /** Deletes the stored rows whose key the job lacks, if it has their group. */
-export async function findInGroups({ groups, emit, rest }: PhaseTask): Promise<void> {
-  let [deleted, seen] = [0, 0];
+export async function findInGroups({ groups, emit, rest, skipped, files }: PhaseTask): Promise<void> {
+  const mayDelete = syncMayDelete(skipped, files.columns.upsert.keepIfSkipped);
+  let [deleted, seen, lacksRows] = [0, 0, false];
   for (const [key, values] of groups) {
     const number = Number(key);
     // A group can be large, so its rows wait as bits: by file, and then 32 to a word.
@@ -161,7 +178,8 @@ export async function findInGroups({ groups, emit, rest }: PhaseTask): Promise<v
         waiting.set(file, words.set(row >>> 5, (words.get(row >>> 5) ?? 0) | (1 << (row & 31))));
       }
     }
-    for (const [file, words] of isOwn ? waiting : []) {
+    lacksRows ||= isOwn && waiting.size > 0;
+    for (const [file, words] of isOwn && mayDelete ? waiting : []) {
       for (const [word, bits] of words)
         for (let left = bits; left !== 0; left &= left - 1) {
           emit(file, 32 * word + 31 - Math.clz32(left & -left));
@@ -171,4 +189,5 @@ export async function findInGroups({ groups, emit, rest }: PhaseTask): Promise<v
     }
   }
   emit(0, { counts: { deleted } } satisfies Outcome);
+  if (lacksRows) emit(0, { lacksRows } satisfies Outcome);
 }

@@ -5,7 +5,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { join, posix, relative } from "node:path";
+import { join, posix } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { createSinkFactory, isFileList, listedFiles, parquetBatches } from "@fanfold/formats";
 import type { ColumnSpec, WriterSpec } from "@fanfold/job";
@@ -20,6 +20,7 @@ import { openTableFile } from "./delta-records.js";
 import { columnOfField, type DeltaColumn } from "./delta-schema.js";
 import { type MergeColumns, type Row, withNulls, withRequiredFields } from "./merge-columns.js";
 import { locationOf } from "./snapshot.js";
+import { nameInTable } from "./table-paths.js";
 
 export type MergeFile = StoredFile | NewFile;
 
@@ -149,7 +150,7 @@ export class MergeFiles {
       ...(names.length > 0 && { folders: { names } }),
     };
     return this.#begin(writer, async (dir, written) => {
-      const name = relative(dir, written.path);
+      const name = nameInTable(dir, written.path);
       const add = await addedFile(
         dir,
         name,
@@ -177,7 +178,7 @@ export class MergeFiles {
       ),
     );
     const { sink, end } = await this.#begin({ fields: copied }, async (dir, written) => {
-      const add = { ...(await addedFile(dir, relative(dir, written.path), [])), partitionValues };
+      const add = { ...(await addedFile(dir, nameInTable(dir, written.path), [])), partitionValues };
       return this.#placed({ role: "rows", add }, written, folder, label);
     });
     for (const file of files)

@@ -20,6 +20,7 @@
  */
 import type { FieldBounds } from "@fanfold/formats";
 import { type ColumnSpec, compareKeys, FanfoldError, hashOf, type Key } from "@fanfold/job";
+import { type Absence, absentInBoth } from "./absent-fields.js";
 import type { AddAction } from "./actions.js";
 import { columnOfField, columnsOf } from "./delta-schema.js";
 import { boundsOfFile } from "./file-choice.js";
@@ -27,6 +28,7 @@ import { KeySummaries, type KeySummary, mayHaveKey, mayHoldKeys } from "./key-su
 import { type Change, hasPadding, type MergeColumns, type Row } from "./merge-columns.js";
 import { contentsOf, findDifferences, findInGroups, noCounts } from "./merge-differences.js";
 import { isOfTable, type MergeFile, RowWriter } from "./merge-files.js";
+import { noteErased } from "./merge-losses.js";
 import {
   type Changes,
   type Numbered,
@@ -57,7 +59,11 @@ async function changes(task: PhaseTask): Promise<void> {
   const groupOf = within && columns.storedKeys(paddedColumnsOf(await task.snapshot()), within);
   const writer = new RowWriter(files, index);
   let keys = 0;
-  for await (const [key, [isDeletion, cells]] of newestChanges(task)) {
+  let absent: readonly Absence[] | undefined;
+  const see = (change: Change): void => {
+    if (absent?.length !== 0 && !change[0]) absent = absentInBoth(absent, change[2] ?? []);
+  };
+  for await (const [key, [isDeletion, cells]] of newestChanges(task, see)) {
     const [role, fields] = isDeletion
       ? (["deletions", columns.compared] as const)
       : ([mode === "update" ? "updates" : "rows", columns.fields] as const);
@@ -67,20 +73,24 @@ async function changes(task: PhaseTask): Promise<void> {
     if (groupOf !== undefined) ofGroups.addKey(groupOf(row));
     if (++keys % rowsPerRest === 0) await rest();
   }
-  const summary = { ...ofKeys.end(partitions), ...(within && { groups: ofGroups.end(partitions) }) };
+  const summary = {
+    ...ofKeys.end(partitions),
+    ...(within && { groups: ofGroups.end(partitions) }),
+    ...(absent && { absent }),
+  };
   if (keys > 0) emit(null, { index, files: await writer.end(), summary } satisfies Changes);
 }
 
 /** Yields each key with its newest row. The keys in one group differ at most in final blanks. */
-async function* newestChanges({
-  groups,
-  files: { columns },
-  snapshot,
-}: PhaseTask): AsyncGenerator<readonly [key: unknown, change: Change]> {
+async function* newestChanges(
+  { groups, files: { columns }, snapshot }: PhaseTask,
+  see: (change: Change) => void,
+): AsyncGenerator<readonly [key: unknown, change: Change]> {
   let padded: readonly string[] | undefined;
   for (const [unpadded, changes] of groups) {
     const newest = new Map<string, readonly [key: unknown, change: Change]>();
     for (const change of changes as Iterable<Change>) {
+      see(change);
       const cells = columns.keyCells(change);
       let [key, name] = [unpadded, ""];
       // Few keys end with a blank, so most tasks need not read the log.
@@ -122,20 +132,28 @@ async function chooseFiles({
   partitions,
   files: { columns },
   snapshot,
+  skipped,
 }: PhaseTask): Promise<void> {
   const { mode, within } = columns.upsert;
   const [ofKeys, ofGroups] = [new KeySummaries(columns.keys.length), new KeySummaries(columns.within.length)];
   const parts: Omit<Changes, "summary">[] = [];
+  let absent: readonly Absence[] | undefined;
   for (const [, values] of groups) {
     for (const { summary, ...part } of values as Iterable<Changes>) {
       ofKeys.addSummary(summary);
       if (summary.groups !== undefined) ofGroups.addSummary(summary.groups);
+      absent = absentInBoth(absent, summary.absent);
       parts.push(part);
     }
   }
   if (parts.length === 0 && mode === undefined) return;
   const [summary, table] = [
-    { ...ofKeys.end(1), ...(within && { groups: ofGroups.end(1) }) },
+    {
+      ...ofKeys.end(1),
+      ...(within && { groups: ofGroups.end(1) }),
+      ...(absent && { absent }),
+      ...(skipped && { skipped }),
+    },
     await snapshot(),
   ];
   const stored = table === undefined ? [] : storedFilesOf(table, columns, summary);
@@ -209,12 +227,20 @@ async function readKeys({ groups, emit, files }: PhaseTask): Promise<void> {
   for (const [, shares] of groups) {
     for (const { summary, outcomes, isContested, padded = [] } of shares as Iterable<Share>) {
       const keyOf = columns.storedKeys(padded);
+      const erasable = (summary.absent ?? [])
+        .map(([field]) => field)
+        .filter((field) => !columns.keepsAbsent(field));
+      const watched = columns.fields.filter(({ name }) =>
+        erasable.some((field) => columns.optional.pathOf(field)[0] === name),
+      );
       for (const [number, outcome] of outcomes) {
         emit(null, [number, outcome] satisfies Numbered);
         if (!isContested || !("file" in outcome)) continue;
         const isStored = outcome.file.role === "stored";
         const contents = contentsOf(columns, outcome.file, { summary, padded });
-        for await (const batch of files.read(outcome.file, contents?.fields ?? columns.compared)) {
+        const isWatched = watched.length > 0 && outcome.file.role !== "deletions";
+        const fields = contents?.fields ?? [...new Set([...columns.compared, ...(isWatched ? watched : [])])];
+        for await (const batch of files.read(outcome.file, fields)) {
           const rows = batch.records as readonly Row[];
           for (let index = 0; index < rows.length; index += 1) {
             const row = rows[index]!;
@@ -223,7 +249,13 @@ async function readKeys({ groups, emit, files }: PhaseTask): Promise<void> {
             if (!mayMatch && !contents?.mayBeSynced(row)) continue;
             const rank = newer === undefined ? null : columns.rankOf(row[newer]);
             const place = [number, batch.offsetOf(index), isStored, rank] as const;
-            emit(key ?? null, (contents ? [...place, contents.of(row)] : place) satisfies Place);
+            if (isWatched)
+              emit(key ?? null, [
+                ...place,
+                contents?.of(row),
+                columns.optional.atRisk(erasable, row, isStored),
+              ] satisfies Place);
+            else emit(key ?? null, (contents ? [...place, contents.of(row)] : place) satisfies Place);
           }
         }
       }
@@ -232,6 +264,7 @@ async function readKeys({ groups, emit, files }: PhaseTask): Promise<void> {
 }
 
 async function findLosers({ groups, emit, rest }: PhaseTask): Promise<void> {
+  const erased = new Set<number>();
   let keys = 0;
   for (const [key, values] of groups) {
     if (++keys % rowsPerRest === 0) await rest();
@@ -245,8 +278,12 @@ async function findLosers({ groups, emit, rest }: PhaseTask): Promise<void> {
     if (own === undefined) continue;
     const isNewer = ([, , , rank]: Place): boolean => compareKeys(rank as Key, own[3] as Key) > 0;
     const isStale = places.some(isNewer);
-    for (const place of places) if (place === own ? isStale : !isNewer(place)) emit(place[0], place[1]);
+    for (const place of places) {
+      if (place === own ? isStale : !isNewer(place)) emit(place[0], place[1]);
+      if (place !== own && !isStale) noteErased(erased, own, place);
+    }
   }
+  if (erased.size > 0) emit(0, { erased: [...erased].sort() } satisfies Outcome);
 }
 
 async function rewrite({ groups, emit, count, files, snapshot }: PhaseTask): Promise<void> {

@@ -16,10 +16,10 @@ interface MergeStep {
 /** It matches `MergePort` of `dataflow`. */
 export interface MergePort {
   pairOf(step: MergeStep): (row: unknown) => readonly [key: unknown, value: unknown];
-  run(step: MergeStep, task: Omit<PhaseTask, "files" | "snapshot"> & Workplace): Promise<void>;
+  run(step: MergeStep, task: Omit<PhaseTask, "files" | "snapshot" | "skipped"> & Workplace): Promise<void>;
 }
 
-export function mergePortOf(out: string, jobId: string, { basis, force }: OutputOptions): MergePort {
+export function mergePortOf(out: string, jobId: string, { basis, force, skipped }: OutputOptions): MergePort {
   return {
     pairOf: ({ writer }) => new MergeColumns(writer).changes(),
     async run({ phase, output, writer }, task) {
@@ -40,7 +40,7 @@ export function mergePortOf(out: string, jobId: string, { basis, force }: Output
       const columns = new MergeColumns(writer, mode && layoutOf(writer, await snapshot()));
       const files = new MergeFiles({ root, jobId, columns }, task);
       const count: PhaseTask["count"] = (name, rows) => task.count(counterOf(output, name), rows);
-      await phases[phase]({ ...task, count, files, snapshot }).finally(() => files.close());
+      await phases[phase]({ ...task, count, files, snapshot, skipped }).finally(() => files.close());
     },
   };
 }

@@ -1,5 +1,6 @@
 /** A task of a merge, and the values that its phases pass on. */
-import type { MergeCounts } from "@fanfold/job";
+import type { MergeCounts, SkippedInput } from "@fanfold/job";
+import type { Absence } from "./absent-fields.js";
 import type { KeySummary } from "./key-summary.js";
 import type { Row } from "./merge-columns.js";
 import type { MergeFile, MergeFiles, NewFile } from "./merge-files.js";
@@ -13,6 +14,7 @@ export interface PhaseTask {
   readonly partitions: number;
   rest(): Promise<void> | undefined;
   readonly files: MergeFiles;
+  readonly skipped: SkippedInput | undefined;
   /** Returns the version to merge into; undefined if none of its rows stay anyway. */
   snapshot(): Promise<Snapshot | undefined>;
 }
@@ -28,6 +30,10 @@ export interface Changes {
 export type Outcome =
   | { readonly summary: Summary }
   | { readonly counts: Partial<MergeCounts> }
+  // The table has rows that a sync lacks, whether it deletes them or not.
+  | { readonly lacksRows: true }
+  // The absent fields that lose stored values.
+  | { readonly erased: readonly number[] }
   | { readonly file: MergeFile; readonly kept?: readonly NewFile[] };
 
 /** An outcome on its way to the last phase, with the number of its file. Outcomes that cannot lose rows have the number 0. */
@@ -36,6 +42,9 @@ export type Numbered = readonly [number: number, outcome: Outcome];
 export interface Summary extends KeySummary {
   /** The job's values of `within`. */
   readonly groups?: KeySummary;
+  /** The optional fields that no row has; unset if all rows are deletions. */
+  readonly absent?: readonly Absence[];
+  readonly skipped?: SkippedInput;
 }
 
 /** The part of a row that an update or a sync needs. A deletion has none. */
@@ -48,6 +57,13 @@ export interface Content {
   readonly row?: Row;
 }
 
-export type Place = readonly [file: number, row: number, isStored: boolean, rank: unknown, content?: Content];
+export type Place = readonly [
+  file: number,
+  row: number,
+  isStored: boolean,
+  rank: unknown,
+  content?: Content | undefined,
+  atRisk?: readonly number[],
+];
 
 export const rowsPerRest = 256;

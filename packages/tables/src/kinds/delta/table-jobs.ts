@@ -7,6 +7,7 @@ import { siteOf } from "../../output/destination.js";
 import type { PublishRequest } from "../../output/publish-request.js";
 import type { Action } from "./actions.js";
 import { Snapshot } from "./snapshot.js";
+import { parentOfTable } from "./table-paths.js";
 
 const transactionsKept = 100;
 const jobIdPattern = String.raw`j[a-z\d]{8,9}[a-f\d]{10}|[a-f\d]{8}(?:-[a-f\d]{4}){3}-[a-f\d]{12}`;
@@ -29,8 +30,8 @@ export function submittedMsOf(jobId: string): number {
 
 /** Returns the jobs that may still commit to a table. Their output is its folder or, for a pipeline, the parent of that. */
 export async function runningJobs(root: string): Promise<readonly string[]> {
-  const parent = root.slice(0, root.lastIndexOf("/"));
-  const outs = parent.endsWith(":/") ? [root] : [root, parent || "/"];
+  const parent = parentOfTable(root);
+  const outs = parent === undefined ? [root] : [root, parent];
   return (await Promise.all(outs.map(async (out) => (await siteOf(out)).staging.jobs()))).flat();
 }
 

@@ -26,6 +26,7 @@ import {
   type Workplace,
   withMergeFiles,
 } from "./merge-files.js";
+import { type Losses, lossesOf } from "./merge-losses.js";
 import { phases, storedFilesOf } from "./merge-phases.js";
 import type { Changes, Outcome, PhaseTask } from "./merge-task.js";
 import { keyOf, type Snapshot } from "./snapshot.js";
@@ -48,6 +49,7 @@ export class TableMerge {
   readonly #written = new Set<string>();
   #repetitions = 0;
   #deleted = 0;
+  #losses: Losses = { warnings: [], refusal: undefined };
   /** Whether the job's tasks have found nothing to change. */
   readonly #wasEmpty: boolean;
 
@@ -98,8 +100,17 @@ export class TableMerge {
     return this.#wasEmpty && this.#repetitions === 0;
   }
 
-  /** @throws `LIMIT_EXCEEDED` if the result holds for this version, and deletes more of it than a sync may */
-  async checkDeletions(snapshot: Snapshot): Promise<void> {
+  get warnings(): readonly string[] {
+    return this.#losses.warnings;
+  }
+
+  /**
+   * Checks the result, if it holds for this version.
+   *
+   * @throws `LIMIT_EXCEEDED` if it deletes more than a sync may, `VALUE_UNSUPPORTED` if a misspelled field erases values
+   */
+  async check(snapshot: Snapshot): Promise<void> {
+    if (this.#losses.refusal !== undefined && this.#holdsFor(snapshot)) throw this.#losses.refusal;
     const { mode, maxDeleted = maxDeletedDefault } = this.#columns.upsert;
     if (mode !== "sync" || this.#deleted === 0 || !this.#holdsFor(snapshot)) return;
     let stored = 0;
@@ -121,8 +132,10 @@ export class TableMerge {
   /** Returns the files that the commit after this version adds and removes. @throws `OUTPUT_CONFLICT` */
   async changeOf(snapshot: Snapshot): Promise<Record<"added" | "removed", readonly AddAction[]>> {
     const isReplacing = this.#request.force && this.#columns.upsert.mode === undefined;
+    const known = this.warnings;
     if (!isReplacing && !this.#holdsFor(snapshot)) await this.#repeat(snapshot);
-    await this.checkDeletions(snapshot);
+    await this.check(snapshot);
+    for (const text of this.warnings) if (!known.includes(text)) this.#request.warn?.(text);
     const added = this.#added.map(({ add }) => add);
     // A vacuum with a short retention deletes files that no commit lists yet.
     const files = await filesAt(this.#root);
@@ -158,6 +171,7 @@ export class TableMerge {
 
   #take(outcomes: readonly Outcome[]): void {
     this.#deleted = outcomes.reduce((sum, each) => sum + (("counts" in each && each.counts.deleted) || 0), 0);
+    this.#losses = lossesOf(this.#root, this.#columns, outcomes);
     this.#outcomes = outcomes.filter((each) => "file" in each);
     for (const { file, kept = [] } of this.#outcomes)
       for (const { add } of [file, ...kept].filter(isNew)) this.#written.add(add.path);
@@ -185,6 +199,7 @@ export class TableMerge {
         index: 0,
         partitions: 1,
         count: () => undefined,
+        skipped: this.#changes?.summary.skipped,
         files,
         snapshot: async () => (snapshot.version < 0 ? undefined : snapshot),
       };

@@ -1,0 +1,137 @@
+/** A merge into a Delta table deletes and erases only what the job's rows ask for. */
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { delta, from, jsonLines, optional, struct } from "fanfold";
+import { describe, expect, it } from "vitest";
+import { Project } from "../loading/project.js";
+
+const fields = { id: "int32", shelf: "string", note: "string?" } as const;
+const append = { mode: "append", onWarning: (): void => undefined } as const;
+const books = (...ids: number[]): object[] => ids.map((id) => ({ id, shelf: "a", note: `n${id}` }));
+const columnOf = async (table: string, name: keyof typeof fields): Promise<unknown[]> =>
+  (await from(table, delta({ fields })).orderBy("id").toArray()).map((row) => row[name] ?? null);
+
+async function stocked(): Promise<Project> {
+  const project = new Project();
+  await from(books(1, 2, 3)).save(project.table, delta({ fields }));
+  return project;
+}
+
+/** Returns a step during which another writer appends the book 8. */
+function overtaking(table: string): <T>(row: T) => Promise<T> {
+  let other: Promise<unknown> | undefined;
+  return async (row) => {
+    other ??= from(books(8)).save(table, delta({ fields }), append);
+    await other;
+    return row;
+  };
+}
+
+describe("a sync", () => {
+  it.each([{}, { within: "shelf" }] as const)(
+    "deletes nothing after a skipped file, also if it merges again: %o",
+    async (more) => {
+      const { table, dir } = await stocked();
+      const feed = join(dir, "feed");
+      mkdirSync(feed);
+      await from(books(1, 2, 4)).save(join(feed, "good.jsonl"));
+      writeFileSync(join(feed, "bad.jsonl"), "{cut\n");
+      const { warnings, counters } = await from(feed, jsonLines({ fields }))
+        .mapAsync("overtake", overtaking(table))
+        .save(table, delta({ fields, sync: "id", ...more }), { ...append, skipBadFiles: 1 });
+      expect(await columnOf(table, "id")).toEqual([1, 2, 3, 4, 8]);
+      expect(counters).toMatchObject({ inserted: 1, deleted: 0 });
+      expect(warnings.join()).toContain("sync deletes nothing");
+    },
+  );
+
+  it.each([
+    [true, [1, 2, 3], "sync deletes nothing"],
+    [false, [1, 2], "With keepIfSkipped: true"],
+  ])("in a job reports a skipped row, with keepIfSkipped: %s", async (keepIfSkipped, ids, text) => {
+    const project = await stocked();
+    project.define(
+      "jsonLines()",
+      `t: rows.write(delta(${JSON.stringify({ fields, sync: "id", keepIfSkipped })}))`,
+    );
+    const { warnings } = await project.runOn([...books(1, 2), { id: 3 }], { skipBadRecords: 1 });
+    expect(await columnOf(project.table, "id")).toEqual(ids);
+    expect(warnings.join()).toContain(text);
+  });
+
+  it("recognizes its own table behind a link, but not in a copy", async () => {
+    const { table, dir } = await stocked();
+    symlinkSync(table, join(dir, "link"));
+    cpSync(table, join(dir, "copy"), { recursive: true, preserveTimestamps: true });
+    const syncFrom = (name: string): Promise<unknown> =>
+      from(join(dir, name), delta({ fields }))
+        .mapAsync("overtake", overtaking(table))
+        .save(table, delta({ fields, sync: "id" }), append);
+    await syncFrom("copy");
+    expect(await columnOf(table, "id")).toEqual([1, 2, 3]);
+    await expect(syncFrom("link")).rejects.toMatchObject({ code: "OUTPUT_CONFLICT" });
+    expect(await columnOf(table, "id")).toEqual([1, 2, 3, 8]);
+  });
+
+  it("names within to those who try to limit it in another way", async () => {
+    const options = { fields, sync: "id" } as const;
+    await expect(
+      from(books(1)).save(new Project().table, delta(options), { mode: "replace-partitions" }),
+    ).rejects.toThrow("within");
+  });
+});
+
+describe("a field that no row has", () => {
+  const moved = (more: object = {}): object[] => [1, 2, 3].map((id) => ({ id, shelf: "b", ...more }));
+
+  it("keeps its values in an update, unlike one that some row has", async () => {
+    const { table } = await stocked();
+    const format = delta({ fields, update: "id" });
+    expect((await from(moved()).save(table, format, append)).warnings.join()).toMatch(/"note".*unchanged/);
+    expect([await columnOf(table, "shelf"), await columnOf(table, "note")]).toEqual([
+      ["b", "b", "b"],
+      ["n1", "n2", "n3"],
+    ]);
+    const rows = [
+      { id: 1, shelf: "b" },
+      { id: 2, shelf: "b", note: undefined },
+    ];
+    expect((await from(rows).save(table, format)).warnings).toEqual([]);
+    expect(await columnOf(table, "note")).toEqual([null, null, "n3"]);
+  });
+
+  it("is not a column of nulls that was read from a table", async () => {
+    const { table, dir } = await stocked();
+    await from(moved({ note: null })).save(join(dir, "nulls"), delta({ fields }));
+    await from(join(dir, "nulls"), delta({ fields }))
+      .orderBy("id")
+      .save(table, delta({ fields, update: "id" }));
+    expect(await columnOf(table, "note")).toEqual([null, null, null]);
+  });
+
+  it.each([{ upsert: "id" }, { sync: "id" }] as const)(
+    "is refused if misspelled, and reported if it erases values: %o",
+    async (key) => {
+      const { table } = await stocked();
+      const warningsOf = async (rows: object[]): Promise<string> =>
+        (await from(rows).save(table, delta({ fields, ...key }), append)).warnings.join();
+      await expect(warningsOf(moved({ Note: "x" }))).rejects.toThrow('"note" (found "Note")');
+      expect(await columnOf(table, "note")).toEqual(["n1", "n2", "n3"]);
+      expect(await warningsOf(moved())).toMatch(/"note".*erases its stored values/);
+      expect(await warningsOf(moved({ shelf: "c" }))).toBe("");
+    },
+  );
+
+  it("is found in a struct, unless that is null", async () => {
+    const { table } = new Project();
+    const format = delta({
+      fields: { id: "int32", home: optional(struct({ zip_code: "string?" })) },
+      upsert: "id",
+    });
+    const warningsOf = async (home: object | null): Promise<readonly string[]> =>
+      (await from([{ id: 1, home }]).save(table, format, append)).warnings;
+    await warningsOf({ zip_code: "1" });
+    await expect(warningsOf({ zipCode: "2" })).rejects.toThrow('"home.zip_code"');
+    expect(await warningsOf(null)).toEqual([]);
+  });
+});
