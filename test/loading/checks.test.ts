@@ -1,7 +1,7 @@
 /** A broken rule keeps rows out of every kind of output, however the job runs. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { definePipeline, from, jsonLines, parquet, resumeJob, submitJob } from "fanfold";
+import { definePipeline, from, jsonLines, newFiles, parquet, resumeJob, submitJob } from "fanfold";
 import { testJob } from "fanfold/testing";
 import { expect, it } from "vitest";
 import { fanfold, startCoordinator, startWorker, tempFolder, token } from "../cluster/fanfold-process.js";
@@ -107,4 +107,20 @@ it("runs the check of a chain whose result is dropped, but not that of another r
   expect(await rows.toArray()).toEqual(repeated);
   rows.filter(({ id }) => id > 1).check("ids", { rows: { min: 2 } });
   await expectFailure(rows.toArray(), "CHECK_FAILED", "at least 2");
+});
+
+it("names the file that blocks a load, and warns if a load that needs rows has no new files", async () => {
+  const rules = "rows: { min: 1 }, every: { odd: ({ id }) => id % 2 === 1 }";
+  const project = new Project().define('newFiles(jsonLines({ fields: { id: "int32" } }))', checked(rules));
+  for (const id of [1, 2, 3]) project.put(`day-${id}.jsonl`, [{ id }]);
+  await expectFailure(project.run(), "CHECK_FAILED", /rows include \S+day-2\.jsonl$/);
+  project.put("day-2.jsonl", [{ id: 5 }]);
+  expect((await project.run()).warnings).toEqual([]);
+  const idle = ['The check "ids" demands some rows, but there are no new files.'];
+  expect((await project.run()).warnings).toEqual(idle);
+  expect((await project.define("newFiles(jsonLines())", checked()).run()).warnings).toEqual([]);
+  const chain = from(project.input, newFiles(jsonLines())).check("ids", { rows: { min: 1 } });
+  const load = () =>
+    chain.save(join(project.dir, "copy"), jsonLines(), { mode: "append", onWarning: () => 0 });
+  expect([(await load()).warnings, (await load()).warnings]).toEqual([[], idle]);
 });

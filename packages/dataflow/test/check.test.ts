@@ -84,7 +84,8 @@ it("names every broken rule with its count and some rows, also if bad records ar
   large: { id: 0, shop: 'a', amount: 0 }
   large: { id: 1, shop: 'a', amount: 1 }
   large: { id: 2, shop: 'a', amount: 2 }
-  unique id: 2 rows with id 0`,
+  unique id: 2 rows with id 0
+Files with such rows include /in/a`,
   });
 });
 

@@ -284,6 +284,7 @@ export {
   type ValueEmitted,
 } from "./mappers.js";
 export {
+  idleLoadWarnings,
   isUpdate,
   type OutputMode,
   type OutputOptions,

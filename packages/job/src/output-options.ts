@@ -16,7 +16,12 @@ export interface OutputOptions {
   /** Set if some outputs are tables with a transaction log, such as Delta tables. It lists the outputs of plain files too. */
   readonly tables?: readonly OutputTable[];
   /** Set if the job has an input of `newFiles()`: the job's name, and absolute globs of files to read again. */
-  readonly loading?: { readonly name: string; readonly reload: readonly string[] };
+  readonly loading?: {
+    readonly name: string;
+    readonly reload: readonly string[];
+    /** The checks that demand some rows of the new files. */
+    readonly checks?: readonly string[];
+  };
   /** Set once the inputs are listed, if the job depends on the state of its outputs. */
   readonly basis?: Basis;
   /** Set for one task or sink, if the stages before it have skipped input. It is never stored. */
@@ -43,4 +48,11 @@ export function outputOptionsOf({ force, mode, tables, loading, basis }: OutputO
 /** Whether the job's files go next to those of earlier jobs, and so need the job's id in their names. */
 export function isUpdate({ mode, tables }: OutputOptions): boolean {
   return mode !== undefined || tables !== undefined;
+}
+
+/** Returns the warnings of a load without new files. It runs no task, so its checks cannot notice a feed that has stopped. */
+export function idleLoadWarnings({ loading }: OutputOptions): readonly string[] {
+  return (loading?.checks ?? []).map(
+    (label) => `The check "${label}" demands some rows, but there are no new files.`,
+  );
 }

@@ -8,15 +8,8 @@ import { type Compiled, compileAccepted } from "@fanfold/dataflow";
 import { FanfoldError, type Split, splitsPerSource } from "@fanfold/job";
 import { foldersOf, type JobSpec, type JobSummary } from "@fanfold/scheduler";
 import { builtInSchemes, storeVariables } from "@fanfold/stores";
-import {
-  checkDestination,
-  discardDestination,
-  listSplits,
-  makeTemporaryFolder,
-  prepareDestination,
-  withStagedSources,
-} from "@fanfold/tables";
-import { openJob, type Publication, publishAll, resolveParams } from "@fanfold/worker";
+import { discardDestination, makeTemporaryFolder, prepareDestination } from "@fanfold/tables";
+import { listJob, openJob, type Publication, publishAll, resolveParams } from "@fanfold/worker";
 import { broughtToEngine, bundleJob, type JobResult, prepareRun, type SubmitOptions } from "fanfold";
 import type { Engine, EngineEnd } from "./engine.js";
 import { enginePlan } from "./engine-plan.js";
@@ -93,14 +86,19 @@ async function runFrom(
       "USAGE",
       `${engine.name} cannot run a pipeline with repeat(). Use Spark, or Fanfold's own workers.`,
     );
-  checkHasNoBasis(spec, engine.name);
-  for (const folder of foldersOf(spec)) await checkDestination(folder, spec.options);
+  const { loading, tables = [] } = spec.options;
+  if (loading !== undefined || tables.some(({ writer }) => writer.table?.upsert)) throw needsBasis(engine);
+  const warnings = new Set<string>();
+  const warn = (text: string): void => {
+    if (!warnings.has(text)) (options.onWarning ?? console.warn)(text);
+    warnings.add(text);
+  };
   const jobId = randomUUID();
   const definition = prepared.steps === undefined ? prepared.job : prepared.pipeline;
   const params = await resolveParams(definition, options.params ?? {});
   const code = compileAccepted(definition, params);
   try {
-    const splits = await splitsOf(spec, { jobId, code, params });
+    const splits = await splitsOf(spec, engine, { jobId, code, params, warn });
     for (const folder of foldersOf(spec)) await prepareDestination(folder, jobId, true);
     const job = await jobOf(prepared, { jobId, splits });
     const stages = enginePlan(job.plan, {
@@ -122,9 +120,11 @@ async function runFrom(
     for (const part of brought.parts) writeFileSync(folder.partPath(part.digest), await part.code());
     const reports = new TaskReports(job, stages, submittedMs);
     await follow(engine, folder, reports, options);
-    return await published(reports, spec, { jobId, code, params, dir, createdMs: submittedMs });
+    const result = await published(reports, spec, { jobId, code, params, dir, warn, createdMs: submittedMs });
+    return { ...result, warnings: [...result.warnings, ...warnings] };
   } catch (error) {
-    for (const folder of foldersOf(spec)) await discardDestination(folder, jobId);
+    // An output that cannot be reached must not hide the job's own error.
+    await Promise.allSettled(foldersOf(spec).map(async (folder) => await discardDestination(folder, jobId)));
     throw error;
   }
 }
@@ -134,19 +134,23 @@ async function runFrom(
  */
 async function splitsOf(
   spec: JobSpec,
-  { jobId, code, params }: { readonly jobId: string; readonly code: Compiled; readonly params: unknown },
+  engine: Engine,
+  { jobId, code, params, warn }: Pick<Publication, "jobId" | "params" | "warn"> & { readonly code: Compiled },
 ): Promise<readonly Split[]> {
-  const { splitBytes, keepsNumbers, tables } = spec.options;
-  const sources = spec.sources ?? [{ inputs: spec.inputs, reader: spec.reader }];
-  const hasCode = spec.checksSinks === true || sources.some(({ reader }) => reader.kind === "source");
-  const opening = { jobId, jobName: spec.name, params, splitBytes } as const;
-  const job = { jobId, sources, out: spec.out, splitBytes, keepsNumbers, isAlone: true };
-  const known = hasCode
-    ? await withStagedSources(job, async (files) => (await openJob(code, { ...opening, files })).splits)
-    : [];
-  return (
-    await listSplits(sources, { splitBytes, keepsNumbers, excludes: foldersOf(spec), tables }, known)
-  ).flat();
+  const { out, options, inputs, reader, sources = [{ inputs, reader }] } = spec;
+  const hasCode = spec.checksSinks === true || sources.some((source) => source.reader.kind === "source");
+  const opening = { jobId, jobName: spec.name, params, splitBytes: options.splitBytes };
+  const splits: (readonly Split[])[] = [];
+  const basis = await listJob(
+    { ...options, jobId, sources, out, folders: foldersOf(spec).slice(1), isAlone: true },
+    {
+      open: hasCode ? (files) => openJob(code, { ...opening, files }) : undefined,
+      warn,
+      take: (_source, own) => splits.push(own),
+    },
+  );
+  if (basis?.tables.some(({ isRead }) => isRead)) throw needsBasis(engine);
+  return splits.flat();
 }
 
 async function jobOf(
@@ -250,7 +254,7 @@ function adviceWithoutReports({ out }: EngineJob): string {
 async function published(
   reports: TaskReports,
   spec: JobSpec,
-  publication: Pick<Publication, "jobId" | "code" | "params" | "dir" | "createdMs">,
+  publication: Pick<Publication, "jobId" | "code" | "params" | "dir" | "warn" | "createdMs">,
 ): Promise<JobResult> {
   const { jobId, createdMs } = publication;
   const summary = reports.summary("succeeded", spec.out);
@@ -279,17 +283,9 @@ async function published(
 }
 
 /** Refuses a job that depends on the state of its outputs, which only Fanfold's coordinators keep until the commit. */
-function checkHasNoBasis(
-  { options: { loading, tables = [] }, sources, inputs, out }: JobSpec,
-  engine: string,
-): void {
-  const roots = tables.map(({ name }) => (name === undefined ? out : `${out}/${name}`));
-  const readsOwnTable = (sources?.flatMap((source) => source.inputs) ?? inputs).some((path) =>
-    roots.includes(path.replace(/\/$/, "")),
-  );
-  if (loading === undefined && !readsOwnTable && !tables.some(({ writer }) => writer.table?.upsert)) return;
-  throw new FanfoldError(
+function needsBasis({ name }: Engine): FanfoldError {
+  return new FanfoldError(
     "USAGE",
-    `${engine} cannot run a job that has newFiles() or a Delta upsert, or reads a table that it writes. Use Fanfold's own workers.`,
+    `${name} cannot run a job that has newFiles() or a Delta upsert, or reads a table that it writes. Use Fanfold's own workers.`,
   );
 }

@@ -1,6 +1,7 @@
 export { type AttemptId, formatAttemptId, isSameAttempt, parseAttemptId } from "./attempt-id.js";
 export { PhiAccrual } from "./health/phi-accrual.js";
 export type { WorkerState, WorkerSummary } from "./health/worker-summary.js";
+export { commitError, isCommitRetried } from "./leader/publication-failure.js";
 export { Scheduler } from "./leader/scheduler.js";
 export { splitBatches } from "./leader/split-batches.js";
 export { failedAttemptsMax, historyJobsMax, stallTimeoutMs, tasksPerStageMax } from "./limits.js";
@@ -63,6 +64,7 @@ export { JobTable } from "./table/job-table.js";
 export type { Notice, NoticeTopic } from "./table/notice-box.js";
 export {
   foldersOf,
+  mainParticipant,
   outputNamesOf,
   type Participant,
   type PublicationStep,

@@ -37,6 +37,7 @@ export {
 } from "./sent/sent-list.js";
 export { linkFiles, unpackArchive } from "./sent/unpack-archive.js";
 export { listInputs } from "./storage/list-inputs.js";
+export { listJob } from "./storage/list-job.js";
 export { type OutputService, outputService, publishOutput } from "./storage/output-service.js";
 export { type Publication, publishAll } from "./storage/publish-all.js";
 export { serveStorage } from "./storage/serve-storage.js";

@@ -1,8 +1,8 @@
 /**
- * A check is two sums by key. The key `null` counts all rows, `[rule, example]` those that fail a rule, and `[null, …values]`
+ * A check is two sums by key. The key `null` counts all rows, `[rule, example, file]` those that fail a rule, and `[null, …values]`
  * those with the same unique fields. Rows are counted only through `emit`, so that a skipped record is undone here too.
  */
-import { Decimal, describeThrown, FanfoldError, ownField, sum, warnJob } from "@fanfold/job";
+import { Decimal, describeThrown, FanfoldError, ownField, sum, warnJob, withoutQuery } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { encodeForHash } from "@fanfold/records";
 import { digestOf } from "../calls/call-keys.js";
@@ -14,6 +14,7 @@ import { printKey, printRow } from "../user-error.js";
 const examplesMax = 3;
 /** Only the first broken rules show their rows, which bounds the size of the error. */
 const rulesWithExamplesMax = 8;
+const filesMax = 5;
 const textCharsMax = 240;
 const summed = (): Shuffle => ({ reduce: sum() as Shuffle["reduce"] });
 
@@ -30,6 +31,10 @@ export const check: OperatorKind<StepOf<"check">> = {
       );
     // In a shared stage, a row must count even if a later step fails on it.
     const emit = isShared ? task.finalEmits[stage.exchanges.indexOf(exchange)]! : undoable;
+    const head = pipeline.steps[stage.head]!;
+    const readsFiles =
+      head.type === "input" && !stage.isStored && pipeline.sources[head.source]!.reader.kind !== "source";
+    const file = (): string => (readsFiles ? withoutQuery(task.context.split.path) : "");
     const failures = runs.map(() => 0);
     return {
       push(row) {
@@ -39,7 +44,12 @@ export const check: OperatorKind<StepOf<"check">> = {
         for (const [rule, run] of runs.entries()) {
           const remark = failureOf(run, row);
           if (remark !== undefined)
-            emit([rule, failures[rule]!++ < examplesMax ? shortened(printRow(row) + remark) : ""], 1);
+            emit(
+              failures[rule]!++ < examplesMax
+                ? [rule, shortened(printRow(row) + remark), file()]
+                : [rule, ""],
+              1,
+            );
         }
       },
     };
@@ -107,7 +117,13 @@ function shortened(text: string): string {
 export const verdict: OperatorKind<StepOf<"verdict">> = {
   shuffle: summed,
   read({ label, rules, shares, min, max, warns }, { push }, { context }) {
-    const found = rules.map((rule, n) => ({ rule, share: shares[n]!, failed: 0, examples: [] as string[] }));
+    const found = rules.map((rule, n) => ({
+      rule,
+      share: shares[n]!,
+      failed: 0,
+      examples: [] as string[],
+      files: new Set<string>(),
+    }));
     let rows = 0;
     return {
       take(key, count) {
@@ -115,10 +131,12 @@ export const verdict: OperatorKind<StepOf<"verdict">> = {
           rows = count as number;
           return;
         }
-        const [rule, example] = key as readonly [number, string];
+        const [rule, example, file] = key as readonly [number, string, string?];
         const own = found[rule]!;
         own.failed += count as number;
-        if (example !== "" && own.examples.length < examplesMax) own.examples.push(example);
+        if (example !== "" && own.examples.length < examplesMax && !own.examples.includes(example))
+          own.examples.push(example);
+        if (file && own.files.size < filesMax) own.files.add(file);
       },
       end() {
         const broken = found.filter(({ failed, share }) => (rows - failed) / rows < share);
@@ -134,7 +152,9 @@ export const verdict: OperatorKind<StepOf<"verdict">> = {
         const examples = broken
           .slice(0, rulesWithExamplesMax)
           .flatMap(({ rule, examples }) => examples.map((text) => `\n  ${rule}: ${text}`));
-        const message = `The check "${label}" failed: ${problems.join("; ")}.${examples.join("")}`;
+        const files = [...new Set(broken.flatMap((each) => [...each.files]))].slice(0, filesMax);
+        const where = files.length === 0 ? "" : `\nFiles with such rows include ${files.join(", ")}`;
+        const message = `The check "${label}" failed: ${problems.join("; ")}.${examples.join("")}${where}`;
         if (problems.length > 0 && !warns)
           throw new FanfoldError("CHECK_FAILED", message, {
             details: { check: label, rows, retry: "never" },

@@ -8,10 +8,10 @@ import { join } from "node:path";
 import { type CallPorts, localAttempts, type PlanHost, PlanRun, type TaskOutcome } from "@fanfold/dataflow";
 import {
   FanfoldError,
+  idleLoadWarnings,
   isMergeOutput,
   isUpdate,
   type Load,
-  outputOptionsOf,
   type SaveResult,
   type Split,
   type Stage,
@@ -30,20 +30,17 @@ import {
 } from "@fanfold/scheduler";
 import { isWithin } from "@fanfold/stores";
 import {
-  checkDestination,
   deliverOutputs,
   discardDestination,
-  listSplits,
-  openBasis,
   prepareDestination,
   sharedStagingOf,
   taskPorts,
   withEarlierForms,
-  withStagedSources,
 } from "@fanfold/tables";
-import { openJob, outputPorts, publishAll } from "@fanfold/worker";
+import { listJob, openJob, outputPorts, publishAll } from "@fanfold/worker";
 import type { PlannedChains } from "./chain-plan.js";
 import { wholeInput } from "./input-batches.js";
+import { warnIfOwnInput } from "./own-input.js";
 import { ProgressBar } from "./progress-bar.js";
 import { type RunScope, untilAborted } from "./run-scope.js";
 
@@ -81,18 +78,20 @@ export class ChainRun {
     await this.#runTasks(await this.#listInputs(), taker);
   }
 
-  /** Runs the plan, and commits its outputs as a job does. */
-  async save(): Promise<Omit<SaveResult, "warnings">> {
+  /** Runs the plan, and commits its outputs as a job does. The caller then moves them to `files`, if there are any. */
+  async save(files: readonly string[]): Promise<Omit<SaveResult, "warnings">> {
     const [{ code, params }, { dir, warn, signal }, jobId, out] = [
       this.#planned,
       this.#scope,
       this.#jobId,
       this.#spec.out!,
     ];
-    await checkDestination(out, { ...outputOptionsOf(this.#spec.options), warn });
     const splits = await this.#listInputs();
-    if (this.load !== undefined && this.load.from === this.load.to)
+    for (const path of files) await warnIfOwnInput(path, { sources: this.#spec.sources ?? [], splits, warn });
+    if (this.load !== undefined && this.load.from === this.load.to) {
+      for (const text of idleLoadWarnings(this.#spec.options)) warn(text);
       return { rows: 0, counters: {}, skippedRecords: 0 };
+    }
     try {
       await prepareDestination(out, jobId, true);
       const counters = await this.#runTasks(splits);
@@ -125,30 +124,26 @@ export class ChainRun {
         "USAGE",
         'newFiles() keeps its lists of loaded files in an output folder. Use save(folder, writer, { mode: "append" }), or saveAll(folder, { rows: chain.write(sink) }, { mode: "append" }).',
       );
-    let sinks = {};
-    const known = await withStagedSources(
-      { jobId, sources, out: join(dir, "sources"), splitBytes },
-      async (files) => {
-        const opening = openJob(code, {
-          jobId,
-          jobName,
-          params,
-          files,
-          signal,
-          loadsFiles: options.loading !== undefined,
-        });
-        // A source that writes a file stops by itself, and must have stopped before its folder is removed.
-        const opened = await (files.length > 0 ? opening : untilAborted(opening, signal));
-        sinks = opened.sinks;
-        for (const text of opened.warnings ?? []) warn(text);
-        return opened.splits;
+    const splits: (readonly Split[])[] = [];
+    const listing = listJob(
+      { ...options, jobId, sources, out, folders: [], sourcesOut: join(dir, "sources"), splitBytes },
+      {
+        warn,
+        open(files) {
+          signal.throwIfAborted();
+          const loadsFiles = options.loading !== undefined;
+          const opening = openJob(code, { jobId, jobName, params, files, signal, loadsFiles });
+          return files.length > 0 ? opening : untilAborted(opening, signal);
+        },
+        take(_source, own) {
+          signal.throwIfAborted();
+          splits.push(own);
+        },
       },
     );
-    const start = await openBasis({ ...outputOptionsOf(options), out, sources, sinks, warn });
-    const listing = { splitBytes, excludes: out === null ? [] : [out], tables: options.tables, warn };
-    const splits = await untilAborted(listSplits(start.sources, listing, known), signal);
-    for (const [source, own] of splits.entries()) start.see(source, own);
-    const basis = await start.end();
+    // A source that writes a file stops by itself, and must have stopped before its folder is removed.
+    const writesFile = sources.some(({ reader }) => reader.kind === "source" && reader.file !== undefined);
+    const basis = await (writesFile ? listing : untilAborted(listing, signal));
     this.#spec = { ...this.#spec, options: { ...options, ...(basis && { basis }) } };
     return splits;
   }

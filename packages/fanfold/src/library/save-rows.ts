@@ -77,11 +77,22 @@ export function saveFiles(outputs: object, options: SaveOptions): Promise<SaveRe
       out,
       Object.fromEntries(all.map(({ output, chain }) => [output, chain])),
       scope,
+      files.map(({ path }) => path),
     );
     const finished: string[] = [];
     for (const { path, output } of files) finished.push(await finishedFile(join(out, output), path));
     scope.signal.throwIfAborted();
-    for (const [n, { path }] of files.entries()) await publishSingleFile(finished[n]!, path, force);
+    for (const [n, { path }] of files.entries())
+      await publishSingleFile(finished[n]!, path, force).catch((cause: unknown) => {
+        if (n === 0) throw cause;
+        const { code, message, details } = FanfoldError.from(cause);
+        const published = files.slice(0, n).map((file) => file.path);
+        throw new FanfoldError(
+          code,
+          `${message} These files are already published: ${published.join(", ")}`,
+          { cause, details: { ...details, isPartlyPublished: true } },
+        );
+      });
     return result;
   });
 }
@@ -96,9 +107,18 @@ async function saving(options: SaveOptions, run: (scope: RunScope) => Promise<Sa
   return { ...saved, warnings: [...warnings] };
 }
 
-async function runInto(out: string, outputs: object, scope: RunScope): Promise<Saved> {
+async function runInto(
+  out: string,
+  outputs: object,
+  scope: RunScope,
+  files: readonly string[] = [],
+): Promise<Saved> {
   const run = new ChainRun(await planChains(outputs, out, scope), scope);
-  const saved = await run.save();
+  const saved = await run.save(files).catch((error: unknown) => {
+    if (error instanceof FanfoldError && error.details["isPartlyPublished"] === true)
+      error.message += ". Running this again could write rows twice, so check what was published.";
+    throw error;
+  });
   // An output that was behind has caught up, and the new files are still waiting.
   return needsAnotherRun(run.load, scope.options.reload)
     ? await runInto(out, outputs, { ...scope, dir: join(scope.dir, "again") })

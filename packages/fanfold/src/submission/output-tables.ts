@@ -10,6 +10,7 @@ import {
   type UpsertSpec,
   type WriterSpec,
 } from "@fanfold/job";
+import { type PipelineSteps, usedBy } from "@fanfold/planner";
 import { resolveLocation } from "@fanfold/stores";
 import { fileList } from "./given-inputs.js";
 
@@ -82,7 +83,10 @@ function checkUpsert(upsert: UpsertSpec, isJob: boolean, { mode, incremental }: 
 }
 
 /** @throws `JOB_INVALID` if an output could not take each new file exactly once, `USAGE` */
-export function loadingOf({ name, sources, sinks }: Compiled, given: Given): Pick<OutputOptions, "loading"> {
+export function loadingOf(
+  { name, sources, sinks, pipeline }: Compiled,
+  given: Given,
+): Pick<OutputOptions, "loading"> {
   const reload = fileList(given.reload ?? []).map((glob) => resolveLocation(glob));
   if (!hasNewFiles(sources)) {
     if (reload.length === 0) return {};
@@ -99,5 +103,18 @@ export function loadingOf({ name, sources, sinks }: Compiled, given: Given): Pic
       "USAGE",
       "--incremental gives the result over all files, so it cannot be used with newFiles().",
     );
-  return { loading: { name, reload } };
+  const checks = pipeline === undefined ? [] : checksOfNewRows(pipeline);
+  return { loading: { name, reload, ...(checks.length > 0 && { checks }) } };
+}
+
+/** Returns the checks with a minimum of rows that depend on an input of `newFiles()`. */
+function checksOfNewRows({ steps, sources }: PipelineSteps): readonly string[] {
+  const isNew: boolean[] = [];
+  for (const step of steps)
+    isNew.push(
+      step.type === "input" ? hasNewFiles([sources[step.source]!]) : usedBy(step).some((id) => isNew[id]),
+    );
+  return steps.flatMap((step, id) =>
+    step.type === "verdict" && step.min > 0 && isNew[id] ? step.label : [],
+  );
 }

@@ -285,7 +285,13 @@ export const outputOptions: {
   tables: optional(
     list(record<OutputTable>({ name: optional(name), writer: reader as SchemaOf<never> }), readsMax),
   ),
-  loading: optional(record<NonNullable<OutputOptions["loading"]>>({ name, reload: list(path, inputsMax) })),
+  loading: optional(
+    record<NonNullable<OutputOptions["loading"]>>({
+      name,
+      reload: list(path, inputsMax),
+      checks: optional(list(text)),
+    }),
+  ),
   basis: optional(basis),
   skipped: optional(record<NonNullable<OutputOptions["skipped"]>>({ records: whole, files: whole })),
 };

@@ -10,6 +10,7 @@ import type { ErrorReport } from "@fanfold/job";
 import { keepMsDefault, publicationTriesMax } from "../limits.js";
 import type { JobFailed } from "../table/command.js";
 import type { JobRecord } from "../table/job-record.js";
+import type { JobSpec } from "../table/job-spec.js";
 import { participantsOf } from "../table/participants.js";
 
 type Failure = Pick<JobFailed, "error" | "isResumable" | "keepMs">;
@@ -18,43 +19,75 @@ type Failure = Pick<JobFailed, "error" | "isResumable" | "keepMs">;
  * Whether the job's only folder has refused the commit before any of it was published, so that trying again cannot help: another
  * output has taken its place, or it does not allow the job's values.
  */
-export function isRefused(job: JobRecord, { code, details }: ErrorReport): boolean {
-  if (isLostLoad(job, code)) return true;
-  const isFinal = code === "OUTPUT_EXISTS" || code === "VALUE_UNSUPPORTED" || code === "OUTPUT_CONFLICT";
-  return job.participants.length === 1 && isFinal && !details?.["published"];
+export function isRefused(spec: JobSpec, { code, details }: ErrorReport): boolean {
+  if (isLostLoad(spec, code)) return true;
+  return participantsOf(spec).length === 1 && lastingCodes.includes(code) && !details?.["published"];
+}
+
+/** Another writer was faster, or the values do not fit, which no retry changes. */
+const lastingCodes: readonly string[] = ["OUTPUT_EXISTS", "OUTPUT_CONFLICT", "VALUE_UNSUPPORTED"];
+
+/**
+ * Whether a client that commits in turn tries a failed commit again. A leader retries all that `isRefused` leaves, because its other
+ * commits run meanwhile, and the error must list them.
+ */
+export function isCommitRetried({ code }: ErrorReport, tries: number): boolean {
+  return tries < publicationTriesMax && !lastingCodes.includes(code);
 }
 
 /** Whether a load has lost against another writer. The next run completes whatever it has committed. */
-function isLostLoad(job: JobRecord, code: ErrorReport["code"]): boolean {
-  return code === "OUTPUT_CONFLICT" && job.spec.options.basis?.load !== undefined;
+function isLostLoad(spec: JobSpec, code: ErrorReport["code"]): boolean {
+  return code === "OUTPUT_CONFLICT" && spec.options.basis?.load !== undefined;
 }
 
 export function failedVote(job: JobRecord, error: ErrorReport): Failure {
-  if (isLostLoad(job, error.code)) return { error };
+  if (isLostLoad(job.spec, error.code)) return { error };
   if (error.code === "DISK_FULL") return { error, ...kept(job) };
   return job.participants.length === 1 ? { error } : { error, isResumable: true };
 }
 
-/** The detail `published` of the participant's error names its published parts. It is empty if there are none, and absent if that is unknown. */
 export function failedCommit(job: JobRecord, participant: number, error: ErrorReport): Failure {
-  const { options, sinks = [] } = job.spec;
-  const names = participantsOf(job.spec).map(({ name }) => name);
+  const committed = [...job.participants.keys()].filter(
+    (index) => job.participants[index]!.state === "committed",
+  );
+  return {
+    error: commitError(job.spec, { participant, committed }, error),
+    ...(!isRefused(job.spec, error) && kept(job)),
+  };
+}
+
+/** Indexes in `participantsOf`: the participant whose commit has failed, and those that have committed. */
+interface CommitProgress {
+  readonly participant: number;
+  readonly committed: readonly number[];
+}
+
+/**
+ * Returns the error of a job, or of a script, whose commit was given up. The detail `published` of the participant's error names its
+ * published parts. It is empty if there are none, and absent if that is unknown.
+ */
+export function commitError(
+  spec: JobSpec,
+  { participant, committed }: CommitProgress,
+  error: ErrorReport,
+): ErrorReport {
+  const { options, sinks = [] } = spec;
+  const names = participantsOf(spec).map(({ name }) => name);
   const parts = error.details?.["published"];
-  const done = names.filter((_, index) => job.participants[index]!.state === "committed");
+  const done = names.filter((_, index) => committed.includes(index));
   if (parts) done.push(String(parts));
   const harmless = { ...error, details: { ...error.details, isPartlyPublished: false } };
-  if (isRefused(job, error)) return { error: harmless };
+  if (isRefused(spec, error)) return harmless;
   // If the job can be resumed, a new job beside it could add the rows a second time, even if none are published yet.
   const mayAddTwice =
     sinks.length > 0 || (options.mode === "append" && (parts !== "" || options.keepMs !== 0));
   const isPartlyPublished = options.basis?.load === undefined && (done.length > 0 || mayAddTwice);
-  if (!isPartlyPublished && names.length === 1 && done.length === 0) return { error: harmless, ...kept(job) };
+  if (!isPartlyPublished && names.length === 1 && done.length === 0) return harmless;
   const published = done.join(", ") || (parts === "" ? "nothing" : "nothing that is known");
-  const message =
-    `the commit was decided, but ${names.length === 1 ? "the output" : names[participant]} could not be published in ` +
-    `${publicationTriesMax} tries: ${error.message}; published: ${published}`;
+  const tries = lastingCodes.includes(error.code) ? "" : ` in ${publicationTriesMax} tries`;
+  const message = `the commit was decided, but ${names.length === 1 ? "the output" : names[participant]} could not be published${tries}: ${error.message}; published: ${published}`;
   const details = { ...error.details, participant: names[participant], isPartlyPublished };
-  return { error: { ...error, message, details }, ...kept(job) };
+  return { ...error, message, details };
 }
 
 /** All work is done, so even a job that is no pipeline keeps it, unless its options say otherwise. */

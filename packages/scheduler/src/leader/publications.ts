@@ -202,7 +202,7 @@ export class Publications {
 
   #failed(asked: Asked, run: JobRun | undefined, error: ErrorReport, nowMs: number): void {
     const { job, step, participant } = asked;
-    const isFinal = step === "prepare" || (step === "commit" && isRefused(job, error));
+    const isFinal = step === "prepare" || (step === "commit" && isRefused(job.spec, error));
     if (!isFinal && asked.tries < publicationTriesMax) {
       asked.notBeforeMs = nowMs + publicationRetryMs;
       return;

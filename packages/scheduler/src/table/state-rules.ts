@@ -1,5 +1,6 @@
 /** Applies the commands that change the state of one unfinished job. */
 
+import { idleLoadWarnings } from "@fanfold/job";
 import { counterNamesMax, keepMsDefault, tasksPerStageMax } from "../limits.js";
 import type { Command, JobPlanned, ParticipantCommitted, ParticipantPrepared } from "./command.js";
 import { findOutputs } from "./found-outputs.js";
@@ -150,6 +151,7 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
   const [{ basis: _, ...options }, { basis }] = [job.spec.options, command];
   job.spec = { ...job.spec, options: { ...options, ...(basis && { basis }) } };
   if (basis?.load !== undefined && basis.load.from === basis.load.to) {
+    for (const text of idleLoadWarnings(options)) job.warn(text);
     job.manifest = { out: job.spec.out, files: [] };
     job.changeState("succeeded", command.atMs, events);
     return;

@@ -1,20 +1,13 @@
 /** Lists a job's inputs and prepares its destinations. A worker does this, because it can reach the storage. */
 
-import { FanfoldError, outputOptionsOf, type Split } from "@fanfold/job";
+import { FanfoldError, type Split } from "@fanfold/job";
 import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
 import { TaskCache } from "@fanfold/reuse";
 import { mountedLocations } from "@fanfold/stores";
-import {
-  checkDestination,
-  markStaging,
-  openBasis,
-  prepareDestination,
-  type SourceFiles,
-  splitsByInput,
-  withStagedSources,
-} from "@fanfold/tables";
+import { markStaging, prepareDestination, type SourceFiles } from "@fanfold/tables";
 import type { Opened } from "../executor/job-opening.js";
 import { compressedSplit } from "./compressed-split.js";
+import { listJob } from "./list-job.js";
 import { hasLocalFiles, isCompared, outsOf, ViewOfFiles, viewOfError } from "./storage-view.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }> & {
@@ -32,48 +25,18 @@ export async function listInputs(
   open?: OpenJob,
   warn?: Warn,
 ): Promise<WorkerToCoordinator> {
-  const { jobId, sources, splitBytes, keepsNumbers, force, mode, mark, cache } = order;
+  const { jobId, sources, mark, cache } = order;
   const outs = outsOf(order);
   const view = mark !== undefined && hasLocalFiles(order) ? new ViewOfFiles() : undefined;
   try {
-    const isOnlyOwn = cache !== undefined && mode === undefined && !force;
-    const replacing = isOnlyOwn ? { force: true, owner: cache.jobName } : {};
-    // A retried job still has the basis of its first run.
-    const { basis: _, ...options } = outputOptionsOf(order);
-    for (const each of outs) await checkDestination(each, { ...options, ...replacing, warn });
-    let sinks: Opened["sinks"] = {};
-    const known =
-      open &&
-      (await withStagedSources(order, async (files) => {
-        const opened = await open(files);
-        sinks = opened.sinks;
-        for (const text of opened.warnings ?? []) warn?.(text);
-        return opened.splits;
-      }));
-    const start = await openBasis({ ...options, out: order.out, sources, sinks, warn });
     const list = new SplitList();
-    let source = 0;
-    for await (const splits of splitsByInput(
-      start.sources,
-      {
-        splitBytes,
-        keepsNumbers,
-        isStable: cache !== undefined,
-        combining: cache,
-        excludes: outs,
-        tables: order.tables,
-        warn,
-      },
-      known,
-    )) {
-      start.see(source, splits);
+    const take = async (source: number, splits: readonly Split[]): Promise<void> => {
       for (const split of splits) {
         if (isCompared(sources[source]!)) view?.addSplit(split);
         await list.add(split);
       }
-      source += 1;
-    }
-    const basis = await start.end();
+    };
+    const basis = await listJob(order, { open, warn, take });
     if (basis?.load !== undefined && basis.load.from === basis.load.to)
       return { type: "inputsListed", jobId, splits: [], basis };
     for (const each of outs) await prepareDestination(each, jobId, order.isAlone);

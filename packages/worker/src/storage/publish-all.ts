@@ -7,8 +7,11 @@
 import { join } from "node:path";
 import { FanfoldError, isPipelinePlan, outputOptionsOf } from "@fanfold/job";
 import {
+  commitError,
   foldersOf,
+  isCommitRetried,
   type JobSpec,
+  mainParticipant,
   outputNamesOf,
   type Participant,
   type PublicationStep,
@@ -41,11 +44,7 @@ export interface Publication {
   readonly counters: Record<string, number>;
 }
 
-/** A commit is idempotent, and is retried in case a database is briefly unavailable. */
-const commitTriesMax = 8;
 const commitPauseMs = 1_000;
-/** Another writer was faster, which no retry changes. */
-const lasting: readonly string[] = ["OUTPUT_CONFLICT", "OUTPUT_EXISTS"];
 
 /**
  * Publishes all outputs, and returns their files. Files in additional folders have their full path. @throws
@@ -74,11 +73,22 @@ async function commit(participant: Participant, publication: Publication): Promi
   for (let tries = 1; ; tries += 1) {
     try {
       return await perform("commit", participant, publication);
-    } catch (error) {
-      if (tries === commitTriesMax || lasting.includes(FanfoldError.from(error).code)) throw error;
+    } catch (thrown) {
+      const error = FanfoldError.from(thrown);
+      if (!isCommitRetried(error.toReport(), tries)) throw givenUp(participant, publication.spec, error);
       await pause(systemSurroundings.clock, commitPauseMs);
     }
   }
+}
+
+function givenUp({ kind, name }: Participant, spec: JobSpec, error: FanfoldError): FanfoldError {
+  const all = participantsOf(spec);
+  const participant = all.findIndex((each) => each.kind === kind && each.name === name);
+  // The others commit in their order, before the job's own folder.
+  const committed = [...all.keys()].slice(1, participant === mainParticipant ? undefined : participant);
+  const unkept = { ...spec, options: { ...spec.options, keepMs: 0 } };
+  const { code, message, details = {} } = commitError(unkept, { participant, committed }, error.toReport());
+  return new FanfoldError(code, message, { details, cause: error.cause });
 }
 
 async function perform(

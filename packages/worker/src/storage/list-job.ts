@@ -1,0 +1,72 @@
+/** The steps before a job's first task. Workers, scripts and other engines share them, so that all have the same rules. */
+import { type Basis, type OutputOptions, outputOptionsOf, type Split } from "@fanfold/job";
+import type { WorkerOrder } from "@fanfold/protocol";
+import {
+  checkDestination,
+  openBasis,
+  type SourceFiles,
+  splitsByInput,
+  withStagedSources,
+} from "@fanfold/tables";
+import type { Opened } from "../executor/job-opening.js";
+import { outsOf } from "./storage-view.js";
+
+type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
+
+export interface JobListing
+  extends OutputOptions,
+    Pick<ListOrder, "jobId" | "sources" | "out" | "folders" | "cache"> {
+  readonly splitBytes?: number | undefined;
+  readonly keepsNumbers?: ListOrder["keepsNumbers"];
+  /** Whether the job ends with this process. */
+  readonly isAlone?: boolean;
+  /** The output in whose staging folder sources write their files. Default: `out`. */
+  readonly sourcesOut?: string;
+}
+
+export interface ListingMeans {
+  /** Runs the job's setup code, if it has any. */
+  readonly open?: ((files: SourceFiles) => Promise<Opened>) | undefined;
+  readonly warn?: ((message: string) => void) | undefined;
+  /** Takes the splits of each input in turn. */
+  take(source: number, splits: readonly Split[]): unknown;
+}
+
+/** Checks the outputs, and lists the inputs without them. Returns the state of the outputs, if the job depends on it. */
+export async function listJob(
+  job: JobListing,
+  { open, warn, take }: ListingMeans,
+): Promise<Basis | undefined> {
+  const { sources, out, splitBytes, keepsNumbers, force, mode, cache, tables } = job;
+  const excludes = outsOf(job);
+  const isOnlyOwn = cache !== undefined && mode === undefined && !force;
+  const replacing = isOnlyOwn ? { force: true, owner: cache.jobName } : {};
+  // A retried job still has the basis of its first run.
+  const { basis: _, ...options } = outputOptionsOf(job);
+  for (const each of excludes) await checkDestination(each, { ...options, ...replacing, warn });
+  let sinks: Opened["sinks"] = {};
+  const known =
+    open &&
+    (await withStagedSources({ ...job, out: job.sourcesOut ?? out }, async (files) => {
+      const opened = await open(files);
+      sinks = opened.sinks;
+      for (const text of opened.warnings ?? []) warn?.(text);
+      return opened.splits;
+    }));
+  const start = await openBasis({ ...options, out, sources, sinks, warn });
+  const listing = {
+    splitBytes,
+    keepsNumbers,
+    isStable: cache !== undefined,
+    combining: cache,
+    excludes,
+    tables,
+    warn,
+  };
+  let source = 0;
+  for await (const splits of splitsByInput(start.sources, listing, known)) {
+    start.see(source, splits);
+    await take(source++, splits);
+  }
+  return await start.end();
+}
