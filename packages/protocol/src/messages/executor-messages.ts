@@ -20,6 +20,7 @@ import {
 import { type JobLogLevel, jobLogLevel } from "../schemas/job-log-schema.js";
 import { mapOutputEntry } from "../schemas/map-output-schemas.js";
 import * as s from "../schemas/schemas.js";
+import { taskAssignment } from "../schemas/task-assignment.js";
 
 /** Where a reduce attempt finds its segments. */
 export interface SegmentSources {
@@ -212,7 +213,7 @@ const daemonToExecutor = s.variant<DaemonToExecutor>("type", [
   }),
   s.record<ToExecutor<"run">>({
     type: s.literal("run"),
-    assignment: s.taskAssignment,
+    assignment: taskAssignment,
     bundlePath: s.path,
     workDir: s.path,
     outputDir: s.path,

@@ -46,6 +46,7 @@ import { mapOutputEntry, mapOutputHolder } from "../schemas/map-output-schemas.j
 import { manifestSummary, publicationWinner } from "../schemas/publication-schemas.js";
 import * as s from "../schemas/schemas.js";
 import { type Probe, type Probed, probed, probeFields, storageView } from "../schemas/storage-probe.js";
+import { taskAssignment } from "../schemas/task-assignment.js";
 import {
   type QuestionAnswered,
   type QuestionAsked,
@@ -359,7 +360,7 @@ export const coordinatorToWorker: s.SchemaOf<CoordinatorToWorker> = s.variant<Co
   s.record<FromCoordinator<"assignTask">>({
     type: s.literal("assignTask"),
     epoch: s.whole,
-    assignment: s.taskAssignment,
+    assignment: taskAssignment,
     segmentsToken: s.optional(s.text),
   }),
   s.record<FromCoordinator<"stopAttempt">>({

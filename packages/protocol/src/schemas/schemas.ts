@@ -17,7 +17,6 @@ import {
   type OutputOptions,
   type OutputTable,
   outputModes,
-  type PartitionPiece,
   type Plan,
   type Split,
   type Stage,
@@ -27,7 +26,6 @@ import {
   warningsMax,
 } from "@fanfold/job";
 import type {
-  AssignedRead,
   AttemptId,
   AttemptReport,
   JobChange,
@@ -35,12 +33,10 @@ import type {
   JobSpec,
   MapOutputRef,
   OutputCopy,
-  ReplicaTarget,
   ScheduledRun,
   SecretsRef,
   SegmentReplica,
   SpecOptions,
-  TaskAssignment,
   TaskResult,
   WorkerAddress,
 } from "@fanfold/scheduler";
@@ -169,7 +165,7 @@ export const split: SchemaOf<Split> = record<Split>({
 export const reader: SchemaOf<InputSpec> = v.looseObject({ kind: name }) as unknown as SchemaOf<InputSpec>;
 
 /** The maximum number of exchanges, outputs or values of one stage. */
-const readsMax = 1_000;
+export const readsMax = 1_000;
 
 const stageRead: SchemaOf<StageRead> = record<StageRead>({
   from: list(record<ExchangePlace>({ stage: whole, exchange: whole }), stagesMax),
@@ -230,7 +226,7 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
   shown: optional(whole),
 });
 
-const stage: SchemaOf<Stage> = record<Stage>({
+export const stage: SchemaOf<Stage> = record<Stage>({
   id: whole,
   kind: oneOf(["sample", "map", "reduce"]),
   input: variant<Stage["input"]>("type", [
@@ -304,7 +300,7 @@ export const jobSource: SchemaOf<JobSource> = record<JobSource>({
 
 /** The maximum number of further folders, and of sinks. */
 const participantsMax = 100;
-const furtherFolders: SchemaOf<NonNullable<JobSpec["folders"]>> = list(
+export const furtherFolders: SchemaOf<NonNullable<JobSpec["folders"]>> = list(
   record<{ readonly output: string; readonly out: string }>({ output: name, out: path }),
   participantsMax,
 );
@@ -318,7 +314,7 @@ const howToRun = Object.fromEntries(
   ]),
 ) as { readonly [N in keyof JobOptions]-?: SchemaOf<Required<JobOptions>[N]> };
 
-const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
+export const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
   ...howToRun,
   memoryBytes: whole,
   keepsNumbers: optional(flag),
@@ -459,44 +455,3 @@ export const attemptReport: SchemaOf<AttemptReport> = variant<AttemptReport>("ty
   }),
   record<Extract<AttemptReport, { type: "stopped" }>>({ type: literal("stopped"), attempt: attemptId }),
 ]);
-
-export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
-  attempt: attemptId,
-  kind: oneOf(["sample", "map", "reduce"]),
-  bundle: digest,
-  jobName: name,
-  params: bytes as SchemaOf<unknown>,
-  options: specOptions,
-  out: orNull(path),
-  folders: optional(furtherFolders),
-  partitions: whole,
-  inputsVersion: whole,
-  firstVersion: optional(whole),
-  stallTimeoutMs: whole,
-  tracesRecords: optional(literalTrue),
-  split: optional(split),
-  partition: optional(whole),
-  piece: optional(record<PartitionPiece>({ index: whole, of: whole, by: oneOf(["keys", "rows"]) })),
-  reads: optional(list(record<AssignedRead>({ stage: whole, tasks: whole, partition: whole }), readsMax)),
-  sampleRecordsMax: optional(whole),
-  replica: optional(
-    record<ReplicaTarget>({
-      workerId: name,
-      shuffleUrl: path,
-      isOnlyCopy: optional(literalTrue),
-      second: optional(workerAddress),
-    }),
-  ),
-  slackMs: optional(whole),
-  boundaryCount: optional(whole),
-  winner: optional(attemptId),
-  pipeline: optional(
-    record<NonNullable<TaskAssignment["pipeline"]>>({
-      stage,
-      tasks: whole,
-      digest,
-      canFallBack: optional(literalTrue),
-      jobOut: optional(orNull(path)),
-    }),
-  ),
-});
