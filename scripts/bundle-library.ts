@@ -3,10 +3,11 @@
  * their types.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
 import { hideFromBundlers, libraryBanner } from "./bundler-proof.js";
 import { bundleLazyPackages, lazyPackages } from "./lazy-packages.js";
+import { importPath } from "./portable-paths.js";
 
 /** By the name of the file in `dist`. The root's `package.json` exports them. */
 const entries: Readonly<Record<string, string>> = {
@@ -94,7 +95,7 @@ function copyTypes(root: string, target: string): void {
     if (copied.has(file)) return;
     copied.add(file);
     const place = (declaration: string): string =>
-      join(target, relative(packages, declaration).replace("/dist/", "/"));
+      join(target, importPath(packages, declaration).replace("/dist/", "/"));
     const text = readFileSync(file, "utf8")
       .replace(/\n\/\/# sourceMappingURL=.*\s*$/, "\n")
       .replaceAll(/^\/\*\* @internal \*\/\nexport \{.*\n/gm, "");
@@ -107,8 +108,8 @@ function copyTypes(root: string, target: string): void {
           throw new Error(`${file} has types of ${name}, which is not installed`);
         }
         copy(declaration);
-        const path = relative(dirname(place(file)), place(declaration)).replace(/\.d\.ts$/, ".js");
-        return `${before}"${path.startsWith(".") ? path : `./${path}`}"`;
+        const path = importPath(dirname(place(file)), place(declaration)).replace(/\.d\.ts$/, ".js");
+        return `${before}"${path}"`;
       },
     );
     mkdirSync(dirname(place(file)), { recursive: true });
@@ -136,5 +137,6 @@ function declarationOf(name: string, from: string, packages: string): string | u
 /** Lets programs in a checkout, and beside it, import the package by its name as it is installed. */
 function linkPackage(root: string): void {
   const link = join(root, "node_modules/fanfold");
-  if (!existsSync(link)) symlinkSync("..", link, "dir");
+  // On Windows, only a junction needs no special rights. Other systems ignore the type.
+  if (!existsSync(link)) symlinkSync("..", link, "junction");
 }

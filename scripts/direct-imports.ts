@@ -6,6 +6,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Plugin } from "esbuild";
+import { pathPattern } from "./portable-paths.js";
 
 interface Barrel {
   /** Exported name → file and its name there. */
@@ -18,24 +19,27 @@ const barrels = new Map<string, Barrel>();
 export const directImports: Plugin = {
   name: "direct-imports",
   setup(build) {
-    build.onLoad({ filter: /\/packages\/[a-z]+\/dist\/[^/]+(\/[^/]+)*\.js$/ }, async ({ path }) => {
-      // See `import.cjs` in the bundle.
-      const code = readFileSync(path, "utf8").replaceAll(/\bimport\((?=[(\w`])/g, "fanfoldImport(");
-      const pattern = /^(import|export) \{([^}]*)\} from "((?:@fanfold\/[a-z]+)|fanfold)";$/gm;
-      const parts: string[] = [];
-      let end = 0;
-      for (const match of code.matchAll(pattern)) {
-        const [whole, verb = "", list = "", from = ""] = match;
-        const { path: index } = await build.resolve(from, {
-          resolveDir: dirname(path),
-          kind: "import-statement",
-          importer: path,
-        });
-        parts.push(code.slice(end, match.index), direct(verb, list, from, barrelAt(index)));
-        end = match.index + whole.length;
-      }
-      return { contents: parts.join("") + code.slice(end), loader: "js" };
-    });
+    build.onLoad(
+      { filter: pathPattern(/\/packages\/[a-z]+\/dist\/[^/]+(\/[^/]+)*\.js$/) },
+      async ({ path }) => {
+        // See `import.cjs` in the bundle.
+        const code = readFileSync(path, "utf8").replaceAll(/\bimport\((?=[(\w`])/g, "fanfoldImport(");
+        const pattern = /^(import|export) \{([^}]*)\} from "((?:@fanfold\/[a-z]+)|fanfold)";$/gm;
+        const parts: string[] = [];
+        let end = 0;
+        for (const match of code.matchAll(pattern)) {
+          const [whole, verb = "", list = "", from = ""] = match;
+          const { path: index } = await build.resolve(from, {
+            resolveDir: dirname(path),
+            kind: "import-statement",
+            importer: path,
+          });
+          parts.push(code.slice(end, match.index), direct(verb, list, from, barrelAt(index)));
+          end = match.index + whole.length;
+        }
+        return { contents: parts.join("") + code.slice(end), loader: "js" };
+      },
+    );
   },
 };
 

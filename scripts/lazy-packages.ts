@@ -3,8 +3,9 @@
  * them. The sources import them by `import()`.
  */
 import { readFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
+import { importPath, pathPattern } from "./portable-paths.js";
 
 /** Name of the file → package, what the sources use of it (the rest stays out), and who depends on it if not `formats`. */
 const packages: Readonly<Record<string, readonly [name: string, exports: string, user?: string]>> = {
@@ -45,8 +46,8 @@ export function lazyPackages(dir: string): Plugin {
       building.onResolve({ filter: /^[^.]/ }, ({ path, kind }) => {
         const found = Object.entries(packages).find(([, [name]]) => name === path);
         if (found === undefined || kind !== "dynamic-import") return undefined;
-        const place = relative(join("/", dir), join("/", folder, `${found[0]}.js`));
-        return { path: place.startsWith(".") ? place : `./${place}`, external: true };
+        const place = importPath(join("/", dir), join("/", folder, `${found[0]}.js`));
+        return { path: place, external: true };
       });
     },
   };
@@ -87,7 +88,7 @@ function chosenExports(root: string): Plugin {
 const presentBuffers: Plugin = {
   name: "present-buffers",
   setup(building) {
-    building.onLoad({ filter: /\/seek-bzip\/lib\/\w+\.js$/ }, ({ path }) => ({
+    building.onLoad({ filter: pathPattern(/\/seek-bzip\/lib\/\w+\.js$/) }, ({ path }) => ({
       contents: readFileSync(path, "utf8").replaceAll("new Buffer(", "Buffer.alloc("),
       loader: "js",
     }));

@@ -2,7 +2,8 @@
  * Files that the programs look for at run time, by the name under which the sources resolve them. A checkout and an
  * installed package have them at the same place, so a bundle finds them from its own.
  */
-import { join, relative } from "node:path";
+import { join } from "node:path";
+import { importPath } from "./portable-paths.js";
 
 const places: Readonly<Record<string, string>> = {
   "fanfold/job-entry": "dist/job-entry.js",
@@ -20,7 +21,7 @@ const places: Readonly<Record<string, string>> = {
 export function resolverFrom(dir: string, url: string): string {
   const fromDir = Object.entries(places).map(([name, place]) => [
     name,
-    relative(join("/", dir), join("/", place)),
+    importPath(join("/", dir), join("/", place)),
   ]);
   return `(name)=>new URL(${JSON.stringify(Object.fromEntries(fromDir))}[name],${url}).href`;
 }

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Plugin } from "esbuild";
 import type { Plugin as PagePlugin } from "vite";
+import { packageFolderOf } from "./portable-paths.js";
 
 interface PackageFields {
   readonly name: string;
@@ -37,7 +38,7 @@ export class ThirdPartyNotices {
 
   /** Notes the package of a bundled file, unless it is Fanfold's own. */
   add(file: string): void {
-    const [folder] = /^\/.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? [];
+    const folder = packageFolderOf(file);
     if (folder !== undefined) this.#folders.add(folder);
   }
 
