@@ -1,5 +1,5 @@
 /** Loads a few rows many times, in this process, and shows how the table and the cost of a run grow. */
-import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { tableOf } from "@fanfold/tables";
 import { delta, from, jsonLines, newFiles } from "fanfold";
@@ -45,6 +45,7 @@ async function measured(dir: string, loads: number, progress: (text: string) => 
     const before = process.cpuUsage();
     await from(input, newFiles(jsonLines({ fields }))).save(table, writer, { mode: "append" });
     const { user, system } = process.cpuUsage(before);
+    if (load === 1) shortenRetentions(table);
     cpuMs.push((user + system) / 1000);
     rmSync(join(input, `${load - 1}.jsonl`), { force: true });
     if (load !== runsPerMean && load % 250 !== 0 && load !== loads) continue;
@@ -55,6 +56,18 @@ async function measured(dir: string, loads: number, progress: (text: string) => 
   const stored = (await from(table).toArray()).length;
   if (stored !== loads * newRows + 1) throw new Error(`the table has ${stored} rows after ${loads} loads`);
   return lines;
+}
+
+/** Lets the log expire within the benchmark, as it otherwise does after 30 days. */
+function shortenRetentions(table: string): void {
+  const first = join(table, "_delta_log", `${"0".repeat(20)}.json`);
+  const properties = ["log", "deletedFile"].map(
+    (of) => `"delta.${of}RetentionDuration":"interval 10 seconds"`,
+  );
+  writeFileSync(
+    first,
+    readFileSync(first, "utf8").replace('"configuration":{}', `"configuration":{${properties.join()}}`),
+  );
 }
 
 async function sizesOf(table: string): Promise<number[]> {

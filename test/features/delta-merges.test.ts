@@ -75,6 +75,10 @@ describe("a sync", () => {
 
   it("names within to those who try to limit it in another way", async () => {
     const options = { fields, sync: "id" } as const;
+    for (const limit of [{ predicate: "id > 1" }, { dry_run: true }, { deleteMissing: false }])
+      expect(() => delta({ ...options, ...limit })).toThrow(/is not an option.*within/);
+    const harmless = { ...options, dryRun: false };
+    expect(() => delta(harmless)).not.toThrow();
     await expect(
       from(books(1)).save(new Project().table, delta(options), { mode: "replace-partitions" }),
     ).rejects.toThrow("within");

@@ -55,9 +55,9 @@ export async function rowsOf(table: string, sql: string, version?: number): Prom
   return ((await python(table, code, { sql, at: version ?? null })) as string[]).sort();
 }
 
-/** Makes the versions up to `newest`, and the last vacuum, two hours old. */
+/** Makes the versions up to `newest`, and the last vacuum, older than the 30 days for which a log stays. */
 export function ageLog(table: string, newest: number = Number.POSITIVE_INFINITY): void {
-  const [log, time] = [join(table, "_delta_log"), new Date(Date.now() - 2 * 3_600_000)];
+  const [log, time] = [join(table, "_delta_log"), new Date(Date.now() - 31 * 86_400_000)];
   for (const name of readdirSync(log))
     if (!(Number.parseInt(name, 10) > newest)) utimesSync(join(log, name), time, time);
 }

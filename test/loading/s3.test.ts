@@ -144,7 +144,7 @@ describe.skipIf(s3Problem !== undefined || !hasPython(["deltalake", "pyarrow"], 
           mode: "append",
           skipBadFiles: 1,
         });
-        if (text !== "bad") expect(warnings).toEqual([]);
+        if (text !== "bad") expect(warnings).toEqual([expect.stringContaining("after 0 seconds, but")]);
       }
       const objects: unknown[] = [];
       for await (const page of store.list("small/part-")) objects.push(...page);

@@ -85,7 +85,9 @@ it.skipIf(!hasSpark)(
     for (let id = 1; id <= 125; id += 1) {
       await from([{ id }, { id: -id }]).save(small, writer, { mode: "append" });
       if (id !== 3) continue;
-      await sql(`ALTER TABLE delta.\`${small}\` SET TBLPROPERTIES (delta.enableDeletionVectors = true)`);
+      await sql(
+        `ALTER TABLE delta.\`${small}\` SET TBLPROPERTIES (delta.enableDeletionVectors = true, delta.logRetentionDuration = 'interval 0 seconds')`,
+      );
       await sql(`DELETE FROM delta.\`${small}\` WHERE id = -2`);
       expect(readdirSync(small).join()).toContain("deletion_vector");
     }

@@ -81,7 +81,8 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow"], "the upkeep of Delta tables
           vacuum: "1h",
           ...kinds[kind],
         });
-        expect((await from(rows).save(table, writer, append)).warnings).toEqual([]);
+        for (const text of (await from(rows).save(table, writer, append)).warnings)
+          expect(text).toContain("after 1 hour, but");
         for (const { id, text } of rows) model.set(id, text);
         record();
         if (step % 7 === 6) {

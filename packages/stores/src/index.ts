@@ -109,6 +109,7 @@ export {
 export { obeysConditions, type ProbedStore, partBytesLeast, writeInParts } from "./objects/object-writes.js";
 export { openFile } from "./objects/open-file.js";
 export { type S3Access, useS3Access } from "./objects/s3-access.js";
+export { isSameFolder } from "./objects/same-folder.js";
 export { ServiceError } from "./objects/service-error.js";
 export { acceptAccess, useAccess } from "./objects/store-access.js";
 export {

@@ -18,4 +18,5 @@ it.each([
   ["s3://lake", undefined],
 ])("on Windows, the table %s is in %s", (root, parent) => {
   expect(parentOfTable(root, win32)).toBe(parent);
+  if (root.startsWith("s3:")) expect(parentOfTable(root, posix)).toBe(parent);
 });

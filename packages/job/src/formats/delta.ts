@@ -44,7 +44,8 @@ export interface DeltaOptions<F extends NestedColumns> {
   readonly compact?: boolean | undefined;
   /**
    * Writing: how long a replaced version stays readable, such as `"7d"`. After the commit, the files and log entries that only older
-   * versions need are **deleted**. It must exceed the longest query or write of any program. Default: nothing is deleted.
+   * versions need are **deleted**. It must exceed the longest query or write of any program. Less than a week gives a warning.
+   * Default: nothing is deleted.
    */
   readonly vacuum?: string | undefined;
 }

@@ -59,6 +59,8 @@ export async function openBasis(request: BasisRequest): Promise<JobBasis> {
     async end() {
       if (load === undefined && state.tables.length + descriptions.length === 0) return undefined;
       const step = await load?.end(isDry).catch(asOutputError);
+      if (step !== undefined && step.from === step.to && !isDry && request.tables !== undefined)
+        await (await committerOf({ ...request, out: out! })).maintain?.();
       return { tables: state.tables, sinks: descriptions, ...(step && { load: step }) };
     },
   };

@@ -29,6 +29,8 @@ export interface Committer {
   check(): Promise<void>;
   /** @param read the folders of the tables that the job reads */
   state(read: readonly string[]): Promise<OutputState>;
+  /** Runs in place of the commit if the job has no new files. It only warns of a failure. */
+  maintain?(): Promise<void>;
   /**
    * The first phase of the commit: does all work that may fail, durably but invisibly to readers. May be
    * repeated after the commit.

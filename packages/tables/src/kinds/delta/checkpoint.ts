@@ -116,7 +116,7 @@ export async function writeCheckpoint(known: Snapshot, log: Files, vacuumMs: num
 /** Returns the actions that belong in a checkpoint. A removed file stays for as long as a vacuum must keep it. */
 async function keptActions(snapshot: Snapshot, vacuumMs: number): Promise<readonly Action[]> {
   const expired = await expiredTransactions(snapshot);
-  const cutoffMs = Date.now() - retentionMsOf(snapshot, "deletedFile", vacuumMs);
+  const cutoffMs = Date.now() - Math.max(vacuumMs, retentionMsOf(snapshot, "deletedFile") ?? 0);
   return [...snapshot.actions()].filter(({ remove, txn, domainMetadata }) => {
     if (remove) return (remove.deletionTimestamp ?? 0) > cutoffMs;
     return txn ? !expired.has(txn.appId) : !domainMetadata?.removed;

@@ -106,6 +106,14 @@ class DeltaCommitter implements Committer {
     return { tables, marks: [...marks, ...(this.#hasFiles ? await folderMarks(this.#destination) : [])] };
   }
 
+  async maintain(): Promise<void> {
+    for (const { root, table } of this.#targets) {
+      const { vacuumMs } = table.writer.table!;
+      if (vacuumMs !== undefined)
+        await (await import("./upkeep.js")).vacuumIdle(root, vacuumMs, this.#destination.warn);
+    }
+  }
+
   async prepare(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest> {
     const files = await this.#newFiles(request, afterStep);
     const open = await this.#openTables(request);

@@ -1,6 +1,5 @@
 /** Recognizes a table under another path: a link, a second mount, or another address of its store. */
-import { stat } from "node:fs/promises";
-import { bytesOf, filesIn, isInStore, wholeFile } from "@fanfold/stores";
+import { bytesOf, filesIn, isSameFolder, wholeFile } from "@fanfold/stores";
 import { logFolder } from "./actions.js";
 
 /** Whether one of the paths leads to the table in `root`. The id in a log cannot tell, because a copy has it too. */
@@ -11,14 +10,8 @@ export async function isTableAmong(root: string, paths: readonly string[]): Prom
 }
 
 async function isSameLog(own: string, other: string): Promise<boolean> {
-  if (!isInStore(own) && !isInStore(other)) {
-    const [one, two] = await Promise.all(
-      [own, other].map((log) => stat(log, { bigint: true }).catch(() => undefined)),
-    );
-    if (one === undefined || two === undefined) return false;
-    // Some shares have no file numbers.
-    if (one.dev === two.dev && one.ino !== 0n) return one.ino === two.ino;
-  }
+  const isSame = await isSameFolder(own, other);
+  if (isSame !== undefined) return isSame;
   const latest = [...(await filesIn(own)).keys()]
     .filter((name) => /^\d{20}\.json$/.test(name))
     .sort()

@@ -112,8 +112,10 @@ export class TableCommit {
   async keepUp(afterStep: AfterStep): Promise<void> {
     const { target, snapshot, request } = this.#change;
     const options = target.table.writer.table!;
-    if (this.#isSkipped || (!options.compacts && options.vacuumMs === undefined)) return;
-    await (await import("./upkeep.js")).keepUp(snapshot, options, request, afterStep);
+    if (!options.compacts && options.vacuumMs === undefined) return;
+    const { keepUp, vacuumIdle } = await import("./upkeep.js");
+    if (!this.#isSkipped) await keepUp(snapshot, options, request, afterStep);
+    else if (options.vacuumMs !== undefined) await vacuumIdle(target.root, options.vacuumMs, request.warn);
   }
 
   async #stage(): Promise<StagedFile> {

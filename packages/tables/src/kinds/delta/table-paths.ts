@@ -1,6 +1,5 @@
 /** Converts paths on a disk, which have the system's separator, for a table, whose names always have `/`. */
 import native from "node:path";
-import { isInStore } from "@fanfold/stores";
 
 type PathRules = Pick<typeof native, "dirname" | "relative" | "sep">;
 
@@ -11,7 +10,6 @@ export function nameInTable(root: string, path: string, rules: PathRules = nativ
 
 /** Returns the folder that contains a table; undefined if the table is a whole bucket. */
 export function parentOfTable(root: string, rules: PathRules = native): string | undefined {
-  if (!isInStore(root)) return rules.dirname(root);
-  const parent = root.slice(0, root.lastIndexOf("/"));
-  return parent.endsWith(":/") ? undefined : parent;
+  const parent = rules.dirname(root);
+  return /^[^/\\]{2,}:\/$/.test(parent) ? undefined : parent;
 }

@@ -5,7 +5,7 @@ import type { AfterStep, PublishRequest } from "../../output/publish-request.js"
 import { logFolder } from "./actions.js";
 import { isCheckpointLate, writeCheckpoint } from "./checkpoint.js";
 import { compact } from "./compaction.js";
-import type { Snapshot } from "./snapshot.js";
+import { Snapshot } from "./snapshot.js";
 import { vacuum } from "./vacuum.js";
 
 export async function keepUp(
@@ -21,4 +21,19 @@ export async function keepUp(
   if (compacts) await compact(snapshot, log, request, afterStep).catch(warnOf("compaction"));
   if (isCheckpointLate(snapshot)) await writeCheckpoint(snapshot, log, vacuumMs).catch(warnOf("checkpoint"));
   if (vacuumMs !== undefined) await vacuum(snapshot, vacuumMs, { warn, afterStep }).catch(warnOf("vacuum"));
+}
+
+/** Vacuums a table to which a job adds no version, because its earlier versions expire all the same. */
+export async function vacuumIdle(
+  root: string,
+  vacuumMs: number,
+  warn: (message: string) => void = () => undefined,
+): Promise<void> {
+  try {
+    const snapshot = await Snapshot.of(root);
+    if (snapshot.version >= 0)
+      await vacuum(snapshot, vacuumMs, { warn, afterStep: () => undefined, isIdle: true });
+  } catch (error) {
+    warn(`${root} is up to date, but its vacuum failed: ${(error as Error).message}`);
+  }
 }

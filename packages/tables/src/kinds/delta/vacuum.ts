@@ -1,23 +1,21 @@
 /**
  * Deletes the files and log entries that only expired versions need ("Metadata Cleanup").
  *
- * A version is retained if it was the latest at any time within the retention, or since a running job was submitted. The retained
- * commits themselves say which files are needed, because another program's checkpoint may have dropped tombstones. Any other file is
- * deleted only if a commit has removed it, or if it is named after a job that has ended.
+ * A version is retained if it was the latest at any time within the retention, or since a running job was submitted.
  */
-import { posix } from "node:path";
-import { type Files, filesAt, inParallel, isGone, listAll, requestsAtATime } from "@fanfold/stores";
+import { type Files, filesAt, inParallel, listAll, requestsAtATime } from "@fanfold/stores";
 import type { AfterStep } from "../../output/publish-request.js";
-import { type Action, decodedPath, type FileAction, logFolder, versionName } from "./actions.js";
-import { located } from "./deletion-vector.js";
+import { logFolder, versionName } from "./actions.js";
 import { lacksToWrite } from "./features.js";
-import { actionsOf } from "./own-table.js";
-import { retentionMsOf, weekMs } from "./retention.js";
+import { checkedRetentionMsOf, logRetentionDefaultMs, weekMs } from "./retention.js";
 import { Snapshot } from "./snapshot.js";
-import { jobOfFile, runningJobs, submittedMsOf } from "./table-jobs.js";
+import { runningJobs, submittedMsOf } from "./table-jobs.js";
+import { unusedFiles } from "./unused-files.js";
 
 /** Holds the oldest version that the last vacuum has retained. Losing it only causes more work. */
 const noteName = "_last_fanfold_vacuum";
+/** Is written only to learn the time of the storage. */
+const clockName = "_fanfold_clock";
 /** A vacuum reads all retained commits, so each commit is read about this often. */
 const vacuumsPerRetention = 8;
 /** The clocks of a cluster differ by less than this. */
@@ -30,17 +28,26 @@ interface Commit {
   readonly modifiedMs: number;
 }
 
+interface Run {
+  warn(message: string): void;
+  readonly afterStep: AfterStep;
+  /** Set if the job has made no commit, whose time would be that of the storage. */
+  readonly isIdle?: true;
+}
+
 /** Vacuums a table, unless that was done recently. */
 export async function vacuum(
   known: Snapshot,
   vacuumMs: number,
-  { warn, afterStep }: { warn(message: string): void; afterStep: AfterStep },
+  { warn, afterStep, isIdle }: Run,
 ): Promise<void> {
   const { root } = known;
   const log = await filesAt(`${root}/${logFolder}`);
   const note = await log.note(noteName);
-  const pauseMs = retentionMsOf(known, "deletedFile", vacuumMs) / vacuumsPerRetention;
+  const ownMs = checkedRetentionMsOf(known, "deletedFile");
+  const pauseMs = Math.max(vacuumMs, ownMs ?? 0) / vacuumsPerRetention;
   if (note !== undefined && Math.abs(Date.now() - note.modifiedMs) < pauseMs) return;
+  if (ownMs === undefined && vacuumMs < weekMs) warn(shortRetentionWarning(root, vacuumMs));
   // Jobs are listed twice, because one may end or begin while the log is read.
   const before = await runningJobs(root);
   const latest = await Snapshot.of(root);
@@ -48,9 +55,10 @@ export async function vacuum(
   const lacking = lacksToWrite(latest);
   if (lacking !== undefined) throw new Error(`it has ${lacking}`);
   const commits = await commitsUpTo(latest.version, log);
+  if (isIdle) await log.write(clockName, Buffer.from(String(Date.now())));
   // A version expires only if the clocks of this machine and of the storage agree on that.
-  const nowMs = Math.min(Date.now(), commits.at(-1)!.modifiedMs);
-  const retentionMs = retentionMsOf(latest, "deletedFile", vacuumMs);
+  const nowMs = Math.min(Date.now(), (isIdle ? await log.stat(clockName) : commits.at(-1)!).modifiedMs);
+  const retentionMs = Math.max(vacuumMs, checkedRetentionMsOf(latest, "deletedFile") ?? 0);
   let cutoffMs = nowMs - retentionMs;
   for (const jobId of running) {
     cutoffMs = Math.min(cutoffMs, submittedMsOf(jobId) - clockSlackMs);
@@ -58,27 +66,51 @@ export async function vacuum(
       warn(`Old versions of ${root} are kept for job ${jobId}, which still has a staging folder there.`);
   }
   const oldest = versionAt(cutoffMs, commits);
-  if (oldest >= commits[0]!.version) {
+  const start = commits[0]!.version;
+  if (oldest >= 0) {
+    if (oldest < start && (await hasEarlierStart(log, start)))
+      throw new Error(
+        `its log has a gap before version ${start}, so nothing is deleted until that version is older than the retention`,
+      );
     const done = Number(note?.text) <= latest.version ? Number(note?.text) : -1;
-    const expired = commits.filter(({ version }) => version > done && version <= oldest);
-    const retained = commits.filter(({ version }) => version > oldest);
-    const snapshot = oldest === latest.version ? latest : await Snapshot.of(root, oldest);
-    // A job that reaches the table by another path is not seen, so files that were never committed get at least a week.
-    await removeFiles(snapshot, {
-      expired,
-      retained,
+    // Commits that were cleaned up before a vacuum has read them leave only their tombstones.
+    const snapshot = await Snapshot.of(root, Math.max(oldest, start), { hasRemoved: true });
+    const { unused, unknown } = await unusedFiles(snapshot, {
+      expired: commits.filter(({ version }) => version > done && version <= oldest),
+      retained: commits.filter(({ version }) => version > oldest),
       running,
+      // A job that reaches the table by another path is not seen, so files that were never committed get at least a week.
       leftBeforeMs: Math.min(cutoffMs, nowMs - weekMs),
+      removedBeforeMs: oldest < start ? cutoffMs : undefined,
     });
+    await (await filesAt(root)).remove(unused);
+    if (start > 0 && unknown.length > 0)
+      warn(
+        `The vacuum of ${root} keeps files such as ${unknown[0]}, because its log no longer tells whether they were part of the table. Vacuum it with the program that wrote them.`,
+      );
     afterStep(`vacuum the files of ${root}`);
-    const logged = versionAt(nowMs - retentionMsOf(latest, "log", 0), commits);
+    const logged = versionAt(nowMs - (checkedRetentionMsOf(latest, "log") ?? logRetentionDefaultMs), commits);
     const first = Math.min(oldest, logged, latest.version - commitsKept);
     const isAllowed =
       latest.metadata!.configuration?.["delta.enableExpiredLogCleanup"]?.toLowerCase() !== "false";
-    if (isAllowed && first > commits[0]!.version) await removeEntries(root, log, first);
+    if (isAllowed && first > start) await removeEntries(root, log, first);
     afterStep(`vacuum the log of ${root}`);
   }
   await log.write(noteName, Buffer.from(String(oldest)));
+}
+
+function shortRetentionWarning(root: string, ms: number): string {
+  const [unit, unitMs] =
+    ms < 60_000 ? ["second", 1_000] : ms < 3_600_000 ? ["minute", 60_000] : ["hour", 3_600_000];
+  const time = (ms / unitMs).toLocaleString("en-US", { style: "unit", unit, unitDisplay: "long" });
+  return `vacuum deletes the replaced versions of ${root} after ${time}, but other programs expect a retention of a week. Use vacuum: "7d" or more, or allow less with the table's property delta.deletedFileRetentionDuration.`;
+}
+
+/** Whether a version before this one may still be readable. */
+async function hasEarlierStart(log: Files, version: number): Promise<boolean> {
+  return (await listAll(log, "")).some(
+    ({ name }) => /^(?:0{20}\.json$|\d{20}\.checkpoint\.)/.test(name) && name < versionName(version),
+  );
 }
 
 /** Returns the commits that lead to a version without a gap, from the oldest one whose version can be read. */
@@ -101,70 +133,6 @@ async function commitsUpTo(latest: number, log: Files): Promise<readonly Commit[
 function versionAt(timeMs: number, commits: readonly Commit[]): number {
   const next = commits.find(({ modifiedMs }) => !(modifiedMs <= timeMs));
   return next === undefined ? commits.at(-1)!.version : next.version - 1;
-}
-
-interface Expiry extends Record<"expired" | "retained", readonly Commit[]> {
-  readonly running: ReadonlySet<string>;
-  readonly leftBeforeMs: number;
-}
-
-async function removeFiles(
-  oldest: Snapshot,
-  { expired, retained, running, leftBeforeMs }: Expiry,
-): Promise<void> {
-  const { root } = oldest;
-  const [needed, removed] = [new Set<string>(), new Set<string>()];
-  const need = (file: FileAction): void => {
-    // An absolute or roundabout path may lead into the table, so it protects every file with its last part.
-    for (const path of [file.path, ...pathsOf(root, file)])
-      needed.add(folded(/^\/|:\/|\/\/|(^|\/)\.\.?\//.test(path) ? `/${posix.basename(path)}` : path));
-  };
-  const read = (commits: readonly Commit[], see: (action: Action) => void): Promise<unknown> =>
-    inParallel(commits, requestsAtATime, async ({ version }) =>
-      (await actionsOf(root, version)).forEach(see),
-    );
-  oldest.files.forEach(need);
-  await read(retained, ({ add }) => add && need(add));
-  await read(expired, ({ remove }) => {
-    for (const path of remove ? pathsOf(root, remove) : []) removed.add(path);
-  });
-  const isLeft = (name: string): boolean => {
-    const [jobId, folders] = [jobOfFile(name), name.split("/").slice(0, -1)];
-    const columns = oldest.metadata!.partitionColumns;
-    return (
-      jobId !== undefined &&
-      !running.has(jobId) &&
-      folders.every((each, at) => each.startsWith(`${columns[at]}=`))
-    );
-  };
-  const isVisible = (name: string): boolean => !/(^|\/)[._]/.test(name);
-  const files = await filesAt(root);
-  const unused: string[] = [];
-  // Only listed names are deleted. A listing follows no links, so no path in the log can lead out of the table.
-  for await (const page of files.list("", isVisible))
-    for (const { name, stat } of page) {
-      if (!isVisible(name) || needed.has(folded(name)) || needed.has(folded(`/${posix.basename(name)}`)))
-        continue;
-      const isOld = (): Promise<boolean> =>
-        stat().then(
-          ({ modifiedMs }) => modifiedMs < leftBeforeMs,
-          (error: unknown) => !isGone(error) && Promise.reject(error),
-        );
-      if (removed.has(name) || (isLeft(name) && (await isOld()))) unused.push(name);
-    }
-  await files.remove(unused);
-}
-
-/** Returns the paths of a data file and of its deletion vector. */
-function pathsOf(root: string, { path, deletionVector }: FileAction): readonly string[] {
-  const vector = deletionVector && located(root, deletionVector);
-  if (!vector || !("path" in vector)) return [decodedPath(path)];
-  return [decodedPath(path), vector.path.slice(deletionVector.storageType === "u" ? root.length + 1 : 0)];
-}
-
-/** Some disks ignore case and the form of accents. */
-function folded(name: string): string {
-  return name.normalize().toLowerCase();
 }
 
 /** Deletes the entries before the checkpoint from which `first` is read. Reading it proves that it is intact. */
