@@ -25,14 +25,15 @@ function merge(
   given: readonly (Row & { gone?: boolean })[],
   { update, sync, within, newer }: Options,
 ) {
-  const [counts, keyOf] = [{ ...none }, ({ doc, n }: Row) => `${doc}|${n}`];
+  const counts: typeof none & { outdated?: number } = { ...none };
+  const keyOf = ({ doc, n }: Row) => `${doc}|${n}`;
   for (const [key, { doc }] of sync ? model : [])
     if (!given.some((row) => keyOf(row) === key) && (!within || given.some((row) => row.doc === doc)))
       counts.deleted += Number(model.delete(key));
   for (const { gone, ...row } of given) {
     const old = model.get(keyOf(row));
     if (old === undefined && update) counts.unmatched++;
-    else if (newer && old !== undefined && old.v > row.v) counts.unchanged++;
+    else if (newer && old !== undefined && old.v > row.v) counts.outdated = (counts.outdated ?? 0) + 1;
     else if (gone) counts[model.delete(keyOf(row)) ? "deleted" : "unchanged"]++;
     else {
       counts[
@@ -186,7 +187,7 @@ describe.skipIf(!hasPostgres)("a merge into PostgreSQL", () => {
         return { ...user, v: 1 };
       })
       .save(postgresSink({ table: "t", update: "id", newer: "visits", commitEvery: 4 }));
-    expect(counters).toEqual({ ...none, updated: 7, unchanged: 1, unmatched: 1 });
+    expect(counters).toEqual({ ...none, updated: 7, outdated: 1, unmatched: 1 });
     expect(rows("SELECT * FROM t WHERE id < 4")).toEqual(["0|1|0", "2|0|1", "3|1|0"]);
   });
 

@@ -40,7 +40,7 @@ export async function save(
     );
     // The caller has not named this output, so its counters get no prefix.
     const counters = Object.entries(result.counters).map(([name, n]) => [
-      name.replace(/^rows\.(?=(?:inserted|updated|deleted|unchanged|unmatched)$)/, ""),
+      name.replace(/^rows\.(?=(?:inserted|updated|deleted|unchanged|unmatched|outdated|blocked)$)/, ""),
       n,
     ]);
     return { ...result, counters: Object.fromEntries(counters) };

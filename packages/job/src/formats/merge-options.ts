@@ -2,9 +2,10 @@
 
 export type MergeMode = "upsert" | "update" | "sync";
 
-/** The numbers of rows that a merge reports, as the counters `OUTPUT.inserted` and so on. */
+/** The numbers of rows that a merge reports, as the counters `OUTPUT.inserted` and so on. The optional ones are absent if they are 0. */
 export type MergeCounts = Readonly<
-  Record<"inserted" | "updated" | "deleted" | "unchanged" | "unmatched", number>
+  Record<"inserted" | "updated" | "deleted" | "unchanged" | "unmatched", number> &
+    Partial<Record<"outdated" | "blocked", number>>
 >;
 
 export function mergeCounters(output: string, counts: MergeCounts): Record<string, number> {

@@ -6,6 +6,13 @@ import { quotedName } from "./quoting.js";
 export const partsOfTable =
   "parts (id) AS (SELECT $1::regclass::oid UNION SELECT inhrelid FROM pg_inherits JOIN parts ON inhparent = id)";
 
+/** Like `partsOfTable`, with the relations that views and rules refer to. */
+export const reachedTables = `reached (id) AS (
+  SELECT to_regclass($1)::oid UNION SELECT child FROM reached, LATERAL (
+    SELECT inhrelid FROM pg_inherits WHERE inhparent = id UNION ALL
+    SELECT refobjid FROM pg_rewrite r JOIN pg_depend ON classid = 'pg_rewrite'::regclass AND objid = r.oid
+    WHERE ev_class = id AND refclassid = 'pg_class'::regclass) links (child))`;
+
 /** Returns the columns of the primary key, in order; none if the table has no such key. */
 export async function primaryKeyOf(client: Client, table: string): Promise<readonly string[]> {
   const { rows } = await client.query<{ name: string }>(
@@ -29,11 +36,7 @@ export interface ForeignTable {
 /** Returns the foreign tables among a table, its partitions, and the relations that its views and rules refer to. */
 export async function foreignTablesOf(client: Client, sqlName: string): Promise<readonly ForeignTable[]> {
   const { rows } = await client.query<ForeignTable>(
-    `WITH RECURSIVE reached (id) AS (
-       SELECT $1::regclass::oid UNION SELECT child FROM reached, LATERAL (
-         SELECT inhrelid FROM pg_inherits WHERE inhparent = id UNION ALL
-         SELECT refobjid FROM pg_rewrite r JOIN pg_depend ON classid = 'pg_rewrite'::regclass AND objid = r.oid
-         WHERE ev_class = id AND refclassid = 'pg_class'::regclass) links (child))
+    `WITH RECURSIVE ${reachedTables}
      SELECT ftrelid::regclass::text AS name, fdwname AS wrapper, coalesce(prosrc = 'postgres_fdw_handler', false) AS "rollsBack"
      FROM pg_foreign_table JOIN pg_foreign_server s ON s.oid = ftserver JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw
        LEFT JOIN pg_proc p ON p.oid = fdwhandler

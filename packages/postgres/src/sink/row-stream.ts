@@ -8,11 +8,18 @@ import { CopiedRows, type PostgresRow } from "../values/copied-rows.js";
 import { isDeletion } from "./row-check.js";
 import type { TargetTable } from "./target-table.js";
 
-export interface RowStream {
+interface Copying {
   /** The names of the columns that are written; none if there are no rows. With `deleteIf`, all are known only after `copyTo`. */
   readonly columns: readonly string[];
   /** Sends the rows. It can be called once, with the target or with a table that has the same columns. */
   copyTo(client: Client, sqlName: string): Promise<void>;
+}
+
+export interface RowStream extends Copying {
+  /** After `copyTo` of a write by key: the columns for which every row has `undefined`, or no field. */
+  readonly unset: readonly string[];
+  /** Those of `unset` for which no row has a field. They must not be written. */
+  readonly absent: readonly string[];
 }
 
 /** Reads the first row, which decides the columns unless they are `named`. */
@@ -21,7 +28,45 @@ export function rowStream(
   named: readonly string[] | undefined,
   rows: Iterable<PostgresRow>,
 ): RowStream {
+  const { key, newer, deleteIf, merge } = table;
+  const compared = [...(key ?? []), ...(merge?.within ?? []), newer, deleteIf];
+  let unset: readonly string[] | undefined = key === undefined ? [] : undefined;
+  let absent: readonly string[] | undefined;
+  const see = (row: PostgresRow): void => {
+    if (deleteIf !== undefined && ownField(row, deleteIf) === true) return;
+    unset ??= Array.isArray(row)
+      ? []
+      : (named ?? Object.keys(row)).filter((name) => !compared.includes(name));
+    unset = unset.filter((name) => ownField(row, name) === undefined);
+    absent = (absent ?? unset).filter((name) => !Object.hasOwn(row, name));
+  };
   const iterator = rows[Symbol.iterator]();
+  const stream = copying(table, named, {
+    next() {
+      const next = iterator.next();
+      if (unset?.length !== 0 && next.done !== true) see(Object(next.value));
+      return next;
+    },
+  });
+  return {
+    copyTo: stream.copyTo,
+    get columns() {
+      return stream.columns;
+    },
+    get unset() {
+      return unset ?? [];
+    },
+    get absent() {
+      return absent ?? [];
+    },
+  };
+}
+
+function copying(
+  table: TargetTable,
+  named: readonly string[] | undefined,
+  iterator: Iterator<PostgresRow>,
+): Copying {
   const first = iterator.next();
   if (first.done === true) return { columns: [], copyTo: () => Promise.resolve() };
   if (table.deleteIf !== undefined && !Array.isArray(first.value))
@@ -41,7 +86,7 @@ function withDeletions(
   table: TargetTable,
   named: readonly string[] | undefined,
   rows: Iterator<PostgresRow>,
-): RowStream {
+): Copying {
   const { key, newer } = table;
   const flag = table.deleteIf!;
   const compared = [...key!, ...(newer === undefined ? [] : [newer]), flag];

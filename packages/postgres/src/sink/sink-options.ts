@@ -23,6 +23,8 @@ export interface PostgresSinkOptions extends ServerOptions {
   readonly within?: string | readonly string[];
   /** With `sync`: the largest share of the table that may be deleted. Beyond it, the job fails and changes nothing. Default: 0.5. */
   readonly maxDeleted?: number;
+  /** With `sync`: deletes nothing if the job has skipped a bad record. After a skipped file, it never deletes. */
+  readonly keepIfSkipped?: boolean;
   /**
    * With `update`, `upsert` or `sync`: commits in transactions of so many rows, so that other programs wait only briefly for their locks.
    * The write is then not atomic. If it is interrupted, run the job again.
@@ -59,6 +61,7 @@ export const optionNames: OptionNames<PostgresSinkOptions> = {
   sync: [],
   within: [],
   maxDeleted: [],
+  keepIfSkipped: [],
   commitEvery: ["batchSize"],
   newer: ["sequenceBy"],
   deleteIf: ["deleteWhen"],

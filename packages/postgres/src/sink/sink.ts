@@ -43,14 +43,17 @@ import {
 } from "./ledger.js";
 import { noteOwner, settleLeftovers } from "./leftovers.js";
 import { abortOutput, commitOutput, goneError, type SinkSession } from "./outcomes.js";
+import { markOwnInput, readMarkOf } from "./own-input.js";
 import { watchingBlockers } from "./prepared-blockers.js";
 import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
+import { warningsOf } from "./safeguards.js";
 import { batchProblemOf, checkOptions, optionNames, type PostgresSinkOptions } from "./sink-options.js";
 import { StagingTables } from "./staging-tables.js";
 import { emptying } from "./statements.js";
 import { checkTarget, usesStaging } from "./target-checks.js";
 import { openTarget, type TargetTable } from "./target-table.js";
+import { replacementWarnings, sequenceWarnings } from "./target-warnings.js";
 
 /**
  * Writes an output to a table. The rows become visible exactly once, when the job succeeds, even after failures. They can
@@ -72,7 +75,10 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
     commitEvery: batchProblemOf(options),
   });
   const names = namesKnownTo(usable, optionNames, ["update", "sync", "within", "maxDeleted", "commitEvery"]);
-  const warnings = warned("postgresSink", usable, names, [...oddOptions(usable), ...ignored]);
+  const warnings = warned("postgresSink", usable, namesKnownTo(usable, names, ["keepIfSkipped"]), [
+    ...oddOptions(usable),
+    ...ignored,
+  ]);
   checkOptions(usable);
   const sink = new PostgresSink(usable);
   const extension: SinkExtension = {
@@ -116,8 +122,12 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
   }
 
   /** Runs the check, and returns what it has found. */
-  stateOf(transaction: SinkTransaction, loadsFiles: boolean): Promise<SinkState> {
+  stateOf(transaction: LoadingTransaction, loadsFiles: boolean): Promise<SinkState> {
     const { table: name, columns, replace, urlFrom, sync, within, commitEvery } = this.#options;
+    if (this.#options.keepIfSkipped === true && transaction.warn === undefined)
+      throw new PostgresError(
+        "keepIfSkipped needs a command or worker of Fanfold 0.7.0 or later, and a sink that is not wrapped in another: only those tell it what was skipped",
+      );
     if (loadsFiles && sync && within === undefined) throw new PostgresError(syncOfNewFilesProblem);
     if (loadsFiles && commitEvery !== undefined)
       throw new PostgresError(
@@ -136,6 +146,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       const found = await marks?.open(name);
       const place = `${found?.target}${urlFrom === undefined ? "" : ` at ${urlFrom}`}`;
       const state = found === undefined ? {} : { loaded: { place, mark: found.mark } };
+      await markOwnInput(client, ledger, { transaction, options: this.#options });
       // A table that another job is creating or has locked is checked when the rows are written.
       await beginWriting(client, entryOf(transaction), { lock_timeout: "1s" });
       try {
@@ -187,7 +198,9 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       const session = await this.#session(client);
       if (session === undefined) throw goneError(entry);
       await commitOutput(session, entry, onProgress);
-      return (await session.ledger.progressOf(entry))?.counts;
+      const progress = await session.ledger.progressOf(entry);
+      warnAll(transaction, warningsOf(progress?.findings));
+      return progress?.isUncounted ? undefined : progress?.counts;
     });
   }
 
@@ -228,19 +241,24 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
   ): Promise<void> {
     const [entry, { load, jobName }] = [entryOf(transaction), transaction];
     await client.query("SAVEPOINT opening");
-    const { table, isStaged } = await this.#open(client, ledger, load !== undefined);
+    const { table: target, isStaged } = await this.#open(client, ledger, load !== undefined);
+    const table = { ...target, skipped: transaction.skipped, read: await readMarkOf(ledger, transaction) };
+    warnAll(transaction, await replacementWarnings(client, table));
     const foreign = table.foreignTables.find(({ rollsBack }) => !rollsBack);
     if (foreign !== undefined)
       warnJob(
         `postgresSink(${table.name}): the foreign table ${foreign.name} uses ${foreign.wrapper}, which may not roll back, so the write is not atomic: after a failure, its rows may be incomplete or repeated; to be sure, write to a local table and copy from there`,
       );
     const rows = rowStream(table, this.#options.columns, values);
+    const checkSequences = async (written: string): Promise<void> =>
+      warnAll(transaction, await sequenceWarnings(client, table, { written, given: rows.columns }));
     if (isStaged) {
       // Roll back, because a new table, like the ledger row, must not appear before the commit.
       await client.query("ROLLBACK TO SAVEPOINT opening; RELEASE SAVEPOINT opening");
       // If the table already has these files, the ledger row stays, and so the output counts as committed.
       if (load === undefined || (await staging.marksOf(jobName).isDue(table.sqlName, load))) {
         await staging.stage(entry, table, rows, load && { ...load, jobName });
+        await checkSequences(staging.nameOf(entry));
         await ledger.erase(entry);
       }
       await client.query("COMMIT");
@@ -249,6 +267,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     await client.query("RELEASE SAVEPOINT opening");
     for (const statement of emptying(table)) await client.query(statement);
     await rows.copyTo(client, table.sqlName);
+    await checkSequences(table.sqlName);
     await client.query(`PREPARE TRANSACTION ${quotedText(entry.transaction)}`).catch((error: Error) => {
       if (codeOf(error) !== featureNotSupported) throw error;
       throw new PostgresError(
@@ -272,6 +291,10 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     const [schema, name] = this.#options.table.split(".");
     return new Ledger(client, name === undefined ? undefined : schema);
   }
+}
+
+function warnAll({ warn = warnJob }: LoadingTransaction, texts: readonly string[]): void {
+  for (const text of texts) warn(`postgresSink: ${text}`);
 }
 
 /** Whether the output is prepared or committed. @throws `PostgresError` if it was aborted */

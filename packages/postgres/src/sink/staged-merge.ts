@@ -3,9 +3,18 @@ import { deletionProblem, type MergeCounts } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { PostgresError } from "../server/server-options.js";
-import { selfReferencesOf } from "../server/table-catalog.js";
-import { batchName, changedRows, keysOf, merging, neededParents, withSyncFlag } from "./statements.js";
-import type { TargetTable } from "./target-table.js";
+import {
+  blockedText,
+  mayBlock,
+  type StagedRows,
+  safeguardsOf,
+  syncProbesOf,
+  unsetFields,
+  withReach,
+} from "./safeguard-rules.js";
+import { Batch, type Findings, type Probe, type Safeguards } from "./safeguards.js";
+import { changedRows, keysOf, merging, neededParents, stored, withSyncFlag } from "./statements.js";
+import { mergeText, type TargetTable } from "./target-table.js";
 
 /** It is stored in the comment of the staging table, so later versions have to read it. */
 export interface MergePlan {
@@ -15,16 +24,29 @@ export interface MergePlan {
   readonly rows: number;
   /** See `merging`. */
   readonly statement: string;
+  readonly safeguards?: Safeguards;
+  /** The warning for rows that the server skips. If it is absent, only a concurrent change can cause that. */
+  readonly blockedText?: string;
+  readonly unmatchedText?: string;
   readonly sync?: {
+    /** These see all of the job's rows, and `probes` only the differences. */
+    readonly firstProbes?: readonly Probe[];
+    readonly probes?: readonly Probe[];
     readonly changes: string;
+    /** See `stored`. */
+    readonly stored?: string;
     /** See `neededParents`. */
     readonly orphanChecks: readonly string[];
     readonly flag: string;
     readonly keys: string;
     readonly maxDeleted: number;
   };
-  /** `order` has the expressions of the staging table's index. */
-  readonly batches?: { readonly rows: number; readonly order: readonly string[] };
+  /** `order` has the expressions of the staging table's index, and `types` has their types. */
+  readonly batches?: {
+    readonly rows: number;
+    readonly order: readonly string[];
+    readonly types?: readonly string[];
+  };
 }
 
 export interface MergeProgress {
@@ -32,33 +54,70 @@ export interface MergeProgress {
   /** The position of the last merged row in the order of the batches. */
   readonly after?: readonly string[] | undefined;
   readonly isDone: boolean;
+  readonly findings?: Findings;
+  /** Set for a plain upsert, which has findings but does not count its rows. */
+  readonly isUncounted?: boolean;
+}
+
+/** The safeguards of a plain upsert, with the statements that must precede them. */
+export type UpsertSafeguards = Safeguards & { readonly opening: readonly string[] };
+
+const noCounts: MergeCounts = { inserted: 0, updated: 0, deleted: 0, unchanged: 0, unmatched: 0 };
+
+/** Runs the statements of a staged output. Returns a progress only if there is something to report. */
+export async function runStatements(
+  client: Client,
+  statements: readonly string[],
+  safeguards: UpsertSafeguards | undefined,
+): Promise<MergeProgress | undefined> {
+  const run = async (all: readonly string[]): Promise<undefined> => {
+    for (const statement of all) await client.query(statement);
+  };
+  if (safeguards === undefined) return await run(statements);
+  const batch = new Batch(client, safeguards);
+  await run(safeguards.opening);
+  await batch.guarded(safeguards, () => run(statements));
+  const { findings } = batch;
+  return Object.keys(findings).length === 0
+    ? undefined
+    : { counts: noCounts, isUncounted: true, isDone: true, findings };
 }
 
 export async function mergePlanOf(
   client: Client,
   table: TargetTable,
-  staged: { readonly staging: string; readonly given: readonly string[]; readonly rows: number },
+  staged: StagedRows & { readonly rows: number },
 ): Promise<MergePlan> {
   const [{ staging, given, rows }, { mode, maxDeleted, commitEvery }] = [staged, table.merge!];
-  const flagged = withSyncFlag(table);
+  const flagged = withSyncFlag(await withReach(client, table, staging));
   const flag = flagged.deleteIf && quotedIdentifier(flagged.deleteIf);
+  const types = [
+    ...(flag === undefined ? [] : ["boolean"]),
+    ...table.key!.map((name) => table.columns.find((column) => column.name === name)!.underlying),
+  ];
   return {
     staging,
     target: table.sqlName,
     rows,
     statement: merging(flagged, given),
+    safeguards: safeguardsOf(flagged, staged),
+    ...(mayBlock(table) && { blockedText: blockedText(table) }),
+    ...(table.hasRowSecurity && {
+      unmatchedText: `${mergeText(table)} has found no match for {rows}, which a policy of row-level security may hide from its role.`,
+    }),
     ...(mode === "sync" && {
       sync: {
+        firstProbes: unsetFields(flagged, staged),
+        probes: syncProbesOf(flagged, staged),
         changes: changedRows(flagged, staging, given),
-        orphanChecks: (await selfReferencesOf(client, table.sqlName)).map((each) =>
-          neededParents(flagged, staged, each),
-        ),
+        orphanChecks: table.selfReferences.map((each) => neededParents(flagged, staged, each)),
+        stored: stored(flagged),
         flag: flag!,
         keys: keysOf(table),
         maxDeleted,
       },
     }),
-    ...(commitEvery !== undefined && { batches: { rows: commitEvery, order: batchOrderOf(table) } }),
+    ...(commitEvery !== undefined && { batches: { rows: commitEvery, order: batchOrderOf(table), types } }),
   };
 }
 
@@ -81,16 +140,17 @@ export async function continueMerge(
   before?: MergeProgress,
 ): Promise<MergeProgress> {
   if (before === undefined) {
-    if (plan.sync !== undefined) await keepChanges(client, plan);
-    const none = { inserted: 0, updated: 0, deleted: 0, unchanged: plan.rows, unmatched: 0 };
+    const all = new Batch(client, plan);
+    if (plan.sync !== undefined) await keepChanges(client, plan, all);
+    const counts = added(noCounts, { unchanged: plan.rows - all.withdrawn, outdated: all.withdrawn });
     const isDone = plan.batches === undefined;
-    return { counts: await merged(client, plan, String(isDone), none), isDone };
+    return { ...(await merged(client, plan, String(isDone), { counts, findings: all.findings })), isDone };
   }
-  const { rows: size, order } = plan.batches!;
+  const { rows: size, order, types } = plan.batches!;
+  const typed = (text: string, index: number): string =>
+    `${quotedText(text)}${types ? `::${types[index]}` : ""}`;
   const bound = (operator: string, position?: readonly string[]): string =>
-    position === undefined
-      ? "true"
-      : `(${order.join(", ")}) ${operator} (${position.map(quotedText).join(", ")})`;
+    position === undefined ? "true" : `(${order.join(", ")}) ${operator} (${position.map(typed).join(", ")})`;
   const start = bound(">", before.after);
   const { rows } = await client.query<string[]>({
     text: `SELECT ${order.map((part) => `${part}::text`).join(", ")} FROM (
@@ -99,42 +159,62 @@ export async function continueMerge(
   });
   const [after] = rows;
   return {
-    counts: await merged(client, plan, `${start} AND ${bound("<=", after)}`, before.counts),
+    ...(await merged(client, plan, `${start} AND ${bound("<=", after)}`, before)),
     after,
     isDone: after === undefined,
   };
 }
 
-async function merged(
-  client: Client,
-  plan: MergePlan,
-  condition: string,
-  before: MergeCounts,
-): Promise<MergeCounts> {
-  const { rows } = await client.query<Omit<MergeCounts, "unchanged">>(
-    `WITH ${batchName} AS NOT MATERIALIZED (SELECT * FROM ${plan.staging} WHERE ${condition}), ${plan.statement}`,
-  );
-  const { inserted, updated, deleted, unmatched } = rows[0]!;
-  return {
-    inserted: before.inserted + inserted,
-    updated: before.updated + updated,
-    deleted: before.deleted + deleted,
-    // The rows that a sync deletes are not among the job's.
-    unchanged: before.unchanged - inserted - updated - unmatched - (plan.sync === undefined ? deleted : 0),
-    unmatched: before.unmatched + unmatched,
-  };
+type Tally = Pick<MergeProgress, "counts" | "findings">;
+
+/**
+ * The result of `merging`. `due` counts the rows that it should have written, and `ownDue` those of them that the job gave.
+ * Both are 0 if it has written all rows, and missing in a plan of 0.6.0.
+ */
+type Merged = Omit<MergeCounts, "unchanged"> & { readonly due?: number; readonly ownDue?: number };
+
+async function merged(client: Client, plan: MergePlan, condition: string, before: Tally): Promise<Tally> {
+  const batch = new Batch(client, { staging: plan.staging, condition }, before.findings);
+  const result = await batch.guarded(plan.safeguards, () => batch.row<Merged>(plan.statement));
+  const { inserted, updated, deleted, unmatched, outdated = 0, due = 0, ownDue = 0 } = result;
+  const skipped = Math.max(0, due - inserted - updated - deleted);
+  // The rows that a sync deletes are not among the job's.
+  const written = inserted + updated + (plan.sync === undefined ? deleted : 0);
+  const [ownSkipped, leftOut] = [Math.max(0, ownDue - written), outdated + batch.withdrawn];
+  if (plan.blockedText !== undefined) batch.note(plan.blockedText, { rows: skipped });
+  if (plan.unmatchedText !== undefined) batch.note(plan.unmatchedText, { rows: unmatched });
+  const counts = added(before.counts, {
+    inserted,
+    updated,
+    deleted,
+    unmatched,
+    unchanged: -(written + ownSkipped + unmatched + leftOut),
+    ...(plan.blockedText === undefined
+      ? { outdated: leftOut + ownSkipped }
+      : { outdated: leftOut, blocked: skipped }),
+  });
+  return { counts, findings: batch.findings };
+}
+
+function added(counts: MergeCounts, more: Partial<MergeCounts>): MergeCounts {
+  const sums = Object.entries(more)
+    .filter(([, rows]) => rows !== 0)
+    .map(([name, rows]) => [name, (counts[name as keyof MergeCounts] ?? 0) + rows]);
+  return { ...counts, ...Object.fromEntries(sums) };
 }
 
 /** Replaces the staged rows of a sync by their differences to the table. @throws `PostgresError` beyond `maxDeleted` */
-async function keepChanges(client: Client, { staging, target, sync }: MergePlan): Promise<void> {
+async function keepChanges(client: Client, { staging, target, sync }: MergePlan, all: Batch): Promise<void> {
   const [{ changes, flag, keys, maxDeleted }, found] = [sync!, `${staging}_changes`];
+  await all.probe(sync!.firstProbes ?? []);
   await client.query(
     `CREATE UNLOGGED TABLE ${found} AS ${changes}; TRUNCATE ${staging}; INSERT INTO ${staging} TABLE ${found};
      DROP TABLE ${found}; ANALYZE ${staging} (${keys}, ${flag})`,
   );
+  await all.probe(sync!.probes ?? []);
   const { rows } = await client.query<{ deleted: number; stored: number; hasNull: boolean }>(
     `SELECT count(*)::float8 AS deleted, bool_or(num_nulls(${keys}) > 0) AS "hasNull",
-       (SELECT count(*)::float8 FROM (SELECT FROM ${target} LIMIT (SELECT ${enoughRows(maxDeleted)} FROM ${staging} WHERE ${flag})) counted) AS stored
+       (SELECT count(*)::float8 FROM (SELECT FROM ${sync!.stored ?? target} LIMIT (SELECT ${enoughRows(maxDeleted)} FROM ${staging} WHERE ${flag})) counted) AS stored
      FROM ${staging} WHERE ${flag}`,
   );
   if (rows[0]!.hasNull)

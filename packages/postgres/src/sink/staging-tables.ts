@@ -11,12 +11,15 @@ import { PostgresError } from "../server/server-options.js";
 import { type Entry, stagingPrefix } from "./ledger.js";
 import { LoadMarks } from "./load-marks.js";
 import type { RowStream } from "./row-stream.js";
+import { type StagedRows, safeguardsOf } from "./safeguard-rules.js";
 import {
   batchOrderOf,
   continueMerge,
   type MergePlan,
   type MergeProgress,
   mergePlanOf,
+  runStatements,
+  type UpsertSafeguards,
 } from "./staged-merge.js";
 import {
   collatedKeysOf,
@@ -40,6 +43,7 @@ export interface StagedOutput {
   /** Whether the output only adds rows, so that its order among other writes does not matter. */
   readonly isAppend: boolean;
   readonly statements: readonly string[];
+  readonly safeguards?: UpsertSafeguards;
   /** Set for `update`, `sync` and `commitEvery`. It follows the statements. */
   readonly merge?: MergePlan;
   readonly stagedMs: number;
@@ -85,7 +89,13 @@ export class StagingTables {
   /** Stores the rows within the current transaction, and tries out their publication. */
   async stage(entry: Entry, table: TargetTable, rows: RowStream, load: StagedOutput["load"]): Promise<void> {
     const given = await this.#fill(entry, table, rows);
-    const move = { staging: this.nameOf(entry), given, isJoint: false, updatesFirst: false };
+    const move = {
+      staging: this.nameOf(entry),
+      given,
+      unset: rows.unset,
+      isJoint: false,
+      updatesFirst: false,
+    };
     const staged: StagedOutput = {
       job: entry.job,
       output: entry.output,
@@ -105,13 +115,17 @@ export class StagingTables {
     );
   }
 
-  async #triedMerge(table: TargetTable, { staging, given }: Move): Promise<Partial<StagedOutput>> {
+  async #triedMerge(
+    table: TargetTable,
+    { staging, given, unset }: StagedRows,
+  ): Promise<Partial<StagedOutput>> {
     const { rows } = await this.#client.query<{ rows: number }>(
       `SELECT count(*)::float8 AS rows FROM ${staging}`,
     );
     const merge = await mergePlanOf(this.#client, table, {
       staging,
       given: given.length > 0 ? given : table.key!,
+      unset,
       ...rows[0]!,
     });
     // Two jobs would lock the same rows in different orders, and a sync would not see the other's rows.
@@ -121,13 +135,16 @@ export class StagingTables {
 
   async #triedMove(
     table: TargetTable,
-    move: Move,
+    move: Move & StagedRows,
     others: readonly StagedOutput[],
   ): Promise<Partial<StagedOutput>> {
     const isJoint = table.deleteIf !== undefined && table.refersToItself && !table.hasRules;
     // Skip the rehearsal if a foreign table ignores rollbacks, because it would write the rows twice.
     if (!table.foreignTables.every(({ rollsBack }) => rollsBack)) return {};
-    return { statements: await this.#workingStatements(table, { ...move, isJoint }, others) };
+    const statements = await this.#workingStatements(table, { ...move, isJoint }, others);
+    if (table.key === undefined || move.given.length === 0) return { statements };
+    const opening = [...table.creation, ...(table.deleteIf === undefined ? [] : [lockOf(table)])];
+    return { statements, safeguards: { ...safeguardsOf(table, move), opening } };
   }
 
   /** Rehearses a move, and returns its statements. If a constraint refuses it, the other ways to move the rows are tried. */
@@ -178,7 +195,7 @@ export class StagingTables {
     checkHasKey(table, rows.columns);
     if (table.newer !== undefined) await this.#client.query(keepingNewest(table, name));
     await this.#checkKeys(name, table);
-    return rows.columns.filter((column) => column !== table.deleteIf);
+    return rows.columns.filter((column) => column !== table.deleteIf && !rows.absent.includes(column));
   }
 
   async #prepareMerge(name: string, table: TargetTable): Promise<void> {
@@ -204,14 +221,14 @@ export class StagingTables {
    */
   async publish(
     entry: Entry,
-    { statements, target, load, merge }: StagedOutput,
+    { statements, safeguards, target, load, merge }: StagedOutput,
     before?: MergeProgress,
   ): Promise<MergeProgress | undefined> {
     const marks = load && this.marksOf(load.jobName);
     let progress: MergeProgress | undefined;
     if (marks === undefined || (await marks.isDue(target, load!))) {
-      if (before === undefined) for (const statement of statements) await this.#client.query(statement);
-      progress = merge && (await continueMerge(this.#client, merge, before));
+      if (before === undefined) progress = await runStatements(this.#client, statements, safeguards);
+      if (merge !== undefined) progress = await continueMerge(this.#client, merge, before);
       await marks?.set(target, load!.to);
     }
     if (progress?.isDone !== false) await this.drop(entry);

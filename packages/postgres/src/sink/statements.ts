@@ -57,10 +57,32 @@ export function moving(table: TargetTable, move: Move): readonly string[] {
     all.length === 0 ? insert : `WITH ${all.join(", ")} ${insert}`;
   if (table.deleteIf === undefined) return [...locks, last(queries)];
   const deleting = deletion(table, move.staging);
-  // Two jobs that delete and upsert the same rows would lock them in different orders.
+  // The deletion and the upsert each have their own order, so both together need their locks first.
+  const first = [lockOf(table), ...(table.hasVersions ? [locking(table, move.staging, "true")] : locks)];
   return move.isJoint
-    ? [lockOf(table), ...locks, last([`deleted AS (${deleting} RETURNING 1)`, ...queries])]
-    : [lockOf(table), deleting, ...locks, last(queries)];
+    ? [...first, last([`deleted AS (${deleting} RETURNING 1)`, ...queries])]
+    : [...first, deleting, last(queries)];
+}
+
+/** Returns the query that locks stored rows in key order, because UPDATE and DELETE lock them in no particular order. */
+export function locking(table: TargetTable, staging: string, condition: string): string {
+  return `SELECT count(*) FROM (SELECT FROM ${stored(table)} present JOIN ${staging} staged ON ${matching(table)}
+    WHERE ${condition} ORDER BY ${keyOrderOf(table)} FOR NO KEY UPDATE OF present) locked`;
+}
+
+/** The order in which an application gets the rows with `ORDER BY` the key. */
+function keyOrderOf({ key, columns }: TargetTable): string {
+  return key!
+    .map((name) => columns.find((column) => column.name === name)!)
+    .map(
+      ({ name, collation }) => `staged.${quotedIdentifier(name)}${collation ? ` COLLATE ${collation}` : ""}`,
+    )
+    .join(", ");
+}
+
+/** Names the rows that a key can match. Like the unique index, they do not include those of inheriting tables. */
+export function stored({ sqlName, heirs, reachesHeirs }: TargetTable): string {
+  return heirs?.arePartitions === false && !reachesHeirs ? `ONLY ${sqlName}` : sqlName;
 }
 
 /** Whether an upsert leaves some columns as they are. */
@@ -75,7 +97,7 @@ function deletion(table: TargetTable, staging: string): string {
     `staged.${quotedIdentifier(table.deleteIf!)}`,
     isNotOlder(table, "staged"),
   ];
-  return `DELETE FROM ${table.sqlName} present USING ${staging} staged WHERE ${conditions.join(" AND ")}`;
+  return `DELETE FROM ${stored(table)} present USING ${staging} staged WHERE ${conditions.join(" AND ")}`;
 }
 
 /** Returns the statement that inserts or upserts the `given` columns of the staged rows that meet a condition. */
@@ -91,11 +113,11 @@ function insertion(
   const updates = assignments(table, given, "EXCLUDED");
   const action = updates === "" ? "NOTHING" : `UPDATE SET ${updates} WHERE ${isNotOlder(table, "EXCLUDED")}`;
   // Sort by key, so that two jobs that upsert the same rows cannot deadlock.
-  return `${insert} ORDER BY ${keysOf(table)} ON CONFLICT (${keysOf(table)}) DO ${action}`;
+  return `${insert} ORDER BY ${keyOrderOf(table)} ON CONFLICT (${keysOf(table)}) DO ${action}`;
 }
 
 function updateThenInsertion(table: TargetTable, move: Move, condition: string): Writing {
-  const [{ sqlName, key, newer }, { given, staging }] = [table, move];
+  const [{ key, newer }, { given, staging }, sqlName] = [table, move, stored(table)];
   const matches = matching(table);
   const insertMissing = (existing: string): string =>
     insertion(table, move, `${condition} AND NOT EXISTS (SELECT FROM ${existing} present WHERE ${matches})`);
@@ -104,10 +126,7 @@ function updateThenInsertion(table: TargetTable, move: Move, condition: string):
   const stagedKeys = key!.map((name) => `staged.${quotedIdentifier(name)}`).join(", ");
   const update = `UPDATE ${sqlName} present SET ${updates} FROM ${staging} staged WHERE ${condition} AND ${matches} AND ${isKept(table)} AND ${isNotOlder(table, "staged")}`;
   return {
-    // Lock the rows in key order first, because UPDATE locks them in no particular order.
-    locks: [
-      `SELECT count(*) FROM (SELECT FROM ${sqlName} present JOIN ${staging} staged ON ${matches} ORDER BY ${stagedKeys} FOR NO KEY UPDATE OF present) locked`,
-    ],
+    locks: [locking(table, staging, "true")],
     queries: [`updated AS (${update} RETURNING ${stagedKeys})`],
     // A stored row that is newer is not updated, and must not be inserted either.
     insert: insertMissing(newer === undefined ? "updated" : sqlName),
@@ -122,7 +141,7 @@ export const batchName = "fanfold_batch";
  * one statement for the reason of `Move.isJoint`.
  */
 export function merging(table: TargetTable, given: readonly string[]): string {
-  const [{ sqlName, deleteIf }, inserts] = [table, table.merge!.mode !== "update"];
+  const [{ deleteIf }, sqlName, inserts] = [table, stored(table), table.merge!.mode !== "update"];
   const [deleted, updated, inserted] = ["deleted", "updated", "inserted"].map(
     (name) => `(SELECT count(*)::float8 FROM ${name})`,
   );
@@ -144,14 +163,28 @@ export function merging(table: TargetTable, given: readonly string[]): string {
       inserts &&
       insertion(table, { given, staging: batchName }, `${deleted} + ${updated} >= 0 AND ${isMissing}`),
   };
-  const rows = `SELECT count(*)::float8 FROM ${batchName} staged`;
-  const unmatched = inserts
-    ? "0"
-    : `CASE WHEN ${updated} < (${rows}) THEN (${rows} WHERE ${isMissing}) ELSE 0 END`;
+  const isNew = `present.${quotedIdentifier(table.key![0]!)} IS NOT DISTINCT FROM NULL`;
+  const isOwn = table.merge!.mode === "sync" ? isKept(table) : "true";
+  const isWanted = `CASE WHEN ${isNew} THEN ${inserts} AND ${isKept(table)} ELSE ${isDue(table, given)} END`;
+  const isOlder = `${isNotOlder(table, "staged")} IS NOT TRUE`;
+  const kinds = Object.entries({
+    unmatched: `${!inserts} AND ${isNew}`,
+    outdated: isOlder,
+    due: isWanted,
+    ownDue: `${isOwn} AND ${isWanted}`,
+  }).map(([name, condition]) => `count(*) FILTER (WHERE ${condition})::float8 AS "${name}"`);
+  // This query sees the table as it was before the statement. The server skips it if every row was written.
+  const others = `SELECT ${kinds.join(", ")} FROM ${batchName} staged LEFT JOIN ${sqlName} present ON ${matching(table)}
+    WHERE ${deleted} + ${updated} + ${inserted} <> (SELECT count(*) FROM ${batchName})`;
   const named = Object.entries(queries).map(
     ([name, text]) => `${name} AS (${text ? `${text} RETURNING 1` : "SELECT WHERE false"})`,
   );
-  return `${named.join(", ")} SELECT ${deleted} AS deleted, ${updated} AS updated, ${inserted} AS inserted, ${unmatched} AS unmatched`;
+  return `${named.join(", ")} SELECT ${deleted} AS deleted, ${updated} AS updated, ${inserted} AS inserted, kinds.* FROM (${others}) kinds`;
+}
+
+/** Returns the condition that a merge has to update or delete the row `present`. */
+export function isDue(table: TargetTable, given: readonly string[]): string {
+  return `${isNotOlder(table, "staged")} AND (NOT ${isKept(table)} OR ${differs(table, given)})`;
 }
 
 /** A sync is an upsert whose deletions come from `changedRows`. Returns the table with the column that marks them. */
@@ -163,8 +196,10 @@ export function withSyncFlag(table: TargetTable): TargetTable {
 
 /** Returns a query for the staged rows that the table lacks or has with other values, and for the keys to delete. */
 export function changedRows(table: TargetTable, staging: string, given: readonly string[]): string {
-  const [{ sqlName, key, deleteIf }, within] = [table, table.merge!.within.map(quotedIdentifier).join(", ")];
-  const lacks = (side: string): string => `${side}.${quotedIdentifier(key![0]!)} IS NULL`;
+  const { key, deleteIf } = table;
+  const within = table.merge!.within.map((name) => isEqual(table, name, "present")).join(" AND ");
+  // IS NULL would also hold for a composite value whose fields are null.
+  const lacks = (side: string): string => `${side}.${quotedIdentifier(key![0]!)} IS NOT DISTINCT FROM NULL`;
   const cells = table.columns.map(({ name }) => {
     const column = quotedIdentifier(name);
     if (name === deleteIf) return `${lacks("staged")} AS ${column}`;
@@ -172,11 +207,11 @@ export function changedRows(table: TargetTable, staging: string, given: readonly
       ? `coalesce(staged.${column}, present.${column}) AS ${column}`
       : `staged.${column}`;
   });
-  const stored =
+  const scope =
     within === ""
-      ? sqlName
-      : `(SELECT * FROM ${sqlName} WHERE (${within}) IN (SELECT ${within} FROM ${staging}))`;
-  return `SELECT ${cells.join(", ")} FROM ${staging} staged FULL JOIN ${stored} present ON ${matching(table)}
+      ? stored(table)
+      : `(SELECT * FROM ${stored(table)} present WHERE EXISTS (SELECT FROM ${staging} staged WHERE ${within}))`;
+  return `SELECT ${cells.join(", ")} FROM ${staging} staged FULL JOIN ${scope} present ON ${matching(table)}
     WHERE ${lacks("staged")} OR ${lacks("present")} OR ${differs(table, given)}`;
 }
 
@@ -187,7 +222,7 @@ export function neededParents(
   reference: readonly (readonly [string, string])[],
 ): string {
   const joined = (kind: string): string =>
-    `${staging} staged ${kind} JOIN ${table.sqlName} present ON ${matching(table)}`;
+    `${staging} staged ${kind} JOIN ${stored(table)} present ON ${matching(table)}`;
   const isStaged = `staged.${quotedIdentifier(table.key![0]!)} IS NOT NULL`;
   const children = reference.map(
     ([name]) =>
@@ -199,7 +234,7 @@ export function neededParents(
 }
 
 /** Compares the stored bytes, because `json` has no `=`, and that of other types ignores a scale or the case of letters. */
-function differs(table: TargetTable, given: readonly string[]): string {
+export function differs(table: TargetTable, given: readonly string[]): string {
   const rowOf = (side: string): string =>
     `ROW(${assigned(table, given)
       .map(({ name, underlying }) => `${side}.${quotedIdentifier(name)}::${underlying}`)
@@ -220,20 +255,28 @@ function collated({ keyCollations }: TargetTable, name: string): string {
   return `${quotedIdentifier(name)}${keyCollations.has(name) ? ` COLLATE ${keyCollations.get(name)}` : ""}`;
 }
 
-function matching(table: TargetTable): string {
-  return table
-    .key!.map((name) => `present.${quotedIdentifier(name)} = staged.${collated(table, name)}`)
-    .join(" AND ");
+export function matching(table: TargetTable, side = "present"): string {
+  return table.key!.map((name) => isEqual(table, name, side)).join(" AND ");
 }
 
-function isKept({ deleteIf }: TargetTable): string {
+function isEqual(table: TargetTable, name: string, side: string): string {
+  return `${side}.${quotedIdentifier(name)} ${operator(table, name, "=")} staged.${collated(table, name)}`;
+}
+
+/** Returns an operator of a column's own type. Outside the search path, a bare `=` would compare `citext` as text. */
+export function operator({ columns }: TargetTable, column: string, sign: string): string {
+  const schema = columns.find(({ name }) => name === column)?.operatorSchema;
+  return schema ? `OPERATOR(${schema}.${sign})` : sign;
+}
+
+export function isKept({ deleteIf }: TargetTable): string {
   return deleteIf === undefined ? "true" : `staged.${quotedIdentifier(deleteIf)} IS NOT TRUE`;
 }
 
 /** Null is older than any value. */
-function isNotOlder(table: TargetTable, source: string): string {
+export function isNotOlder(table: TargetTable, source: string): string {
   if (table.newer === undefined) return "true";
-  return `(${ageOf(table, "present")} IS NULL OR ${ageOf(table, source)} >= ${ageOf(table, "present")})`;
+  return `(${ageOf(table, "present")} IS NULL OR ${ageOf(table, source)} ${operator(table, table.newer, ">=")} ${ageOf(table, "present")})`;
 }
 
 /** Texts are compared by code point, as in a Delta table, whatever the collation of the column. */
@@ -242,7 +285,7 @@ function ageOf({ newer, columns }: TargetTable, source: string): string {
   return `${source}.${quotedIdentifier(newer!)}${isText ? ' COLLATE "C"' : ""}`;
 }
 
-function assigned({ key, columns }: TargetTable, given: readonly string[]): TargetTable["columns"] {
+export function assigned({ key, columns }: TargetTable, given: readonly string[]): TargetTable["columns"] {
   return columns.filter(({ name, isFixed }) => given.includes(name) && !key?.includes(name) && !isFixed);
 }
 

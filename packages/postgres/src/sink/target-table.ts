@@ -1,14 +1,22 @@
 /** A sink's target table: creating it, describing it, and the statements that change it. */
-import { type MergeMode, maxDeletedDefault, mergeModeOf } from "@fanfold/job";
+import { type MergeMode, maxDeletedDefault, mergeModeOf, type SkippedInput } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedName, quotedText } from "../server/quoting.js";
 import { codeOf } from "../server/server-errors.js";
 import { PostgresError } from "../server/server-options.js";
-import { type ForeignTable, foreignTablesOf, partsOfTable, primaryKeyOf } from "../server/table-catalog.js";
+import {
+  type ForeignTable,
+  foreignTablesOf,
+  partsOfTable,
+  primaryKeyOf,
+  selfReferencesOf,
+} from "../server/table-catalog.js";
 import { typeCatalog } from "../server/type-catalog.js";
 import type { TableColumn } from "../values/column-texts.js";
 import { columnWarnings } from "../values/column-warnings.js";
 import { columnOf, type Table } from "../values/copied-rows.js";
+import type { ReadMark } from "./read-mark.js";
+import { type Dependent, dependentsOf, type Heirs, heirsOf } from "./related-tables.js";
 import type { PostgresSinkOptions } from "./sink-options.js";
 
 export interface TargetColumn extends TableColumn {
@@ -19,6 +27,10 @@ export interface TargetColumn extends TableColumn {
   /** Whether the column is `GENERATED ALWAYS AS IDENTITY`, so that no UPDATE may set it. */
   readonly isFixed: boolean;
   readonly isRequired: boolean;
+  /** The quoted schema of the operators of an extension's type, which need not be in the search path. */
+  readonly operatorSchema?: string | null;
+  /** The column's quoted collation, unless it is that of its type. */
+  readonly collation?: string | null;
 }
 
 export interface TargetTable extends Table {
@@ -40,6 +52,7 @@ export interface TargetTable extends Table {
         readonly mode: MergeMode;
         readonly within: readonly string[];
         readonly maxDeleted: number;
+        readonly keepIfSkipped: boolean | undefined;
         readonly commitEvery: number | undefined;
       }
     | undefined;
@@ -55,13 +68,33 @@ export interface TargetTable extends Table {
   readonly isPlainView: boolean;
   /** The foreign tables that rows may reach: the table itself, its partitions, and the tables behind its views and rules. */
   readonly foreignTables: readonly ForeignTable[];
+  /** Whether the role can read all columns, including system columns such as `xmin`, which a view lacks. */
+  readonly hasVersions: boolean;
+  /** Empty unless the sink deletes by key. The same holds for `selfReferences`. */
+  readonly dependents: readonly Dependent[];
+  readonly selfReferences: Awaited<ReturnType<typeof selfReferencesOf>>;
+  readonly heirs: Heirs | undefined;
+  /** See `withReach`. */
+  readonly reachesHeirs?: boolean;
+  /** The ascending sequences of columns, if the sink inserts and the role can read them. */
+  readonly sequences: readonly Readonly<Record<"column" | "sequence" | "last", string>>[];
+  /** Set for the write if the job has read this table. */
+  readonly read?: ReadMark | undefined;
+  readonly skipped?: SkippedInput | undefined;
 }
 
 const notNullViolation = "23502";
 
 type Facts = Pick<
   TargetTable,
-  "sqlName" | "hasTriggers" | "hasRules" | "hasRowSecurity" | "isPlainView" | "refersToItself"
+  | "sqlName"
+  | "hasTriggers"
+  | "hasRules"
+  | "hasRowSecurity"
+  | "isPlainView"
+  | "refersToItself"
+  | "hasVersions"
+  | "generated"
 >;
 
 /**
@@ -93,7 +126,7 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
     ...(merge?.within ?? []),
     ...(newer === undefined ? [] : [newer]),
   ])
-    columnOf({ name, columns }, column);
+    columnOf({ ...facts, name, columns }, column);
   if (newer !== undefined && key!.includes(newer))
     throw new PostgresError(`newer has ${newer}, which is part of the key`);
   if (options.columns !== undefined) checkHasKey({ name, key, newer, merge }, named);
@@ -103,10 +136,9 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
         ? "may have a default in the view's table"
         : undefined
       : `keeps its value in ${merge?.mode === "sync" ? "a" : "an"} ${merge?.mode ?? "upsert"} unless rows have it`;
-  const foreignTables = await foreignTablesOf(client, facts.sqlName);
   return {
     ...facts,
-    foreignTables,
+    ...(await surroundingsOf(client, facts, options)),
     name,
     columns,
     key,
@@ -121,13 +153,49 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
   };
 }
 
+async function surroundingsOf(
+  client: Client,
+  { sqlName, hasVersions }: Facts,
+  { sync, update, deleteIf }: PostgresSinkOptions,
+): Promise<
+  Pick<TargetTable, "foreignTables" | "hasVersions" | "dependents" | "selfReferences" | "heirs" | "sequences">
+> {
+  const [foreignTables, deletes] = [await foreignTablesOf(client, sqlName), sync || deleteIf !== undefined];
+  return {
+    foreignTables,
+    hasVersions: hasVersions && foreignTables.length === 0,
+    dependents: deletes ? await dependentsOf(client, sqlName) : [],
+    selfReferences: deletes ? await selfReferencesOf(client, sqlName) : [],
+    heirs: await heirsOf(client, sqlName),
+    sequences: update || !hasVersions ? [] : await sequencesOf(client, sqlName),
+  };
+}
+
+async function sequencesOf(client: Client, sqlName: string): Promise<TargetTable["sequences"]> {
+  const { rows } = await client.query<Record<"column" | "sequence", string>>(
+    `SELECT attname AS "column", seqrelid::regclass::text AS sequence
+     FROM pg_depend JOIN pg_sequence ON classid = 'pg_class'::regclass AND objid = seqrelid JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
+     WHERE refclassid = 'pg_class'::regclass AND refobjid = $1::regclass AND seqincrement > 0
+       AND atttypid = ANY ('{int2,int4,int8}'::regtype[]) AND has_table_privilege(seqrelid, 'SELECT')`,
+    [sqlName],
+  );
+  const sequences: TargetTable["sequences"][number][] = [];
+  for (const row of rows) {
+    const state = await client.query<{ last: string }>(
+      `SELECT last_value::numeric - (NOT is_called)::int AS last FROM ${row.sequence}`,
+    );
+    sequences.push({ ...row, ...state.rows[0]! });
+  }
+  return sequences;
+}
+
 function mergeOf(options: PostgresSinkOptions): TargetTable["merge"] {
   const [mode, { within = [], maxDeleted = maxDeletedDefault, commitEvery }] = [
     mergeModeOf(options),
     options,
   ];
   if (mode === undefined || (mode === "upsert" && commitEvery === undefined)) return undefined;
-  return { mode, within: [within].flat(), maxDeleted, commitEvery };
+  return { mode, within: [within].flat(), maxDeleted, commitEvery, keepIfSkipped: options.keepIfSkipped };
 }
 
 /** Names the write in a message. */
@@ -222,6 +290,8 @@ async function factsOf(client: Client, name: string): Promise<Facts> {
      SELECT format('%s.%I', relnamespace::regnamespace, relname) AS "sqlName", row_security_active(oid) AS "hasRowSecurity", relhasrules AS "hasRules",
        EXISTS (SELECT FROM pg_trigger WHERE tgrelid IN (TABLE parts) AND NOT tgisinternal AND tgenabled <> 'D') AS "hasTriggers",
        EXISTS (SELECT FROM pg_constraint WHERE conrelid IN (TABLE parts) AND confrelid IN (TABLE parts)) AS "refersToItself",
+       relkind IN ('r', 'p') AND has_table_privilege(oid, 'SELECT') AS "hasVersions",
+       ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> '' AND NOT attisdropped) AS generated,
        relkind = 'v' AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgtype & ${insteadOfInsert} = ${insteadOfInsert}) AS "isPlainView"
      FROM pg_class c WHERE oid = $1::regclass`,
     [name],
@@ -232,16 +302,29 @@ async function factsOf(client: Client, name: string): Promise<Facts> {
 async function columnsOf(client: Client, table: string): Promise<readonly TargetColumn[]> {
   type Row = Pick<
     TargetColumn,
-    "name" | "declared" | "underlying" | "hasDefault" | "isFixed" | "isRequired"
+    | "name"
+    | "declared"
+    | "underlying"
+    | "hasDefault"
+    | "isFixed"
+    | "isRequired"
+    | "operatorSchema"
+    | "collation"
   > &
     Readonly<Record<"id" | "own" | "cents", number>>;
   const { rows } = await client.query<Row>(
     `SELECT attname AS name, atttypid AS id, atttypmod AS own, format_type(atttypid, atttypmod) AS declared, attidentity = 'a' AS "isFixed", attnotnull AS "isRequired",
        atthasdef OR attidentity <> '' OR typdefault IS NOT NULL AS "hasDefault", scale(0::money::numeric) AS cents,
-       (WITH RECURSIVE bases (id, modifier, depth) AS (SELECT atttypid, atttypmod, 0 UNION ALL
+       format_type(base.id, base.modifier) AS underlying,
+       (SELECT oprnamespace::regnamespace::text FROM pg_opclass JOIN pg_amop ON amopfamily = opcfamily JOIN pg_operator o ON o.oid = amopopr
+        WHERE opcintype = base.id AND opcdefault AND oprname = '=' AND oprleft = base.id AND oprright = base.id
+          AND oprnamespace <> 'pg_catalog'::regnamespace LIMIT 1) AS "operatorSchema",
+       (SELECT format('%s.%I', collnamespace::regnamespace, collname) FROM pg_collation c
+        WHERE c.oid = attcollation AND c.oid <> typcollation AND has_schema_privilege(collnamespace, 'USAGE')) AS "collation"
+     FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid,
+       LATERAL (WITH RECURSIVE bases (id, modifier, depth) AS (SELECT atttypid, atttypmod, 0 UNION ALL
           SELECT d.typbasetype, d.typtypmod, depth + 1 FROM bases JOIN pg_type d ON d.oid = id AND d.typtype = 'd')
-        SELECT format_type(id, modifier) FROM bases ORDER BY depth DESC LIMIT 1) AS underlying
-     FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
+        SELECT id, modifier FROM bases ORDER BY depth DESC LIMIT 1) base
      WHERE attrelid = $1::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`,
     [quotedName(table)],
   );

@@ -1,7 +1,6 @@
 /** Tables and queries as the input of a job. */
 import {
   type ColumnRecord,
-  type ColumnSpec,
   columnSpecs,
   defineSource,
   FanfoldError,
@@ -18,13 +17,14 @@ import {
 import type { Client, QueryArrayResult } from "pg";
 import { close } from "../server/connection.js";
 import { quotedIdentifier } from "../server/quoting.js";
-import { begin, connect, type LocalSettings, withServer } from "../server/server.js";
+import { connect, withServer } from "../server/server.js";
 import { translated } from "../server/server-errors.js";
 import { checkServer, PostgresError, type ServerOptions } from "../server/server-options.js";
 import { typeCatalog } from "../server/type-catalog.js";
 import { type ColumnParser, columnParser, declaredParser } from "../values/column-values.js";
 import { columnWarnings } from "../values/column-warnings.js";
 import { decodedColumn, linesOf } from "../values/copy-text.js";
+import { beginReading, type Reading, readings, selectedOf } from "./reading.js";
 import { hiddenRowsWarning, unstableRowsWarning } from "./relation-warnings.js";
 import { conditionOf, type PostgresSplit, planPostgresSplits, relationText } from "./splits.js";
 
@@ -90,35 +90,8 @@ export function postgres(options: PostgresOptions & { readonly fields?: NestedCo
     splits: (context) => splitsOf(reading, context),
     read: (split: PostgresSplit, context) => rowsOf(reading, split, context),
   });
+  readings.set(source.reader.read!, reading);
   return { ...source, reader: { ...source.reader, isPlain: true }, ...warnings };
-}
-
-interface Reading extends PostgresOptions {
-  readonly declared: readonly ColumnSpec[] | undefined;
-}
-
-/** These make the text format independent of the server's configuration, and the row order repeatable. */
-const settings: LocalSettings = {
-  datestyle: "ISO, YMD",
-  timezone: "UTC",
-  intervalstyle: "iso_8601",
-  bytea_output: "hex",
-  extra_float_digits: "1",
-  synchronize_seqscans: "off",
-  max_parallel_workers_per_gather: "0",
-};
-
-async function beginReading(client: Client, { params }: SourceContext): Promise<void> {
-  const given = Object.entries((params ?? {}) as Readonly<Record<string, unknown>>)
-    .filter(([name]) => /^[A-Za-z_]\w*$/.test(name))
-    .map(([name, value]) => [
-      `fanfold.${name}`,
-      typeof value === "object" ? JSON.stringify(value) : String(value),
-    ]);
-  await begin(client, "ISOLATION LEVEL REPEATABLE READ READ ONLY", {
-    ...settings,
-    ...Object.fromEntries(given),
-  });
 }
 
 async function splitsOf(
@@ -150,9 +123,8 @@ interface Column {
 /** The columns that are read, in order. @throws `PostgresError` for those that are not as declared */
 async function describe(client: Client, reading: Reading): Promise<readonly Column[]> {
   const { declared } = reading;
-  const names = declared?.map(({ name }) => quotedIdentifier(name)).join(", ") ?? "*";
   const { fields }: QueryArrayResult = await client.query({
-    text: `SELECT ${names} FROM ${relationText(reading)} LIMIT 0`,
+    text: `SELECT ${selectedOf(reading)} FROM ${relationText(reading)} LIMIT 0`,
     rowMode: "array",
   });
   const twice = fields.find(({ name }, index) => fields.findIndex((each) => each.name === name) < index);

@@ -1,0 +1,245 @@
+/** Decides which rows a write by key must leave alone, and what it must report. A plain table and job need no query for that. */
+import { skippedSyncWarning, syncMayDelete } from "@fanfold/job";
+import type { Client } from "pg";
+import { quotedIdentifier, quotedText } from "../server/quoting.js";
+import { isWrittenSince, mayBeEdited } from "./read-mark.js";
+import type { Probe, Safeguards } from "./safeguards.js";
+import {
+  assigned,
+  batchName,
+  differs,
+  isDue,
+  isKept,
+  isNotOlder,
+  keysOf,
+  locking,
+  matching,
+  operator,
+  stored,
+} from "./statements.js";
+import { mergeText, type TargetTable } from "./target-table.js";
+
+export interface StagedRows {
+  readonly staging: string;
+  /** The target's columns that the rows give. */
+  readonly given: readonly string[];
+  /** See `RowStream.unset`. */
+  readonly unset: readonly string[];
+}
+
+/**
+ * Returns the table with `reachesHeirs` set if the job has keys that only inheriting tables store, and no key is in both.
+ * They then hold a part of the table's rows, and not their history.
+ */
+export async function withReach(client: Client, table: TargetTable, staging: string): Promise<TargetTable> {
+  if (
+    table.heirs?.arePartitions !== false ||
+    (table.merge?.mode ?? "upsert") === "upsert" ||
+    !table.hasVersions
+  )
+    return table;
+  const inHeirs = (rows: string): string =>
+    `EXISTS (SELECT FROM ${rows} staged JOIN ${table.sqlName} present ON ${matching(table)} WHERE ${isInherited(table)})`;
+  const { rowCount } = await client.query(
+    `SELECT WHERE ${inHeirs(staging)} AND NOT ${inHeirs(`ONLY ${table.sqlName}`)}`,
+  );
+  return { ...table, reachesHeirs: rowCount === 1 };
+}
+
+/** @param table the result of `withSyncFlag` */
+export function safeguardsOf(table: TargetTable, rows: StagedRows): Safeguards {
+  const [{ merge, deleteIf }, edits] = [table, laterEdits(table, rows)];
+  // A batch needs no order, because it gives way. Without locks, though, a concurrent change would look like a blocked row.
+  const locksDue = merge !== undefined && (merge.commitEvery === undefined || mayBlock(table));
+  const locked = edits.length > 0 ? "true" : locksDue ? isDue(table, rows.given) : undefined;
+  return {
+    staging: rows.staging,
+    lock: locked && table.foreignTables.length === 0 ? locking(table, batchName, locked) : undefined,
+    before: [
+      ...edits,
+      ...(merge?.mode === "sync" ? [] : unsetFields(table, rows)),
+      ...inheritedKeys(table),
+      ...ownChildren(table, rows),
+    ],
+    after:
+      merge === undefined && deleteIf !== undefined && mayBlock(table)
+        ? [finding(table, hasStored(table, isDeleted(table)), blockedText(table))]
+        : [],
+    consequences: consequencesOf(table),
+  };
+}
+
+/** Returns the probes that run on the differences of a sync, before its limits are checked. */
+export function syncProbesOf(table: TargetTable, rows: StagedRows): readonly Probe[] {
+  const { name, skipped, merge, heirs, read } = table;
+  const [isGone, probes] = [isDeleted(table), [...laterEdits(table, rows)]];
+  const keep = (condition: string, text: string): number =>
+    probes.push(withdrawal(table, rows, { condition, text }));
+  if (table.reachesHeirs)
+    keep(
+      hasStored(table, `${isGone} AND ${isInherited(table)}`),
+      `${mergeText(table)} does not delete from the tables that inherit from it (${heirs!.names}), and has kept {rows}.`,
+    );
+  const warning = skippedSyncWarning(name, skipped, merge!.keepIfSkipped);
+  if (!syncMayDelete(skipped, merge!.keepIfSkipped)) keep(isGone, `${warning} It has kept {rows}.`);
+  else if (warning !== undefined) {
+    // A later run brings back a skipped row, but not the rows that referred to it.
+    for (const { table: other, pairs } of table.dependents.filter(({ isDirect }) => isDirect)) {
+      const isReferred =
+        pairs === null || !table.hasVersions
+          ? "true"
+          : `EXISTS (SELECT FROM ${other} child WHERE ${refers(table, pairs)})`;
+      keep(
+        hasStored(table, `${isGone} AND ${isReferred}`),
+        `${mergeText(table)} has kept {rows}, because bad records were skipped, and a foreign key would also delete or change rows of ${other}. Repair the input, and run the job again.`,
+      );
+    }
+    probes.push(finding(table, isGone, `${warning} That concerns {rows}.`));
+  }
+  if (read?.rows !== undefined && table.hasVersions) {
+    const hasLostRows = `(SELECT count(*) FROM ${table.sqlName} present WHERE NOT ${isWrittenSince(read)}) < ${read.rows}`;
+    probes.push(
+      finding(
+        table,
+        `${isKept(table)} AND NOT ${hasStored(table, "true")} AND ${hasLostRows}`,
+        `${mergeText(table)} has inserted {rows}. The table was changed after the job began to read it, so another program may have deleted them on purpose. To never insert, use update with deleteIf.`,
+      ),
+    );
+  }
+  return probes;
+}
+
+/** Whether the server can silently skip a row of a statement. */
+export function mayBlock({ hasRowSecurity, hasTriggers, isPlainView }: TargetTable): boolean {
+  return hasRowSecurity || hasTriggers || isPlainView;
+}
+
+export function blockedText(table: TargetTable): string {
+  const causes = [
+    ...(table.hasRowSecurity || table.isPlainView ? ["a policy of row-level security"] : []),
+    ...(table.hasTriggers || table.isPlainView ? ["a trigger"] : []),
+  ];
+  return `${causes.join(" or ")} has kept ${mergeText(table)} from writing or deleting {rows}.`;
+}
+
+/** A column that the job has not read cannot get an old value back, so writing it undoes nothing. */
+function laterEdits(table: TargetTable, rows: StagedRows): readonly Probe[] {
+  const { read, deleteIf } = table;
+  if (read === undefined) return [];
+  const losses = assigned(table, rows.given)
+    .filter(({ name }) => read.columns.includes(name))
+    .map(({ name }) => `${differs(table, [name])} AND ${mayBeEdited(read, name)}`);
+  if (deleteIf !== undefined) losses.push(isDeleted(table));
+  if (losses.length === 0) return [];
+  const advice = "To decide by a version column, use update with newer.";
+  if (!table.hasVersions)
+    return [
+      finding(
+        table,
+        hasStored(table, losses.join(" OR ")),
+        `${mergeText(table)} overwrites what other programs have changed since the job read it, because only a stored table with SELECT on all columns shows such changes. ${advice}`,
+      ),
+    ];
+  return [
+    withdrawal(table, rows, {
+      condition: hasStored(table, `${isWrittenSince(read)} AND (${losses.join(" OR ")})`),
+      text: `${mergeText(table)} has left alone {rows}, which another program changed or inserted after the job began to read the table. Run the job again to include them. ${advice}`,
+    }),
+  ];
+}
+
+export function unsetFields(table: TargetTable, { given, unset }: StagedRows): readonly Probe[] {
+  return assigned(table, unset).map(({ name }) =>
+    finding(
+      table,
+      hasStored(
+        table,
+        `${isKept(table)} AND ${isNotOlder(table, "staged")} AND num_nonnulls(present.${quotedIdentifier(name)}) = 1`,
+      ),
+      given.includes(name)
+        ? `the field ${name} is undefined in every row, so ${mergeText(table)} has erased that column in {rows}. To keep the values, leave the field out. To erase them without this warning, give null.`
+        : `no row has the field ${name}, so ${mergeText(table)} has kept that column in {rows}. Check the spelling, or give null to erase it.`,
+    ),
+  );
+}
+
+function inheritedKeys(table: TargetTable): readonly Probe[] {
+  const { heirs, sqlName, reachesHeirs } = table;
+  if (heirs?.arePartitions !== false) return [];
+  const isIn = (rows: string): string => `EXISTS (SELECT FROM ${rows} present WHERE ${matching(table)})`;
+  return [
+    finding(
+      table,
+      `${isIn(sqlName)} AND NOT ${isIn(`ONLY ${sqlName}`)}`,
+      `${mergeText(table)} has {rows}, whose key is only in the tables that inherit from it (${heirs.names}). It ${reachesHeirs ? "has written to those tables too" : "leaves those tables alone: to change one, give it its own sink"}.`,
+    ),
+  ];
+}
+
+/** A sync refuses such a deletion, because it promises to store all of the job's rows. */
+function ownChildren(table: TargetTable, { given }: StagedRows): readonly Probe[] {
+  if (table.deleteIf === undefined || table.merge?.mode === "sync" || !table.hasVersions) return [];
+  return table.selfReferences.map((pairs) => {
+    const stays = refers(
+      table,
+      pairs.filter(([name]) => given.includes(name)),
+      "staged",
+    );
+    const leaves = `EXISTS (SELECT FROM ${batchName} staged WHERE ${matching(table, "child")} AND (${isKept(table)} AND ${stays}) IS NOT TRUE)`;
+    return finding(
+      table,
+      hasStored(
+        table,
+        `${isDeleted(table)} AND EXISTS (SELECT FROM ${stored(table)} child WHERE ${refers(table, pairs)} AND NOT ${leaves})`,
+      ),
+      `${mergeText(table)} has deleted {rows}, to which other rows of ${table.name} referred. ON DELETE of its foreign key has deleted or changed those too.`,
+    );
+  });
+}
+
+function consequencesOf(table: TargetTable): Safeguards["consequences"] {
+  const all = table.dependents.map(({ id, table: other, effect }) => ({
+    count: `pg_stat_get_xact_tuples_${effect}(${id})`,
+    text: `${mergeText(table)} has also ${effect} {rows} of ${other}, by ON DELETE of a foreign key. To make such a job fail, declare the key with ON DELETE RESTRICT.`,
+  }));
+  return [...new Map(all.map((each) => [each.count, each])).values()];
+}
+
+function finding(table: TargetTable, condition: string, text: string): Probe {
+  return { query: summary(table, `SELECT * FROM ${batchName} staged WHERE ${condition}`, "false"), text };
+}
+
+/** Returns a probe that also removes its rows from the staging table. The deletions of a sync are not among the job's rows. */
+function withdrawal(
+  table: TargetTable,
+  { staging }: StagedRows,
+  { condition, text }: Readonly<Record<"condition" | "text", string>>,
+): Probe {
+  const found = `DELETE FROM ${staging} WHERE ctid IN (SELECT fanfold_place FROM ${batchName} staged WHERE ${condition}) RETURNING *`;
+  return { query: summary(table, found, table.merge?.mode === "sync" ? isKept(table) : "true"), text };
+}
+
+function summary(table: TargetTable, found: string, isOwn: string): string {
+  return `fanfold_found AS (${found}) SELECT count(*)::float8 AS rows, count(*) FILTER (WHERE ${isOwn})::float8 AS own,
+    ${quotedText(`(${table.key!.join(", ")})=`)} || left(min(ROW(${keysOf(table)})::text), 200) AS example FROM fanfold_found staged`;
+}
+
+function hasStored(table: TargetTable, condition: string): string {
+  return `EXISTS (SELECT FROM ${stored(table)} present WHERE ${matching(table)} AND (${condition}))`;
+}
+
+function isDeleted(table: TargetTable): string {
+  return `NOT ${isKept(table)} AND ${isNotOlder(table, "staged")}`;
+}
+
+function isInherited({ sqlName }: TargetTable): string {
+  return `present.tableoid <> ${quotedText(sqlName)}::regclass`;
+}
+
+function refers(table: TargetTable, pairs: readonly (readonly [string, string])[], child = "child"): string {
+  const tests = pairs.map(
+    ([own, other]) =>
+      `${child}.${quotedIdentifier(own)} ${operator(table, other, "=")} present.${quotedIdentifier(other)}`,
+  );
+  return ["true", ...tests].join(" AND ");
+}
