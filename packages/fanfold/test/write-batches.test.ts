@@ -13,6 +13,36 @@ it("an awaited chain writes once, in order, and gives equal batches keys of thei
   expect([...batches.values()]).toEqual([["a", "long"], ["a", "long"], ["a"]]);
 });
 
+it.each([{}, { rateLimit: { limit: 1_000, per: "1s" as const } }])(
+  "later batches wait for a retry and for its halves: %o",
+  async (more) => {
+    const tried: string[] = [];
+    await from([..."abcdef"]).writeBatches(
+      "save",
+      (batch) => {
+        tried.push(batch.join(""));
+        if (tried.at(-1) === "cd") throw new Error("too large");
+      },
+      { size: 2, retries: 1, ...more },
+    );
+    expect(tried).toEqual(["ab", "cd", "cd", "c", "d", "ef"]);
+  },
+);
+
+it("warns if a batch that has timed out is written after a later one", async () => {
+  let finish: ((value: unknown) => void) | undefined;
+  const write = ([n]: number[]): unknown =>
+    finish === undefined
+      ? new Promise((resolve) => {
+          finish = resolve;
+        })
+      : n === 2 && finish(n);
+  const chain = from([1, 2]).writeBatches("save", write, { size: 1, timeout: "10ms" });
+  expect((await chain.run({ onWarning: () => undefined })).warnings).toEqual([
+    expect.stringContaining("after its timeout"),
+  ]);
+});
+
 it("a refused row fails the run, or is skipped", async () => {
   const written: number[] = [];
   const chain = from([1, 2, 3, 2, 5]).writeBatches(

@@ -7,6 +7,7 @@ import {
   FanfoldError,
   isTransientError,
   missingModuleAdvice,
+  warnJob,
 } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { decodeValue, encodeValue } from "@fanfold/records";
@@ -55,6 +56,8 @@ interface CallerParts {
   /** Called to wake the task's main loop when there is new work for it. */
   readonly wake: () => void;
   readonly watch?: RowWatch | undefined;
+  /** Set if no call may start before the earlier ones have ended, with all their retries. */
+  readonly keepsOrder?: boolean;
 }
 
 /**
@@ -85,6 +88,7 @@ export class Caller<Row extends CallRow> {
   #lastSuspect: string | undefined;
   /** The number of calls that have timed out, and wait for a sign of life from the thread pool. */
   #held = 0;
+  #latest: Call<Row> | undefined;
 
   constructor(step: StepOf<"mapAsync">, parts: CallerParts) {
     this.#step = step;
@@ -225,6 +229,7 @@ export class Caller<Row extends CallRow> {
     const rows = call.rows.map(({ bytes }) => decodeValue(bytes));
     const batch = [...rows];
     this.#tries.add(context);
+    this.#latest = call;
     // The note outlasts a timeout, because the call may still crash the process or hold a thread.
     const erase = this.#parts.watch?.begin({ ids, timeoutMs: policy.timeoutMs });
     const settle = (outcome: () => void): void => {
@@ -234,13 +239,15 @@ export class Caller<Row extends CallRow> {
     const settled = new Promise((resolve) =>
       resolve(run(policy.size === undefined ? rows[0] : batch, context)),
     ).then(
-      (returned) =>
+      (returned) => {
+        this.#checkOrder(call);
         settle(() =>
           this.#returned(
             call,
             policy.isWrite ? rows.map(() => null) : inOrderOfRows(returned, batch, rows, run),
           ),
-        ),
+        );
+      },
       (thrown: unknown) => settle(() => this.#failed(call, thrown)),
     );
   }
@@ -295,10 +302,7 @@ export class Caller<Row extends CallRow> {
     if (call.retriesLeft > 0 && this.#deservesRetry(call, thrown, pauseMs !== undefined)) {
       call.retriesLeft -= 1;
       this.retried += 1;
-      this.#after(backoffAfter(this.#step.policy.retries - call.retriesLeft), () => {
-        if (!this.#isStopped) this.gate.add(call, true);
-        this.#parts.wake();
-      });
+      this.#retry(call, backoffAfter(this.#step.policy.retries - call.retriesLeft));
     } else if (rows.length > 1) {
       const middle = rows.length >> 1;
       this.retried += 2;
@@ -309,6 +313,26 @@ export class Caller<Row extends CallRow> {
       const error = new FanfoldError("USER_CODE_FAILED", message, { cause: thrown });
       this.#fail(rows[0]!, { error, thrown }, call.counters);
     }
+  }
+
+  #retry(call: Call<Row>, delayMs: number): void {
+    if (this.#parts.keepsOrder) {
+      this.gate.pause(performance.now() + delayMs);
+      this.gate.add(call, true);
+      return;
+    }
+    this.#after(delayMs, () => {
+      if (!this.#isStopped) this.gate.add(call, true);
+      this.#parts.wake();
+    });
+  }
+
+  /** Only a call that has timed out, and has ignored its signal, can succeed after a later one has begun. */
+  #checkOrder(call: Call<Row>): void {
+    if (this.#parts.keepsOrder && this.#latest !== call)
+      warnJob(
+        `A batch of "${this.#step.name}" was written after its timeout, and may have overwritten later rows. Pass the context's signal to the client, or raise the timeout.`,
+      );
   }
 
   /** Ends a row whose calls have failed for good. `onError` may give it a result. */

@@ -118,7 +118,16 @@ export class CallFeed extends PartitionFeed {
       const { log } = this.options;
       const resource = await this.#asUser(`open of "${step.name}"`, () => resources.of(step, log));
       const facts = { log, resource, side, scope: JSON.stringify([step.name, step.policy.version, sides]) };
-      return new Caller(step, { facts, link, wake: this.#alarm.ring, watch: this.options.rowWatch });
+      const { isWrite, concurrency = 1 } = step.policy;
+      // The rows of a job have no order.
+      const keepsOrder = isWrite && concurrency === 1 && this.options.isGuest === true;
+      return new Caller(step, {
+        facts,
+        link,
+        keepsOrder,
+        wake: this.#alarm.ring,
+        watch: this.options.rowWatch,
+      });
     };
     signal.addEventListener("abort", this.#alarm.ring);
     try {
