@@ -30,6 +30,12 @@ export interface Note {
   readonly ageMs: number;
 }
 
+/** Says that an output has begun its batches; see `table-turn.ts`. It is stored as JSON, so later versions have to read it. */
+interface Claim extends Pick<Entry, "job" | "output"> {
+  /** Set from a failed batch until a retry succeeds. */
+  readonly hasFailed: boolean;
+}
+
 export function entryOf({ jobId, output }: Pick<SinkTransaction, "jobId" | "output">): Entry {
   const transaction = `fanfold:${jobId}:${output}`.slice(0, 199);
   const digest = createHash("sha256").update(transaction).digest("hex").slice(0, 32);
@@ -43,6 +49,7 @@ export function entryOf({ jobId, output }: Pick<SinkTransaction, "jobId" | "outp
 }
 
 export const stagingPrefix = "fanfold_staging_";
+const progressSuffix = " (progress)";
 const tableName = "fanfold_jobs";
 /** How long ledger rows are kept. No step of a job is repeated this late. */
 export const keptDays = 30;
@@ -102,7 +109,7 @@ export class Ledger {
   }
 
   /** Removes the ledger row that the current transaction has inserted for an output. */
-  async erase({ job, output }: Entry): Promise<void> {
+  async erase({ job, output }: Pick<Entry, "job" | "output">): Promise<void> {
     await this.#client.query(`DELETE FROM ${this.#table} WHERE job = $1 AND output = $2`, [job, output]);
   }
 
@@ -115,6 +122,25 @@ export class Ledger {
   async noteProgress(entry: Entry, progress: MergeProgress): Promise<void> {
     await this.erase(progressEntry(entry));
     await this.note(progressEntry(entry), JSON.stringify(progress));
+  }
+
+  async claim(
+    target: string,
+    { job, output, stagingTable }: Entry,
+    state: Pick<Claim, "hasFailed">,
+  ): Promise<void> {
+    const row = { job: claimsName(target), output: stagingTable };
+    await this.erase(row);
+    await this.note(row, JSON.stringify({ job, output, ...state }));
+  }
+
+  /** Returns the claims on a table whose staging tables still exist, including those of other roles. */
+  async claimsOn(target: string): Promise<readonly Claim[]> {
+    const { rows } = await this.#client.query<{ state: string }>(
+      `SELECT state FROM ${this.#table} WHERE job = $1 AND EXISTS (SELECT FROM pg_class WHERE relname = output::name) ORDER BY output`,
+      [claimsName(target)],
+    );
+    return rows.map(({ state }) => JSON.parse(state) as Claim);
   }
 
   /** Returns the rows about a job in this ledger table and in the role's own ledgers in other schemas. */
@@ -141,8 +167,17 @@ export class Ledger {
   }
 }
 
+function claimsName(target: string): string {
+  return `batches of ${target}`;
+}
+
+/** Whether a note records batches that have begun and not ended. */
+export function isUnfinished({ output, state }: Note): boolean {
+  return output.endsWith(progressSuffix) && !(JSON.parse(state) as MergeProgress).isDone;
+}
+
 function progressEntry(entry: Entry): Entry {
-  return { ...entry, output: `${entry.output} (progress)` };
+  return { ...entry, output: entry.output + progressSuffix };
 }
 
 /**

@@ -8,9 +8,9 @@ import { createHash } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import { translated } from "../server/server-errors.js";
-import { type Entry, entryOf, keptDays, type Note } from "./ledger.js";
-import { abortOutput, commitOutput, type SinkSession } from "./outcomes.js";
-import type { StagedOutput } from "./staging-tables.js";
+import { type Entry, entryOf, isUnfinished, keptDays, type Note } from "./ledger.js";
+import { abortOutput, commitOutput } from "./outcomes.js";
+import type { SinkSession, StagedOutput } from "./staging-tables.js";
 
 const hourMs = 3_600_000;
 /**
@@ -82,6 +82,8 @@ async function endOf(
   const isDecided = notes.some(({ state }) => state === "committed");
   if (!isDecided && notes.some(({ state }) => state === "aborted")) return "abort";
   if (!notes.some(isOwnerGone)) return undefined;
+  // Ending the process is the way to stop batches. The outputs after them must not appear as if they had finished.
+  if (staged?.merge?.batches !== undefined || notes.some(isUnfinished)) return "abort";
   // The next run of a load reads the files again for the outputs that lack them.
   if (!isDecided || staged?.load !== undefined) return "abort";
   // A staging table holds no locks, so its rows could overwrite those of a later job.

@@ -3,25 +3,23 @@
  * idempotent.
  */
 import { setTimeout as pause } from "node:timers/promises";
+import { FanfoldError } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedText } from "../server/quoting.js";
 import { codeOf, translated } from "../server/server-errors.js";
 import { PostgresError } from "../server/server-options.js";
-import {
-  beginWriting,
-  type Entry,
-  endEarlierSessions,
-  isPrepared,
-  type Ledger,
-  lockNotAvailable,
-} from "./ledger.js";
-import type { StagingTables } from "./staging-tables.js";
+import { beginWriting, type Entry, endEarlierSessions, isPrepared, lockNotAvailable } from "./ledger.js";
+import type { SinkSession } from "./staging-tables.js";
+import { TableTurn } from "./table-turn.js";
 
-/** A connection, with the ledger and the staging tables in the target's schema. */
-export interface SinkSession {
-  readonly client: Client;
-  readonly ledger: Ledger;
-  readonly staging: StagingTables;
+/** One run of an output's commit step. */
+interface Commit {
+  readonly session: SinkSession;
+  readonly entry: Entry;
+  readonly turn: TableTurn;
+  readonly onProgress: (() => void) | undefined;
+  /** Whether this run has committed a part. */
+  hasAdvanced: boolean;
 }
 
 /** The SQLSTATE for a prepared transaction that does not exist. */
@@ -44,9 +42,17 @@ export async function commitOutput(
 ): Promise<void> {
   if (await endPrepared(session.client, entry, "COMMIT")) return;
   await endEarlierSessions(session.client, entry);
+  const commit: Commit = {
+    session,
+    entry,
+    turn: new TableTurn(session, entry),
+    onProgress,
+    hasAdvanced: false,
+  };
   for (let tries = 1; ; ) {
-    const outcome = await commitPart(session, entry, tries < batchTriesMax);
+    const outcome = await commitPart(commit, tries < batchTriesMax);
     if (outcome === "done") return;
+    commit.hasAdvanced ||= outcome === "advanced";
     if (outcome === "blocked")
       await pause(Math.min(batchPauseMs.first * 2 ** (tries - 1), batchPauseMs.longest));
     else onProgress?.();
@@ -56,19 +62,33 @@ export async function commitOutput(
 
 /** Runs one transaction of a commit. Only `commitEvery` needs several. */
 async function commitPart(
-  { client, ledger, staging }: SinkSession,
-  entry: Entry,
+  { session, entry, turn, onProgress, hasAdvanced }: Commit,
   mayRetry: boolean,
-): Promise<"done" | "advanced" | "blocked"> {
+): Promise<"done" | "advanced" | "blocked" | "waited"> {
+  const { client, ledger, staging } = session;
   await beginWriting(client, entry);
   const staged = (await ledger.note(entry, "committed")) ? await staging.find(entry) : undefined;
   if (staged === undefined) {
     await client.query("ROLLBACK");
-    if ((await ledger.stateOf(entry)) !== "committed") throw goneError(entry);
-    return "done";
+    const state = await ledger.stateOf(entry);
+    if (state === "committed") return "done";
+    if (state === undefined || (await ledger.progressOf(entry)) === undefined) throw goneError(entry);
+    await staging.drop(entry);
+    throw new FanfoldError(
+      "OUTPUT_CONFLICT",
+      `The batches of the output "${entry.output}" were interrupted, and another job has since rolled back the remaining ones. The earlier ones stay. Run the job again if its rows are still wanted.`,
+    );
   }
   const before = staged.merge && (await ledger.progressOf(entry));
+  const rival = before === undefined && !staged.isAppend ? await turn.take(staged) : undefined;
+  if (rival !== undefined) {
+    // An open transaction would keep VACUUM from removing the rows that the other job replaces.
+    await client.query("ROLLBACK");
+    await turn.waitFor(rival, staged.target, onProgress);
+    return "waited";
+  }
   try {
+    if (before !== undefined && !hasAdvanced) await ledger.claim(staged.target, entry, { hasFailed: false });
     if (before !== undefined) await client.query(batchSettings);
     const progress = await staging.publish(entry, staged, before);
     if (progress !== undefined) await ledger.noteProgress(entry, progress);
@@ -86,12 +106,22 @@ async function commitPart(
       await staging.drop(entry);
       throw error;
     }
+    // If the connection is lost, other jobs notice the silence instead.
+    if (before !== undefined) await noteFailure(session, entry, staged.target).catch(() => undefined);
     const { message } = translated(error, client);
     const { inserted = 0, updated = 0, deleted = 0 } = before?.counts ?? {};
     const written =
       before === undefined ? "" : `; earlier batches have changed ${inserted + updated + deleted} rows`;
     throw new PostgresError(`${message}${written}; the rows are kept in ${staging.nameOf(entry)}`, code);
   }
+}
+
+/** Tells other jobs not to wait for the remaining batches. */
+async function noteFailure({ client, ledger }: SinkSession, entry: Entry, target: string): Promise<void> {
+  await client.query("ROLLBACK");
+  await beginWriting(client, entry);
+  await ledger.claim(target, entry, { hasFailed: true });
+  await client.query("COMMIT");
 }
 
 export function goneError({ transaction }: Entry): PostgresError {

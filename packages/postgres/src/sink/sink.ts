@@ -42,15 +42,16 @@ import {
   lockNotAvailable,
 } from "./ledger.js";
 import { noteOwner, settleLeftovers } from "./leftovers.js";
-import { abortOutput, commitOutput, goneError, type SinkSession } from "./outcomes.js";
+import { abortOutput, commitOutput, goneError } from "./outcomes.js";
 import { markOwnInput, readMarkOf } from "./own-input.js";
 import { watchingBlockers } from "./prepared-blockers.js";
 import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
 import { warningsOf } from "./safeguards.js";
 import { batchProblemOf, checkOptions, optionNames, type PostgresSinkOptions } from "./sink-options.js";
-import { StagingTables } from "./staging-tables.js";
+import { type SinkSession, StagingTables } from "./staging-tables.js";
 import { emptying } from "./statements.js";
+import { TableTurn } from "./table-turn.js";
 import { checkTarget, usesStaging } from "./target-checks.js";
 import { openTarget, type TargetTable } from "./target-table.js";
 import { replacementWarnings, sequenceWarnings } from "./target-warnings.js";
@@ -265,6 +266,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       return;
     }
     await client.query("RELEASE SAVEPOINT opening");
+    if (table.isReplaced) await new TableTurn({ client, ledger, staging }, entry).takeWhole(table.sqlName);
     for (const statement of emptying(table)) await client.query(statement);
     await rows.copyTo(client, table.sqlName);
     await checkSequences(table.sqlName);

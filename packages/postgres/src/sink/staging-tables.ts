@@ -8,7 +8,7 @@ import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { codeOf } from "../server/server-errors.js";
 import { PostgresError } from "../server/server-options.js";
-import { type Entry, stagingPrefix } from "./ledger.js";
+import { type Entry, type Ledger, stagingPrefix } from "./ledger.js";
 import { LoadMarks } from "./load-marks.js";
 import type { RowStream } from "./row-stream.js";
 import { type StagedRows, safeguardsOf } from "./safeguard-rules.js";
@@ -34,6 +34,13 @@ import {
 } from "./statements.js";
 import { checkHasKey, mergeText, type TargetColumn, type TargetTable } from "./target-table.js";
 
+/** A connection, with the ledger and the staging tables in the target's schema. */
+export interface SinkSession {
+  readonly client: Client;
+  readonly ledger: Ledger;
+  readonly staging: StagingTables;
+}
+
 /** The comment of a staging table, as JSON. Later versions have to read it. */
 export interface StagedOutput {
   readonly job: string;
@@ -46,6 +53,8 @@ export interface StagedOutput {
   readonly safeguards?: UpsertSafeguards;
   /** Set for `update`, `sync` and `commitEvery`. It follows the statements. */
   readonly merge?: MergePlan;
+  /** Set if the output changes only the rows with its staged keys. `columns` is absent if it may delete them. */
+  readonly scope?: { readonly key: readonly string[]; readonly columns?: readonly string[] } | undefined;
   readonly stagedMs: number;
   /** Set if the rows are those of new files. */
   readonly load?: Load & { readonly jobName: string };
@@ -102,6 +111,7 @@ export class StagingTables {
       target: table.sqlName,
       isAppend: !table.isReplaced && table.key === undefined,
       statements: statementsOf(table, move),
+      scope: scopeOf(table, given),
       stagedMs: Date.now(),
       ...(load && { load }),
     };
@@ -309,6 +319,13 @@ export class StagingTables {
     await this.#client.query("SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO SAVEPOINT rehearsal");
     return own;
   }
+}
+
+function scopeOf(table: TargetTable, given: readonly string[]): StagedOutput["scope"] {
+  const { key, isReplaced, merge, keyCollations, deleteIf } = table;
+  // Staging tables do not compare keys by the collation of the target's index.
+  if (key === undefined || isReplaced || merge?.mode === "sync" || keyCollations.size > 0) return undefined;
+  return deleteIf === undefined ? { key, columns: given.filter((name) => !key.includes(name)) } : { key };
 }
 
 function statementsOf(table: TargetTable, move: Move): readonly string[] {
