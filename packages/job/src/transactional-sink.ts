@@ -42,6 +42,8 @@ export const sinkExtension: unique symbol = Symbol.for("fanfold.sink");
 /** The transaction as built-in sinks get it. */
 export interface LoadingTransaction extends SinkTransaction {
   readonly load?: Load | undefined;
+  /** Call it if the sink takes no rows, because another run has loaded the same files. */
+  readonly onAlreadyLoaded?: (() => void) | undefined;
   readonly skipped?: SkippedInput | undefined;
   /** The job's inputs other than files. */
   readonly sources?: readonly SourceSpec[];

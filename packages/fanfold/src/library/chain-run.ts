@@ -9,7 +9,6 @@ import { type CallPorts, localAttempts, type PlanHost, PlanRun, type TaskOutcome
 import {
   FanfoldError,
   idleLoadWarnings,
-  isMergeOutput,
   isUpdate,
   type Load,
   type SaveResult,
@@ -43,6 +42,7 @@ import { wholeInput } from "./input-batches.js";
 import { warnIfOwnInput } from "./own-input.js";
 import { ProgressBar } from "./progress-bar.js";
 import { type RunScope, untilAborted } from "./run-scope.js";
+import { SavedCounts } from "./saved-counts.js";
 
 /** Takes the rows of a run that has no output folder. */
 export interface RowTaker {
@@ -60,7 +60,7 @@ export class ChainRun {
   /** Gains the state of the outputs when the inputs are listed. */
   #spec: JobSpec;
   readonly #winners: PublicationWinner[] = [];
-  #rows = 0;
+  readonly #saved = new SavedCounts();
   readonly #skips: Skips = new Map();
   readonly #skipped = { records: 0, files: 0, first: "" };
 
@@ -107,9 +107,10 @@ export class ChainRun {
         signal,
         winners,
         counters,
+        onAlreadyLoaded: (output) => this.#saved.leaveOut(output),
         createdMs: Date.now(),
       });
-      return { rows: this.#rows, counters, skippedRecords: this.#skipped.records };
+      return { ...this.#saved.result(counters), skippedRecords: this.#skipped.records };
     } finally {
       await discardDestination(out, jobId)?.catch((error: Error) => warn(error.message));
     }
@@ -207,6 +208,7 @@ export class ChainRun {
       onOutcome: async (stage, _task, outcome) => {
         this.#countSkips(outcome);
         noteSkipped(this.#skips, { stage: stage.id, task: 0 }, outcome.skipped);
+        if (out !== null) this.#saved.add(code.pipeline!, stage, outcome);
         if (out !== null) await this.#keepOutputs(stage, outcome, out);
         // Otherwise a loop would keep the rows of all its rounds.
         for (const id of stage.after)
@@ -248,17 +250,7 @@ export class ChainRun {
     throw new FanfoldError("SKIP_LIMIT_EXCEEDED", `more than ${limit}; the first was ${all.first}`);
   }
 
-  async #keepOutputs(
-    stage: Stage,
-    { outputs, metrics, segment, skipped }: TaskOutcome,
-    out: string,
-  ): Promise<void> {
-    // The files cannot be counted, because the rows of an upsert have none of their own.
-    if (!stage.steps!.outputs.some(isMergeOutput))
-      this.#rows += metrics.recordsOut! - (segment?.records ?? 0);
-    const head = this.#planned.code.pipeline!.steps[stage.steps!.head]!;
-    if (head.type === "mapAsync" && head.policy.isWrite)
-      this.#rows += metrics.recordsIn! - (skipped?.count ?? 0);
+  async #keepOutputs(stage: Stage, { outputs }: TaskOutcome, out: string): Promise<void> {
     const [attempt, kind] = [this.#attemptOf(stage), stage.kind as "map" | "reduce"];
     const inFolders = this.#planned.code.pipeline!.outputs[0]!.name !== "part";
     const finished = {

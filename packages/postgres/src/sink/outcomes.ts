@@ -3,7 +3,7 @@
  * idempotent.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, type LoadingTransaction } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedText } from "../server/quoting.js";
 import { codeOf, translated } from "../server/server-errors.js";
@@ -12,12 +12,16 @@ import { beginWriting, type Entry, endEarlierSessions, isPrepared, lockNotAvaila
 import type { SinkSession } from "./staging-tables.js";
 import { TableTurn } from "./table-turn.js";
 
+interface CommitHooks extends Pick<LoadingTransaction, "onAlreadyLoaded"> {
+  readonly onProgress?: (() => void) | undefined;
+}
+
 /** One run of an output's commit step. */
 interface Commit {
   readonly session: SinkSession;
   readonly entry: Entry;
   readonly turn: TableTurn;
-  readonly onProgress: (() => void) | undefined;
+  readonly hooks: CommitHooks;
   /** Whether this run has committed a part. */
   hasAdvanced: boolean;
 }
@@ -38,7 +42,7 @@ const batchTriesMax = 140;
 export async function commitOutput(
   session: SinkSession,
   entry: Entry,
-  onProgress?: () => void,
+  hooks: CommitHooks = {},
 ): Promise<void> {
   if (await endPrepared(session.client, entry, "COMMIT")) return;
   await endEarlierSessions(session.client, entry);
@@ -46,7 +50,7 @@ export async function commitOutput(
     session,
     entry,
     turn: new TableTurn(session, entry),
-    onProgress,
+    hooks,
     hasAdvanced: false,
   };
   for (let tries = 1; ; ) {
@@ -55,14 +59,14 @@ export async function commitOutput(
     commit.hasAdvanced ||= outcome === "advanced";
     if (outcome === "blocked")
       await pause(Math.min(batchPauseMs.first * 2 ** (tries - 1), batchPauseMs.longest));
-    else onProgress?.();
+    else hooks.onProgress?.();
     tries = outcome === "blocked" ? tries + 1 : 1;
   }
 }
 
 /** Runs one transaction of a commit. Only `commitEvery` needs several. */
 async function commitPart(
-  { session, entry, turn, onProgress, hasAdvanced }: Commit,
+  { session, entry, turn, hooks, hasAdvanced }: Commit,
   mayRetry: boolean,
 ): Promise<"done" | "advanced" | "blocked" | "waited"> {
   const { client, ledger, staging } = session;
@@ -84,13 +88,13 @@ async function commitPart(
   if (rival !== undefined) {
     // An open transaction would keep VACUUM from removing the rows that the other job replaces.
     await client.query("ROLLBACK");
-    await turn.waitFor(rival, staged.target, onProgress);
+    await turn.waitFor(rival, staged.target, hooks.onProgress);
     return "waited";
   }
   try {
     if (before !== undefined && !hasAdvanced) await ledger.claim(staged.target, entry, { hasFailed: false });
     if (before !== undefined) await client.query(batchSettings);
-    const progress = await staging.publish(entry, staged, before);
+    const progress = await staging.publish(entry, staged, before, hooks.onAlreadyLoaded);
     if (progress !== undefined) await ledger.noteProgress(entry, progress);
     if (progress?.isDone === false) await ledger.erase(entry);
     await client.query("COMMIT");

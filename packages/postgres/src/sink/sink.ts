@@ -193,12 +193,12 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     await this.commitCounted(transaction);
   }
 
-  commitCounted(transaction: SinkTransaction, onProgress?: () => void): Promise<MergeCounts | undefined> {
+  commitCounted(transaction: LoadingTransaction, onProgress?: () => void): Promise<MergeCounts | undefined> {
     const entry = entryOf(transaction);
     return withServer({ ...this.#options, waitMs: waitForServerMs }, async (client) => {
       const session = await this.#session(client);
       if (session === undefined) throw goneError(entry);
-      await commitOutput(session, entry, onProgress);
+      await commitOutput(session, entry, { ...transaction, onProgress });
       const progress = await session.ledger.progressOf(entry);
       warnAll(transaction, warningsOf(progress?.findings));
       return progress?.isUncounted ? undefined : progress?.counts;
@@ -261,7 +261,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
         await staging.stage(entry, table, rows, load && { ...load, jobName });
         await checkSequences(staging.nameOf(entry));
         await ledger.erase(entry);
-      }
+      } else transaction.onAlreadyLoaded?.();
       await client.query("COMMIT");
       return;
     }

@@ -233,6 +233,7 @@ export class StagingTables {
     entry: Entry,
     { statements, safeguards, target, load, merge }: StagedOutput,
     before?: MergeProgress,
+    onAlreadyLoaded?: () => void,
   ): Promise<MergeProgress | undefined> {
     const marks = load && this.marksOf(load.jobName);
     let progress: MergeProgress | undefined;
@@ -240,7 +241,7 @@ export class StagingTables {
       if (before === undefined) progress = await runStatements(this.#client, statements, safeguards);
       if (merge !== undefined) progress = await continueMerge(this.#client, merge, before);
       await marks?.set(target, load!.to);
-    }
+    } else onAlreadyLoaded?.();
     if (progress?.isDone !== false) await this.drop(entry);
     return progress;
   }

@@ -19,14 +19,12 @@ const warnAfterMs = 30_000;
 export class TableTurn {
   readonly #session: SinkSession;
   readonly #entry: Entry;
-  readonly #warn: (text: string) => void;
   /** The staging tables of the outputs that have been silent for too long. */
   readonly #silent = new Set<string>();
 
-  constructor(session: SinkSession, entry: Entry, warn: (text: string) => void = console.warn) {
+  constructor(session: SinkSession, entry: Entry) {
     this.#session = session;
     this.#entry = entry;
-    this.#warn = warn;
   }
 
   /**
@@ -50,7 +48,7 @@ export class TableTurn {
     for (const rival of stopped) {
       if (!(await ledger.note(rival, "aborted"))) continue;
       if ((await staging.find(rival)) !== undefined) await staging.drop(rival);
-      this.#warn(
+      console.warn(
         `rolled back the remaining batches of job ${rival.job}, which had stopped writing ${write.target}`,
       );
     }
@@ -78,7 +76,7 @@ export class TableTurn {
       if (active.rowCount) silentMs = 0;
       if (performance.now() >= warnAtMs) {
         warnAtMs = Number.POSITIVE_INFINITY;
-        this.#warn(
+        console.warn(
           `waiting for another job, ${rival.job}, which writes ${target} in batches; to stop it, drop the table ${rival.stagingTable}`,
         );
       }

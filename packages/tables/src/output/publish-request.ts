@@ -53,6 +53,8 @@ export interface PublishRequest {
   readonly outputNames?: readonly string[] | undefined;
   /** Receives warnings about the files that are replaced. */
   readonly warn?: ((message: string) => void) | undefined;
+  /** Called, perhaps repeatedly, for each output that takes no rows because another run has loaded the same files. */
+  readonly onAlreadyLoaded?: ((output: string) => void) | undefined;
   readonly fanfoldVersion: string;
   /**
    * The creation time of the output, in ISO 8601. It must be the same in every retry, so that the manifest is

@@ -31,7 +31,7 @@ type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }> & {
   readonly hasSteps?: boolean;
 };
 
-interface PublishHooks {
+interface PublishHooks extends Pick<PublishRequest, "onAlreadyLoaded"> {
   readonly warn?: (message: string) => void;
   readonly afterStep?: AfterStep | undefined;
 }
@@ -63,7 +63,7 @@ export async function publishOutput(
 async function publishFiles(
   order: PublishOrder,
   recordsDir: string,
-  { warn = console.warn, afterStep }: PublishHooks,
+  { warn = console.warn, afterStep, onAlreadyLoaded }: PublishHooks,
 ): Promise<ManifestSummary> {
   const { out, jobId, step, collectRecords } = order;
   const held = await heldFilesOf(publicationOf(order, out ?? "", recordsDir));
@@ -77,7 +77,10 @@ async function publishFiles(
     return { out, files: [] };
   }
   const act = step === "prepare" ? preparePublication : commitPublication;
-  const manifest = await act({ ...publicationOf({ ...order, winners }, out, recordsDir), warn }, afterStep);
+  const manifest = await act(
+    { ...publicationOf({ ...order, winners }, out, recordsDir), warn, onAlreadyLoaded },
+    afterStep,
+  );
   const files = manifest.files.map((file) => {
     const { name, bytes, records, sha256 } = file;
     return "count" in file ? file : { name, bytes, records, sha256 };

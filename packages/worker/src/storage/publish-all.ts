@@ -35,6 +35,8 @@ export interface Publication {
   /** A temporary folder of this machine. */
   readonly dir: string;
   readonly warn?: (message: string) => void;
+  /** See `PublishRequest`. */
+  readonly onAlreadyLoaded?: (output: string) => void;
   /** Aborts the publication until all outputs are prepared. */
   readonly signal?: AbortSignal;
   readonly createdMs: number;
@@ -108,7 +110,7 @@ async function perform(
       output,
       params,
       ownerPid: process.pid,
-      ...(load && { load }),
+      ...(load && { load, onAlreadyLoaded: () => publication.onAlreadyLoaded?.(output) }),
     };
     const answer = await runSinkStep(code, transaction, {
       sinkStep: step,
@@ -144,7 +146,7 @@ async function perform(
     winners,
     counters,
   };
-  const answer = await publishOutput(order, "", { warn });
+  const answer = await publishOutput(order, "", { warn, onAlreadyLoaded: publication.onAlreadyLoaded });
   if (answer.type !== "outputPublished") return [];
   if (answer.error !== undefined) throw FanfoldError.fromReport(answer.error);
   return answer.manifest?.files ?? [];

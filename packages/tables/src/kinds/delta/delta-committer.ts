@@ -259,7 +259,7 @@ class DeltaCommitter implements Committer {
       () => undefined,
     );
     return snapshots
-      ?.filter((each, index) => this.#targets[index]!.isDone(each, request.jobId))
+      ?.filter((each, index) => this.#targets[index]!.isDone(each, request))
       .map(({ root }) => root);
   }
 
@@ -270,7 +270,7 @@ class DeltaCommitter implements Committer {
     const open: OpenTable[] = [];
     for (const target of this.#targets) {
       const snapshot = await (request ? snapshotFor(target.root, request) : Snapshot.of(target.root));
-      if (request !== undefined && target.isDone(snapshot, request.jobId)) continue;
+      if (request !== undefined && target.isDone(snapshot, request)) continue;
       await target.check(snapshot);
       open.push({ target, snapshot });
     }

@@ -68,7 +68,7 @@ export class TableCommit {
   async write(isJobOpen: () => Promise<boolean>, afterStep: AfterStep): Promise<void> {
     const { target, snapshot, request } = this.#change;
     if (this.#isSkipped) return;
-    const isCommitted = (): boolean => target.isDone(snapshot, request.jobId);
+    const isCommitted = (): boolean => target.isDone(snapshot, request);
     for (let tries = 0; !isCommitted(); tries += 1) {
       if (tries === triesMax) throw new Error(`other writers committed first ${triesMax} times`);
       this.#entry ??= await this.#stage();

@@ -76,13 +76,13 @@ export class TableTarget {
     return snapshot.hasTransaction(transactionOf(jobId));
   }
 
-  /** Whether the table has the job's rows, or those that another run has made of the same new files. */
-  isDone(snapshot: Snapshot, jobId: string): boolean {
+  /** Whether the table has the job's rows, or those that another run has made of the same new files, which it reports. */
+  isDone(snapshot: Snapshot, { jobId, onAlreadyLoaded }: PublishRequest): boolean {
     const load = this.#destination.basis?.load;
-    return (
-      this.hasCommit(snapshot, jobId) ||
-      (load !== undefined && loadOutcome(load, this.markIn(snapshot)) === "skip")
-    );
+    if (this.hasCommit(snapshot, jobId)) return true;
+    const isLoaded = load !== undefined && loadOutcome(load, this.markIn(snapshot)) === "skip";
+    if (isLoaded) onAlreadyLoaded?.(this.table.name ?? "part");
+    return isLoaded;
   }
 
   /** Whether an update or a sync has nothing to record. It goes by the counters, because those outlast the job's staging. */

@@ -75,6 +75,7 @@ export class TableUpdate {
       const message = `the job was discarded while it updated ${out}, or another job replaced that output; nothing was added`;
       throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
     }
+    await this.#reportIfAlreadyLoaded();
     await this.#site.staging.remove(jobId);
     this.#afterStep("remove staging");
     const manifest = await this.#ownManifest(manifestName);
@@ -82,6 +83,14 @@ export class TableUpdate {
     this.#afterStep("remove the pending manifest");
     await this.#lock.release();
     return manifest;
+  }
+
+  async #reportIfAlreadyLoaded(): Promise<void> {
+    const { basis, inFolders, outputNames = [], tables = [], onAlreadyLoaded } = this.#request;
+    if (basis?.load === undefined || onAlreadyLoaded === undefined || (await this.#isCommitted())) return;
+    for (const output of inFolders ? outputNames : ["part"])
+      if (!tables.some(({ name, writer }) => name === output && writer.table !== undefined))
+        onAlreadyLoaded(output);
   }
 
   async #change({ after }: Holder): Promise<void> {
