@@ -48,6 +48,16 @@ describe.runIf(programs !== undefined)("pgvector", () => {
     );
   });
 
+  it("writes typed arrays of integers as their numbers", async () => {
+    await server.query("CREATE TABLE quantized (v ext.vector(2), list int[], bytes bytea)");
+    const given = [Int8Array.of(-128, 7), Uint8Array.of(255, 0), Int32Array.of(70_000, -1)];
+    await write(
+      { table: "quantized" },
+      given.map((v) => ({ v, list: v, bytes: Uint8Array.of(1) })),
+    );
+    expect(shown("TABLE quantized")).toEqual(given.map((v) => `[${v}]|{${v}}|\\x01`));
+  });
+
   it("reads an undeclared vector as text, and writes arrays of vectors", async () => {
     await server.query("CREATE TABLE many (v ext.vector(2)[])");
     await write({ table: "many" }, [{ v: [[1, 2], Float32Array.of(3, 4)] }]);

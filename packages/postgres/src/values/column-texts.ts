@@ -6,6 +6,8 @@ import { checkLimits, type LimitedColumn } from "./column-limits.js";
 import { jsonText } from "./json-text.js";
 import { isVectorType, vectorText } from "./vector-text.js";
 
+const numberArrayType = /^(?:smallint|integer|bigint|numeric|real|double precision)\[\]$/;
+
 export interface TableColumn extends LimitedColumn {
   /** Separates the elements of an array: a comma for most types, a semicolon for `box`. */
   readonly delimiter: string;
@@ -29,7 +31,7 @@ export function columnText(value: unknown, column: TableColumn): string | null {
     return jsonText(value);
   }
   if (value instanceof Decimal) return columnText(String(value), column);
-  if (Array.isArray(value) || value instanceof Float32Array || value instanceof Float64Array) {
+  if (Array.isArray(value) || holdsNumbers(value, type)) {
     if (type.endsWith("[]")) return arrayText(value, { ...column, type: type.slice(0, -2) });
     if (isVectorType(type)) return vectorText(value, column);
   }
@@ -45,6 +47,12 @@ export function columnText(value: unknown, column: TableColumn): string | null {
       ? "an invalid Date"
       : `a value of type ${typeof value}`;
   throw new PostgresError(`the column ${name} is of type ${type} and cannot take ${what}`);
+}
+
+/** A `Buffer` is always bytes, and so is a `Uint8Array` unless its column takes a list of numbers. */
+function holdsNumbers(value: unknown, type: string): value is ArrayLike<unknown> {
+  if (!ArrayBuffer.isView(value) || value instanceof DataView || Buffer.isBuffer(value)) return false;
+  return !(value instanceof Uint8Array) || isVectorType(type) || numberArrayType.test(type);
 }
 
 function isJson(type: string): boolean {
