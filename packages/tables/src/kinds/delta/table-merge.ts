@@ -191,7 +191,7 @@ export class TableMerge {
       throw new FanfoldError("OUTPUT_CONFLICT", message, { details: { path: this.#root } });
     }
     warn?.(
-      `Another writer has changed ${this.#root}, so the rows are merged again, into version ${snapshot.version}.`,
+      `Another writer has changed ${this.#root}, so the rows are merged again, into version ${snapshot.version}.${mode === undefined ? "" : " The job's counters describe the first merge."}`,
     );
     await this.#withFiles(snapshot, async (files, place) => {
       const task = {
