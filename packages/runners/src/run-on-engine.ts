@@ -149,7 +149,14 @@ async function splitsOf(
       take: (_source, own) => splits.push(own),
     },
   );
-  if (basis?.tables.some(({ isRead }) => isRead)) throw needsBasis(engine);
+  for (const { root } of basis?.tables.filter(({ isRead }) => isRead) ?? []) {
+    if (sources.some((source) => source.inputs.some((path) => path.replace(/\/$/, "") === root)))
+      throw needsBasis(engine);
+    // Earlier releases ran this under another path, and it is right unless somebody else writes meanwhile.
+    warn?.(
+      `The job reads the table ${root} that it writes. On ${engine.name}, it does not notice other writers, and may undo their changes. Use Fanfold's own workers.`,
+    );
+  }
   return splits.flat();
 }
 

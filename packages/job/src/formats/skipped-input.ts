@@ -27,5 +27,5 @@ export function skippedSyncWarning(
   const what = `${count} bad ${unit}${count === 1 ? " was" : "s were"} skipped`;
   return syncMayDelete(skipped, keepIfSkipped)
     ? `sync deletes rows of ${table} although ${what}, so it may delete rows that the source still has. With keepIfSkipped: true, such a run deletes nothing.`
-    : `sync deletes nothing from ${table}, because ${what}, and the source may still have the rows that the job lacks. Repair the input, and run the job again.`;
+    : `sync deletes nothing from ${table}, because ${what}, and the source may still have the rows that the job lacks. Repair the input, and run the job again; with newFiles(), name the files of this run in reload.`;
 }
