@@ -1,7 +1,7 @@
 /** A merge into a Delta table deletes and erases only what the job's rows ask for. */
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { delta, from, jsonLines, optional, struct } from "fanfold";
+import { delta, from, jsonLines, newFiles, optional, struct } from "fanfold";
 import { describe, expect, it } from "vitest";
 import { Project } from "../loading/project.js";
 
@@ -59,6 +59,34 @@ describe("a sync", () => {
     expect(warnings.join()).toContain(text);
   });
 
+  it("replaces the groups of new files beside a skipped one, which a later run loads", async () => {
+    const project = await stocked();
+    const format = delta({ fields, sync: "id", within: "shelf" });
+    const load = () =>
+      from(project.input, newFiles(jsonLines({ fields }))).save(project.table, format, {
+        ...append,
+        skipBadFiles: 1,
+      });
+    project.put("a.jsonl", books(1, 2));
+    project.put("b.jsonl", ["{cut"]);
+    expect((await load()).warnings.join()).toContain("although 1 bad file was skipped");
+    project.put("b.jsonl", [{ id: 9, shelf: "b" }]);
+    await load();
+    expect(await columnOf(project.table, "id")).toEqual([1, 2, 9]);
+  });
+
+  it("warns of a compressed file without any bytes", async () => {
+    const project = await stocked();
+    project.put("a.jsonl", books(1, 2));
+    project.put("b.jsonl.gz", []);
+    const { warnings } = await from(project.input, jsonLines()).save(
+      project.table,
+      delta({ fields, sync: "id" }),
+      append,
+    );
+    expect(warnings).toEqual([expect.stringMatching(/b\.jsonl\.gz has no bytes/)]);
+  });
+
   it("recognizes its own table behind a link, but not in a copy", async () => {
     const { table, dir } = await stocked();
     symlinkSync(table, join(dir, "link"));
@@ -98,10 +126,17 @@ describe("a field that no row has", () => {
     ]);
     const rows = [
       { id: 1, shelf: "b" },
-      { id: 2, shelf: "b", note: undefined },
+      { id: 2, shelf: "b", note: null },
     ];
     expect((await from(rows).save(table, format)).warnings).toEqual([]);
     expect(await columnOf(table, "note")).toEqual([null, null, "n3"]);
+  });
+
+  it.each(["update", "sync", "upsert"])("is reported by %s if it is always undefined", async (mode) => {
+    const { table } = await stocked();
+    const save = () => from(moved({ note: undefined })).save(table, delta({ fields, [mode]: "id" }), append);
+    expect((await save()).warnings.join()).toMatch(/a value in the field "note".*erases/);
+    expect((await save()).warnings).toEqual([]);
   });
 
   it("is not a column of nulls that was read from a table", async () => {

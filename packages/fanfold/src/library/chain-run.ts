@@ -198,7 +198,7 @@ export class ChainRun {
             {
               attempt: this.#attemptOf(stage),
               out,
-              options: { ...options, ...skippedUpTo(this.#skips, plan, stage.after) },
+              options: { ...options, ...skippedUpTo(this.#skips, this.#spec, stage.after) },
             },
             code,
           ),

@@ -4,6 +4,8 @@
 export interface SkippedInput {
   readonly records: number;
   readonly files: number;
+  /** Set if all of the files are of `newFiles()`. They are loaded once they are repaired, like files that arrive late. */
+  readonly areLoadedLater?: true;
 }
 
 /** Whether a sync may delete the rows that the job lacks. The manual of 0.6.0 promised that for skipped records. */
@@ -12,7 +14,9 @@ export function syncMayDelete(
   keepIfSkipped: boolean | undefined,
 ): boolean {
   const { records = 0, files = 0 } = skipped ?? {};
-  return files === 0 && !(keepIfSkipped === true && records > 0);
+  if (keepIfSkipped === true) return records + files === 0;
+  // No later run would make up for these deletions, because the other new files are read only once.
+  return files === 0 || skipped?.areLoadedLater === true;
 }
 
 /** Returns the warning of a sync whose table had rows that the job lacks; `undefined` if nothing was skipped. */

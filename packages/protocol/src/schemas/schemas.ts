@@ -289,7 +289,13 @@ export const outputOptions: {
     }),
   ),
   basis: optional(basis),
-  skipped: optional(record<NonNullable<OutputOptions["skipped"]>>({ records: whole, files: whole })),
+  skipped: optional(
+    record<NonNullable<OutputOptions["skipped"]>>({
+      records: whole,
+      files: whole,
+      areLoadedLater: optional(literalTrue),
+    }),
+  ),
 };
 
 export const jobSource: SchemaOf<JobSource> = record<JobSource>({

@@ -42,9 +42,7 @@ export function assignmentOf(
     bundle,
     jobName,
     params,
-    options: options.tables
-      ? { ...options, ...skippedUpTo(job.skips, spec.plan, stage.stage.after) }
-      : options,
+    options: options.tables ? { ...options, ...skippedUpTo(job.skips, spec, stage.stage.after) } : options,
     out,
     ...(spec.folders === undefined ? {} : { folders: spec.folders }),
     partitions,
@@ -134,7 +132,7 @@ export function publicationOf(
     main: spec.out,
     others: index === mainParticipant ? others : [],
     ...outputOptionsOf(spec.options),
-    ...(participant.kind === "sink" && skippedBefore(participant.name, job.skips, spec.plan)),
+    ...(participant.kind === "sink" && skippedBefore(participant.name, job.skips, spec)),
     ...(cacheDir !== undefined && !spec.options.force && !spec.options.mode ? { replacesOwn: true } : {}),
     ...(cacheDir !== undefined && index === mainParticipant ? { cacheDir } : {}),
     collectRecords: index === mainParticipant && spec.options.collectRecords,

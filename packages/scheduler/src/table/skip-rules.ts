@@ -6,12 +6,12 @@ import {
   type ErrorReport,
   type JobOptions,
   type OutputOptions,
-  type Plan,
   type SkipDigest,
   skipDigestsIn,
   withoutSkipDigests,
 } from "@fanfold/job";
 import { skippedNamedMax } from "../limits.js";
+import type { JobSpec } from "./job-spec.js";
 import type { SkippedRecords } from "./task-result.js";
 
 /** The skipped records of each task that has any, keyed by `stage/task`. */
@@ -50,7 +50,7 @@ export function skippedCounts(skips: Skips): {
 /** Returns what these stages, and all that they depend on, have skipped. */
 export function skippedUpTo(
   skips: Skips,
-  { stages }: Plan,
+  { plan: { stages }, sources, reader }: JobSpec,
   last: readonly number[],
 ): Pick<OutputOptions, "skipped"> {
   if (skips.size === 0) return {};
@@ -58,15 +58,21 @@ export function skippedUpTo(
   for (const id of ids) for (const earlier of stages[id]?.after ?? []) ids.add(earlier);
   const own = new Map([...skips].filter(([name]) => ids.has(Number.parseInt(name, 10))));
   const { skippedRecords: records, skippedFiles: files = 0 } = skippedCounts(own);
-  return own.size === 0 ? {} : { skipped: { records, files } };
+  const isOfNewFiles = (name: string): boolean => {
+    const { input } = stages[Number.parseInt(name, 10)]!;
+    const source = "source" in input ? input.source : undefined;
+    return "newFiles" in (sources?.[source ?? 0]?.reader ?? reader);
+  };
+  const areLoadedLater = files > 0 && [...own].every(([name, each]) => !each.files || isOfNewFiles(name));
+  return own.size === 0 ? {} : { skipped: { records, files, ...(areLoadedLater && { areLoadedLater }) } };
 }
 
 /** Returns what was skipped on the way to an output. Any stage of a MapReduce job may write it. */
-export function skippedBefore(output: string, skips: Skips, plan: Plan): Pick<OutputOptions, "skipped"> {
-  const writers = plan.stages.filter(({ steps }) => steps?.outputs.includes(output) ?? true);
+export function skippedBefore(output: string, skips: Skips, spec: JobSpec): Pick<OutputOptions, "skipped"> {
+  const writers = spec.plan.stages.filter(({ steps }) => steps?.outputs.includes(output) ?? true);
   return skippedUpTo(
     skips,
-    plan,
+    spec,
     writers.map(({ id }) => id),
   );
 }

@@ -115,6 +115,13 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   const files = listed.filter((file) => keepsEmpty || file.bytes > 0);
   if (files.length === 0 && listed.some(({ path }) => !isStandardInput(path)))
     warn(`the input has no rows, because all its files are empty, such as ${inputName(listed[0]!.path)}`);
+  const cut = keepsEmpty
+    ? undefined
+    : listed.find(({ path, bytes }) => bytes === 0 && /\.(?:gz|zst)$/i.test(path));
+  if (cut !== undefined && files.length > 0)
+    warn(
+      `${inputName(cut.path)} has no bytes, and gives no rows. A compressed file is never that short, so it may be truncated.`,
+    );
   if (reader.kind === "parquet") await checkManagedTables(files, inputs, warn);
   if (isArchived || acceptsAll) return await splitsOfFiles(files, request);
   const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));

@@ -116,7 +116,7 @@ async function perform(
       sinkStep: step,
       paths,
       warn,
-      ...skippedBefore(output, skips, spec.plan),
+      ...skippedBefore(output, skips, spec),
     });
     for (const text of answer.warnings ?? []) warn(text);
     for (const [name, rows] of Object.entries(answer.counters ?? {}))

@@ -5,8 +5,8 @@
 import { isFields } from "@fanfold/formats";
 import { type ColumnSpec, ownField } from "@fanfold/job";
 
-/** The number of a field that rows lack, and the undeclared spelling in which they have it, if any. */
-export type Absence = readonly [field: number, spelling?: string];
+/** The number of a field that rows lack, and the undeclared spelling in which they have it, if any; `null` if they set it to `undefined`. */
+export type Absence = readonly [field: number, spelling?: string | null];
 
 interface OptionalField {
   /** The keys that lead to the field's struct; none for a column. */
@@ -32,18 +32,22 @@ export class OptionalFields {
     return [...outer, key];
   }
 
-  /** Returns the fields that a row of the job lacks, if any. It has those that it sets to null or `undefined`. */
+  /** Returns the fields that a row of the job lacks, if any. It has those that it sets to null. */
   absentIn(row: object): Absence[] | undefined {
     let absent: Absence[] | undefined;
     let [searched, undeclared]: [unknown, readonly string[]] = [undefined, noNames];
     for (let field = 0; field < this.#fields.length; field += 1) {
       const { outer, key, declared } = this.#fields[field]!;
       const struct = structAt(row, outer);
-      if (struct && (Object.hasOwn(struct, key) || ownField(struct, key) !== undefined)) continue;
+      if (struct && ownField(struct, key) !== undefined) continue;
+      absent ??= [];
+      if (struct && Object.hasOwn(struct, key)) {
+        absent.push([field, null]);
+        continue;
+      }
       if (struct !== searched) undeclared = Object.keys(struct ?? {}).filter((name) => !declared.has(name));
       searched = struct;
       const spelling = undeclared.find((name) => lettersOf(name) === lettersOf(key));
-      absent ??= [];
       absent.push(spelling === undefined ? [field] : [field, spelling]);
     }
     return absent;
@@ -67,6 +71,7 @@ export function absentInBoth(
   if (one === undefined || other === undefined) return one ?? other;
   return one.flatMap((own) => {
     const same = other.find(([field]) => field === own[0]);
+    if (same !== undefined && (same[1] === null || own[1] === null)) return [[own[0], null] as const];
     // The choice between spellings must not depend on the order of the rows.
     return same === undefined ? [] : [(same[1] ?? "") > (own[1] ?? "") ? same : own];
   });

@@ -53,8 +53,9 @@ export class MergeColumns {
   }
 
   /** Whether one of the `optional` fields keeps its stored values if no row has it. A struct is always replaced as a whole. */
-  keepsAbsent(field: number): boolean {
-    return this.upsert.mode === "update" && this.optional.pathOf(field).length === 1;
+  keepsAbsent([field, spelling]: Absence): boolean {
+    // Readers give `undefined` for a null, so that is written.
+    return spelling !== null && this.upsert.mode === "update" && this.optional.pathOf(field).length === 1;
   }
 
   /**

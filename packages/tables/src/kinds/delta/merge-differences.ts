@@ -42,8 +42,8 @@ export function contentsOf(
   const { mode, within, key } = columns.upsert;
   if (mode === undefined || role === "deletions") return undefined;
   const given = columns.fields.map(({ name }) => name);
-  const kept = (summary.absent ?? []).flatMap(([field]) =>
-    columns.keepsAbsent(field) ? columns.optional.pathOf(field) : [],
+  const kept = (summary.absent ?? []).flatMap((absence) =>
+    columns.keepsAbsent(absence) ? columns.optional.pathOf(absence[0]) : [],
   );
   const compared = given.filter((name) => !key.includes(name) && !kept.includes(name));
   const groupOf = within && columns.storedKeys(padded, within);

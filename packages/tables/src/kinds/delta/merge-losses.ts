@@ -22,11 +22,12 @@ export function lossesOf(root: string, columns: MergeColumns, outcomes: readonly
     outcomes.some((each) => "lacksRows" in each) && skippedSyncWarning(root, skipped, keepIfSkipped);
   const warnings = ofSkipped ? [ofSkipped] : [];
   let refusal: FanfoldError | undefined;
-  for (const [field, spelling] of absent) {
+  for (const absence of absent) {
+    const [field, spelling] = [absence[0], absence[1] ?? undefined];
     const name = columns.optional.pathOf(field).join(".");
-    const fact = `No row for ${root} has the field "${name}"${spelling === undefined ? "" : ` (found "${spelling}")`}`;
+    const fact = `No row for ${root} has ${absence[1] === null ? "a value in " : ""}the field "${name}"${spelling === undefined ? "" : ` (found "${spelling}")`}`;
     const advice = "Check its spelling, or set it to null to erase the values.";
-    if (columns.keepsAbsent(field))
+    if (columns.keepsAbsent(absence))
       warnings.push(`${fact}, so update leaves that column unchanged. ${advice}`);
     else if (!erased.has(field)) {
       if (spelling !== undefined) warnings.push(`${fact}, so it is stored as null. Check its spelling.`);

@@ -228,8 +228,8 @@ async function readKeys({ groups, emit, files }: PhaseTask): Promise<void> {
     for (const { summary, outcomes, isContested, padded = [] } of shares as Iterable<Share>) {
       const keyOf = columns.storedKeys(padded);
       const erasable = (summary.absent ?? [])
-        .map(([field]) => field)
-        .filter((field) => !columns.keepsAbsent(field));
+        .filter((absence) => !columns.keepsAbsent(absence))
+        .map(([field]) => field);
       const watched = columns.fields.filter(({ name }) =>
         erasable.some((field) => columns.optional.pathOf(field)[0] === name),
       );
