@@ -15,6 +15,7 @@ export interface MergeOptions {
   readonly within?: "doc";
   readonly maxDeleted?: number;
   readonly keepIfSkipped?: boolean;
+  readonly keepEdits?: boolean;
   readonly newer?: "v";
   readonly deleteIf?: "gone";
   readonly commitEvery?: number;
@@ -68,8 +69,9 @@ export function drawTrial(draws: Draws, isPostgres: boolean): Trial {
   };
   const [stored, readsTarget] = [draws.some(ids, 6, 10).map(rowOf), has()];
   const isOverlapped = has() || (readsTarget && draws.oneIn(2));
+  const mayKeep = isPostgres && readsTarget && !options.newer;
   return {
-    options,
+    options: { ...options, ...(mayKeep && draws.pick([{}, {}, { keepEdits: true }, { keepEdits: false }])) },
     stored,
     given: draws
       .some(ids, 3, 10)
@@ -107,7 +109,10 @@ function reasonsToKeep(trial: Trial, old: Row, isDeleted: boolean): readonly Reg
   return [
     isMissing && (skipsFile || (skipsRecord && options.keepIfSkipped)) && /sync deletes nothing/,
     isMissing && skipsRecord && hasChild && /has kept .*child/,
-    trial.readsTarget && old.note === "edited" && /another program changed/,
+    trial.readsTarget &&
+      old.note === "edited" &&
+      (isMissing || (options.keepEdits ?? options.sync !== undefined)) &&
+      /has left alone/,
     trial.locked.includes(old.id) && /row-level security/,
   ].flatMap((reason) => reason || []);
 }
@@ -124,6 +129,8 @@ export function checkRows(
     expect(after.rows.get(id), `row ${id}`).toEqual(reasons.length > 0 ? old : row);
     if (reasons.length > 0) expect(text).toMatch(new RegExp(reasons.map(({ source }) => source).join("|")));
     else if (old && !row && trial.options.sync && trial.skipsRecord) expect(text).toContain("keepIfSkipped");
+    if (trial.readsTarget && old?.note === "edited" && !isSame(old, after.rows.get(id)))
+      expect(text).toContain("keepEdits: true");
   }
   expect(Number(/also \w+ (\d+) rows? of \S*child/.exec(text)?.[1] ?? 0), text).toBe(
     before.children - after.children,

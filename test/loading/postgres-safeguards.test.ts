@@ -71,11 +71,77 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
       early.query("COMMIT; UPDATE t SET v = null WHERE id = 3; INSERT INTO t VALUES (5, 'new')"),
     )
       .map(upper)
-      .save(sink(mode));
+      .save(sink({ ...mode, keepEdits: true }));
     expect(stored()).toBe("1A 2early 3 4SEEN 5new");
     expect(warnings).toEqual(texts(`left alone ${mode.sync ? 3 : 2} rows, such as (id)=(2)`));
     if (!mode.upsert) expect(counters).toMatchObject({ ...none, updated: 2, outdated: 2 });
   });
+
+  it.each(modes)("finishes the rows that it has claimed, and warns: %o", async (mode) => {
+    const { warnings } = await readDuring(() =>
+      sql("UPDATE t SET v = 'claimed' WHERE id < 3; INSERT INTO t VALUES (5, 'new')"),
+    )
+      .map(upper)
+      .save(sink(mode));
+    expect(stored()).toBe("1A 2B 3C 4D 5new");
+    expect(warnings).toEqual([
+      ...(mode.sync ? texts("left alone 1 row, such as (id)=(5)") : []),
+      expect.stringMatching(/has written 2 rows, such as \(id\)=\(1\).*keepEdits: true.*newer/),
+    ]);
+    const again = await readDuring(() => undefined)
+      .map(upper)
+      .save(sink(mode));
+    expect([stored(), again.warnings]).toEqual(["1A 2B 3C 4D 5NEW", []]);
+  });
+
+  it.each<[Options, string, string[]]>([
+    [{ sync: true }, "1A 2B 3late 4late", ["left alone 2 rows, such as (id)=(3), (4)"]],
+    [{ sync: true, keepEdits: false }, "1A 2B 3C 4late", ["left alone 1 row", "has written 1 row"]],
+    [{ update: true, deleteIf: "gone" }, "1A 2B 3C", ["has written or deleted 2 rows"]],
+  ])("keeps edits by default only in a sync of all columns: %o", async (options, rows, parts) => {
+    const { warnings } = await readDuring(() => sql("UPDATE t SET v = 'late' WHERE id > 2"))
+      .filter(({ id }) => !options.sync || id < 4)
+      .map((row) => ({ ...row, ...upper(row), ...(row.id === 4 && { gone: true }) }))
+      .save(sink(options));
+    expect([stored(), warnings]).toEqual([rows, texts(...parts)]);
+  });
+
+  it("says where keepEdits cannot work", async () => {
+    sql(`CREATE VIEW shown AS TABLE t;
+      CREATE FUNCTION hidden() RETURNS SETOF t STABLE LANGUAGE plpgsql AS 'BEGIN RETURN QUERY TABLE t; END'`);
+    const options = { update: "id", keepEdits: true };
+    const run = (query: string, table = "t") =>
+      readDuring(() => sql("UPDATE t SET v = 'late' WHERE id = 2"), { query })
+        .map(({ id }) => ({ id, v: "x" }))
+        .save(sink({ ...options, table }));
+    await expect(run("SELECT * FROM hidden()")).rejects.toThrow("no valid postgres() input that reads t");
+    await expect(run("SELECT * FROM t", "shown")).rejects.toThrow("cannot see the changes of shown");
+    const ofOlderEngine = { jobId: "old", jobName: "old", output: "rows", params: {} };
+    await expect(sink(options).check!(ofOlderEngine)).rejects.toThrow("0.7.0 or later");
+    expect(() => sink({ ...options, newer: "extra" })).toThrow("keepEdits needs");
+    expect(sink({ keepEdits: true })).toMatchObject({ warnings: texts("keepEdits needs") });
+    expect(stored()).toBe("1a 2b 3c 4d");
+    expect((await run("SELECT id FROM t")).warnings).toEqual(texts("guards only the columns"));
+  });
+
+  it.each(["keepIfSkiped", "keepEdit"])("refuses a sync with the misspelled option %s", (name) => {
+    expect(() => sink({ sync: true, [name]: true })).toThrow("did you mean");
+  });
+
+  it.each([{ sync: true }, { upsert: true, commitEvery: 2 }])(
+    "tells routed rows from blocked ones: %o",
+    async (mode) => {
+      sql(`TRUNCATE t; CREATE TABLE part () INHERITS (t); INSERT INTO part VALUES (1, 'a');
+      CREATE FUNCTION route() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO part SELECT NEW.* WHERE NEW.id < 4; RETURN NULL; END';
+      CREATE TRIGGER route BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION route()`);
+      const { counters, warnings } = await save(
+        [1, 2, 3, 4].map((id) => ({ id, v: "x" })),
+        mode,
+      );
+      expect([stored("part"), warnings]).toEqual(["1x 2x 3x", texts("deleting 1 row.")]);
+      expect(counters).toEqual({ ...none, updated: 1, inserted: 2, blocked: 1 });
+    },
+  );
 
   it("knows its partitioned table behind a query and a view", async () => {
     sql(`CREATE TABLE p (LIKE t INCLUDING ALL) PARTITION BY RANGE (id); ALTER TABLE p ATTACH PARTITION t DEFAULT;
@@ -84,7 +150,7 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
       query: "SELECT id, trim(name) AS v FROM shown WHERE id < 4",
     })
       .map(upper)
-      .save(sink({ table: "p", sync: true }));
+      .save(sink({ table: "p", sync: true, keepEdits: true }));
     expect(stored()).toBe("1A 2late 3C");
   });
 
@@ -100,8 +166,8 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
 
   it.each<[Options, string, string]>([
     [{ sync: true }, "DELETE FROM t WHERE id = 2", "has inserted 1 row, such as (id)=(2)"],
-    [{ replace: true }, "INSERT INTO t VALUES (5)", "replace deletes rows of t that another program"],
-    [{ table: "shown", update: "id" }, "UPDATE t SET v = 'late'", "overwrites what other programs"],
+    [{ replace: true }, "INSERT INTO t VALUES (5)", "replace deletes rows of t that were changed"],
+    [{ table: "shown", update: "id" }, "UPDATE t SET v = 'late'", "overwrites any changes"],
   ])("warns of a later change that it cannot keep: %o", async (options, change, text) => {
     sql("CREATE VIEW shown AS TABLE t");
     expect((await readDuring(() => sql(change)).save(sink(options))).warnings).toEqual(texts(text));

@@ -1,5 +1,5 @@
 /**
- * A job that writes the table that it reads must not undo what other programs write in between. Before the first task, it
+ * A job that writes the table that it reads must not silently undo what is written in between. Before the first task, it
  * notes which transactions have ended. The commit then knows a later change by the row's `xmin`, the transaction that wrote it.
  */
 import type { LoadingTransaction } from "@fanfold/job";

@@ -48,7 +48,7 @@ export async function withReach(client: Client, table: TargetTable, staging: str
 
 /** @param table the result of `withSyncFlag` */
 export function safeguardsOf(table: TargetTable, rows: StagedRows): Safeguards {
-  const [{ merge, deleteIf }, edits] = [table, laterEdits(table, rows)];
+  const [{ merge, deleteIf }, edits] = [table, [...keptEdits(table, rows), ...lostEdits(table, rows)]];
   // A batch needs no order, because it gives way. Without locks, though, a concurrent change would look like a blocked row.
   const locksDue = merge !== undefined && (merge.commitEvery === undefined || mayBlock(table));
   const locked = edits.length > 0 ? "true" : locksDue ? isDue(table, rows.given) : undefined;
@@ -72,7 +72,7 @@ export function safeguardsOf(table: TargetTable, rows: StagedRows): Safeguards {
 /** Returns the probes that run on the differences of a sync, before its limits are checked. */
 export function syncProbesOf(table: TargetTable, rows: StagedRows): readonly Probe[] {
   const { name, skipped, merge, heirs, read } = table;
-  const [isGone, probes] = [isDeleted(table), [...laterEdits(table, rows)]];
+  const [isGone, probes] = [isDeleted(table), [...keptEdits(table, rows)]];
   const keep = (condition: string, text: string): number =>
     probes.push(withdrawal(table, rows, { condition, text }));
   if (table.reachesHeirs)
@@ -102,7 +102,7 @@ export function syncProbesOf(table: TargetTable, rows: StagedRows): readonly Pro
       finding(
         table,
         `${isKept(table)} AND NOT ${hasStored(table, "true")} AND ${hasLostRows}`,
-        `${mergeText(table)} has inserted {rows}. The table was changed after the job began to read it, so another program may have deleted them on purpose. To never insert, use update with deleteIf.`,
+        `${mergeText(table)} has inserted {rows}. The table was changed after the job began to read it, so they may have been deleted on purpose. To never insert, use update with deleteIf.`,
       ),
     );
   }
@@ -114,6 +114,13 @@ export function mayBlock({ hasRowSecurity, hasTriggers, isPlainView }: TargetTab
   return hasRowSecurity || hasTriggers || isPlainView;
 }
 
+/** Returns the rest of a `WITH` statement that counts the keys yet to be inserted, if a trigger may send them to inheriting tables. */
+export function missingKeys(table: TargetTable): string | undefined {
+  if (table.heirs === undefined || !table.hasTriggers || table.merge?.mode === "update") return undefined;
+  return `fanfold_missing AS (SELECT FROM ${batchName} staged WHERE ${isKept(table)}
+    AND NOT EXISTS (SELECT FROM ${table.sqlName} present WHERE ${matching(table)})) SELECT count(*)::float8 AS rows FROM fanfold_missing`;
+}
+
 export function blockedText(table: TargetTable): string {
   const causes = [
     ...(table.hasRowSecurity || table.isPlainView ? ["a policy of row-level security"] : []),
@@ -122,29 +129,68 @@ export function blockedText(table: TargetTable): string {
   return `${causes.join(" or ")} has kept ${mergeText(table)} from writing or deleting {rows}.`;
 }
 
-/** A column that the job has not read cannot get an old value back, so writing it undoes nothing. */
-function laterEdits(table: TargetTable, rows: StagedRows): readonly Probe[] {
-  const { read, deleteIf } = table;
-  if (read === undefined) return [];
-  const losses = assigned(table, rows.given)
+/** Returns the conditions under which a write can undo a later change of the row `present`, and which of those writes are left out. */
+function editRisks(
+  table: TargetTable,
+  { given }: StagedRows,
+): Readonly<Record<"kept" | "lost", readonly string[]>> {
+  const { read, deleteIf, columns } = table;
+  if (read === undefined) return { kept: [], lost: [] };
+  // A column that the job has not read cannot get an old value back.
+  const overwrites = assigned(table, given)
     .filter(({ name }) => read.columns.includes(name))
-    .map(({ name }) => `${differs(table, [name])} AND ${mayBeEdited(read, name)}`);
-  if (deleteIf !== undefined) losses.push(isDeleted(table));
-  if (losses.length === 0) return [];
-  const advice = "To decide by a version column, use update with newer.";
-  if (!table.hasVersions)
+    .map(({ name }) => `${isKept(table)} AND ${differs(table, [name])} AND ${mayBeEdited(read, name)}`);
+  const deletions = deleteIf === undefined ? [] : [isDeleted(table)];
+  const [all, isSync] = [[...overwrites, ...deletions], table.merge?.mode === "sync"];
+  if (!table.hasVersions) return { kept: [], lost: all };
+  // Otherwise the change may be in a column that the job does not write.
+  const writesAll = columns.every(
+    ({ name, isFixed }) => isFixed || name === deleteIf || given.includes(name),
+  );
+  if (table.keepEdits ?? (isSync && writesAll)) return { kept: all, lost: [] };
+  return isSync ? { kept: deletions, lost: overwrites } : { kept: [], lost: all };
+}
+
+function isEdited(table: TargetTable, risks: readonly string[]): string {
+  return hasStored(
+    table,
+    `${table.hasVersions ? isWrittenSince(table.read!) : "true"} AND (${risks.join(" OR ")})`,
+  );
+}
+
+function keptEdits(table: TargetTable, rows: StagedRows): readonly Probe[] {
+  const { kept } = editRisks(table, rows);
+  if (kept.length === 0) return [];
+  return [
+    withdrawal(table, rows, {
+      condition: isEdited(table, kept),
+      text: `${mergeText(table)} has left alone {rows}, which had been changed or inserted since the job began to read the table. Run the job again to include them. If the job or its triggers make those changes, use update without keepEdits.`,
+    }),
+  ];
+}
+
+function lostEdits(table: TargetTable, rows: StagedRows): readonly Probe[] {
+  const { kept, lost } = editRisks(table, rows);
+  if (table.keepEdits && kept.length === 0)
     return [
       finding(
         table,
-        hasStored(table, losses.join(" OR ")),
-        `${mergeText(table)} overwrites what other programs have changed since the job read it, because only a stored table with SELECT on all columns shows such changes. ${advice}`,
+        isEdited(table, [differs(table, rows.given)]),
+        `keepEdits guards only the columns that the job reads, so ${mergeText(table)} has written {rows}, which had been changed or inserted since the job began to read the table. To leave such rows out, also read the columns that you write.`,
       ),
     ];
+  if (lost.length === 0) return [];
+  const advice = "To decide by a version column, use update or upsert with newer.";
+  const verb =
+    table.deleteIf === undefined || table.merge?.mode === "sync" ? "written" : "written or deleted";
   return [
-    withdrawal(table, rows, {
-      condition: hasStored(table, `${isWrittenSince(read)} AND (${losses.join(" OR ")})`),
-      text: `${mergeText(table)} has left alone {rows}, which another program changed or inserted after the job began to read the table. Run the job again to include them. ${advice}`,
-    }),
+    finding(
+      table,
+      isEdited(table, lost),
+      table.hasVersions
+        ? `${mergeText(table)} has ${verb} {rows}, which had been changed or inserted since the job began to read the table. That may have undone those changes. To leave such rows out, set keepEdits: true. ${advice}`
+        : `${mergeText(table)} overwrites any changes since the job read it, because only a stored table with SELECT on all columns shows them. ${advice}`,
+    ),
   ];
 }
 
@@ -220,8 +266,9 @@ function withdrawal(
 }
 
 function summary(table: TargetTable, found: string, isOwn: string): string {
+  const keys = `SELECT left(ROW(${keysOf(table)})::text, 200) FROM fanfold_found ORDER BY 1 LIMIT 3`;
   return `fanfold_found AS (${found}) SELECT count(*)::float8 AS rows, count(*) FILTER (WHERE ${isOwn})::float8 AS own,
-    ${quotedText(`(${table.key!.join(", ")})=`)} || left(min(ROW(${keysOf(table)})::text), 200) AS example FROM fanfold_found staged`;
+    ${quotedText(`(${table.key!.join(", ")})=`)} || array_to_string(ARRAY(${keys}), ', ') AS example FROM fanfold_found staged`;
 }
 
 function hasStored(table: TargetTable, condition: string): string {

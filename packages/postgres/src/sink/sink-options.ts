@@ -35,6 +35,11 @@ export interface PostgresSinkOptions extends ServerOptions {
    * rows with one key, the greatest wins. Without it, a repeated key fails the job.
    */
   readonly newer?: string;
+  /**
+   * With `update`, `upsert` or `sync`, in a job that reads this table: leaves out the rows that have changed since the read, instead of
+   * writing them with a warning. Default: true only for a `sync` that writes all columns.
+   */
+  readonly keepEdits?: boolean;
   /** With `upsert` or `update`: a boolean field of the rows that is not stored. A row in which it is true deletes its key. */
   readonly deleteIf?: string;
   /** Adds the columns of `create` that an existing table lacks. They must allow null. */
@@ -64,6 +69,7 @@ export const optionNames: OptionNames<PostgresSinkOptions> = {
   keepIfSkipped: [],
   commitEvery: ["batchSize"],
   newer: ["sequenceBy"],
+  keepEdits: [],
   deleteIf: ["deleteWhen"],
   addColumns: ["mergeSchema"],
   staging: [],
@@ -73,7 +79,8 @@ export const optionNames: OptionNames<PostgresSinkOptions> = {
 
 /** @throws `JOB_INVALID` */
 export function checkOptions(options: PostgresSinkOptions): void {
-  const problem = mergeOptionsProblem(options) ?? problemOf(options) ?? batchProblemOf(options);
+  const problem =
+    mergeOptionsProblem(options) ?? problemOf(options) ?? batchProblemOf(options) ?? editsProblemOf(options);
   if (problem !== undefined) throw new FanfoldError("JOB_INVALID", `postgresSink: ${problem}`);
 }
 
@@ -94,6 +101,14 @@ function problemOf(options: PostgresSinkOptions): string | undefined {
   if (typeof addColumns !== "boolean") return "addColumns must be true or false";
   return addColumns && create === undefined
     ? "addColumns takes the types of new columns from create, which is missing"
+    : undefined;
+}
+
+export function editsProblemOf(options: PostgresSinkOptions): string | undefined {
+  const { keepEdits = false, replace, newer } = options;
+  if (typeof keepEdits !== "boolean") return "keepEdits must be true or false";
+  return keepEdits && (mergeModeOf(options) === undefined || replace === true || newer !== undefined)
+    ? "keepEdits needs update, upsert or sync, and cannot be used with replace or newer"
     : undefined;
 }
 

@@ -48,7 +48,13 @@ import { watchingBlockers } from "./prepared-blockers.js";
 import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
 import { warningsOf } from "./safeguards.js";
-import { batchProblemOf, checkOptions, optionNames, type PostgresSinkOptions } from "./sink-options.js";
+import {
+  batchProblemOf,
+  checkOptions,
+  editsProblemOf,
+  optionNames,
+  type PostgresSinkOptions,
+} from "./sink-options.js";
 import { type SinkSession, StagingTables } from "./staging-tables.js";
 import { emptying } from "./statements.js";
 import { TableTurn } from "./table-turn.js";
@@ -74,12 +80,12 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
   checkServer("postgresSink", options);
   const [usable, ignored] = withoutUnusable("postgresSink", options, {
     commitEvery: batchProblemOf(options),
+    keepEdits: editsProblemOf(options),
   });
   const names = namesKnownTo(usable, optionNames, ["update", "sync", "within", "maxDeleted", "commitEvery"]);
-  const warnings = warned("postgresSink", usable, namesKnownTo(usable, names, ["keepIfSkipped"]), [
-    ...oddOptions(usable),
-    ...ignored,
-  ]);
+  // A sync would delete the rows that a misspelled option was meant to keep.
+  const known = usable.sync ? names : namesKnownTo(usable, names, ["keepIfSkipped", "keepEdits"]);
+  const warnings = warned("postgresSink", usable, known, [...oddOptions(usable), ...ignored]);
   checkOptions(usable);
   const sink = new PostgresSink(usable);
   const extension: SinkExtension = {
@@ -148,6 +154,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       const place = `${found?.target}${urlFrom === undefined ? "" : ` at ${urlFrom}`}`;
       const state = found === undefined ? {} : { loaded: { place, mark: found.mark } };
       await markOwnInput(client, ledger, { transaction, options: this.#options });
+      if (this.#options.keepEdits) await this.#readMark(ledger, transaction);
       // A table that another job is creating or has locked is checked when the rows are written.
       await beginWriting(client, entryOf(transaction), { lock_timeout: "1s" });
       try {
@@ -213,6 +220,17 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     });
   }
 
+  /** @throws `PostgresError` if `keepEdits` needs a mark, and there is none */
+  async #readMark(ledger: Ledger, transaction: LoadingTransaction): Promise<TargetTable["read"]> {
+    const mark = await readMarkOf(ledger, transaction);
+    if (mark !== undefined || !this.#options.keepEdits) return mark;
+    throw new PostgresError(
+      transaction.warn === undefined
+        ? "keepEdits needs a command or worker of Fanfold 0.7.0 or later, and a sink that is not wrapped in another: only those tell it what the job reads"
+        : `keepEdits has found no valid postgres() input that reads ${this.#options.table}, and cannot see a read in a function or on a replica: check the input, or use newer with a version column instead`,
+    );
+  }
+
   async #open(
     client: Client,
     ledger: Ledger,
@@ -220,6 +238,10 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
   ): Promise<{ readonly table: TargetTable; readonly isStaged: boolean }> {
     const table = await openTarget(client, this.#options);
     await checkTarget(client, table);
+    if (table.keepEdits && !table.hasVersions)
+      throw new PostgresError(
+        `keepEdits cannot see the changes of ${table.name}, because only a stored table with SELECT on all columns shows them: use newer with a version column instead`,
+      );
     const foreign = loadsFiles ? table.foreignTables[0] : undefined;
     if (foreign !== undefined)
       throw new PostgresError(
@@ -243,7 +265,11 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     const [entry, { load, jobName }] = [entryOf(transaction), transaction];
     await client.query("SAVEPOINT opening");
     const { table: target, isStaged } = await this.#open(client, ledger, load !== undefined);
-    const table = { ...target, skipped: transaction.skipped, read: await readMarkOf(ledger, transaction) };
+    const table = {
+      ...target,
+      skipped: transaction.skipped,
+      read: await this.#readMark(ledger, transaction),
+    };
     warnAll(transaction, await replacementWarnings(client, table));
     const foreign = table.foreignTables.find(({ rollsBack }) => !rollsBack);
     if (foreign !== undefined)

@@ -6,6 +6,7 @@ import { PostgresError } from "../server/server-options.js";
 import {
   blockedText,
   mayBlock,
+  missingKeys,
   type StagedRows,
   safeguardsOf,
   syncProbesOf,
@@ -28,6 +29,7 @@ export interface MergePlan {
   /** The warning for rows that the server skips. If it is absent, only a concurrent change can cause that. */
   readonly blockedText?: string;
   readonly unmatchedText?: string;
+  readonly missingKeys?: string | undefined;
   readonly sync?: {
     /** These see all of the job's rows, and `probes` only the differences. */
     readonly firstProbes?: readonly Probe[];
@@ -101,6 +103,7 @@ export async function mergePlanOf(
     rows,
     statement: merging(flagged, given),
     safeguards: safeguardsOf(flagged, staged),
+    missingKeys: missingKeys(flagged),
     ...(mayBlock(table) && { blockedText: blockedText(table) }),
     ...(table.hasRowSecurity && {
       unmatchedText: `${mergeText(table)} has found no match for {rows}, which a policy of row-level security may hide from its role.`,
@@ -173,9 +176,21 @@ type Tally = Pick<MergeProgress, "counts" | "findings">;
  */
 type Merged = Omit<MergeCounts, "unchanged"> & { readonly due?: number; readonly ownDue?: number };
 
+/** The server does not count a row that a trigger sends to an inheriting table, so such rows are found by their keys. */
+async function runMerge(batch: Batch, plan: MergePlan): Promise<Merged> {
+  if (plan.missingKeys === undefined) return await batch.row<Merged>(plan.statement);
+  const before = await batch.row<{ rows: number }>(plan.missingKeys);
+  const result = await batch.row<Merged>(plan.statement);
+  const { inserted, updated, deleted, due = 0 } = result;
+  const most = due - updated - deleted;
+  if (inserted >= most) return result;
+  const after = await batch.row<{ rows: number }>(plan.missingKeys);
+  return { ...result, inserted: Math.max(inserted, Math.min(most, before.rows - after.rows)) };
+}
+
 async function merged(client: Client, plan: MergePlan, condition: string, before: Tally): Promise<Tally> {
   const batch = new Batch(client, { staging: plan.staging, condition }, before.findings);
-  const result = await batch.guarded(plan.safeguards, () => batch.row<Merged>(plan.statement));
+  const result = await batch.guarded(plan.safeguards, () => runMerge(batch, plan));
   const { inserted, updated, deleted, unmatched, outdated = 0, due = 0, ownDue = 0 } = result;
   const skipped = Math.max(0, due - inserted - updated - deleted);
   // The rows that a sync deletes are not among the job's.

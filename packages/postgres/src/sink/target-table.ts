@@ -45,6 +45,7 @@ export interface TargetTable extends Table {
   /** Whether a foreign key of the table refers to the table itself. */
   readonly refersToItself: boolean;
   readonly newer: string | undefined;
+  readonly keepEdits: boolean | undefined;
   readonly deleteIf: string | undefined;
   /** Set for `update`, `sync` and `commitEvery`. An upsert without it also writes equal rows, which triggers may rely on. */
   readonly merge:
@@ -147,6 +148,7 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
     isReplaced: isReplaced === true,
     newer,
     deleteIf,
+    keepEdits: options.keepEdits,
     creation: [...creation, ...additions],
     hasNewColumns: additions.length > 0,
     whyOnlyGiven,

@@ -19,7 +19,7 @@ export async function replacementWarnings(client: Client, table: TargetTable): P
     (await client.query(`SELECT FROM ${sqlName} present WHERE ${isWrittenSince(read)} LIMIT 1`)).rowCount
   )
     warnings.push(
-      `replace deletes rows of ${name} that another program changed or inserted after the job began to read the table. To keep them, use sync.`,
+      `replace deletes rows of ${name} that were changed or inserted after the job began to read the table. To keep them, use sync.`,
     );
   return warnings;
 }
