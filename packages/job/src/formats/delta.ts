@@ -29,7 +29,7 @@ export interface DeltaOptions<F extends NestedColumns> {
   readonly within?: (keyof F & string) | readonly (keyof F & string)[];
   /** With `sync`: the largest share of the table's rows to delete, from 0 to 1. Beyond it, the job fails. Default: 0.5. */
   readonly maxDeleted?: number;
-  /** With `sync`: deletes nothing in a run that has skipped a bad record. A run that has skipped a file never deletes. */
+  /** With `sync`: deletes nothing in a run that has skipped any input. By default, only a skipped file outside `newFiles()` has that effect. */
   readonly keepIfSkipped?: boolean;
   /**
    * With `upsert` or `update`: a stored row is replaced or deleted only if this column of the new row is not smaller. Among the job's

@@ -23,7 +23,7 @@ export interface PostgresSinkOptions extends ServerOptions {
   readonly within?: string | readonly string[];
   /** With `sync`: the largest share of the table that may be deleted. Beyond it, the job fails and changes nothing. Default: 0.5. */
   readonly maxDeleted?: number;
-  /** With `sync`: deletes nothing if the job has skipped a bad record. After a skipped file, it never deletes. */
+  /** With `sync`: deletes nothing in a run that has skipped any input. By default, only a skipped file outside `newFiles()` has that effect. */
   readonly keepIfSkipped?: boolean;
   /**
    * With `update`, `upsert` or `sync`: commits in transactions of so many rows, so that other programs wait only briefly for their locks.
