@@ -17,6 +17,7 @@ function nextVersion(dir: string): string {
   symlinkSync(join(dirname(command), "../../../dist"), join(dir, "dist"));
   cpSync(join(dirname(command), "../dist/bundle"), bundle, { recursive: true });
   symlinkSync(join(dirname(command), "../node_modules"), join(dir, "node_modules"));
+  symlinkSync(join(dirname(command), "../../worker"), join(dir, "packages/worker"));
   const programs = readdirSync(bundle).filter((name) => /^main-[0-9a-f]{16}\.cjs$/.test(name));
   expect(programs).toHaveLength(1);
   const [old = ""] = programs;
