@@ -194,7 +194,7 @@ it("posts a missed deadline until the endpoint accepts it, across a restart, and
   let status: number | undefined;
   const server = createServer(async (request, response) => {
     const body = (await json(request)) as Record<string, unknown>;
-    if (status === 200) accepted.push(body);
+    if (status === 200 && request.headers["user-agent"] === "fanfold") accepted.push(body);
     if (status !== undefined) response.writeHead(status).end();
     posts.emit("post", body);
   });

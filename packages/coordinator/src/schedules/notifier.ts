@@ -121,7 +121,7 @@ function problemOf({ name, code }: NodeJS.ErrnoException): string {
 /** Resolves with the status. It does not follow redirects. Unlike `fetch`, it sends a URL's password as basic authentication. */
 async function post(url: URL, id: string, body: string, signal: AbortSignal): Promise<number> {
   const { request } = url.protocol === "https:" ? await import("node:https") : await import("node:http");
-  const headers = { "content-type": "application/json", "idempotency-key": id };
+  const headers = { "content-type": "application/json", "idempotency-key": id, "user-agent": "fanfold" };
   return await new Promise((resolve, reject) => {
     const sent = request(url, { method: "POST", headers, signal, agent: false }, (response) => {
       resolve(response.statusCode!);
