@@ -91,11 +91,14 @@ function fileOf(bytes: number): string {
 }
 
 describe("a second copy of a segment", () => {
-  test.each([0, 1, 19 * 1024 * 1024 + 5])("of %i bytes is held whole, and where is told", async (bytes) => {
-    const path = fileOf(bytes);
-    const replica = await copyOf();
-    expect(readFileSync(replica?.path ?? "").equals(readFileSync(path))).toBe(true);
-  });
+  test.each([0, 1, 19 * 1024 * 1024 + 5])(
+    "of %i bytes is stored completely, and its location is reported",
+    async (bytes) => {
+      const path = fileOf(bytes);
+      const replica = await copyOf();
+      expect(readFileSync(replica?.path ?? "").equals(readFileSync(path))).toBe(true);
+    },
+  );
 
   test("travels with others in one stream, without those whose file is gone", async () => {
     const segments = [700_000, 0, 5, 700_000, undefined, 1].map((bytes, task) => {
