@@ -109,10 +109,7 @@ function reasonsToKeep(trial: Trial, old: Row, isDeleted: boolean): readonly Reg
   return [
     isMissing && (skipsFile || (skipsRecord && options.keepIfSkipped)) && /sync deletes nothing/,
     isMissing && skipsRecord && hasChild && /has kept .*child/,
-    trial.readsTarget &&
-      old.note === "edited" &&
-      (isMissing || (options.keepEdits ?? options.sync !== undefined)) &&
-      /has left alone/,
+    trial.readsTarget && old.note === "edited" && (isMissing || options.keepEdits) && /has left alone/,
     trial.locked.includes(old.id) && /row-level security/,
   ].flatMap((reason) => reason || []);
 }

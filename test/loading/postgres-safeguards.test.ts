@@ -95,10 +95,10 @@ describe.skipIf(!hasPostgres)("a write by key to PostgreSQL", () => {
   });
 
   it.each<[Options, string, string[]]>([
-    [{ sync: true }, "1A 2B 3late 4late", ["left alone 2 rows, such as (id)=(3), (4)"]],
-    [{ sync: true, keepEdits: false }, "1A 2B 3C 4late", ["left alone 1 row", "has written 1 row"]],
+    [{ sync: true, keepEdits: true }, "1A 2B 3late 4late", ["left alone 2 rows, such as (id)=(3), (4)"]],
+    [{ sync: true }, "1A 2B 3C 4late", ["left alone 1 row", "has written 1 row"]],
     [{ update: true, deleteIf: "gone" }, "1A 2B 3C", ["has written or deleted 2 rows"]],
-  ])("keeps edits by default only in a sync of all columns: %o", async (options, rows, parts) => {
+  ])("keeps edits only with keepEdits, even if it writes all columns: %o", async (options, rows, parts) => {
     const { warnings } = await readDuring(() => sql("UPDATE t SET v = 'late' WHERE id > 2"))
       .filter(({ id }) => !options.sync || id < 4)
       .map((row) => ({ ...row, ...upper(row), ...(row.id === 4 && { gone: true }) }))

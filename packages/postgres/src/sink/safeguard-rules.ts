@@ -134,7 +134,7 @@ function editRisks(
   table: TargetTable,
   { given }: StagedRows,
 ): Readonly<Record<"kept" | "lost", readonly string[]>> {
-  const { read, deleteIf, columns } = table;
+  const { read, deleteIf } = table;
   if (read === undefined) return { kept: [], lost: [] };
   // A column that the job has not read cannot get an old value back.
   const overwrites = assigned(table, given)
@@ -143,11 +143,7 @@ function editRisks(
   const deletions = deleteIf === undefined ? [] : [isDeleted(table)];
   const [all, isSync] = [[...overwrites, ...deletions], table.merge?.mode === "sync"];
   if (!table.hasVersions) return { kept: [], lost: all };
-  // Otherwise the change may be in a column that the job does not write.
-  const writesAll = columns.every(
-    ({ name, isFixed }) => isFixed || name === deleteIf || given.includes(name),
-  );
-  if (table.keepEdits ?? (isSync && writesAll)) return { kept: all, lost: [] };
+  if (table.keepEdits) return { kept: all, lost: [] };
   return isSync ? { kept: deletions, lost: overwrites } : { kept: [], lost: all };
 }
 

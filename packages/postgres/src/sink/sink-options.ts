@@ -37,7 +37,7 @@ export interface PostgresSinkOptions extends ServerOptions {
   readonly newer?: string;
   /**
    * With `update`, `upsert` or `sync`, in a job that reads this table: leaves out the rows that have changed since the read, instead of
-   * writing them with a warning. Default: true only for a `sync` that writes all columns.
+   * writing them with a warning. Default: false.
    */
   readonly keepEdits?: boolean;
   /** With `upsert` or `update`: a boolean field of the rows that is not stored. A row in which it is true deletes its key. */
