@@ -21,7 +21,7 @@ export const mainNames: readonly string[] = `
 
   lag lead rank rolling rowNumber running
 
-  arrow csv defineFormat defineSource delta files fixedRecords inArchives inFolders jsonLines newFiles parquet
+  arrow csv defineFormat defineSource delta files fixedRecords guess inArchives inFolders jsonLines newFiles parquet
   range splitFields textLines tsv values wholeFiles words
 
   changeSchedule decimal Decimal defineConfig definePipeline defineStore errorCodes FanfoldError from

@@ -37,6 +37,7 @@ export {
   nullName as nullFolderName,
 } from "./folders/folder-names.js";
 export type { FileLook } from "./format.js";
+export { withGuessAdvice } from "./guessed-fields.js";
 export { type Compression, checkIsText, compressionOf } from "./input-content.js";
 export { formatReader } from "./known-formats.js";
 export { readListedFile } from "./listed-files.js";

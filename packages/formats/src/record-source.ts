@@ -12,6 +12,7 @@ import {
   readerFacts,
   type ScanRequest,
   type Split,
+  withGuessCalls,
 } from "@fanfold/job";
 import type { LineNumbers, MemoryBudget, RecordBatch, RecordSource } from "@fanfold/records";
 import { recordBytesMax } from "@fanfold/stores";
@@ -126,7 +127,9 @@ class FileRecordSource implements RecordSource {
       blockBytes: this.#blockBytes,
       recordBytesMax: this.#recordBytesMax,
       warn: (kind, message) => {
-        if (!this.#isQuiet) warnOnce(this.#given, kind, message);
+        const { guessed } = this.#given;
+        if (!this.#isQuiet)
+          warnOnce(this.#given, kind, guessed ? withGuessCalls(message, guessed.given) : message);
       },
     };
     try {
@@ -144,7 +147,8 @@ class FileRecordSource implements RecordSource {
   async withLine(error: FanfoldError, split: Split): Promise<FanfoldError> {
     const advice = formatReader(this.#reader).bigintAdvice?.(this.#reader);
     const placed = await withLineNumber(withBigintAdvice(error, advice, this.#latest), this.#reader, split);
-    return withGuessAdvice(placed, this.#given);
+    const { guessed } = this.#given;
+    return guessed === undefined ? placed : withGuessAdvice(placed, guessed.given);
   }
 
   lineNumbers(split: Split): LineNumbers | undefined {

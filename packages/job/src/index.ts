@@ -164,7 +164,7 @@ export {
 } from "./formats/exact-types.js";
 export { files, type ListedFile } from "./formats/files.js";
 export { type FixedRecord, type FixedRecordsOptions, fixedRecords } from "./formats/fixed-records.js";
-export type { ArchiveSpec, TableKind, UpsertSpec } from "./formats/format.js";
+export type { ArchiveSpec, GuessedSpec, TableKind, UpsertSpec } from "./formats/format.js";
 export {
   type ArrowSpec,
   type FileBytes,
@@ -190,6 +190,8 @@ export {
   type WriterSpec,
 } from "./formats/format.js";
 export { isJoinable, readerFacts, writerFacts } from "./formats/format-facts.js";
+export { type Guess, type GuessOptions, guess, optionsFor } from "./formats/guess.js";
+export { guessCall, withGuessCalls } from "./formats/guess-advice.js";
 export { type InArchivesOptions, inArchives } from "./formats/in-archives.js";
 export { type InFoldersOptions, inFolders } from "./formats/in-folders.js";
 export { type IsoSyntax, parseIso } from "./formats/iso-date.js";
@@ -408,4 +410,6 @@ export {
   type KeyType,
   keyTypeOf,
 } from "./values/key-order.js";
+export { literal, literalKey, valueOfLiteral } from "./values/literal.js";
 export { hashOf, hashOfText, mixBits, wholeHasher } from "./values/value-hash.js";
+export { visibleText } from "./values/visible-text.js";

@@ -1,8 +1,9 @@
 /** `fanfold head`: prints the first rows of an input. */
 
 import { jsonTextOf } from "@fanfold/formats";
+import { visibleText } from "@fanfold/job";
 import { resolveLocation } from "@fanfold/stores";
-import { firstRows, rowTable, surveyInput, visibleText } from "@fanfold/tables";
+import { firstRows, rowTable, surveyInput } from "@fanfold/tables";
 
 interface HeadOptions {
   readonly rows: number;

@@ -1,7 +1,8 @@
 /** `fanfold schema`: prints the code of a reader for an input, ready to paste. */
 
+import { visibleText } from "@fanfold/job";
 import { resolveLocation } from "@fanfold/stores";
-import { optionsOf, readerLines, surveyInput, visibleText } from "@fanfold/tables";
+import { optionsOf, readerLines, surveyInput } from "@fanfold/tables";
 import { readerNotes } from "../scaffold/reader-notes.js";
 
 export async function schema(paths: readonly string[], options: { readonly json: boolean }): Promise<void> {

@@ -1,15 +1,8 @@
 /** The files of a project that `fanfold init --from` writes for a user's own data. */
 
 import { jsonTextOf } from "@fanfold/formats";
-import {
-  type FieldGuess,
-  firstRows,
-  keyOf,
-  literal,
-  nestingCalls,
-  readerLines,
-  type Survey,
-} from "@fanfold/tables";
+import { literal, literalKey } from "@fanfold/job";
+import { type FieldGuess, firstRows, nestingCalls, readerLines, type Survey } from "@fanfold/tables";
 import { readerNotes } from "./reader-notes.js";
 
 const rowsSeen = 1000;
@@ -96,7 +89,7 @@ function groupFieldOf(fields: readonly FieldGuess[], rows: readonly unknown[]): 
 }
 
 function testOf({ fields, format }: Survey, rows: string): string {
-  const members = fields.map((field) => `  ${keyOf(field.name)}: ${exampleOf(field)},\n`);
+  const members = fields.map((field) => `  ${literalKey(field.name)}: ${exampleOf(field)},\n`);
   const record = fields.length > 0 ? `{\n${members.join("")}}` : format === "splitFields" ? '["a"]' : '"a"';
   return `import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -115,7 +108,7 @@ test("counts equal records together", async () => {
 function exampleOf({ type: declared, parts = [] }: FieldGuess): string {
   const type = declared.replace(/\?$/, "");
   if (type === "struct")
-    return `{ ${parts.map((part) => `${keyOf(part.name)}: ${exampleOf(part)}`).join(", ")} }`;
+    return `{ ${parts.map((part) => `${literalKey(part.name)}: ${exampleOf(part)}`).join(", ")} }`;
   if (type === "float32[]") return "new Float32Array()";
   return type.endsWith("[]") ? "[]" : exampleValues[type.split("(")[0]!]!;
 }

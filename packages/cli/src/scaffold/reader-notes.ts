@@ -1,4 +1,5 @@
-import { type Survey, visibleText } from "@fanfold/tables";
+import { visibleText } from "@fanfold/job";
+import type { Survey } from "@fanfold/tables";
 import { counted } from "../display/figures.js";
 
 /** Returns the comments above a reader, without their slashes. */

@@ -93,7 +93,8 @@ async function readerOf(
   paths: readonly string[],
   limits: SkipLimits,
 ): Promise<Readers[string]> {
-  return input.type === "rows" ? ownRows : (input.format ?? (await guessReader(paths, limits)));
+  if (input.type !== "files") return input.type === "rows" ? ownRows : input.format;
+  return input.format ?? (await guessReader(paths, limits, input.corrected));
 }
 
 /** @throws `USAGE` */

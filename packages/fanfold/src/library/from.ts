@@ -1,6 +1,7 @@
 /** The functions that begin a chain in a program. In a job's bundle, `job-entry.ts` replaces them. */
 import type {
   AnyRow,
+  Guess,
   Input,
   Outputs,
   Planned,
@@ -32,7 +33,7 @@ const runner: ChainRunner = {
 
 /**
  * Begins a chain of steps with the rows of files, a source or an iterable. Nothing is read until the chain runs. A path
- * without a reader gets a guessed one. As the default export of a file, a chain is a job.
+ * without a reader gets a guessed one, which `guess()` corrects. As the default export of a file, a chain is a job.
  *
  * @throws `USAGE`
  * @example
@@ -40,6 +41,7 @@ const runner: ChainRunner = {
  * await orders.groupBy("town", { revenue: sum("price") }).show();
  */
 export function from<T = AnyRow>(path: string | URL): Input<T>;
+export function from<T = AnyRow>(paths: string | URL | readonly (string | URL)[], guessed: Guess): Input<T>;
 export function from<T>(paths: string | URL | readonly (string | URL)[], reader: Reader<T>): Input<T>;
 export function from<T>(rows: Source<T> | Iterable<T> | AsyncIterable<T>): Rows<T>;
 export function from(given: unknown, reader?: unknown): unknown {

@@ -1,6 +1,6 @@
 import type { AttemptProgress } from "@fanfold/dataflow";
 import type { Stage } from "@fanfold/job";
-import { visibleText } from "@fanfold/tables";
+import { visibleText } from "@fanfold/job";
 
 const cells = 20;
 const clearLine = "\r\u001b[K";

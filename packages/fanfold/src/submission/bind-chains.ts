@@ -103,6 +103,6 @@ async function boundInput(
   // Paths that are given stay out of the bundle, because a URL may hold a credential.
   const own = given.length > 0 ? {} : { paths };
   if (input.format !== undefined) return own;
-  const { reader: guessed, warnings } = await guessReader(paths, limits);
+  const { reader: guessed, warnings } = await guessReader(paths, limits, input.corrected);
   return { ...own, guessed, warnings };
 }

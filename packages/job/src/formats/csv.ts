@@ -101,7 +101,7 @@ const headerless =
   'csv: header: false reads the names from the first row, as true does. For files without such a row, give the names: header: ["a", "b"].';
 const nullless = "csv: nulls is for declared fields, and has no effect without fields.";
 
-const csvOptions: OptionNames<CsvOptions & FieldOptions<FlatFields>> = {
+export const csvOptions: OptionNames<CsvOptions & FieldOptions<FlatFields>> = {
   delimiter: ["separator", "sep"],
   header: [],
   skip: ["skipRows", "skipLines"],

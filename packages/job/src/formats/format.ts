@@ -226,8 +226,20 @@ interface InFolders {
   readonly archives?: ArchiveSpec;
   /** Set in the spec of a job that skips bad files, which are then neither split nor refused by the listing. */
   readonly skipsBadFiles?: true;
-  /** Set if `from()` has guessed the fields: their names, and the code that would declare them. Data with other fields is then refused. */
-  readonly guessed?: { readonly names: readonly string[]; readonly code: string };
+  /** Set if `from()` has guessed the reader. */
+  readonly guessed?: GuessedSpec;
+}
+
+/** A guess is a minimum: the reader's `fields` also allow fractions and missing values. Jobs that 0.6.0 stored have only `names`. */
+export interface GuessedSpec {
+  /** All fields, including partition columns. Empty if the records have no declared fields. */
+  readonly names: readonly string[];
+  /** The options of `guess()`. */
+  readonly given?: object;
+  /** The narrowest types that hold the sample, for the fields that the user has not declared. */
+  readonly sampled?: readonly ColumnSpec[];
+  /** The fields that have no value in the sample. */
+  readonly empty?: readonly string[];
 }
 
 export interface ArchiveSpec {

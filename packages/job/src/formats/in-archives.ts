@@ -13,7 +13,7 @@ export interface InArchivesOptions extends CompressionOption {
   readonly maxBytes?: number;
 }
 
-const options: OptionNames<InArchivesOptions> = {
+export const archiveOptions: OptionNames<InArchivesOptions> = {
   only: ["glob", "include", "filter"],
   maxMembers: ["maxEntries", "maxFiles"],
   maxBytes: ["maxSize"],
@@ -65,7 +65,10 @@ export function inArchives(format: Reader<unknown>, given: InArchivesOptions = {
   return {
     reader: { ...reader, archives },
     ...(writer && { writer: { ...writer, archives: {}, ...compressionPart(given) } }),
-    ...warned("inArchives", given, options, [...warnings, ...compressionWarnings("inArchives", given)]),
+    ...warned("inArchives", given, archiveOptions, [
+      ...warnings,
+      ...compressionWarnings("inArchives", given),
+    ]),
   };
 }
 

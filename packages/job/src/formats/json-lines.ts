@@ -20,7 +20,7 @@ export interface JsonLinesOptions extends TextOptions, DateOptions, CompressionO
   readonly longNumbers?: "exact" | "round";
 }
 
-const ownOptions: OptionNames<JsonLinesOptions> = {
+export const jsonOptions: OptionNames<JsonLinesOptions> = {
   ...textOptions,
   lines: [],
   longNumbers: [],
@@ -48,7 +48,7 @@ export function jsonLines(
 ): Reader<unknown> & Writer {
   const declared = options.fields === undefined ? undefined : jsonFieldSpecs("jsonLines", options.fields);
   const { fields, dates, warnings: odd } = datedFields("jsonLines", declared, options);
-  const warnings = warned("jsonLines", options, { fields: [], ...ownOptions }, [
+  const warnings = warned("jsonLines", options, { fields: [], ...jsonOptions }, [
     ...odd,
     ...compressionWarnings("jsonLines", options),
   ]);

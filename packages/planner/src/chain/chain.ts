@@ -3,7 +3,7 @@
  * `chain-pipeline.ts` then repeats the calls on the handles of a plan. Its methods are taken from those handles, so a new
  * step needs no code here.
  */
-import { FanfoldError, type Reader, type Source, withoutQuery } from "@fanfold/job";
+import { FanfoldError, type Guess, type Reader, type Source, withoutQuery } from "@fanfold/job";
 import { InputRows, KeyedRows, PlannedRows } from "../builder/planned-rows.js";
 import { stepsMax } from "../builder/step-list.js";
 import { shown } from "../schema.js";
@@ -14,6 +14,7 @@ export type ChainInput =
       readonly type: "files";
       readonly paths: readonly string[];
       readonly format: Reader<unknown> | undefined;
+      readonly corrected?: Guess;
     }
   | { readonly type: "source"; readonly format: Source<unknown> }
   | { readonly type: "rows"; readonly rows: Iterable<unknown> | AsyncIterable<unknown> };
@@ -229,12 +230,14 @@ function inputOf(given: unknown, format: unknown): ChainInput {
   const kindOf = (each: unknown): string | undefined =>
     (each as Partial<Reader<unknown>> | undefined)?.reader?.kind;
   const usage = (text: string): FanfoldError => new FanfoldError("USAGE", `from() ${text}.`);
-  if (format !== undefined && (kindOf(format) ?? "source") === "source")
+  const isGuess = Object.hasOwn(Object(format), "guess");
+  if (format !== undefined && !isGuess && (kindOf(format) ?? "source") === "source")
     throw usage(`takes a reader such as csv() as its second argument, not ${shown(format)}`);
   if (pathOf(given) !== undefined || format !== undefined) {
     const paths = [given].flat().map(pathOf);
     if (paths.length === 0 || !paths.every((path): path is string => Boolean(path)))
       throw usage(`takes a path or, with a reader, a list of paths, not ${shown(given)}`);
+    if (isGuess) return { type: "files", paths, format: undefined, corrected: format as Guess };
     return { type: "files", paths, format: format as Reader<unknown> | undefined };
   }
   if (Symbol.iterator in Object(given) || Symbol.asyncIterator in Object(given))

@@ -1,8 +1,16 @@
-import { FanfoldError, type ReaderSpec, withoutQuery } from "@fanfold/job";
-import { readerLines } from "./reader-code.js";
-import { type FieldGuess, readerOf } from "./survey.js";
+import { withGuessAdvice } from "@fanfold/formats";
+import {
+  type ColumnSpec,
+  FanfoldError,
+  type Guess,
+  type GuessOptions,
+  type ReaderSpec,
+  visibleText,
+  withGuessCalls,
+  withoutQuery,
+} from "@fanfold/job";
+import { type FieldGuess, noValueNote, readerOf, type Survey } from "./survey.js";
 import { surveyInput } from "./survey-input.js";
-import { visibleText } from "./visible-text.js";
 
 export interface GuessedReader {
   readonly reader: ReaderSpec;
@@ -15,35 +23,63 @@ export interface SkipLimits {
   readonly skipBadFiles?: number | undefined;
 }
 
-/** Returns the reader that `fanfold schema` prints, but with all times as Dates. @throws what a job would throw for these files; `INPUT_UNSUPPORTED` for mixed formats */
+/** Returns the reader that `fanfold schema` prints, but with all times as Dates, and with room for later rows. @throws what a job would throw for these files; `INPUT_UNSUPPORTED` for mixed formats */
 export async function guessReader(
   inputs: readonly string[],
   { skipBadRecords, skipBadFiles }: SkipLimits,
+  { guess: given, warnings: ofOptions = [] }: Guess = { guess: {} },
 ): Promise<GuessedReader> {
-  const options = { refusesMixed: true, skipsBadFiles: Boolean(skipBadFiles) };
-  const survey = await surveyInput(inputs, options).catch((error: unknown) => {
-    // Records are skipped only if nothing else fits, because their errors tell formats and dialects apart.
-    if (skipBadRecords && error instanceof FanfoldError && error.code === "RECORD_MALFORMED")
-      return surveyInput(inputs, { ...options, skipsMalformed: true });
-    if (!(error instanceof FanfoldError) || error.code !== "INPUT_NOT_FOUND") throw error;
-    const advice = `Give from() a file, folder or glob that has data; a relative path starts at ${process.cwd()}. An input that may be empty needs a reader, as in from(path, csv()).`;
-    throw new FanfoldError(error.code, `${error.message}\n${advice}`, { details: error.details });
-  });
+  const options = { given, refusesMixed: true, skipsBadFiles: Boolean(skipBadFiles) };
+  const survey = await surveyInput(inputs, options)
+    .catch((error: unknown) => {
+      // Records are skipped only if nothing else fits, because their errors tell formats and dialects apart.
+      if (skipBadRecords && error instanceof FanfoldError && error.code === "RECORD_MALFORMED")
+        return surveyInput(inputs, { ...options, skipsMalformed: true });
+      if (!(error instanceof FanfoldError) || error.code !== "INPUT_NOT_FOUND") throw error;
+      const advice = `Give from() a file, folder or glob that has data; a relative path starts at ${process.cwd()}. An input that may be empty needs a reader, as in from(path, csv()).`;
+      throw new FanfoldError(error.code, `${error.message}\n${advice}`, { details: error.details });
+    })
+    .catch((error: unknown) => {
+      throw error instanceof FanfoldError ? withGuessAdvice(error, given) : error;
+    });
   const warnings = [...survey.notes, ...survey.fields.flatMap(notesOf)]
     .filter((note) => note.includes("CHECK: "))
     .map((note) =>
-      visibleText(
-        `from(${withoutQuery(inputs[0]!)}): ${note.replace("CHECK: ", "").replace(/\.$/, "")}. To choose, pass the reader that "fanfold schema" prints.`,
-      ),
+      visibleText(`from(${withoutQuery(inputs[0]!)}): ${withGuessCalls(note.replace("CHECK: ", ""), given)}`),
     );
+  return { reader: openReader(survey, given), warnings: [...ofOptions, ...warnings] };
+}
+
+function openReader(survey: Survey, given: GuessOptions): ReaderSpec {
+  const fields = survey.fields.map(withDates);
+  const narrow = readerOf({ ...survey, fields });
   // The log of a Delta table has all its columns.
-  const isSure = survey.format === "delta" || survey.fields.length === 0;
-  const fields = survey.fields.map(({ note: _note, ...field }) => withDates(field));
+  if (survey.format === "delta") return narrow;
+  const isSampled = survey.sample !== undefined;
+  const isOpen = ({ name, declared }: FieldGuess): boolean =>
+    declared === undefined && !survey.folders?.includes(name);
+  const open = new Set(fields.filter(isOpen).map(({ name }) => name));
+  const specs = open.size === 0 ? [] : (narrow as { readonly fields: readonly ColumnSpec[] }).fields;
   const guessed = {
     names: fields.map(({ name }) => name),
-    code: readerLines({ ...survey, fields }).join("\n"),
+    given,
+    ...(isSampled && {
+      sampled: specs.filter(({ name }) => open.has(name)),
+      empty: fields.flatMap(({ name, note }) => (note?.includes(noValueNote) ? name : [])),
+    }),
   };
-  return { reader: { ...readerOf({ ...survey, fields }), ...(!isSure && { guessed }) }, warnings };
+  const wide = fields.map((field) => (isOpen(field) ? (isSampled ? widened : optional)(field) : field));
+  return { ...readerOf({ ...survey, fields: wide }), guessed };
+}
+
+function optional(field: FieldGuess): FieldGuess {
+  return { ...field, type: field.type.replace(/\??$/, "?") };
+}
+
+/** Returns the widest type that gives the values of the sample unchanged. */
+function widened({ parts, ...field }: FieldGuess): FieldGuess {
+  const type = field.type.replace(/^int32/, "number").replace(/(?<!json|\?)\[\]/, "?[]");
+  return optional({ ...field, type, ...(parts && { parts: parts.map(widened) }) });
 }
 
 /**

@@ -2,21 +2,9 @@
  * Generates the TypeScript code of the reader for an inspected input. Names and values from the files appear in it
  * only as string literals.
  */
+
+import { literal, literalKey, visibleText } from "@fanfold/job";
 import { expanded, type FieldGuess, optionsOf, type Survey } from "./survey.js";
-import { visibleText } from "./visible-text.js";
-
-export function literal(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
-  if (typeof value !== "object" || value === null) return visibleText(JSON.stringify(value));
-  const members = Object.entries(value).map(([name, inner]) => `${keyOf(name)}: ${literal(inner)}`);
-  return `{ ${members.join(", ")} }`;
-}
-
-export function keyOf(name: string): string {
-  // Unless it is written as a computed key, this name sets the object's prototype.
-  if (name === "__proto__") return `[${literal(name)}]`;
-  return /^[A-Za-z_$][\w$]*$/.test(name) ? name : literal(name);
-}
 
 export function readerLines(survey: Survey): readonly string[] {
   const { format, fields, folders } = survey;
@@ -35,7 +23,7 @@ export function readerLines(survey: Survey): readonly string[] {
 
 function fieldLines(fields: readonly FieldGuess[]): readonly string[] {
   return fields.flatMap((field) => {
-    const lines = `${keyOf(field.name)}: ${typeCode(field)},`.split("\n");
+    const lines = `${literalKey(field.name)}: ${typeCode(field)},`.split("\n");
     const note = noteOf(field);
     if (note !== undefined) lines[0] += ` // ${visibleText(note)}`;
     return lines.map((line) => `  ${line}`);
@@ -48,6 +36,7 @@ function noteOf({ type, parts, note }: FieldGuess): string | undefined {
 }
 
 function typeCode(field: FieldGuess): string {
+  if (field.declared !== undefined) return literal(field.declared);
   const { type, parts, digits } = expanded(field);
   if (parts === undefined) return literal(type);
   const own = digits

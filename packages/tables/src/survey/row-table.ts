@@ -1,7 +1,6 @@
 /** Formats rows of user data as an aligned table. */
 import { jsonTextOf } from "@fanfold/formats";
-import { Decimal } from "@fanfold/job";
-import { visibleText } from "./visible-text.js";
+import { Decimal, visibleText } from "@fanfold/job";
 
 const cellWidthMax = 40;
 const gap = "   ";

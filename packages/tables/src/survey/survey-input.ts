@@ -1,12 +1,13 @@
 /** Finds out how to read an input, from the beginnings of a few of its files. */
 import { basename } from "node:path";
 import { beginningOf, folderDate, folderValues } from "@fanfold/formats";
-import { collectWarnings, FanfoldError, type InputRange } from "@fanfold/job";
+import { collectWarnings, FanfoldError, type GuessOptions, type InputRange, optionsFor } from "@fanfold/job";
 import { signatureOf } from "@fanfold/stores";
 import { listInputFiles } from "../input/input-files.js";
 import { checkManagedTables } from "../input/managed-tables.js";
 import { wholeOf } from "../input/plan-splits.js";
 import { fieldOf, typeOfTexts } from "./cell-types.js";
+import { withGivenFields } from "./given-fields.js";
 import { jsonStart, mixedFormatsIn, signatureBytes, withoutQuery } from "./mixed-formats.js";
 import { withProvenFields } from "./proven-fields.js";
 import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.js";
@@ -20,6 +21,8 @@ const filesSeenMax = 8;
 const startLines = 200;
 
 export interface SurveyOptions {
+  /** The options of `guess()`. */
+  readonly given?: GuessOptions;
   readonly refusesMixed?: boolean;
   readonly skipsMalformed?: boolean;
   readonly skipsBadFiles?: boolean;
@@ -32,10 +35,10 @@ export interface SurveyOptions {
  */
 export async function surveyInput(
   inputs: readonly string[],
-  { refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
+  { given = {}, refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
 ): Promise<Survey> {
   const table = await surveyDelta(inputs);
-  if (table !== undefined) return table;
+  if (table !== undefined) return withGivenFields(table, given);
   const warnings: string[] = [];
   const warn = (message: string): void => void warnings.push(message);
   const listed = (await listInputFiles(inputs, { warn })).filter(({ bytes }) => bytes > 0);
@@ -52,7 +55,7 @@ export async function surveyInput(
     (_, n) => files[Math.round((n * (files.length - 1)) / Math.max(1, count - 1))]!,
   );
   const damaged = new Set<InputRange>();
-  if (skipsBadFiles) for (const file of chosen) if (await isDamaged(file)) damaged.add(file);
+  if (skipsBadFiles) for (const file of chosen) if (await isDamaged(file, given)) damaged.add(file);
   const isSound = (file: InputRange): boolean => !damaged.has(file) || damaged.size === count;
   const seen = chosen.filter(isSound).map((file) => (skipsMalformed ? { ...file, skipsMalformed } : file));
   const mixed = await mixedFormatsIn(files.filter(isSound), seen);
@@ -63,7 +66,7 @@ export async function surveyInput(
     throw mixed === undefined ? error : new FanfoldError("INPUT_UNSUPPORTED", mixed);
   };
   const takeWarnings = collectWarnings();
-  const found = await surveyFiles(seen)
+  const found = await surveyFiles(seen, given)
     .catch(explain)
     .finally(() => warnings.push(...takeWarnings().map(({ text }) => text)));
   if (found.format === "parquet") await checkManagedTables(listed, inputs, warn);
@@ -78,13 +81,13 @@ export async function surveyInput(
     files,
     filesSeen: count,
   };
-  return await withProvenFields(survey, seen).catch(explain);
+  return withGivenFields(await withProvenFields(survey, seen).catch(explain), given);
 }
 
-async function isDamaged(file: InputRange): Promise<boolean> {
+async function isDamaged(file: InputRange, given: GuessOptions): Promise<boolean> {
   const dropWarnings = collectWarnings();
   try {
-    const { format } = await surveyFiles([file]);
+    const { format } = await surveyFiles([file], given);
     return (
       /\.(?:parquet|arrow|feather)$/i.test(withoutQuery(file)) && format !== "parquet" && format !== "arrow"
     );
@@ -95,15 +98,15 @@ async function isDamaged(file: InputRange): Promise<boolean> {
   }
 }
 
-async function surveyFiles(files: readonly InputRange[]): Promise<Findings> {
+async function surveyFiles(files: readonly InputRange[], given: GuessOptions): Promise<Findings> {
   const reader = signatureOf(await beginningOf(files[0]!, signatureBytes))?.reader;
   if (reader !== undefined) return await surveyTable(files, reader === "parquet()" ? "parquet" : "arrow");
   try {
-    return await surveyText(files, {});
+    return await surveyText(files, given);
   } catch (error) {
     if (!(error instanceof FanfoldError) || error.code !== "INPUT_ENCODING" || !(await mayBeText(files[0]!)))
       throw error;
-    const found = await surveyText(files, { encoding: "windows-1252" });
+    const found = await surveyText(files, { encoding: "windows-1252", ...given });
     return { ...found, notes: ["CHECK: the text is not UTF-8, so its encoding is a guess.", ...found.notes] };
   }
 }
@@ -112,10 +115,11 @@ async function mayBeText(file: InputRange): Promise<boolean> {
   return !(await beginningOf(file, signatureBytes)).includes(0);
 }
 
-async function surveyText(files: readonly InputRange[], options: Findings["options"]): Promise<Findings> {
+async function surveyText(files: readonly InputRange[], given: GuessOptions): Promise<Findings> {
+  const options = optionsFor("textLines", given);
   const asLines: Findings = { format: "textLines", options, fields: [], notes: [] };
   const name = basename(withoutQuery(files[0]!)).replace(/\.(?:gz|zst|bz2)$/i, "");
-  if (/\.json$/i.test(name)) return await surveyJson(files, options);
+  if (/\.json$/i.test(name)) return await surveyJson(files, optionsFor("jsonLines", given));
   const lines = (await sampleOf(asLines, files.slice(0, 1))).records[0]!.slice(0, startLines) as string[];
   // The output of `tsv()` has no header, and uses backslash escapes instead of quotes.
   if (/^part-\d+.*\.tsv$/.test(name)) {
@@ -126,8 +130,8 @@ async function surveyText(files: readonly InputRange[], options: Findings["optio
   const isJson = /\.(?:jsonl|ndjson)$/i.test(name);
   const isCsv = /\.[ct]sv$/i.test(name);
   try {
-    if (isJson || jsonStart.test(start)) return await surveyJson(files, options);
-    const table = await surveyCsv(files, start, options);
+    if (isJson || jsonStart.test(start)) return await surveyJson(files, optionsFor("jsonLines", given));
+    const table = await surveyCsv(files, start, optionsFor("csv", given));
     return isCsv || isTable(table) ? table : asLines;
   } catch (error) {
     if (isJson || isCsv || !(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED") throw error;

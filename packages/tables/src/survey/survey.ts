@@ -30,7 +30,11 @@ export interface FieldGuess {
   readonly dateFormat?: string;
   /** Why the field has this type, or which other reading is possible. */
   readonly note?: string;
+  /** The user's own declaration, which replaces the guess. */
+  readonly declared?: unknown;
 }
+
+export const noValueNote = "it has no value in these rows";
 
 export type TypeGuess = Omit<FieldGuess, "name">;
 
@@ -40,7 +44,7 @@ const formats = { csv, jsonLines, parquet, delta, arrow, textLines, splitFields 
 
 export interface ReaderCall {
   readonly format: FormatName;
-  /** The reader's options, except `fields` and `dateFormat`. */
+  /** The reader's options. Its `fields` and `dateFormat` come from the fields below, and not from here. */
   readonly options: Readonly<Record<string, unknown>>;
   /** Empty if the records have no fields that can be declared. */
   readonly fields: readonly FieldGuess[];
@@ -67,7 +71,9 @@ export interface Survey extends Findings {
 }
 
 /** Returns the argument of the format's function. */
-export function optionsOf({ options, fields }: ReaderCall): Readonly<Record<string, unknown>> {
+export function optionsOf({ format, options: all, fields }: ReaderCall): Readonly<Record<string, unknown>> {
+  if (format === "splitFields") return all;
+  const { fields: _fields, dateFormat: _dates, ...options } = all;
   if (fields.length === 0) return options;
   const dates = fields.filter(({ type }) => /^(date|timestamp)/.test(type));
   const patterns = dates.flatMap(({ name, dateFormat }) =>
@@ -92,6 +98,7 @@ export function expanded(field: FieldGuess): FieldGuess & { readonly digits?: re
 }
 
 function declarationOf(field: FieldGuess): unknown {
+  if (field.declared !== undefined) return field.declared;
   const { type, parts, digits } = expanded(field);
   if (parts === undefined) return type;
   const declared = Object.fromEntries(parts.map((part) => [part.name, declarationOf(part) as "json"]));
