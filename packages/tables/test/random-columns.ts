@@ -21,7 +21,7 @@ const text =
 const shaped = (shape: RegExp): Kind => text(fc.stringMatching(shape));
 const padded = (n: number, length = 2): string => String(n).padStart(length, "0");
 const day = fc.record({
-  y: fc.integer({ min: 1930, max: 2090 }),
+  y: fc.integer({ min: 1930, max: 2068 }),
   m: fc.integer({ min: 1, max: 12 }),
   d: fc.oneof(fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1, max: 28 })),
 });

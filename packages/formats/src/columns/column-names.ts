@@ -7,8 +7,9 @@ export class ColumnNames {
   readonly names: readonly string[];
   /** Advice to append when a column is not found, since the supposed header may be a row of data. */
   readonly advice: string;
-  /** The normalized names. They are computed when an exact lookup first fails. */
-  #plain: readonly string[] | undefined;
+  #exact: ReadonlyMap<string, number> | undefined;
+  /** The index of each normalized name, or -1 if several columns have it. It is computed when an exact lookup first fails. */
+  #plain: Map<string, number> | undefined;
 
   constructor(names: readonly string[], advice = "") {
     this.names = names;
@@ -32,12 +33,15 @@ export class ColumnNames {
    * whitespace. Returns -1 if there is none.
    */
   indexOf(name: string): number {
-    const exact = this.names.indexOf(name);
-    if (exact >= 0) return exact;
-    const plain = plainName(name);
-    this.#plain ??= this.names.map(plainName);
-    const found = this.#plain.indexOf(plain);
-    return found === this.#plain.lastIndexOf(plain) ? found : -1;
+    this.#exact ??= new Map(this.names.map((each, index) => [each, index] as const).reverse());
+    const exact = this.#exact.get(name);
+    if (exact !== undefined) return exact;
+    if (this.#plain === undefined) {
+      this.#plain = new Map();
+      for (const [index, plain] of this.names.map(plainName).entries())
+        this.#plain.set(plain, this.#plain.has(plain) ? -1 : index);
+    }
+    return this.#plain.get(plainName(name)) ?? -1;
   }
 
   /** Lists the names for a message. */

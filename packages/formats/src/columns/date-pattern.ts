@@ -20,7 +20,7 @@ interface Token {
 
 const monthNames: readonly string[] =
   "January February March April May June July August September October November December".split(" ");
-/** Two-digit years are 1969 to 2068, as for POSIX `strptime`. */
+/** Unless the pattern names their first year, as in `yy{1930}`, two-digit years are 1969 to 2068, as for POSIX `strptime`. */
 const shortYearMin = 1969;
 
 function digits(
@@ -34,6 +34,15 @@ function digits(
       moment[unit] = Number(text);
     },
     write: (date) => String(of(date)).padStart(width, "0"),
+  };
+}
+
+function shortYear(first: number): Token {
+  return {
+    ...digits("year", 2, (date) => date.getUTCFullYear() % 100),
+    read: (text, moment) => {
+      moment.year = first + ((Number(text) + 100 - (first % 100)) % 100);
+    },
   };
 }
 
@@ -89,14 +98,8 @@ function zone(utc: string): Token {
   };
 }
 
-const tokens: Readonly<Record<Exclude<DateToken, "SSS">, Token>> = {
+const tokens: Readonly<Record<Exclude<DateToken, "SSS" | "yy">, Token>> = {
   yyyy: digits("year", 4, (date) => date.getUTCFullYear()),
-  yy: {
-    ...digits("year", 2, (date) => date.getUTCFullYear() % 100),
-    read: (text, moment) => {
-      moment.year = shortYearMin + ((Number(text) + 2000 - shortYearMin) % 100);
-    },
-  },
   MMMM: monthName(),
   MMM: monthName(3),
   MM: digits("month", 2, (date) => date.getUTCMonth() + 1),
@@ -136,8 +139,12 @@ export class DatePattern {
   readonly #years: readonly [min: number, max: number];
 
   private constructor(pattern: string) {
-    this.#parts = dateParts(pattern).map((part) => {
+    const century = /(?<=(?<!y)yy)\{(\d{4})\}/i;
+    const firstYear = Number(century.exec(pattern)?.[1] ?? shortYearMin);
+    const yy = shortYear(firstYear);
+    this.#parts = dateParts(pattern.replace(century, "")).map((part) => {
       if ("text" in part) return part.text;
+      if (part.token === "yy") return yy;
       return part.token === "SSS" ? fraction(part.letters) : tokens[part.token];
     });
     this.fractionDigits = Math.max(
@@ -155,7 +162,7 @@ export class DatePattern {
     const [year, day] = this.#tokens;
     const isYearDay = year === tokens.yyyy && (day === tokens.dd || day === tokens.d);
     this.yearDaySeparator = isYearDay ? this.#parts.slice(1, this.#parts.indexOf(day!)).join("") : undefined;
-    this.#years = this.#tokens.includes(tokens.yy) ? [shortYearMin, shortYearMin + 99] : [0, 9999];
+    this.#years = this.#tokens.includes(yy) ? [firstYear, firstYear + 99] : [0, 9999];
   }
 
   /**

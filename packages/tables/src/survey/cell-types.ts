@@ -1,22 +1,34 @@
 /** Guesses the type of a column from its texts, with the rules by which readers will convert them. */
-import { type DateOrder, dateTypeOf } from "./date-types.js";
+import { type DateOrder, dateTypeOf, givenDateTypeOf } from "./date-types.js";
+import { asText } from "./notes.js";
 import { type NumberStyle, numberTypeOf } from "./number-types.js";
 import type { FieldGuess, TypeGuess } from "./survey.js";
 
 export type CellStyle = NumberStyle & DateOrder;
 
-/** @param texts trimmed, and without missing values */
-export function typeOfTexts(texts: readonly string[], style: CellStyle): TypeGuess {
+/**
+ * @param texts trimmed, and without missing values
+ * @param asNumber returns the result of `numberTypeOf`, for a caller that has it already
+ */
+export function typeOfTexts(
+  texts: readonly string[],
+  style: CellStyle,
+  name?: string,
+  asNumber: () => TypeGuess | undefined = () => numberTypeOf(texts, style, name),
+): TypeGuess {
+  const given = givenDateTypeOf(texts, style, name);
+  if (given !== undefined) return given;
   if (texts.length === 0) return { type: "string", note: "it has no value in these rows" };
-  return booleanTypeOf(texts) ?? numberTypeOf(texts, style) ?? dateTypeOf(texts, style) ?? { type: "string" };
+  return booleanTypeOf(texts, name) ?? asNumber() ?? dateTypeOf(texts, style, name) ?? { type: "string" };
 }
 
 /** Single letters count only if both occur. PostgreSQL writes them in lower case; others may be codes. */
-function booleanTypeOf(texts: readonly string[]): TypeGuess | undefined {
+function booleanTypeOf(texts: readonly string[], name?: string): TypeGuess | undefined {
   if (texts.every((text) => /^(?:true|false)$/i.test(text))) return { type: "boolean" };
+  if (texts.some(({ length }) => length > 1)) return undefined;
   const letters = [...new Set(texts)].sort().join();
   if (letters === "f,t") return { type: "boolean" };
-  const note = 'CHECK: "T" is read as true; if it is a code, declare it as "string"';
+  const note = `CHECK: "T" is read as true; if it is a code, ${asText(name)}`;
   return letters === "F,T" ? { type: "boolean", note } : undefined;
 }
 

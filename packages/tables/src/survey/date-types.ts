@@ -1,5 +1,7 @@
 /** Guesses the type and the pattern of a column of dates or times. */
 import { DatePattern, patternsFitting, readIso } from "@fanfold/formats";
+import { csv, guessCall } from "@fanfold/job";
+import { asText, noted } from "./notes.js";
 import type { TypeGuess } from "./survey.js";
 
 /** Decides a date such as `03/04/2026`, if no other value of its column does. */
@@ -8,105 +10,137 @@ export interface DateOrder {
   readonly isDayFirst?: boolean | undefined;
   /** The column that proves the order, if any. */
   readonly shownBy?: string;
+  /** The user's `dateFormat`: a pattern for the columns that fit it, or patterns by column. */
+  readonly given?: string | Readonly<Record<string, string>> | undefined;
 }
 
 /** Outside these years, digits that fit a date are as likely a code. */
-const usualYears = { first: 1800, last: 2200 } as const;
+const usualYears = { first: 1500, last: 2200 } as const;
+/** From this year on, two digits may as well mean the century before. */
+const doubtfulYear = 2030;
 
 /** Returns the order that some columns of a table prove, unless they contradict each other. */
 export function dateOrderOf(
   columns: readonly (readonly [name: string, texts: readonly string[]])[],
 ): DateOrder | undefined {
   const proofs = columns.flatMap(([shownBy, texts]) => {
-    const { dateFormat = "", note } = dateTypeOf(texts, {}) ?? {};
-    const isProof = /^(?:d\WM|M\Wd)\W/.test(dateFormat) && patternsFitting(...texts).length === 1;
+    const [pattern, rival] = /^\d\d?\W\d\d?\W/.test(texts[0] ?? "") ? patternsFitting(...texts) : [];
+    if (pattern === undefined || rival !== undefined) return [];
     // With a two-digit year and points, the column may hold versions.
-    return isProof && (note === undefined || dateFormat.includes("/"))
-      ? { isDayFirst: dateFormat.startsWith("d"), shownBy }
-      : [];
+    const isProof =
+      pattern.includes("/") || (!shortYear.test(pattern) && guessOf(texts, pattern)?.note === undefined);
+    return isProof ? { isDayFirst: pattern.startsWith("d"), shownBy } : [];
   });
   return new Set(proofs.map(({ isDayFirst }) => isDayFirst)).size === 1 ? proofs[0] : undefined;
 }
 
-/** @param texts at least one */
-export function dateTypeOf(texts: readonly string[], order: DateOrder): TypeGuess | undefined {
-  if (texts.every((text) => Number.isFinite(readIso(text)))) return guessOf(texts, readIso);
+/** Returns the type of a column to which the user's `dateFormat` applies. @throws `JOB_INVALID` for a wrong pattern */
+export function givenDateTypeOf(
+  texts: readonly string[],
+  { given }: DateOrder,
+  name?: string,
+): TypeGuess | undefined {
+  if (given === undefined || name === undefined) return undefined;
+  const isNamed = typeof given !== "string";
+  if (isNamed ? !Object.hasOwn(given, name) : texts.length === 0) return undefined;
+  const dateFormat = isNamed ? given[name]! : given;
+  // The reader validates the pattern.
+  csv({ fields: { day: "date" }, dateFormat });
+  const { hasTime } = DatePattern.of(dateFormat);
+  const type = guessOf(texts, dateFormat)?.type ?? (isNamed && (hasTime ? "timestamp" : "date"));
+  return type === false || type === "string" ? undefined : { type, dateFormat };
+}
+
+/**
+ * @param texts at least one
+ * @param name the column's name; undefined for a nested value
+ */
+export function dateTypeOf(texts: readonly string[], order: DateOrder, name?: string): TypeGuess | undefined {
+  const certain = givenDateTypeOf(texts, order, name) ?? guessOf(texts, undefined, name);
+  if (certain !== undefined) return certain;
   // Try no date patterns on texts of digits only, because ids can look like dates without separators.
-  const patterns = /^\d+$/.test(texts[0]!) ? [] : patternsFitting(...texts);
+  const patterns = /\d\D+\d/.test(texts[0]!) ? patternsFitting(...texts) : [];
   if (patterns.length === 0) return undefined;
   const { isDayFirst = !patterns[0]!.includes("/"), shownBy } = order;
   const [dateFormat, rival] = (isDayFirst ? patterns : patterns.toReversed()) as [string, string?];
-  const read = readerOf(dateFormat);
-  const guess = guessOf(texts, read);
+  const guess = guessOf(texts, dateFormat, name)!;
   if (guess.type === "string") return guess;
-  const hasShortYear = /(?<!y)yy(?!y)/.test(dateFormat);
+  const callWith = (pattern: string): string =>
+    guessCall({ dateFormat: name === undefined ? pattern : { [name]: pattern } });
   const unpadded = /^(?:d\.M\.yy|M\.d\.yy|d-M-yy|M-d-yy|yyyy\.M\.d)$/.test(dateFormat)
     ? texts.find((text) => /(?<!\d)\d(?!\d)/.test(text))
     : undefined;
-  if (unpadded !== undefined)
-    return {
-      type: "string",
-      note: `CHECK: "${unpadded}" may be a version; if it is a date, use "date" and dateFormat: "${dateFormat}"`,
-    };
-  const reading = (text: string): string => `CHECK: "${text}" is read as ${dayOf(read(text)!)}`;
-  const differing = rival && (texts.find((text) => readerOf(rival)(text) !== read(text)) ?? texts[0]!);
-  const notes = [
-    guess.note,
-    differing &&
-      shownBy === undefined &&
-      `${reading(differing)}; with "${rival}" it is ${dayOf(readerOf(rival)(differing)!)}`,
-    hasShortYear &&
-      `${reading(texts[0]!)}, but it may start with its year, be of another century, or be a code`,
-    differing &&
-      shownBy !== undefined &&
-      `the ${isDayFirst ? "day" : "month"} comes first, as in ${JSON.stringify(shownBy)}`,
-  ].filter((note) => typeof note === "string");
-  const isTime = /[Hh]/.test(dateFormat);
-  return {
-    type: guess.type.includes("_") ? guess.type : isTime ? "timestamp" : "date",
-    dateFormat,
-    ...(notes.length > 0 && { note: joined(notes) }),
-  };
+  if (unpadded !== undefined) {
+    const calls = [dateFormat, ...(rival === undefined ? [] : [rival])].map(callWith).join(" or ");
+    return { type: "string", note: `CHECK: "${unpadded}" may be a version; if it is a date, use ${calls}` };
+  }
+  const rivals = [
+    ...(rival !== undefined && shownBy === undefined ? [rival] : []),
+    ...(shortYear.test(dateFormat) ? otherYears(texts, dateFormat) : []),
+  ];
+  const doubts = rivals.map((other) => {
+    const text = texts.find((each) => timeOf(each, other) !== timeOf(each, dateFormat));
+    if (text === undefined)
+      return `CHECK: "${texts[0]}" is read as ${dateFormat}; for the other order, use ${callWith(other)}`;
+    return `CHECK: "${text}" is read as ${dayOf(text, dateFormat)}; if it is ${dayOf(text, other)}, use ${callWith(other)}`;
+  });
+  const code = /^\w\.\w\.yy$/.test(dateFormat) && doubts.length > 0 && `if it is a version, ${asText(name)}`;
+  const proof =
+    rival && shownBy && `the ${isDayFirst ? "day" : "month"} comes first, as in ${JSON.stringify(shownBy)}`;
+  return { type: guess.type, dateFormat, ...noted(guess.note, ...doubts, code, proof) };
 }
 
-type Read = (text: string, onCut?: (fraction: string) => void) => number | undefined;
+const shortYear = /(?<!y)yy(?!y)/;
 
-function readerOf(pattern: string): Read {
-  return (text, onCut) => DatePattern.of(pattern).read(text, onCut);
+/** Returns the patterns that read two-digit years in the century before, or from the front, if that is plausible. */
+function otherYears(texts: readonly string[], pattern: string): readonly string[] {
+  const years = new Set(texts.map((text) => new Date(timeOf(text, pattern)).getUTCFullYear()));
+  // Consecutive years stay in one century.
+  let first = doubtfulYear;
+  while (first > 2000 && years.has(first - 1)) first -= 1;
+  const yearFirst = pattern.replace(/^[dM](\W)[dM]\Wyy/, "yy$1MM$1dd");
+  const mayLead = yearFirst !== pattern && texts.every((text) => Number.isFinite(timeOf(text, yearFirst)));
+  return [
+    ...(Math.max(...years) >= doubtfulYear ? [pattern.replace("yy", `yy{${first - 100}}`)] : []),
+    ...(mayLead ? [yearFirst] : []),
+  ];
 }
 
-/** Returns the narrowest type that keeps all digits of the times. */
-function guessOf(texts: readonly string[], read: Read): TypeGuess {
+/** Reads ISO 8601 if there is no pattern. Returns NaN for a text that does not fit. */
+export function timeOf(text: string, pattern?: string, onCut?: (fraction: string) => void): number {
+  return (
+    (pattern === undefined ? readIso(text, onCut) : DatePattern.of(pattern).read(text, onCut)) ?? Number.NaN
+  );
+}
+
+/** Returns the narrowest type that keeps all digits of the times; undefined unless all texts fit. */
+function guessOf(
+  texts: readonly string[],
+  pattern: string | undefined,
+  name?: string,
+): TypeGuess | undefined {
   let digits = 0;
   const onCut = (fraction: string): void => {
     digits = Math.max(digits, fraction.replace(/0+$/, "").length);
   };
-  const years = texts.map((text) => new Date(read(text, onCut)!).getUTCFullYear());
+  const [from, to] = [Date.UTC(usualYears.first), Date.UTC(usualYears.last + 1)];
+  let odd: string | undefined;
+  for (const text of texts) {
+    const time = timeOf(text, pattern, onCut);
+    if (!Number.isFinite(time)) return undefined;
+    // Databases use the years 1 and 9999 for open ends.
+    if ((time < from || time >= to) && ![1, 9999].includes(new Date(time).getUTCFullYear())) odd ??= text;
+  }
   if (digits > 9) return { type: "string", note: "its times are finer than nanoseconds" };
-  const isDay = texts.every((text) => /^[\d-]+$/.test(text));
+  const isDay =
+    pattern === undefined ? texts.every((text) => /^[\d-]+$/.test(text)) : !DatePattern.of(pattern).hasTime;
   const type = digits > 6 ? "timestamp_ns" : digits > 0 ? "timestamp_us" : isDay ? "date" : "timestamp";
-  // Databases use the years 1 and 9999 for open ends.
-  const odd = years.findIndex(
-    (year) => year !== 1 && year !== 9999 && (year < usualYears.first || year > usualYears.last),
-  );
-  if (odd >= 0)
-    return {
-      type,
-      note: `CHECK: "${texts[odd]}" is read as a date; if it is a code, declare it as "string"`,
-    };
+  if (odd !== undefined)
+    return { type, note: `CHECK: "${odd}" is read as a date; if it is a code, ${asText(name)}` };
   const zoned = texts.find((text) => /:\d\d(?:[.,]\d+)? ?[+-](?!00:?(?:00)?$)[\d:]+$/.test(text));
-  return zoned === undefined
-    ? { type }
-    : { type, note: `converted to UTC, without the offset of "${zoned}"` };
+  return { type, ...noted(zoned && `converted to UTC, without the offset of "${zoned}"`) };
 }
 
-function dayOf(time: number): string {
-  return new Date(time).toISOString().slice(0, 10);
-}
-
-/** Joins notes into one, which starts with CHECK if any of them does. */
-function joined(notes: readonly string[]): string {
-  const mark = "CHECK: ";
-  const text = notes.map((note) => note.replace(mark, "")).join("; ");
-  return notes.some((note) => note.startsWith(mark)) ? mark + text : text;
+function dayOf(text: string, pattern: string): string {
+  return new Date(timeOf(text, pattern)).toISOString().slice(0, 10);
 }
