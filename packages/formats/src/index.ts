@@ -23,7 +23,7 @@ export { declaredBounds, type FieldBounds, mayMatch, type StoredBounds } from ".
 export { msPerDay } from "./columns/whole-days.js";
 export { isShortenedId, isWrittenAsDouble, wholeDigits } from "./columns/whole-numbers.js";
 export { commentAbove, findHeader, firstRowOf } from "./csv/csv-header.js";
-export { findSeparator, tryStyle } from "./csv/csv-separator.js";
+export { findSeparator, separatorBesides, tryStyle } from "./csv/csv-separator.js";
 export { withRowNumber } from "./error-line.js";
 export { unsupported } from "./file-errors.js";
 export { FileHeaders } from "./file-headers.js";

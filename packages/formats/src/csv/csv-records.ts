@@ -144,7 +144,7 @@ export class CsvRecords {
       warn,
       header,
       scanner: new CsvScanner(style, this.#spec.isMultiline),
-      makeRow: this.#spec.fields === undefined ? rowMaker(columns) : undefined,
+      makeRow: this.#spec.fields === undefined && !this.#spec.givesCells ? rowMaker(columns) : undefined,
       columnsOfFields,
       quick: this.#quickFormat(dialect, columnsOfFields, cells, header),
     };
@@ -268,7 +268,7 @@ export class CsvRecords {
     const width = dialect.columns.names.length;
     if (row.length !== width && !isFilled(row, dialect)) return this.#madeOfOdd(row, at, isLast, problem);
     const { fields } = this.#spec;
-    if (fields === undefined) return { record: makeRow!(row) };
+    if (fields === undefined) return { record: makeRow?.(row) ?? row };
     try {
       return { record: this.#declared(row, fields, (reason) => problem(at, reason)) };
     } catch (error) {

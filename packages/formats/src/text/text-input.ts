@@ -50,11 +50,16 @@ export async function plainInputOf(
 ): Promise<TextInput> {
   const { path } = file.range;
   const decoding = decodingOf(reader);
+  const formOf = (start: Buffer, isWhole: boolean): TextForm => {
+    const form = textFormOf(path, start, decoding);
+    const mayBe = isWhole && reader.kind === "csv" && decoding.lineEnd === undefined;
+    return mayBe && hasReturnsAndFinalFeed(start) ? { ...form, endsInReturns: true } : form;
+  };
   if (compression !== undefined) {
     const peeked = new PeekedBytes(bytes);
     const start = await peeked.peek(textHeadBytes);
     if (readerFacts[reader.kind].isText) checkDecompressed(path, start, compression);
-    const form = textFormOf(path, start, decoding);
+    const form = formOf(start, start.length < textHeadBytes);
     return {
       form,
       bytes: withLineFeeds(peeked, form),
@@ -64,20 +69,27 @@ export async function plainInputOf(
   }
   const { start, fileBytes } = file.range;
   // If `head` already holds the whole file, do not read it again.
-  if (head.length === fileBytes && fileBytes > 0) return heldInput(head, textFormOf(path, head, decoding));
+  if (head.length === fileBytes && fileBytes > 0) return heldInput(head, formOf(head, true));
   const peek = async (count: number): Promise<Buffer> => {
     if (count <= head.length || head.length < edgeBytes) return head.subarray(0, count);
     const bytes = await bytesAt(file, 0, Math.min(count, fileBytes));
     file.seek(start);
     return bytes;
   };
-  const form = textFormOf(path, head.includes(lineFeed) ? head : await peek(textHeadBytes), decoding);
+  const beginning = head.includes(lineFeed) ? head : await peek(textHeadBytes);
+  const form = formOf(beginning, beginning.length === fileBytes);
   return {
     form,
     bytes: withLineFeeds(bytes, form),
     peek,
     goTo: (position) => file.seek(position),
   };
+}
+
+/** Whether the rows of a table end in CR, and an editor has added LF at its end. In one line of other text, CR may be data. */
+function hasReturnsAndFinalFeed(bytes: Buffer): boolean {
+  if (bytes.indexOf(lineFeed) !== bytes.length - 1) return false;
+  return /\r[^\r\n\0]/.test(bytes.toString("latin1").replaceAll(/"[^"]*"/g, '""'));
 }
 
 function heldInput(bytes: Buffer, form: TextForm): TextInput {

@@ -24,6 +24,8 @@ export interface CsvReaderSpec {
   readonly strict?: boolean;
   readonly currency?: string;
   readonly longNumbers?: "exact" | "round";
+  /** Without `fields`, a record is the array of its cells. Only the guess of a reader uses it, and no job stores it. */
+  readonly givesCells?: true;
   /** Each file is read by one task, unless the run sets a split size. */
   readonly isUnsplit?: true;
   /** Whether a cell may contain line breaks. If not, a file can be split at any line end. */

@@ -2,7 +2,7 @@
 import { type DateOrder, dateTypeOf, givenDateTypeOf } from "./date-types.js";
 import { asText } from "./notes.js";
 import { type NumberStyle, numberTypeOf } from "./number-types.js";
-import type { FieldGuess, TypeGuess } from "./survey.js";
+import { type FieldGuess, noValueNote, type TypeGuess } from "./survey.js";
 
 export type CellStyle = NumberStyle & DateOrder;
 
@@ -18,7 +18,7 @@ export function typeOfTexts(
 ): TypeGuess {
   const given = givenDateTypeOf(texts, style, name);
   if (given !== undefined) return given;
-  if (texts.length === 0) return { type: "string", note: "it has no value in these rows" };
+  if (texts.length === 0) return { type: "string", note: noValueNote };
   return booleanTypeOf(texts, name) ?? asNumber() ?? dateTypeOf(texts, style, name) ?? { type: "string" };
 }
 

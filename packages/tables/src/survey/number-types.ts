@@ -159,7 +159,7 @@ export function roundingNote(text: string, name?: string): string {
   return `CHECK: ${quotedStart(text)} is rounded; a type such as decimal(38, 2) keeps all digits, or ${asText(name)}`;
 }
 
-/** The number of distinct values that show how a table writes numbers. */
+/** The number of values that show how a table writes numbers. */
 const habitMin = 10;
 
 /** Whether a column has many numbers whose point cannot separate thousands. */
@@ -179,7 +179,7 @@ export function ambiguityNote(texts: readonly string[], style: NumberStyle): str
   // A writer that drops the zeros of 980.000 would drop other final zeros too, so 980 suggests thousands.
   const hasWhole = marked.length < texts.length;
   const isSettled = marked[0]!.includes(",")
-    ? style.showsPoints || (hasWhole && marked.length >= habitMin)
+    ? style.showsPoints || (hasWhole && new Set(marked).size >= habitMin)
     : style.showsPoints && !hasWhole;
   if (style.decimal === "." && isSettled) return undefined;
   const other = style.decimal === "," ? "." : ",";

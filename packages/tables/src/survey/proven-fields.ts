@@ -8,22 +8,35 @@ export async function withProvenFields<F extends Findings>(
   found: F,
   files: readonly InputRange[],
 ): Promise<F> {
+  if (found.isProven && found.folders === undefined) return found;
   const skipped = new Set(found.sample?.malformed.map(placeOf));
   if (found.sample === undefined || (await refusalOf(found, files, skipped)) === undefined) return found;
   const fields: FieldGuess[] = [];
   const notes = [...found.notes];
-  for (const guessed of found.fields) {
-    const folders = found.folders?.filter((name) => name === guessed.name) ?? [];
-    const alone = { format: found.format, options: found.options, ...(folders.length > 0 && { folders }) };
+  const refusalWith = (some: readonly FieldGuess[]): Promise<string | undefined> => {
+    const folders = found.folders?.filter((name) => some.some((field) => field.name === name)) ?? [];
+    const { folders: _, ...call } = found;
+    return refusalOf({ ...call, fields: some, ...(folders.length > 0 && { folders }) }, files, skipped);
+  };
+  // Each trial reads the sample, so the refused fields are found by halving.
+  const prove = async (some: readonly FieldGuess[]): Promise<void> => {
+    if (some.length > 1) {
+      for (const half of [some.slice(0, some.length >> 1), some.slice(some.length >> 1)])
+        if ((await refusalWith(half)) === undefined) fields.push(...half);
+        else await prove(half);
+      return;
+    }
+    const [guessed] = some as [FieldGuess];
     let refusal: string | undefined;
-    for (const field of [guessed, ...nearby(guessed, found.format), widened(guessed, found.format)]) {
-      refusal = await refusalOf({ ...alone, fields: [field] }, files, skipped);
+    for (const field of [...nearby(guessed, found.format), widened(guessed, found.format)]) {
+      refusal = await refusalWith([field]);
       if (refusal !== undefined) continue;
       fields.push(field);
       break;
     }
     if (refusal !== undefined) notes.push(`CHECK: ${JSON.stringify(guessed.name)} is left out: ${refusal}`);
-  }
+  };
+  if (found.fields.length > 0) await prove(found.fields);
   return { ...found, fields, notes };
 }
 

@@ -120,7 +120,14 @@ async function surveyText(files: readonly InputRange[], given: GuessOptions): Pr
   const asLines: Findings = { format: "textLines", options, fields: [], notes: [] };
   const name = basename(withoutQuery(files[0]!)).replace(/\.(?:gz|zst|bz2)$/i, "");
   if (/\.json$/i.test(name)) return await surveyJson(files, optionsFor("jsonLines", given));
-  const lines = (await sampleOf(asLines, files.slice(0, 1))).records[0]!.slice(0, startLines) as string[];
+  const isCsv =
+    /\.[ct]sv$/i.test(name) || given.format === "csv" || (given.delimiter ?? given.header) !== undefined;
+  const count = startLines + (given.skip ?? 0);
+  // Other text may be read as lines, and then this is the only trial of its encoding.
+  const lines = (await sampleOf(asLines, files.slice(0, 1), isCsv ? count : undefined)).records[0]!.slice(
+    0,
+    count,
+  ) as string[];
   // The output of `tsv()` has no header, and uses backslash escapes instead of quotes.
   if (/^part-\d+.*\.tsv$/.test(name)) {
     const fields = [...(lines[0] ?? "").split("\t").keys()];
@@ -128,21 +135,13 @@ async function surveyText(files: readonly InputRange[], given: GuessOptions): Pr
   }
   const start = lines.join("\n");
   const isJson = /\.(?:jsonl|ndjson)$/i.test(name);
-  const isCsv = /\.[ct]sv$/i.test(name);
   try {
     if (isJson || jsonStart.test(start)) return await surveyJson(files, optionsFor("jsonLines", given));
-    const table = await surveyCsv(files, start, optionsFor("csv", given));
-    return isCsv || isTable(table) ? table : asLines;
+    return (await surveyCsv({ files, start, given: optionsFor("csv", given), isTable: isCsv })) ?? asLines;
   } catch (error) {
     if (isJson || isCsv || !(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED") throw error;
     return { ...asLines, notes: [`It is read as lines, because it is not a table: ${error.message}`] };
   }
-}
-
-/** Whether the findings describe a real table. Prose with commas can also parse as a table of strings. */
-function isTable({ fields, notes, sample }: Findings): boolean {
-  const hasTypes = fields.some(({ type }) => !type.startsWith("string"));
-  return fields.length > 1 && (hasTypes || (notes.length === 0 && sample!.count > 0));
 }
 
 /** Returns the columns that the folders of all files name, apart from those in the inputs' own paths. */

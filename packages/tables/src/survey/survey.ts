@@ -57,6 +57,8 @@ export interface Findings extends ReaderCall {
   /** Set if the types were guessed from sampled rows. */
   readonly sample?: Pick<Sample, "count" | "isWhole" | "malformed">;
   readonly notes: readonly string[];
+  /** Whether the survey has tried every cell of the files by the reader's own rules. */
+  readonly isProven?: boolean;
 }
 
 export interface Survey extends Findings {
@@ -130,11 +132,18 @@ export interface SampledFile extends InputRange {
 }
 
 /** The size limits of a sample. It must be read in a fraction of a second, even if its rows are wide. */
-const sampleLimits = { records: 10_000, bytes: 2 * 1024 * 1024 } as const;
+export const sampleLimits: { readonly records: number; readonly bytes: number } = {
+  records: 10_000,
+  bytes: 2 * 1024 * 1024,
+};
 
 /** Reads the first records of each file. @throws the same errors as a job with this reader */
-export async function sampleOf(call: ReaderCall, files: readonly SampledFile[]): Promise<Sample> {
-  const reader = readerOf(call);
+export async function sampleOf(
+  call: ReaderCall | ReaderSpec,
+  files: readonly SampledFile[],
+  recordsMax: number = sampleLimits.records,
+): Promise<Sample> {
+  const reader = "kind" in call ? call : readerOf(call);
   const records: unknown[][] = [];
   const malformed: FanfoldError[] = [];
   let isWhole = true;
@@ -145,7 +154,7 @@ export async function sampleOf(call: ReaderCall, files: readonly SampledFile[]):
     for await (const batch of fileRecords(reader, { skipsMalformed }).batches({ ranges: [file] })) {
       for (const error of batch.malformed ?? []) malformed.push(error);
       if (malformed.length > sampleLimits.records) throw malformed[0];
-      const room = isFull ? 0 : Math.floor(sampleLimits.records / files.length) - own.length;
+      const room = isFull ? 0 : Math.floor(recordsMax / files.length) - own.length;
       own.push(...batch.records.slice(0, room));
       bytes += batch.inputBytes;
       isFull = own.length > 0 && bytes >= sampleLimits.bytes / files.length;

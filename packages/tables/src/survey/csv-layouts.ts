@@ -1,0 +1,243 @@
+/** Proposes where a table's header is, and what its columns are called, from the first lines of a file. */
+import {
+  ColumnNames,
+  commentAbove,
+  findHeader,
+  findSeparator,
+  firstRowOf,
+  nullText,
+  separatorBesides,
+  tryStyle,
+} from "@fanfold/formats";
+import { type GuessOptions, guessCall } from "@fanfold/job";
+
+type Row = readonly string[];
+
+export interface Layout {
+  /** The options that are added to the user's. */
+  readonly options: GuessOptions;
+  readonly notes: readonly string[];
+}
+
+const asGiven: Layout = { options: {}, notes: [] };
+const atTop: Layout = { options: { skip: 0 }, notes: [] };
+
+export class CsvLayouts {
+  readonly delimiter: string;
+  readonly #given: GuessOptions;
+  readonly #text: string;
+  readonly #rows: readonly Row[];
+  readonly #starts: readonly number[];
+  readonly #found: ReturnType<typeof findHeader>;
+
+  constructor(start: string, given: GuessOptions) {
+    const { quote = '"', comment = null, skip = 0, lineEnd } = given;
+    // Unlike a reader of lines, `csv()` ends lines at CR also if the file has a final LF.
+    const lines = start.split(lineEnd ?? (start.trimEnd().includes("\n") ? "\n" : "\r"));
+    this.#given = given;
+    this.#text = lines.slice(skip).join("\n");
+    const sample = { text: this.#text, isWhole: true };
+    const style = {
+      delimiter: ",",
+      quote: quote || null,
+      hasBackslashes: given.escape === "\\",
+      comment,
+      hasBlanks: false,
+    };
+    this.delimiter = given.delimiter ?? findSeparator(sample, style)?.separator ?? ",";
+    const { rows, starts } = tryStyle(sample, { ...style, delimiter: this.delimiter });
+    this.#rows = rows;
+    this.#starts = starts;
+    this.#found = findHeader(rows);
+  }
+
+  /** Returns the layouts, likeliest first. The reader detects most itself, and refuses those that it finds ambiguous. */
+  likely(): readonly Layout[] {
+    const [rows, { index }] = [this.#rows, this.#found];
+    if (this.#isTold || rows.length === 0) return [asGiven];
+    if (index === 0 && this.#isData(0)) return [this.#unnamed(0)];
+    const years = this.#yearsBelowTitle();
+    if (years !== undefined) return [{ options: { skip: this.#linesAbove(years) }, notes: [] }];
+    if (index === 0) return this.#resemblesData(0) ? [atTop] : [asGiven, ...this.#commented()];
+    return [
+      asGiven,
+      ...this.#commented(),
+      this.#hasRowsAbove(index) ? this.#fromTop(index) : this.#below(index),
+    ];
+  }
+
+  /** Returns a layout for a file whose first row is narrower than most others. */
+  wider(): Layout | undefined {
+    const [rows, { width }] = [this.#rows, this.#found];
+    const index = rows.findIndex(({ length }) => length >= width);
+    const wide = rows.filter(({ length }) => length >= width);
+    if (this.#isTold || index < 1 || wide.length * 2 <= rows.length - 1) return undefined;
+    const above = rows[index - 1]!;
+    // One column may have decimal commas.
+    if (index === 1 && width === 2) return undefined;
+    const isTitle = filled(above) < 2 || this.#linesAbove(index) > index;
+    if (isTitle || !rows[index]!.some(isNumber))
+      return this.#isData(index) ? this.#unnamed(index) : this.#below(index);
+    if (this.#isData(0)) return undefined;
+    const last = this.widened(Math.max(...rows.map(({ length }) => length)));
+    const first = { ...last, header: namesOf(["", ...rows[0]!], last.header.length) };
+    // R writes the quoted name of each row first, without a name in the header.
+    const hasRowNames =
+      rows[0]!.length === width - 1 &&
+      this.#starts.every((at) => this.#text[at] === '"') &&
+      rows.slice(1).every((row) => row.length === width) &&
+      new Set(rows.map(([cell]) => cell)).size === rows.length;
+    const [options, other] = hasRowNames ? [first, last] : [last, first];
+    const [name, place] = hasRowNames ? [first.header[0], "last"] : [last.header.at(-1), "first"];
+    const note = `CHECK: rows have more cells than the header has names, so there is a column "${name}"; if the unnamed column is the ${place}, use ${guessCall(other)}`;
+    return { options, notes: [note] };
+  }
+
+  /** Returns the options that add made-up names to those of a layout, for rows of up to `width` cells. */
+  widened(
+    width: number,
+    layout: Layout = asGiven,
+  ): { readonly header: Row; readonly skip?: number; readonly fill?: true } {
+    const { header, skip } = { ...layout.options, ...this.#given };
+    const fill = this.#rows.slice(1).some(({ length }) => length < width) && ({ fill: true } as const);
+    if (Array.isArray(header)) return { header: namesOf(header, width), ...fill };
+    const index =
+      skip === undefined ? this.#found.index : this.#rows.findIndex((_, at) => this.#linesAbove(at) >= skip);
+    return { header: namesOf(this.#rows[index] ?? [], width), skip: this.#linesAbove(index + 1), ...fill };
+  }
+
+  /** Returns a note about a header such as `1,2,3,Ulm`, which the reader takes for numbered columns. */
+  numberedHeaderNote(): string | undefined {
+    const [first = [], second = []] = this.#rows;
+    const isOpen = first[0] === "1" && isNumber(second[0] ?? "") && namesAboveNumbers(this.#rows) === 0;
+    if (this.#isTold || !isOpen || this.#isNamed(0)) return undefined;
+    return `CHECK: the first row is read as the header; if it is data, use ${this.unnamedCall}`;
+  }
+
+  get unnamedCall(): string {
+    return guessCall({ header: namesOf([], this.#found.width) });
+  }
+
+  get #isTold(): boolean {
+    return Array.isArray(this.#given.header) || this.#given.skip !== undefined;
+  }
+
+  #linesAbove(index: number): number {
+    return (this.#given.skip ?? 0) + this.#text.slice(0, this.#starts[index]).split("\n").length - 1;
+  }
+
+  /** Whether a row is a header although it may resemble data. A saved table keeps names such as `column3` and `7_2`. */
+  #isNamed(index: number): boolean {
+    const { header, fields = {} } = this.#given;
+    const names = new Set(this.#rows[index]);
+    const below = new Set(this.#rows[index + 1]?.map((cell) => cell.replaceAll(/\d/g, "")));
+    const isMadeUp = (name: string): boolean =>
+      (/^column\d+$/.test(name) || (name.endsWith("_2") && names.has(name.slice(0, -2)))) &&
+      !below.has(name.replaceAll(/\d/g, ""));
+    return (
+      header === true ||
+      [...names].some((name) => Object.hasOwn(fields, name) || isMadeUp(name)) ||
+      namesAboveNumbers(this.#rows.slice(index)) > 1
+    );
+  }
+
+  #resemblesData(index: number): boolean {
+    if (!this.#rows[index]!.some((cell) => /^\P{L}*\d/u.test(cell))) return false;
+    const kind = firstRowOf(this.#rows.slice(index));
+    return kind === "data" || (kind === "open" && this.#rows[index]!.some(isNumber));
+  }
+
+  #isData(index: number): boolean {
+    return this.#resemblesData(index) && !this.#isNamed(index);
+  }
+
+  #unnamed(index: number): Layout {
+    const skip = index === 0 ? 0 : this.#linesAbove(index);
+    const row = index === 0 ? "the first row" : `line ${skip + 1}`;
+    const note = `CHECK: ${row} seems to be data, so the columns are named column1 and so on; if it is the header, use ${guessCall({ skip })}`;
+    return { options: { header: namesOf([], this.#found.width), ...(skip > 0 && { skip }) }, notes: [note] };
+  }
+
+  #below(index: number): Layout {
+    const [skip, { width }, top] = [this.#linesAbove(index), this.#found, this.#rows[0]!];
+    const other =
+      top.length >= width
+        ? { skip: 0 }
+        : top.length === 1
+          ? { delimiter: separatorBesides(this.#text), skip: 0 }
+          : this.widened(width, atTop);
+    return {
+      options: { skip },
+      notes: [`CHECK: line ${skip + 1} seems to be the header; if the first row is, use ${guessCall(other)}`],
+    };
+  }
+
+  /** Whether the rows above the first full one belong to the table: they have the gaps of later rows, or few gaps. */
+  #hasRowsAbove(index: number): boolean {
+    const [rows, { width }] = [this.#rows, this.#found];
+    const gapsOf = (row: Row): string => row.map((cell) => cell.trim() === "").join();
+    const later = new Set(rows.slice(index).map(gapsOf));
+    const isRow = (row: Row): boolean =>
+      row.length >= width &&
+      filled(row) > 1 &&
+      (later.has(gapsOf(row)) || (index > 2 && width > 3 && filled(row) * 2 > width));
+    return rows.slice(0, index).every(isRow);
+  }
+
+  #fromTop(full: number): Layout {
+    if (this.#isData(0)) return this.#unnamed(0);
+    const skip = this.#linesAbove(full);
+    const note = `CHECK: the first row is read as the header; if it is data, use ${this.unnamedCall}; if line ${skip + 1} is the header, use ${guessCall({ skip })}`;
+    return { options: { skip: 0 }, notes: [note] };
+  }
+
+  /** Finds a header of consecutive years that the reader misses, because one of them has no values. */
+  #yearsBelowTitle(): number | undefined {
+    const [rows, { index, width }] = [this.#rows, this.#found];
+    const at = rows.findIndex((row) => filled(row) > 2);
+    const yearsIn = (row: Row = []): readonly number[] =>
+      row.filter((cell) => /^(?:19|20)\d\d$/.test(cell)).map(Number);
+    const years = yearsIn(rows[at]);
+    const isRun = years.length > 1 && years.every((year, n) => Math.abs(year - years[0]!) === n);
+    return at > 0 &&
+      at !== index &&
+      isRun &&
+      filled(rows[at]!) >= width - 1 &&
+      yearsIn(rows[at + 1]).length < years.length
+      ? at
+      : undefined;
+  }
+
+  #commented(): readonly Layout[] {
+    const comment = this.#given.comment === undefined ? commentAbove(this.#rows) : undefined;
+    if (comment === undefined) return [];
+    const areComments = this.#rows.map(([cell = ""]) => cell.startsWith(comment));
+    const header = areComments.indexOf(false);
+    const note = `CHECK: rows that begin with ${comment} are skipped as comments, also below the header; to keep those, use ${guessCall({ skip: this.#linesAbove(header) })}`;
+    return [{ options: { comment }, notes: areComments.includes(true, header) ? [note] : [] }];
+  }
+}
+
+function namesOf(cells: Row, width: number): Row {
+  return ColumnNames.ofHeader(Array.from({ length: width }, (_, column) => cells[column] ?? "")).names;
+}
+
+function filled(row: Row): number {
+  return row.filter((cell) => cell.trim() !== "").length;
+}
+
+function isNumber(cell: string): boolean {
+  return /^[+-]?[\d.,]*\d(?:e[+-]?\d+)?$/i.test(cell.trim());
+}
+
+/** Counts the distinct words of the first row that have only numbers below them. */
+function namesAboveNumbers([first = [], ...others]: readonly Row[]): number {
+  const names = first.filter(
+    (name, column) =>
+      /^\p{L}/u.test(name) &&
+      !nullText.test(name) &&
+      others.length > 1 &&
+      others.every((row) => isNumber(row[column] ?? "")),
+  );
+  return new Set(names).size;
+}

@@ -1,0 +1,96 @@
+import { nullText, numberTextOf, patternsFitting } from "@fanfold/formats";
+import { type CellStyle, typeOfTexts } from "./cell-types.js";
+import { timeOf } from "./date-types.js";
+import { type NumberStyle, numberTypeOf, smallInteger } from "./number-types.js";
+import type { TypeGuess } from "./survey.js";
+
+/** With more distinct words than this, a column is text. */
+const wordsMax = 3;
+
+export function isNumberType(type = ""): boolean {
+  return /^(?:int32|number|bigint)$/.test(type);
+}
+
+/** The sampled cells of one column, sorted into values and missing ones. */
+export class TextColumn {
+  readonly name: string;
+  /** The trimmed texts, excluding empty ones and marks. */
+  readonly present: string[] = [];
+  /** The texts that may stand for a missing value. */
+  readonly marks: Set<string> = new Set();
+  hasBlanks = false;
+  /** Whether all values are integers that every style reads alike. */
+  isPlain = true;
+  readonly #fileEnds: number[] = [];
+  readonly #isMark: (text: string) => boolean;
+  readonly #numberTypes = new Map<string, TypeGuess | undefined>();
+
+  /**
+   * @param nulls the user's marks
+   * @param guessesNulls whether the usual marks count too
+   */
+  constructor(name: string, nulls: readonly string[], guessesNulls: boolean) {
+    this.name = name;
+    this.#isMark = (text) => nulls.includes(text) || (guessesNulls && nullText.test(text));
+  }
+
+  /** Adds the cells of one file. @param index -1 if the file lacks the column */
+  add(rows: readonly (readonly string[])[], index: number): void {
+    for (const row of rows) {
+      const text = row[index]?.trim() ?? "";
+      if (text === "") this.hasBlanks = true;
+      else if (this.#isMark(text)) this.marks.add(text);
+      else {
+        this.isPlain &&= smallInteger.test(text);
+        this.present.push(text);
+      }
+    }
+    this.#fileEnds.push(this.present.length);
+  }
+
+  get byFile(): readonly (readonly string[])[] {
+    return this.#fileEnds.map((end, file) => this.present.slice(this.#fileEnds[file - 1] ?? 0, end));
+  }
+
+  numberType(style: NumberStyle): TypeGuess | undefined {
+    if (this.isPlain) return this.present.length === 0 ? undefined : { type: "int32" };
+    const key = `${style.decimal} ${style.currency}`;
+    if (!this.#numberTypes.has(key)) this.#numberTypes.set(key, numberTypeOf(this.present, style, this.name));
+    return this.#numberTypes.get(key);
+  }
+
+  type(style: CellStyle): TypeGuess {
+    return typeOfTexts(this.present, style, this.name, () => this.numberType(style));
+  }
+
+  /** Returns the few words without which a column of text would have numbers or dates. */
+  strayWords(style: CellStyle): { readonly words: readonly string[]; readonly among: string } | undefined {
+    const { present } = this;
+    const probe = present.find((text) => /\d/.test(text));
+    if (probe === undefined) return undefined;
+    const patterns = [undefined, ...(/\d\D+\d/.test(probe) ? patternsFitting(probe) : [])];
+    const words =
+      this.#misfits((text) => numberTextOf(text, style) !== undefined) ??
+      this.#misfits((text) => patterns.some((pattern) => Number.isFinite(timeOf(text, pattern))));
+    if (words === undefined) return undefined;
+    const { type } = typeOfTexts(
+      present.filter((text) => !words.includes(text)),
+      style,
+      this.name,
+    );
+    return type === "string" ? undefined : { words, among: isNumberType(type) ? "numbers" : "dates" };
+  }
+
+  #misfits(fits: (text: string) => boolean): readonly string[] | undefined {
+    const [words, values] = [new Set<string>(), new Set<string>()];
+    let count = 0;
+    for (const text of this.present) {
+      if (values.has(text) || (!words.has(text) && fits(text))) values.add(text);
+      else if (words.add(text).size > wordsMax) return undefined;
+      else count += 1;
+    }
+    // A frequent word beside a few numbers is one of several categories, as in 1, 2, "more".
+    const isRare = count === 1 ? this.present.length > 2 : count * 10 <= this.present.length;
+    return words.size > 0 && (isRare || values.size > 5 * words.size) ? [...words] : undefined;
+  }
+}
