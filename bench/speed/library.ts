@@ -8,8 +8,8 @@ import { fileURLToPath } from "node:url";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
 
 const flags = flagsOf(
-  "pnpm bench:library [--megabytes 1000] [--memory 64]; the memory of the sorts is in MiB",
-  { megabytes: "1000", memory: "64" },
+  "pnpm bench:library [--megabytes 1000] [--memory 64] [--only guesses|sizes]; the memory of the sorts is in MiB",
+  { megabytes: "1000", memory: "64", only: "" },
 );
 const [megabytes, memory] = [whole("--megabytes", flags.megabytes), whole("--memory", flags.memory)];
 const root = fileURLToPath(new URL("../../..", import.meta.url));
@@ -60,11 +60,36 @@ function compare(
   console.log(`| ${name} | ${chain!.toFixed(2)} s | ${other!.toFixed(2)} s |`);
 }
 
-try {
-  cpSync(join(root, "bench/speed/jobs/library"), dir, { recursive: true });
-  mkdirSync(join(dir, "node_modules"));
-  symlinkSync(root, join(dir, "node_modules/fanfold"));
-  symlinkSync(join(root, "test/node_modules/csv-parse"), join(dir, "node_modules/csv-parse"));
+function measureGuesses(): void {
+  const writeLines = (name: string, count: number, lineOf: (n: number) => string): void =>
+    writeFileSync(join(dir, name), Array.from({ length: count }, (_, n) => `${lineOf(n)}\n`).join(""));
+  const wide = (columns: number) => (row: number) =>
+    Array.from({ length: columns }, (_, n) =>
+      row === 0 ? (["shop", "cents"][n] ?? `c${n}`) : (row * (n + 7)) % 1_009,
+    ).join();
+  const event = (names: number) => (n: number) =>
+    JSON.stringify({ shop: n % 50, cents: n, [`p${n % names}`]: `v${n}` });
+  writeSales("6-columns.csv", 10_000);
+  writeLines("300-columns.csv", 10_001, wide(300));
+  for (const names of [3, 3_000]) writeLines(`${names}-names.jsonl`, 10_000, event(names - 2));
+  for (const name of ["6-columns.csv", "300-columns.csv", "3-names.jsonl", "3000-names.jsonl"]) {
+    const runs = Array.from({ length: 7 }, () =>
+      ["guessed", "declared"].map(
+        (way) => JSON.parse(measure(`guess.mjs ${name} ${way}`).lines[0]!) as [number, unknown],
+      ),
+    );
+    deepStrictEqual(runs[0]![0]![1], runs[0]![1]![1]);
+    const medians = [0, 1].map((n) =>
+      runs
+        .map((pair) => pair[n]![0])
+        .sort((a, b) => a - b)[3]!
+        .toFixed(0),
+    );
+    console.log(`| 10,000 rows of ${name}, guessed against declared | ${medians.join(" ms | ")} ms |`);
+  }
+}
+
+function measureSizes(): void {
   const sizes = { "small.csv": megabytes * 1_000, "large.csv": megabytes * 10_000 };
   for (const [name, rows] of Object.entries({ ...sizes, "tiny.csv": 100 })) writeSales(name, rows);
   writeFileSync(
@@ -72,7 +97,6 @@ try {
     `shop,town\n${Array.from({ length: 1_000 }, (_, n) => `${n},town ${n % 50}\n`).join("")}`,
   );
 
-  console.log("| | chain | other |\n|---|--:|--:|");
   const job = "node_modules/fanfold/packages/cli/bin/fanfold.js run towns.mjs --workers 1 --out - --quiet";
   compare(
     `join and grouping of ${megabytes / 10} MB, CPU time, against the job`,
@@ -96,6 +120,16 @@ try {
       `| sort of ${rows / 10_000} MB in ${memory} MiB, peak memory | ${peak.toFixed(0)} MiB, ${seconds.toFixed(1)} s | |`,
     );
   }
+}
+
+try {
+  cpSync(join(root, "bench/speed/jobs/library"), dir, { recursive: true });
+  mkdirSync(join(dir, "node_modules"));
+  symlinkSync(root, join(dir, "node_modules/fanfold"));
+  symlinkSync(join(root, "test/node_modules/csv-parse"), join(dir, "node_modules/csv-parse"));
+  console.log("| | chain | other |\n|---|--:|--:|");
+  for (const [name, run] of Object.entries({ guesses: measureGuesses, sizes: measureSizes }))
+    if (name.startsWith(flags.only)) run();
 } finally {
   rmSync(dir, { recursive: true, force: true });
 }

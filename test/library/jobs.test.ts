@@ -1,5 +1,5 @@
 /** A chain that a file exports is a job. */
-import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { fanfold, outputLines, startCoordinator, startWorker } from "../cluster/fanfold-process.js";
@@ -13,7 +13,7 @@ const run = (line: string) => fanfold(line.split(" "), { cwd: project.dir });
 const define = (text: string) =>
   project.write(
     "job.mjs",
-    `import { count, csv, from, newFiles, repeat, saveAll, isMain, value } from "fanfold";\n${text}`,
+    `import { count, csv, from, guess, newFiles, parquet, repeat, saveAll, isMain, value } from "fanfold";\n${text}`,
   );
 
 async function succeed(line: string): Promise<string> {
@@ -45,10 +45,10 @@ it("takes the example from a script to a job on a cluster, and to a schedule", a
   await onCluster("submit towns.ts --input sales=other.jsonl --out other --force --cron @yearly");
   await onCluster(`wait ${(await onCluster("schedules run towns")).trim()}`);
   expect(outputLines(at("other/result"))).toEqual(['{"town":"Graz","sales":1,"revenue":9}']);
-  // The client has guessed once, so later data that differs is refused.
+  // The client has guessed once, and later data widens that guess.
   project.write("other.jsonl", '{"shop":2,"amount":9.5}\n');
-  const failed = await run(`wait ${(await onCluster("schedules run towns")).trim()} --coordinators ${url}`);
-  expect(failed.stdout + failed.stderr).toContain("from(path, jsonLines({");
+  await onCluster(`wait ${(await onCluster("schedules run towns")).trim()}`);
+  expect(outputLines(at("other/result"))).toEqual(['{"town":"Graz","sales":1,"revenue":9.5}']);
 
   define("export default ({ dueTime }) => from('logs/' + dueTime.slice(0, 10), csv());");
   expect(
@@ -127,4 +127,25 @@ it("runs a CommonJS file", async () => {
     'const { from } = require("fanfold");\nmodule.exports = from("data/shops.csv").map((row) => row.shop);',
   );
   expect(await succeed("run job.cjs --out -")).toBe("1\n2\n3\n");
+});
+
+it("corrects a guess in a job and in the commands, and widens it in all files of the output", async () => {
+  project.write("late.csv", `zip,amount\n${"89073,2\n".repeat(40_000)}01067,0.5\n80331,NA\n`);
+  define('export default from("late.csv", guess({ fields: { zip: "string" } })).write(parquet());');
+  await succeed("run job.mjs --out copy --split-size 100K --quiet");
+  const [first] = readdirSync(at("copy/result"))
+    .filter((name) => name.startsWith("part"))
+    .sort();
+  expect(JSON.parse(await succeed(`schema copy/result/${first} --json`)).options.fields).toEqual({
+    zip: "string",
+    amount: "number",
+  });
+  expect((await succeed("head copy/result --rows 50000 --json")).trim().split("\n").slice(39_999)).toEqual([
+    '{"zip":"89073","amount":2}',
+    '{"zip":"01067","amount":0.5}',
+    '{"zip":"80331","amount":null}',
+  ]);
+  expect(await succeed('head late.csv --rows 1 --json --guess guess({fields:{zip:"string"}})')).toBe(
+    '{"zip":"89073","amount":2}\n',
+  );
 });

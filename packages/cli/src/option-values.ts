@@ -1,5 +1,13 @@
 /** Parses the values of command-line options. */
-import { FanfoldError, msOfDuration, type Resources, resourcesOf } from "@fanfold/job";
+import {
+  FanfoldError,
+  type GuessOptions,
+  guess,
+  msOfDuration,
+  type Resources,
+  resourcesOf,
+  valueOfLiteral,
+} from "@fanfold/job";
 import { InvalidArgumentError } from "commander";
 
 const unitBytes: Readonly<Record<string, number>> = {
@@ -181,4 +189,14 @@ export function parseTaskName(text: string): TaskName {
     throw new FanfoldError("USAGE", message);
   }
   return { stage: match[1] ?? "", task: Number(match[2]) };
+}
+
+/** Parses the argument of `guess()`, or a whole call as messages print it. */
+export function parseGuess(text: string): GuessOptions {
+  const options = valueOfLiteral(text.replace(/^\s*guess\((.*)\)\s*$/s, "$1"));
+  if (typeof options !== "object" || options === null || Array.isArray(options))
+    throw new InvalidArgumentError(`It must be an object, as in '{ fields: { zip: "string" } }'.`);
+  const { guess: given, warnings = [] } = guess(options);
+  if (warnings.length > 0) throw new InvalidArgumentError(warnings[0]!.replace(", and is ignored", ""));
+  return given;
 }

@@ -1,13 +1,15 @@
-/** A declaration chooses fields, but a guess stands for all of them. So data with a field that the guess has not seen is refused. */
-import { FanfoldError, withGuessCalls, withoutQuery } from "@fanfold/job";
+/** A declaration chooses fields, but a guess stands for all of them. So a file that arrives after the guess is refused if it has a further column. */
+import { FanfoldError, guessCall, type ReaderSpec, withGuessCalls, withoutQuery } from "@fanfold/job";
 import type { ColumnNames } from "./columns/column-names.js";
 
 /** @throws `RECORD_MALFORMED` */
-export function checkGuessedColumns(names: readonly string[], columns: ColumnNames, path: string): void {
+export function checkGuessedColumns({ guessed, kind }: ReaderSpec, columns: ColumnNames, path: string): void {
+  const { names } = guessed!;
   const covered = new Set(names.map((name) => columns.indexOf(name)));
   const other = columns.names.find((_, index) => !covered.has(index));
-  if (other === undefined) return;
-  const message = `${withoutQuery(path)} has the further column ${JSON.stringify(other)}`;
+  if (other === undefined || names.length === 0) return;
+  const call = guessCall({ fields: { [other]: kind === "csv" ? "string?" : "any?" } });
+  const message = `${withoutQuery(path)} has the further column ${JSON.stringify(other)}; submit the job again for a new guess, or use ${call}`;
   throw new FanfoldError("RECORD_MALFORMED", message, { details: { path } });
 }
 

@@ -176,7 +176,7 @@ class FileRecordSource implements RecordSource {
       formatReader(reader).read(reader, opened, context);
     if (this.#given.guessed !== undefined && this.#reads === undefined && range.start === 0) {
       const { columns } = await lookIntoFile(this.#given, range);
-      if (columns !== undefined) checkGuessedColumns(this.#given.guessed.names, columns, range.path);
+      if (columns !== undefined) checkGuessedColumns(this.#given, columns, range.path);
     }
     const input = await openRange(range, "as" in reader && reader.archives === undefined);
     try {

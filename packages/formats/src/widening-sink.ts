@@ -1,6 +1,6 @@
 /**
  * Writes a Parquet or Arrow file whose types are inferred. A file's schema is fixed by its first row group. If a
- * later row has a new column or nested field, the file is closed and another one begins, whose schema includes
+ * later row has a new column or nested field, or outgrows a guessed type, another file begins, whose schema includes
  * the earlier one. At the end, these parts are rewritten as one file with the last schema.
  */
 import { renameSync, rmSync, statSync } from "node:fs";
@@ -8,6 +8,7 @@ import { extname } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
 import { outputError } from "@fanfold/stores";
+import type { ColumnType } from "./columns/column-types.js";
 import { schemaNotePath, type TableSpec } from "./columns/table-schema.js";
 import type { TableSink } from "./columns/table-sink.js";
 import { writtenRows } from "./written-rows.js";
@@ -20,6 +21,7 @@ export class WideningSink implements RecordSink {
   readonly #open: Open;
   /** The paths of the closed parts. */
   readonly #parts: string[] = [];
+  readonly #widened = new Map<string, ColumnType>();
   #sink: TableSink;
 
   constructor(spec: TableSpec, fileStem: string, open: Open) {
@@ -33,7 +35,7 @@ export class WideningSink implements RecordSink {
     try {
       this.#sink.writePair(key, value);
     } catch (error) {
-      this.#widened(error).writePair(key, value);
+      this.#widen(error, () => this.#sink.writePair(key, value));
     }
   }
 
@@ -41,7 +43,7 @@ export class WideningSink implements RecordSink {
     try {
       this.#sink.writeValue(value);
     } catch (error) {
-      this.#widened(error).writeValue(value);
+      this.#widen(error, () => this.#sink.writeValue(value));
     }
   }
 
@@ -91,12 +93,25 @@ export class WideningSink implements RecordSink {
     this.#removeParts();
   }
 
-  /** Begins the next part, if that helps with the error. Otherwise it throws the error. */
-  #widened(error: unknown): TableSink {
+  /** Begins the next part and writes the row again, if that helps with the error. Otherwise it throws the error. */
+  #widen(error: unknown, write: () => void): void {
     if (!this.#sink.isOutgrown) throw error;
-    this.#closePart();
-    this.#sink = this.#open({ ...this.#spec, earlier: this.#sink.columns }, this.#stem);
-    return this.#sink;
+    if (this.#sink.hasNothing) this.#sink.abort();
+    else this.#closePart();
+    const spec = { ...this.#spec, earlier: this.#sink.columns, widened: this.#widened };
+    // One row may outgrow several columns.
+    for (;;) {
+      const { needed } = this.#sink;
+      if (needed !== undefined) this.#widened.set(needed.name, needed.type);
+      this.#sink = this.#open(spec, this.#stem);
+      try {
+        write();
+        return;
+      } catch (next) {
+        if (this.#sink.needed === undefined) throw next;
+        this.#sink.abort();
+      }
+    }
   }
 
   #closePart(): void {

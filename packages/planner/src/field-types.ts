@@ -12,7 +12,7 @@ import {
 } from "@fanfold/job";
 import type { Schema } from "./schema.js";
 
-export type FieldType = Pick<ColumnSpec, "type" | "elements" | "nested" | "isDecimal">;
+export type FieldType = Pick<ColumnSpec, "type" | "elements" | "nested" | "isDecimal" | "minimum">;
 export type ColumnTypes = ReadonlyMap<string, FieldType>;
 export type TypeEntry = readonly [name: string, type: FieldType | undefined];
 /** A later entry replaces an earlier one with the same name. */
@@ -67,6 +67,7 @@ function holdingBoth(a: FieldType | undefined, b: FieldType | undefined): FieldT
   if (a === undefined || b === undefined || a.elements?.areOptional !== b.elements?.areOptional)
     return undefined;
   if (JSON.stringify(a.nested) !== JSON.stringify(b.nested) || a.isDecimal !== b.isDecimal) return undefined;
+  if (a.type === b.type && a.minimum !== b.minimum) return { ...a, minimum: "sampled" };
   if (!isDecimalType(a.type) || !isDecimalType(b.type)) return a.type === b.type ? a : undefined;
   const [ofA, ofB] = [digitsOf(a.type), digitsOf(b.type)];
   if (ofA.scale !== ofB.scale) return undefined;

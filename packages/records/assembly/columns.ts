@@ -10,7 +10,7 @@ export const typeNumber: u32 = 2;
 export const typeBoolean: u32 = 3;
 export const typeBigint: u32 = 4;
 
-/** For each declared field: the address and length of its name, its type, and whether it is optional. */
+/** For each declared field: the address and length of its name, its type, whether it is optional, and its watch. */
 export let fieldsAt: usize = 0;
 export let fieldCount: u32 = 0;
 let columnsAt: usize = 0;
@@ -38,7 +38,18 @@ export function fieldType(field: u32): u32 {
 // @ts-ignore: decorator
 @inline
 export function isOptional(field: u32): bool {
-  return load<u32>(fieldsAt + ((field as usize) << 4), 12) != 0;
+  return load<u8>(fieldsAt + ((field as usize) << 4), 12) != 0;
+}
+
+/** The cells of a delimited field that are left to the caller, although they fit its type. */
+export const watchesCodes: u32 = 1;
+export const watchesEmpty: u32 = 2;
+export const watchesValues: u32 = 3;
+
+// @ts-ignore: decorator
+@inline
+export function watchOf(field: u32): u32 {
+  return load<u8>(fieldsAt + ((field as usize) << 4), 13);
 }
 
 export function putMissing(field: u32, record: u32): void {

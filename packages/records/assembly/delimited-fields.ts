@@ -11,6 +11,10 @@ import {
   typeInt32,
   typeNumber,
   typeString,
+  watchesCodes,
+  watchesEmpty,
+  watchesValues,
+  watchOf,
 } from "./columns";
 import { digitsBefore, numberRead, powersOfTen, readNumber, readWhole, wholeRead } from "./numbers";
 import { stepTo, trustLength } from "./steps";
@@ -48,8 +52,10 @@ let openColumns: u32 = 0;
 /** The texts that mean a missing value: the length of each, followed by its bytes. */
 let nullsAt: usize = 0;
 let nullCount: u32 = 0;
-/** The type of a string field that may hold one of those texts. */
+/** The type of a string field that may hold one of those texts, or whose values are watched. */
 const typeNullable: i32 = 8;
+/** The digit 0 if a field watches for codes, and otherwise no digit. */
+let codeStart: u32 = 0;
 
 /** Sets the notation of cells. With a decimal comma, points may separate thousands. */
 export function useCells(sign: u32, open: u32, columns: u32, nulls: usize, count: u32): void {
@@ -75,12 +81,15 @@ export function beginFields(
   knownEnd = known + (fields as usize) * knownBytes;
   columnsOfFields = columns;
   hasQuoted = isCsv;
+  codeStart = 0;
   v128.store(delimiters, i8x16.splat(delimiter as i8));
   v128.store(quotedEnds, i8x16.splat(quotedEnd as i8));
   for (let each = known, at = columns; each < knownEnd; each += knownBytes, at += 4) {
     const column = load<i32>(at);
     const type = column < 0 ? -1 : (fieldType(column as u32) as i32);
-    store<i32>(each, type == typeString && nullCount > 0 ? typeNullable : type);
+    const watch: u32 = column < 0 ? 0 : watchOf(column as u32);
+    if (watch == watchesCodes) codeStart = 48;
+    store<i32>(each, type == typeString && (nullCount > 0 || watch == watchesValues) ? typeNullable : type);
     store<u32>(each, column < 0 ? 0 : (cellAt(column as u32, 0) as u32), 4);
     trustLength(each + 8);
   }
@@ -220,7 +229,7 @@ function readDecimal(start: usize, bytes: u32, type: i32, cell: usize, zero16: v
   const length = bytes - minus;
   const others = ~i8x16.bitmask(i8x16.le_u(i8x16.sub(v128.load(at), zero16), nine16));
   const whole = ctz<u32>(others);
-  if (whole - 1 >= 8) return false;
+  if (whole - 1 >= select<u32>(1, 8, (load<u8>(at) as u32) == codeStart)) return false;
   const digits = digitsBefore(at + whole, whole);
   if (whole == length) {
     const number = reinterpret<f64>(reinterpret<u64>(digits as f64) | sign);
@@ -245,6 +254,8 @@ export function putCell(start: usize, end: usize, field: u32, record: u32): bool
   if (column < 0) return true;
   const type = fieldType(column as u32);
   const cell = cellAt(column as u32, record);
+  const watch = watchOf(column as u32);
+  if (watch == (start == end ? watchesEmpty : watchesValues)) return false;
   if (isOptional(column as u32) && start == end) {
     putMissing(column as u32, record);
     return true;
@@ -264,6 +275,7 @@ export function putCell(start: usize, end: usize, field: u32, record: u32): bool
     return true;
   }
   if (isNull(first, last)) return putNull(column as u32, record);
+  if (watch == watchesCodes && mayBeCode(first, last)) return false;
   if (type != typeBoolean && decimalSign != 46) {
     last = writePlain(first, last, ((openColumns >> column) & 1) != 0);
     if (last == 0) return false;
@@ -289,6 +301,17 @@ export function putCell(start: usize, end: usize, field: u32, record: u32): bool
   if (!isTrue && (last - first != 5 || word != 0x736c6166 || (load<u8>(first, 4) | 32) != 101)) return false;
   store<f64>(cell, isTrue ? 1 : 0);
   return true;
+}
+
+/** Must match `codeShape` in `late-cells.ts`. */
+function mayBeCode(first: usize, last: usize): bool {
+  const sign = load<u8>(first);
+  const digits = sign == 43 || sign == 45 ? first + 1 : first;
+  let p = digits;
+  while (p < last && (load<u8>(p) as u32) - 48 < 10) p += 1;
+  if (p - digits > 1 && load<u8>(digits) == 48) return true;
+  if (p == last) return sign == 43 && p - digits > 7;
+  return (load<u8>(p) | 32) == 101 && (load<u8>(p, 1) as u32) - 48 < 10;
 }
 
 function isNull(start: usize, end: usize): bool {

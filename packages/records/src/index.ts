@@ -132,6 +132,7 @@ export type {
 } from "./ports.js";
 export { ColumnReader } from "./scan/column-reader.js";
 export { FallbackLines } from "./scan/fallback-lines.js";
+export type { CellWatch } from "./scan/field-scanner.js";
 export { type FieldLayout, FieldScanner, fitsScanner } from "./scan/field-scanner.js";
 export { canScan } from "./scan/path-scanner.js";
 export {

@@ -1,17 +1,18 @@
 /** `fanfold head`: prints the first rows of an input. */
 
 import { jsonTextOf } from "@fanfold/formats";
-import { visibleText } from "@fanfold/job";
-import { resolveLocation } from "@fanfold/stores";
-import { firstRows, rowTable, surveyInput } from "@fanfold/tables";
+import { type GuessOptions, visibleText } from "@fanfold/job";
+import { firstRows, rowTable } from "@fanfold/tables";
+import { surveyed } from "../scaffold/surveyed.js";
 
 interface HeadOptions {
   readonly rows: number;
   readonly json: boolean;
+  readonly guess?: GuessOptions;
 }
 
 export async function head(paths: readonly string[], options: HeadOptions): Promise<void> {
-  const survey = await surveyInput(paths.map(resolveLocation));
+  const survey = await surveyed(paths, options.guess);
   // Dates are shown as the file has them, so warnings about their format do not apply.
   const warnings = survey.fields.flatMap(({ name, note, dateFormat }) =>
     note?.startsWith("CHECK") && dateFormat === undefined ? `${name}: ${note}` : [],

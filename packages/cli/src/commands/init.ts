@@ -112,7 +112,7 @@ function projectOf(name: TemplateName): Project {
 }
 
 async function projectFor(location: string, target: string): Promise<Project> {
-  const files = await firstPipeline(await surveyInput([location]));
+  const files = await firstPipeline(await surveyInput([location], { keepsDocs: true }));
   // A path that begins with a dash would be read as an option.
   const input = locationFrom(target, location).replace(/^-/, "./-");
   return { template: { job: "summary", input, out: "report", results: "report/summary" }, files };

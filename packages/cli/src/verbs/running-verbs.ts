@@ -1,6 +1,6 @@
 /** The subcommands for writing a job and running it on this machine. */
 import { Option } from "commander";
-import { parseBytes, parseDuration, parseShare, parseWhole } from "../option-values.js";
+import { parseBytes, parseDuration, parseGuess, parseShare, parseWhole } from "../option-values.js";
 import { runners } from "../running/engine-run.js";
 import { projectTemplates } from "../scaffold/project-templates.js";
 import {
@@ -22,6 +22,7 @@ import {
 import type { Verb } from "./verb.js";
 
 const group = "On this machine:";
+const corrections = option("--guess <options>", "correct the guess, with the options of guess()", parseGuess);
 const dataArgument = ["<paths...>", "files, folders or globs"] as const;
 const inline = flag(
   "--inline",
@@ -58,8 +59,12 @@ export const runningVerbs: readonly Verb[] = [
     summary: "print a reader with the fields of a file or table",
     group,
     args: [dataArgument],
-    options: [s3Endpoint, json],
-    examples: ["fanfold schema sales.csv", "fanfold schema s3://my-bucket/lake/orders"],
+    options: [corrections, s3Endpoint, json],
+    examples: [
+      "fanfold schema sales.csv",
+      `fanfold schema sales.csv --guess '{ dateFormat: "dd/MM/yyyy" }'`,
+      "fanfold schema s3://my-bucket/lake/orders",
+    ],
     load: async () => (await import("../commands/schema.js")).schema,
   },
   {
@@ -71,6 +76,7 @@ export const runningVerbs: readonly Verb[] = [
       option("-n, --rows <n>", "number of rows")
         .argParser((text) => parseWhole(text))
         .default(10),
+      corrections,
       s3Endpoint,
       json,
     ],

@@ -1,5 +1,6 @@
 import { FanfoldError } from "@fanfold/job";
-import { fieldsCopiedBy, promiseRefused, type StepOf } from "@fanfold/planner";
+import { comparedDates, fieldsCopiedBy, fieldsReadBy, promiseRefused, type StepOf } from "@fanfold/planner";
+import { DateCheck } from "../checks/date-check.js";
 import { type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "../codegen/operator.js";
 import { type Operator, RowCode } from "../codegen/row-code.js";
 import { isThenable } from "../pace.js";
@@ -33,13 +34,20 @@ export const mapValues: OperatorKind<StepOf<"mapValues">> = {
 export const filter: OperatorKind<StepOf<"filter">> = {
   run({ run, side }, next, at) {
     const [sides, { context }, { push }] = [at.sides(side), at, next];
+    const dates = comparedDates(at.pipeline).filter(({ step, isText }) => step === at.id && !isText);
+    const check = dates.length === 0 ? undefined : new DateCheck(dates, (row) => run(row, sides, context));
     return {
       push(row) {
         if (isKept(run(row, sides, context))) push(row);
+        else if (check?.isDue()) check.see(row as never);
       },
       generate(row, code) {
         const result = code.compute(code.call(run, row, sides, context));
         const test = `${result} === true || (${result} !== false && ${code.bind(isKept)}(${result}))`;
+        if (check !== undefined) {
+          const own = code.bind(check);
+          code.line(`if (!${result} && ${own}.isDue()) ${own}.see(${code.part(row, fieldsReadBy(run))});`);
+        }
         code.block(`if (${test})`, () => code.pass(next, row));
       },
     };

@@ -25,11 +25,13 @@ import { isWholeDay } from "./whole-days.js";
 import { isExactInteger } from "./whole-numbers.js";
 
 /** The type of a column or of a nested part of it. `nothing` means that all values so far were missing. */
-export type ColumnType =
-  | { readonly kind: Exclude<ColumnValueType, "any"> | ExactType | "json" | "nothing" }
-  /** The items of a map are objects with a `key` and a `value`. Only a vector has a `length`. */
-  | { readonly kind: "list"; readonly item: ColumnType; readonly isMap?: true; readonly length?: number }
-  | { readonly kind: "object"; readonly fields: ReadonlyMap<string, ColumnType> };
+export type ColumnType = Pick<ColumnSpec, "minimum"> &
+  (
+    | { readonly kind: Exclude<ColumnValueType, "any"> | ExactType | "json" | "nothing" }
+    /** The items of a map are objects with a `key` and a `value`. Only a vector has a `length`. */
+    | { readonly kind: "list"; readonly item: ColumnType; readonly isMap?: true; readonly length?: number }
+    | { readonly kind: "object"; readonly fields: ReadonlyMap<string, ColumnType> }
+  );
 
 type Scalar = Exclude<ColumnValueType, "any">;
 

@@ -32,6 +32,7 @@ import {
 import { bufferFor, NestedBuffer } from "./nested-buffers.js";
 import { borrowBytes, giveBack } from "./spare-bytes.js";
 import { msPerDay } from "./whole-days.js";
+import { OutgrownType, typeHolding } from "./wider-types.js";
 
 const inferredKinds = ["string", "number", "boolean", "timestamp", "bytes", "bigint"] as const;
 
@@ -70,7 +71,7 @@ export class OutputColumn {
     this.spec = spec;
     this.type = type;
     this.buffer = bufferFor(type ?? { kind: "nothing" });
-    if (type !== undefined) this.#setTest(testNameOf(type));
+    if (type !== undefined && type.minimum !== "empty") this.#setTest(testNameOf(type));
   }
 
   /**
@@ -99,7 +100,16 @@ export class OutputColumn {
       this.#fitBytes = buffer.fit(value, this.type !== undefined);
       if (this.#fitBytes >= 0) return value;
     }
-    return this.type === undefined ? copyOf(value, name) : storedValue(value, this.type, name);
+    const { type } = this;
+    if (type === undefined) return copyOf(value, name);
+    try {
+      if (type.minimum !== "empty") return storedValue(value, type, name);
+    } catch (error) {
+      if (type.minimum === undefined) throw error;
+    }
+    const wider = typeHolding(type, value, name);
+    if (wider !== type) throw new OutgrownType(name, wider);
+    return storedValue(value, type, name);
   }
 
   /** Appends the last result of `checked`. */
@@ -160,9 +170,14 @@ export class OutputColumn {
   /**
    * Fixes the column's type from the values so far. Calls `onMix` if numbers have to become bigints.
    * @param earlier the type of earlier rows, which the result must hold too
+   * @param storable replaces the parts of a type that the format lacks
    * @throws `UnfitValue`
    */
-  settle(onMix: () => void, earlier: ColumnType = { kind: "nothing" }): void {
+  settle(
+    onMix: () => void,
+    storable: (type: ColumnType) => ColumnType,
+    earlier: ColumnType = { kind: "nothing" },
+  ): void {
     const inferred = inferredKinds.find((kind) => kind === this.testName);
     if (inferred !== undefined) {
       this.type = commonType(earlier, { kind: inferred }, this.spec.name);
@@ -171,11 +186,11 @@ export class OutputColumn {
     }
     if (this.buffer instanceof NestedBuffer && earlier.kind === "nothing") {
       this.type = this.buffer.type;
-      return;
+      if (storable(this.type) === this.type) return;
     }
     const { name } = this.spec;
     const values = this.buffer.toArray();
-    const type = commonType(earlier, typeOfAll(values, name), name);
+    const type = storable(commonType(earlier, typeOfAll(values, name), name));
     if (type.kind === "bigint" && values.some(Number.isInteger)) onMix();
     const stored = values.map((value) => storedValue(value, type, name));
     this.type = type;

@@ -9,6 +9,7 @@ import { type ColumnSpec, isInferred, ownField } from "@fanfold/job";
 import { outputError } from "@fanfold/stores";
 import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
 import { isExactInteger } from "./whole-numbers.js";
+import { typeForParquet, typeHolding, widerType } from "./wider-types.js";
 
 /** The options that readers and writers of Parquet and Arrow share. */
 export interface TableSpec {
@@ -16,6 +17,8 @@ export interface TableSpec {
   readonly fields?: readonly ColumnSpec[];
   /** Without `fields`: the types that a pipeline's plan knows. The rows still decide which columns there are. */
   readonly planned?: readonly ColumnSpec[];
+  /** Guessed types that earlier rows have widened. */
+  readonly widened?: ReadonlyMap<string, ColumnType>;
   /** The types of all columns, if they were inferred from more rows than this file gets. */
   readonly columnTypes?: readonly TypedColumn[] | undefined;
   /** The columns of the rows that came before this file's. Those with nested parts or without a type may grow. */
@@ -47,8 +50,17 @@ export function infersTypes(writer: { readonly kind: string }): writer is TableS
   return (kind === "parquet" || kind === "arrow") && (fields?.some(isInferred) ?? true);
 }
 
-export function plannedTypes({ planned = [] }: TableSpec): ReadonlyMap<string, ColumnType | undefined> {
-  return new Map(planned.map((column) => [column.name, declaredType(column)]));
+export function plannedTypes({ planned = [], widened }: TableSpec): Map<string, ColumnType | undefined> {
+  const own = planned.map((column) => {
+    const [type, { minimum }] = [declaredType(column), column];
+    return [column.name, type && minimum ? { ...type, minimum } : type] as const;
+  });
+  return new Map([...own, ...(widened ?? [])]);
+}
+
+/** Returns the function that replaces the parts of an inferred type which the format cannot store. */
+export function storableIn({ kind }: TableSpec): (type: ColumnType) => ColumnType {
+  return kind === "parquet" ? typeForParquet : (type) => type;
 }
 
 /** Whether the writer takes its header from the first row of each file. */
@@ -78,7 +90,7 @@ export function differingHeaders(...headers: readonly (readonly string[])[]): st
 
 /** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
 export function noteSchema(output: string, spec: TableSpec, columns: readonly TypedColumn[]): void {
-  const { notesSchema: _, columnTypes: __, planned: ___, earlier: ____, ...writer } = spec;
+  const { notesSchema: _, columnTypes: __, planned: ___, earlier: ____, widened: _widened, ...writer } = spec;
   const text = JSON.stringify({ writer, columns }, (_, value) =>
     value instanceof Map ? { entries: [...value] } : value,
   );
@@ -101,7 +113,9 @@ export class SchemaUnion {
 
   /** @throws `UnfitValue` if a column would have two incompatible types */
   add(name: string, type: ColumnType): void {
-    this.#types.set(name, commonType(this.#types.get(name) ?? type, type, name));
+    const known = this.#types.get(name) ?? type;
+    const common = (known.minimum ?? type.minimum) ? widerType : commonType;
+    this.#types.set(name, known === type ? type : common(known, type, name));
   }
 
   get columns(): TypedColumn[] {
@@ -113,13 +127,15 @@ export class SchemaUnion {
 export class RowSchema {
   readonly #union = new SchemaUnion();
   readonly #inferred: ReadonlySet<string> | undefined;
-  readonly #planned: ReadonlyMap<string, ColumnType | undefined>;
+  readonly #planned: Map<string, ColumnType | undefined>;
+  readonly #storable: (type: ColumnType) => ColumnType;
   readonly #fractional = new Set<string>();
   #hasFailed = false;
 
   constructor(spec: TableSpec) {
     const { fields } = spec;
     this.#planned = plannedTypes(spec);
+    this.#storable = storableIn(spec);
     for (const field of fields ?? []) this.#union.add(field.name, declaredType(field) ?? { kind: "nothing" });
     this.#inferred = fields && new Set(fields.filter(isInferred).map(({ name }) => name));
   }
@@ -129,6 +145,8 @@ export class RowSchema {
     try {
       for (const name of this.#inferred ?? Object.keys(row)) {
         const value = ownField(row, name);
+        const planned = this.#planned.get(name);
+        if (planned?.minimum) this.#planned.set(name, typeHolding(planned, value, name));
         this.#union.add(name, this.#planned.get(name) ?? typeOfAll([value], name));
         if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
       }
@@ -139,7 +157,7 @@ export class RowSchema {
 
   /** The common schema; undefined if there is none. Each file may still have a valid schema of its own. */
   get columns(): readonly TypedColumn[] | undefined {
-    const { columns } = this.#union;
+    const columns = this.#union.columns.map(({ name, type }) => ({ name, type: this.#storable(type) }));
     const isLossy = columns.some(({ name, type }) => type.kind === "bigint" && this.#fractional.has(name));
     return this.#hasFailed || isLossy ? undefined : columns;
   }

@@ -19,8 +19,9 @@ import { isFields } from "./json-text.js";
 import { OutputColumn } from "./output-column.js";
 import { pairCells, valueCells } from "./row-cells.js";
 import { RowGroup } from "./row-group.js";
-import { noteSchema, plannedTypes, type TableSpec, type TypedColumn } from "./table-schema.js";
+import { noteSchema, plannedTypes, storableIn, type TableSpec, type TypedColumn } from "./table-schema.js";
 import { UnusedColumns } from "./unused-columns.js";
+import { OutgrownType } from "./wider-types.js";
 
 /** Turns groups of rows into the bytes of one file. */
 export interface TableEncoder {
@@ -63,6 +64,8 @@ export function endsInList(fields: readonly ColumnSpec[]): boolean {
 export class TableSink implements RecordSink {
   /** Whether the last error was for a row that a file with more columns or fields could hold. */
   isOutgrown = false;
+  /** The wider type that a guessed column needs for that row, if any. */
+  needed: TypedColumn | undefined;
   readonly #spec: TableSpec;
   readonly #file: OutputFile;
   readonly #names: readonly string[] | undefined;
@@ -98,7 +101,8 @@ export class TableSink implements RecordSink {
       const own = columns.get(name);
       const mayGrow =
         type.kind === "list" || type.kind === "object" || type.kind === "nothing" || isDecimalType(type.kind);
-      const fixed = own?.type ?? planned.get(name) ?? (mayGrow ? undefined : type);
+      const fixed =
+        own?.type ?? planned.get(name) ?? (mayGrow && type.minimum === undefined ? undefined : type);
       columns.set(name, new OutputColumn(own?.spec ?? { name, isOptional: true }, fixed));
     }
     this.#group = new RowGroup([...columns.values()], this.#names, planned);
@@ -171,6 +175,7 @@ export class TableSink implements RecordSink {
       this.#group.addCells(names, values);
     } catch (error) {
       this.isOutgrown = error instanceof LateValue;
+      this.needed = error instanceof OutgrownType ? error.column : undefined;
       throw namingFormat(error, formatNameOf(this.#spec));
     }
     if (this.#group.isDue) this.#makeRoom();
@@ -202,7 +207,7 @@ export class TableSink implements RecordSink {
     try {
       for (const column of group.columns.filter(({ type }) => type === undefined)) {
         const earlier = this.#spec.earlier?.find(({ name }) => name === column.spec.name);
-        column.settle(() => warnOfMix(this.#spec, column.spec.name), earlier?.type);
+        column.settle(() => warnOfMix(this.#spec, column.spec.name), storableIn(this.#spec), earlier?.type);
         if (group.rows > 0 && lacksType(column.type!)) warnOfNulls(this.#spec, column.spec.name);
       }
       const writer = this.#begin(this.columns, (bytes) =>

@@ -3,7 +3,7 @@
  */
 
 import { isUtf8 } from "node:buffer";
-import { type CsvReaderSpec, FanfoldError, type FieldSpec } from "@fanfold/job";
+import { type CsvReaderSpec, FanfoldError, type FieldSpec, type GuessedSpec } from "@fanfold/job";
 import type { FieldLayout, RecordBatch } from "@fanfold/records";
 import { type LineBlock, recordTooLarge } from "@fanfold/stores";
 import type { CellOptions } from "../columns/cell-values.js";
@@ -24,6 +24,7 @@ import { descriptionOf, dialectOf, oneColumn } from "./csv-dialect.js";
 import { commentMark, hasLetters, isBlank } from "./csv-header.js";
 import { type CsvDialect, CsvScanner, type CsvStyle } from "./csv-rows.js";
 import type { CsvSample } from "./csv-separator.js";
+import { LateCells } from "./late-cells.js";
 import { RepeatedHeader } from "./repeated-header.js";
 import { type RowMaker, rowMaker } from "./row-maker.js";
 import { ShortenedIds, unitsRow } from "./spreadsheet-traces.js";
@@ -43,18 +44,20 @@ interface Table {
   readonly columnsOfFields: readonly number[];
   /** How the file writes numbers and missing values in its cells. */
   readonly cells: CellOptions;
-  /** The format for reading rows with the WebAssembly kernels; undefined if they cannot read this file. */
-  readonly quick: BlockFormat | undefined;
+  /** Set if the fields are guessed. */
+  readonly late: LateCells | undefined;
 }
 
 /** Reads the rows of one file. */
 export class CsvRecords {
   readonly spansLines: boolean;
   readonly #skipsMalformed: boolean;
-  readonly #spec: CsvReaderSpec;
+  readonly #spec: CsvReaderSpec & { readonly guessed?: GuessedSpec };
   readonly #session: ReadSession;
   readonly #make: RecordMaker | undefined;
   #table: Table | undefined;
+  /** The format for reading rows with the WebAssembly kernels; undefined if they cannot read this file. */
+  #quick: BlockFormat | undefined;
 
   /**
    * If the session skips bad records, malformed rows are listed in the batch and reading continues.
@@ -93,6 +96,7 @@ export class CsvRecords {
     if (dialect.warning !== undefined && this.#spec.strict === true) throw problem(0, dialect.warning);
     if (dialect.warning !== undefined) warn("dialect", dialect.warning);
     this.#table = this.#tableOf(head.named(dialect), data, { problem, warn });
+    this.#quick = this.#quickFormat(this.#table);
     return dataAt;
   }
 
@@ -111,24 +115,25 @@ export class CsvRecords {
 
   /** @throws `RECORD_MALFORMED`, `INPUT_ENCODING`, `RECORD_TOO_LARGE`. */
   batch(block: LineBlock, context: BlockContext): RecordBatch {
-    const { quick, dialect, ids, warn } = this.#table!;
+    const { dialect, ids, warn } = this.#table!;
     const shortened = ids.inBlock(block);
     if (shortened !== undefined) warn("ids", shortened);
     const totals = block.isLast ? totalsRow(block, dialect.style.comment) : undefined;
     if (totals !== undefined) warn("totals", totals);
+    const quick = this.#quick;
     if (quick === undefined) return this.#rows(block, context);
     return blockBatch(quick, block, context, this.#session);
   }
 
   #tableOf(dialect: CsvDialect, data: CsvSample, { problem, warn }: TableReports): Table {
     const { columns, style, hasData } = dialect;
-    const fields = this.#spec.fields ?? [];
+    const { fields = [], guessed } = this.#spec;
     const columnsOfFields = fields.map(({ name }) => columns.indexOf(name));
     const missing = fields.find(({ isOptional }, index) => !isOptional && columnsOfFields[index] === -1);
     if (missing !== undefined && hasData) throw problem(0, missingColumn([missing], columns));
     const absent = fields.filter((_, index) => columnsOfFields[index] === -1);
     if (absent.length > 0 && hasData)
-      warn("fields", `undefined in all rows: ${missingColumn(absent, columns)}`);
+      warn("fields", `undefined in all rows: ${missingColumn(absent, columns, guessed === undefined)}`);
     const cells = cellOptionsOf(this.#spec, dialect, data, { problem, warn });
     const ids = new ShortenedIds(data, dialect, this.#spec.fields);
     const shortened = ids.inHead();
@@ -146,16 +151,21 @@ export class CsvRecords {
       scanner: new CsvScanner(style, this.#spec.isMultiline),
       makeRow: this.#spec.fields === undefined && !this.#spec.givesCells ? rowMaker(columns) : undefined,
       columnsOfFields,
-      quick: this.#quickFormat(dialect, columnsOfFields, cells, header),
+      late:
+        guessed?.sampled &&
+        new LateCells(fields, guessed, { cells, delimiter: style.delimiter, warn }, this.#session),
     };
   }
 
-  #quickFormat(
-    { style, columns, fills }: CsvDialect,
-    found: readonly number[],
-    { decimal = ".", isDecimalOpen = false, nulls = [], unsettled = [] }: CellOptions,
-    { names }: RepeatedHeader,
-  ): BlockFormat | undefined {
+  #quickFormat({
+    dialect,
+    columnsOfFields: found,
+    cells,
+    header: { names },
+    late,
+  }: Table): BlockFormat | undefined {
+    const { style, columns, fills } = dialect;
+    const { decimal = ".", isDecimalOpen = false, nulls = [], unsettled = [] } = cells;
     const { fields, isMultiline } = this.#spec;
     const isOdd = style.hasUnquotedEscapes || style.hasDoubledReturns || this.#spec.emptyRows === "keep";
     const isUsual = style.quote === '"' && !style.hasBackslashes && !style.hasBlanks && !isOdd;
@@ -176,13 +186,21 @@ export class CsvRecords {
     if (header?.field === -1) return undefined;
     const layout: FieldLayout = {
       kind: "delimited",
-      fields,
+      fields: late?.scanned ?? fields,
       delimiter: style.delimiter,
       columns: columns.names.map((_, index) => found.indexOf(index)),
       rowFields: width,
       rowFieldsMin: fills ? 0 : width,
       isMultiline,
-      cells: { decimal, isDecimalOpen, openFields, nulls, comment: style.comment, header },
+      cells: {
+        decimal,
+        isDecimalOpen,
+        openFields,
+        nulls,
+        comment: style.comment,
+        header,
+        watches: late && (() => late.watches),
+      },
     };
     const made = new ColumnRecords(layout, "object", this.#session.reads);
     return {
@@ -309,10 +327,11 @@ export class CsvRecords {
     fields: readonly FieldSpec[],
     problem: (reason: string) => FanfoldError,
   ): unknown {
-    const { dialect, columnsOfFields, cells } = this.#table!;
+    const { dialect, columnsOfFields, cells, late } = this.#table!;
     const values = fields.map((field, index) => {
       const text = row[columnsOfFields[index]!];
-      if (text !== undefined) return cellValue(text, field, cells, problem);
+      if (text !== undefined)
+        return late ? late.valueOf(text, index, problem) : cellValue(text, field, cells, problem);
       if (field.isOptional) return undefined;
       throw problem(missingColumn([field], dialect.columns));
     });
@@ -364,9 +383,9 @@ function wrongWidth(
   return `${found}; if the missing ones are empty, use csv({ fill: true })${broken}`;
 }
 
-function missingColumn(fields: readonly FieldSpec[], columns: ColumnNames): string {
+function missingColumn(fields: readonly FieldSpec[], columns: ColumnNames, doubtsHeader = true): string {
   const names = fields.map(({ name }) => `"${name}"`).join(" or ");
-  return `there is no column ${names}; the columns are ${columns}${columns.advice}`;
+  return `there is no column ${names}; the columns are ${columns}${doubtsHeader ? columns.advice : ""}`;
 }
 
 /** The beginning of a file as text. If it is not valid UTF-8, each byte becomes one character. */

@@ -66,7 +66,7 @@ export class ColumnRecords {
     const from = numberer.load(block.bytes, block.start, block.end, lineFeed);
     const to = from + block.end - block.start;
     for (let at = from; at < to; ) {
-      const scan = reader.scan(at, to);
+      const scan = reader.scan(at, to, block.layout);
       const columns = this.#columns(reader, scan.records);
       if (columns !== undefined) {
         const starts = reader.starts(scan.records).slice();

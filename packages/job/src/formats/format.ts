@@ -226,6 +226,8 @@ interface InFolders {
   readonly archives?: ArchiveSpec;
   /** Set in the spec of a job that skips bad files, which are then neither split nor refused by the listing. */
   readonly skipsBadFiles?: true;
+  /** Set by a guess, if the listing must leave out documentation such as a README. */
+  readonly omitsDocs?: true;
   /** Set if `from()` has guessed the reader. */
   readonly guessed?: GuessedSpec;
 }

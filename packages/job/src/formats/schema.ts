@@ -237,6 +237,8 @@ export interface ColumnSpec {
   readonly isDecimal?: true;
   /** Present for a nested type, except an array of scalars. `type` is then `any`. */
   readonly nested?: NestedSpec;
+  /** Set for a guessed type, which writers widen for later values. It is `empty` if the sample has no value. */
+  readonly minimum?: "sampled" | "empty";
 }
 
 /** The parts of a nested type. The `name` of a part is its whole path, such as `items[].price`. */

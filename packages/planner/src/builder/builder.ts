@@ -8,6 +8,7 @@ import {
   jsonLines,
   mergeOutputOf,
 } from "@fanfold/job";
+import { comparedDates } from "../compared-dates.js";
 import { codeOf } from "../effects/job-code.js";
 import type { PipelineSteps, StepOutput } from "../pipeline-steps.js";
 import { StepMistake, shown } from "../schema.js";
@@ -70,6 +71,7 @@ export function stepsOfPipeline(
     runsOnce: options.runsOnce === true,
   };
   if (options.isAccepted !== true) warnings.push(...unusedStepWarnings(built, [...list.written.values()]));
+  warnings.push(...new Set(comparedDates(built).flatMap(({ isText, warning }) => (isText ? warning : []))));
   return withExactFields(built, list);
 }
 

@@ -29,11 +29,17 @@ export const input: StepKind<InputStep> = {
     const { reader } = sources[source]!;
     const fields =
       schema === undefined || !("fields" in reader) ? [] : (reader.fields as readonly ColumnSpec[]);
-    return fields.map(({ name, type, elements, nested, isDecimal }) => [
+    const sampled = "guessed" in reader && fields.length > 0 ? (reader.guessed.sampled ?? []) : [];
+    return [...fields, ...sampled].map(({ name, type, elements, nested, isDecimal, minimum }) => [
       name,
       type === "any"
-        ? nested && { type, nested }
-        : { type, ...(elements && { elements }), ...(isDecimal && { isDecimal }) },
+        ? nested && { type, nested, ...(minimum && { minimum }) }
+        : {
+            type,
+            ...(elements && { elements }),
+            ...(isDecimal && { isDecimal }),
+            ...(minimum && { minimum }),
+          },
     ]);
   },
   size: undefined,

@@ -59,7 +59,7 @@ export class ColumnReader extends FieldScanner {
     }
     const numbers = this.numbers(field, records);
     const values = type === "boolean" ? [false, true] : type === "int32" ? integersOf(numbers) : numbers;
-    if (!isOptional && type !== "boolean") return { name, holds, values };
+    if (type !== "boolean" && !(isOptional && numbers.includes(Number.NaN))) return { name, holds, values };
     const indices = new Int32Array(records);
     for (let row = 0; row < records; row++)
       indices[row] = Number.isNaN(numbers[row]) ? values.length : type === "boolean" ? numbers[row]! : row;

@@ -72,7 +72,16 @@ export interface CellLayout {
   readonly nulls: readonly string[];
   /** The prefix of comment lines. */
   readonly comment: string | null;
+  /**
+   * Returns the cells of each field that the kernel leaves to the JavaScript parser, although they fit its type. They change
+   * while a file is read. Scanners are shared by layouts with the same JSON, so each scan takes them from its block.
+   */
+  readonly watches?: (() => readonly (CellWatch | undefined)[]) | undefined;
 }
+
+/** `codes` are numbers such as `007`. */
+export type CellWatch = "codes" | "empty" | "values";
+const watchNumbers: readonly (CellWatch | undefined)[] = [undefined, "codes", "empty", "values"];
 
 const usualCells: CellLayout = {
   decimal: ".",
@@ -151,7 +160,7 @@ export class FieldScanner {
    * Scans the whole lines between the addresses `from` and `to`. The columns are valid until the next scan.
    * Text must not be scanned twice, because escapes are replaced in place.
    */
-  scan(from: number, to: number): Scan {
+  scan(from: number, to: number, ofBlock?: { readonly kind: string; readonly cells?: CellLayout }): Scan {
     const { calls } = this.#kernel;
     const layout = this.#layout;
     calls.useColumns(this.#fieldsAt, layout.fields.length, this.#columnsAt, scanRecordsMax);
@@ -160,6 +169,9 @@ export class FieldScanner {
       const records = calls.scanJson(from, to, this.#startsAt, scanRecordsMax);
       return { records, end: calls.jsonStop() >>> 0, needsFallback: calls.jsonNeedsFallback() !== 0 };
     }
+    const [watches, { bytes }] = [ofBlock?.cells?.watches?.(), this.#kernel];
+    for (let field = 0; field < layout.fields.length; field++)
+      bytes[this.#fieldsAt + field * specBytes + 13] = watchNumbers.indexOf(watches?.[field]);
     const { columns, rowFields, rowFieldsMin, delimiter, isMultiline } = layout;
     const { decimal, isDecimalOpen, openFields, nulls } = this.#cells;
     const openColumns = openFields.reduce((bits, field) => bits | (1 << field), 0);

@@ -17,7 +17,9 @@ export async function chosenFiles(
   const isInOnly = folders?.only && folderChoice(folders, (name) => folderNulls(reader, name));
   // The search tests some files as if they were folders, so test each by its own path too.
   const list = async (isChosen: ListOptions["isChosen"]): Promise<PlannedFile[]> =>
-    (await listInputFiles(inputs, { ...options, isChosen })).filter(({ path }) => isChosen?.(path) !== false);
+    (await listInputFiles(inputs, { ...options, isChosen, omitsDocs: reader.omitsDocs })).filter(
+      ({ path }) => isChosen?.(path) !== false,
+    );
   if (folders !== undefined && where.length > 0) {
     const mayMatch = folderMayMatch(reader, where);
     let matching = await list((path) => isInOnly?.(path) !== false && mayMatch(path));

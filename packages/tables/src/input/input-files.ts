@@ -11,6 +11,7 @@ import { FanfoldError } from "@fanfold/job";
 import { inTurns, isInStore, mapInParallel, paced, type Steps } from "@fanfold/stores";
 import { sortByBytes } from "./byte-order.js";
 import { DiskFiles } from "./disk-files.js";
+import { isDocumentation } from "./documentation.js";
 import {
   checkFileCount,
   type FoundFile,
@@ -55,7 +56,8 @@ export async function listInputFiles(
     // Each file is opened now, so that an unreadable one is reported before any task runs.
     const plan = async (path: string): Promise<PlannedFile | undefined> => {
       const real = found.realPathOf(path);
-      if (real === undefined || seen.has(real)) return undefined;
+      if (real === undefined || seen.has(real) || (options.omitsDocs && isDocumentation(path)))
+        return undefined;
       // Most paths have no link in them, and then one copy of the text is enough.
       added.push(real === path ? path : real);
       seen.add(added.at(-1)!);

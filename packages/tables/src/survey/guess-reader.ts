@@ -47,7 +47,10 @@ export async function guessReader(
     .map((note) =>
       visibleText(`from(${withoutQuery(inputs[0]!)}): ${withGuessCalls(note.replace("CHECK: ", ""), given)}`),
     );
-  return { reader: openReader(survey, given), warnings: [...ofOptions, ...warnings] };
+  return {
+    reader: { ...openReader(survey, given), ...(survey.omitsDocs && { omitsDocs: true }) },
+    warnings: [...ofOptions, ...warnings],
+  };
 }
 
 function openReader(survey: Survey, given: GuessOptions): ReaderSpec {
@@ -55,31 +58,35 @@ function openReader(survey: Survey, given: GuessOptions): ReaderSpec {
   const narrow = readerOf({ ...survey, fields });
   // The log of a Delta table has all its columns.
   if (survey.format === "delta") return narrow;
-  const isSampled = survey.sample !== undefined;
-  const isOpen = ({ name, declared }: FieldGuess): boolean =>
-    declared === undefined && !survey.folders?.includes(name);
-  const open = new Set(fields.filter(isOpen).map(({ name }) => name));
-  const specs = open.size === 0 ? [] : (narrow as { readonly fields: readonly ColumnSpec[] }).fields;
-  const guessed = {
-    names: fields.map(({ name }) => name),
-    given,
-    ...(isSampled && {
-      sampled: specs.filter(({ name }) => open.has(name)),
-      empty: fields.flatMap(({ name, note }) => (note?.includes(noValueNote) ? name : [])),
-    }),
-  };
-  const wide = fields.map((field) => (isOpen(field) ? (isSampled ? widened : optional)(field) : field));
-  return { ...readerOf({ ...survey, fields: wide }), guessed };
-}
-
-function optional(field: FieldGuess): FieldGuess {
-  return { ...field, type: field.type.replace(/\??$/, "?") };
+  const names = fields.map(({ name }) => name);
+  if (survey.sample === undefined || fields.length === 0) return { ...narrow, guessed: { names, given } };
+  const open = new Set(
+    fields.flatMap(({ name, declared }) =>
+      declared === undefined && !survey.folders?.includes(name) ? name : [],
+    ),
+  );
+  const empty = new Set(fields.flatMap(({ name, note }) => (note?.includes(noValueNote) ? name : [])));
+  const isCsv = survey.format === "csv";
+  const sampled = (narrow as { readonly fields: readonly ColumnSpec[] }).fields
+    .filter(({ name }) => open.has(name))
+    .map(
+      (field): ColumnSpec => ({ ...field, minimum: empty.has(field.name) && !isCsv ? "empty" : "sampled" }),
+    );
+  // Any cell is a text, and groupings are faster by a key that cannot be missing.
+  const holdsAll = ({ type }: FieldGuess): boolean =>
+    isCsv && type === "string" && !("nulls" in survey.options);
+  const wide = fields.map((field) => (open.has(field.name) && !holdsAll(field) ? widened(field) : field));
+  return { ...readerOf({ ...survey, fields: wide }), guessed: { names, given, sampled, empty: [...empty] } };
 }
 
 /** Returns the widest type that gives the values of the sample unchanged. */
 function widened({ parts, ...field }: FieldGuess): FieldGuess {
-  const type = field.type.replace(/^int32/, "number").replace(/(?<!json|\?)\[\]/, "?[]");
-  return optional({ ...field, type, ...(parts && { parts: parts.map(widened) }) });
+  const type = field.type
+    .replace(/^int32/, "number")
+    .replace(/^date/, "timestamp")
+    .replace(/(?<!json|\?)\[\]/, "?[]")
+    .replace(/\??$/, "?");
+  return { ...field, type, ...(parts && { parts: parts.map(widened) }) };
 }
 
 /**

@@ -3,6 +3,7 @@ import { basename, dirname } from "node:path";
 import { beginningOf } from "@fanfold/formats";
 import type { InputRange } from "@fanfold/job";
 import { signatureOf } from "@fanfold/stores";
+import { isDocumentation } from "../input/documentation.js";
 
 export const signatureBytes = 1024;
 export const jsonStart: RegExp = /^\s*(?:\{\s*["}]|\[\s*[[{"])/;
@@ -34,6 +35,16 @@ export async function mixedFormatsIn(
     return `${format} (${hasGlobs ? globs.join(" ") : `such as ${withoutQuery(own[0]!)}`})`;
   });
   return `The input has files of ${formats.length} formats, and a reader reads only one. Pass the files of one format: ${parts.join(", ")}.`;
+}
+
+/** Returns the documentation among files of a table format. Among other text, it may be data. */
+export async function documentationAmong(files: readonly InputRange[]): Promise<readonly InputRange[]> {
+  const docs = files.filter(({ path }) => isDocumentation(path));
+  const data = docs.length === 0 ? undefined : files.find(({ path }) => !isDocumentation(path));
+  const format = data && (await formatOf(data));
+  if (format === undefined || format === "other text") return [];
+  const formats = await Promise.all(docs.slice(0, extensionsMax).map(formatOf));
+  return formats.every((each) => each === format) ? [] : docs;
 }
 
 /** Returns undefined for a file without content, or one that cannot be opened, which its reader reports. */

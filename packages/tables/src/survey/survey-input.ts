@@ -1,14 +1,28 @@
 /** Finds out how to read an input, from the beginnings of a few of its files. */
 import { basename } from "node:path";
-import { beginningOf, folderDate, folderValues } from "@fanfold/formats";
-import { collectWarnings, FanfoldError, type GuessOptions, type InputRange, optionsFor } from "@fanfold/job";
+import { beginningOf, ColumnNames, folderDate, folderValues } from "@fanfold/formats";
+import {
+  collectWarnings,
+  FanfoldError,
+  type GuessOptions,
+  guessCall,
+  type InputRange,
+  optionsFor,
+} from "@fanfold/job";
 import { signatureOf } from "@fanfold/stores";
 import { listInputFiles } from "../input/input-files.js";
 import { checkManagedTables } from "../input/managed-tables.js";
 import { wholeOf } from "../input/plan-splits.js";
 import { fieldOf, typeOfTexts } from "./cell-types.js";
 import { withGivenFields } from "./given-fields.js";
-import { jsonStart, mixedFormatsIn, signatureBytes, withoutQuery } from "./mixed-formats.js";
+import {
+  documentationAmong,
+  jsonStart,
+  mixedFormatsIn,
+  signatureBytes,
+  withoutQuery,
+} from "./mixed-formats.js";
+import { withOtherFiles } from "./other-files.js";
 import { withProvenFields } from "./proven-fields.js";
 import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.js";
 import { surveyCsv } from "./survey-csv.js";
@@ -23,6 +37,8 @@ const startLines = 200;
 export interface SurveyOptions {
   /** The options of `guess()`. */
   readonly given?: GuessOptions;
+  /** Set for a reader that is going to be declared, which cannot leave out a README. */
+  readonly keepsDocs?: boolean;
   readonly refusesMixed?: boolean;
   readonly skipsMalformed?: boolean;
   readonly skipsBadFiles?: boolean;
@@ -35,7 +51,7 @@ export interface SurveyOptions {
  */
 export async function surveyInput(
   inputs: readonly string[],
-  { given = {}, refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
+  { given = {}, keepsDocs, refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
 ): Promise<Survey> {
   const table = await surveyDelta(inputs);
   if (table !== undefined) return withGivenFields(table, given);
@@ -47,7 +63,10 @@ export async function surveyInput(
       "INPUT_NOT_FOUND",
       `${inputs.join(", ")} has no data: there are no files, or all are empty.`,
     );
-  const files = listed.map(wholeOf);
+  const all = listed.map(wholeOf);
+  const docs = new Set(keepsDocs ? [] : await documentationAmong(all));
+  const files = all.filter((file) => !docs.has(file));
+  if (docs.size > 0) warn(omissionNote([...docs]));
   const count = Math.min(files.length, filesSeenMax);
   // Always include the first and the last file, because columns change over time.
   const chosen = Array.from(
@@ -66,9 +85,13 @@ export async function surveyInput(
     throw mixed === undefined ? error : new FanfoldError("INPUT_UNSUPPORTED", mixed);
   };
   const takeWarnings = collectWarnings();
-  const found = await surveyFiles(seen, given)
+  const sampled = await surveyFiles(seen, given)
     .catch(explain)
     .finally(() => warnings.push(...takeWarnings().map(({ text }) => text)));
+  const others = mixed === undefined ? files.filter((file) => !chosen.includes(file)) : [];
+  const found = await withOtherFiles(sampled, { seen, others }, (some) =>
+    surveyFiles(some, { ...given, ...sampled.options }),
+  );
   if (found.format === "parquet") await checkManagedTables(listed, inputs, warn);
   const partitions = found.fields.length === 0 ? [] : partitionsOf(files, inputs);
   const folders = partitions.map(({ name }) => name);
@@ -80,8 +103,14 @@ export async function surveyInput(
     warnings,
     files,
     filesSeen: count,
+    ...(docs.size > 0 && { omitsDocs: true as const }),
   };
   return withGivenFields(await withProvenFields(survey, seen).catch(explain), given);
+}
+
+function omissionNote(docs: readonly InputRange[]): string {
+  const names = new ColumnNames(docs.map((file) => basename(withoutQuery(file))));
+  return `CHECK: files that are not data are left out: ${names}. A glob for the others avoids this warning, and a declared reader needs one.`;
 }
 
 async function isDamaged(file: InputRange, given: GuessOptions): Promise<boolean> {
@@ -119,9 +148,12 @@ async function surveyText(files: readonly InputRange[], given: GuessOptions): Pr
   const options = optionsFor("textLines", given);
   const asLines: Findings = { format: "textLines", options, fields: [], notes: [] };
   const name = basename(withoutQuery(files[0]!)).replace(/\.(?:gz|zst|bz2)$/i, "");
-  if (/\.json$/i.test(name)) return await surveyJson(files, optionsFor("jsonLines", given));
-  const isCsv =
-    /\.[ct]sv$/i.test(name) || given.format === "csv" || (given.delimiter ?? given.header) !== undefined;
+  const format = given.format ?? impliedFormat(given);
+  if (format === "textLines") return asLines;
+  if (format === "jsonLines") return await surveyJson(files, optionsFor(format, given));
+  if (format === undefined && /\.(?:json|jsonl|ndjson)$/i.test(name))
+    return await surveyNamedJson(files, given);
+  const isCsv = format === "csv" || /\.[ct]sv$/i.test(name);
   const count = startLines + (given.skip ?? 0);
   // Other text may be read as lines, and then this is the only trial of its encoding.
   const lines = (await sampleOf(asLines, files.slice(0, 1), isCsv ? count : undefined)).records[0]!.slice(
@@ -129,18 +161,42 @@ async function surveyText(files: readonly InputRange[], given: GuessOptions): Pr
     count,
   ) as string[];
   // The output of `tsv()` has no header, and uses backslash escapes instead of quotes.
-  if (/^part-\d+.*\.tsv$/.test(name)) {
+  if (format === undefined && /^part-\d+.*\.tsv$/.test(name)) {
     const fields = [...(lines[0] ?? "").split("\t").keys()];
     return { ...asLines, format: "splitFields", options: { fields, escapes: true, ...options } };
   }
   const start = lines.join("\n");
-  const isJson = /\.(?:jsonl|ndjson)$/i.test(name);
   try {
-    if (isJson || jsonStart.test(start)) return await surveyJson(files, optionsFor("jsonLines", given));
+    if (format === undefined && jsonStart.test(start))
+      return await surveyJson(files, optionsFor("jsonLines", given));
     return (await surveyCsv({ files, start, given: optionsFor("csv", given), isTable: isCsv })) ?? asLines;
   } catch (error) {
-    if (isJson || isCsv || !(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED") throw error;
-    return { ...asLines, notes: [`It is read as lines, because it is not a table: ${error.message}`] };
+    if (isCsv || !(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED") throw error;
+    // Prose and logs are meant as lines.
+    const note = /^\s*<[?!\w][\s\S]*(?:<\/|\/>)/.test(start)
+      ? `CHECK: XML and HTML are read as lines of text, not as rows. Parse them with wholeFiles() and a library or, if lines are meant, use ${guessCall({ format: "textLines" })}`
+      : `${jsonStart.test(start) ? "CHECK: " : ""}It is read as lines, because it is not a table: ${error.message}`;
+    return { ...asLines, notes: [note] };
+  }
+}
+
+/** Returns the text format that alone takes one of the options. */
+function impliedFormat(given: GuessOptions): GuessOptions["format"] {
+  const [table, json] = [optionsFor("csv", given), optionsFor("jsonLines", given)];
+  if (Object.keys(json).some((name) => !(name in table))) return "jsonLines";
+  return ["delimiter", "header", "skip", "quote"].some((name) => name in table) ? "csv" : undefined;
+}
+
+/** A file is read as a table in spite of its name, if it does not begin like JSON. */
+async function surveyNamedJson(files: readonly InputRange[], given: GuessOptions): Promise<Findings> {
+  try {
+    return await surveyJson(files, optionsFor("jsonLines", given));
+  } catch (error) {
+    if (/[[{]/.test((await beginningOf(files[0]!, signatureBytes)).toString().trim().split("\n", 1)[0]!))
+      throw error;
+    const table = await surveyText(files, { ...given, format: "csv" }).catch(() => undefined);
+    if (table === undefined || table.fields.length < 2) throw error;
+    return table;
   }
 }
 

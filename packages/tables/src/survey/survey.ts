@@ -66,6 +66,8 @@ export interface Survey extends Findings {
   readonly files: readonly InputRange[];
   /** The notes that are about the files, and not about the declared fields. */
   readonly warnings?: readonly string[];
+  /** Set if `files` lacks the documentation that lies among the data. */
+  readonly omitsDocs?: true;
   /** How many of the input's files were inspected. */
   readonly filesSeen: number;
   /** The value of `Split.data` that is needed to read the files, if any. */

@@ -47,9 +47,15 @@ export async function schemasToTry(
 
 function likeStored(type: ColumnType, stored: ColumnType | undefined): ColumnType {
   if (type.kind === "list" && stored?.kind === "list")
-    return type.length !== undefined ? type : { kind: "list", item: likeStored(type.item, stored.item) };
+    return type.length !== undefined
+      ? type
+      : {
+          kind: "list",
+          item: likeStored(type.item, stored.item),
+          ...(type.minimum && { minimum: type.minimum }),
+        };
   // Do not adopt a stored type of `float32`, because writing a double as that type would round it.
-  if (stored === undefined || stored.kind === "float32") return type;
+  if (stored === undefined || stored.kind === "float32" || stored.kind === type.kind) return type;
   return families.some((kinds) => kinds.includes(type.kind) && kinds.includes(stored.kind)) ? stored : type;
 }
 

@@ -1,0 +1,92 @@
+/** Adds what the headers of the files outside the sample show: further columns, absent ones, and stored types. */
+import { beginningOf, ColumnNames, type FileLook, lookIntoFile } from "@fanfold/formats";
+import { collectWarnings, type InputRange } from "@fanfold/job";
+import { mapInParallel, paced } from "@fanfold/stores";
+import { type FieldGuess, type Findings, fieldNamesOf, readerOf } from "./survey.js";
+
+type Survey = (files: readonly InputRange[]) => Promise<Findings>;
+
+const opensAtATime = 16;
+const firstLineBytes = 4096;
+/** The most files that are sampled for further columns. The reader refuses the columns of others. */
+const furtherMax = 256;
+
+/** @param survey inspects some files with the options that were found */
+export async function withOtherFiles(
+  found: Findings,
+  { seen, others }: Readonly<Record<"seen" | "others", readonly InputRange[]>>,
+  survey: Survey,
+): Promise<Findings> {
+  if (others.length === 0 || found.fields.length === 0 || found.format === "jsonLines") return found;
+  // The readers of these files will warn themselves.
+  const dropWarnings = collectWarnings();
+  try {
+    const layouts = await layoutsOf(found, others);
+    if (found.sample !== undefined) return await withColumnsOf(layouts, found, survey);
+    const all = await survey([...seen, ...layouts.keys()]);
+    return { ...found, fields: all.fields.map((field, index) => keepingValues(found.fields[index], field)) };
+  } finally {
+    dropWarnings();
+  }
+}
+
+/** Returns the columns of one file for each header. A file that cannot be opened is left to its reader. */
+async function layoutsOf(
+  found: Findings,
+  files: readonly InputRange[],
+): Promise<ReadonlyMap<InputRange, ColumnNames>> {
+  const { folders: _, ...call } = found;
+  const reader = readerOf({ ...call, fields: [] });
+  const headerLines = new Set<string>();
+  const lookInto = async (file: InputRange): Promise<FileLook> => {
+    // Finding a file's dialect takes much longer than comparing its first line with a known header.
+    const start = found.format === "csv" ? (await beginningOf(file, firstLineBytes)).toString() : "";
+    const line = start.slice(0, start.indexOf("\n") + 1);
+    if (headerLines.has(line)) return {};
+    const look = await lookIntoFile(reader, file);
+    if (line !== "" && look.columns?.names.every((name) => line.includes(name))) headerLines.add(line);
+    return look;
+  };
+  const looks = mapInParallel(paced(files), opensAtATime, async (file) => ({
+    file,
+    ...(await lookInto(file).catch((): FileLook => ({}))),
+  }));
+  const layouts = new Map<string, readonly [InputRange, ColumnNames]>();
+  for await (const { file, columns, types } of looks) {
+    const key = JSON.stringify([columns?.names, types]);
+    if (columns?.names.length && !layouts.has(key)) layouts.set(key, [file, columns]);
+  }
+  return new Map(layouts.values());
+}
+
+/** The further columns get a sample of their own, so that they cannot change the types of the others. */
+async function withColumnsOf(
+  layouts: ReadonlyMap<InputRange, ColumnNames>,
+  found: Findings,
+  survey: Survey,
+): Promise<Findings> {
+  const headers = [...layouts.values()];
+  const fields = found.fields.map((field) =>
+    headers.every((each) => each.indexOf(field.name) >= 0) ? field : optional(field),
+  );
+  let sampled = 0;
+  for (const [file, columns] of layouts) {
+    const known = new ColumnNames(fields.map(({ name }) => name));
+    const further = new Set(fieldNamesOf([known, columns]).slice(fields.length));
+    if (further.size === 0 || ++sampled > furtherMax) continue;
+    const own = await survey([file]).catch(() => undefined);
+    fields.push(...(own?.fields ?? []).filter(({ name }) => further.has(name)).map(optional));
+  }
+  return { ...found, fields };
+}
+
+function optional(field: FieldGuess): FieldGuess {
+  return { ...field, type: field.type.replace(/\??$/, "?") };
+}
+
+/** Numbers do not become bigints or the reverse, since the reader converts those that fit. */
+function keepingValues(sampled: FieldGuess | undefined, wide: FieldGuess): FieldGuess {
+  const isNumeric = /^(?:int32|float32|number|bigint)\??$/.test(sampled?.type ?? "");
+  if (!isNumeric || !/^(?:bigint|any)/.test(wide.type)) return wide;
+  return wide.type.endsWith("?") ? optional(sampled!) : sampled!;
+}
