@@ -20,15 +20,16 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
   const shortensDays = writer.kind === "csv" && dates?.dateFormat === undefined;
   // Declare only the columns whose planned type changes how they are formatted. The values alone decide the
   // format of all others.
-  const spelled = planned.flatMap(({ name, type, elements, nested }): DateColumn[] => {
+  const spelled = planned.flatMap(({ name, type, elements, nested, minimum }): DateColumn[] => {
+    const marks = { isPlanned: true, ...(minimum && { isMinimum: true as const }) } as const;
     const own = dates?.columns.find((column) => column.name === name);
     if (elements !== undefined || own?.type !== undefined || own?.nested !== undefined) return [];
-    if (nested !== undefined) return writer.kind === "jsonLines" ? [{ name, nested, isPlanned: true }] : [];
+    if (nested !== undefined) return writer.kind === "jsonLines" ? [{ name, nested, ...marks }] : [];
     if (isExactType(type))
       return [
         { ...(dates?.dateFormat && { dateFormat: dates.dateFormat }), ...own, name, type, isPlanned: true },
       ];
-    return type === "date" && shortensDays && own === undefined ? [{ name, type, isPlanned: true }] : [];
+    return type === "date" && shortensDays && own === undefined ? [{ name, type, ...marks }] : [];
   });
   if (spelled.length === 0) return writer;
   const others = dates?.columns.filter(({ name }) => !spelled.some((column) => column.name === name)) ?? [];

@@ -199,7 +199,7 @@ export class BlockMapper {
     let at = from;
     let [records, pairs] = [0, 0];
     while (at < to) {
-      const scan = scanner.scan(at, to, block.layout);
+      const scan = scanner.scan(at, to, this.#loaded!.layout);
       const kept = scanner instanceof ColumnReader ? this.#select(scanner, scan.records) : undefined;
       const taken = this.#fold(kept?.rows.length ?? scan.records);
       const folded = kept === undefined ? taken : (kept.rows[taken] ?? kept.end);

@@ -41,13 +41,18 @@ export class DateWriter {
 
   /** Returns what JSON stores for a field: its text as in `textOf`, its declared parts, or else the value itself. */
   jsonOf(value: unknown, name: string): unknown {
-    const { nested, isPlanned } = this.#columns.get(name) ?? {};
+    const { nested, isPlanned, isMinimum } = this.#columns.get(name) ?? {};
     if (nested === undefined) return this.textOf(value, name) ?? value;
-    return nestedValue(
-      value,
-      { name, type: "any", isOptional: true, nested },
-      isPlanned ? this.#plannedParts : this.#parts,
-    );
+    try {
+      return nestedValue(
+        value,
+        { name, type: "any", isOptional: true, nested },
+        isPlanned ? this.#plannedParts : this.#parts,
+      );
+    } catch (error) {
+      if (isMinimum) return value;
+      throw error;
+    }
   }
 
   readonly #parts: PartRules = {
@@ -62,7 +67,11 @@ export class DateWriter {
   /** Only a declaration may leave fields out. */
   readonly #plannedParts: PartRules = { ...this.#parts, keepsOthers: true };
 
-  #textOf(value: unknown, name: string, { type, dateFormat }: Omit<DateColumn, "name">): string | undefined {
+  #textOf(
+    value: unknown,
+    name: string,
+    { type, dateFormat, isMinimum }: Omit<DateColumn, "name">,
+  ): string | undefined {
     if (type !== undefined && isExactType(type) && value !== undefined && value !== null) {
       const exact = isExactTime(type)
         ? this.#exactTime(value, name, type, dateFormat)
@@ -74,7 +83,8 @@ export class DateWriter {
       );
     }
     if (!(value instanceof Date)) return undefined;
-    if (type === undefined && dateFormat === undefined) return undefined;
+    if ((type === undefined && dateFormat === undefined) || (isMinimum && !isWholeDay(value)))
+      return undefined;
     if (Number.isNaN(value.getTime())) throw this.#unfit(name, "an invalid Date");
     const pattern = dateFormat === undefined ? undefined : DatePattern.of(dateFormat);
     const hasTime = pattern?.hasTime === true;
