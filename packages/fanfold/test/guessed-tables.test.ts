@@ -132,6 +132,12 @@ describe("a cell after the sample is read as within it, or named with a call tha
     await fc.assert(property, { numRuns: process.env["FANFOLD_SWEEPS"] === "full" ? 100 : 4 });
   });
 
+  it("beyond the last column", async () => {
+    const path = write(`id,shop\n${"1,a long name of a shop\n".repeat(20_000)}2,Ulm,Donau\n`);
+    const { rows } = await read(path, callsIn((await read(path)).message)[0]);
+    expect([rows!.length, rows!.at(-1)]).toEqual([20_001, { id: 2, shop: "Ulm", column3: "Donau" }]);
+  });
+
   it("with a decimal comma between semicolons", async () => {
     const [early, late] = [3, 4].map((place) =>
       folder("id;value\n1;12", `id;value\n${"1;12\n".repeat(20_000)}2;1.234,5`, place),

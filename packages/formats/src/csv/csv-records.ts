@@ -24,7 +24,7 @@ import { descriptionOf, dialectOf, oneColumn } from "./csv-dialect.js";
 import { commentMark, hasLetters, isBlank } from "./csv-header.js";
 import { type CsvDialect, CsvScanner, type CsvStyle } from "./csv-rows.js";
 import type { CsvSample } from "./csv-separator.js";
-import { LateCells } from "./late-cells.js";
+import { furtherCellsAdvice, LateCells } from "./late-cells.js";
 import { RepeatedHeader } from "./repeated-header.js";
 import { type RowMaker, rowMaker } from "./row-maker.js";
 import { ShortenedIds, unitsRow } from "./spreadsheet-traces.js";
@@ -313,6 +313,8 @@ export class CsvRecords {
     const made = isRead
       ? this.#made(row.concat(new Array(lacking).fill("")), at, isLast, problem)
       : undefined;
+    if (lacking < 0 && this.#table!.late !== undefined)
+      return { error: problem(at, `${reason}; ${furtherCellsAdvice(row, dialect, this.#spec)}`) };
     if (made === undefined || made.error !== undefined) return { error: problem(at, reason) };
     const shown = quotedStart(row.join(dialect.style.delimiter));
     warn(

@@ -21,12 +21,14 @@ import {
   nullText,
   numberTextOf,
 } from "../columns/cell-values.js";
+import { ColumnNames } from "../columns/column-names.js";
 import { readIso } from "../columns/date-pattern.js";
 import { patternsFitting } from "../columns/date-values.js";
 import { isOpenNumber } from "../columns/open-numbers.js";
 import { quotedStart } from "../quoted-start.js";
 import type { Warn } from "../reader-warning.js";
 import type { ReadSession } from "../text/block-batch.js";
+import type { CsvDialect } from "./csv-rows.js";
 
 const leadingZero = /^[+-]?0\d/;
 /** Matches the numbers that are more likely codes among whole numbers. The kernel's `mayBeCode` must find all of them. */
@@ -155,6 +157,16 @@ export class LateCells {
       `the field ${JSON.stringify(field.name)} is ${quotedStart(text)}, unlike the ${others} in its first rows; ${adviceOn(text, field, sampled, cells)}to read the field as text, use ${declaring(field, "string?")}`,
     );
   }
+}
+
+/** Returns the advice for a row with more cells than its header has names. */
+export function furtherCellsAdvice(
+  row: readonly string[],
+  { columns, headerLine }: CsvDialect,
+  { skip = 0 }: { readonly skip?: number },
+): string {
+  const header = ColumnNames.ofHeader(row.map((_, index) => columns.names[index] ?? "")).names;
+  return `to keep the further cells, use ${guessCall({ header, skip: headerLine || skip, fill: true })}; to skip damaged rows, run with skipBadRecords`;
 }
 
 function isAmbiguous(text: string): boolean {
