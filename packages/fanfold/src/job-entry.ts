@@ -2,7 +2,7 @@
  * The `fanfold` module as a bundled job sees it: everything for defining a job. The functions that run jobs
  * exist but throw, so that a file which both defines and runs a job can still be bundled.
  */
-import { delta as definedDelta, FanfoldError, forEngine } from "@fanfold/job";
+import { delta as definedDelta, jsonLines as definedJsonLines, FanfoldError, forEngine } from "@fanfold/job";
 
 export {
   type CoordinatorConfig,
@@ -83,6 +83,10 @@ function begin(name: "from" | "repeat" | "value", given: readonly unknown[]): un
 /** Replaces the export of `definitions.ts`, because the process that loads a job may be older than this copy. */
 export function delta(...given: Parameters<typeof definedDelta>): unknown {
   return forEngine(definedDelta(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
+}
+
+export function jsonLines(...given: Parameters<typeof definedJsonLines>): unknown {
+  return forEngine(definedJsonLines(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
 }
 
 export function from(...given: readonly unknown[]): unknown {

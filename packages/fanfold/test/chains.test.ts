@@ -128,12 +128,6 @@ describe("reading", () => {
       `n,m\n${"1,2\n".repeat(90_000)}1.5,2\n`,
       /line 90002.*from\(path, csv\(\{\n {2}fields: \{\n {4}n: "int32"/s,
     ],
-    [
-      "a.jsonl",
-      `${'{"n":1}\n'.repeat(11_000)}{"n":1,"late":2}\n`,
-      /further field "late".*from\(path, jsonLines/s,
-    ],
-    ["a.jsonl", `${'{"a":[{"n":1}]}\n'.repeat(11_000)}{"a":[{"n":1,"late":2}]}\n`, /further field "a.late"/],
   ])("shows the declaration if a later row of %s contradicts the guess", async (name, text, message) => {
     write(name, text);
     await expect(from(name).toArray()).rejects.toThrow(message);

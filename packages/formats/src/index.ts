@@ -39,6 +39,7 @@ export {
 export type { FileLook } from "./format.js";
 export { withGuessAdvice } from "./guessed-fields.js";
 export { type Compression, checkIsText, compressionOf } from "./input-content.js";
+export { guessedNesting } from "./json/guessed-values.js";
 export { formatReader } from "./known-formats.js";
 export { readListedFile } from "./listed-files.js";
 export { isMarker } from "./marker-names.js";

@@ -7,6 +7,7 @@ import type { TableKind } from "./formats/format.js";
 
 /** The parts of a definition that features are recognized by. */
 interface Definition {
+  readonly reader?: { readonly kind: string };
   readonly writer?: { readonly kind: string; readonly table?: TableKind | undefined };
   readonly warnings?: readonly string[] | undefined;
 }
@@ -39,6 +40,12 @@ const features: readonly Feature[] = [
     since: "0.7.0",
     part: "writer",
     isUsedBy: ({ writer }) => writer?.table?.upsert?.keepIfSkipped === true,
+  },
+  {
+    name: "jsonLines({ at })",
+    since: "0.7.0",
+    part: "reader",
+    isUsedBy: ({ reader }) => reader?.kind === "jsonLines" && "at" in reader,
   },
   { name: "delta({ compact })", since: "0.6.0", isUsedBy: ({ writer }) => writer?.table?.compacts === true },
   {

@@ -20,7 +20,7 @@ export {
 } from "./chain/chain-job.js";
 export { ChainPipeline } from "./chain/chain-pipeline.js";
 export { checkRounds } from "./check-rounds.js";
-export { columnsOfStep } from "./column-types.js";
+export { columnsOfStep, typesOfAll } from "./column-types.js";
 export { type ComparedDate, comparedDates } from "./compared-dates.js";
 export type { Effects } from "./effects/effects.js";
 export { codeOf, noteBundle } from "./effects/job-code.js";

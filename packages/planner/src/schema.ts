@@ -9,11 +9,15 @@ export { shown };
 /** Maps each field name to whether its value may be missing. */
 export type Schema = ReadonlyMap<string, { readonly isOptional: boolean }>;
 
+/** The fields of a sample. Only tasks can tell that no row has a certain other field. */
+export class SampledSchema extends Map<string, { readonly isOptional: boolean }> {}
+
 /** A mistake in the arguments of a step. The builder adds the names of the pipeline and the method. */
 export class StepMistake extends Error {}
 
 /** @throws {StepMistake} for a field that the rows are known to lack */
 export function checkFields(schema: Schema | undefined, fields: readonly string[], side = ""): void {
+  if (schema instanceof SampledSchema) return;
   const unknown = schema === undefined ? undefined : fields.find((field) => !schema.has(field));
   if (unknown !== undefined)
     throw new StepMistake(

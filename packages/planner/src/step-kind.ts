@@ -64,6 +64,8 @@ export interface RecordedStep {
   readonly hasVaryingFields?: boolean;
   /** Whether a function may have added fields to the step's rows that `schema` does not list. */
   readonly mayHaveMoreFields?: boolean;
+  /** Set if `schema` comes from a sample of JSON, so that later rows may have other fields too. */
+  readonly mayHaveLateFields?: true;
   /**
    * Whether the step's rows are known to be plain data, without class instances or objects from a function's
    * closure.

@@ -7,8 +7,12 @@ import type { Step } from "@fanfold/planner";
 import { type FieldValues, getterOf, rowMaker } from "./row-literal.js";
 
 /** Returns the fields of a step's rows, if it is known that they have no others. */
-export function allFieldsOf({ schema, mayHaveMoreFields }: Step): readonly string[] | undefined {
-  return schema === undefined || mayHaveMoreFields === true ? undefined : [...schema.keys()];
+export function allFieldsOf({
+  schema,
+  mayHaveMoreFields,
+  mayHaveLateFields,
+}: Step): readonly string[] | undefined {
+  return schema === undefined || mayHaveMoreFields || mayHaveLateFields ? undefined : [...schema.keys()];
 }
 
 /**

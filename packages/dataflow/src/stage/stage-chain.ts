@@ -18,6 +18,7 @@ import type { EmitFunction } from "../program/emitter.js";
 import type { MapChain, ReduceChain, RunningTask } from "../program/program.js";
 import { sharedAmong } from "../sharing/shared-rows.js";
 import { wholeRows } from "../steps/sort.js";
+import { watchingGuessedRows } from "./guessed-json.js";
 import { operatorOf } from "./known-operators.js";
 import { watchingLostFields } from "./lost-fields.js";
 import { parsingLines } from "./parsed-lines.js";
@@ -81,9 +82,14 @@ export class StageChain {
       this.#consumers.get(exchange.of)!.push(writer);
     }
     for (const { name, of } of work.outputs)
-      this.#consumers
-        .get(of)!
-        .push({ operator: watchingLostFields(pipeline, name, this.#outputOf(name)), mayModify: false });
+      this.#consumers.get(of)!.push({
+        operator: watchingLostFields(
+          pipeline,
+          name,
+          watchingGuessedRows(pipeline, name, this.#outputOf(name)),
+        ),
+        mayModify: false,
+      });
     for (const [id, parent] of [...work.parents].reverse()) {
       const [step, at] = [pipeline.steps[id]!, this.#at(id)];
       const operator = operatorOf(step).run!(step, this.#nextOf(id), at);

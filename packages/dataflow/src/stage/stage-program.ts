@@ -23,6 +23,7 @@ import type { MapChain, Program } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { readPairs } from "../segment/read-pairs.js";
 import type { Shuffle } from "../shuffle-spec.js";
+import { watchedReader, withCopiedDays } from "./guessed-json.js";
 import { operatorOf } from "./known-operators.js";
 import { canSelect } from "./selection.js";
 import { type GivenValues, StageChain } from "./stage-chain.js";
@@ -66,7 +67,7 @@ export function programOfStage(
       rows: work.outputs.map((output) => {
         const schema = pipeline.steps[output.of]?.schema;
         const writer = typedWriter(
-          withAllFields(output.writer, pipeline.steps[output.of]!),
+          withAllFields(withCopiedDays(pipeline, output), pipeline.steps[output.of]!),
           columnsOfStep(pipeline, output.of),
         );
         return { ...output, writer, ...(schema && { fields: [...schema.keys()] }) };
@@ -83,7 +84,7 @@ export function programOfStage(
   if (head.type === "input" && stage.isStored !== true) {
     const filters = filtersOf(work, place);
     const map = onlyMapperOf(work, place, filters.length);
-    const { reader } = pipeline.sources[head.source]!;
+    const reader = watchedReader(pipeline, head);
     const isInLoop = [...work.parents.keys(), ...stage.exchanges.map(({ by, of }) => by ?? of)].some(
       (id) => pipeline.steps[id]!.round !== undefined,
     );

@@ -3,6 +3,7 @@ import { type Compiled, compileOnce } from "@fanfold/dataflow";
 import {
   checkedJobOptions,
   FanfoldError,
+  hasLateFields,
   isPortableName,
   type Readers,
   type Source,
@@ -46,8 +47,10 @@ export async function planChains(
     );
   const paths = inputs.map((input) => (input.type === "files" ? input.paths.map(resolveLocation) : []));
   const readers: Record<string, Readers[string]> = {};
-  for (const [n, own] of [...chains.inputs.keys()].entries())
-    readers[own] = await untilAborted(readerOf(inputs[n]!, paths[n]!, options), signal);
+  for (const [n, own] of [...chains.inputs.keys()].entries()) {
+    const format = await untilAborted(readerOf(inputs[n]!, paths[n]!, options), signal);
+    readers[own] = out === null ? unsaved(format) : format;
+  }
   const code = compileOnce({ name, inputs: readers, plan: chains.plan }, params);
   for (const text of code.pipeline!.warnings) warn(text);
   const given = code.sources.map(({ reader }, n) => ({ inputs: paths[n]!, reader }));
@@ -71,6 +74,13 @@ export async function planChains(
   });
   checkBatchWrites(code.pipeline!, spec);
   return { code, spec, params, inputs };
+}
+
+function unsaved(format: Readers[string]): Readers[string] {
+  const { reader } = format;
+  return hasLateFields(reader)
+    ? { ...format, reader: { ...reader, guessed: { ...reader.guessed, isUnsaved: true } } }
+    : format;
 }
 
 function isListOfFiles(input: ChainInput): boolean {

@@ -18,11 +18,8 @@ const firstLineBytesMax = 16 * 1024 * 1024;
 
 /**
  * Whether a file is a JSON document instead of JSON lines. `peek` returns its first bytes.
- *
- * @throws `INPUT_ENCODING` if the encoding makes brackets indistinguishable from parts of other characters
  */
 export async function isDocument(
-  path: string,
   peek: (bytes: number) => Buffer | Promise<Buffer>,
   encoding: TextEncoding | undefined,
 ): Promise<boolean> {
@@ -30,12 +27,15 @@ export async function isDocument(
     const head = await peek(count);
     const text = encoding === undefined ? head.toString() : encoding.textOf(head);
     const found = isJsonDocument(text, head.length < count) ?? (count >= firstLineBytesMax || undefined);
-    if (found === true && encoding !== undefined && encoding.bytesPerCharacter === undefined) {
-      const message = `${path} is multi-line JSON, in ${encoding.name}; convert it to UTF-8 first`;
-      throw new FanfoldError("INPUT_ENCODING", message, { details: { path, retry: "never" } });
-    }
     if (found !== undefined) return found;
   }
+}
+
+/** @throws `INPUT_ENCODING` if the encoding makes brackets indistinguishable from parts of other characters */
+export function checkDocumentEncoding(path: string, encoding: TextEncoding | undefined): void {
+  if (encoding === undefined || encoding.bytesPerCharacter !== undefined) return;
+  const message = `${path} is multi-line JSON, in ${encoding.name}; convert it to UTF-8 first`;
+  throw new FanfoldError("INPUT_ENCODING", message, { details: { path, retry: "never" } });
 }
 
 /**
@@ -87,22 +87,25 @@ function endOfValue(text: string, start: number): number | "over lines" | "broke
   return undefined;
 }
 
-const code = { lineFeed: 10, blank: 32, quote: 34, comma: 44, open: 91, backslash: 92, close: 93 } as const;
-const [openBrace, closeBrace] = [123, 125];
+export const code = {
+  lineFeed: 10,
+  blank: 32,
+  quote: 34,
+  comma: 44,
+  open: 91,
+  backslash: 92,
+  close: 93,
+  colon: 58,
+  openBrace: 123,
+  closeBrace: 125,
+} as const;
 
 /**
  * Returns the rewrite that converts a document to lines. It throws `RECORD_MALFORMED` if the file ends inside
  * a value.
  */
 export function documentToLines(path: string, { bytes: width, low }: Units): Rewrite {
-  const scan = {
-    depth: 0,
-    isInArray: false,
-    hasValue: false,
-    hasComma: false,
-    isInString: false,
-    isEscaped: false,
-  };
+  const scan = newScan();
   return (bytes, isLast) => {
     const end = bytes.length - (bytes.length % width);
     for (let at = low; at < end; at += width) {
@@ -113,7 +116,18 @@ export function documentToLines(path: string, { bytes: width, low }: Units): Rew
   };
 }
 
-interface DocumentScan {
+export function newScan(): DocumentScan {
+  return {
+    depth: 0,
+    isInArray: false,
+    hasValue: false,
+    hasComma: false,
+    isInString: false,
+    isEscaped: false,
+  };
+}
+
+export interface DocumentScan {
   depth: number;
   /** Whether the outermost value is an array, whose elements are records. */
   isInArray: boolean;
@@ -129,7 +143,7 @@ interface DocumentScan {
  * Returns the replacement for one byte of the document. Invalid characters are left for the line reader to
  * reject.
  */
-function lineByte(scan: DocumentScan, byte: number): number {
+export function lineByte(scan: DocumentScan, byte: number): number {
   if (scan.isInString) {
     if (scan.isEscaped) scan.isEscaped = false;
     else if (byte === code.backslash) scan.isEscaped = true;
@@ -138,8 +152,8 @@ function lineByte(scan: DocumentScan, byte: number): number {
   }
   if (byte <= code.blank) return scan.depth > 0 ? code.blank : byte;
   if (byte === code.quote) scan.isInString = true;
-  if (byte === code.open || byte === openBrace) return opened(scan, byte);
-  if (byte === code.close || byte === closeBrace) return closed(scan, byte);
+  if (byte === code.open || byte === code.openBrace) return opened(scan, byte);
+  if (byte === code.close || byte === code.closeBrace) return closed(scan, byte);
   if (byte === code.comma && scan.isInArray && scan.depth === 1 && scan.hasValue) {
     scan.hasValue = false;
     scan.hasComma = true;
@@ -167,7 +181,7 @@ function closed(scan: DocumentScan, byte: number): number {
   return endsArray && (scan.hasValue || !scan.hasComma) ? code.blank : byte;
 }
 
-function cutOff(path: string): FanfoldError {
+export function cutOff(path: string): FanfoldError {
   const message = `${path} ends within a JSON value: it is truncated, or a bracket is missing`;
   return new FanfoldError("RECORD_MALFORMED", message, { details: { path, retry: "never" } });
 }

@@ -17,7 +17,7 @@ import { isWrittenAsDouble, warnIfRounded } from "../columns/whole-numbers.js";
 import { quotedStart } from "../quoted-start.js";
 
 /** The strings that `jsonLines()` writes for non-finite numbers, which JSON cannot represent. */
-const nonFinite: ReadonlySet<unknown> = new Set(["NaN", "Infinity", "-Infinity"]);
+export const nonFinite: ReadonlySet<unknown> = new Set(["NaN", "Infinity", "-Infinity"]);
 
 /** Returns the value that a field names in a JSON object. */
 export function valueAt(record: Readonly<Record<string, unknown>>, { name, path }: FieldSpec): unknown {
@@ -124,7 +124,7 @@ function jsonDate(value: unknown, field: FieldSpec, problem: (reason: string) =>
  * Converts an integer to a bigint. It also accepts digits in a string, which is how `jsonLines()` writes a
  * bigint.
  */
-function wholeNumberOf(value: unknown): bigint | undefined {
+export function wholeNumberOf(value: unknown): bigint | undefined {
   if (typeof value === "bigint") return value;
   const isWhole = typeof value === "string" ? /^-?\d+$/.test(value) : Number.isSafeInteger(value);
   return isWhole ? BigInt(value as string | number) : undefined;

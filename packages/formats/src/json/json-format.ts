@@ -12,8 +12,10 @@ import type { BatchParser, BlockRecords } from "../text/text-batches.js";
 import { lineRecords, textReader } from "../text/text-batches.js";
 import type { TextInput } from "../text/text-input.js";
 import { plainInputOf, unitsOf } from "../text/text-input.js";
+import { arrayToLines } from "./array-at.js";
 import { isEarlierOutput } from "./earlier-numbers.js";
-import { documentToLines, isDocument } from "./json-document.js";
+import { guessedParser } from "./guessed-records.js";
+import { checkDocumentEncoding, documentToLines, isDocument } from "./json-document.js";
 import { jsonFieldParser, jsonLineBatch, rounded } from "./json-lines.js";
 import { JsonLinesSink } from "./json-sink.js";
 import { lateParser } from "./late-lines.js";
@@ -28,6 +30,7 @@ export const jsonReader: FormatReader<JsonSpec> = {
     records: recordsOf,
   }),
   async cuts(spec, file, wanted) {
+    if (spec.at !== undefined) return [];
     if (spec.lines) return wanted;
     const input = await openRange(file);
     try {
@@ -49,6 +52,8 @@ export const jsonWriter: FormatWriter<WriterOf<"jsonLines">> = {
 
 function recordsOf({ fields, longNumbers, guessed }: JsonSpec, session: ReadSession): BlockRecords {
   const rounds = longNumbers === "round";
+  if (fields !== undefined && guessed?.sampled !== undefined)
+    return lineRecords(guessedParser({ fields, guessed, rounds }, session), session);
   if (fields !== undefined) {
     // Steps that read only some flat fields cannot miss others.
     const isWhole =
@@ -92,7 +97,12 @@ function recordsOf({ fields, longNumbers, guessed }: JsonSpec, session: ReadSess
 async function valueLinesOf(input: OpenInput, spec: JsonSpec): Promise<TextInput> {
   const text = await plainInputOf(input, spec);
   const { path } = input.file.range;
-  if (spec.lines || !(await isDocument(path, text.peek, text.form.encoding))) return text;
-  const bytes = new RewrittenBytes(text.bytes, documentToLines(path, unitsOf(text.form)));
+  const [{ at: keys }, { encoding }, units] = [spec, text.form, unitsOf(text.form)];
+  if (keys === undefined && (spec.lines || !(await isDocument(text.peek, encoding)))) return text;
+  checkDocumentEncoding(path, encoding);
+  const textOf = (key: Buffer): string => encoding?.textOf(key) ?? key.toString();
+  const rewrite =
+    keys === undefined ? documentToLines(path, units) : arrayToLines({ path, keys, textOf }, units);
+  const bytes = new RewrittenBytes(text.bytes, rewrite);
   return { ...text, bytes, isDocument: true };
 }

@@ -42,35 +42,73 @@ export function jsonFieldParser(
   session: ReadSession,
   { rounds, findOther }: FieldOptions,
 ): (block: LineBlock, context: BlockContext) => RecordBatch {
-  const layout = { kind: "json", fields } as const;
   const make = objectMaker(fields);
-  const columns = new ColumnRecords(layout, "object", session.reads);
-  const leaves = fields.flatMap(leavesOf);
-  const bigints = leaves.some(({ type }) => type === "bigint" || isExactTime(type)) ? "all" : "needed";
-  const hasDecimals = leaves.some(({ type }) => isDecimalType(type));
+  const bigints = bigintsFor(fields);
+  const valuesOf = declaredValues(fields, rounds);
   const project: Projection = (value, problem, text) => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) {
       throw problem("it is not an object, but fields are declared");
     }
     const other = findOther?.(value);
-    if (other !== undefined) throw problem(`it has the further field ${JSON.stringify(other)}`);
-    const record = value as Record<string, unknown>;
-    // Parse again with numbers as text if a double may have lost digits of a long decimal.
-    const spelled = hasDecimals && /[\d.]{16}/.test(text) ? withNumbersAsText(text) : undefined;
-    return make(
-      fields.map((field) => {
-        if (field.nested !== undefined) {
-          const numbers = {
-            spelled: spelled && valueAt(spelled, field),
-            rounded: rounds ? rounded : undefined,
-          };
-          return nestedJsonField(valueAt(record, field), field, problem, numbers);
-        }
-        const own = valueAt(spelled !== undefined && isDecimalType(field.type) ? spelled : record, field);
-        return jsonField(rounds && field.type === "number" ? rounded(own) : own, field, problem);
-      }),
-    );
+    if (other !== undefined)
+      throw problem(`it has the further field ${JSON.stringify(other)}; submit the job again to read it`);
+    return make(valuesOf(value as Record<string, unknown>, problem, text));
   };
+  const parse = projectingParser({ fields, project, bigints }, session);
+  return (block, context) => {
+    const absent = block.offset === 0 ? absentJsonFields(block, fields) : undefined;
+    if (absent !== undefined) context.warn?.("fields", `${context.path}: ${absent}`);
+    return findOther === undefined ? parse(block, context) : jsonLineBatch(block, context, project, bigints);
+  };
+}
+
+export function bigintsFor(fields: readonly FieldSpec[]): Bigints {
+  return fields.flatMap(leavesOf).some(({ type }) => type === "bigint" || isExactTime(type))
+    ? "all"
+    : "needed";
+}
+
+function hasDecimals(fields: readonly FieldSpec[]): boolean {
+  return fields.flatMap(leavesOf).some(({ type }) => isDecimalType(type));
+}
+
+/** Returns a function that checks and converts the declared fields of a record. */
+export function declaredValues(
+  fields: readonly FieldSpec[],
+  rounds: boolean,
+): Projection<Record<string, unknown>, unknown[]> {
+  const needsDigits = hasDecimals(fields);
+  return (record, problem, text) => {
+    // Parse again with numbers as text if a double may have lost digits of a long decimal.
+    const spelled = needsDigits && /[\d.]{16}/.test(text) ? withNumbersAsText(text) : undefined;
+    return fields.map((field) => {
+      if (field.nested !== undefined) {
+        const numbers = {
+          spelled: spelled && valueAt(spelled, field),
+          rounded: rounds ? rounded : undefined,
+        };
+        return nestedJsonField(valueAt(record, field), field, problem, numbers);
+      }
+      const own = valueAt(spelled !== undefined && isDecimalType(field.type) ? spelled : record, field);
+      return jsonField(rounds && field.type === "number" ? rounded(own) : own, field, problem);
+    });
+  };
+}
+
+interface Projecting {
+  readonly fields: readonly FieldSpec[];
+  /** Makes the records that no kernel makes. It may get objects that have only `fields`. */
+  readonly project: Projection;
+  readonly bigints: Bigints;
+}
+
+/** Returns a parser that reads some fields, with a kernel where it can. */
+export function projectingParser(
+  { fields, project, bigints }: Projecting,
+  session: ReadSession,
+): BatchParser {
+  const layout = { kind: "json", fields } as const;
+  const columns = new ColumnRecords(layout, "object", session.reads);
   const format: BlockFormat = {
     layout,
     fallback: (block, context) => jsonLineBatch(block, context, project, bigints),
@@ -78,15 +116,9 @@ export function jsonFieldParser(
     parts: (block, numberer, path) => columns.parts(block, numberer, path),
   };
   // A decimal may need the text of its line.
-  const parse: BatchParser =
-    fitsScanner(layout) || hasDecimals
-      ? (block, context) => blockBatch(format, block, context, session)
-      : pickingParser(format.fallback, declaredPicking(fields, project, bigints), session);
-  return (block, context) => {
-    const absent = block.offset === 0 ? absentJsonFields(block, fields) : undefined;
-    if (absent !== undefined) context.warn?.("fields", `${context.path}: ${absent}`);
-    return findOther === undefined ? parse(block, context) : format.fallback(block, context);
-  };
+  return fitsScanner(layout) || hasDecimals(fields)
+    ? (block, context) => blockBatch(format, block, context, session)
+    : pickingParser(format.fallback, declaredPicking(fields, project, bigints), session);
 }
 
 /** A line that does not fit the declarations is parsed again whole, for its error. */
@@ -120,7 +152,11 @@ export function rounded(value: unknown, isChosen?: (digits: string) => boolean):
 }
 
 /** Converts a parsed JSON value to a record. */
-type Projection = (value: unknown, problem: (reason: string) => FanfoldError, text: string) => unknown;
+export type Projection<From = unknown, To = unknown> = (
+  value: From,
+  problem: (reason: string) => FanfoldError,
+  text: string,
+) => To;
 
 /** @throws `RECORD_MALFORMED` with the parser's reason, and what `linesOf` throws. */
 export function jsonLineBatch(

@@ -1,3 +1,4 @@
+/** The plan of a job that 0.6.0 stored has no room for fields that its guess has not seen, so they are refused. */
 import type { ColumnSpec } from "@fanfold/job";
 
 type Part = Pick<ColumnSpec, "nested">;

@@ -67,6 +67,8 @@ export type TextReaderSpec = Partial<TextDecoding> &
         readonly fields?: readonly FieldSpec[];
         /** Each top-level value is a record, even if the file is a single array. */
         readonly lines?: true;
+        /** The keys that lead to the array of records in each document. */
+        readonly at?: readonly string[];
         readonly longNumbers?: "round";
       }
     | CsvReaderSpec
@@ -242,6 +244,15 @@ export interface GuessedSpec {
   readonly sampled?: readonly ColumnSpec[];
   /** The fields that have no value in the sample. */
   readonly empty?: readonly string[];
+  /** Set if the rows go to the program, so that no writer changes them. */
+  readonly isUnsaved?: true;
+  /** Set by a task if these fields go from JSON to JSON. The reader reports the rows that will differ from their input. */
+  readonly copied?: { readonly names: readonly string[]; onRewrite(row: object, difference: string): void };
+}
+
+/** Whether rows may have fields that the reader does not list, because the sample lacked them. */
+export function hasLateFields(reader: InputSpec): reader is ReaderSpec & { readonly guessed: GuessedSpec } {
+  return reader.kind === "jsonLines" && reader.guessed?.sampled !== undefined;
 }
 
 export interface ArchiveSpec {

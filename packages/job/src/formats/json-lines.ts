@@ -13,6 +13,11 @@ export interface JsonLinesOptions extends TextOptions, DateOptions, CompressionO
    */
   readonly lines?: boolean;
   /**
+   * The path of the array whose elements are the records, such as `"data.items"` or `["data", "items"]`. They are streamed, and
+   * the rest of each document is skipped.
+   */
+  readonly at?: string | readonly (string | number)[];
+  /**
    * How to read integers that a double cannot hold. With `"exact"` (the default) they are bigints, or an
    * error in a field declared as `"number"`. With `"round"` they become the nearest double, as in
    * `JSON.parse`.
@@ -23,6 +28,7 @@ export interface JsonLinesOptions extends TextOptions, DateOptions, CompressionO
 export const jsonOptions: OptionNames<JsonLinesOptions> = {
   ...textOptions,
   lines: [],
+  at: [],
   longNumbers: [],
   dateFormat: [],
   compression: [],
@@ -57,11 +63,29 @@ export function jsonLines(
   if (longNumbers !== "exact" && longNumbers !== "round")
     throw formatInvalid('jsonLines: longNumbers must be "exact" or "round"');
   const rounding = longNumbers === "round" ? { longNumbers } : {};
-  const spec = { kind: "jsonLines", ...decodingOf("jsonLines", options), ...lines, ...rounding } as const;
+  const spec = {
+    kind: "jsonLines",
+    ...decodingOf("jsonLines", options),
+    ...lines,
+    ...rounding,
+    ...atPart(options),
+  } as const;
   const reader: ReaderSpec = fields === undefined ? spec : { ...spec, fields };
   return {
     reader,
     writer: { kind: "jsonLines", ...compressionPart(options), ...(dates === undefined ? {} : { dates }) },
     ...warnings,
   };
+}
+
+function atPart({ at }: JsonLinesOptions): { readonly at?: readonly string[] } {
+  if (at === undefined) return {};
+  const keys: unknown = typeof at === "string" && at !== "" ? at.split(".") : at;
+  if (
+    !Array.isArray(keys) ||
+    keys.length === 0 ||
+    !keys.every((key) => typeof key === "string" || Number.isInteger(key))
+  )
+    throw formatInvalid('jsonLines: at must be a path such as "data.items" or ["data", "items"]');
+  return { at: keys.map(String) };
 }

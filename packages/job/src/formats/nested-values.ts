@@ -5,7 +5,7 @@ import { type ColumnSpec, nestingOf } from "./schema.js";
 export interface PartRules {
   /** The result for an optional part that is missing. */
   readonly missing: null | undefined;
-  /** Set if the fields that a struct does not list are kept as they are. */
+  /** Set if the fields that a struct does not list are kept as they are. Any part may then be missing. */
   readonly keepsOthers?: true;
   /** Converts a scalar that is present. `keys` lead to it from the whole value, and are valid only during the call. */
   scalar(value: unknown, part: ColumnSpec, keys: readonly string[]): unknown;
@@ -28,7 +28,7 @@ export function nestedValue(
 ): unknown {
   const nested = nestingOf(part);
   if (value === undefined || value === null) {
-    if (part.isOptional) return rules.missing;
+    if (part.isOptional || rules.keepsOthers) return rules.missing;
     if (value === undefined || nested?.kind !== "json")
       throw rules.error(
         part,

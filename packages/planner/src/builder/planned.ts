@@ -10,7 +10,7 @@ import {
   type Value,
   warningsOfPart,
 } from "@fanfold/job";
-import { checkFields, type Schema, StepMistake, shown } from "../schema.js";
+import { checkFields, SampledSchema, type Schema, StepMistake, shown } from "../schema.js";
 import type { RowFunction, SideSteps } from "../step-kind.js";
 import type { KindOfStep } from "../steps/known-steps.js";
 import type { StepList } from "./step-list.js";
@@ -42,8 +42,9 @@ export class Planned {
 
   /** The fields of the step's rows, if the complete list is known. It serves checks, so an accepted job has none. */
   get schema(): Schema | undefined {
-    const { schema, mayHaveMoreFields } = this.list.steps[this.step]!;
-    return mayHaveMoreFields === true || this.list.options.isAccepted ? undefined : schema;
+    const { schema, mayHaveMoreFields, mayHaveLateFields } = this.list.steps[this.step]!;
+    if (mayHaveMoreFields === true || this.list.options.isAccepted) return undefined;
+    return mayHaveLateFields ? new SampledSchema(schema) : schema;
   }
 
   toArray(): never {

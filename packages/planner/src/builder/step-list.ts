@@ -1,5 +1,5 @@
 /** The steps that `plan` has made so far, and their names. */
-import { FanfoldError, isSwitchedOff } from "@fanfold/job";
+import { FanfoldError, hasLateFields, isSwitchedOff } from "@fanfold/job";
 import { cannot, joinedEffects } from "../effects/effects.js";
 import { mayAddFields } from "../function-fields.js";
 import { nameIn, type PipelineSteps, type Step } from "../pipeline-steps.js";
@@ -56,11 +56,16 @@ export class StepList {
       inputs.map((input) => input.schema),
       this.#pipeline.sources,
     );
+    const isOpen =
+      step.type === "input"
+        ? hasLateFields(this.#pipeline.sources[step.source]!.reader)
+        : kind.rows?.fields !== "listed" && inputs.some((input) => input.mayHaveLateFields);
     return (
       this.steps.push({
         ...step,
         ...this.scope,
         schema,
+        ...(schema && isOpen && { mayHaveLateFields: true }),
         listed: schema === undefined ? listedFieldsOf(step, inputs, this.#pipeline.sources) : undefined,
         isSparse: isSparse || inputs.some((input) => input.isSparse),
         hasVaryingFields:

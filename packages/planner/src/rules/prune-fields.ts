@@ -29,7 +29,7 @@ export const pruneFields: Rule = {
       const step = graph.steps[id] as Extract<Step, { type: "input" }>;
       const { reader } = graph.pipeline.sources[step.source]!;
       const own = [...new Set(used.map(([field]) => field!))].sort();
-      const isFewer = own.length < (step.schema?.size ?? Number.POSITIVE_INFINITY);
+      const isFewer = step.mayHaveLateFields || own.length < (step.schema?.size ?? Number.POSITIVE_INFINITY);
       if (!isFewer || reader.kind === "source" || !readerFacts[reader.kind].hasColumns || !canList(own))
         continue;
       reads.set(id, own);
@@ -130,6 +130,7 @@ function shapesOf({ steps, needed, pipeline, top }: StepGraph): readonly Shape[]
       inputs.every(({ isExact }) => isExact) &&
       fields !== "mixed" &&
       !step.hasVaryingFields &&
+      !step.mayHaveLateFields &&
       (reader === undefined || (reader.kind !== "source" && reader.folders === undefined)) &&
       functionsOf(step).every((f) => fieldsReadBy(f, top) !== undefined);
     const isNew = made !== undefined || fields === "listed";

@@ -45,11 +45,13 @@ export const rename: StepKind<RenameStep> = {
   needs: ({ of }) => ({ type: "sameTask", of }),
   args: ({ fields, names }) => [fields, names],
   uses({ of, fields, names }, wanted, { steps }) {
-    const { type, schema, mayHaveMoreFields } = steps[of]!;
+    const { type, schema, mayHaveMoreFields, mayHaveLateFields } = steps[of]!;
     // If the complete list of fields is unknown, tasks must receive the fields that the step names, so that
     // they can check them.
     if (schema === undefined || mayHaveMoreFields === true)
       return wanted && new Set([...wanted, ...fields, ...names]);
+    if (mayHaveLateFields && (wanted === undefined || fields.some((field) => !schema.has(field))))
+      return undefined;
     // If later steps need whole rows, request specific fields only when the previous step is an `input`.
     // Other kinds of step may produce different rows when only some of their fields are requested.
     if (wanted === undefined && type !== "input") return undefined;

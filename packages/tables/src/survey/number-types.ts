@@ -155,7 +155,7 @@ export function isRounded(plain: string): boolean {
   return digits.length > 100 || digitsOf(Number(plain).toPrecision(digits.length)) !== digits;
 }
 
-export function roundingNote(text: string, name?: string): string {
+function roundingNote(text: string, name?: string): string {
   return `CHECK: ${quotedStart(text)} is rounded; a type such as decimal(38, 2) keeps all digits, or ${asText(name)}`;
 }
 

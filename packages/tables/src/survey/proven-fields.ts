@@ -3,7 +3,7 @@ import { collectWarnings, FanfoldError, type InputRange } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
 import { type FieldGuess, type Findings, type ReaderCall, sampleOf } from "./survey.js";
 
-/** Widens the fields that the reader refuses. A JSON field that no type fits is left out, with a note. */
+/** Widens the fields that the reader refuses. A field that no type fits is left out, with a note. */
 export async function withProvenFields<F extends Findings>(
   found: F,
   files: readonly InputRange[],

@@ -27,7 +27,7 @@ import { withProvenFields } from "./proven-fields.js";
 import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.js";
 import { surveyCsv } from "./survey-csv.js";
 import { surveyDelta } from "./survey-delta.js";
-import { surveyJson } from "./survey-json.js";
+import { surveyJson, withProvenJson } from "./survey-json.js";
 import { surveyTable } from "./survey-table.js";
 
 const filesSeenMax = 8;
@@ -105,7 +105,10 @@ export async function surveyInput(
     filesSeen: count,
     ...(docs.size > 0 && { omitsDocs: true as const }),
   };
-  return withGivenFields(await withProvenFields(survey, seen).catch(explain), given);
+  return withGivenFields(
+    await (found.format === "jsonLines" ? withProvenJson : withProvenFields)(survey, seen).catch(explain),
+    given,
+  );
 }
 
 function omissionNote(docs: readonly InputRange[]): string {

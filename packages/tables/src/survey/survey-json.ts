@@ -1,17 +1,21 @@
-/** Finds the fields of JSON records. */
+/** Finds the fields of JSON records. Only values that are present cost time, however many names there are. */
 
-import { beginningOf, isFields, listOf } from "@fanfold/formats";
-import type { InputRange } from "@fanfold/job";
+import { beginningOf, guessedNesting, isFields, listOf } from "@fanfold/formats";
+import { decimalDigitsMax, declaredFieldsMax, FanfoldError, guessCall, type InputRange } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
-import { type DateOrder, dateOrderOf, dateTypeOf } from "./date-types.js";
-import { integerTypeOf, isRounded, roundingNote } from "./number-types.js";
+import { type DateOrder, dateOrderOf, dateTypeOf, givenDateTypeOf } from "./date-types.js";
+import { innerRowsNotes } from "./inner-rows.js";
+import { asText, noted } from "./notes.js";
+import { integerTypeOf, isRounded } from "./number-types.js";
+import { withProvenFields } from "./proven-fields.js";
 import {
+  declarationOf,
   type FieldGuess,
   type Findings,
+  noValueNote,
   type ReaderCall,
   sampleOf,
   type TypeGuess,
-  valuesByName,
 } from "./survey.js";
 
 export async function surveyJson(
@@ -19,93 +23,214 @@ export async function surveyJson(
   options: ReaderCall["options"],
 ): Promise<Findings> {
   const call = { format: "jsonLines", options, fields: [] } as const;
-  const sample = await sampleOf(call, files);
-  const records = sample.records.flat();
+  const sample = await sampleOf(call, files).catch(adviseOnSize);
+  const records = ([] as unknown[]).concat(...sample.records);
   if (!records.every(isFields))
     return { ...call, notes: ["Not all records are objects, so no fields can be declared."] };
+  const all = [...valuesByName({ values: records, rows: records.map((_, row) => row) })];
+  const columns = all.length > declaredFieldsMax ? commonOf(all, records.length) : all;
   const order = dateOrderOf(
-    [...valuesByName(records)].flatMap(([name, values]) => {
-      const present = values.filter(isPresent);
-      return areTexts(present) ? [[name, present] as const] : [];
-    }),
+    columns.flatMap(([name, { values }]) => (areTexts(values) ? [[name, values] as const] : [])),
   );
   const context = {
-    order: order ?? {},
+    order: { ...order, given: options["dateFormat"] as DateOrder["given"] },
     rounded: await roundedNumbers(files),
     rows: records.length,
     depth: 0,
   };
-  const fields = fieldsOf(
-    records.map((value, row) => ({ value, row })),
-    context,
+  const fields = columns.map(([field, found]) =>
+    withExactCall(fieldFrom(field, found, records.length, { ...context, field })),
   );
-  return { ...call, fields, sample, notes: [] };
+  const isOneDocument =
+    files.length === 1 &&
+    records.length === 1 &&
+    sample.isWhole &&
+    !/\.(?:jsonl|ndjson)(?:\.\w+)?$/i.test(files[0]!.path);
+  const notes = [
+    ...(isOneDocument && !options["at"] && !options["lines"] ? innerRowsNotes(records[0]!) : []),
+    ...(columns === all ? [] : [`The records have ${all.length} names, which are too many to declare.`]),
+  ];
+  return { ...call, fields, sample, notes };
 }
 
-/** A value, and the number of the sampled row that it is part of. */
-interface Found {
-  readonly value: unknown;
-  readonly row: number;
+function adviseOnSize(error: unknown): never {
+  if (!(error instanceof FanfoldError) || error.code !== "RECORD_TOO_LARGE") throw error;
+  const advice = `If it is a document with an array of records, name that array, as in ${guessCall({ at: "data" })}.`;
+  throw new FanfoldError(error.code, `${error.message}\n${advice}`, { details: error.details });
 }
+
+/** The most fields that are tried on the rows just after the sample. Each costs time in every row. */
+const triedFieldsMax = 64;
+
+/** Proves the types that parsed values leave in doubt. A field that no type fits is kept as it is. */
+export async function withProvenJson<F extends Findings>(found: F, files: readonly InputRange[]): Promise<F> {
+  const has = ({ type, parts = [] }: FieldGuess, types: RegExp): boolean =>
+    types.test(type) || parts.some((part) => has(part, types));
+  const isCut = found.sample?.isWhole === false;
+  const doubtful = found.fields.filter(
+    (field, n) =>
+      field.declared === undefined &&
+      (has(field, /^(?:bigint|timestamp_ns)/) ||
+        found.folders?.includes(field.name) ||
+        (isCut && n < triedFieldsMax)),
+  );
+  if (doubtful.length === 0) return found;
+  const proven = new Map<string, FieldGuess>(doubtful.map(({ name }) => [name, { name, type: "json?" }]));
+  for (const field of (await withProvenFields({ ...found, fields: doubtful }, files)).fields)
+    proven.set(field.name, field);
+  return { ...found, fields: found.fields.map((field) => proven.get(field.name) ?? field) };
+}
+
+/** Values other than null, and for each the number of the sampled row that it is part of. */
+interface Found {
+  readonly values: unknown[];
+  readonly rows: number[];
+}
+
+type Columns = readonly (readonly [name: string, found: Found])[];
 
 interface Context {
   readonly order: DateOrder;
   readonly rounded: ReadonlyMap<unknown, string>;
   readonly rows: number;
+  /** The field of the record that the values are part of. */
+  readonly field: string;
   /** The number of objects and arrays around the values, without the record. */
   readonly depth: number;
 }
 
-/** The limits for declaring the parts of a value. An object with more keys is more likely a map than a record. */
-const nesting = { depthMax: 6, keysMax: 100 } as const;
 /** A field is rare if at most this share of the rows have it. */
 const rareShare = 0.1;
 
-function isPresent(value: unknown): boolean {
-  return value !== null && value !== undefined;
+/** Leaves out the rare fields, which `from()` then reads like those of later rows. */
+function commonOf(columns: Columns, rows: number): Columns {
+  const common = columns.filter(([, { values }]) => values.length > rareShare * rows);
+  return common.length > declaredFieldsMax ? [] : common;
 }
 
-function fieldsOf(objects: readonly Found[], context: Context): readonly FieldGuess[] {
-  return [...valuesByName(objects.map(({ value }) => value as object))].map(([name, values]) => {
-    const present = values.flatMap((value, n) => (isPresent(value) ? { value, row: objects[n]!.row } : []));
-    const [guess, isOptional] = [guessOf(present, context), present.length < objects.length];
-    const share = new Set(present.map(({ row }) => row)).size / context.rows;
-    if (!isOptional || share === 0 || share > rareShare) return fieldOf(name, guess, isOptional);
-    const rarity = `in ${Number((100 * share).toPrecision(2))}% of the rows`;
-    return fieldOf(
-      name,
-      { ...guess, note: guess.note === undefined ? rarity : `${guess.note}; ${rarity}` },
-      true,
-    );
-  });
+function add(found: Found, value: unknown, row: number): void {
+  if (value === null) return;
+  found.values.push(value);
+  found.rows.push(row);
 }
 
-function guessOf(present: readonly Found[], context: Context): TypeGuess {
-  const values = present.map(({ value }) => value);
-  const inner = { ...context, depth: context.depth + 1 };
-  const hasParts = values.length > 0 && context.depth < nesting.depthMax;
+function valuesByName({ values, rows }: Found): ReadonlyMap<string, Found> {
+  const byName = new Map<string, Found>();
+  for (let n = 0; n < values.length; n += 1) {
+    const object = values[n] as Record<string, unknown>;
+    for (const name in object)
+      add(byName.get(name) ?? byName.set(name, { values: [], rows: [] }).get(name)!, object[name], rows[n]!);
+  }
+  return byName;
+}
+
+/** @param objects how many objects could have had the field */
+function fieldFrom(name: string, found: Found, objects: number, context: Context): FieldGuess {
+  const guess = guessOf(found, context);
+  if (found.values.length === objects) return fieldOf(name, guess, false);
+  const share = found.rows.filter((row, n, rows) => row !== rows[n - 1]).length / context.rows;
+  const rarity = share > 0 && share <= rareShare && `in ${Number((100 * share).toPrecision(2))}% of the rows`;
+  return fieldOf(name, { ...guess, ...noted(guess.note, rarity) }, true);
+}
+
+function guessOf(found: Found, context: Context): TypeGuess {
+  const [{ values, rows }, { depth, order, field }] = [found, context];
+  if (values.length === 0)
+    return depth > 0
+      ? { type: "json", note: noValueNote }
+      : (givenDateTypeOf([], order, field) ?? { type: "string", note: noValueNote });
+  const inner = { ...context, depth: depth + 1 };
+  const hasParts = depth < guessedNesting.depthMax;
   if (hasParts && values.every(Array.isArray)) {
-    const all = present.flatMap(({ value, row }) =>
-      (value as unknown[]).map((item) => ({ value: item, row })),
+    const items: Found = { values: [], rows: [] };
+    for (const [n, list] of values.entries()) for (const item of list) add(items, item, rows[n]!);
+    const item = fieldOf(
+      "",
+      guessOf(items, inner),
+      values.some((list) => list.includes(null)),
     );
-    const items = all.filter(({ value }) => isPresent(value));
-    const item = fieldOf("", guessOf(items, inner), items.length < all.length);
     const own = listOf(item);
     return own.parts === undefined && item.note !== undefined ? { ...own, note: item.note } : own;
   }
   if (hasParts && values.every(isFields)) {
-    const { size } = new Set(values.flatMap(Object.keys));
-    return size === 0 || size > nesting.keysMax
+    const parts = [...valuesByName(found)];
+    return parts.length === 0 || parts.length > guessedNesting.keysMax
       ? { type: "json" }
-      : { type: "struct", parts: fieldsOf(present, inner) };
+      : { type: "struct", parts: parts.map(([name, part]) => fieldFrom(name, part, values.length, inner)) };
   }
-  if (values.length === 0 && context.depth > 0)
-    return { type: "json", note: "it has no value in these rows" };
-  const guess = typeOfValues(values, context.order, context.rounded);
-  if (guess === undefined)
-    return { type: "json", note: "CHECK: its values have different types, or are deeply nested" };
+  if (values.every((value) => typeof value === "boolean")) return { type: "boolean" };
+  if (areTexts(values)) return typeOfTexts(values, context);
+  return (
+    typeOfNumbers(values, context) ?? {
+      type: "json",
+      note: "CHECK: its values have different types, or are deeply nested",
+    }
+  );
+}
+
+function areTexts(values: readonly unknown[]): values is readonly string[] {
+  return values.length > 0 && values.every((value) => typeof value === "string");
+}
+
+function typeOfTexts(texts: readonly string[], { order, field, depth }: Context): TypeGuess {
+  const name = depth === 0 ? field : undefined;
+  // Most columns are decided by their first text. A pattern fits the distinct texts faster.
+  const guess = dateTypeOf(texts.slice(0, 1), order, name) && dateTypeOf([...new Set(texts)], order, name);
+  if (guess === undefined || depth === 0) return guess ?? { type: "string" };
   // A dateFormat applies only to the fields of the row.
-  return context.depth > 0 && guess.dateFormat !== undefined ? { type: "string" } : guess;
+  if (guess.dateFormat !== undefined || guess.type === "string") return { type: "string" };
+  const advice = `use ${guessCall({ fields: { [field]: "json?" } })}`;
+  return { ...guess, ...noted(guess.note?.replace(asText(undefined), () => advice)) };
+}
+
+function typeOfNumbers(values: readonly unknown[], { rounded }: Context): TypeGuess | undefined {
+  const inexact = rounded.size === 0 ? undefined : values.find((value) => rounded.has(value));
+  // A parsed value does not show whether it was an id or a double such as 4.2e17. `withProvenJson` finds out.
+  const isWhole = (value: unknown): boolean =>
+    typeof value === "bigint" || (Number.isInteger(value) && Math.abs(value as number) < 2 ** 64);
+  if (inexact === undefined && values.every(isWhole)) return { type: integerTypeOf(values.map(Number)) };
+  if (!values.every((value) => typeof value === "number")) return undefined;
+  if (inexact === undefined) return { type: "number" };
+  const exact = decimalFor(values.map((value) => rounded.get(value) ?? String(value)));
+  const note = `"${rounded.get(inexact)}" is rounded`;
+  return {
+    type: "number",
+    note: `CHECK: ${note}${exact === undefined ? ", and too long for a decimal" : `; ${exact} keeps all digits`}`,
+  };
+}
+
+/** Returns the type of decimal that holds all these numbers, if there is one. */
+function decimalFor(numbers: readonly string[]): string | undefined {
+  let [whole, scale] = [0, 0];
+  for (const number of numbers) {
+    const [, before, after = "", exponent = 0] = /(\d+)(?:\.(\d+))?(?:e(.+))?/i.exec(number) ?? [];
+    if (before === undefined) return undefined;
+    whole = Math.max(whole, before.length + Number(exponent));
+    scale = Math.max(scale, after.length - Number(exponent));
+  }
+  return whole + scale > decimalDigitsMax ? undefined : `decimal(${decimalDigitsMax},${scale})`;
+}
+
+const exactAdvice = /(decimal\([\d,]+\)) keeps all digits/;
+
+/** Adds a call to the notes about rounded numbers. It declares the whole field, because a part cannot be declared alone. */
+function withExactCall(field: FieldGuess): FieldGuess {
+  const exact = ({ type, parts, ...part }: FieldGuess): FieldGuess => ({
+    ...part,
+    type: type
+      .replace(/^(?:number|int32)/, exactAdvice.exec(part.note ?? "")?.[1] ?? "number")
+      .replace(/^timestamp_\w+/, "timestamp")
+      .replace(/\??$/, "?"),
+    ...(parts && { parts: parts.map(exact) }),
+  });
+  const advice = (text: string): string =>
+    `${text}: use ${guessCall({ fields: { [field.name]: declarationOf(exact(field)) } })}`;
+  const advised = ({ note, parts, ...part }: FieldGuess): FieldGuess => ({
+    ...part,
+    ...(note && { note: note.replace(exactAdvice, advice) }),
+    ...(parts && { parts: parts.map(advised) }),
+  });
+  return advised(field);
 }
 
 /** How much of each file is searched for numbers with too many digits. */
@@ -116,29 +241,9 @@ async function roundedNumbers(files: readonly InputRange[]): Promise<ReadonlyMap
   const rounded = new Map<unknown, string>();
   for (const file of files) {
     const text = (await beginningOf(file, Math.ceil(searchedBytes / files.length))).toString("latin1");
-    for (const [number] of text.matchAll(/(?<=[:\s])-?[\d.]{17,}(?:e[+-]?\d+)?/gi))
-      if (number.includes(".") && isRounded(number)) rounded.set(Number(number), number);
+    for (const [, number = ""] of text.matchAll(/[:\s](-?[\d.]{17,}(?:[eE][+-]?\d+)?)/g))
+      if (number.includes(".") && String(Number(number)) !== number && isRounded(number))
+        rounded.set(Number(number), number);
   }
   return rounded;
-}
-
-function areTexts(values: readonly unknown[]): values is readonly string[] {
-  return values.length > 0 && values.every((value) => typeof value === "string");
-}
-
-function typeOfValues(
-  values: readonly unknown[],
-  order: DateOrder,
-  rounded: ReadonlyMap<unknown, string>,
-): TypeGuess | undefined {
-  if (values.length === 0) return { type: "string", note: "it has no value in these rows" };
-  if (values.every((value) => typeof value === "boolean")) return { type: "boolean" };
-  if (areTexts(values)) return dateTypeOf([...new Set(values)], order) ?? { type: "string" };
-  const inexact = values.find((value) => rounded.has(value));
-  // A parsed value does not show whether it was an id or a double such as 4.2e17. `withProvenFields` finds out.
-  const isWhole = (value: unknown): boolean =>
-    typeof value === "bigint" || (Number.isInteger(value) && Math.abs(value as number) < 2 ** 64);
-  if (inexact === undefined && values.every(isWhole)) return { type: integerTypeOf(values.map(Number)) };
-  if (!values.every((value) => typeof value === "number")) return undefined;
-  return { type: "number", ...(inexact !== undefined && { note: roundingNote(rounded.get(inexact)!) }) };
 }

@@ -101,7 +101,7 @@ export function expanded(field: FieldGuess): FieldGuess & { readonly digits?: re
     : { ...field, type: `list${mark}`, parts: [{ name: "", type: item }] };
 }
 
-function declarationOf(field: FieldGuess): unknown {
+export function declarationOf(field: FieldGuess): unknown {
   if (field.declared !== undefined) return field.declared;
   const { type, parts, digits } = expanded(field);
   if (parts === undefined) return type;
@@ -176,13 +176,4 @@ export function fieldNamesOf(files: readonly ColumnNames[]): readonly string[] {
     fields.push(...columns.names.filter((_, index) => !covered.has(index)));
   }
   return fields;
-}
-
-/** Returns the values of each field of some objects, with `undefined` where one lacks it. */
-export function valuesByName(rows: readonly object[]): ReadonlyMap<string, readonly unknown[]> {
-  const names = new Set<string>();
-  for (const row of rows) for (const name of Object.keys(row)) names.add(name);
-  const valueIn = (row: object, name: string): unknown =>
-    Object.hasOwn(row, name) ? Reflect.get(row, name) : undefined;
-  return new Map([...names].map((name) => [name, rows.map((row) => valueIn(row, name))]));
 }

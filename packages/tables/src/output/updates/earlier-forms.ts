@@ -130,8 +130,8 @@ function typeLike({ types, texts }: StoredTable, column: ColumnSpec): ColumnSpec
 /** Whether some release has written this column of a text file in another form. */
 function mayDiffer({ name, type, dateFormat, isPlanned }: DateColumn, writer: WriterSpec): boolean {
   if (type !== undefined && isExactTime(type)) return isPlanned === true || dateFormat !== undefined;
-  if (isPlanned !== true || writer.kind !== "csv" || writer.folders?.names.includes(name)) return false;
-  return type === "date" || writer.decimal === ",";
+  if (isPlanned !== true || writer.folders?.names.includes(name)) return false;
+  return type === "date" || (writer.kind === "csv" && writer.decimal === ",");
 }
 
 /** Returns the column that writes its values in the form of `text`. */

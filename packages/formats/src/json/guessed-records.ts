@@ -1,0 +1,71 @@
+/** Reads JSON objects whose fields were guessed. Whole rows also get the fields that the sample did not have. */
+import { type FieldSpec, type GuessedSpec, ownField } from "@fanfold/job";
+import { isFields, jsonTextOf } from "../columns/json-text.js";
+import { objectMaker } from "../columns/record-makers.js";
+import { quotedStart } from "../quoted-start.js";
+import type { ReadSession } from "../text/block-batch.js";
+import type { BatchParser } from "../text/text-batches.js";
+import { GuessedValues } from "./guessed-values.js";
+import {
+  bigintsFor,
+  declaredValues,
+  jsonLineBatch,
+  type Projection,
+  projectingParser,
+  rounded,
+} from "./json-lines.js";
+import { rewriteOf } from "./rewritten-values.js";
+
+interface GuessedJson {
+  readonly fields: readonly FieldSpec[];
+  readonly guessed: GuessedSpec;
+  readonly rounds: boolean;
+}
+
+export function guessedParser(
+  { fields: all, guessed, rounds }: GuessedJson,
+  session: ReadSession,
+): BatchParser {
+  const values = new GuessedValues(guessed);
+  const { reads, skipsMalformed } = session;
+  const isWhole = reads === undefined || reads.some((name) => !guessed.names.includes(name));
+  const isDeclared = ({ name }: FieldSpec): boolean => values.sampled(name) === undefined;
+  const fields = all.filter((field) => isWhole || reads.includes(field.name) || isDeclared(field));
+  const sampled = fields.map(({ name }) => values.sampled(name));
+  const declaredIn = declaredValues(fields.filter(isDeclared), rounds);
+  const make = objectMaker(fields);
+  const project: Projection = (record, problem, text) => {
+    if (!isFields(record))
+      throw problem(
+        `${quotedStart(jsonTextOf(record))} is not an object, unlike the first records; to read any values, give from() the reader jsonLines()`,
+      );
+    const declared = declaredIn(record, problem, text);
+    if (rounds) rounded(record);
+    // The records that are skipped must not depend on the fields that are read.
+    if (skipsMalformed && !isWhole) values.check(record, problem);
+    const row = make(
+      sampled.map((field) =>
+        field ? values.convert(ownField(record, field.name), field, problem) : declared.shift(),
+      ),
+    ) as Record<string, unknown>;
+    if (isWhole) values.addLateFields(record, row);
+    if (isWhole && guessed.copied) reportRewrite(record, row, guessed.copied);
+    return row;
+  };
+  const bigints = bigintsFor(all);
+  if (isWhole) return (block, context) => jsonLineBatch(block, context, project, bigints);
+  // A field without a value in the sample has no type that a kernel could read.
+  const typed = fields.map(
+    (field): FieldSpec => (guessed.empty?.includes(field.name) ? { ...field, type: "any" } : field),
+  );
+  return projectingParser({ fields: typed, project, bigints }, session);
+}
+
+function reportRewrite(record: object, row: object, copied: NonNullable<GuessedSpec["copied"]>): void {
+  for (const name of copied.names) {
+    const difference = rewriteOf(ownField(record, name), ownField(row, name));
+    if (difference === undefined) continue;
+    copied.onRewrite(row, name + difference);
+    return;
+  }
+}

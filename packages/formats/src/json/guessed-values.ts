@@ -1,0 +1,197 @@
+/**
+ * Converts JSON values whose types were guessed from a sample. A value that does not fit its type is kept as it is, as it
+ * would be within the sample. It is an error only if the other rows of its field would then have had other values.
+ */
+import {
+  type ColumnSpec,
+  type FanfoldError,
+  type FieldSpec,
+  type GuessedSpec,
+  guessCall,
+  isDateType,
+  leavesOf,
+  nestingOf,
+  ownField,
+  warnJob,
+  withGuessCalls,
+} from "@fanfold/job";
+import { readIso } from "../columns/date-pattern.js";
+import { dateValue, patternsFitting } from "../columns/date-values.js";
+import { isFields, jsonTextOf } from "../columns/json-text.js";
+import { isWrittenAsDouble } from "../columns/whole-numbers.js";
+import { quotedStart } from "../quoted-start.js";
+import { isFirstWarning } from "../reader-warning.js";
+import { jsonField, nonFinite, wholeNumberOf } from "./json-field.js";
+
+type Problem = (reason: string) => FanfoldError;
+type Fields = Record<string, unknown>;
+
+/** The limits for guessing the parts of a value. An object with more keys is more likely a map than a record. */
+export const guessedNesting = { depthMax: 6, keysMax: 100 } as const;
+
+export class GuessedValues {
+  readonly #guessed: GuessedSpec;
+  readonly #sampled: ReadonlyMap<string, ColumnSpec>;
+  readonly #names: ReadonlySet<string>;
+  readonly #empty: ReadonlySet<string>;
+  /** The late fields whose first text has been examined. If that is no date, the field would not have had Dates. */
+  readonly #examined = new Set<string>();
+
+  constructor(guessed: GuessedSpec) {
+    this.#guessed = guessed;
+    this.#sampled = new Map(guessed.sampled!.map((field) => [field.name, field]));
+    this.#names = new Set(guessed.names);
+    this.#empty = new Set(guessed.empty);
+  }
+
+  /** Returns the type of a field in the sample; undefined if the user has declared it. */
+  sampled(name: string): ColumnSpec | undefined {
+    return this.#sampled.get(name);
+  }
+
+  /** @throws the error that `problem` creates */
+  convert(value: unknown, field: ColumnSpec, problem: Problem): unknown {
+    if (value === undefined || value === null) return undefined;
+    return field.type === "string" && this.#empty.has(field.name)
+      ? this.#late(value, field.name, field.name)
+      : this.#part(value, field, field.name, problem);
+  }
+
+  /** @throws as `convert` does for any field of the record */
+  check(record: Readonly<Fields>, problem: Problem): void {
+    for (const name in record) {
+      const field = this.#sampled.get(name);
+      if (field !== undefined) this.convert(record[name], field, problem);
+    }
+  }
+
+  /** Copies the fields that the sample did not have from a parsed record to its row. */
+  addLateFields(record: Readonly<Fields>, row: Fields): void {
+    for (const name in record)
+      if (!this.#names.has(name) && record[name] !== null)
+        setField(row, name, this.#late(record[name], name, name));
+  }
+
+  /** @param field the name of the row's field that the part belongs to */
+  #part(value: unknown, part: ColumnSpec, field: string, problem: Problem): unknown {
+    const { type } = part;
+    if (typeof value === type || (type === "int32" && typeof value === "number")) return value;
+    const nested = nestingOf(part);
+    if (nested?.kind === "json" && !part.isOptional) return value;
+    if (value === undefined || value === null) return undefined;
+    if (nested === undefined) return this.#scalar(value, part as FieldSpec, field, problem);
+    if (nested.kind === "list" && Array.isArray(value))
+      return value.map((item) => this.#part(item, nested.item, field, problem));
+    if (nested.kind === "struct" && isFields(value)) {
+      const struct: Fields = {};
+      for (const [key, inner] of nested.fields)
+        setField(struct, key, this.#part(ownField(value, key), inner, field, problem));
+      for (const key in value)
+        if (!Object.hasOwn(struct, key) && value[key] !== null)
+          setField(struct, key, this.#late(value[key], `${part.name}.${key}`, field));
+      return struct;
+    }
+    if (!leavesOf(part).some((leaf) => isDateType(leaf.type) || leaf.type === "bigint")) return value;
+    throw problem(misfit(value, part.name, `${nested.kind}s with Dates or bigints`, callFor(field, "json?")));
+  }
+
+  #scalar(value: unknown, part: FieldSpec, field: string, problem: Problem): unknown {
+    const { name, type } = part;
+    if (isDateType(type)) {
+      const date =
+        typeof value === "string" &&
+        (dateValue(value, part) ?? dateValue(value, { ...part, type: "timestamp" }));
+      if (date) return date;
+      throw problem(misfit(value, name, "Dates", dateCalls(value, part, field)));
+    }
+    if (type === "bigint" && wholeNumberOf(value) === undefined)
+      throw problem(misfit(value, name, "bigints", callFor(field, "json?")));
+    if (typeof value === "bigint" && (type === "int32" || type === "number")) {
+      if (type === "number" && isWrittenAsDouble(String(value))) return jsonField(value, part, problem);
+      const call = callFor(field, type === "int32" && name === field ? "bigint?" : "json?");
+      throw problem(misfit(value, name, "numbers, which cannot hold it", call));
+    }
+    if (type !== "bigint" && !(type === "number" && nonFinite.has(value))) return value;
+    if (typeof value === "string")
+      this.#warn(
+        name,
+        `has the text ${shown(value)}, which is read as a ${type} like the first rows. To keep it as text, use ${callFor(field, "json?")}`,
+      );
+    return jsonField(value, part, problem);
+  }
+
+  /** Returns a value of which the sample had none. One row cannot tell whether all texts of its field are dates, so they stay texts. */
+  #late(value: unknown, name: string, field: string, depth = 0): unknown {
+    if (value === null) return undefined;
+    if (typeof value === "bigint" || typeof value === "string") this.#examine(value, name, field);
+    if (typeof value !== "object" || depth >= guessedNesting.depthMax) return value;
+    if (Array.isArray(value)) return value.map((item) => this.#late(item, `${name}[]`, field, depth + 1));
+    const entries = Object.entries(value);
+    if (entries.length > guessedNesting.keysMax) return value;
+    return Object.fromEntries(
+      entries.map(([key, inner]) => [key, this.#late(inner, `${name}.${key}`, field, depth + 1)]),
+    );
+  }
+
+  #examine(value: string | bigint, name: string, field: string): void {
+    if (this.#examined.has(name) || this.#examined.size >= examinedMax) return;
+    this.#examined.add(name);
+    const options =
+      typeof value === "bigint" ? { fields: { [field]: "bigint?" } } : dateOptions(value, field);
+    if (options === undefined || (name !== field && "dateFormat" in options)) return;
+    const effect = typeof value === "bigint" ? "is a bigint, while smaller values are numbers" : "stays text";
+    const advice =
+      name === field
+        ? `To convert the field, use ${guessCall(options)}`
+        : `Declare its parts, or keep all of them as they are with ${callFor(field, "json?")}`;
+    this.#warn(name, `has no value in the first rows, so ${shown(value)} ${effect}. ${advice}`);
+  }
+
+  #warn(name: string, text: string): void {
+    if (isFirstWarning(this.#guessed, name))
+      warnJob(
+        withGuessCalls(`the field ${JSON.stringify(name)} ${text}`, this.#guessed.given),
+        `late values of ${name}`,
+      );
+  }
+}
+
+/** Bounds the memory for data whose keys are ids. */
+const examinedMax = 1000;
+
+function setField(object: Fields, name: string, value: unknown): void {
+  if (name !== "__proto__") object[name] = value;
+  else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true });
+}
+
+function callFor(field: string, type: string): string {
+  return guessCall({ fields: { [field]: type } });
+}
+
+function shown(value: unknown): string {
+  if (typeof value === "string") return quotedStart(value);
+  return typeof value === "object" ? jsonTextOf(value).replace(/(?<=^.{60}).+/su, "…") : String(value);
+}
+
+function misfit(value: unknown, name: string, earlier: string, call: string): string {
+  return `the field ${JSON.stringify(name)} is ${shown(value)}, but its first values were read as ${earlier}; use ${call}`;
+}
+
+/** Returns the options that read a field with this text as Dates, if there are any. */
+function dateOptions(text: string, field: string): Fields | undefined {
+  if (Number.isFinite(readIso(text)))
+    return { fields: { [field]: text.includes(":") ? "timestamp?" : "date?" } };
+  const [pattern] = /\d\D+\d/.test(text) ? patternsFitting(text) : [];
+  return pattern === undefined
+    ? undefined
+    : { fields: { [field]: text.includes(":") ? "timestamp?" : "date?" }, dateFormat: { [field]: pattern } };
+}
+
+function dateCalls(value: unknown, { name, dateFormat }: FieldSpec, field: string): string {
+  if (typeof value !== "string" || name !== field) return callFor(field, "json?");
+  const swapped = dateFormat?.replace(/^([dM])(\W)([dM])\b/, "$3$2$1");
+  const asText = callFor(field, "string?");
+  return swapped !== undefined && patternsFitting(value).includes(swapped)
+    ? `${guessCall({ dateFormat: { [field]: swapped } })} if all its dates have this order, or else ${asText}`
+    : asText;
+}
