@@ -22,7 +22,7 @@ export const mainNames: readonly string[] = `
   lag lead rank rolling rowNumber running
 
   arrow csv defineFormat defineSource delta files fixedRecords guess inArchives inFolders jsonLines newFiles parquet
-  range splitFields textLines tsv values wholeFiles words
+  range splitFields textLines tsv values wholeFiles words xlsx
 
   changeSchedule decimal Decimal defineConfig definePipeline defineStore errorCodes FanfoldError from
   getSchedule isMain JobRun list listSchedules LocalCluster mapOf ObjectMissing ObjectReplaced optional

@@ -195,5 +195,7 @@ export {
   type Written,
   wholeFiles,
   words,
+  type XlsxOptions,
+  xlsx,
 } from "@fanfold/job";
 export { readInputFile } from "./read-input-file.js";

@@ -2,7 +2,13 @@
  * The `fanfold` module as a bundled job sees it: everything for defining a job. The functions that run jobs
  * exist but throw, so that a file which both defines and runs a job can still be bundled.
  */
-import { delta as definedDelta, jsonLines as definedJsonLines, FanfoldError, forEngine } from "@fanfold/job";
+import {
+  delta as definedDelta,
+  jsonLines as definedJsonLines,
+  xlsx as definedXlsx,
+  FanfoldError,
+  forEngine,
+} from "@fanfold/job";
 
 export {
   type CoordinatorConfig,
@@ -87,6 +93,10 @@ export function delta(...given: Parameters<typeof definedDelta>): unknown {
 
 export function jsonLines(...given: Parameters<typeof definedJsonLines>): unknown {
   return forEngine(definedJsonLines(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
+}
+
+export function xlsx(...given: Parameters<typeof definedXlsx>): unknown {
+  return forEngine(definedXlsx(...given), Reflect.get(globalThis, Symbol.for("fanfold.chains")));
 }
 
 export function from(...given: readonly unknown[]): unknown {

@@ -16,8 +16,10 @@ import {
   tsv,
   type Writer,
   words,
+  xlsx,
 } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
+import { workbookOf } from "../../../scripts/sweep/zip-files.js";
 import { type ContractCase, formatContract, sinkContract, sourceContract } from "../src/testing/index.js";
 
 /** Names of the cases that do not hold. */
@@ -219,6 +221,13 @@ describe("formatContract", () => {
         records: dated,
       }),
       "{ stream }": formatContract({ format: arrow({ stream: true, compression: "lz4" }), records: items }),
+    },
+    xlsx: {
+      "{ fields }": formatContract({
+        format: xlsx({ fields: typed }),
+        file: workbookOf([Object.keys(dated[0]!), ...dated.map(Object.values)]),
+        records: dated,
+      }),
     },
     textLines: { "": formatContract({ format: textLines(), records: texts }) },
     words: {

@@ -45,6 +45,16 @@ export interface FileLook {
   readonly columns?: ColumnNames;
   /** Set if the format stores types, in the order of the columns. */
   readonly types?: readonly StoredType[];
+  /** Set for a workbook. */
+  readonly sheet?: {
+    readonly name: string;
+    /** The other visible sheets that have data, unless the job has chosen one. */
+    readonly others: readonly string[];
+    /** Names for the columns, if the header seems to be data. */
+    readonly unnamed: readonly string[] | undefined;
+    /** Whether the reader warns that another row may be the header. */
+    readonly hasRival: boolean;
+  };
 }
 
 export interface FormatWriter<Spec> {

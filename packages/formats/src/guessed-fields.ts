@@ -8,7 +8,7 @@ export function checkGuessedColumns({ guessed, kind }: ReaderSpec, columns: Colu
   const covered = new Set(names.map((name) => columns.indexOf(name)));
   const other = columns.names.find((_, index) => !covered.has(index));
   if (other === undefined || names.length === 0) return;
-  const call = guessCall({ fields: { [other]: kind === "csv" ? "string?" : "any?" } });
+  const call = guessCall({ fields: { [other]: kind === "csv" || kind === "xlsx" ? "string?" : "any?" } });
   const message = `${withoutQuery(path)} has the further column ${JSON.stringify(other)}; submit the job again for a new guess, or use ${call}`;
   throw new FanfoldError("RECORD_MALFORMED", message, { details: { path } });
 }

@@ -1,4 +1,5 @@
 export { archiveCuts } from "./archives/archive-files.js";
+export { type MemberRange, memberRanges } from "./archives/member-ranges.js";
 export { readRecords } from "./binary/record-file.js";
 export { type CellOptions, currencyIn, nullText, numberTextOf } from "./columns/cell-values.js";
 export { ColumnNames } from "./columns/column-names.js";
@@ -9,6 +10,7 @@ export { isFields, jsonTextOf } from "./columns/json-text.js";
 export { openShape } from "./columns/open-numbers.js";
 export { listOf, type StoredPart, storedPart } from "./columns/stored-parts.js";
 export { uuidText } from "./columns/stored-values.js";
+export { commentAbove, findHeader, firstRowOf } from "./columns/table-header.js";
 export type { StoredType } from "./columns/table-rows.js";
 export {
   differingHeaders,
@@ -22,7 +24,6 @@ export {
 export { declaredBounds, type FieldBounds, mayMatch, type StoredBounds } from "./columns/value-bounds.js";
 export { msPerDay } from "./columns/whole-days.js";
 export { isShortenedId, isWrittenAsDouble, wholeDigits } from "./columns/whole-numbers.js";
-export { commentAbove, findHeader, firstRowOf } from "./csv/csv-header.js";
 export { findSeparator, separatorBesides, tryStyle } from "./csv/csv-separator.js";
 export { withRowNumber } from "./error-line.js";
 export { unsupported } from "./file-errors.js";
@@ -55,3 +56,4 @@ export { beginWarnings, warnOnce } from "./reader-warning.js";
 export { fileRecords, lookIntoFile, type RecordSourceLimits } from "./record-source.js";
 export { createSinkFactory } from "./sink-factory.js";
 export { writtenRows } from "./written-rows.js";
+export { isMissingCell, isNumberCell } from "./xlsx/sheet-records.js";

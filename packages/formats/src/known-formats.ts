@@ -22,6 +22,7 @@ import {
 import { listedFileBatch } from "./listed-files.js";
 import { ownReader, ownWriter } from "./own/own-format.js";
 import { parquetReader, parquetWriter } from "./parquet/parquet-format.js";
+import { xlsxReader } from "./xlsx/xlsx-format.js";
 
 type InternalWriterOf<Kind> = Extract<InternalWriterSpec, { readonly kind: Kind }>;
 
@@ -34,6 +35,7 @@ const readers: { readonly [Kind in ReaderSpec["kind"]]: FormatReader<ReaderOf<Ki
   jsonLines: jsonReader,
   parquet: parquetReader,
   arrow: arrowReader,
+  xlsx: xlsxReader,
   fixedRecords: fixedRecordsReader,
   own: ownReader,
   files: {

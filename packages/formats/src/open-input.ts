@@ -23,9 +23,14 @@ export interface OpenInput {
   close(): void;
 }
 
+export interface OpenableRange extends InputRange {
+  /** Set for a file that no store has, such as a member of an archive. */
+  readonly open?: (range: InputRange) => Promise<InputFile>;
+}
+
 /** @param isRaw Reads a compressed file without decompressing it. */
-export async function openRange(range: InputRange, isRaw = false): Promise<OpenInput> {
-  return await inputOf(await openFile(range), isRaw);
+export async function openRange(range: OpenableRange, isRaw = false): Promise<OpenInput> {
+  return await inputOf(await (range.open ?? openFile)(range), isRaw);
 }
 
 /** Like `openRange`, for a file that is open. It closes the file if it fails. */

@@ -189,6 +189,7 @@ export {
   type TextReaderSpec,
   type Writer,
   type WriterSpec,
+  type XlsxSpec,
 } from "./formats/format.js";
 export { isJoinable, readerFacts, writerFacts } from "./formats/format-facts.js";
 export { type Guess, type GuessOptions, guess, optionsFor } from "./formats/guess.js";
@@ -256,6 +257,7 @@ export {
   words,
 } from "./formats/text.js";
 export { isInProgram, range, values } from "./formats/values.js";
+export { type XlsxOptions, xlsx } from "./formats/xlsx.js";
 export { fieldCode, generated, literalCode } from "./generated.js";
 export { aggregatorOfField, hoistedField, withOwnFields, withoutHoistedFields } from "./hoisted-fields.js";
 export {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { delta, engineFeatures, forEngine } from "../src/index.js";
+import { delta, engineFeatures, forEngine, xlsx } from "../src/index.js";
 
 const fields = { sku: "string" } as const;
 
@@ -10,6 +10,10 @@ it.each(["sync", "update"])("an engine without %s may read the table, but not wr
     expect(() => forEngine(table, engine).writer).toThrow(`delta({ ${mode} }) needs Fanfold 0.6.0`);
   }
   for (const engine of [{}, { features: engineFeatures() }]) expect(forEngine(table, engine)).toBe(table);
+});
+
+it("an engine without workbooks says so", () => {
+  expect(() => forEngine(xlsx(), {}).reader).toThrow("xlsx() needs Fanfold 0.7.0");
 });
 
 it("an older engine runs an upsert, and warns about the upkeep that it ignores", () => {

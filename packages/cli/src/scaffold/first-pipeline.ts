@@ -45,6 +45,7 @@ export async function firstPipeline(survey: Survey): Promise<ReadonlyMap<string,
     format,
     ...nestingCalls(fields),
     ...(folders ? ["inFolders"] : []),
+    ...(survey.archives ? ["inArchives"] : []),
     ...(summed ? ["sum"] : []),
   ]);
   const reader = [

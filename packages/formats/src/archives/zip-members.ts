@@ -20,7 +20,7 @@ const atOnceBytesMax = 4 * 1024 * 1024;
 const chunkBytes = 256 * 1024;
 const entriesPerTurn = 4_096;
 
-type Listed = { readonly name: string; readonly start: number } & Pick<
+export type ZipEntry = { readonly name: string; readonly start: number } & Pick<
   Entry,
   "compressedSize" | "uncompressedSize" | "crc32" | "compressionMethod" | "generalPurposeBitFlag"
 >;
@@ -31,12 +31,12 @@ export function isZip(head: Buffer): boolean {
 
 /** Yields the regular files that begin in the file's range. Before that, `see` gets the names of all. */
 export async function* zipMembers(file: InputFile, spec: ArchiveSpec, see?: (name: string) => void): Members {
-  const listed: Listed[] = [];
+  const listed: ZipEntry[] = [];
   // The directory is read through a file of its own, so that it does not count as progress.
   const directory = await openFile({ ...file.range, start: 0, end: file.range.fileBytes });
   try {
     let count = 0;
-    for await (const entry of entriesOf(directory, spec)) {
+    for await (const entry of zipEntries(directory, spec)) {
       see?.(entry.name);
       if (entry.start >= file.range.start && entry.start < file.range.end) listed.push(entry);
       if (++count % entriesPerTurn === 0) yield undefined;
@@ -48,11 +48,12 @@ export async function* zipMembers(file: InputFile, spec: ArchiveSpec, see?: (nam
   for (const entry of listed.sort((a, b) => a.start - b.start)) {
     if (entry.start < reached) throw damaged(file.range.path, `${entry.name} overlaps another member`);
     reached = entry.start + localHeader.bytes + entry.compressedSize;
-    yield { name: entry.name, bytes: entry.uncompressedSize, open: () => contentOf(file, entry) };
+    yield { name: entry.name, bytes: entry.uncompressedSize, open: () => zipContent(file, entry) };
   }
 }
 
-async function* entriesOf(file: InputFile, spec: ArchiveSpec): AsyncGenerator<Listed> {
+/** Yields the regular files in the archive's directory. */
+export async function* zipEntries(file: InputFile, spec: ArchiveSpec): AsyncGenerator<ZipEntry> {
   const { default: yauzl } = await import("yauzl");
   const { path, fileBytes } = file.range;
   const limits = new ArchiveLimits(file.range, spec);
@@ -130,9 +131,9 @@ function readerOf(file: InputFile): (...given: [Buffer, number, number, number, 
       .catch(done);
 }
 
-async function contentOf(
+export async function zipContent(
   file: InputFile,
-  entry: Listed,
+  entry: ZipEntry,
 ): Promise<ByteReader & { close?(): Promise<unknown> }> {
   const { compressionMethod: method, compressedSize, uncompressedSize } = entry;
   const path = memberPath(file.range.path, entry.name);
@@ -158,7 +159,7 @@ async function contentOf(
   }
 }
 
-function checkContent(entry: Listed, bytes: number, crc: number): void {
+function checkContent(entry: ZipEntry, bytes: number, crc: number): void {
   if (bytes !== entry.uncompressedSize) throw new Error("it does not have its stated size");
   if (crc !== entry.crc32) throw new Error("its checksum is wrong");
 }
@@ -166,7 +167,7 @@ function checkContent(entry: Listed, bytes: number, crc: number): void {
 async function* checkedChunks(
   file: InputFile,
   start: number,
-  entry: Listed,
+  entry: ZipEntry,
   path: string,
 ): AsyncGenerator<Buffer> {
   const end = Math.min(start + entry.compressedSize, file.range.fileBytes);

@@ -4,7 +4,7 @@
  */
 import type { CsvReaderSpec } from "@fanfold/job";
 import { ColumnNames } from "../columns/column-names.js";
-import { commentAbove, findHeader, firstRowOf, shortTableAt, usualWidth } from "./csv-header.js";
+import { commentAbove, findHeader, firstRowOf, shortTableAt, usualWidth } from "../columns/table-header.js";
 import type { CsvDialect, CsvStyle } from "./csv-rows.js";
 import {
   type CsvSample,

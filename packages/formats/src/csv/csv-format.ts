@@ -64,7 +64,10 @@ async function rowStartsIn(
   try {
     const { text, records, first } = await beginTable(reader, input);
     const { encoding, endsInReturns } = text.form;
-    const hasBytes = encoding === undefined || (encoding.keepsAscii && encoding.bytesPerCharacter === 1);
+    const hasBytes =
+      encoding === undefined ||
+      encoding.name === "auto" ||
+      (encoding.keepsAscii && encoding.bytesPerCharacter === 1);
     if (input.isCompressed || endsInReturns || !hasBytes || !RowStarts.canTell(records.style)) return [];
     const starts = new RowStarts(records.style, first, wanted);
     text.goTo(first);

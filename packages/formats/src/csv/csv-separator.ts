@@ -1,6 +1,6 @@
 /** Detects a table's delimiter by trying each candidate. */
 import { FanfoldError } from "@fanfold/job";
-import { isBlank, usualWidth } from "./csv-header.js";
+import { isBlank, usualWidth } from "../columns/table-header.js";
 import { type CsvRows, CsvScanner, type CsvStyle } from "./csv-rows.js";
 
 /** The candidate delimiters, most common first. The earlier one wins a tie. */

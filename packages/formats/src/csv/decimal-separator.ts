@@ -5,7 +5,7 @@
 
 import { type FieldSpec, isDecimalType } from "@fanfold/job";
 import { isOpenNumber, isThousands, openShape } from "../columns/open-numbers.js";
-import { isBlank } from "./csv-header.js";
+import { isBlank } from "../columns/table-header.js";
 import type { CsvStyle } from "./csv-rows.js";
 import { type CsvSample, sampleChars, tryStyle } from "./csv-separator.js";
 

@@ -1,8 +1,8 @@
 /** Recognises a header that is repeated among the rows, as after `cat a.csv b.csv`. */
 import type { CsvReaderSpec } from "@fanfold/job";
+import { hasLetters, hasNameAboveNumbers } from "../columns/table-header.js";
 import { quotedStart } from "../quoted-start.js";
 import type { Warn } from "../reader-warning.js";
-import { hasLetters, hasNameAboveNumbers } from "./csv-header.js";
 import type { CsvDialect } from "./csv-rows.js";
 import { type CsvSample, tryStyle } from "./csv-separator.js";
 

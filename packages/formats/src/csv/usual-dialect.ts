@@ -4,7 +4,7 @@
  */
 import type { CsvReaderSpec } from "@fanfold/job";
 import { ColumnNames } from "../columns/column-names.js";
-import { areOfOneRule } from "./csv-header.js";
+import { areOfOneRule } from "../columns/table-header.js";
 import type { CsvDialect } from "./csv-rows.js";
 import { type CsvSample, sampleChars } from "./csv-separator.js";
 

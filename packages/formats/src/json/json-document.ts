@@ -25,7 +25,7 @@ export async function isDocument(
 ): Promise<boolean> {
   for (let count = firstBytes; ; count *= 16) {
     const head = await peek(count);
-    const text = encoding === undefined ? head.toString() : encoding.textOf(head);
+    const text = encoding === undefined || encoding.name === "auto" ? head.toString() : encoding.textOf(head);
     const found = isJsonDocument(text, head.length < count) ?? (count >= firstLineBytesMax || undefined);
     if (found !== undefined) return found;
   }
@@ -33,7 +33,7 @@ export async function isDocument(
 
 /** @throws `INPUT_ENCODING` if the encoding makes brackets indistinguishable from parts of other characters */
 export function checkDocumentEncoding(path: string, encoding: TextEncoding | undefined): void {
-  if (encoding === undefined || encoding.bytesPerCharacter !== undefined) return;
+  if (encoding === undefined || encoding.name === "auto" || encoding.bytesPerCharacter !== undefined) return;
   const message = `${path} is multi-line JSON, in ${encoding.name}; convert it to UTF-8 first`;
   throw new FanfoldError("INPUT_ENCODING", message, { details: { path, retry: "never" } });
 }

@@ -13,6 +13,7 @@ import {
   textHeadBytes,
   utf8Of,
 } from "@fanfold/stores";
+import { guessWarner } from "../text/encoding-error.js";
 import { TextBlock } from "../text/text-block.js";
 import type { BlockContext } from "../text/text-lines.js";
 
@@ -79,6 +80,7 @@ function asUtf8(
   const encoding = textEncodingOf(bytes, decoding);
   const warning = encodingWarning(path, bytes.subarray(0, textHeadBytes), encoding, decoding.told);
   if (warning !== undefined) warn?.("encoding", warning);
+  if (warn !== undefined) guessWarner(path, { encoding, endsInReturns: false }, warn)?.(bytes);
   const converted = encoding === undefined ? bytes : utf8Of(encoding.textOf(bytes), encoding);
   return { bytes: converted, length: converted.length };
 }

@@ -1,7 +1,8 @@
-/** Builds the error for bytes that are invalid in a file's encoding, with the option that would read them. */
+/** Builds the messages about bytes that are invalid in a file's encoding, with the option that would read them. */
 import { isUtf8 } from "node:buffer";
-import { FanfoldError } from "@fanfold/job";
-import { encodingOf, notText, signatureOf } from "@fanfold/stores";
+import { FanfoldError, guessCall } from "@fanfold/job";
+import { encodingOf, inputName, notText, signatureOf, type TextForm } from "@fanfold/stores";
+import type { Warn } from "../reader-warning.js";
 
 /** The decoding options of a text, whose bytes have already been converted to UTF-8. */
 export interface TextRules {
@@ -33,6 +34,47 @@ export function invalidText(path: string, bytes: Buffer, offset: number, rules: 
   const near = bytes.subarray(Math.max(0, start - nearBytes), start + nearBytes).toString();
   const message = `not ${rules.encoding}: the line at ${path} byte ${offset + start}, at column ${column}`;
   return refused(`${message}; ${adviceFor(near, line, column, rules)}`, offset + start);
+}
+
+/** For the encoding `auto`, returns a function that takes a file's lines, and warns of the first that is not UTF-8. */
+export function guessWarner(
+  path: string,
+  { encoding, endsInReturns }: TextForm,
+  warn: Warn,
+): ((lines: Buffer) => void) | undefined {
+  if (encoding?.firstGuess === undefined) return undefined;
+  let hasWarned = false;
+  return (lines) => {
+    const found = hasWarned ? undefined : encoding.firstGuess!(lines);
+    if (found === undefined) return;
+    hasWarned = true;
+    const { name, at } = found;
+    // The excerpt is cut at ASCII characters, so that it has no half of another.
+    const before = /(?:[ -~][^\r\n]*)?$/.exec(
+      lines.toString("latin1", Math.max(0, at - shownCharacters), at),
+    )![0];
+    const after = /^[^\r\n]{1,30}[\x80-\xff]*/.exec(
+      lines.toString("latin1", at, at + 4 * shownCharacters),
+    )![0];
+    const near = Buffer.from(before + after, "latin1");
+    const mayBeMac = endsInReturns || name === "macintosh" || /[\x81-\x9f\xd0-\xd5]/.test(after);
+    const others = [...(mayBeMac ? ["macintosh", "windows-1252"] : []), ...likelyEncodings(near)]
+      .filter((other) => other !== name && other !== "latin1")
+      .map(
+        (other) =>
+          `; ${guessCall({ encoding: other })} gives ${JSON.stringify(encodingOf(other)!.textOf(near))}`,
+      );
+    const text = lines.toString();
+    const isMostlyUtf8 =
+      text.replace(/[\0-\x7f\uFFFD]+/g, "").length >= text.replace(/[^\uFFFD]+/g, "").length;
+    const advice = isMostlyUtf8
+      ? `The rest is read as UTF-8. To replace such bytes with U+FFFD, use ${guessCall({ invalid: "replace" })}`
+      : `To confirm that, read this file with ${guessCall({ encoding: name })}${others.join("")}`;
+    warn(
+      "guessed encoding",
+      `${inputName(path)} has text that is not UTF-8, which is read as ${name}: ${JSON.stringify(encoding.textOf(near))}. ${advice}`,
+    );
+  };
 }
 
 function firstInvalidLine(bytes: Buffer): { readonly start: number; readonly line: Buffer } {

@@ -7,6 +7,7 @@ import { blockBytesDefault, LineBlocks, recordTooLarge, textHeadBytes } from "@f
 import type { FormatReader, ReadContext } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { nextBlockBytes, type ReadSession } from "./block-batch.js";
+import { guessWarner } from "./encoding-error.js";
 import { skippingMalformed } from "./malformed.js";
 import type { TextInput } from "./text-input.js";
 import {
@@ -69,6 +70,8 @@ async function* textBatches<Spec extends ReaderSpec>(
   if (form.warning !== undefined) warn("encoding", form.warning);
   const records = parsing.records(spec, session);
   const first = await showBeginning(text, records, context);
+  const warnOfGuess = guessWarner(path, form, warn);
+  if (first > 0 && file.range.start === 0) warnOfGuess?.((await text.peek(first)).subarray(0, first));
   const isWithin = file.range.start > first;
   const start = isWithin ? firstByteOf(file.range, form) : first;
   if (isDocument && file.range.start > 0) return;
@@ -86,6 +89,7 @@ async function* textBatches<Spec extends ReaderSpec>(
     text.goTo(start);
     if (isWithin) await blocks.skipLine();
     for (let block = await blocks.next(); block !== undefined; block = await blocks.next()) {
+      warnOfGuess?.(block.bytes.subarray(0, block.length));
       const preparing = records.prepare?.(block, path);
       if (preparing !== undefined) await preparing;
       const blockContext = { ...context, inputBytes: file.takeBytesRead() };

@@ -18,6 +18,7 @@ import {
   RewrittenBytes,
   returnsToLineFeeds,
   singleBytes,
+  type TextEncoding,
   type TextForm,
   textFormOf,
   textHeadBytes,
@@ -76,7 +77,9 @@ export async function plainInputOf(
     file.seek(start);
     return bytes;
   };
-  const beginning = head.includes(lineFeed) ? head : await peek(textHeadBytes);
+  // More bytes show an encoding better, and tables are the files that have old ones.
+  const isEnough = head.includes(lineFeed) && !(decoding.encoding === "auto" && reader.kind === "csv");
+  const beginning = isEnough ? head : await peek(textHeadBytes);
   const form = formOf(beginning, beginning.length === fileBytes);
   return {
     form,
@@ -114,7 +117,8 @@ export function beginningBlock(
   const last = lastLineFeed(lines, units);
   const length = isLast ? lines.length : last < 0 ? 0 : last + units.bytes;
   const block = { bytes: lines, length, offset: 0, isLast, putBack: () => undefined };
-  if (form.encoding === undefined) return { block, sourceOf: (offset) => offset };
+  if (form.encoding === undefined || staysAsItIs(block, form.encoding))
+    return { block, sourceOf: (offset) => offset };
   const inUtf8 = converted(block, form.encoding);
   return { block: inUtf8, sourceOf: (offset) => inUtf8.sourceOf(offset) };
 }
@@ -138,15 +142,19 @@ export function firstByteOf({ start }: InputRange, form: TextForm): number {
   return Math.max(0, Math.ceil(start / bytes) - 1) * bytes;
 }
 
+function staysAsItIs(block: LineBlock, encoding: TextEncoding): boolean {
+  const bytes = block.bytes.subarray(0, block.length);
+  if (encoding.keepsAscii && isAscii(bytes)) return true;
+  return encoding.firstGuess !== undefined && encoding.firstGuess(bytes) === undefined;
+}
+
 /** Converts a block to UTF-8 if necessary, and parses it. */
 export function utf8Batch(
   block: LineBlock,
   { encoding }: TextForm,
   parse: (block: LineBlock) => RecordBatch,
 ): RecordBatch {
-  const isUtf8 =
-    encoding === undefined || (encoding.keepsAscii && isAscii(block.bytes.subarray(0, block.length)));
-  if (isUtf8) return parse(block);
+  if (encoding === undefined || staysAsItIs(block, encoding)) return parse(block);
   return convertedBatch(converted(block, encoding), parse);
 }
 

@@ -135,6 +135,17 @@ export interface ArrowSpec {
   readonly isStream?: true;
 }
 
+/** The options of `xlsx()` as plain data. */
+export interface XlsxSpec {
+  readonly kind: "xlsx";
+  readonly sheet?: string | number;
+  readonly header?: true | readonly string[];
+  readonly skip?: number;
+  readonly nulls?: readonly string[];
+  readonly maxBytes?: number;
+  readonly fields?: readonly FieldSpec[];
+}
+
 export interface ParquetSpec {
   readonly kind: "parquet";
   /** If absent, all columns of the file are read, or all fields of the first rows are written. */
@@ -196,6 +207,7 @@ export type ReaderSpec = InFolders &
     | OwnReaderSpec
     | ParquetSpec
     | ArrowSpec
+    | XlsxSpec
     | { readonly kind: "files" }
     | { readonly kind: "fixedRecords"; readonly bytes: number; readonly keyBytes: number }
   );

@@ -5,12 +5,16 @@ import { formatInvalid } from "./format-invalid.js";
 import { archiveOptions, type InArchivesOptions } from "./in-archives.js";
 import { type JsonLinesOptions, jsonOptions } from "./json-lines.js";
 import type { NestedColumns, NestedFields } from "./schema.js";
+import { type XlsxOptions, xlsxOptions } from "./xlsx.js";
 
 const writingOptions = ["columns", "spreadsheet", "compression"] as const;
 
 /** The reading options of the readers, under their own names. */
 export interface GuessOptions
-  extends Omit<CsvOptions & JsonLinesOptions & InArchivesOptions, (typeof writingOptions)[number]> {
+  extends Omit<
+    CsvOptions & JsonLinesOptions & XlsxOptions & InArchivesOptions,
+    (typeof writingOptions)[number]
+  > {
   /** The reader of a text file. Default: chosen by the file's name and content. */
   readonly format?: "csv" | "jsonLines" | "textLines";
   /** The types of some fields. The other fields are read too, with guessed types. */
@@ -28,6 +32,7 @@ const readerOptions: Readonly<Record<string, AnyOptionNames>> = {
   jsonLines: jsonOptions,
   textLines: textOptions,
   splitFields: textOptions,
+  xlsx: xlsxOptions,
   inArchives: archiveOptions,
 };
 

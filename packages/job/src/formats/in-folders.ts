@@ -28,7 +28,7 @@ const namesMax = 16;
  * @example
  * inFolders(["date", "country"], csv(), { only: { date: ["2026-12-21"] } })
  */
-export function inFolders<const N extends string, F extends Reader<unknown> & Writer>(
+export function inFolders<const N extends string, F extends Reader<unknown> & Partial<Writer>>(
   names: readonly N[],
   format: F,
   given: InFoldersOptions<N> = {},
@@ -42,7 +42,9 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
     );
   if (reader?.archives !== undefined) throw formatInvalid("inFolders cannot be combined with inArchives()");
   const kinds = Object.entries(readerFacts).flatMap(([kind, { hasColumns }]) => (hasColumns ? kind : []));
-  if (![reader, writer].every((spec) => kinds.includes(spec?.kind))) {
+  if (
+    ![reader, reader?.kind === "xlsx" ? reader : writer].every((spec) => kinds.includes(spec?.kind ?? ""))
+  ) {
     throw formatInvalid(
       `inFolders: the format must be ${kinds.slice(0, -1).join("(), ")}() or ${kinds.at(-1)}()`,
     );
@@ -69,7 +71,7 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
   return {
     ...format,
     reader: { ...reader, folders },
-    writer: { ...writer, folders: { names } },
+    ...(writer && { writer: { ...writer, folders: { names } } }),
     ...warned("inFolders", given, options, others),
   };
 }

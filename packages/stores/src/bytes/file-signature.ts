@@ -153,7 +153,8 @@ export function insideCompressed(inner: Signature, program: string): Signature {
 /** Returns the error for a binary file that was to be read as text. */
 export function notText(path: string, signature: Signature): FanfoldError {
   const members = signature === tar || signature === zip ? "read its members with inArchives(), or " : "";
-  const message = `${inputName(path)} is ${signature.is}, not text; ${members}${adviceFor(path, signature)}`;
+  const sheets = signature === office ? "read a workbook with xlsx(), or " : "";
+  const message = `${inputName(path)} is ${signature.is}, not text; ${members}${sheets}${adviceFor(path, signature)}`;
   return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path, retry: "never" } });
 }
 

@@ -1,6 +1,7 @@
 /** Detects a text's encoding and line-end style from its first bytes. */
 import { isAscii, isUtf8 } from "node:buffer";
 import { FanfoldError, type TextDecoding } from "@fanfold/job";
+import { autoEncoding } from "./auto-encoding.js";
 import { inputName } from "./standard-input.js";
 import { encodingOf, markedEncoding, type TextEncoding } from "./text-encoding.js";
 
@@ -22,6 +23,17 @@ export const textHeadBytes: number = 64 * 1024;
  */
 export function textEncodingOf(head: Buffer, decoding: Partial<TextDecoding>): TextEncoding | undefined {
   const marked = markedEncoding(head);
+  // Zero bytes show a binary file or UTF-16, which strict UTF-8 refuses with advice.
+  if (
+    decoding.encoding === "auto" &&
+    marked?.encoding === undefined &&
+    !head.subarray(0, binaryHeadBytes).includes(0)
+  )
+    // An editor may have added another line end to the file.
+    return autoEncoding(
+      marked === undefined ? head : head.subarray(0, 0),
+      hasOnlyReturns(head.subarray(0, -2), undefined),
+    );
   return marked === undefined ? encodingOf(decoding.encoding) : marked.encoding;
 }
 
@@ -35,14 +47,16 @@ export function textFormOf(path: string, head: Buffer, decoding: Partial<TextDec
 }
 
 function hasOnlyReturns(head: Buffer, encoding: TextEncoding | undefined): boolean {
-  if (encoding === undefined && head.includes(lineFeed)) return false;
-  const text = encoding === undefined ? head.toString("latin1") : encoding.textOf(head);
+  if (encoding?.keepsAscii !== false && head.includes(lineFeed)) return false;
+  const text =
+    encoding === undefined || encoding.name === "auto" ? head.toString("latin1") : encoding.textOf(head);
   // Ignore the last character, since it may be the `\r` of a `\r\n`.
   const end = head.length < textHeadBytes ? text.length : text.length - 1;
   return !text.includes("\n") && text.slice(0, end).includes("\r");
 }
 
 const lineFeed = 10;
+const binaryHeadBytes = 1024;
 /** Shorter files are not checked for UTF-16. */
 const zerosBytesMin = 16;
 /** The smallest fraction of zero bytes that indicates UTF-16 text with mostly ASCII characters. */

@@ -29,7 +29,7 @@ export async function guessReader(
   { skipBadRecords, skipBadFiles }: SkipLimits,
   { guess: given, warnings: ofOptions = [] }: Guess = { guess: {} },
 ): Promise<GuessedReader> {
-  const options = { given, refusesMixed: true, skipsBadFiles: Boolean(skipBadFiles) };
+  const options = { given, keepsAuto: true, refusesMixed: true, skipsBadFiles: Boolean(skipBadFiles) };
   const survey = await surveyInput(inputs, options)
     .catch((error: unknown) => {
       // Records are skipped only if nothing else fits, because their errors tell formats and dialects apart.

@@ -53,6 +53,7 @@ async function formatOf(file: InputRange): Promise<string | undefined> {
   if (start === undefined || start.length === 0) return undefined;
   const signature = signatureOf(start);
   if (signature?.reader !== undefined) return signature.reader === "parquet()" ? "Parquet" : "Arrow";
+  if (signature !== undefined && /^\.xls[xm]$/i.test(extensionOf(file))) return "Excel";
   if (signature !== undefined) return signature.is;
   const named = /^\.(?:nd)?(json|csv|tsv)/i.exec(extensionOf(file))?.[1]?.toUpperCase();
   return named ?? (jsonStart.test(start.toString()) ? "JSON" : "other text");
@@ -63,7 +64,7 @@ export function withoutQuery({ path }: InputRange): string {
 }
 
 /** Includes the extension of a compression, as in `.csv.gz`. */
-function extensionOf(file: InputRange): string {
+export function extensionOf(file: InputRange): string {
   return /\.[a-z]\w*(?:\.(?:gz|zst|bz2))?$/i.exec(basename(withoutQuery(file)))?.[0] ?? "";
 }
 

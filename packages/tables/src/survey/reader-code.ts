@@ -7,6 +7,13 @@ import { literal, literalKey, visibleText } from "@fanfold/job";
 import { expanded, type FieldGuess, optionsOf, type Survey } from "./survey.js";
 
 export function readerLines(survey: Survey): readonly string[] {
+  const { archives } = survey;
+  if (archives === undefined) return formatLines(survey);
+  const options = Object.keys(archives).length === 0 ? "" : `, ${literal(archives)}`;
+  return `inArchives(${formatLines(survey).join("\n")}${options})`.split("\n");
+}
+
+function formatLines(survey: Survey): readonly string[] {
   const { format, fields, folders } = survey;
   const options = optionsOf(survey);
   if (fields.length === 0) return [`${format}(${Object.keys(options).length === 0 ? "" : literal(options)})`];

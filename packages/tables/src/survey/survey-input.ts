@@ -27,8 +27,11 @@ import { withProvenFields } from "./proven-fields.js";
 import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.js";
 import { surveyCsv } from "./survey-csv.js";
 import { surveyDelta } from "./survey-delta.js";
+import { withAutoEncoding, withNamedEncoding } from "./survey-encoding.js";
 import { surveyJson, withProvenJson } from "./survey-json.js";
 import { surveyTable } from "./survey-table.js";
+import { surveyXlsx } from "./survey-xlsx.js";
+import { zipKindOf, zippedTables } from "./zipped-tables.js";
 
 const filesSeenMax = 8;
 /** The number of lines that are inspected. It is enough for a title, the header and some rows. */
@@ -39,6 +42,8 @@ export interface SurveyOptions {
   readonly given?: GuessOptions;
   /** Set for a reader that is going to be declared, which cannot leave out a README. */
   readonly keepsDocs?: boolean;
+  /** Keeps the encoding `auto`, even if the files that were seen have one encoding. */
+  readonly keepsAuto?: boolean;
   readonly refusesMixed?: boolean;
   readonly skipsMalformed?: boolean;
   readonly skipsBadFiles?: boolean;
@@ -51,7 +56,7 @@ export interface SurveyOptions {
  */
 export async function surveyInput(
   inputs: readonly string[],
-  { given = {}, keepsDocs, refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
+  { given = {}, keepsAuto, keepsDocs, refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
 ): Promise<Survey> {
   const table = await surveyDelta(inputs);
   if (table !== undefined) return withGivenFields(table, given);
@@ -65,7 +70,10 @@ export async function surveyInput(
     );
   const all = listed.map(wholeOf);
   const docs = new Set(keepsDocs ? [] : await documentationAmong(all));
-  const files = all.filter((file) => !docs.has(file));
+  const stored = all.filter((file) => !docs.has(file));
+  const zipped = await zippedTables(stored, given, skipsBadFiles);
+  const files = zipped?.members ?? stored;
+  warnings.push(...(zipped?.notes ?? []));
   if (docs.size > 0) warn(omissionNote([...docs]));
   const count = Math.min(files.length, filesSeenMax);
   // Always include the first and the last file, because columns change over time.
@@ -93,7 +101,7 @@ export async function surveyInput(
     surveyFiles(some, { ...given, ...sampled.options }),
   );
   if (found.format === "parquet") await checkManagedTables(listed, inputs, warn);
-  const partitions = found.fields.length === 0 ? [] : partitionsOf(files, inputs);
+  const partitions = found.fields.length === 0 || zipped ? [] : partitionsOf(files, inputs);
   const folders = partitions.map(({ name }) => name);
   const survey = {
     ...found,
@@ -105,10 +113,12 @@ export async function surveyInput(
     filesSeen: count,
     ...(docs.size > 0 && { omitsDocs: true as const }),
   };
-  return withGivenFields(
-    await (found.format === "jsonLines" ? withProvenJson : withProvenFields)(survey, seen).catch(explain),
-    given,
-  );
+  const prove = found.format === "jsonLines" ? withProvenJson : withProvenFields;
+  const proven = withGivenFields(await prove(survey, seen).catch(explain), given);
+  const named = keepsAuto || given.encoding ? proven : await withNamedEncoding(proven, seen);
+  return zipped === undefined
+    ? named
+    : { ...named, archives: zipped.archives, files: stored, filesSeen: Math.min(count, stored.length) };
 }
 
 function omissionNote(docs: readonly InputRange[]): string {
@@ -121,7 +131,8 @@ async function isDamaged(file: InputRange, given: GuessOptions): Promise<boolean
   try {
     const { format } = await surveyFiles([file], given);
     return (
-      /\.(?:parquet|arrow|feather)$/i.test(withoutQuery(file)) && format !== "parquet" && format !== "arrow"
+      /\.(?:parquet|arrow|feather|xlsx)$/i.test(withoutQuery(file)) &&
+      !["parquet", "arrow", "xlsx"].includes(format)
     );
   } catch (error) {
     return !(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED";
@@ -131,20 +142,12 @@ async function isDamaged(file: InputRange, given: GuessOptions): Promise<boolean
 }
 
 async function surveyFiles(files: readonly InputRange[], given: GuessOptions): Promise<Findings> {
-  const reader = signatureOf(await beginningOf(files[0]!, signatureBytes))?.reader;
+  const start = await beginningOf(files[0]!, signatureBytes);
+  const reader = signatureOf(start)?.reader;
   if (reader !== undefined) return await surveyTable(files, reader === "parquet()" ? "parquet" : "arrow");
-  try {
-    return await surveyText(files, given);
-  } catch (error) {
-    if (!(error instanceof FanfoldError) || error.code !== "INPUT_ENCODING" || !(await mayBeText(files[0]!)))
-      throw error;
-    const found = await surveyText(files, { encoding: "windows-1252", ...given });
-    return { ...found, notes: ["CHECK: the text is not UTF-8, so its encoding is a guess.", ...found.notes] };
-  }
-}
-
-async function mayBeText(file: InputRange): Promise<boolean> {
-  return !(await beginningOf(file, signatureBytes)).includes(0);
+  if ((await zipKindOf(files[0]!, start)) === "workbook")
+    return await surveyXlsx(files, optionsFor("xlsx", given));
+  return await surveyText(files, withAutoEncoding(given));
 }
 
 async function surveyText(files: readonly InputRange[], given: GuessOptions): Promise<Findings> {
@@ -158,11 +161,7 @@ async function surveyText(files: readonly InputRange[], given: GuessOptions): Pr
     return await surveyNamedJson(files, given);
   const isCsv = format === "csv" || /\.[ct]sv$/i.test(name);
   const count = startLines + (given.skip ?? 0);
-  // Other text may be read as lines, and then this is the only trial of its encoding.
-  const lines = (await sampleOf(asLines, files.slice(0, 1), isCsv ? count : undefined)).records[0]!.slice(
-    0,
-    count,
-  ) as string[];
+  const lines = (await sampleOf(asLines, files.slice(0, 1), count)).records[0]!.slice(0, count) as string[];
   // The output of `tsv()` has no header, and uses backslash escapes instead of quotes.
   if (format === undefined && /^part-\d+.*\.tsv$/.test(name)) {
     const fields = [...(lines[0] ?? "").split("\t").keys()];

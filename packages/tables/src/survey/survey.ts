@@ -3,12 +3,14 @@
 import type { ColumnNames } from "@fanfold/formats";
 import { fileRecords } from "@fanfold/formats";
 import {
+  type ArchiveSpec,
   arrow,
   csv,
   decimal,
   delta,
   type FanfoldError,
   type InputRange,
+  inArchives,
   inFolders,
   jsonLines,
   list,
@@ -19,6 +21,7 @@ import {
   splitFields,
   struct,
   textLines,
+  xlsx,
 } from "@fanfold/job";
 
 export interface FieldGuess {
@@ -38,9 +41,9 @@ export const noValueNote = "it has no value in these rows";
 
 export type TypeGuess = Omit<FieldGuess, "name">;
 
-type FormatName = "csv" | "jsonLines" | "parquet" | "delta" | "arrow" | "textLines" | "splitFields";
+type FormatName = "csv" | "jsonLines" | "parquet" | "delta" | "arrow" | "xlsx" | "textLines" | "splitFields";
 
-const formats = { csv, jsonLines, parquet, delta, arrow, textLines, splitFields };
+const formats = { csv, jsonLines, parquet, delta, arrow, xlsx, textLines, splitFields };
 
 export interface ReaderCall {
   readonly format: FormatName;
@@ -50,6 +53,8 @@ export interface ReaderCall {
   readonly fields: readonly FieldGuess[];
   /** The partition columns, which are among the fields. */
   readonly folders?: readonly string[];
+  /** Set if the files are members of archives. */
+  readonly archives?: ArchiveSpec | undefined;
 }
 
 /** The result of inspecting some files of one format. */
@@ -116,6 +121,7 @@ export function declarationOf(field: FieldGuess): unknown {
 
 export function readerOf(call: ReaderCall): ReaderSpec {
   const format = (formats[call.format] as (options: object) => ReturnType<typeof jsonLines>)(optionsOf(call));
+  if (call.archives !== undefined) return inArchives(format, call.archives).reader;
   return (call.folders === undefined ? format : inFolders(call.folders, format)).reader as ReaderSpec;
 }
 

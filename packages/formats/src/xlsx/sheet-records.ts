@@ -1,0 +1,132 @@
+/** Converts the rows of a sheet to records. */
+import { FanfoldError, type FieldSpec } from "@fanfold/job";
+import { cellValue, nullText, typeNamed } from "../columns/cell-values.js";
+import type { ReaderOf } from "../format.js";
+import { quotedStart } from "../quoted-start.js";
+import type { Warn } from "../reader-warning.js";
+import { type SheetHeader, unnamedColumn } from "./sheet-header.js";
+import { type Cell, cellName, isFilled, type SheetRow, textOfCell } from "./sheet-rows.js";
+
+export interface SheetContext {
+  readonly path: string;
+  /** Names the sheet and its file in messages. */
+  readonly title: string;
+  readonly warn: Warn;
+}
+
+const errorText = /^#(?:N\/A|[A-Z][A-Z/0_]*[!?])$/;
+
+/** Whether a text among numbers, dates or booleans is a missing value. */
+export function isMissingCell(text: string): boolean {
+  const trimmed = text.trim();
+  return trimmed === "" || nullText.test(trimmed) || errorText.test(trimmed);
+}
+
+/** Whether a text is a number that loses nothing as one, unlike `007`. */
+export function isNumberCell(text: string): boolean {
+  return String(Number(text)) === text.trim();
+}
+
+export class SheetRecords {
+  readonly #spec: ReaderOf<"xlsx">;
+  readonly #context: SheetContext;
+  readonly #names: readonly string[];
+  /** The position of each name's column; -1 if it has none. */
+  readonly #places: readonly number[];
+  readonly #known: ReadonlySet<number>;
+  /** Copies of it have one shape, and can take the name `__proto__`. */
+  readonly #empty: Readonly<Record<string, unknown>>;
+
+  /** @throws `RECORD_MALFORMED` if a required field has no column */
+  constructor(spec: ReaderOf<"xlsx">, { columns, places }: SheetHeader, context: SheetContext) {
+    const placeOf = (name: string): number => {
+      const unnamed = Number(/^column(\d+)$/.exec(name)?.[1] ?? 0) - 1;
+      return places[columns.indexOf(name)] ?? (places.includes(unnamed) ? -1 : unnamed);
+    };
+    this.#spec = spec;
+    this.#context = context;
+    this.#names = spec.fields?.map(({ name }) => name) ?? columns.names;
+    this.#places = this.#names.map(placeOf);
+    this.#known = new Set([...places, ...(spec.guessed?.names.map(placeOf) ?? [])]);
+    this.#empty = Object.fromEntries(this.#names.map((name) => [name, undefined]));
+    for (const [n, { name, isOptional }] of (spec.fields ?? []).entries()) {
+      if (this.#places[n]! >= 0 || places.length === 0) continue;
+      const message = `${context.title} has no column ${JSON.stringify(name)}; its columns are ${columns}`;
+      if (!isOptional)
+        throw new FanfoldError("RECORD_MALFORMED", message, { details: { path: context.path } });
+      if (spec.guessed === undefined) context.warn(`column ${name}`, message);
+    }
+  }
+
+  /** @throws `RECORD_MALFORMED` */
+  of(row: SheetRow): unknown {
+    const { fields, guessed } = this.#spec;
+    const record = { ...this.#empty };
+    for (let n = 0; n < this.#names.length; n += 1) {
+      const place = this.#places[n]!;
+      record[this.#names[n]!] =
+        fields === undefined ? this.#cellAt(row, place) : this.#valueAt(row, place, fields[n]!);
+    }
+    if (fields !== undefined && guessed === undefined) return record;
+    row.cells.forEach((cell, place) => {
+      if (this.#known.has(place) || !isFilled(cell)) return;
+      const name = unnamedColumn(place);
+      if (fields === undefined) record[name in record ? `${name}_2` : name] = this.#cellAt(row, place);
+      else
+        this.#context.warn(
+          name,
+          `${this.#nameOf(row, place)} has no header, and is left out; to read it, use ${asText(name)}`,
+        );
+    });
+    return record;
+  }
+
+  #cellAt({ cells }: SheetRow, place: number): Cell {
+    const cell = cells[place];
+    return this.#spec.nulls?.includes(textOfCell(cell).trim()) ? undefined : cell;
+  }
+
+  #valueAt(row: SheetRow, place: number, field: FieldSpec): unknown {
+    const { name, type, isOptional } = field;
+    const cell = this.#cellAt(row, place);
+    if (cell === undefined ? isOptional : typeof cell === type) return cell;
+    if (type === "int32" && typeof cell === "number" && cell === (cell | 0)) return cell | 0;
+    const isGuessed = this.#spec.guessed?.sampled?.some((each) => each.name === name) === true;
+    if (cell instanceof Date && (type === "timestamp" || (type === "date" && isGuessed))) return cell;
+    // Spreadsheets show 15 digits, which hides the error in a result such as 0.1 + 0.2.
+    const isRounded = type !== "string" && typeof cell === "number" && !Number.isInteger(cell);
+    const text = textOfCell(isRounded ? Number(cell.toPrecision(15)) : cell);
+    if (type === "string") return text;
+    const problem = (reason: string): FanfoldError =>
+      new FanfoldError("RECORD_MALFORMED", `${this.#nameOf(row, place)}: ${reason}`, {
+        details: { path: this.#context.path, offset: row.number - 1 },
+      });
+    const shown = (): string => `the field "${name}" is ${quotedStart(text)}, not ${typeNamed(field)}`;
+    if (isMissingCell(text)) {
+      if (!isOptional) throw problem(`${shown()}; if values may be missing, declare it as "${type}?"`);
+      if (errorText.test(text))
+        this.#context.warn(
+          "error cells",
+          `${this.#nameOf(row, place)} has the error ${text}, which is read as a missing "${name}"; to confirm that, use xlsx({ nulls: ${JSON.stringify([...(this.#spec.nulls ?? []), text])} })`,
+        );
+      return undefined;
+    }
+    const misfit = (): FanfoldError => problem(`${shown()}; to read the column as text, use ${asText(name)}`);
+    if (isGuessed && field.dateFormat === undefined && !(type === "number" && isNumberCell(text)))
+      throw misfit();
+    // The advice of CSV names options that only that format has.
+    return cellValue(text, field, {}, (reason) =>
+      isGuessed || /csv\(\{ (?!dateFormat)/.test(reason)
+        ? misfit()
+        : problem(reason.replaceAll("csv({", "xlsx({")),
+    );
+  }
+
+  #nameOf(row: SheetRow, place: number): string {
+    return `cell ${cellName(place, row.number)} of ${this.#context.title}`;
+  }
+}
+
+function asText(name: string): string {
+  return `xlsx({ fields: { ${JSON.stringify(name)}: "string?" } })`;
+}

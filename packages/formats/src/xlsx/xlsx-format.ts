@@ -1,0 +1,115 @@
+/** The reader of `xlsx()`. */
+import { FanfoldError, type XlsxSpec } from "@fanfold/job";
+import type { RecordBatch } from "@fanfold/records";
+import { inputName } from "@fanfold/stores";
+import type { FileLook, FormatReader, ReadContext, ReaderOf } from "../format.js";
+import type { OpenInput } from "../open-input.js";
+import { isMalformed } from "../text/malformed.js";
+import { sheetHeader } from "./sheet-header.js";
+import { SheetRecords } from "./sheet-records.js";
+import { hasData, type SheetRow, sheetRows } from "./sheet-rows.js";
+import { openWorkbook, type Sheet, type Workbook } from "./workbook.js";
+
+// A sheet is one compressed stream, so it cannot be split.
+export const xlsxReader: FormatReader<ReaderOf<"xlsx">> = { read, look, cuts: () => Promise.resolve([]) };
+
+/** The header is searched among this many rows. */
+const firstRowsMax = 100;
+
+async function* read(
+  spec: ReaderOf<"xlsx">,
+  input: OpenInput,
+  { session, warn }: ReadContext,
+): AsyncGenerator<RecordBatch> {
+  const { path } = input.file.range;
+  const book = await openWorkbook(input, spec);
+  const sheet = await chosenSheet(book, spec);
+  const title = `sheet ${JSON.stringify(sheet.name)} of ${inputName(path)}`;
+  const onUnsaved = (cell: string): void =>
+    warn(
+      "formulas",
+      `the formula in cell ${cell} of ${title} has no saved result, and is read as missing; to calculate it, save the workbook in Excel or LibreOffice`,
+    );
+  let table: SheetRecords | undefined;
+  for await (let rows of tableRows(sheetRows(book, sheet, onUnsaved), spec)) {
+    if (table === undefined) {
+      const header = sheetHeader(rows.slice(0, firstRowsMax), spec);
+      table = new SheetRecords(spec, header, { path, title, warn });
+      rows = rows.slice(header.start);
+      const doubt =
+        header.unnamed === undefined
+          ? header.doubt
+          : `the header seems to be data; if so, use xlsx({ header: ${JSON.stringify(header.unnamed)} })`;
+      // Declared fields confirm the header.
+      if (doubt !== undefined && (spec.fields === undefined || spec.guessed !== undefined))
+        warn("header", `in ${title}, ${doubt}`);
+    }
+    yield { path, inputBytes: input.file.takeBytesRead(), ...recordsOf(rows, table, session.skipsMalformed) };
+  }
+}
+
+function recordsOf(
+  rows: readonly SheetRow[],
+  table: SheetRecords,
+  skipsMalformed: boolean,
+): Omit<RecordBatch, "path" | "inputBytes"> {
+  const [records, offsets, malformed]: [unknown[], number[], FanfoldError[]] = [[], [], []];
+  for (const row of rows) {
+    try {
+      records.push(table.of(row));
+      offsets.push(row.number - 1);
+    } catch (error) {
+      if (!skipsMalformed || !isMalformed(error)) throw error;
+      malformed.push(error);
+    }
+  }
+  return { records, offsetOf: (index) => offsets[index]!, ...(malformed.length > 0 && { malformed }) };
+}
+
+async function look(spec: XlsxSpec, input: OpenInput): Promise<FileLook> {
+  const book = await openWorkbook(input, spec);
+  const sheet = await chosenSheet(book, spec);
+  const others: string[] = [];
+  for (const other of spec.sheet === undefined ? book.sheets : [])
+    if (other !== sheet && !other.isHidden && (await hasData(book, other))) others.push(other.name);
+  let first: readonly SheetRow[] = [];
+  for await (first of tableRows(sheetRows(book, sheet), spec)) break;
+  const { columns, unnamed, doubt } = sheetHeader(first.slice(0, firstRowsMax), spec);
+  return { columns, sheet: { name: sheet.name, others, unnamed, hasRival: doubt !== undefined } };
+}
+
+/** Drops the skipped rows. The first batch has all rows that decide the header. */
+async function* tableRows(
+  batches: AsyncIterable<readonly SheetRow[]>,
+  { skip = 0 }: XlsxSpec,
+): AsyncGenerator<readonly SheetRow[]> {
+  let held: SheetRow[] = [];
+  let count = 0;
+  for await (const batch of batches) {
+    const rows = batch.filter(({ number }) => number > skip);
+    held = held.concat(rows);
+    count += rows.length;
+    if (count >= firstRowsMax) yield held.splice(0);
+  }
+  yield held;
+}
+
+async function chosenSheet(book: Workbook, { sheet }: XlsxSpec): Promise<Sheet> {
+  const { sheets } = book;
+  if (sheet === undefined && sheets.length > 1)
+    for (const each of sheets) if (!each.isHidden && (await hasData(book, each))) return each;
+  const found =
+    typeof sheet === "string"
+      ? sheets.find(({ name }) => name.toLowerCase() === sheet.toLowerCase())
+      : sheets[(sheet ?? 1) - 1];
+  if (found !== undefined) return found;
+  const { path } = book.file.range;
+  const names = sheets.map(({ name }) => JSON.stringify(name));
+  const advice =
+    names.length === 0 ? "" : `; choose one of ${names.join(", ")}, as in xlsx({ sheet: ${names[0]} })`;
+  throw new FanfoldError(
+    "RECORD_MALFORMED",
+    `${inputName(path)} has no sheet ${JSON.stringify(sheet ?? 1)}${advice}`,
+    { details: { path } },
+  );
+}

@@ -1,0 +1,78 @@
+import { type OptionNames, warned } from "../errors/option-names.js";
+import { type DateOptions, datedFields } from "./date-format.js";
+import type { Reader, XlsxSpec } from "./format.js";
+import { formatInvalid } from "./format-invalid.js";
+import { type DeclaredRecord, type FieldOptions, type FlatFields, fieldSpecs } from "./schema.js";
+
+/** The options of `xlsx()`. `dateFormat` applies to dates that are stored as text. */
+export interface XlsxOptions extends DateOptions {
+  /** The name of the sheet, or its position, counted from 1. Default: the first visible sheet that has data. */
+  readonly sheet?: string | number;
+  /** `true` (default) takes the names from the sheet's header; an array supplies the names, and every row is read as data. */
+  readonly header?: true | readonly string[];
+  /**
+   * How many rows of the sheet, empty or not, are above the header, or above the first row if `header` supplies the names. By
+   * default, a title above the header is found and skipped.
+   */
+  readonly skip?: number;
+  /** Texts that stand for a missing value, as an empty cell does. */
+  readonly nulls?: readonly string[];
+  /** A sheet that unpacks to more bytes is refused. The workbook's texts are held in memory, and may have a quarter of this. Default 1 GiB. */
+  readonly maxBytes?: number;
+}
+
+export const xlsxOptions: OptionNames<XlsxOptions & FieldOptions<FlatFields>> = {
+  sheet: ["sheetName", "worksheet"],
+  header: [],
+  skip: ["skipRows"],
+  nulls: ["na", "naValues", "nullValues"],
+  maxBytes: ["maxSize"],
+  fields: [],
+  dateFormat: [],
+};
+
+/**
+ * Reads one sheet of each Excel workbook, as objects by column name. Columns are named as in `csv()`, and empty rows are skipped.
+ * With `fields`, it reads only those columns, as the declared types. Otherwise each cell has its own type, and `T` is not checked.
+ *
+ * Dates are `Date`s in UTC. Times of day and durations are strings, such as `"09:30:00"`. A formula gives the result that was saved
+ * with it, and an error its text, such as `"#DIV/0!"`. In optional fields other than strings, errors and marks such as `NA` are missing values.
+ *
+ * One task reads each workbook, and streams its rows. Encrypted workbooks, `.xls` and `.xlsb` are not supported.
+ *
+ * @throws `RECORD_MALFORMED` for a cell that is not of its declared type, or a missing sheet or column; `LIMIT_EXCEEDED`,
+ * `INPUT_CORRUPT`; `JOB_INVALID` for an invalid declaration or option.
+ * @example
+ * xlsx({ sheet: "Prices", fields: { sku: "string", since: "date", price: "number?" } })
+ */
+export function xlsx<const F extends FlatFields>(
+  options: XlsxOptions & FieldOptions<F>,
+): Reader<DeclaredRecord<F>>;
+export function xlsx<T = Readonly<Record<string, unknown>>>(options?: XlsxOptions): Reader<T>;
+export function xlsx(options: XlsxOptions & Partial<FieldOptions<FlatFields>> = {}): Reader<unknown> {
+  checkValues(options);
+  const { sheet, header, skip, nulls, maxBytes } = options;
+  const declared = options.fields === undefined ? undefined : fieldSpecs("xlsx", options.fields);
+  const { fields, warnings } = datedFields("xlsx", declared, options);
+  const told = Object.entries({ sheet, header, skip, nulls, maxBytes, fields });
+  const reader: XlsxSpec = {
+    kind: "xlsx",
+    ...Object.fromEntries(told.filter(([, value]) => value !== undefined)),
+  };
+  return { reader, ...warned("xlsx", options, xlsxOptions, warnings) };
+}
+
+function checkValues({ sheet = 1, header = true, skip = 0, nulls = [], maxBytes = 1 }: XlsxOptions): void {
+  const isFrom = (least: number, value: number): boolean => Number.isSafeInteger(value) && value >= least;
+  const areTexts = (value: unknown): boolean =>
+    Array.isArray(value) && value.every((text) => typeof text === "string");
+  const rules: readonly (readonly [isRight: boolean, rule: string])[] = [
+    [typeof sheet === "string" || isFrom(1, sheet), "sheet must be a name, or a position counted from 1"],
+    [header === true || areTexts(header), "header must be an array of the columns' names, or true"],
+    [isFrom(0, skip), "skip must be a number of rows"],
+    [areTexts(nulls), "nulls must be an array of strings"],
+    [isFrom(1, maxBytes), "maxBytes must be a whole number above 0"],
+  ];
+  const broken = rules.find(([isRight]) => !isRight);
+  if (broken !== undefined) throw formatInvalid(`xlsx: ${broken[1]}`);
+}

@@ -1,0 +1,44 @@
+/** A guess reads text with the encoding `auto`. A reader that is printed as code names the files' own encoding, if they have one. */
+import { isUtf8 } from "node:buffer";
+import { beginningOf } from "@fanfold/formats";
+import type { GuessOptions, InputRange } from "@fanfold/job";
+import { encodingOf, textEncodingOf, textHeadBytes } from "@fanfold/stores";
+import type { Findings } from "./survey.js";
+
+/** More than a sample has. */
+const checkedBytes = 4 * 1024 * 1024;
+
+/** An `encoding` or `invalid` of the user's means what it does in a declared reader. */
+export function withAutoEncoding(given: GuessOptions): GuessOptions {
+  return given.invalid === undefined ? { encoding: "auto", ...given } : given;
+}
+
+export async function withNamedEncoding<F extends Findings>(
+  found: F,
+  files: readonly InputRange[],
+): Promise<F> {
+  const { encoding, ...options } = found.options;
+  if (encoding !== "auto") return found;
+  const bytesMax = Math.floor(checkedBytes / files.length);
+  let names = ["utf-8", "windows-1252", "macintosh"];
+  for (const file of files) {
+    // The reader reports damage that lies beyond the sample.
+    const start = await beginningOf(file, bytesMax).catch(() => Buffer.alloc(0));
+    const bytes =
+      start.length < bytesMax ? start : start.subarray(0, start.findLastIndex((byte) => byte < 0x80) + 1);
+    const auto = textEncodingOf(bytes.subarray(0, textHeadBytes), { encoding });
+    if (auto?.name !== "auto") continue;
+    const text = isUtf8(bytes) ? bytes.toString() : auto.textOf(bytes);
+    names = names.filter((name) => text === (encodingOf(name)?.textOf(bytes) ?? bytes.toString()));
+  }
+  const [name = "auto"] = names;
+  if (name === "utf-8") return { ...found, options };
+  const note =
+    name === "auto"
+      ? 'CHECK: only a part of the text is UTF-8. "auto" reads the rest as windows-1252 or macintosh.'
+      : `CHECK: the text is not UTF-8, so its encoding ${name} is a guess.`;
+  // Each reader that the survey has tried shows the same text.
+  const repeated = found.notes.filter((each) => each.includes("has text that is not UTF-8")).slice(0, -1);
+  const others = found.notes.filter((each) => !repeated.includes(each));
+  return { ...found, options: { ...options, encoding: name }, notes: [note, ...others] };
+}
