@@ -1,7 +1,7 @@
 export { archiveCuts } from "./archives/archive-files.js";
 export { type MemberRange, memberRanges } from "./archives/member-ranges.js";
 export { readRecords } from "./binary/record-file.js";
-export { type CellOptions, currencyIn, nullText, numberTextOf } from "./columns/cell-values.js";
+export { type CellOptions, cellValue, currencyIn, nullText, numberTextOf } from "./columns/cell-values.js";
 export { ColumnNames } from "./columns/column-names.js";
 export { type ColumnType, declaredValues, lacksType, namingFormat } from "./columns/column-types.js";
 export { DatePattern, readIso } from "./columns/date-pattern.js";

@@ -131,3 +131,14 @@ test.each<[string, string, object, GuessOptions?]>([
 test("text that fits only an unlikely layout is read as lines", async () => {
   expect((await read("Run\n4,6,9\n5,7,8\n", {}, "log")).rows).toEqual(["Run", "4,6,9", "5,7,8"]);
 });
+
+test("columns with the same stray word share a warning", async () => {
+  const { warnings } = await read("a,b\n1,2\n3,4\nx,x\n");
+  expect(warnings).toEqual([expect.stringMatching(/a: .*"x", as are those of "b"/)]);
+});
+
+test("a word just after the sample makes only its own column text, with a warning", async () => {
+  const { rows, warnings } = await read(`a,b,c\n${"1,2,3\n".repeat(10_000)}4,soon,6\n`);
+  expect(rows.at(-1)).toEqual({ a: 4, b: "soon", c: 6 });
+  expect(warnings).toEqual([expect.stringContaining('"soon"')]);
+});

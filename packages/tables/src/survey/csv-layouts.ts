@@ -19,6 +19,9 @@ export interface Layout {
   readonly notes: readonly string[];
 }
 
+/** Fewer rows of a very wide table are examined. */
+const examined = { linesMin: 32, charsMax: 512 * 1024 } as const;
+
 const asGiven: Layout = { options: {}, notes: [] };
 const atTop: Layout = { options: { skip: 0 }, notes: [] };
 
@@ -35,7 +38,12 @@ export class CsvLayouts {
     // Unlike a reader of lines, `csv()` ends lines at CR also if the file has a final LF.
     const lines = start.split(lineEnd ?? (start.trimEnd().includes("\n") ? "\n" : "\r"));
     this.#given = given;
-    this.#text = lines.slice(skip).join("\n");
+    let chars = 0;
+    const isExamined = ({ length }: string, index: number): boolean => {
+      chars += length;
+      return index < examined.linesMin || chars < examined.charsMax;
+    };
+    this.#text = lines.slice(skip).filter(isExamined).join("\n");
     const sample = { text: this.#text, isWhole: true };
     const style = {
       delimiter: ",",

@@ -32,6 +32,8 @@ interface Cell {
 
 /** Matches an integer that is the same `int32` in every style. */
 export const smallInteger: RegExp = /^(?:0|-?[1-9]\d{0,8})$/;
+/** Matches the usual measurement or amount, which is no code and is not rounded. */
+const shortFraction = /^-?(?:0|[1-9]\d{0,8})(?:\.\d{1,6})?$/;
 
 /** Returns undefined unless all texts can be read as numbers. */
 export function numberTypeOf(
@@ -40,6 +42,8 @@ export function numberTypeOf(
   name?: string,
 ): TypeGuess | undefined {
   if (texts.every((text) => smallInteger.test(text))) return { type: "int32" };
+  if (style.decimal !== "," && texts.every((text) => shortFraction.test(text)) && !mayBeVersions(texts, name))
+    return { type: "number", ...noted(ambiguityNote(texts, style)) };
   const cells: Cell[] = [];
   for (const text of texts) {
     const plain = style.decimal !== "," && /^-?\d+(?:\.\d+)?$/.test(text) ? text : numberTextOf(text, style);

@@ -1,5 +1,5 @@
 /** Proves guessed types by reading the sample with them, so that a wrong guess cannot give a reader that fails. */
-import { collectWarnings, FanfoldError, type InputRange } from "@fanfold/job";
+import { collectWarnings, FanfoldError, guessCall, type InputRange } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
 import { type FieldGuess, type Findings, type ReaderCall, sampleOf } from "./survey.js";
 
@@ -28,10 +28,14 @@ export async function withProvenFields<F extends Findings>(
     }
     const [guessed] = some as [FieldGuess];
     let refusal: string | undefined;
-    for (const field of [...nearby(guessed, found.format), widened(guessed, found.format)]) {
+    let cell: string | undefined;
+    for (const field of [guessed, ...nearby(guessed, found.format), widened(guessed, found.format)]) {
       refusal = await refusalWith([field]);
+      cell = /" is ("(?:[^"\\]|\\.)*")/.exec(refusal ?? "")?.[1] ?? cell;
       if (refusal !== undefined) continue;
-      fields.push(field);
+      const isLost =
+        found.format === "csv" && field.type.startsWith("string") && !guessed.type.startsWith("string");
+      fields.push(isLost && cell !== undefined ? { ...field, note: lateWordNote(cell) } : field);
       break;
     }
     if (refusal !== undefined) notes.push(`CHECK: ${JSON.stringify(guessed.name)} is left out: ${refusal}`);
@@ -54,6 +58,11 @@ function widened({ name, type, parts }: FieldGuess, format: ReaderCall["format"]
   const wider = format === "jsonLines" && /^(?:int32|bigint)$/.test(refused) ? "number" : "string";
   const note = `not all its values can be read as "${refused}"`;
   return fieldOf(name, { type: wider, note }, type.endsWith("?"));
+}
+
+/** @param cell in quotes */
+function lateWordNote(cell: string): string {
+  return `CHECK: it is read as text, because of ${cell}; to read such cells as missing in all columns, use ${guessCall({ nulls: [JSON.parse(cell).trim()] })}`;
 }
 
 function placeOf({ details }: FanfoldError): string {

@@ -1,13 +1,13 @@
 /** Finds the options and the fields with which `csv()` reads some files. */
 import { setImmediate } from "node:timers/promises";
-import { ColumnNames, currencyIn, numberTextOf, openShape, quotedStart } from "@fanfold/formats";
-import { type GuessOptions, guessCall } from "@fanfold/job";
+import { ColumnNames, cellValue, currencyIn, numberTextOf, openShape, quotedStart } from "@fanfold/formats";
+import { type CsvReaderSpec, FanfoldError, type GuessOptions, guessCall } from "@fanfold/job";
 import { type CellStyle, fieldOf } from "./cell-types.js";
 import { type CsvInput, type CsvTable, csvTableOf } from "./csv-table.js";
 import { dateOrderOf } from "./date-types.js";
 import { noted } from "./notes.js";
 import { ambiguityNote, showsPoints } from "./number-types.js";
-import { type Findings, fieldNamesOf, type TypeGuess } from "./survey.js";
+import { type Findings, fieldNamesOf, type ReaderCall, readerOf, type TypeGuess } from "./survey.js";
 import { isNumberType, TextColumn } from "./text-column.js";
 
 /** Returns undefined for text that is more likely no table. */
@@ -21,12 +21,13 @@ export async function surveyCsv(input: CsvInput): Promise<Findings | undefined> 
   const isLikely =
     typed.some(({ guess }) => guess.type !== "string") || (notes.length === 0 && sample.count > 0);
   if (!input.isTable && !(typed.length > 1 && isLikely)) return undefined;
+  const wordNotes = await wordNotesOf({ typed, style, nulls }, sample.count);
   const fields = await inTurns(typed, sample.count, ({ column, guess }) => {
     const marks = [...column.marks].filter((mark) => nulls.includes(mark));
     const guessed = marks.filter((mark) => !given.nulls?.includes(mark));
     const own =
       guess.type === "string"
-        ? noted(missingNote(column, guessed), guess.note ?? wordsNote(column, style, nulls))
+        ? noted(missingNote(column, guessed), guess.note ?? wordNotes.get(column))
         : noted(guess.note ?? (isNumberType(guess.type) && noteOfOneFile(column, style)));
     return fieldOf(
       column.name,
@@ -50,9 +51,28 @@ export async function surveyCsv(input: CsvInput): Promise<Findings | undefined> 
     ...(currency !== undefined && { currency }),
     ...(nulls.length > 0 && { nulls }),
   };
+  const call = { format: "csv", options, fields } as const;
   // Only exact times have a range that their texts do not show.
-  const isProven = sample.isWhole && !fields.some(({ type }) => type.includes("_"));
-  return { format: "csv", options, fields, sample, notes: [...notes, ...doubts], isProven };
+  const isProven = !fields.some(({ type }) => type.includes("_")) && fitsFollowing(call, table);
+  return { ...call, sample, notes: [...notes, ...doubts], isProven };
+}
+
+/** Whether the reader takes the rows just after the sample, which it decodes in the same block. */
+function fitsFollowing(call: ReaderCall, { sample, headers }: CsvTable): boolean {
+  if (sample.isWhole) return true;
+  const reader = readerOf(call) as CsvReaderSpec;
+  const refusal = new FanfoldError("RECORD_MALFORMED", "a cell does not fit its guessed type");
+  try {
+    for (const [file, rows] of (sample.following ?? []).entries())
+      for (const field of reader.fields ?? []) {
+        const index = headers[file]!.indexOf(field.name);
+        for (const row of rows as string[][]) cellValue(row[index] ?? "", field, reader, () => refusal);
+      }
+    return true;
+  } catch (error) {
+    if (error === refusal) return false;
+    throw error;
+  }
 }
 
 /** The cells that are examined per turn of the event loop. */
@@ -94,8 +114,9 @@ async function typesOf(
     given,
   );
   const typed = await inTurns(columns, sample.count, (column) => {
+    if (isText(column)) return { column, guess: { type: "string", note: "it is declared" } };
     const hasOnlyMarks = column.present.length === 0 && column.marks.size > 0;
-    return { column, guess: isText(column) || hasOnlyMarks ? { type: "string" } : column.type(style) };
+    return { column, guess: hasOnlyMarks ? { type: "string" } : column.type(style) };
   });
   const marksIn = (ofText: boolean): readonly string[] =>
     typed.flatMap(({ column, guess }) =>
@@ -123,11 +144,31 @@ function missingNote({ present }: TextColumn, marks: readonly string[]): string 
   return `CHECK: ${JSON.stringify(word)} is read as missing here too; to keep it as text in all columns, use ${guessCall({ nulls: [] })}`;
 }
 
-function wordsNote(column: TextColumn, style: CellStyle, nulls: readonly string[]): string | undefined {
-  const { words, among } = column.strayWords(style) ?? {};
-  if (words === undefined) return undefined;
-  const call = guessCall({ nulls: [...new Set([...nulls, ...column.marks, ...words])] });
-  return `CHECK: its ${among} are read as text, because of ${words.map((word) => quotedStart(word)).join(" and ")}; to read such cells as missing, use ${call}`;
+/** Returns notes on the columns that a few words make text. Columns with the same words share one warning. */
+async function wordNotesOf(
+  { typed, style, nulls }: Types,
+  rows: number,
+): Promise<ReadonlyMap<TextColumn, string>> {
+  const groups = new Map<string, { readonly words: readonly string[]; readonly columns: TextColumn[] }>();
+  await inTurns(typed, rows, ({ column, guess }) => {
+    const found = guess.type === "string" && guess.note === undefined ? column.strayWords(style) : undefined;
+    if (found === undefined) return;
+    const reason = `its ${found.among} are read as text, because of ${found.words.map((word) => quotedStart(word)).join(" and ")}`;
+    if (!groups.has(reason)) groups.set(reason, { words: found.words, columns: [] });
+    groups.get(reason)!.columns.push(column);
+  });
+  const notes = new Map<TextColumn, string>();
+  for (const [reason, { words, columns }] of groups) {
+    const [first, ...others] = columns;
+    const call = guessCall({
+      nulls: [...new Set([...nulls, ...columns.flatMap(({ marks }) => [...marks]), ...words])],
+    });
+    const also =
+      others.length === 0 ? "" : `, as are those of ${new ColumnNames(others.map(({ name }) => name))}`;
+    notes.set(first!, `CHECK: ${reason}${also}; to read such cells as missing in all columns, use ${call}`);
+    for (const column of others) notes.set(column, reason);
+  }
+  return notes;
 }
 
 /**
@@ -158,7 +199,7 @@ async function styleOf(
   const signs = await inTurns(columns, sample.count, ({ present }) =>
     present
       .slice(0, 100)
-      .filter((text) => !/^-?[\d.,]+$|^\D*$/.test(text))
+      .filter((text) => /\p{Sc}|[A-Z]{3}|[(\u2212]|^-\s|-$/u.test(text))
       .flatMap((text) => currencyIn(text) ?? []),
   );
   const found = [undefined, ...[...new Set(signs.flat())].filter((each) => currencyPattern.test(each))];

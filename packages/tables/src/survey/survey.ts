@@ -1,5 +1,6 @@
 /** The result of surveying an input: a description of the call that creates its reader. */
 
+import { setImmediate } from "node:timers/promises";
 import type { ColumnNames } from "@fanfold/formats";
 import { fileRecords } from "@fanfold/formats";
 import {
@@ -62,7 +63,7 @@ export interface Findings extends ReaderCall {
   /** Set if the types were guessed from sampled rows. */
   readonly sample?: Pick<Sample, "count" | "isWhole" | "malformed">;
   readonly notes: readonly string[];
-  /** Whether the survey has tried every cell of the files by the reader's own rules. */
+  /** Whether the survey has tried every cell that it has read by the reader's own rules. */
   readonly isProven?: boolean;
 }
 
@@ -128,6 +129,8 @@ export function readerOf(call: ReaderCall): ReaderSpec {
 export interface Sample {
   /** The sampled records of each file. */
   readonly records: readonly (readonly unknown[])[];
+  /** The records of each file that follow the sample in its last block. */
+  readonly following?: readonly (readonly unknown[])[];
   readonly count: number;
   /** Whether the sample contains all records of its files. */
   readonly isWhole: boolean;
@@ -154,6 +157,7 @@ export async function sampleOf(
   const reader = "kind" in call ? call : readerOf(call);
   const records: unknown[][] = [];
   const malformed: FanfoldError[] = [];
+  const following: (readonly unknown[])[] = files.map(() => []);
   let isWhole = true;
   for (const { skipsMalformed = false, ...file } of files) {
     const own: unknown[] = [];
@@ -166,12 +170,20 @@ export async function sampleOf(
       own.push(...batch.records.slice(0, room));
       bytes += batch.inputBytes;
       isFull = own.length > 0 && bytes >= sampleLimits.bytes / files.length;
+      await setImmediate();
       if (batch.records.length <= room) continue;
+      following[records.length - 1] = batch.records.slice(room);
       isWhole = false;
       break;
     }
   }
-  return { records, count: records.reduce((sum, { length }) => sum + length, 0), isWhole, malformed };
+  return {
+    records,
+    following,
+    count: records.reduce((sum, { length }) => sum + length, 0),
+    isWhole,
+    malformed,
+  };
 }
 
 /** Returns the fields that cover the columns of all files. As in readers, a field matches a column that differs in case or spaces. */

@@ -14,15 +14,17 @@ export function isNumberType(type = ""): boolean {
 /** The sampled cells of one column, sorted into values and missing ones. */
 export class TextColumn {
   readonly name: string;
-  /** The trimmed texts, excluding empty ones and marks. */
+  /** The trimmed texts, excluding empty ones and marks. Within a file, only leading integers are repeated. */
   readonly present: string[] = [];
   /** The texts that may stand for a missing value. */
   readonly marks: Set<string> = new Set();
   hasBlanks = false;
   /** Whether all values are integers that every style reads alike. */
   isPlain = true;
+  readonly #files: { readonly rows: readonly (readonly string[])[]; readonly index: number }[] = [];
+  readonly #nulls: readonly string[];
   readonly #fileEnds: number[] = [];
-  readonly #isMark: (text: string) => boolean;
+  readonly #guessesNulls: boolean;
   readonly #numberTypes = new Map<string, TypeGuess | undefined>();
 
   /**
@@ -31,21 +33,30 @@ export class TextColumn {
    */
   constructor(name: string, nulls: readonly string[], guessesNulls: boolean) {
     this.name = name;
-    this.#isMark = (text) => nulls.includes(text) || (guessesNulls && nullText.test(text));
+    this.#nulls = nulls;
+    this.#guessesNulls = guessesNulls;
   }
 
   /** Adds the cells of one file. @param index -1 if the file lacks the column */
   add(rows: readonly (readonly string[])[], index: number): void {
+    const seen = new Set<string>();
     for (const row of rows) {
-      const text = row[index]?.trim() ?? "";
-      if (text === "") this.hasBlanks = true;
-      else if (this.#isMark(text)) this.marks.add(text);
-      else {
-        this.isPlain &&= smallInteger.test(text);
-        this.present.push(text);
-      }
+      const cell = row[index] ?? "";
+      // Testing an integer costs less than remembering it.
+      if (this.isPlain && smallInteger.test(cell) && !this.#nulls.includes(cell)) this.present.push(cell);
+      else if (seen.size < seen.add(cell).size) this.#addText(cell.trim());
     }
+    this.#files.push({ rows, index });
     this.#fileEnds.push(this.present.length);
+  }
+
+  #addText(text: string): void {
+    if (text === "") this.hasBlanks = true;
+    else if (this.#nulls.includes(text) || (this.#guessesNulls && nullText.test(text))) this.marks.add(text);
+    else {
+      this.isPlain &&= smallInteger.test(text);
+      this.present.push(text);
+    }
   }
 
   get byFile(): readonly (readonly string[])[] {
@@ -83,14 +94,16 @@ export class TextColumn {
 
   #misfits(fits: (text: string) => boolean): readonly string[] | undefined {
     const [words, values] = [new Set<string>(), new Set<string>()];
-    let count = 0;
     for (const text of this.present) {
-      if (values.has(text) || (!words.has(text) && fits(text))) values.add(text);
+      if (fits(text)) values.add(text);
       else if (words.add(text).size > wordsMax) return undefined;
-      else count += 1;
     }
+    const cells = this.#files.flatMap(({ rows, index }) => rows.map((row) => row[index]?.trim() ?? ""));
+    const [strays, others] = [words, values].map(
+      (texts) => cells.filter((cell) => texts.has(cell)).length,
+    ) as [number, number];
     // A frequent word beside a few numbers is one of several categories, as in 1, 2, "more".
-    const isRare = count === 1 ? this.present.length > 2 : count * 10 <= this.present.length;
+    const isRare = strays === 1 ? others > 1 : strays * 10 <= others;
     return words.size > 0 && (isRare || values.size > 5 * words.size) ? [...words] : undefined;
   }
 }
