@@ -64,6 +64,9 @@ export class CsvLayouts {
     const [rows, { index }] = [this.#rows, this.#found];
     if (this.#isTold || rows.length === 0) return [asGiven];
     if (index === 0 && this.#isData(0)) return [this.#unnamed(0)];
+    // A column may be called "#", which the reader can take for a comment.
+    if (index > 0 && rows[0]![0] === "#" && filled(rows[0]!) >= Math.max(2, this.#found.width))
+      return [atTop];
     const years = this.#yearsBelowTitle();
     if (years !== undefined) return [{ options: { skip: this.#linesAbove(years) }, notes: [] }];
     if (index === 0) return this.#resemblesData(0) ? [atTop] : [asGiven, ...this.#commented()];

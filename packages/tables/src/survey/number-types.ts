@@ -33,7 +33,7 @@ interface Cell {
 /** Matches an integer that is the same `int32` in every style. */
 export const smallInteger: RegExp = /^(?:0|-?[1-9]\d{0,8})$/;
 /** Matches the usual measurement or amount, which is no code and is not rounded. */
-const shortFraction = /^-?(?:0|[1-9]\d{0,8})(?:\.\d{1,6})?$/;
+export const shortFraction: RegExp = /^-?(?:0|[1-9]\d{0,8})(?:\.\d{1,6})?$/;
 
 /** Returns undefined unless all texts can be read as numbers. */
 export function numberTypeOf(

@@ -1,7 +1,7 @@
 import { nullText, numberTextOf, patternsFitting } from "@fanfold/formats";
 import { type CellStyle, typeOfTexts } from "./cell-types.js";
 import { timeOf } from "./date-types.js";
-import { type NumberStyle, numberTypeOf, smallInteger } from "./number-types.js";
+import { type NumberStyle, numberTypeOf, shortFraction, smallInteger } from "./number-types.js";
 import type { TypeGuess } from "./survey.js";
 
 /** With more distinct words than this, a column is text. */
@@ -14,7 +14,7 @@ export function isNumberType(type = ""): boolean {
 /** The sampled cells of one column, sorted into values and missing ones. */
 export class TextColumn {
   readonly name: string;
-  /** The trimmed texts, excluding empty ones and marks. Within a file, only leading integers are repeated. */
+  /** The trimmed texts, excluding empty ones and marks. Within a file, only plain numbers are repeated. */
   readonly present: string[] = [];
   /** The texts that may stand for a missing value. */
   readonly marks: Set<string> = new Set();
@@ -42,8 +42,9 @@ export class TextColumn {
     const seen = new Set<string>();
     for (const row of rows) {
       const cell = row[index] ?? "";
-      // Testing an integer costs less than remembering it.
-      if (this.isPlain && smallInteger.test(cell) && !this.#nulls.includes(cell)) this.present.push(cell);
+      // Testing a number costs less than remembering it.
+      const isNumber = (this.isPlain ? smallInteger : shortFraction).test(cell);
+      if (isNumber && !this.#nulls.includes(cell)) this.present.push(cell);
       else if (seen.size < seen.add(cell).size) this.#addText(cell.trim());
     }
     this.#files.push({ rows, index });
