@@ -83,8 +83,10 @@ describe("a table that is saved", () => {
 
   it("with ambiguous values gets both meanings as comments", async () => {
     const { text } = await pasted(saved("day;n;land;m\n03/04/2026;1.234;NA;NA\n05/06/2026;5.678;DE;1\n"));
-    expect(text).toContain('"03/04/2026" is read as 2026-04-03; with "M/d/yyyy" it is 2026-03-04');
-    expect(text).toContain('"1.234" is read as 1234; with decimal: "." it is 1.234');
+    expect(text).toContain(
+      '"03/04/2026" is read as 2026-04-03; if it is 2026-03-04, use guess({ dateFormat: { day: "M/d/yyyy" } })',
+    );
+    expect(text).toContain('"1.234" is read as 1234; if it is 1.234, use guess({ decimal: "." })');
     expect(text).toMatch(/land: "string\?", .*"NA" is read as missing/);
   });
 
@@ -102,7 +104,7 @@ describe("a table that is saved", () => {
     writeFileSync(join(folder, "a.csv"), "item;kg\nx;0,75\n");
     writeFileSync(join(folder, "b.csv"), "item,kg\ny,3.125\n");
     const lines = readerLines(await surveyInput([folder])).join("\n");
-    expect(lines).toContain('"3.125" is read as 3125; with decimal: "." it is 3.125');
+    expect(lines).toContain('"3.125" is read as 3125; if it is 3.125, use guess({ decimal: "." })');
   });
 
   it("with many rows is guessed from the first, and says so", async () => {

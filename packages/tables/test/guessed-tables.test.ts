@@ -109,6 +109,7 @@ test.each<[string, string, object, GuessOptions?]>([
   ["N/A among words", "n,v\n1,N/A\nN/A,red\n", { v: undefined }],
   ["CR and a final LF", "a,b\rx,1\ry,2\n", { a: "x", b: 1 }],
   ["an empty year below a title", "From,us\nland,2001,2002\nx,,4\ny,,5\n", { 2002: 4 }],
+  ["years as values", ",from,to\n0,2001,2002\n1,,\n", { to: 2002 }],
   ["a padded title", "From,us,,\nland,id,2001,2002\nx,p,,4\ny,q,,5\n", { 2002: 4 }],
   ["a column called #", "#,v\na,x\nb,\nc,2\n", { "#": "a" }],
   ["a saved header of numbers", "7,7_2,column3\n1,2,x\n3,4,y\n", { "7_2": 2 }],

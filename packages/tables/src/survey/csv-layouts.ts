@@ -210,13 +210,8 @@ export class CsvLayouts {
       row.filter((cell) => /^(?:19|20)\d\d$/.test(cell)).map(Number);
     const years = yearsIn(rows[at]);
     const isRun = years.length > 1 && years.every((year, n) => Math.abs(year - years[0]!) === n);
-    return at > 0 &&
-      at !== index &&
-      isRun &&
-      filled(rows[at]!) >= width - 1 &&
-      yearsIn(rows[at + 1]).length < years.length
-      ? at
-      : undefined;
+    if (at < 1 || at === index || !isRun || filled(rows[0]!.slice(2)) > 0) return undefined;
+    return filled(rows[at]!) >= width - 1 && yearsIn(rows[at + 1]).length * 2 < years.length ? at : undefined;
   }
 
   #commented(): readonly Layout[] {
