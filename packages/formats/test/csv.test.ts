@@ -77,7 +77,7 @@ describe("reading CSV", () => {
     ['a,b\n1,"2"x\n', 4, "after a closing quote"],
     ["a,b\n1,2\n1\n", 8, "1 field for 2 columns; if the missing ones are empty, use csv({ fill: true })"],
     ["a,b\n1,2\n# end\n", 8, 'use csv({ comment: "#" })'],
-    ["a,b\r1,2\n", 0, "lines end in \\r alone"],
+    ["a,b\r1,2\n3,4\n", 0, "lines end in \\r alone"],
     ['a,b\n1,"2"\r3,4\n', 4, "after a closing quote; lines seem to end in \\r alone"],
   ])("%j is refused as malformed at byte %i", async (text, offset, reason) => {
     for (const blockBytes of [1, 6, 1000]) {
