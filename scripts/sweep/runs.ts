@@ -1,8 +1,10 @@
 /** Runs a question in this process: as a chain, or as the tasks of a job. */
+
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { env } from "node:process";
 import { compile, localAttempts, type PlanHost, PlanRun } from "@fanfold/dataflow";
+import type { Guess } from "@fanfold/job";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -132,9 +134,10 @@ async function runChain({ question, inputs, setting: { writer, clusterSeed }, di
 async function definitionOf({ question, inputs, setting }: Run): Promise<AnyJob | AnyPipeline> {
   const readers: unknown[] = [];
   for (const input of inputs) {
-    if (input.reader === undefined && !guessed.has(input))
-      guessed.set(input, (await guessReader([input.path], {})) as Reader<unknown>);
-    readers.push(guessed.get(input) ?? evaluate(input.reader!));
+    const given = evaluate<Reader<unknown> | Guess>(input.reader ?? "guess()");
+    if ("guess" in given && !guessed.has(input))
+      guessed.set(input, (await guessReader([input.path], {}, given)) as Reader<unknown>);
+    readers.push(guessed.get(input) ?? given);
   }
   const [names, writer] = [inputNames.slice(0, inputs.length).join(), `${setting.writer ?? "jsonLines"}()`];
   const code = question.isJob

@@ -1,5 +1,5 @@
 /** Stores a table in files. To sweep another reader, add it to `formats`. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { from, type Writer } from "fanfold";
@@ -9,16 +9,19 @@ import { fieldOf, kindOf, type Row, textOf } from "./plain-values.js";
 import { type Input, quiet, readPlainly } from "./runs.js";
 import { evaluate, literal, withOwnProto } from "./source-text.js";
 import type { Column, Table } from "./tables.js";
+import { workbookOf, zipOf } from "./zip-files.js";
 
 interface Format {
   readonly extension: string;
   readonly reader: string;
   /** The source text of the options that a declared reader needs. */
   readonly options?: string;
+  /** Whether a guess needs them too. */
+  readonly guidesGuess?: boolean;
   /** Returns the part of a table that the format can hold. */
   fit?(table: Table): Table;
   /** Without it, Fanfold's writer makes the file. */
-  text?(table: Table, draws: Draws): string;
+  text?(table: Table, draws: Draws): string | Buffer;
 }
 
 const jsonLines: Format = {
@@ -29,7 +32,29 @@ const jsonLines: Format = {
 };
 const parquet: Format = { extension: "parquet", reader: "parquet" };
 
-/** The formats with most fast paths are listed more than once. */
+const workbook: Format = {
+  extension: "xlsx",
+  reader: "xlsx",
+  options: "header: true, skip: 1,",
+  guidesGuess: true,
+  fit(table) {
+    const { columns, rows } = delimited("csv", ",").fit!(table);
+    // A cell cannot hold NaN, and that text is a missing value.
+    const fitted = (row: Row): Row =>
+      Object.fromEntries(
+        Object.entries(row).map(([name, value]) => [name, Number.isNaN(value) ? 0.5 : value]),
+      );
+    return { columns, rows: rows.map(fitted) };
+  },
+  text: ({ columns, rows }) =>
+    workbookOf([
+      ["A title"],
+      columns.map(({ name }) => name),
+      ...rows.map((row) => columns.map(({ name }) => row[name])),
+    ]),
+};
+
+/** The formats with most fast paths are listed more than once. The length shares no factor with the other cycles of turns. */
 const formats: readonly Format[] = [
   jsonLines,
   parquet,
@@ -46,7 +71,18 @@ const formats: readonly Format[] = [
     reader: "jsonLines",
     text: (table, draws) => `[\n${objectsOf(table, draws).join(",\n")}\n]`,
   },
+  workbook,
+  {
+    extension: "json",
+    reader: "jsonLines",
+    options: 'at: "data.items",',
+    guidesGuess: true,
+    text: (table, draws) =>
+      `{"items":[0],"data":{"items":[${objectsOf(table, draws).join(",")}],"next":"]"}}`,
+  },
 ];
+
+const isZipped = (turn: number): boolean => turn % 7 === 6;
 
 function cellOf(value: unknown, { type }: Column): string {
   if (value instanceof Date) return value.toISOString().slice(0, type.code === '"date"' ? 10 : undefined);
@@ -125,17 +161,18 @@ export function turnOf(
   isUndeclared: boolean,
   draws: Draws,
 ): number {
-  const turns = Array.from({ length: 4 * formats.length }, (_, turn) => turn);
+  const turns = Array.from({ length: 8 * formats.length }, (_, turn) => turn);
   return draws.one(
     turns.filter(
       (turn) =>
+        (extensions === undefined || !isZipped(turn)) &&
         (turn % 4 === 3) === isUndeclared &&
         extensions?.includes(formats[turn % formats.length]!.extension) !== false,
     ),
   );
 }
 
-/** @param turn consecutive numbers go through all formats, each declared, guessed and without fields */
+/** @param turn consecutive numbers go through all formats, each declared, guessed, corrected, without fields and zipped */
 export async function store(
   whole: Table,
   turn: number,
@@ -147,7 +184,11 @@ export async function store(
   if (table.rows.length === 0) return undefined;
   const isDeclared = turn % 2 === 0;
   await writeFiles(table, format, path, draws);
-  const readerOf = (fields: string): string => `${format.reader}({ ${format.options ?? ""} ${fields} })`;
+  if (isZipped(turn)) zipFolder(path);
+  const readerOf = (fields: string): string => {
+    const code = `${format.reader}({ ${format.options ?? ""} ${fields} })`;
+    return isZipped(turn) ? `inArchives(${code}, { only: "!README.md" })` : code;
+  };
   if (isDeclared) {
     const columns = draws
       .shuffled(table.columns)
@@ -167,7 +208,7 @@ export async function store(
   // These readers choose the types, so the questions are about the rows that they give without any fast path.
   // A guess may refuse a header with a number, because it looks like data.
   const isAmbiguous = format.reader === "csv" && table.columns.some(({ name }) => /^\d+$/.test(name));
-  const reader = turn % 4 === 1 && !isAmbiguous ? undefined : readerOf("");
+  const reader = turn % 4 === 1 && !isAmbiguous ? guessOf(table, format, turn % 8 === 5) : readerOf("");
   const rows = (await readPlainly(path, reader)).map((row) => ({ ...row }));
   const integers = table.columns.filter(({ type }) => type.code === '"int32"');
   const [read, written] = [rows, table.rows].map((own) =>
@@ -182,6 +223,23 @@ export async function store(
   return { path, reader, rows };
 }
 
+/** A correction gives the format's options, and the type of one column. It is optional, because a guess may take NaN for missing. */
+function guessOf(
+  { columns }: Table,
+  { options = "", guidesGuess }: Format,
+  isCorrected: boolean,
+): string | undefined {
+  if (isCorrected) return `guess({ ${options} ${fieldsCode([{ ...columns.at(-1)!, isOptional: true }])} })`;
+  return guidesGuess ? `guess({ ${options} })` : undefined;
+}
+
+function zipFolder(path: string): void {
+  const names = readdirSync(path).filter((name) => /^\d/.test(name));
+  const members = Object.fromEntries(names.map((name) => [name, readFileSync(join(path, name))]));
+  for (const name of names) rmSync(join(path, name));
+  writeFileSync(join(path, "all.zip"), zipOf({ "README.md": "# A table", ...members }));
+}
+
 async function writeFiles(table: Table, format: Format, path: string, draws: Draws): Promise<void> {
   mkdirSync(path, { recursive: true });
   const perFile = Math.ceil(table.rows.length / draws.one([1, 2, 3]));
@@ -193,7 +251,7 @@ async function writeFiles(table: Table, format: Format, path: string, draws: Dra
     const text = format.text?.({ columns, rows }, draws);
     if (text === undefined)
       await from(rows).save(file, evaluate<Writer>(`${format.reader}({ ${fieldsCode(columns)} })`), quiet);
-    else if (isCompressed) writeFileSync(`${file}.gz`, gzipSync(text));
+    else if (isCompressed && format !== workbook) writeFileSync(`${file}.gz`, gzipSync(text));
     else writeFileSync(file, text);
     if (format === parquet && draws.chance(0.5)) await copyWithDuckdb(file, draws);
   }
