@@ -37,8 +37,13 @@ export async function withNamedEncoding<F extends Findings>(
     name === "auto"
       ? 'CHECK: only a part of the text is UTF-8. "auto" reads the rest as windows-1252 or macintosh.'
       : `CHECK: the text is not UTF-8, so its encoding ${name} is a guess.`;
-  // Each reader that the survey has tried shows the same text.
-  const repeated = found.notes.filter((each) => each.includes("has text that is not UTF-8")).slice(0, -1);
-  const others = found.notes.filter((each) => !repeated.includes(each));
-  return { ...found, options: { ...options, encoding: name }, notes: [note, ...others] };
+  // Each reader that the survey has tried warns with the same example.
+  const examples = found.notes.map((each) => /has text that is not UTF-8, .*?: (".*)/s.exec(each)?.[1]);
+  const example = examples.findLast((each) => each !== undefined);
+  const others = found.notes.filter((_, n) => examples[n] === undefined);
+  return {
+    ...found,
+    options: { ...options, encoding: name },
+    notes: [example ? `${note} It gives ${example}` : note, ...others],
+  };
 }

@@ -37,10 +37,12 @@ export async function surveyXlsx(
     const tallies = new Map(names.map((name) => [name, new Tally(patternOf(name))]));
     for await (const { records } of fileRecords(reader).batches({ ranges: [file] })) {
       count += records.length;
-      for (const [name, value] of records.flatMap((record) => Object.entries(record as object))) {
-        if (!tallies.has(name)) tallies.set(name, new Tally(patternOf(name)));
-        if (value !== undefined) tallies.get(name)!.add(value);
-      }
+      for (const record of records as readonly Record<string, unknown>[])
+        for (const name of Object.keys(record)) {
+          const value = record[name];
+          if (!tallies.has(name)) tallies.set(name, new Tally(patternOf(name)));
+          if (value !== undefined) tallies.get(name)!.add(value);
+        }
     }
     tables.push({ columns: new ColumnNames([...tallies.keys()]), tallies: [...tallies.values()] });
   }
