@@ -122,15 +122,11 @@ describe("reading", () => {
     await expect(chain.toArray()).rejects.toThrow("has already been read");
   });
 
-  it.each([
-    [
-      "a.csv",
-      `n,m\n${"1,2\n".repeat(90_000)}1.5,2\n`,
-      /line 90002.*from\(path, csv\(\{\n {2}fields: \{\n {4}n: "int32"/s,
-    ],
-  ])("shows the declaration if a later row of %s contradicts the guess", async (name, text, message) => {
-    write(name, text);
-    await expect(from(name).toArray()).rejects.toThrow(message);
+  it("names the line and shows the correction if a later row contradicts the guess", async () => {
+    write("a.csv", `n,m\n${"1,2\n".repeat(90_000)}many,2\n`);
+    await expect(from("a.csv").toArray()).rejects.toThrow(
+      /line 90002.*"many".*guess\(\{ fields: \{ n: "string\?"/s,
+    );
   });
 
   it("keeps numbers if the rows just after the sample have a fraction or a gap", async () => {
@@ -138,10 +134,10 @@ describe("reading", () => {
     expect((await from("a.csv").toArray()).at(-1)).toEqual({ n: 1.5 });
   });
 
-  it("says what to write for a missing file, a mixed folder, and a column of a file that was not sampled", async () => {
+  it("says what to write for a missing file and a mixed folder, and reads a column of a file that was not sampled", async () => {
     await expect(from("absent.csv").toArray()).rejects.toThrow(/absent\.csv.*a relative path starts at/s);
     for (let n = 10; n < 40; n += 1) write(`in/${n}.csv`, n === 11 ? "n,m,late\n1,2,3\n" : "n,m\n1,2\n");
-    await expect(from("in").toArray()).rejects.toThrow('11.csv has the further column "late"');
+    expect(await from("in").toArray({ onWarning: vi.fn() })).toContainEqual({ n: 1, m: 2, late: 3 });
     write("in/notes.jsonl", '{"n":1}\n');
     await expect(from("in").toArray()).rejects.toThrow(/in\/\*\.csv.*in\/\*\.jsonl/);
   });
