@@ -69,10 +69,7 @@ const silent = [
   ["", "a word"],
 ] as [string, string][];
 const named = [
-  ...["01067", "12e3", "+4915112345678", "soon", "9007199254740993", "$12.50", '"1,234"'].map((odd) => [
-    "12",
-    odd,
-  ]),
+  ...["01067", "12e3", "+491511", "soon", "9007199254740993", "$12.50", '"1,234"'].map((odd) => ["12", odd]),
   ["0.5", "NaN"],
   ["0.5", "007"],
   ["true", "maybe"],
@@ -202,6 +199,31 @@ describe("a file outside the sample", () => {
       `select a, b, c from read_parquet('${path}/*', union_by_name = true) order by id`,
     );
     expect((await read(path)).rows!.map(({ a, b, c }) => [a ?? null, b, c ?? null])).toEqual(expected);
+  });
+
+  it("keeps the values of another stored type, or names them with a call", async () => {
+    const path = fresh();
+    mkdirSync(path);
+    for (let n = 0; n < 9; n += 1)
+      await database.run(
+        `copy (select ${n} as id, ${n === 4 ? "4::bigint a, 0.1::double b, 1.5::double c" : "'x' a, 1::float b, 1::bigint c"}) to '${path}/${n}.parquet'`,
+      );
+    const { rows } = await read(path, callsIn((await read(path)).message)[0]);
+    expect(rows![4]).toEqual({ id: 4, a: "4", b: 0.1, c: 1.5 });
+  });
+
+  it.each([
+    ["id,land,n\n1,DE,NA\n1,FR,17", "id,land,n\n2,NA,3", { id: 2, land: "NA", n: "3" }],
+    ["id,land,n\n1,DE,17", "2,FR,3\n2,FR,4", { id: 2, land: "FR", n: 3 }],
+  ])("gets a call if it would lose a code or a row: %j, then %j", async (usual, odd, row) => {
+    const path = folder(usual, odd);
+    expect((await read(path, callsIn((await read(path)).message)[0])).rows).toContainEqual(row);
+  });
+
+  it("gets a warning if its delimiter suggests another decimal separator", async () => {
+    expect((await read(folder("id;kg\n1;0,75", "id,kg\n2,3.125"))).message).toContain(
+      '4.csv: "3.125" is read as 3125',
+    );
   });
 
   it("is left out with a warning if it describes a table, but not among other prose", async () => {

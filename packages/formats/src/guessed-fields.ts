@@ -16,6 +16,13 @@ export function checkGuessedColumns({ guessed, kind }: ReaderSpec, columns: Colu
 /** Turns a reader's advice into calls of `guess`, which keep the rest of the guess. */
 export function withGuessAdvice(error: FanfoldError, given: object | undefined): FanfoldError {
   const { code, details, cause } = error;
-  const message = withGuessCalls(error.message, given);
+  // Parquet and Arrow name a column whose stored values do not have its type.
+  const column =
+    code === "RECORD_MALFORMED" ? /: the column "([^"]*)" (?:has|is) /.exec(error.message)?.[1] : undefined;
+  const advice =
+    column === undefined || error.message.includes("guess(")
+      ? ""
+      : `; to read its values as they are, use ${guessCall({ fields: { [column]: "any?" } })}`;
+  const message = withGuessCalls(error.message + advice, given);
   return message === error.message ? error : new FanfoldError(code, message, { details, cause });
 }

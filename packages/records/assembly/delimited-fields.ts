@@ -310,7 +310,7 @@ function mayBeCode(first: usize, last: usize): bool {
   let p = digits;
   while (p < last && (load<u8>(p) as u32) - 48 < 10) p += 1;
   if (p - digits > 1 && load<u8>(digits) == 48) return true;
-  if (p == last) return sign == 43 && p - digits > 7;
+  if (p == last) return sign == 43 && p - digits > 5;
   return (load<u8>(p) | 32) == 101 && (load<u8>(p, 1) as u32) - 48 < 10;
 }
 

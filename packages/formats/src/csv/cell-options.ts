@@ -3,13 +3,13 @@
  * rows.
  */
 
-import type { CsvReaderSpec } from "@fanfold/job";
+import type { CsvReaderSpec, GuessedSpec } from "@fanfold/job";
 import type { CellOptions } from "../columns/cell-values.js";
-import { openNumber } from "../columns/open-numbers.js";
+import { openNumber, openShape } from "../columns/open-numbers.js";
 import type { Warn } from "../reader-warning.js";
 import type { DialectProblem } from "./csv-dialect.js";
 import type { CsvDialect } from "./csv-rows.js";
-import type { CsvSample } from "./csv-separator.js";
+import { type CsvSample, tryStyle } from "./csv-separator.js";
 import { findDecimal, isNumeric } from "./decimal-separator.js";
 
 /** Callbacks for the errors and warnings that are found in a file's first rows. */
@@ -29,7 +29,28 @@ export function cellOptionsOf(
   reports: TableReports,
 ): CellOptions {
   const { currency, longNumbers } = spec;
+  checkGuessedDecimal(spec, dialect, data, reports);
   return { ...decimalOptionsOf(spec, dialect, data, reports), currency, longNumbers };
+}
+
+/** A guess has one decimal separator for all files, but the delimiter of one may show another convention. */
+function checkGuessedDecimal(
+  { fields = [], decimal, guessed }: CsvReaderSpec & { readonly guessed?: GuessedSpec },
+  { style, columns }: CsvDialect,
+  data: CsvSample,
+  { warn }: TableReports,
+): void {
+  const other = decimal === "," ? "." : ",";
+  if (decimal === undefined || guessed?.given === undefined || "decimal" in guessed.given) return;
+  if (style.delimiter !== (decimal === "," ? "," : ";")) return;
+  const numeric = fields.filter(isNumeric).map(({ name }) => columns.indexOf(name));
+  const cells = tryStyle(data, style).rows.flatMap((row) => numeric.map((column) => row[column] ?? ""));
+  const openText = cells.find((cell) => openShape.exec(cell)?.[1] === other);
+  if (openText !== undefined && !cells.some((cell) => cell.includes(decimal)))
+    warn(
+      "numbers",
+      `${JSON.stringify(openText)} is read as ${openText.replace(other, "")}; if it is a fraction, read this file alone, with csv({ decimal: "${other}" })`,
+    );
 }
 
 function decimalOptionsOf(

@@ -24,7 +24,7 @@ import { cellOptionsOf, type TableReports } from "./cell-options.js";
 import { descriptionOf, dialectOf, oneColumn } from "./csv-dialect.js";
 import { type CsvDialect, CsvScanner, type CsvStyle } from "./csv-rows.js";
 import type { CsvSample } from "./csv-separator.js";
-import { furtherCellsAdvice, LateCells } from "./late-cells.js";
+import { furtherCellsAdvice, LateCells, withGuessedNames } from "./late-cells.js";
 import { RepeatedHeader } from "./repeated-header.js";
 import { type RowMaker, rowMaker } from "./row-maker.js";
 import { ShortenedIds, unitsRow } from "./spreadsheet-traces.js";
@@ -84,7 +84,8 @@ export class CsvRecords {
     const { bytes, length, isLast: isWhole } = beginning;
     const mark = byteOrderMarkBytes(bytes, length);
     const head = new TableHead(bytes.subarray(mark, length));
-    const problem: Problem = (at, reason) => malformedRow(path, mark + head.offsetOf(at), reason, "never");
+    const problem: Problem = (at, reason) =>
+      malformedRow(path, mark + head.offsetOf(at), withGuessedNames(reason, this.#spec), "never");
     const dialect = dialectOf({ text: head.text, isWhole }, this.#spec, problem);
     if (dialect === undefined) return undefined;
     const dataAt = mark + head.offsetOf(dialect.dataAt);
@@ -129,6 +130,11 @@ export class CsvRecords {
     const { columns, style, hasData } = dialect;
     const { fields = [], guessed } = this.#spec;
     const columnsOfFields = fields.map(({ name }) => columns.indexOf(name));
+    if (guessed?.sampled && hasData && columnsOfFields.every((column) => column === -1))
+      throw problem(
+        0,
+        `the file has none of the columns of the other files, but ${columns}${columns.advice}`,
+      );
     const missing = fields.find(({ isOptional }, index) => !isOptional && columnsOfFields[index] === -1);
     if (missing !== undefined && hasData) throw problem(0, missingColumn([missing], columns));
     const absent = fields.filter((_, index) => columnsOfFields[index] === -1);

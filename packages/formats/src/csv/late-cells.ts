@@ -9,8 +9,10 @@ import {
   FanfoldError,
   type FieldSpec,
   type GuessedSpec,
+  type GuessOptions,
   guessCall,
   isDateType,
+  literal,
 } from "@fanfold/job";
 import type { CellWatch } from "@fanfold/records";
 import {
@@ -32,7 +34,7 @@ import type { CsvDialect } from "./csv-rows.js";
 
 const leadingZero = /^[+-]?0\d/;
 /** Matches the numbers that are more likely codes among whole numbers. The kernel's `mayBeCode` must find all of them. */
-const codeShape = /^[+-]?0\d|^\+\d{8,}$|^\d+e\d+$/i;
+const codeShape = /^[+-]?0\d|^\+\d{6,}$|^\d+e\d+$/i;
 
 interface TableStyle {
   readonly cells: CellOptions;
@@ -51,6 +53,7 @@ export class LateCells {
   readonly #sampled: readonly (ColumnSpec | undefined)[];
   readonly #areRead: readonly boolean[];
   readonly #style: TableStyle;
+  readonly #guessedNulls: readonly string[];
   readonly #skipsMalformed: boolean;
 
   constructor(fields: readonly FieldSpec[], guessed: GuessedSpec, style: TableStyle, session: ReadSession) {
@@ -58,6 +61,8 @@ export class LateCells {
     const [empty, reads] = [new Set(guessed.empty), session.reads && new Set(session.reads)];
     this.#fields = fields;
     this.#style = style;
+    const { nulls: given = [] }: GuessOptions = guessed.given ?? {};
+    this.#guessedNulls = (style.cells.nulls ?? []).filter((mark) => !given.includes(mark));
     this.#skipsMalformed = session.skipsMalformed;
     this.#sampled = fields.map(({ name }) => sampled.get(name));
     this.#areRead = fields.map(({ name }) => reads?.has(name) ?? true);
@@ -86,6 +91,11 @@ export class LateCells {
     if (!this.#areRead[index] && !this.#skipsMalformed) return field.isOptional ? undefined : given;
     if (field.type === "string") {
       if (this.watches[index] !== undefined) this.#seeText(given, index);
+      if (!sampled.isOptional && this.#guessedNulls.includes(given))
+        this.#style.warn(
+          `marks ${field.name}`,
+          `the field ${JSON.stringify(field.name)} has ${quotedStart(given)}, which is read as missing, as in other columns; to keep it as text in all columns, use ${guessCall({ nulls: [] })}`,
+        );
       return given === "" && !sampled.isOptional ? given : cellValue(given, field, cells, problem);
     }
     const text = given.trim();
@@ -167,6 +177,14 @@ export function furtherCellsAdvice(
 ): string {
   const header = ColumnNames.ofHeader(row.map((_, index) => columns.names[index] ?? "")).names;
   return `to keep the further cells, use ${guessCall({ header, skip: headerLine || skip, fill: true })}; to skip damaged rows, run with skipBadRecords`;
+}
+
+/** Completes the advice to name the columns, for a file that lacks the header of the others. Readers then skip those headers. */
+export function withGuessedNames(
+  advice: string,
+  { fields, guessed }: { readonly fields?: readonly FieldSpec[]; readonly guessed?: GuessedSpec },
+): string {
+  return guessed && fields ? advice.replace('["…"]', () => literal(fields.map(({ name }) => name))) : advice;
 }
 
 function isAmbiguous(text: string): boolean {

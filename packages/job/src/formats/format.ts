@@ -174,8 +174,9 @@ export function loggedReader(reader: InputSpec): InputSpec {
     return { kind, name, ...(archives && { archives }), ...(newFiles && { newFiles }) };
   }
   if (kind === "source") return { kind, name: reader.name };
-  const { guessed: _guessed, ...logged } = reader;
-  return logged;
+  // Tasks get the details of a guess from the bundle. Specs that 0.6.0 stored have no trace of it.
+  const { guessed, ...logged } = reader;
+  return guessed?.given === undefined ? logged : { ...logged, guessed: { names: [], given: {} } };
 }
 
 /** The reader of an input that must be files. @throws `USAGE` for a source */

@@ -127,6 +127,8 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));
   if (unread !== undefined) warn(unread);
   const splits = await splitsOfFiles(files, request);
+  // A guess has looked at all headers, and only tasks can say how to correct it.
+  if (reader.guessed?.given !== undefined) return splits;
   const headers = new FileHeaders(reader, warn);
   for (const file of lookedAt(files)) {
     const { columns } = await lookIntoFile(reader, wholeOf(file));

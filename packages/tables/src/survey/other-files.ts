@@ -84,9 +84,9 @@ function optional(field: FieldGuess): FieldGuess {
   return { ...field, type: field.type.replace(/\??$/, "?") };
 }
 
-/** Numbers do not become bigints or the reverse, since the reader converts those that fit. */
+/** A field keeps the JavaScript type of its sample, since the reader converts the values that fit. As `float32`, it would round them. */
 function keepingValues(sampled: FieldGuess | undefined, wide: FieldGuess): FieldGuess {
-  const isNumeric = /^(?:int32|float32|number|bigint)\??$/.test(sampled?.type ?? "");
-  if (!isNumeric || !/^(?:bigint|any)/.test(wide.type)) return wide;
-  return wide.type.endsWith("?") ? optional(sampled!) : sampled!;
+  if (sampled === undefined || sampled.type.startsWith("float32") || !/^(?:bigint|any)/.test(wide.type))
+    return wide;
+  return wide.type.endsWith("?") ? optional(sampled) : sampled;
 }
