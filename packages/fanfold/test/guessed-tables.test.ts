@@ -6,6 +6,7 @@ import { fileRecords } from "@fanfold/formats";
 import { collectWarnings, withGuessCalls } from "@fanfold/job";
 import { guessReader } from "@fanfold/tables";
 import {
+  type AnyRow,
   count,
   csv,
   definePipeline,
@@ -13,6 +14,7 @@ import {
   type Guess,
   guess,
   inFolders,
+  max,
   newFiles,
   parquet,
   sum,
@@ -145,6 +147,19 @@ describe("a cell after the sample is read as within it, or named with a call tha
           .filter(({ id }) => id === 2)
           .toArray(),
       ).toEqual([{ id: 2, value: 1234.5 }]);
+  });
+
+  it.each([
+    ["csv", "a,b,n\n1,2,3", "a,b,n\n,2,4\n1,2,\nNA,2,1\n0.5,,2"],
+    ["jsonl", '{"a":1,"b":2,"n":3}', '{"b":2,"n":4}\n{"a":1,"b":2}\n{"a":null,"b":2,"n":1}\n{"a":0.5,"n":2}'],
+  ])("in the key of a grouping of %s", async (extension, usual, odd) => {
+    const [early, late] = [3, 4].map((place) => from(folder(usual, odd, place, extension)));
+    for (const keys of [["a"], ["a", "b"]])
+      for (const by of [{ n: count() }, { n: sum("n") }, { n: sum("n"), all: count(), top: max("n") }])
+        expect(await outcome(late!.groupBy(keys, by as never))).toStrictEqual({
+          rows: await early!.groupBy(keys, by as never).toArray(),
+          message: "",
+        });
   });
 
   it("also where a kernel makes the groups, and not in a column that no step reads", async () => {
@@ -331,12 +346,12 @@ describe("guess()", () => {
 describe("a guessed date that is compared with text", () => {
   const path = write("id,day\n1,2024-01-05\n2,2024-03-01\n");
   const [text, date] = ["2024-02-01", new Date("2030-01-01")];
-  type Test = (row: Record<string, never>) => boolean;
+  type Test = (row: AnyRow) => boolean;
 
   it.each<Test>([
-    (row) => row["day"]! >= "2024-02-01",
+    (row) => row["day"] >= "2024-02-01",
     ({ day }) => day === "2024-03-01",
-    ({ day, id }) => id! > 0 && text < day!,
+    ({ day, id }) => id > 0 && text < day,
   ])("gets a warning with a call: %s", async (test) => {
     const { message } = await outcome(from(path).filter(test));
     expect(await outcome(from(path, callsIn(message)[0]!).filter(test))).toEqual({
@@ -346,7 +361,7 @@ describe("a guessed date that is compared with text", () => {
     expect((await outcome(from(path, csv()).filter(test as never))).message).toBe("");
   });
 
-  it.each<Test>([({ day }) => day! >= date, ({ day }) => !(day! < date)])(
+  it.each<Test>([({ day }) => day >= date, ({ day }) => !(day < date)])(
     "is told from one that is compared with a Date: %s",
     async (test) => {
       expect(await outcome(from(path).filter(test))).toEqual({ rows: [], message: "" });

@@ -9,7 +9,10 @@ export function checkGuessedColumns({ guessed, kind }: ReaderSpec, columns: Colu
   const other = columns.names.find((_, index) => !covered.has(index));
   if (other === undefined || names.length === 0) return;
   const call = guessCall({ fields: { [other]: kind === "csv" || kind === "xlsx" ? "string?" : "any?" } });
-  const message = `${withoutQuery(path)} has the further column ${JSON.stringify(other)}; submit the job again for a new guess, or use ${call}`;
+  const message =
+    covered.size === 1 && covered.has(-1)
+      ? `${withoutQuery(path)} has none of the columns of the other files, but ${columns}; read it with a from() of its own`
+      : `${withoutQuery(path)} has the further column ${JSON.stringify(other)}; submit the job again for a new guess, or use ${call}`;
   throw new FanfoldError("RECORD_MALFORMED", message, { details: { path } });
 }
 

@@ -24,12 +24,13 @@ export function comparedDates(pipeline: PipelineSteps): readonly ComparedDate[] 
 
 function search(pipeline: PipelineSteps): readonly ComparedDate[] {
   const guesses = pipeline.sources.flatMap(({ reader }) => ("guessed" in reader ? reader.guessed : []));
-  const types = guesses.length === 0 ? [] : typesOfAll(pipeline, "certain");
+  if (guesses.length === 0) return [];
+  let types: ReturnType<typeof typesOfAll> | undefined;
   return pipeline.steps.flatMap((step, id) => {
-    const input = types[kindOf(step).inputs(step)[0] ?? -1];
-    const trees = input === undefined ? [] : functionsOf(step).flatMap((f) => treeOf(f) ?? []);
+    const trees = functionsOf(step).flatMap((f) => treeOf(f) ?? []);
     return trees.flatMap(comparisonsIn).flatMap(({ field, isText }) => {
-      if (!isDateType(input!.get(field)?.type ?? "")) return [];
+      types ??= typesOfAll(pipeline, "certain");
+      if (!isDateType(types[kindOf(step).inputs(step)[0] ?? -1]?.get(field)?.type ?? "")) return [];
       const guessed = guesses.find(({ sampled }) => sampled?.some(({ name }) => name === field));
       const orText = guessed
         ? `, or read it as text with ${withGuessCalls(guessCall({ fields: { [field]: "string?" } }), guessed.given)}`

@@ -90,7 +90,7 @@ export function programOfStage(
     );
     const open = (task: Parameters<Program["open"]>[0]): MapChain => ({
       ...new StageChain(place, work, values, task).ofSplit(map === undefined ? [] : filters),
-      ...(map && filters.length === 0 && { map }),
+      ...(map && filters.length === 0 && !groupsGuessedRows(place, reader) && { map }),
     });
     return {
       ...parts,
@@ -194,6 +194,11 @@ function filtersOf({ parents }: StageWork, { pipeline, stage }: Place): readonly
   const ids = [...parents.keys()];
   const end = ids.findIndex((id) => !canSelect(pipeline.steps[id]!));
   return ids.slice(0, Math.min(filtersMax, end < 0 ? ids.length : end));
+}
+
+/** Such rows may lack their key. A kernel leaves them to the step's own code, because its built-in mapper would refuse them. */
+function groupsGuessedRows({ pipeline, stage }: Place, reader: object): boolean {
+  return "guessed" in reader && pipeline.steps[stage.exchanges[0]?.by ?? -1]?.type === "groupBy";
 }
 
 /** Returns the mapper that does all the work of a stage, from the input's records to its only exchange; `undefined` if there is none. */

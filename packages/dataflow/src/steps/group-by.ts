@@ -129,8 +129,10 @@ export const groupBy: OperatorKind<Step> = {
     ];
     const push = rowPusher(sources, next);
     if (fields.length === 0) return onlyResult(by, (result) => push(null, result));
+    const isSampled = hasSampledKeys(at.pipeline, step.of, fields);
     const restored = (part: unknown, index: number, result: unknown): unknown =>
-      part === null && hasMissingKeys && (result as readonly unknown[])[results.length + index] === 0
+      part === null &&
+      (hasMissingKeys ? (result as readonly unknown[])[results.length + index] === 0 : isSampled)
         ? undefined
         : part;
     // The types of identities are not those of the user's values, so nobody is told of a mixture.
@@ -197,7 +199,8 @@ interface StepAggregator {
  */
 function aggregatorOf({ of, fields, aggregators }: Step, { id, pipeline, stage }: Place): StepAggregator {
   const { schema } = pipeline.steps[of]!;
-  const hasMissingKeys = fields.some((field) => schema?.get(field)?.isOptional !== false);
+  const hasMissingKeys =
+    fields.some((field) => schema?.get(field)?.isOptional !== false) && !hasSampledKeys(pipeline, of, fields);
   const canMerge = stage.merges?.includes(id) === true;
   // Shuffle a single count or sum as bare numbers only if a kernel reads the input, or if the aggregator's
   // states cannot be merged.
@@ -245,6 +248,24 @@ function isOwnResult(by: AnyAggregator): boolean {
 
 function withoutMerge({ merge: _merge, ...by }: AnyAggregator): AnyAggregator {
   return by;
+}
+
+/**
+ * Whether the keys come straight from a guessed reader, whose sample had them in every row. A later row may lack them, but they are
+ * then never `null`, so a kernel can group the others.
+ */
+function hasSampledKeys(
+  { steps, sources }: Place["pipeline"],
+  id: number,
+  fields: readonly string[],
+): boolean {
+  let step = steps[id]!;
+  while (step.type === "filter" && !step.mayHaveMoreFields) step = steps[step.of]!;
+  const reader = step.type === "input" && !step.withPath ? sources[step.source]!.reader : undefined;
+  const sampled = reader !== undefined && "guessed" in reader ? (reader.guessed.sampled ?? []) : [];
+  return fields.every((field) =>
+    sampled.some(({ name, type, isOptional }) => name === field && type !== "any" && !isOptional),
+  );
 }
 
 /** Whether the rows are those of a text file with declared fields, perhaps filtered. */

@@ -110,6 +110,8 @@ const commonDays: readonly (readonly string[])[] = [
     "MMMM d, yyyy",
   ].map((day) => [day]),
 ];
+/** Matches the start of any text that one of `commonDays` reads. */
+const commonDayStart = /^(?:\d{8}|\d+\W\w+\W\d|[a-z]+(?:,\s\d+|\s\d+,)\s)/i;
 const commonTimes: readonly string[] = [
   "",
   " H:mm",
@@ -127,7 +129,9 @@ const commonTimes: readonly string[] = [
 export function patternsFitting(...texts: readonly string[]): readonly string[] {
   const fits = (pattern: string): boolean =>
     texts.every((text) => Number.isFinite(DatePattern.of(pattern).read(text)));
-  for (const time of commonTimes) {
+  // Compiling all patterns takes longer than reading a sample.
+  if (!texts.every((text) => commonDayStart.test(text))) return [];
+  for (const time of texts[0]?.includes(":") ? commonTimes.slice(1) : [""]) {
     for (const days of commonDays) {
       const found = days.map((day) => day + time).filter(fits);
       if (found.length > 0) return found;
