@@ -55,5 +55,6 @@ export {
   runTask,
   type TaskOutcome,
 } from "./task/run-task.js";
+export type { SkipListener } from "./task/skips.js";
 export { type TaskInputs, taskOptionsOf } from "./task/task-options.js";
 export { nameAttempt, printKey, printRow } from "./user-error.js";

@@ -11,8 +11,8 @@ export function checkCall(call: string, given: object, names: AnyOptionNames): v
 }
 
 const told = new Set<string>();
-/** The maximum number of distinct warnings that one process prints. */
-const toldMax = 100;
+/** How many of the latest warnings are remembered. */
+const toldMax = 1_000;
 
 export function wasWarned(text: string): boolean {
   return told.has(text);
@@ -20,7 +20,10 @@ export function wasWarned(text: string): boolean {
 
 /** Prints a warning once per process, because a program may run thousands of jobs. */
 export function warnOnce(text: string): void {
-  if (told.has(text) || told.size >= toldMax) return;
-  told.add(text);
+  if (!told.delete(text)) printWarning(text);
+  if (told.add(text).size > toldMax) told.delete(told.values().next().value!);
+}
+
+export function printWarning(text: string): void {
   process.emitWarning(text, "FanfoldWarning");
 }

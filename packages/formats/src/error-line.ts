@@ -13,18 +13,21 @@ export async function withLineNumber(
 ): Promise<FanfoldError> {
   const { path, offset } = error.details;
   if (typeof path !== "string" || typeof offset !== "number") return error;
-  const place = `${path} byte ${offset}`;
   const facts = readerFacts[reader.kind];
   if (facts.place === "row") return withRowNumber(error);
   if (facts.place !== "line" && error.code !== "INPUT_ENCODING") return error;
   const lines = new SplitLineNumbers(reader, split);
   try {
     const line = await lines.at(path, offset);
-    if (line === undefined) return error;
-    return naming(error, place, `line ${line} of ${path} (byte ${offset})`, { line });
+    return line === undefined ? error : atLine(error, line);
   } finally {
     lines.close();
   }
+}
+
+export function atLine(error: FanfoldError, line: number): FanfoldError {
+  const { path, offset } = error.details;
+  return naming(error, `${path} byte ${offset}`, `line ${line} of ${path} (byte ${offset})`, { line });
 }
 
 /** For an input whose offsets count rows. */

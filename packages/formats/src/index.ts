@@ -25,7 +25,7 @@ export { declaredBounds, type FieldBounds, mayMatch, type StoredBounds } from ".
 export { msPerDay } from "./columns/whole-days.js";
 export { isShortenedId, isWrittenAsDouble, wholeDigits } from "./columns/whole-numbers.js";
 export { findSeparator, separatorBesides, tryStyle } from "./csv/csv-separator.js";
-export { withRowNumber } from "./error-line.js";
+export { atLine, withRowNumber } from "./error-line.js";
 export { unsupported } from "./file-errors.js";
 export { FileHeaders } from "./file-headers.js";
 export { FileList, fileListExtension, isFileList, listEntries, listedFiles } from "./folders/file-list.js";

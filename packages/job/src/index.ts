@@ -330,6 +330,7 @@ export type {
   RunnableWrite,
   SaveOptions,
   SaveResult,
+  Skipped,
 } from "./pipeline/runnable.js";
 export {
   lag,

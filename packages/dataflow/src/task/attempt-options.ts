@@ -10,7 +10,7 @@ import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Compression, SegmentSummary } from "../segment/segment-writer.js";
 import type { OutputFile } from "./attempt-outputs.js";
 import type { LoopInputs } from "./loop-inputs.js";
-import type { SkipSummary } from "./skips.js";
+import type { SkipListener, SkipSummary } from "./skips.js";
 
 export interface AttemptOptions<P extends Program = Program> extends AttemptSettings {
   readonly program: P;
@@ -59,6 +59,7 @@ export interface AttemptPorts {
    * The journals, leases and resources for the calls of an async step. Set only for the stage of such a step.
    */
   readonly calls?: CallPorts | undefined;
+  readonly skipListener?: SkipListener | undefined;
   /** Set if the job has tables to merge into. */
   readonly merges?: MergePort | undefined;
   /** For some outputs, a function that throws for a row that the output's sink would refuse. */

@@ -149,7 +149,10 @@ export class Attempt implements RunningTask {
     const parts = { outputs: own ?? discarded, counters: this.#counters, guard };
     const reader = program.kind === "map" ? program.reader.kind : "source";
     const countsRows = reader !== "source" && readerFacts[reader].place === "row";
-    this.skipped = new Skips({ max, filesMax: options.skipBadFiles, stage, task, countsRows }, own);
+    this.skipped = new Skips(
+      { max, filesMax: options.skipBadFiles, stage, task, countsRows, listener: ports.skipListener },
+      own,
+    );
     this.skips = max === 0 ? undefined : this.skipped;
     const trial = max === 0 ? undefined : new Trial(parts);
     this.trial = trial;

@@ -334,7 +334,11 @@ export class CallFeed extends PartitionFeed {
       row.bytes.length <= skippedRowBytesMax
         ? { key }
         : { key: shortenedRow(key), isShortened: true as const };
-    this.attempt.skips.add({ partition: this.options.partition, ...saved }, error, this.#calls.step.name);
+    this.attempt.skips.add(
+      { partition: this.options.partition, ...saved, row: key },
+      error,
+      this.#calls.step.name,
+    );
   }
 
   #count({ note }: Entry): void {

@@ -16,7 +16,7 @@ import type { Collector } from "../shuffle/collector.js";
 import type { UserPlace } from "../user-error.js";
 import { RecordRetries } from "./record-retries.js";
 import type { ReturnedValues } from "./returned-values.js";
-import type { Skips } from "./skips.js";
+import type { SkipPlace, Skips } from "./skips.js";
 import { isBadRecord, type Trial } from "./trial.js";
 
 /** How many records are mapped between two checks of the clock; a power of two. */
@@ -146,7 +146,7 @@ export class Mapper {
           i -= stride;
           continue;
         }
-        this.#skip(place, error);
+        this.#skip({ ...place, row: record }, error);
       }
       this.#next = Math.min(i + stride, count);
       await this.#pace.restWhenDue();
@@ -175,7 +175,7 @@ export class Mapper {
    * Skips a bad record.
    * @throws `error` if the record did not cause it, or if the job does not skip bad records
    */
-  #skip(place: { readonly path: string; readonly offset: number }, error: FanfoldError): void {
+  #skip(place: SkipPlace, error: FanfoldError): void {
     const { skips } = this.#parts;
     if (skips === undefined || !isBadRecord(error)) throw error;
     skips.add(place, error);

@@ -7,6 +7,7 @@ import {
   FanfoldError,
   hashOf,
   type SkipDigest,
+  type Skipped,
   userStack,
   withoutQuery,
   withSkipDigests,
@@ -26,7 +27,17 @@ export interface SkipSummary {
   readonly first: readonly string[];
 }
 
+/** Takes the skipped records of a run in the calling process. */
+export interface SkipListener {
+  /** Set if the input is an array or an iterable, whose offsets count rows. */
+  readonly countsRows: boolean;
+  /** Returns the error with the number of a line or a row in place of its offset. */
+  placed(error: FanfoldError, unit: "line" | "row", number: number): FanfoldError;
+  take(skipped: Skipped, unit: "record" | "file"): void;
+}
+
 export interface SkipOptions {
+  readonly listener?: SkipListener | undefined;
   /** The limit for the whole job, which one attempt must not exceed either. */
   readonly max: number;
   /** The same for files. */
@@ -42,10 +53,12 @@ interface FilePlace {
   readonly offset: number;
 }
 
-/** The position of a record: an offset in a file, or a key of a partition. */
-export type SkipPlace =
-  | FilePlace
-  | { readonly partition: number; readonly key: unknown; readonly isShortened?: true };
+/** The position of a record: an offset in a file, or a key of a partition. Only a listener gets `row`. */
+export type SkipPlace = Pick<Skipped, "row"> &
+  (FilePlace | { readonly partition: number; readonly key: unknown; readonly isShortened?: true });
+
+/** A record beyond the limit is named in the error, but is not skipped. */
+type Untold = FilePlace & Skipped & { readonly isSkipped: boolean };
 
 export class Skips {
   /** The sum of the hashes of the skipped places. */
@@ -62,6 +75,8 @@ export class Skips {
    * first.
    */
   #unsaved: (FilePlace & { readonly code: string })[] = [];
+  /** The same records for the listener. */
+  readonly #untold: Untold[] = [];
   readonly #digests = new Map<string, SkipDigest>();
   readonly #paths: string[] = [];
   #count = 0;
@@ -86,14 +101,17 @@ export class Skips {
    * Skips one record. An async step passes its own name as `stage`.
    * @throws `SKIP_LIMIT_EXCEEDED` if this exceeds the job's limit
    */
-  add(place: SkipPlace, error: FanfoldError, stage: string = this.#options.stage): void {
+  add({ row, ...place }: SkipPlace, error: FanfoldError, stage: string = this.#options.stage): void {
     if (this.#outputs === undefined) return;
     this.#count += 1;
     this.hash = (this.hash + hashOf(place, 0)) | 0;
     const message = this.#messageOf(place, error).slice(0, skipMessageMax);
-    if (this.#first.length < skipsNamedMax) this.#first.push(`${error.code}: ${message}`);
-    const { max, task } = this.#options;
-    if (this.#count > max) throw this.#tooMany(stage, { what: "records", count: this.#count, max });
+    const { max, task, listener } = this.#options;
+    const [told, isSkipped] = [{ error, ...(row !== undefined && { row }) }, this.#count <= max];
+    if (listener !== undefined && "path" in place) this.#untold.push({ ...place, ...told, isSkipped });
+    else this.#name(error.code, message);
+    if (!isSkipped) throw this.#tooMany(stage, { what: "records", count: this.#count, max });
+    if (!("path" in place)) listener?.take(told, "record");
     if ("path" in place) this.#addToDigest("records", error.code, `${place.path} ${place.offset} ${message}`);
     const at = this.#userLine(error);
     const reason = { code: error.code, message, ...(at === undefined ? {} : { at }) };
@@ -102,16 +120,18 @@ export class Skips {
   }
 
   /** Skips a whole file. @throws `SKIP_LIMIT_EXCEEDED` */
-  addFile(path: string, { code, message: text }: FanfoldError): void {
+  addFile(path: string, error: FanfoldError): void {
     if (this.#outputs === undefined) return;
+    const { code, message: text } = error;
     this.#files += 1;
     if (this.#paths.length < skipsNamedMax) this.#paths.push(withoutQuery(path).slice(0, skipMessageMax));
     this.#addToDigest("files", "", path);
     const message = withoutQuery(path, text).slice(0, skipMessageMax);
-    if (this.#first.length < skipsNamedMax) this.#first.push(`${code}: ${message}`);
+    this.#name(code, message);
     const { filesMax: max = 0, stage, task } = this.#options;
     if (this.#files > max) throw this.#tooMany(stage, { what: "files", count: this.#files, max });
     this.#outputs.writeSkipped({ stage, task, path: withoutQuery(path), isWholeFile: true, code, message });
+    this.#options.listener?.take({ path: withoutQuery(path), error: withoutQueryIn(error, path) }, "file");
   }
 
   /**
@@ -122,11 +142,42 @@ export class Skips {
     const records = this.#unsaved.sort((a, b) => a.offset - b.offset);
     this.#unsaved = [];
     const { stage, task } = this.#options;
-    for (const { path, offset, ...reason } of records) {
+    const untold = this.#takeUntold();
+    for (const [n, { path, offset, ...reason }] of records.entries()) {
       const line = await lines?.at(path, offset);
       const place = { path: withoutQuery(path), offset, ...(line === undefined ? {} : { line }) };
       this.#outputs!.writeSkipped({ stage, task, ...place, ...reason });
+      if (n < untold.length) this.#tell(untold[n]!, line);
     }
+  }
+
+  /** Gives the listener the records that were skipped before a failure, and returns the error to throw. */
+  async failure(thrown: unknown, lines: LineNumbers | undefined): Promise<unknown> {
+    const untold = this.#takeUntold();
+    for (const record of untold) this.#tell(record, await lines?.at(record.path, record.offset));
+    if (untold.every(({ isSkipped }) => isSkipped)) return thrown;
+    const { stage, max } = this.#options;
+    return this.#tooMany(stage, { what: "records", count: this.#count, max });
+  }
+
+  #takeUntold(): readonly Untold[] {
+    return this.#untold.splice(0).sort((a, b) => a.offset - b.offset);
+  }
+
+  #tell({ path, offset, isSkipped, ...told }: Untold, lineInText: number | undefined): void {
+    const listener = this.#options.listener!;
+    const countsRows = listener.countsRows || this.#options.countsRows;
+    const line = countsRows ? offset + 1 : lineInText;
+    const placed =
+      line === undefined ? told.error : listener.placed(told.error, countsRows ? "row" : "line", line);
+    const error = withoutQueryIn(placed, path);
+    this.#name(error.code, error.message);
+    const file = listener.countsRows ? {} : { path: withoutQuery(path) };
+    if (isSkipped) listener.take({ ...file, ...(line !== undefined && { line }), ...told, error }, "record");
+  }
+
+  #name(code: string, message: string): void {
+    if (this.#first.length < skipsNamedMax) this.#first.push(`${code}: ${message.slice(0, skipMessageMax)}`);
   }
 
   #addToDigest(unit: SkipDigest["unit"], code: string, place: string): void {
@@ -165,4 +216,10 @@ export class Skips {
       details: { max, count, stage, task },
     });
   }
+}
+
+function withoutQueryIn(error: FanfoldError, path: string): FanfoldError {
+  if (withoutQuery(path) === path) return error;
+  const details = { ...error.details, path: withoutQuery(path) };
+  return new FanfoldError(error.code, withoutQuery(path, error.message), { details, cause: error.cause });
 }

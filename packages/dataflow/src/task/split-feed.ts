@@ -71,6 +71,8 @@ export class SplitFeed implements Feed {
         await pace.restWhenDue();
         if (this.#chain.isDone?.() === true) break;
       }
+    } catch (thrown) {
+      throw await this.#attempt.skipped.failure(thrown, lines);
     } finally {
       lines?.close();
     }

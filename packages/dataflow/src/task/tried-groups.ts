@@ -75,7 +75,7 @@ export class TriedGroups {
       trial.commit();
       guard.check();
     } catch (thrown) {
-      this.#skip(thrown);
+      this.#skip(thrown, row);
     }
   }
 
@@ -103,7 +103,7 @@ export class TriedGroups {
     this.#erase = undefined;
   }
 
-  #skip(thrown: unknown): void {
+  #skip(thrown: unknown, row?: unknown): void {
     this.#endNote();
     const { trial, skips, partition, signal, groups, blame } = this.#parts;
     const error = blame(thrown);
@@ -112,6 +112,6 @@ export class TriedGroups {
     // retried, because its values can be read only once.
     if (this.#parts.hasAttemptsLeft && isTransient(error)) throw error;
     trial.rollback();
-    skips.add({ partition, key: groups.keyOfGroup() }, error);
+    skips.add({ partition, key: groups.keyOfGroup(), row }, error);
   }
 }

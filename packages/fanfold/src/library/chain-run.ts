@@ -5,7 +5,14 @@
 import { randomBytes } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type CallPorts, localAttempts, type PlanHost, PlanRun, type TaskOutcome } from "@fanfold/dataflow";
+import {
+  type CallPorts,
+  localAttempts,
+  type PlanHost,
+  PlanRun,
+  type SkipListener,
+  type TaskOutcome,
+} from "@fanfold/dataflow";
 import {
   FanfoldError,
   idleLoadWarnings,
@@ -14,7 +21,6 @@ import {
   type SaveResult,
   type Split,
   type Stage,
-  withoutSkipDigests,
 } from "@fanfold/job";
 import type { SinkFactory } from "@fanfold/records";
 import { cacheDirOf, journalsAt } from "@fanfold/reuse";
@@ -43,6 +49,7 @@ import { warnIfOwnInput } from "./own-input.js";
 import { ProgressBar } from "./progress-bar.js";
 import { type RunScope, untilAborted } from "./run-scope.js";
 import { SavedCounts } from "./saved-counts.js";
+import { SkipReport } from "./skip-report.js";
 
 /** Takes the rows of a run that has no output folder. */
 export interface RowTaker {
@@ -62,11 +69,12 @@ export class ChainRun {
   readonly #winners: PublicationWinner[] = [];
   readonly #saved = new SavedCounts();
   readonly #skips: Skips = new Map();
-  readonly #skipped = { records: 0, files: 0, first: "" };
+  readonly #skipped: SkipReport;
 
   constructor(planned: PlannedChains, scope: RunScope) {
     this.#planned = planned;
     this.#scope = scope;
+    this.#skipped = new SkipReport(scope);
     this.#spec = planned.spec;
   }
 
@@ -193,6 +201,7 @@ export class ChainRun {
         return {
           source: input === undefined ? source : wholeInput(inputs[input]!, splits[input]!, source, signal),
           sinks: taker?.sinks ?? sinks,
+          skipListener: this.#skipListenerOf(input),
           calls: { ...this.#callsOf(stage), isRealRun: true },
           ...outputPorts(
             {
@@ -206,7 +215,7 @@ export class ChainRun {
       },
       onWarning: warn,
       onOutcome: async (stage, _task, outcome) => {
-        this.#countSkips(outcome);
+        await this.#skipped.endTask();
         noteSkipped(this.#skips, { stage: stage.id, task: 0 }, outcome.skipped);
         if (out !== null) this.#saved.add(code.pipeline!, stage, outcome);
         if (out !== null) await this.#keepOutputs(stage, outcome, out);
@@ -218,11 +227,23 @@ export class ChainRun {
     };
     const whole = splits.map((own, source) => ({ source, ranges: own.flatMap(({ ranges }) => ranges) }));
     const run = new PlanRun({ plan, code, splits: whole, partitions: 1 }, host);
-    await run.all().finally(() => bar?.clear());
-    const { records, files, first } = this.#skipped;
-    if (records + files > 0)
-      warn(`Bad records skipped: ${records}. Bad files skipped: ${files}. The first was ${first}`);
+    await run.all().finally(() => {
+      bar?.clear();
+      // A loop may have used the rows of a run that fails or is left.
+      this.#skipped.warn();
+    });
     return Object.fromEntries(run.counters);
+  }
+
+  #skipListenerOf(source: number | undefined): SkipListener {
+    if (source === undefined) return this.#skipped.listener(false, undefined);
+    const readers = this.#spec.plan.stages.filter(
+      ({ input }) => input.type === "splits" && (input.source ?? 0) === source,
+    );
+    return this.#skipped.listener(
+      this.#planned.inputs[source]!.type === "rows",
+      readers.length > 1 ? source : undefined,
+    );
   }
 
   #attemptOf({ id }: Stage): AttemptId {
@@ -237,17 +258,6 @@ export class ChainRun {
     const cacheDir = cacheDirOf(options.cacheDir, out === null || isWithin(out, dir) ? undefined : out);
     const attempt = formatAttemptId(this.#attemptOf(stage));
     return { journals: journalsAt({ jobId: this.#jobId, attempt, out: null, localDir: dir, cacheDir }) };
-  }
-
-  /** A task checks the limits only for itself. @throws `SKIP_LIMIT_EXCEEDED` */
-  #countSkips({ skipped: { count, files = 0, first } = { count: 0, first: [] } }: TaskOutcome): void {
-    const [all, { skipBadRecords = 0, skipBadFiles = 0 }] = [this.#skipped, this.#spec.options];
-    all.records += count - files;
-    all.files += files;
-    all.first ||= withoutSkipDigests(first[0] ?? "");
-    if (all.records <= skipBadRecords && all.files <= skipBadFiles) return;
-    const limit = all.files > skipBadFiles ? `${skipBadFiles} bad files` : `${skipBadRecords} bad records`;
-    throw new FanfoldError("SKIP_LIMIT_EXCEEDED", `more than ${limit}; the first was ${all.first}`);
   }
 
   async #keepOutputs(stage: Stage, { outputs }: TaskOutcome, out: string): Promise<void> {

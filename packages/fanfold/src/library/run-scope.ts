@@ -13,7 +13,7 @@ import {
   warningsMax,
 } from "@fanfold/job";
 import { makeTemporaryFolder } from "@fanfold/tables";
-import { warnOnce } from "../call-options.js";
+import { printWarning, warnOnce } from "../call-options.js";
 
 export const chainOptions: OptionNames<ChainOptions> = {
   signal: ["abortSignal"],
@@ -23,6 +23,7 @@ export const chainOptions: OptionNames<ChainOptions> = {
   cacheDir: [],
   progress: [],
   onWarning: [],
+  onSkipped: [],
   log: [],
   params: ["parameters"],
 };
@@ -33,6 +34,8 @@ export interface RunScope {
   readonly signal: AbortSignal;
   readonly warnings: ReadonlySet<string>;
   readonly warn: (text: string) => void;
+  /** Warns even if the run has too many warnings, or an earlier run gave the same. */
+  readonly warnAlways: (text: string) => void;
 }
 
 interface Call {
@@ -72,7 +75,18 @@ export async function inRunScope<T>(
     warnings.add(text);
     (options.onWarning ?? warnOnce)(text);
   };
-  const scope = { options, dir: makeTemporaryFolder("fanfold-run-"), signal: stop.signal, warnings, warn };
+  const warnAlways = (text: string): void => {
+    warnings.add(text);
+    (options.onWarning ?? printWarning)(text);
+  };
+  const scope = {
+    options,
+    dir: makeTemporaryFolder("fanfold-run-"),
+    signal: stop.signal,
+    warnings,
+    warn,
+    warnAlways,
+  };
   if (running.add(scope).size === 1) process.on("exit", removeFolders);
   separateWarnings(() => current.getStore());
   try {

@@ -1,9 +1,22 @@
 /** The methods that run a chain from `from()` in the calling process. */
 import type { JobLog, TaskContext } from "../definition.js";
+import type { FanfoldError } from "../errors/fanfold-error.js";
 import type { Writer } from "../formats/format.js";
 import type { OutputMode } from "../output-options.js";
 import type { TransactionalSink } from "../transactional-sink.js";
 import type { FileSizes } from "./file-sizes.js";
+
+/** A record or a file that a run has skipped. */
+export interface Skipped {
+  /** The file. It is absent for the rows of an iterable, and after a step that stores rows, such as a sort or an async step. */
+  readonly path?: string;
+  /** The line in a text file, or the number of the row in an iterable or in a file without lines, from 1. */
+  readonly line?: number;
+  /** If a function threw, its error is the `cause`. */
+  readonly error: FanfoldError;
+  /** The row as it was read or last stored. A malformed record, a group and a file have none. */
+  readonly row?: unknown;
+}
 
 /** The options of one run in the calling process. */
 export interface ChainOptions {
@@ -15,6 +28,8 @@ export interface ChainOptions {
   readonly skipBadRecords?: number;
   /** How many unreadable files may be skipped. Default: 0. */
   readonly skipBadFiles?: number;
+  /** Receives the `path`, `line`, `error` and `row` of each skipped record or file. If it throws or rejects, the run fails. */
+  readonly onSkipped?: (skipped: Skipped) => unknown;
   /** The folder for the results of async steps with `cache`. Default: `.fanfold-cache`, beside an output folder or else in the working directory. */
   readonly cacheDir?: string;
   /** Shows a progress bar if standard error is a terminal. */
@@ -90,7 +105,7 @@ export interface Runnable<T> extends AsyncIterable<T> {
 }
 
 /** A chain that ends in `writeBatches`. Awaiting it runs it once, with the default options. */
-export interface RunnableWrite extends PromiseLike<SaveResult> {
+export interface RunnableWrite extends Pick<Promise<SaveResult>, "then" | "catch" | "finally"> {
   /**
    * Runs the chain with options. Each call writes all rows again.
    *

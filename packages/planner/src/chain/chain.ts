@@ -128,6 +128,14 @@ export class WritingChain extends Chain {
     this.#awaited ??= this.run();
     return this.#awaited.then(...handlers);
   }
+
+  catch(handler?: (reason: unknown) => unknown): Promise<unknown> {
+    return this.then(undefined, handler);
+  }
+
+  finally(handler?: () => void): Promise<unknown> {
+    return this.then().finally(handler);
+  }
 }
 
 function withStep(of: Chain, method: string, given: readonly unknown[]): unknown {
