@@ -16,6 +16,7 @@ export {
   parseJournalName,
 } from "./calls/journal-format.js";
 export { Resources } from "./calls/resources.js";
+export { RowQueue } from "./calls/row-queue.js";
 export { readJson } from "./calls/task-journal.js";
 export { parseUsedName, usedListOf } from "./calls/used-keys.js";
 export { collectGarbage } from "./collect-garbage.js";

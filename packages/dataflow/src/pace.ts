@@ -17,6 +17,8 @@ export interface PaceOptions {
 }
 
 export class Pace {
+  /** Set if any row may make the feed wait, so that it must ask after each one. */
+  isRowByRow = false;
   readonly #options: PaceOptions;
   readonly #progress: () => AttemptProgress;
   #restedAt: number = performance.now();
@@ -38,7 +40,7 @@ export class Pace {
    * between checks.
    */
   isOverdue(): boolean {
-    return performance.now() - this.#restedAt >= overdueFactor * yieldIntervalMs;
+    return this.isRowByRow || performance.now() - this.#restedAt >= overdueFactor * yieldIntervalMs;
   }
 
   /**
@@ -59,8 +61,8 @@ export class Pace {
       this.#reportedAt = now;
       this.#options.onProgress(this.#progress());
     }
-    if (this.#options.backlog !== undefined) await this.#options.backlog();
     await new Promise<void>((resolve) => setImmediate(resolve));
+    if (this.#options.backlog !== undefined) await this.#options.backlog();
     this.#options.signal.throwIfAborted();
     this.#restedAt = performance.now();
   }

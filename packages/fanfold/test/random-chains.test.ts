@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { switches } from "@fanfold/job";
 import { from, type Rows, repeat, value } from "fanfold";
 import { afterEach, expect, it, vi } from "vitest";
@@ -8,14 +9,25 @@ import { randomInputs, randomPipeline } from "../../dataflow/test/random-pipelin
 
 afterEach(() => void vi.unstubAllEnvs());
 
-it.each(seeds({ sample: 40, full: 400 }))(
-  "a random pipeline as a chain gives the rows of a plain interpreter: seed %i",
-  async (seed) => {
+it.each(
+  seeds({ sample: 40, full: 400 }).flatMap((seed) =>
+    [false, true].map((isMarked) => [seed, isMarked] as const),
+  ),
+)(
+  "a random pipeline as a chain gives the rows of a plain interpreter: seed %i, pipelined: %s",
+  async (seed, isMarked) => {
     const [random, inputs] = [randomOf(seed + 2e9), randomInputs(seed)];
     vi.stubEnv("FANFOLD_OFF", random(2) === 0 ? "" : switches.filter(() => random(4) === 0).join());
     const chains = Object.entries(inputs).map(([name, records]) => {
       // The rows have no files, so their paths are a part of them.
-      const pairs = from(structuredClone(records));
+      const plain = from(structuredClone(records));
+      const marked = isMarked ? plain.pipelined() : plain;
+      const pairs =
+        isMarked && random(2) === 0
+          ? marked.mapAsync(`fetch ${name}`, (pair) => (random(3) === 0 ? setImmediate(pair) : pair), {
+              concurrency: 3,
+            })
+          : marked;
       return [
         name,
         Object.assign(

@@ -77,6 +77,8 @@ export interface RecordedStep {
   readonly isHarmless?: boolean;
   /** Whether they are harmless, and give the same results for the same arguments. */
   readonly isPure?: boolean;
+  /** Set in a script for `pipelined()` and all later steps. Async steps and limits then run in the task of their input. */
+  readonly isPipelined?: true;
   /** The arguments of the `versioned()` calls on the step's rows. */
   readonly versions?: readonly string[];
 }

@@ -31,6 +31,8 @@ export class CallGate<Call extends { readonly cost: number }> {
   running = 0;
   /** Set while calls must run one at a time. It may only be set before the first call. */
   isSerial = false;
+  /** Set if no other task shares the limits. The share then stays while rows are scarce, so that the next ones need no new lease. */
+  keepsShare = false;
   readonly #limits: CallLimits;
   readonly #link: CallLink;
   readonly #clock: Clock;
@@ -79,6 +81,11 @@ export class CallGate<Call extends { readonly cost: number }> {
     const call = this.#limits.intervalMs === undefined ? this.#takeWaiting() : this.#takeScheduled(nowMs);
     if (call !== undefined) this.running += 1;
     return call;
+  }
+
+  /** Whether fewer calls than this run or wait for their start. */
+  isBelow(calls: number): boolean {
+    return this.#using + this.#requested.length + this.#waiting.length < calls;
   }
 
   release(): void {
@@ -133,6 +140,7 @@ export class CallGate<Call extends { readonly cost: number }> {
   }
 
   get #wanted(): number {
+    if (this.keepsShare) return this.#limits.concurrency ?? 1;
     return Math.min(this.isSerial ? 1 : (this.#limits.concurrency ?? 1), this.#using + this.#waiting.length);
   }
 

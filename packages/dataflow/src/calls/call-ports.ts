@@ -12,6 +12,8 @@ export interface CallPorts {
    * writing them, and the cache does not record which results were used.
    */
   readonly isRealRun?: boolean | undefined;
+  /** Set if the program takes only the first rows, so that pipelined steps should not call far ahead. */
+  readonly endsEarly?: boolean | undefined;
   readonly link?: CallLink | undefined;
   /**
    * The resources that the step's `open` function creates. Default: the task opens its own resource, and

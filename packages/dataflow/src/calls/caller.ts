@@ -29,6 +29,8 @@ export interface CallRow {
 export interface Settled<Row> {
   /** The error for `onError`, if the calls have failed. */
   readonly thrown?: Error | undefined;
+  /** The cause of the error in the entry: what the function, or else `onError`, has thrown. */
+  readonly cause?: unknown;
   readonly row: Row;
   readonly entry: Entry;
 }
@@ -342,11 +344,16 @@ export class Caller<Row extends CallRow> {
     counters: Call<Row>["counters"],
   ): void {
     const given = thrown instanceof Error ? thrown : new Error(describeThrown(thrown), { cause: thrown });
-    const { result, report } = handledFailure(this.#step, row, { given, report: error.toReport() });
+    const {
+      result,
+      report,
+      cause = error.cause,
+    } = handledFailure(this.#step, row, { given, report: error.toReport() });
     this.#settled.push({
       row,
       entry: { key: row.key, result, note: { error: report, counters } },
       thrown: given,
+      cause,
     });
   }
 
@@ -413,7 +420,7 @@ export function handledFailure(
   { name, policy }: StepOf<"mapAsync">,
   row: CallRow,
   { given, report }: { readonly given: Error; readonly report: ErrorReport },
-): { readonly result: Uint8Array; readonly report: ErrorReport } {
+): { readonly result: Uint8Array; readonly report: ErrorReport; readonly cause?: unknown } {
   try {
     return {
       result: policy.onError ? encodeValue(policy.onError(given, decodeValue(row.bytes))) : noResult,
@@ -422,6 +429,8 @@ export function handledFailure(
   } catch (own) {
     const message = `onError of "${name}" threw ${describeThrown(own)}, at row ${rowText(row)}`;
     const ofHandler = new FanfoldError("USER_CODE_FAILED", message, { cause: own });
-    return { result: noResult, report: own === given ? report : ofHandler.toReport() };
+    return own === given
+      ? { result: noResult, report }
+      : { result: noResult, report: ofHandler.toReport(), cause: own };
   }
 }

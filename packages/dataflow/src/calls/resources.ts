@@ -24,7 +24,12 @@ export class Resources {
    */
   readonly #opened = new Map<string, Opened>();
 
-  async of({ name, round, policy }: StepOf<"mapAsync"> & Pick<Step, "round">, log: JobLog): Promise<unknown> {
+  /** @throws the reason of the signal, without waiting for `open` */
+  async of(
+    { name, round, policy }: StepOf<"mapAsync"> & Pick<Step, "round">,
+    log: JobLog,
+    signal?: AbortSignal,
+  ): Promise<unknown> {
     const { open } = policy;
     if (open === undefined) return undefined;
     const key = round === undefined ? name : name.replace(/#\d+/g, "");
@@ -33,7 +38,7 @@ export class Resources {
     if (known?.identity === identity) return known.resource;
     this.#opened.delete(key);
     await dispose(known?.resource);
-    const resource = await open({ log });
+    const resource = await unlessAborted(Promise.resolve(open({ log })), signal);
     this.#opened.set(key, { identity, resource });
     return resource;
   }
@@ -44,6 +49,18 @@ export class Resources {
     this.#opened.clear();
     await Promise.all(opened.map(({ resource }) => dispose(resource)));
   }
+}
+
+/** A resource that arrives after the abort is disposed of. */
+function unlessAborted(opening: Promise<unknown>, signal: AbortSignal | undefined): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal!.reason);
+    if (signal?.aborted) abort();
+    signal?.addEventListener("abort", abort);
+    void opening
+      .then((resource) => (signal?.aborted ? dispose(resource) : resolve(resource)), reject)
+      .finally(() => signal?.removeEventListener("abort", abort));
+  });
 }
 
 async function dispose(resource: unknown): Promise<void> {

@@ -5,7 +5,7 @@
  * It holds the first 8 bytes of each key in ascending order, the digest of the side values (8 bytes), the time as a double, and
  * the CRC-32 of all that. Numbers are big-endian.
  */
-import { appendFileSync, createReadStream, rmSync } from "node:fs";
+import { appendFileSync, createReadStream, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import type { StepOf } from "@fanfold/planner";
@@ -37,10 +37,10 @@ export class UsedKeys {
     return folder && new UsedKeys(task, folder);
   }
 
-  private constructor({ range, jobName, workDir }: UsingTask, folder: JournalFolder) {
+  private constructor({ step, range, jobName, workDir }: UsingTask, folder: JournalFolder) {
     this.#folder = folder;
     this.#name = `used-${digestOf(jobName).slice(0, 16)}-${range.first}-${range.last}`;
-    this.#path = join(workDir, "used-keys");
+    this.#path = join(workDir, `used-keys-${digestOf(step.name)}`);
     rmSync(this.#path, { force: true });
   }
 
@@ -49,7 +49,8 @@ export class UsedKeys {
     if (this.#hex.length >= bufferedCharsMax) this.#flush();
   }
 
-  async save(sides: string): Promise<void> {
+  async save(sides: string, isSorted = true): Promise<void> {
+    if (!isSorted) this.#sort();
     const time = Buffer.alloc(8);
     time.writeDoubleBE(Date.now());
     this.#hex += sides.padEnd(16, "0") + time.toString("hex");
@@ -59,6 +60,14 @@ export class UsedKeys {
     // A cache that has all results may be read-only.
     await this.#folder.replace(this.#name, this.#chunks(), this.#bytes).catch(() => undefined);
     rmSync(this.#path);
+  }
+
+  #sort(): void {
+    this.#flush();
+    const stems = Buffer.from(new Uint8Array(readFileSync(this.#path)).buffer);
+    new BigUint64Array(stems.swap64().buffer).sort();
+    writeFileSync(this.#path, stems.swap64());
+    this.#checksum = crc32(stems);
   }
 
   async *#chunks(): AsyncGenerator<Uint8Array> {

@@ -5,6 +5,7 @@
 
 import type { AnyJob, StageSteps, StepExchange } from "@fanfold/job";
 import type { PipelineSteps, SideSteps, SideValues } from "@fanfold/planner";
+import type { Demand } from "../calls/flow.js";
 import type { EmitFunction } from "../program/emitter.js";
 import type { JoinSpec, ReduceChain, RunningTask } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
@@ -42,6 +43,8 @@ export interface RunningPlace extends Place {
   /** Returns the side values for the step's functions. */
   sides(side: SideSteps): SideValues;
   value(id: number): unknown;
+  /** The demand for the step's rows. */
+  readonly demand: Demand | undefined;
   /** Returns the segments of a join's broadcast side or of its key filter, if the stage has one. */
   table(): Given | undefined;
   /** Whether a later function of this stage may modify the step's rows. */

@@ -7,6 +7,7 @@
 import { fieldCode, generated, isSwitchedOff, literalCode, notePath } from "@fanfold/job";
 import { type Fields, fieldsReadBy } from "@fanfold/planner";
 import { type Column, type ColumnBatch, columnsCode, layoutOf, valueCode } from "@fanfold/records";
+import type { Demand } from "../calls/flow.js";
 import type { EmitFunction } from "../program/emitter.js";
 import type { ColumnLoop } from "../program/program.js";
 import { type FieldSource, flatRow, rowMaker, sourceCode } from "./row-literal.js";
@@ -26,6 +27,8 @@ export interface Operator {
   readonly generate?: ((row: RowCode, code: Code) => void) | undefined;
   /** Passes on the rows that the operator has held back. Called after the last row of the task. */
   readonly end?: (() => void) | undefined;
+  /** Set if its demand for rows differs from that of its consumers. */
+  readonly demand?: Demand;
 }
 
 export interface Cell {

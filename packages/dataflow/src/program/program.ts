@@ -24,6 +24,7 @@ import type { ColumnBatch, MemoryBudget } from "@fanfold/records";
 import type { GroupFold } from "../aggregate/fold-group.js";
 import type { PartialGroups } from "../aggregate/partial-groups.js";
 import type { KeyRange } from "../calls/call-keys.js";
+import type { Flow } from "../calls/flow.js";
 import type { Observer } from "../checks/observer.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { RecordView } from "../segment/record-view.js";
@@ -79,6 +80,7 @@ export interface RunningTask {
   readonly direct: readonly (PartialGroups | RecordBuffer | LimitedTarget | undefined)[];
   readonly context: MapContext<unknown>;
   readonly observer: Observer;
+  readonly flow: Flow;
   readonly memory: MemoryBudget;
   readonly path: TaskPath;
   /** The folder for temporary files. */

@@ -1,6 +1,7 @@
 /** Connects the operators of a stage's steps for one attempt, from the last to the first. */
 import type { StepExchange } from "@fanfold/job";
 import { isPersisted, kindOf, nameOf, type StageWork, type Step } from "@fanfold/planner";
+import { type Demand, demandOfAll } from "../calls/flow.js";
 import { columnOutput } from "../codegen/column-output.js";
 import { unkeyedRows } from "../codegen/keyed-rows.js";
 import {
@@ -45,6 +46,7 @@ interface Consumer {
   readonly sparesParts?: boolean;
   readonly usesIdentity?: boolean;
   readonly isCheck?: boolean;
+  readonly demand?: Demand | undefined;
 }
 
 export class StageChain {
@@ -83,6 +85,7 @@ export class StageChain {
     }
     for (const { name, of } of work.outputs)
       this.#consumers.get(of)!.push({
+        demand: task.flow.ofOutputs,
         operator: watchingLostFields(
           pipeline,
           name,
@@ -96,6 +99,7 @@ export class StageChain {
       if (operator.end !== undefined) this.#ends.unshift(operator.end);
       this.#consumers.get(parent)!.unshift({
         operator,
+        demand: operator.demand ?? at.demand,
         mayModify: at.mayBeModified || step.mayModify !== undefined,
         // The row that a function returns may be a part of the one that it got.
         sparesParts:
@@ -105,6 +109,7 @@ export class StageChain {
           at.usesIdentity || stage.lends?.includes(id) === true || step.effects.comparesRow === "does",
       });
     }
+    task.flow.feedBy(this.#demandFor(work.heads));
   }
 
   /**
@@ -162,6 +167,7 @@ export class StageChain {
       task: this.#task,
       context: contextAt({ ...this.#place, id }, this.#task),
       value,
+      demand: this.#demandFor([id]),
       sides: (side) => Object.fromEntries(Object.entries(side).map(([name, of]) => [name, value(of)])),
       table: () => this.#tables.get(id),
       mayBeModified: this.#mayBeModified(id),
@@ -169,6 +175,10 @@ export class StageChain {
         this.#consumers.get(id)?.some((each) => each.mayModify && !each.sparesParts) ?? false,
       usesIdentity: this.#consumers.get(id)?.some((consumer) => consumer.usesIdentity) ?? false,
     };
+  }
+
+  #demandFor(ids: readonly number[]): Demand | undefined {
+    return demandOfAll(ids.flatMap((id) => this.#consumers.get(id) ?? []).map(({ demand }) => demand));
   }
 
   #mayBeModified(id: number): boolean {

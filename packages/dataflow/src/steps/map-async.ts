@@ -1,4 +1,4 @@
-/** The shuffles before and after the calls of an async step. `task/call-feed.ts` makes the calls. */
+/** The shuffles before and after the calls of an async step. `task/call-feed.ts` makes the calls. A pipelined step has no shuffles. */
 import type { StepOf } from "@fanfold/planner";
 import { bufferClass, decodeValue, encodeForHash, encodeValue } from "@fanfold/records";
 import {
@@ -8,6 +8,7 @@ import {
   partitionOfKey,
   rangeOfPartition,
 } from "../calls/call-keys.js";
+import { FlowingCalls } from "../calls/flowing-calls.js";
 import type { OperatorKind } from "../codegen/operator.js";
 
 /**
@@ -24,12 +25,36 @@ function plain({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
   return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
+function digestOfRow({ name, policy: { key } }: StepOf<"mapAsync">, row: unknown, bytes: Uint8Array): string {
+  if (key !== undefined) return digestOfKey(key(row), name);
+  return digestOf(bytes.includes(bufferClass) ? encodeForHash(row) : bytes);
+}
+
 export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
+  run(step, { push }, { id, task, demand, sides }) {
+    const bytesMax = task.memory.reserve("waitingCalls").bytes;
+    const calls = new FlowingCalls(
+      { id, step, push, demand, bytesMax, sides: () => sides(step.side) },
+      task.flow,
+    );
+    task.flow.add(calls);
+    const add = (key: unknown, bytes: unknown): void => calls.add(key as string, bytes as Uint8Array);
+    // The rows of a record that is then skipped must not be called.
+    const emit = task.trial?.emitterTo(add, () => undefined) ?? add;
+    return {
+      demand: calls,
+      push(row) {
+        const bytes = encodeValue(row);
+        emit(digestOfRow(step, row, bytes), bytes);
+      },
+    };
+  },
   shuffle: (_step, _at, exchange) => ({
     partitioner: (key: unknown, partitions: number) =>
       partitionOfKey(key as string, Math.min(partitions, exchange?.tasksMax ?? partitions)),
   }),
-  write({ name, policy: { key, version, isWrite } }, emit, { taskIndex, tasks, pipeline }) {
+  write(step, emit, { taskIndex, tasks, pipeline }) {
+    const { version, isWrite } = step.policy;
     // A cache is merged with the rows in the order of their hashes.
     const ordered = pipeline.runsOnce && version === undefined ? keysInRowOrder(!isWrite) : undefined;
     const place = (taskIndex + nudge) / tasks;
@@ -37,10 +62,7 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
     return {
       push(row) {
         const bytes = encodeValue(row);
-        const digest =
-          key === undefined
-            ? digestOf(bytes.includes(bufferClass) ? encodeForHash(row) : bytes)
-            : digestOfKey(key(row), name);
+        const digest = digestOfRow(step, row, bytes);
         emit(ordered?.(digest) ?? digest, [place, index++, plain(bytes)]);
       },
     };

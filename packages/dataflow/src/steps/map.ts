@@ -5,6 +5,7 @@ import { type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "../codeg
 import { type Operator, RowCode } from "../codegen/row-code.js";
 import { isThenable } from "../pace.js";
 import { sharedInCall } from "../sharing/shared-rows.js";
+import { PausedRows } from "./paused-rows.js";
 
 export const map: OperatorKind<StepOf<"map">> = {
   run({ run, side }, next, at) {
@@ -63,6 +64,9 @@ export const flatMap: OperatorKind<StepOf<"flatMap">> = {
   run({ run, side }, next, at) {
     const [sides, { context }] = [at.sides(side), at];
     const pushAll = returnedRows("flatMap", next, at);
+    // A record that may be skipped must be done at once.
+    if (at.demand !== undefined && at.task.trial === undefined)
+      return pausing((row) => run(row, sides, context), pushAll, at);
     return {
       push: (row) => pushAll(run(row, sides, context)),
       generate(row, code) {
@@ -75,6 +79,25 @@ export const flatMap: OperatorKind<StepOf<"flatMap">> = {
     };
   },
 };
+
+function pausing(
+  call: (row: unknown) => unknown,
+  pushAll: (rows: unknown) => void,
+  at: RunningPlace,
+): Operator {
+  const paused = new PausedRows(pushAll, { id: at.id, demand: at.demand!, flow: at.task.flow });
+  at.task.flow.add(paused);
+  return {
+    demand: paused,
+    push(row) {
+      paused.finish();
+      const rows = call(row);
+      // Only a whole array shows which objects its rows share.
+      if (Array.isArray(rows) && (at.mayBeModified || rows.length < 2)) pushAll(rows);
+      else paused.begin(row, iterable(rows, "flatMap"));
+    },
+  };
+}
 
 /**
  * Returns the result of a user's function, after checking that it is not a promise.

@@ -69,6 +69,30 @@ export function wholeRows(next: Operator, { decode }: TaskPath): ReduceChain {
 }
 
 export const limit: OperatorKind<StepOf<"limit">> = {
+  /** Runs a pipelined limit, whose one task gets all rows in order. */
+  run({ rows }, next, { task: { trial, flow }, demand }) {
+    let left = rows;
+    const pass = (row: unknown): void => {
+      if (left === 0) return;
+      if (trial === undefined) next.push(row);
+      else flow.deliver(next.push, row);
+      // A row that fails a later step must not fill the limit, or its error would count as coming after the end.
+      left -= 1;
+    };
+    // As after a shuffle, only the rows of records that succeed count, and each is then a record of its own.
+    const hold = trial?.emitterTo(
+      (_key, row) => pass(row),
+      () => undefined,
+    );
+    return {
+      push: hold ? (row) => hold(null, row) : pass,
+      demand: {
+        isWanted: () => left > 0 && (demand?.isWanted() ?? true),
+        isBlocked: () => demand?.isBlocked() ?? false,
+        hasLimit: true,
+      },
+    };
+  },
   shuffle: ({ of, rows }, { id, stage }) => ({
     limit: { rows, isTop: stage.exchanges.some((exchange) => exchange.by === id && exchange.of !== of) },
   }),

@@ -41,6 +41,7 @@ import { taskPathOf } from "./record-path.js";
 import { ReturnedValues, refuseIterator } from "./returned-values.js";
 import { Skips } from "./skips.js";
 import { createMapContext, createTaskContext } from "./task-context.js";
+import { TaskFlow } from "./task-flow.js";
 import { Trial } from "./trial.js";
 import { vectorChecks } from "./vector-checks.js";
 
@@ -96,6 +97,7 @@ export class Attempt implements RunningTask {
   readonly guard: Guard;
   readonly outputs: AttemptOutputs;
   readonly pace: Pace;
+  readonly flow: TaskFlow;
   readonly memory: MemoryBudget;
   readonly path: TaskPath;
   readonly observer: Observer = new Observer();
@@ -139,7 +141,10 @@ export class Attempt implements RunningTask {
     this.memory = budgetOf(options);
     this.memory.reserveBytes((program.sideBytes ?? 0) + (options.loopInputs?.bytes ?? 0));
     this.outputs = new AttemptOutputs(program.outputs, ports.sinks, options.outputDir, this.memory);
-    this.pace = new Pace(options, () => this.#progress());
+    this.flow = new TaskFlow(this, options, ports.calls);
+    this.pace = new Pace(options.isGuest ? { ...options, backlog: this.flow.backlog } : options, () =>
+      this.#progress(),
+    );
     if (sampleRecordsMax === undefined) this.exchanges = exchangesOf(options, this);
     else {
       const ranges = program.kind === "reduce" && program.readsGroups ? options.partitions : undefined;
@@ -227,8 +232,11 @@ export class Attempt implements RunningTask {
     const feed = this.#call(feedOf);
     this.#feed = feed;
     await this.#callHook("setup");
-    await feed.run();
-    const endsLoop = this.#call(() => feed.end());
+    this.pace.isRowByRow = this.flow.isActive;
+    const endsLoop = await this.flow.run(async () => {
+      await feed.run();
+      return this.#call(() => feed.end());
+    });
     await this.#callHook("teardown");
     this.returned.end();
     this.#call(() => this.exchanges?.flush());
@@ -242,7 +250,7 @@ export class Attempt implements RunningTask {
       ...read,
       ...(ofSinks.length > 0 && { sinkRecords: ofSinks.reduce((total, file) => total + file.records, 0) }),
       pairsEmitted: read.pairsEmitted + this.#pairs,
-      recordsOut: (segment?.records ?? 0) + this.outputs.records,
+      recordsOut: (segment?.records ?? 0) + this.outputs.records + this.flow.written,
       bytesOut: outputs.reduce((total, file) => total + file.bytes, segment?.bytes ?? 0),
       spills: read.spills + (this.exchanges?.spills ?? 0),
       spilledBytes: read.spilledBytes + (this.exchanges?.spilledBytes ?? 0),

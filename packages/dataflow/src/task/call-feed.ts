@@ -5,25 +5,26 @@
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { type CallCounts, FanfoldError, warnJob } from "@fanfold/job";
-import { decodeValue, decodeValueAt, progressIntervalMs } from "@fanfold/records";
+import { type CallCounts, FanfoldError } from "@fanfold/job";
+import { decodeValueAt, progressIntervalMs } from "@fanfold/records";
 import { Alarm } from "../calls/alarm.js";
 import { ownLedger } from "../calls/call-gate.js";
 import { digestOfCode, digestOfSides, keyOfCopy, prefixOf } from "../calls/call-keys.js";
+import { drainMs, errorOfCall, isAnswered, warnOfOtherCode } from "../calls/call-outcomes.js";
 import type { CallPorts } from "../calls/call-ports.js";
-import { Caller, type CallRow, rowText, type Settled, sortedBatches } from "../calls/caller.js";
+import { type Caller, type CallRow, rowText, type Settled, sortedBatches } from "../calls/caller.js";
 import type { Entry } from "../calls/journal-format.js";
+import { asUser, openCaller } from "../calls/open-caller.js";
 import { Resources } from "../calls/resources.js";
 import { type Origin, TaskJournal } from "../calls/task-journal.js";
 import { twinOutcome } from "../calls/twin-outcome.js";
 import { UsedKeys } from "../calls/used-keys.js";
 import { GroupStream } from "../group/group-stream.js";
 import type { CallChain } from "../program/program.js";
-import { thrownByUser } from "../user-error.js";
 import type { Attempt, Feed } from "./attempt.js";
 import type { ReduceAttemptOptions } from "./attempt-options.js";
 import { PartitionFeed } from "./partition-feed.js";
-import { shortenedRow } from "./shortened-row.js";
+import { skippedRowOf } from "./shortened-row.js";
 import { StoredResults } from "./stored-results.js";
 
 /** One distinct input row. Equal rows share it, and so share one call. */
@@ -37,6 +38,7 @@ interface Row extends CallRow {
   twins?: Map<number, CallRow>;
   outcome: Entry | undefined;
   thrown?: Error | undefined;
+  cause?: unknown;
   /**
    * Whether the metrics count this row's next occurrence as `called` rather than `cached`. Only the first
    * occurrence can count as `called`.
@@ -55,12 +57,6 @@ const [rowBytes, positionBytes] = [400, 16];
  * the others.
  */
 const spareCalls = 16;
-/**
- * When a row has failed, calls in progress get this long to end, because the user has already paid for them.
- */
-const drainMs = 10_000;
-/** The maximum size of a skipped row that is saved in full. The long values of a larger one are shortened. */
-const skippedRowBytesMax: number = 64 * 1024;
 
 /**
  * Says how to retry a task that a row has failed. A call that threw has had its retries. One that ended its process has
@@ -68,11 +64,6 @@ const skippedRowBytesMax: number = 64 * 1024;
  */
 function retryAfter(code: string): { readonly retry?: string } {
   return code === "EXECUTOR_EXITED" ? {} : { retry: code === "TASK_STALLED" ? "once" : "never" };
-}
-
-/** Whether a row has a result. That of a failed row comes from `onError`. */
-function isAnswered({ result }: Entry): boolean {
-  return result.length > 0;
 }
 
 export class CallFeed extends PartitionFeed {
@@ -111,24 +102,11 @@ export class CallFeed extends PartitionFeed {
     this.#used = UsedKeys.of({ step, range, workDir, jobName: this.options.program.jobName }, this.#ports);
     // Return early for an empty input, because the function of a side value may fail for it.
     if (segments.every(({ start, end }) => start === end)) return await this.#used?.save("");
-    const side = await this.#asUser("a side value", () => this.#calls.sides());
+    const side = await asUser("a side value", () => this.#calls.sides());
     const sides = digestOfSides(side);
     const { journals, resources = new Resources(), link = ownLedger() } = this.#ports;
-    const open = async (): Promise<Caller<Row>> => {
-      const { log } = this.options;
-      const resource = await this.#asUser(`open of "${step.name}"`, () => resources.of(step, log));
-      const facts = { log, resource, side, scope: JSON.stringify([step.name, step.policy.version, sides]) };
-      const { isWrite, concurrency = 1 } = step.policy;
-      // The rows of a job have no order.
-      const keepsOrder = isWrite && concurrency === 1 && this.options.isGuest === true;
-      return new Caller(step, {
-        facts,
-        link,
-        keepsOrder,
-        wake: this.#alarm.ring,
-        watch: this.options.rowWatch,
-      });
-    };
+    const parts = { side, sides, resources, link, wake: this.#alarm.ring };
+    const open = (): Promise<Caller<Row>> => openCaller(step, parts, this.options);
     signal.addEventListener("abort", this.#alarm.ring);
     try {
       this.#journal =
@@ -285,23 +263,21 @@ export class CallFeed extends PartitionFeed {
     if (stored.isOwnJob) this.#count(stored);
     if (stored.isOwnCode || this.#hasWarned) return;
     this.#hasWarned = true;
-    const { name, policy } = this.#calls.step;
-    warnJob(
-      `The function of "${name}", or a parameter that it uses, has changed, but its cache version is still ${JSON.stringify(policy.version)}. Results of the earlier function were used. Change the version to compute them again.`,
-    );
+    warnOfOtherCode(this.#calls.step);
   }
 
-  #settle({ row, entry, thrown }: Settled<Row>): void {
+  #settle({ row, entry, thrown, cause }: Settled<Row>): void {
     const { positions, twins } = row;
     const error = entry.note?.error;
     if (error !== undefined && !isAnswered(entry) && this.attempt.skips === undefined) {
-      this.#failure ??= FanfoldError.fromReport({ ...error, details: retryAfter(error.code) });
+      this.#failure ??= errorOfCall({ ...error, details: retryAfter(error.code) }, cause);
       return;
     }
     this.#journal?.append(entry);
     this.#count(entry);
     row.outcome = entry;
     row.thrown = thrown;
+    row.cause = cause;
     for (const { bytes } of twins?.values() ?? []) this.#waiting.bytes -= rowBytes + bytes.length;
     this.#waiting.rows -= 1;
     this.#waiting.bytes -= rowBytes + row.bytes.length + (positions.length / 2) * positionBytes;
@@ -320,7 +296,7 @@ export class CallFeed extends PartitionFeed {
     try {
       const isWritten = this.#calls.step.policy.isWrite && this.#ports.isRealRun;
       if (note?.error !== undefined && !isAnswered(outcome))
-        this.#skip(twin ?? row, FanfoldError.fromReport(note.error));
+        this.#skip(twin ?? row, errorOfCall(note.error, row.cause));
       else if (!isWritten) this.#calls.take(place, index, result);
     } catch (thrown) {
       this.#failure = FanfoldError.from(thrown);
@@ -329,16 +305,8 @@ export class CallFeed extends PartitionFeed {
 
   #skip(row: CallRow, error: FanfoldError): void {
     if (this.attempt.skips === undefined) throw error;
-    const key = decodeValue(row.bytes);
-    const saved =
-      row.bytes.length <= skippedRowBytesMax
-        ? { key }
-        : { key: shortenedRow(key), isShortened: true as const };
-    this.attempt.skips.add(
-      { partition: this.options.partition, ...saved, row: key },
-      error,
-      this.#calls.step.name,
-    );
+    const saved = skippedRowOf(row.bytes);
+    this.attempt.skips.add({ partition: this.options.partition, ...saved }, error, this.#calls.step.name);
   }
 
   #count({ note }: Entry): void {
@@ -355,14 +323,6 @@ export class CallFeed extends PartitionFeed {
       if (entry.note?.error === undefined) this.#journal?.append(entry);
     this.#caller?.close(reason);
     await this.#journal?.close().catch(() => undefined);
-  }
-
-  async #asUser<T>(subject: string, action: () => T | Promise<T>): Promise<T> {
-    try {
-      return await action();
-    } catch (thrown) {
-      throw thrownByUser(thrown, { function: "setup", subject });
-    }
   }
 
   #notStored(row: Row): FanfoldError {

@@ -250,6 +250,7 @@ export class Mapper {
     const map = chain.map;
     const emit = this.#emit;
     const count = this.#count;
+    if (this.#pace.isRowByRow) this.#clockMask = 0;
     for (let i = this.#next; i < count; i += stride) {
       position.index = i;
       const returned: unknown = map(read(i), emit as never, context);

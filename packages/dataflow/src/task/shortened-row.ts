@@ -1,11 +1,12 @@
 /** Shortens a large row for `_skipped`. It keeps its fields and their types, so that all entries have one shape. */
+import { decodeValue } from "@fanfold/records";
 
 const lengthMax = 1_024;
 const itemsMax = 100;
 /** The approximate size in bytes after which further texts, bytes and arrays are left empty. */
 const bytesMax = 64 * 1024;
 
-export function shortenedRow(row: unknown): unknown {
+function shortenedRow(row: unknown): unknown {
   let left = bytesMax;
   const shorten = (value: unknown): unknown => {
     left -= 8;
@@ -23,4 +24,19 @@ export function shortenedRow(row: unknown): unknown {
     return Object.fromEntries(fields.map(([name, each]) => [name, shorten(each)]));
   };
   return shorten(row);
+}
+
+/** The maximum size of a skipped row that is saved in full. The long values of a larger one are shortened. */
+const skippedRowBytesMax: number = 64 * 1024;
+
+/** Returns the row of a failed call as it is saved. */
+export function skippedRowOf(bytes: Uint8Array): {
+  readonly key: unknown;
+  readonly row: unknown;
+  readonly isShortened?: true;
+} {
+  const key = decodeValue(bytes);
+  return bytes.length <= skippedRowBytesMax
+    ? { key, row: key }
+    : { key: shortenedRow(key), row: key, isShortened: true };
 }

@@ -55,7 +55,7 @@ export class SplitFeed implements Feed {
   }
 
   async run(): Promise<void> {
-    const { skips, sample, pace, memory } = this.#attempt;
+    const { skips, sample, pace, memory, flow } = this.#attempt;
     const { split, program, loopInputs } = this.#options;
     const read = (): AsyncIterable<RecordBatch> => this.#source.batches(split, memory);
     const kept =
@@ -64,7 +64,7 @@ export class SplitFeed implements Feed {
         : loopInputs?.batches(program.loopScan, split, read);
     const lines = skips === undefined || sample !== undefined ? undefined : this.#source.lineNumbers?.(split);
     try {
-      for await (const batch of kept ?? read()) {
+      for await (const batch of kept ?? (flow.isActive ? flow.whileWanted(read()) : read())) {
         if (batch.badFile !== undefined) this.#attempt.skipped.addFile(batch.path, batch.badFile);
         await (sample === undefined ? this.#mapBatch(batch) : this.#sampleBatch(batch));
         await skips?.save(lines);
@@ -74,7 +74,8 @@ export class SplitFeed implements Feed {
     } catch (thrown) {
       throw await this.#attempt.skipped.failure(thrown, lines);
     } finally {
-      lines?.close();
+      // A limit may have ended the feed in the middle of a batch.
+      await (flow.isActive && skips ? skips.save(lines).finally(() => lines?.close()) : lines?.close());
     }
   }
 

@@ -54,6 +54,8 @@ import { SkipReport } from "./skip-report.js";
 /** Takes the rows of a run that has no output folder. */
 export interface RowTaker {
   readonly sinks: SinkFactory;
+  /** Set if it takes only the first rows. */
+  readonly endsEarly?: boolean;
   readonly backlog?: () => Promise<void> | undefined;
 }
 
@@ -202,7 +204,7 @@ export class ChainRun {
           source: input === undefined ? source : wholeInput(inputs[input]!, splits[input]!, source, signal),
           sinks: taker?.sinks ?? sinks,
           skipListener: this.#skipListenerOf(input),
-          calls: { ...this.#callsOf(stage), isRealRun: true },
+          calls: { ...this.#callsOf(stage), isRealRun: true, endsEarly: taker?.endsEarly },
           ...outputPorts(
             {
               attempt: this.#attemptOf(stage),
@@ -252,8 +254,13 @@ export class ChainRun {
 
   /** No task runs twice, so only a cache needs a journal. */
   #callsOf(stage: Stage): CallPorts | undefined {
-    const step = this.#planned.code.pipeline!.steps[stage.steps!.head]!;
-    if (step.type !== "mapAsync" || step.policy.version === undefined) return undefined;
+    const isCached = this.#planned.code.pipeline!.steps.some(
+      (step, id) =>
+        step.type === "mapAsync" &&
+        step.policy.version !== undefined &&
+        (step.isPipelined ? !stage.makesCalls : id === stage.steps!.head),
+    );
+    if (!isCached) return undefined;
     const [{ out, options }, { dir }] = [this.#spec, this.#scope];
     const cacheDir = cacheDirOf(options.cacheDir, out === null || isWithin(out, dir) ? undefined : out);
     const attempt = formatAttemptId(this.#attemptOf(stage));

@@ -7,9 +7,7 @@ import { rowTable } from "@fanfold/tables";
 import { checkHasRows, planChains } from "./chain-plan.js";
 import { ChainRun, type RowTaker } from "./chain-run.js";
 import { chainOptions, inRunScope, type RunScope } from "./run-scope.js";
-
-/** How many rows may wait for a `for await` before the run pauses. It notices that within a thousand more. */
-const waitingMax = 256;
+import { WaitingRows } from "./waiting-rows.js";
 
 export async function toArray(chain: Chain, options: ChainOptions = {}): Promise<unknown[]> {
   const rows: unknown[] = [];
@@ -22,30 +20,27 @@ export async function toArray(chain: Chain, options: ChainOptions = {}): Promise
 export async function* iterate(
   chain: Chain,
   options: ChainOptions = {},
+  endsEarly = false,
 ): AsyncGenerator<unknown, void, undefined> {
-  const [stop, waiting] = [new AbortController(), [] as unknown[]];
-  const [filled, emptied] = [new Wakeup(), new Wakeup()];
-  const taker: Taker = {
-    take: (row) => waiting.push(row) === 1 && filled.ring(),
-    backlog: () => (waiting.length < waitingMax || stop.signal.aborted ? undefined : emptied.next()),
-  };
-  stop.signal.addEventListener("abort", () => emptied.ring());
+  const [stop, waiting] = [new AbortController(), new WaitingRows()];
+  const { queue, take, backlog } = waiting;
+  const taker: Taker = { take, backlog, endsEarly, waiting };
+  stop.signal.addEventListener("abort", waiting.end);
   let [hasEnded, isJudged] = [false, false];
   const run = inRunScope({ method: "iterate", options, names: chainOptions, stop }, (scope) =>
     read(chain, taker, scope),
   );
   const ended = Promise.allSettled([run]).then(() => {
     hasEnded = true;
-    filled.ring();
+    waiting.end();
   });
   try {
-    while (!hasEnded || waiting.length > 0) {
-      if (waiting.length === 0) await filled.next();
-      const rows = waiting.splice(0);
-      emptied.ring();
-      for (const row of rows) {
+    while (!hasEnded || queue.length > 0) {
+      if (queue.length === 0) await waiting.filled();
+      while (queue.length > 0) {
         options.signal?.throwIfAborted();
-        yield row;
+        yield queue.shift();
+        waiting.finishRow();
       }
     }
     isJudged = true;
@@ -54,6 +49,7 @@ export async function* iterate(
     if (!isJudged) reopenChecks(chain);
     stop.abort(new FanfoldError("JOB_CANCELLED", "The rows are no longer wanted."));
     await ended;
+    queue.close();
   }
 }
 
@@ -64,14 +60,17 @@ export async function show(chain: Chain, count = 20, options: ChainOptions = {})
       `show takes a number of rows, as in show(5, options), not ${shownOption(count)}.`,
     );
   const rows: unknown[] = [];
-  for await (const row of iterate(chain, options)) if (rows.push(row) > count) break;
+  for await (const row of iterate(chain, options, true)) if (rows.push(row) > count) break;
   const last = rows.length === 0 ? ["(no rows)"] : rows.length > count ? ["(more rows follow)"] : [];
   console.log([...rowTable(rows.slice(0, count), []), ...last].join("\n"));
 }
 
-type Taker = Omit<RowTaker, "sinks"> & { readonly take: (row: unknown) => unknown };
+type Taker = Omit<RowTaker, "sinks"> & {
+  readonly take: (row: unknown) => unknown;
+  readonly waiting?: WaitingRows;
+};
 
-async function read(chain: Chain, { take, ...rest }: Taker, scope: RunScope): Promise<void> {
+async function read(chain: Chain, { take, waiting, ...rest }: Taker, scope: RunScope): Promise<void> {
   checkHasRows(chain);
   if (chain.link.type === "step" && chain.link.method === "write")
     throw new FanfoldError(
@@ -81,6 +80,7 @@ async function read(chain: Chain, { take, ...rest }: Taker, scope: RunScope): Pr
   const planned = await planChains({ rows: chain }, null, scope);
   // The matches of a join share their objects, and the caller may modify its rows.
   const hasJoins = planned.code.pipeline!.steps.some(({ type }) => type.startsWith("join"));
+  waiting?.prepare(planned, hasJoins ? scope.dir : undefined);
   await new ChainRun(planned, scope).read({
     ...rest,
     sinks: sinksTo(hasJoins ? (row) => take(copyOf(row)) : take),
@@ -100,22 +100,4 @@ function sinksTo(take: (row: unknown) => unknown): SinkFactory {
       };
     },
   };
-}
-
-class Wakeup {
-  #next: Promise<void> | undefined;
-  #resolve: (() => void) | undefined;
-
-  /** Resolves at the next `ring`. */
-  next(): Promise<void> {
-    this.#next ??= new Promise((resolve) => {
-      this.#resolve = resolve;
-    });
-    return this.#next;
-  }
-
-  ring(): void {
-    this.#resolve?.();
-    this.#next = undefined;
-  }
 }

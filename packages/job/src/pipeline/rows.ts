@@ -397,6 +397,15 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
    */
   persist(): Rows<T>;
   /**
+   * In a script, lets the later async steps overlap, and stop early for `limit`, `show`, `break` or an error. Rows keep their order.
+   * Do not use it if the calls change what the input has yet to read. A job gives the same rows, but keeps its barriers.
+   *
+   * @example
+   * sales.pipelined().mapAsync("price", async (sale) => sale.price).limit(2)
+   * // 2, 5
+   */
+  pipelined(): Rows<T>;
+  /**
    * On a cluster, computes these rows only on workers that have these resources free, as in `{ gpu: 1 }`.
    * This applies to their whole stage.
    *
@@ -422,6 +431,7 @@ export interface Keyed<K extends StepKey, V> extends Rows<readonly [key: K, valu
     side?: S,
   ): Keyed<K, V>;
   persist(): Keyed<K, V>;
+  pipelined(): Keyed<K, V>;
   needs(resources: ResourceNeeds): Keyed<K, V>;
   versioned(version: string): Keyed<K, V>;
   /**

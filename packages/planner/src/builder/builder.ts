@@ -15,6 +15,7 @@ import { StepMistake, shown } from "../schema.js";
 import { needsOf } from "../steps/known-steps.js";
 import { mergePhases } from "../steps/merge.js";
 import { withExactFields } from "./exact-fields.js";
+import { lateLimitWarnings } from "./late-limits.js";
 import { Planned, PlannedValue } from "./planned.js";
 import { InputRows } from "./planned-rows.js";
 import { type Loop, repeat } from "./repeat.js";
@@ -72,6 +73,7 @@ export function stepsOfPipeline(
   };
   if (options.isAccepted !== true) warnings.push(...unusedStepWarnings(built, [...list.written.values()]));
   warnings.push(...new Set(comparedDates(built).flatMap(({ isText, warning }) => (isText ? warning : []))));
+  warnings.push(...lateLimitWarnings(built));
   return withExactFields(built, list);
 }
 

@@ -229,6 +229,10 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return this.#same({ type: "hint", of: this.step, hint: "persist" });
   }
 
+  pipelined(): PlannedRows {
+    return this.#same({ type: "hint", of: this.step, hint: "pipelined" });
+  }
+
   groupBy(given: unknown, by: unknown = {}, options?: unknown): PlannedRows {
     const fields = this.#fields("groupBy", given, 0);
     const entries = this.entries("groupBy", by, "aggregators, as in { orders: count() }");
@@ -354,6 +358,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       side: policy.isWrite ? { ...side, ...verdictSides(this.list) } : side,
       policy,
     });
+    if (this.list.steps[of]!.isPipelined) return new PlannedRows(this.list, of);
     return this.#then({ type: "results", name: this.list.freeName(`${String(given)} results`), of });
   }
 

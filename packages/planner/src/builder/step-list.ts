@@ -71,9 +71,15 @@ export class StepList {
         hasVaryingFields:
           schema === undefined &&
           (isSparse || (kind.schema !== undefined && inputs.some((input) => input.hasVaryingFields))),
+        ...(this.#isPipelined(step, inputs) && { isPipelined: true as const }),
         ...this.#effectsOf(step, inputs),
       }) - 1
     );
+  }
+
+  #isPipelined(step: KindOfStep, inputs: readonly Step[]): boolean {
+    const isMark = step.type === "hint" && step.hint === "pipelined";
+    return this.options.runsOnce === true && (isMark || inputs.some(({ isPipelined }) => isPipelined));
   }
 
   #effectsOf(
@@ -90,6 +96,7 @@ export class StepList {
     const hasPlainSides = Object.values(sidesOf(step)).every((id) => this.steps[id]!.isPlain);
     const plain = !getsPlain ? "none" : hasPlainSides ? "all" : "row";
     const effects = joinedEffects(functions.map((f) => this.#pipeline.code.effectsOf(f, plain)));
+    const isDecoded = rows?.isDecoded === true && !(step.type === "limit" && inputs[0]!.isPipelined);
     const isTrusted = functions.length === 0 || !isSwitchedOff("analysis");
     const sparesParts = isTrusted && cannot(effects, "modifiesParts", "keeps");
     const isHarmless = sparesParts && cannot(effects, "modifies", "acts");
@@ -99,7 +106,7 @@ export class StepList {
       mayHaveMoreFields:
         rows?.fields !== "listed" &&
         (inputs.some((input) => input.mayHaveMoreFields) || functions.some(mayAddFields)),
-      isPlain: !isUsers && (getsPlain || rows?.isDecoded === true) && cannot(effects, "leaks"),
+      isPlain: !isUsers && (getsPlain || isDecoded) && cannot(effects, "leaks"),
       isHarmless,
       isPure: isHarmless && cannot(effects, "hasState", "draws"),
     };

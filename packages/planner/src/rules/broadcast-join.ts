@@ -46,7 +46,7 @@ export const broadcastJoin: Rule = {
         possible.find(
           (side) =>
             step.round === undefined &&
-            pays(sizes[sides[side]!], sizes[sides[1 - side]!]) &&
+            pays(sizes[sides[side]!], sizes[sides[1 - side]!], steps[sides[1 - side]!]!.isPipelined) &&
             canWait(graph, { ...decided, broadcasts }, sides[1 - side]!),
         );
       if (side !== undefined) broadcasts.set(id, side);
@@ -55,7 +55,9 @@ export const broadcastJoin: Rule = {
   },
 };
 
-function pays(small: Size | undefined, large: Size | undefined): boolean {
+/** @param flows whether the large side is pipelined, so that a shuffle would hold up its rows whatever their size */
+function pays(small: Size | undefined, large: Size | undefined, flows = false): boolean {
+  if (flows && small !== undefined) return small.most <= smallBytesMax;
   if (small === undefined || large === undefined) return false;
   const tasks = Math.max(4, large.most / taskBytes);
   return (

@@ -40,6 +40,7 @@ function conditionsAfter(input: number, graph: StepGraph, reader: InputSpec): re
   const all: FieldCondition[] = [];
   for (let id = graph.onlyReaderOf(input); id !== undefined; id = graph.onlyReaderOf(id)) {
     const step = graph.steps[id]!;
+    if (step.type === "hint" && step.hint === "pipelined") continue;
     const filter =
       step.type === "filter" ? resolved(step.run, graph.pipeline, graph.top, graph.isRepeated) : undefined;
     if (filter === undefined) break;

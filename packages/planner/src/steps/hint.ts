@@ -7,7 +7,7 @@ import type { StepKind } from "../step-kind.js";
 export interface HintStep {
   readonly type: "hint";
   readonly of: number;
-  readonly hint: "broadcast" | "persist" | "needs";
+  readonly hint: "broadcast" | "persist" | "needs" | "pipelined";
   /** Set only if `hint` is `needs`. */
   readonly resources?: Resources;
 }
@@ -26,5 +26,8 @@ export const hint: StepKind<HintStep> = {
   types: sameTypes,
   size: sameSize,
   keepsGroups: undefined,
-  describe: (step) => step.hint,
+  describe: ({ hint }) =>
+    hint === "pipelined"
+      ? "pipelined (a job keeps its barriers: each async step takes all its rows first)"
+      : hint,
 };

@@ -22,6 +22,7 @@ export const limit: StepKind<LimitStep> = {
   inputs: ({ of }) => [of],
   needs({ of }, { id, steps, decided }) {
     const absorbs = decided.folded.get(of) ?? [];
+    if (steps[id]!.isPipelined && absorbs.length === 0) return { type: "sameTask", of };
     const from = absorbs.length === 0 ? of : (steps[of] as OrderByStep).of;
     return { type: "shuffle", sides: [inOneTask(from, id)], tasks: "one", absorbs };
   },

@@ -48,7 +48,8 @@ export const mapAsync: StepKind<MapAsyncStep> = {
   rows: { fields: "new", isDecoded: false, keepsOrder: true, keepsBroadcast: false, position: "writer" },
   hashed: ["name", "of"],
   inputs: ({ of }) => [of],
-  needs: ({ of }, { id }) => ({ ...byPosition(of, id), makesCalls: true }),
+  needs: ({ of }, { id, steps }) =>
+    steps[id]!.isPipelined ? { type: "sameTask", of } : { ...byPosition(of, id), makesCalls: true },
   args: ({ policy: { version, key, isWrite } }) =>
     isWrite || (key === undefined ? version : `by key ${version}`),
   functions: ({ run, policy: { key, onError } }) => [run, key, onError].filter((f) => f !== undefined),

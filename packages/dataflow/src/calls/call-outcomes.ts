@@ -1,0 +1,26 @@
+/** The meaning of a row's entry, for async steps with and without `pipelined()`. */
+import { type ErrorReport, FanfoldError, warnJob } from "@fanfold/job";
+import type { StepOf } from "@fanfold/planner";
+import type { Entry } from "./journal-format.js";
+
+/** When a row has failed, calls in progress get this long to end, because the user has already paid for them. */
+export const drainMs = 10_000;
+
+/** Whether a row has a result. That of a failed row comes from `onError`. */
+export function isAnswered({ result }: Entry): boolean {
+  return result.length > 0;
+}
+
+/** @param cause the user's error, unless the entry comes from a journal */
+export function errorOfCall(report: ErrorReport, cause: unknown): FanfoldError {
+  const { code, message, details = {} } = report;
+  return cause === undefined
+    ? FanfoldError.fromReport(report)
+    : new FanfoldError(code, message, { details, cause });
+}
+
+export function warnOfOtherCode({ name, policy }: StepOf<"mapAsync">): void {
+  warnJob(
+    `The function of "${name}", or a parameter that it uses, has changed, but its cache version is still ${JSON.stringify(policy.version)}. Results of the earlier function were used. Change the version to compute them again.`,
+  );
+}
