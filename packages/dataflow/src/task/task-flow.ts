@@ -87,6 +87,7 @@ export class TaskFlow implements Flow {
       // The feed may have asked only whether it must wait.
       promise.catch(() => undefined);
       this.#pause = { promise, resume };
+      if (this.#isStopped) resume();
       this.wake();
     }
     return this.#pause?.promise;
