@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
 
 const flags = flagsOf(
-  "pnpm bench:library [--megabytes 1000] [--memory 64] [--only guesses|sizes]; the memory of the sorts is in MiB",
+  "pnpm bench:library [--megabytes 1000] [--memory 64] [--only guesses|async|pipe|sizes]; the memory of the sorts is in MiB",
   { megabytes: "1000", memory: "64", only: "" },
 );
 const [megabytes, memory] = [whole("--megabytes", flags.megabytes), whole("--memory", flags.memory)];
@@ -89,6 +89,27 @@ function measureGuesses(): void {
   }
 }
 
+function measureAsync(): void {
+  console.log(measure("async-steps.mjs").lines.join("\n"));
+}
+
+/** The consumer takes nothing for the first ten seconds. */
+function measurePipe(): void {
+  const [line, rows] = [JSON.stringify({ id: 1, text: "word ".repeat(196) }), 2_000 * megabytes];
+  const command = `yes "$1" | head -n ${rows} | "$0" pipe.mjs ${memory * 2 ** 20} | (sleep 10; uniq -c)`;
+  const started = performance.now();
+  const { stdout, stderr } = spawnSync("bash", ["-c", command, process.execPath, line], {
+    cwd: dir,
+    encoding: "utf8",
+  });
+  strictEqual(stdout.trim(), `${rows} ${line}`, stderr);
+  const [peak, written] = JSON.parse(stderr) as [number, number];
+  const seconds = (performance.now() - started) / 1_000;
+  console.log(
+    `| ${2 * megabytes} MB through a pipe and an async step in ${memory} MiB | ${peak.toFixed(0)} MiB, ${written} bytes to disk, ${seconds.toFixed(0)} s | |`,
+  );
+}
+
 function measureSizes(): void {
   const sizes = { "small.csv": megabytes * 1_000, "large.csv": megabytes * 10_000 };
   for (const [name, rows] of Object.entries({ ...sizes, "tiny.csv": 100 })) writeSales(name, rows);
@@ -128,7 +149,12 @@ try {
   symlinkSync(root, join(dir, "node_modules/fanfold"));
   symlinkSync(join(root, "test/node_modules/csv-parse"), join(dir, "node_modules/csv-parse"));
   console.log("| | chain | other |\n|---|--:|--:|");
-  for (const [name, run] of Object.entries({ guesses: measureGuesses, sizes: measureSizes }))
+  for (const [name, run] of Object.entries({
+    guesses: measureGuesses,
+    async: measureAsync,
+    pipe: measurePipe,
+    sizes: measureSizes,
+  }))
     if (name.startsWith(flags.only)) run();
 } finally {
   rmSync(dir, { recursive: true, force: true });

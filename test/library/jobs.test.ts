@@ -149,3 +149,9 @@ it("corrects a guess in a job and in the commands, and widens it in all files of
     '{"zip":"89073","amount":2}\n',
   );
 });
+
+it("gives the rows of a pipelined script, and explains that it keeps its barriers", async () => {
+  define('export default from([1, 2, 3]).pipelined().mapAsync("double", async (n) => 2 * n).limit(2);');
+  expect(await succeed("run job.mjs --out - --quiet")).toBe("2\n4\n");
+  expect(await succeed("explain job.mjs")).toContain("a job keeps its barriers");
+});
