@@ -21,6 +21,7 @@ export { checkDeliverable, deliverOutputs, localValues } from "./output/delivere
 export { discardDestination, prepareDestination } from "./output/destination.js";
 export { confined, isConfined } from "./output/disk/confined-path.js";
 export { heldFilesOf, heldPrefix, holdFiles, isHeld } from "./output/disk/held-files.js";
+export { RunFolder } from "./output/disk/run-folders.js";
 export {
   discardStaging,
   prepareAttemptOutputDir,

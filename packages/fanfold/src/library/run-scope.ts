@@ -1,7 +1,5 @@
 /** Gives a run in the calling process a temporary folder and warnings of its own, and removes both when it ends. */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { rmSync } from "node:fs";
-import { rm } from "node:fs/promises";
 import {
   type ChainOptions,
   checkOptions,
@@ -12,7 +10,7 @@ import {
   separateWarnings,
   warningsMax,
 } from "@fanfold/job";
-import { makeTemporaryFolder } from "@fanfold/tables";
+import { RunFolder } from "@fanfold/tables";
 import { printWarning, warnOnce } from "../call-options.js";
 
 export const chainOptions: OptionNames<ChainOptions> = {
@@ -47,11 +45,11 @@ interface Call {
 }
 
 const current = new AsyncLocalStorage<RunScope>();
-const running = new Set<RunScope>();
+const running = new Set<RunFolder>();
 
 /** A program may exit in the middle of a `for await`. */
 function removeFolders(): void {
-  for (const { dir } of running) rmSync(dir, { recursive: true, force: true });
+  for (const folder of running) folder.removeNow();
 }
 
 /** @throws `USAGE` for an unknown option, the reason of the signal, and what `run` throws */
@@ -79,15 +77,16 @@ export async function inRunScope<T>(
     warnings.add(text);
     (options.onWarning ?? printWarning)(text);
   };
+  const folder = new RunFolder();
   const scope = {
     options,
-    dir: makeTemporaryFolder("fanfold-run-"),
+    dir: folder.path,
     signal: stop.signal,
     warnings,
     warn,
     warnAlways,
   };
-  if (running.add(scope).size === 1) process.on("exit", removeFolders);
+  if (running.add(folder).size === 1) process.on("exit", removeFolders);
   separateWarnings(() => current.getStore());
   try {
     return await current.run(scope, () => withWarnings(scope, run));
@@ -95,8 +94,8 @@ export async function inRunScope<T>(
     throw stop.signal.aborted ? stop.signal.reason : error;
   } finally {
     given?.removeEventListener("abort", abort);
-    await rm(scope.dir, { recursive: true, force: true, maxRetries: 3 });
-    running.delete(scope);
+    await folder.remove();
+    running.delete(folder);
     if (running.size === 0) {
       process.off("exit", removeFolders);
       // Before Node 24, an enabled storage slows down every promise of the program.

@@ -30,8 +30,12 @@ export async function ownJob({ staging }: OutputSite, jobId: string): Promise<vo
 export function isOwnerGone({ text, modifiedMs }: Pick<Note, "text" | "modifiedMs">): boolean {
   const [, pid, machine] = /^(\d+) (.+)$/.exec(text) ?? [];
   if (machine !== machineId()) return Date.now() - modifiedMs > silenceMaxMs;
+  return hasEnded(Number(pid));
+}
+
+export function hasEnded(pid: number): boolean {
   try {
-    process.kill(Number(pid), 0);
+    process.kill(pid, 0);
     return false;
   } catch (error) {
     return osCodeOf(error) === "ESRCH";
@@ -39,7 +43,7 @@ export function isOwnerGone({ text, modifiedMs }: Pick<Note, "text" | "modifiedM
 }
 
 /** Identifies the namespace of process ids. The host name is not enough, because containers may share it. */
-function machineId(): string {
+export function machineId(): string {
   try {
     const scope = readFileSync("/proc/sys/kernel/random/boot_id", "utf8") + readlinkSync("/proc/self/ns/pid");
     return `${hostname()} ${createHash("sha256").update(scope).digest("hex").slice(0, 12)}`;
