@@ -6,17 +6,18 @@ import { flagsOf, whole } from "@fanfold/scripts/command-line";
 import pg from "pg";
 import { commandIn, jobFile, repositoryRoot } from "./contender.js";
 import { runCommand } from "./run-command.js";
+import { slowBackfills } from "./slow-backfill.js";
 import { markdownTable } from "./table.js";
 
 const usage =
-  "DATABASE_URL=… pnpm bench:live [--rows 1000000] [--batch 5000]; it creates and drops the schema fanfold_bench";
-const flags = flagsOf(usage, { rows: "1000000", batch: "5000" });
+  "DATABASE_URL=… pnpm bench:live [--rows 1000000] [--batch 5000] [--only jobs|calls]; it creates and drops the schema fanfold_bench";
+const flags = flagsOf(usage, { rows: "1000000", batch: "5000", only: "" });
 const [rows, batch, url] = [
   whole("--rows", flags.rows),
   whole("--batch", flags.batch),
   process.env["DATABASE_URL"],
 ];
-if (url === undefined) throw new Error(usage);
+if (url === undefined || !["", "jobs", "calls"].includes(flags.only)) throw new Error(usage);
 const [client, application] = [new pg.Client(url), new pg.Client(url)];
 const domain = "lower(split_part(email, '@', 2))";
 
@@ -87,9 +88,7 @@ async function measure(name: string, table: string, work: () => Promise<string>)
   return [name, ((endMs - startMs) / 1000).toFixed(1), longestMs.toFixed(0), memory];
 }
 
-await Promise.all([client.connect(), application.connect()]);
-await client.query("CREATE SCHEMA fanfold_bench; SET search_path = fanfold_bench");
-try {
+async function jobs(): Promise<string> {
   const table = "fanfold_bench.domains";
   const figures = [
     await measure("backfill: script", "users", script),
@@ -97,7 +96,14 @@ try {
     await measure("1 % differ: replace", "domains", () => job({ table, replace: true })),
     await measure("1 % differ: sync", "domains", () => job({ table, sync: true })),
   ];
-  console.log(markdownTable(["", "s", "longest wait, ms", "MiB"], figures));
+  return markdownTable(["", "s", "longest wait, ms", "MiB"], figures);
+}
+
+await Promise.all([client.connect(), application.connect()]);
+await client.query("CREATE SCHEMA fanfold_bench; SET search_path = fanfold_bench");
+try {
+  if (flags.only !== "calls") console.log(await jobs());
+  if (flags.only !== "jobs") console.log(await slowBackfills(client, application));
 } finally {
   await client.query("DROP SCHEMA fanfold_bench CASCADE");
   await Promise.all([client.end(), application.end()]);

@@ -397,8 +397,11 @@ export { isSwitchedOff, notePath, type Switch, switchedOff, switches, watchPaths
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
 export {
   extensionOf,
+  type FlowingContext,
+  type FlowingTransaction,
   type LoadingTransaction,
   type SinkExtension,
+  type SinkFlow,
   type SinkState,
   sinkExtension,
 } from "./transactional-sink.js";

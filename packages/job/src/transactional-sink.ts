@@ -1,6 +1,6 @@
 /** The interface of custom sinks, which take part in a job's atomic commit. */
 import type { Load } from "./basis.js";
-import type { SourceSpec } from "./formats/format.js";
+import type { SourceContext, SourceSpec } from "./formats/format.js";
 import type { MergeCounts } from "./formats/merge-options.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
 
@@ -59,6 +59,27 @@ export interface SinkState {
   readonly description?: string;
 }
 
+/** The context of a built-in source. */
+export interface FlowingContext extends SourceContext {
+  /** Set if slow steps take the rows as they are read. A source that then reads in pages lists itself here, for the run's sink. */
+  readonly pagedReads?: Set<object>;
+}
+
+export interface FlowingTransaction extends SinkTransaction, Required<Pick<FlowingContext, "pagedReads">> {
+  readonly signal: { throwIfAborted(): void };
+  readonly warn: (text: string) => void;
+}
+
+/** Commits an output batch by batch while its rows are made. Calls must not overlap. */
+export interface SinkFlow {
+  readonly batchRows: number;
+  write(rows: readonly unknown[]): Promise<void>;
+  /** The usual steps of the commit follow, without rows. */
+  finish(): Promise<void>;
+  /** Cleans up after a failure, and returns how many rows the batches have changed. It never rejects. */
+  abandon(): Promise<number>;
+}
+
 /** The abilities of built-in sinks beyond the public interface. */
 export interface SinkExtension {
   /** The fields that the options of an upsert name, for the planner to check. */
@@ -67,6 +88,8 @@ export interface SinkExtension {
   open(transaction: LoadingTransaction, loadsFiles: boolean): Promise<SinkState>;
   /** Runs in place of `commit`. Each call of `onProgress` starts the step's time limit again. */
   commit?(transaction: LoadingTransaction, onProgress: () => void): Promise<MergeCounts | undefined>;
+  /** Set if a pipelined chain may write as it goes. Returns `undefined` if the first row shows that all rows are needed. */
+  readonly flow?: (transaction: FlowingTransaction, first: unknown) => SinkFlow | undefined;
   /** Returns a function that throws for a row that the sink is certain to refuse. It needs no connection. */
   rowCheck(description: string): (row: unknown) => void;
 }

@@ -44,6 +44,8 @@ import {
 } from "@fanfold/tables";
 import { listJob, openJob, outputPorts, publishAll } from "@fanfold/worker";
 import type { PlannedChains } from "./chain-plan.js";
+import { type FlowingSink, flowingSinkOf } from "./flowing-sink.js";
+import { flowingSourceOf } from "./flowing-source.js";
 import { wholeInput } from "./input-batches.js";
 import { warnIfOwnInput } from "./own-input.js";
 import { ProgressBar } from "./progress-bar.js";
@@ -69,6 +71,8 @@ export class ChainRun {
   /** Gains the state of the outputs when the inputs are listed. */
   #spec: JobSpec;
   readonly #winners: PublicationWinner[] = [];
+  readonly #pagedReads = new Set<object>();
+  #flowing: FlowingSink | undefined;
   readonly #saved = new SavedCounts();
   readonly #skips: Skips = new Map();
   readonly #skipped: SkipReport;
@@ -104,7 +108,9 @@ export class ChainRun {
     }
     try {
       await prepareDestination(out, jobId, true);
-      const counters = await this.#runTasks(splits);
+      this.#flowing = flowingSinkOf(this.#planned, this.#scope, { jobId, pagedReads: this.#pagedReads });
+      const tasks = (): Promise<Record<string, number>> => this.#runTasks(splits);
+      const counters = await (this.#flowing?.during(tasks) ?? tasks());
       const [spec, winners] = [this.#spec, this.#winners];
       await publishAll({
         spec,
@@ -166,11 +172,12 @@ export class ChainRun {
       {
         dir,
         warn,
-        signal,
         options: { log, progress },
       },
       jobId,
     ] = [this.#planned, this.#scope, this.#jobId];
+    const { signal } = this.#flowing ?? this.#scope;
+    const flow = { pagedReads: this.#pagedReads, output: this.#flowing?.output };
     const { plan, out, options } = this.#spec;
     const bar = progress === true && process.stderr.isTTY ? new ProgressBar(plan.stages.length) : undefined;
     const staging = sharedStagingOf(out, jobId);
@@ -184,7 +191,7 @@ export class ChainRun {
       signal,
       isGuest: true,
       maxAttempts: 1,
-      backlog: taker?.backlog,
+      backlog: (taker ?? this.#flowing)?.backlog,
     });
     const workDirs: string[] = [];
     const lastReaders = new Map(
@@ -199,7 +206,9 @@ export class ChainRun {
       adjust: async (task) =>
         options.mode === undefined ? task : withEarlierForms(task, { out: out!, jobId, options }),
       ports: (task, stage, input) => {
-        const { source, sinks } = taskPorts(task);
+        const usual = taskPorts(task);
+        const source = flowingSourceOf(this.#planned, stage, input, flow) ?? usual.source;
+        const sinks = this.#flowing?.before(usual.sinks) ?? usual.sinks;
         return {
           source: input === undefined ? source : wholeInput(inputs[input]!, splits[input]!, source, signal),
           sinks: taker?.sinks ?? sinks,

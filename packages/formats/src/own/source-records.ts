@@ -17,8 +17,10 @@ const batchRecords = 256;
 export class SourceRecords implements RecordSource {
   readonly #source: SourceSpec;
   readonly #context: SourceContext;
+  readonly #batchSize: number;
 
-  constructor(source: SourceSpec, context: SourceContext) {
+  constructor(source: SourceSpec, context: SourceContext, batchSize: number = batchRecords) {
+    this.#batchSize = batchSize;
     this.#source = source;
     this.#context = context;
   }
@@ -36,7 +38,7 @@ export class SourceRecords implements RecordSource {
     try {
       for await (const record of read(decodeValue(data), this.#context)) {
         records.push(record);
-        if (records.length < batchRecords) continue;
+        if (records.length < this.#batchSize) continue;
         yield batchOf(records);
         records = [];
       }

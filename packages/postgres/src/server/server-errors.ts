@@ -41,13 +41,23 @@ export function codeOf(error: unknown): string | undefined {
   return (error as ErrorFields).code;
 }
 
+function isLost(error: unknown): boolean {
+  const { message, code } = error as ErrorFields;
+  return (
+    /^(?:EPIPE|ECONNRESET|ETIMEDOUT)$/.test(code ?? "") ||
+    /^Connection terminated|connection error and is not queryable$/.test(String(message))
+  );
+}
+
+/** Whether the connection was lost or ended, or the server is restarting or full. */
+export function isWorthReconnecting(error: unknown): boolean {
+  return isLost(error) || /^(?:57P0[1235]|53300|ECONNREFUSED)$/.test(codeOf(error) ?? "");
+}
+
 /** Returns a readable error. For a broken connection, it names the server. */
 export function translated(error: unknown, { host, port }: Client): Error {
   const { message, code } = error as ErrorFields;
-  const isLost =
-    /^(?:EPIPE|ECONNRESET|ETIMEDOUT)$/.test(code ?? "") ||
-    /^Connection terminated|connection error and is not queryable$/.test(String(message));
-  return isLost
+  return isLost(error)
     ? new PostgresError(`the connection to ${host}:${port} was lost (${code ?? message})`, code)
     : withDetails(error);
 }

@@ -34,6 +34,8 @@ export interface Note {
 interface Claim extends Pick<Entry, "job" | "output"> {
   /** Set from a failed batch until a retry succeeds. */
   readonly hasFailed: boolean;
+  /** A flowing write changes it regularly, because it may have no transaction for a long time. */
+  readonly renewedMs?: number;
 }
 
 export function entryOf({ jobId, output }: Pick<SinkTransaction, "jobId" | "output">): Entry {
@@ -127,7 +129,7 @@ export class Ledger {
   async claim(
     target: string,
     { job, output, stagingTable }: Entry,
-    state: Pick<Claim, "hasFailed">,
+    state: Pick<Claim, "hasFailed" | "renewedMs">,
   ): Promise<void> {
     const row = { job: claimsName(target), output: stagingTable };
     await this.erase(row);

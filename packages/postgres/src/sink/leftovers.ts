@@ -51,7 +51,7 @@ export async function settleLeftovers(session: SinkSession, own: Entry): Promise
       console.warn(
         end === "commit"
           ? `committed ${what}, because that job had committed another output`
-          : `rolled back ${leftover.staged?.merge?.batches ? "the remaining batches of " : ""}${what}`,
+          : `rolled back ${leftover.staged?.merge?.batches || leftover.staged?.isFlowing ? "the remaining batches of " : ""}${what}`,
       );
     } catch (error) {
       console.warn(`could not ${end} ${what}: ${translated(error, session.client).message}`);
@@ -77,8 +77,11 @@ async function endOf(
   ownJob: string,
 ): Promise<"commit" | "abort" | undefined> {
   if (isEarlierRound(job, ownJob)) return "abort";
-  if (staged !== undefined && Date.now() - staged.stagedMs > keptDays * 24 * hourMs) return "abort";
   const notes = await ledger.notesOf(job);
+  // A flowing write renews its notes for as long as it runs.
+  const isRenewed = staged?.isFlowing && notes.length > 0;
+  if (staged !== undefined && !isRenewed && Date.now() - staged.stagedMs > keptDays * 24 * hourMs)
+    return "abort";
   const isDecided = notes.some(({ state }) => state === "committed");
   if (!isDecided && notes.some(({ state }) => state === "aborted")) return "abort";
   if (!notes.some(isOwnerGone)) return undefined;

@@ -33,11 +33,19 @@ const deadlockDetected = "40P01";
  * A batch gives way before the server's `deadlock_timeout` could end a transaction of the application, which
  * meanwhile waits for the rows that the batch has locked. The low cost makes it look its rows up, instead of scanning the table.
  */
-const batchSettings =
+export const batchSettings =
   "SET LOCAL lock_timeout = '200ms'; SET LOCAL random_page_cost = 0.5; SET LOCAL jit = off; SET LOCAL extra_float_digits = 3";
 const batchPauseMs = { first: 50, longest: 2_000 } as const;
 /** About five minutes. */
-const batchTriesMax = 140;
+export const batchTriesMax = 140;
+
+export function batchPauseMsAfter(tries: number): number {
+  return Math.min(batchPauseMs.first * 2 ** (tries - 1), batchPauseMs.longest);
+}
+
+export function isBlocked(error: unknown): boolean {
+  return codeOf(error) === lockNotAvailable || codeOf(error) === deadlockDetected;
+}
 
 export async function commitOutput(
   session: SinkSession,
@@ -57,8 +65,7 @@ export async function commitOutput(
     const outcome = await commitPart(commit, tries < batchTriesMax);
     if (outcome === "done") return;
     commit.hasAdvanced ||= outcome === "advanced";
-    if (outcome === "blocked")
-      await pause(Math.min(batchPauseMs.first * 2 ** (tries - 1), batchPauseMs.longest));
+    if (outcome === "blocked") await pause(batchPauseMsAfter(tries));
     else hooks.onProgress?.();
     tries = outcome === "blocked" ? tries + 1 : 1;
   }
@@ -101,7 +108,7 @@ async function commitPart(
     return progress?.isDone === false ? "advanced" : "done";
   } catch (error) {
     const code = codeOf(error);
-    if (before !== undefined && mayRetry && (code === lockNotAvailable || code === deadlockDetected)) {
+    if (before !== undefined && mayRetry && isBlocked(error)) {
       await client.query("ROLLBACK");
       return "blocked";
     }

@@ -22,11 +22,19 @@ export interface RowStream extends Copying {
   readonly absent: readonly string[];
 }
 
+/** What the earlier batches of a write have had. */
+interface Earlier {
+  /** The row that decides the columns. */
+  readonly model?: PostgresRow | undefined;
+  readonly rows?: number;
+}
+
 /** Reads the first row, which decides the columns unless they are `named`. */
 export function rowStream(
   table: TargetTable,
   named: readonly string[] | undefined,
   rows: Iterable<PostgresRow>,
+  earlier: Earlier = {},
 ): RowStream {
   const { key, newer, deleteIf, merge } = table;
   const compared = [...(key ?? []), ...(merge?.within ?? []), newer, deleteIf];
@@ -41,7 +49,7 @@ export function rowStream(
     absent = (absent ?? unset).filter((name) => !Object.hasOwn(row, name));
   };
   const iterator = rows[Symbol.iterator]();
-  const stream = copying(table, named, {
+  const stream = copying(table, named, earlier, {
     next() {
       const next = iterator.next();
       if (unset?.length !== 0 && next.done !== true) see(Object(next.value));
@@ -65,13 +73,14 @@ export function rowStream(
 function copying(
   table: TargetTable,
   named: readonly string[] | undefined,
+  earlier: Earlier,
   iterator: Iterator<PostgresRow>,
 ): Copying {
   const first = iterator.next();
   if (first.done === true) return { columns: [], copyTo: () => Promise.resolve() };
   if (table.deleteIf !== undefined && !Array.isArray(first.value))
-    return withDeletions(table, named, chained(first.value, iterator));
-  const copied = new CopiedRows(table, named, first.value);
+    return withDeletions(table, named, earlier, chained(first.value, iterator));
+  const copied = new CopiedRows(table, named, earlier.model ?? first.value, earlier.rows);
   return {
     columns: copied.columns.map(({ name }) => name),
     copyTo: (client, sqlName) => copy(client, sqlName, copied, chained(first.value, iterator)),
@@ -85,6 +94,7 @@ function copying(
 function withDeletions(
   table: TargetTable,
   named: readonly string[] | undefined,
+  earlier: Earlier,
   rows: Iterator<PostgresRow>,
 ): Copying {
   const { key, newer } = table;
@@ -107,9 +117,19 @@ function withDeletions(
   const stream = {
     columns: compared,
     async copyTo(client: Client, sqlName: string): Promise<void> {
-      await copy(client, sqlName, new CopiedRows(table, compared, {}), taken(compared, deletes));
+      await copy(
+        client,
+        sqlName,
+        new CopiedRows(table, compared, {}, earlier.rows),
+        taken(compared, deletes),
+      );
       if (next.done === true) return;
-      const copied = new CopiedRows(table, named && [...new Set([...named, flag])], flagged(next.value, []));
+      const copied = new CopiedRows(
+        table,
+        named && [...new Set([...named, flag])],
+        flagged(earlier.model ?? next.value, []),
+        earlier.rows,
+      );
       stream.columns = copied.columns.map(({ name }) => name);
       await copy(
         client,

@@ -12,10 +12,12 @@
  */
 
 import {
+  type FlowingTransaction,
   type LoadingTransaction,
   type MergeCounts,
   namesKnownTo,
   type SinkExtension,
+  type SinkFlow,
   type SinkState,
   type SinkTransaction,
   sinkExtension,
@@ -32,6 +34,7 @@ import { codeOf } from "../server/server-errors.js";
 import { checkServer, PostgresError } from "../server/server-options.js";
 import { primaryKeyOf } from "../server/table-catalog.js";
 import type { PostgresRow } from "../values/copied-rows.js";
+import { canFlow, FlowingWrite, hasAllColumns } from "./flowing-write.js";
 import {
   beginWriting,
   type Entry,
@@ -91,6 +94,7 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
   const extension: SinkExtension = {
     open: (transaction, loadsFiles) => sink.stateOf(transaction, loadsFiles),
     commit: (transaction, onProgress) => sink.commitCounted(transaction, onProgress),
+    ...(canFlow(usable) && { flow: (transaction, first) => sink.flowOf(transaction, first) }),
     rowCheck: rowCheckOf,
     upsert: { newer: options.newer, deleteIf: options.deleteIf },
   };
@@ -194,6 +198,16 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
         await isDone(session, entry);
       }
     });
+  }
+
+  flowOf(transaction: FlowingTransaction, first: unknown): SinkFlow | undefined {
+    if (!hasAllColumns(this.#options, first)) return undefined;
+    const session = async (client: Client): Promise<SinkSession> => (await this.#session(client))!;
+    const target = async ({ client, ledger }: SinkSession): Promise<TargetTable> => ({
+      ...(await this.#open(client, ledger, false)).table,
+      read: await this.#readMark(ledger, transaction),
+    });
+    return new FlowingWrite({ options: this.#options, session, target }, transaction);
   }
 
   async commit(transaction: SinkTransaction): Promise<void> {

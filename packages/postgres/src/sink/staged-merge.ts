@@ -64,7 +64,7 @@ export interface MergeProgress {
 /** The safeguards of a plain upsert, with the statements that must precede them. */
 export type UpsertSafeguards = Safeguards & { readonly opening: readonly string[] };
 
-const noCounts: MergeCounts = { inserted: 0, updated: 0, deleted: 0, unchanged: 0, unmatched: 0 };
+export const noCounts: MergeCounts = { inserted: 0, updated: 0, deleted: 0, unchanged: 0, unmatched: 0 };
 
 /** Runs the statements of a staged output. Returns a progress only if there is something to report. */
 export async function runStatements(
@@ -88,9 +88,10 @@ export async function runStatements(
 export async function mergePlanOf(
   client: Client,
   table: TargetTable,
-  staged: StagedRows & { readonly rows: number },
+  staged: StagedRows,
 ): Promise<MergePlan> {
-  const [{ staging, given, rows }, { mode, maxDeleted, commitEvery }] = [staged, table.merge!];
+  const [{ staging, given }, { mode, maxDeleted, commitEvery }] = [staged, table.merge!];
+  const counted = await client.query<{ rows: number }>(`SELECT count(*)::float8 AS rows FROM ${staging}`);
   const flagged = withSyncFlag(await withReach(client, table, staging));
   const flag = flagged.deleteIf && quotedIdentifier(flagged.deleteIf);
   const types = [
@@ -100,7 +101,7 @@ export async function mergePlanOf(
   return {
     staging,
     target: table.sqlName,
-    rows,
+    rows: counted.rows[0]!.rows,
     statement: merging(flagged, given),
     safeguards: safeguardsOf(flagged, staged),
     missingKeys: missingKeys(flagged),
@@ -169,6 +170,20 @@ export async function continueMerge(
 }
 
 type Tally = Pick<MergeProgress, "counts" | "findings">;
+
+/** Merges all staged rows of an update or upsert in the current transaction, and adds them to a tally. */
+export async function mergeAll(
+  client: Client,
+  table: TargetTable,
+  staged: StagedRows,
+  before: Tally,
+): Promise<Tally> {
+  const plan = await mergePlanOf(client, table, staged);
+  return await merged(client, plan, "true", {
+    ...before,
+    counts: added(before.counts, { unchanged: plan.rows }),
+  });
+}
 
 /**
  * The result of `merging`. `due` counts the rows that it should have written, and `ownDue` those of them that the job gave.

@@ -33,6 +33,7 @@ import {
   withSyncFlag,
 } from "./statements.js";
 import { checkHasKey, mergeText, type TargetColumn, type TargetTable } from "./target-table.js";
+import { creatingKeys } from "./written-keys.js";
 
 /** A connection, with the ledger and the staging tables in the target's schema. */
 export interface SinkSession {
@@ -55,6 +56,8 @@ export interface StagedOutput {
   readonly merge?: MergePlan;
   /** Set if the output changes only the rows with its staged keys. `columns` is absent if it may delete them. */
   readonly scope?: { readonly key: readonly string[]; readonly columns?: readonly string[] } | undefined;
+  /** Set if the table has no rows to publish, but the keys that a `FlowingWrite` has written so far. */
+  readonly isFlowing?: true;
   readonly stagedMs: number;
   /** Set if the rows are those of new files. */
   readonly load?: Load & { readonly jobName: string };
@@ -106,13 +109,8 @@ export class StagingTables {
       updatesFirst: false,
     };
     const staged: StagedOutput = {
-      job: entry.job,
-      output: entry.output,
-      target: table.sqlName,
-      isAppend: !table.isReplaced && table.key === undefined,
+      ...outlineOf(entry, table, given),
       statements: statementsOf(table, move),
-      scope: scopeOf(table, given),
-      stagedMs: Date.now(),
       ...(load && { load }),
     };
     const others = await this.#othersOf(staged);
@@ -125,18 +123,32 @@ export class StagingTables {
     );
   }
 
+  /** Creates the staging table of a flowing write of the `given` columns. */
+  async beginFlow(entry: Entry, table: TargetTable, given: readonly string[]): Promise<StagedOutput> {
+    const name = this.nameOf(entry);
+    const staged: StagedOutput = { ...outlineOf(entry, table, given), statements: [], isFlowing: true };
+    await this.#client.query(
+      `${creatingKeys(table, name)}; COMMENT ON TABLE ${name} IS ${quotedText(JSON.stringify(staged))}`,
+    );
+    return staged;
+  }
+
+  /** Stores one batch of a flowing write in a table that the current transaction must drop again. */
+  async stageBatch(entry: Entry, table: TargetTable, rows: RowStream): Promise<Omit<StagedRows, "unset">> {
+    const own = { ...entry, stagingTable: `${entry.stagingTable}_batch` };
+    // It is merged at once, and so needs no index.
+    await this.#fill(own, { ...table, merge: { ...table.merge!, commitEvery: undefined } }, rows);
+    return { staging: this.nameOf(own), given: rows.columns.filter((name) => name !== table.deleteIf) };
+  }
+
   async #triedMerge(
     table: TargetTable,
     { staging, given, unset }: StagedRows,
   ): Promise<Partial<StagedOutput>> {
-    const { rows } = await this.#client.query<{ rows: number }>(
-      `SELECT count(*)::float8 AS rows FROM ${staging}`,
-    );
     const merge = await mergePlanOf(this.#client, table, {
       staging,
       given: given.length > 0 ? given : table.key!,
       unset,
-      ...rows[0]!,
     });
     // Two jobs would lock the same rows in different orders, and a sync would not see the other's rows.
     const statements = [...table.creation, lockOf(table)];
@@ -320,6 +332,15 @@ export class StagingTables {
     await this.#client.query("SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO SAVEPOINT rehearsal");
     return own;
   }
+}
+
+function outlineOf(
+  { job, output }: Entry,
+  table: TargetTable,
+  given: readonly string[],
+): Omit<StagedOutput, "statements"> {
+  const isAppend = !table.isReplaced && table.key === undefined;
+  return { job, output, target: table.sqlName, isAppend, scope: scopeOf(table, given), stagedMs: Date.now() };
 }
 
 function scopeOf(table: TargetTable, given: readonly string[]): StagedOutput["scope"] {

@@ -20,6 +20,13 @@ export function keepingNewest(table: TargetTable, staging: string): string {
     SELECT ctid AS place, row_number() OVER (PARTITION BY ${collatedKeysOf(table)} ORDER BY ${order}) AS rank FROM ${staging} staged) ranked WHERE rank > 1)`;
 }
 
+/** Returns the condition that `keepingNewest` prefers the row `staged` to `present`, whose text is given. Neither is a deletion. */
+export function outranks(table: TargetTable, text: string): string {
+  const [own, other] = [ageOf(table, "staged"), ageOf(table, "present")];
+  return `CASE WHEN ${own} ${operator(table, table.newer!, "=")} ${other} OR num_nulls(${own}, ${other}) = 2
+    THEN ROW(staged.*)::text COLLATE "C" > ${text} ELSE ${isNotOlder(table, "staged")} END`;
+}
+
 /** The rows of a staging table, and how to move them. */
 export interface Move {
   readonly staging: string;

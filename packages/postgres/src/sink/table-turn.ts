@@ -8,7 +8,7 @@ import { quotedIdentifier } from "../server/quoting.js";
 import { type Entry, entryOf } from "./ledger.js";
 import type { SinkSession, StagedOutput } from "./staging-tables.js";
 
-type Write = Pick<StagedOutput, "target" | "scope" | "merge">;
+type Write = Pick<StagedOutput, "target" | "scope" | "merge" | "isFlowing">;
 
 /** It is shorter than a batch's wait for a lock, so that a blocked job is seen to be alive. */
 const pollMs = 100;
@@ -31,9 +31,11 @@ export class TableTurn {
    * Takes the turn within the current transaction, or returns the output to wait for. Batches that have stopped are aborted,
    * so that they cannot continue over the newer rows.
    */
-  async take(write: Write): Promise<Entry | undefined> {
+  async take(
+    write: Write,
+    isBatched: boolean = write.merge?.batches !== undefined,
+  ): Promise<Entry | undefined> {
     const { client, ledger, staging } = this.#session;
-    const isBatched = write.merge?.batches !== undefined;
     await client.query(
       `SELECT pg_advisory_xact_lock${isBatched ? "" : "_shared"}(hashtext('fanfold turn'), hashtext($1))`,
       [write.target],
@@ -41,6 +43,7 @@ export class TableTurn {
     const stopped: Entry[] = [];
     for (const { job, output, hasFailed } of await ledger.claimsOn(write.target)) {
       const rival = entryOf({ jobId: job, output });
+      if (rival.stagingTable === this.#entry.stagingTable) continue;
       if ((await ledger.stateOf(rival)) !== undefined || !(await this.#overlaps(write, rival))) continue;
       if (!hasFailed && !this.#silent.has(rival.stagingTable)) return rival;
       stopped.push(rival);
@@ -66,14 +69,17 @@ export class TableTurn {
   async waitFor(rival: Entry, target: string, onProgress?: () => void): Promise<void> {
     const { client, ledger } = this.#session;
     let warnAtMs = performance.now() + warnAfterMs;
+    let renewedMs: number | undefined;
     for (let silentMs = 0; silentMs < silenceMsMax; silentMs += pollMs) {
       const claims = await ledger.claimsOn(target);
-      if (!claims.some(({ job, hasFailed }) => job === rival.job && !hasFailed)) return;
+      const claim = claims.find(({ job, hasFailed }) => job === rival.job && !hasFailed);
+      if (claim === undefined) return;
       await client.query("SELECT pg_stat_clear_snapshot()");
       const active = await client.query("SELECT FROM pg_stat_activity WHERE application_name = $1", [
         rival.session,
       ]);
-      if (active.rowCount) silentMs = 0;
+      if (active.rowCount || claim.renewedMs !== renewedMs) silentMs = 0;
+      renewedMs = claim.renewedMs;
       if (performance.now() >= warnAtMs) {
         warnAtMs = Number.POSITIVE_INFINITY;
         console.warn(
@@ -87,11 +93,13 @@ export class TableTurn {
   }
 
   /** Returns false only if the two are known to write different columns or different keys. */
-  async #overlaps({ scope: own }: Write, rival: Entry): Promise<boolean> {
+  async #overlaps({ scope: own, isFlowing }: Write, rival: Entry): Promise<boolean> {
     const { client, staging } = this.#session;
-    const other = (await staging.find(rival))?.scope;
+    const staged = await staging.find(rival);
+    const other = staged?.scope;
     if (own === undefined || other === undefined || String(own.key) !== String(other.key)) return true;
     if (own.columns && other.columns?.every((column) => !own.columns!.includes(column))) return false;
+    if (isFlowing || staged?.isFlowing) return true;
     await client.query("SAVEPOINT comparison");
     const sharesKeys = await client
       .query(

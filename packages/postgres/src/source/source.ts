@@ -4,6 +4,7 @@ import {
   columnSpecs,
   defineSource,
   FanfoldError,
+  type FlowingContext,
   generated,
   literalCode,
   type NestedColumns,
@@ -24,6 +25,7 @@ import { typeCatalog } from "../server/type-catalog.js";
 import { type ColumnParser, columnParser, declaredParser } from "../values/column-values.js";
 import { columnWarnings } from "../values/column-warnings.js";
 import { decodedColumn, linesOf } from "../values/copy-text.js";
+import { PagedRead, pagedTableOf } from "./paged-read.js";
 import { beginReading, type Reading, readings, selectedOf } from "./reading.js";
 import { hiddenRowsWarning, unstableRowsWarning } from "./relation-warnings.js";
 import { conditionOf, type PostgresSplit, planPostgresSplits, relationText } from "./splits.js";
@@ -149,17 +151,33 @@ function ownerOf({ table }: Reading): string {
 async function* rowsOf(
   reading: Reading,
   split: PostgresSplit,
-  context: SourceContext,
+  context: FlowingContext,
 ): AsyncGenerator<unknown, void, undefined> {
+  const { pagedReads } = context;
+  // The first split reads all rows, because the snapshot of a later one would have the run's own writes.
+  if (pagedReads !== undefined && split.from !== undefined) return;
   for (const warning of split.warnings ?? []) warnJob(`${ownerOf(reading)}: ${warning}`);
   const client = await connect(reading);
   try {
     await beginReading(client, context);
     const columns = await describe(client, reading);
-    const names = columns.map(({ name }) => quotedIdentifier(name)).join(", ");
-    const rows = `SELECT ${names} FROM ${relationText(reading)} WHERE ${conditionOf(split)}`;
-    const { to } = await import("pg-copy-streams");
     const makeRow = rowMaker(columns);
+    const table = pagedReads && (await pagedTableOf(client, reading));
+    if (table !== undefined) {
+      await client.query("COMMIT");
+      const read = new PagedRead(client, table, reading, context);
+      pagedReads!.add(read);
+      for await (const page of read.pages(columns.map(({ name }) => name)))
+        for (const texts of page) yield makeRow(texts);
+      return;
+    }
+    if (pagedReads !== undefined)
+      warnJob(
+        `${ownerOf(reading)}: only a table with a unique key is read in pages, so this input keeps one snapshot, and holds back VACUUM, until the pipelined steps have taken its rows. To avoid that, read such a table and use filter(), or leave out pipelined().`,
+      );
+    const names = columns.map(({ name }) => quotedIdentifier(name)).join(", ");
+    const rows = `SELECT ${names} FROM ${relationText(reading)} WHERE ${pagedReads ? "true" : conditionOf(split)}`;
+    const { to } = await import("pg-copy-streams");
     for await (const lines of linesOf(client.query(to(`COPY (${rows}) TO STDOUT`)))) {
       for (const line of lines) yield makeRow(line.split("\t"));
     }

@@ -40,12 +40,14 @@ export class CopiedRows {
    */
   readonly columns: readonly TableColumn[];
   readonly #table: Table;
+  readonly #rowsBefore: number;
   readonly #areNamed: boolean;
   readonly #names: ReadonlySet<string>;
   /** The columns that every row must have, because COPY cannot use a default for only some rows. */
   readonly #needed: readonly TableColumn[];
 
-  constructor(table: Table, named: readonly string[] | undefined, first: PostgresRow) {
+  constructor(table: Table, named: readonly string[] | undefined, first: PostgresRow, rowsBefore = 0) {
+    this.#rowsBefore = rowsBefore;
     this.#table = table;
     this.#areNamed = named !== undefined;
     this.columns = named?.map((name) => columnOf(table, name)) ?? columnsFor(first, table);
@@ -57,7 +59,7 @@ export class CopiedRows {
 
   /** Yields many lines at a time. @throws `PostgresError` with the number of a row that does not fit */
   *lines(rows: Iterable<PostgresRow>): Generator<Buffer> {
-    let number = 0;
+    let number = this.#rowsBefore;
     let text = "";
     for (const row of rows) {
       number += 1;
