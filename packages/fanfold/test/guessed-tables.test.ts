@@ -3,10 +3,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { fileRecords } from "@fanfold/formats";
-import { collectWarnings, withGuessCalls } from "@fanfold/job";
+import { type AnyRow, collectWarnings, withGuessCalls } from "@fanfold/job";
 import { guessReader } from "@fanfold/tables";
 import {
-  type AnyRow,
   count,
   csv,
   definePipeline,
