@@ -96,6 +96,12 @@ export type WithField<F extends string, T> = { readonly [N in F]: T };
 export type FieldOf<T, V = unknown> = keyof { [N in keyof T as T[N] extends V | Missing ? N : never]: 1 } &
   string;
 
+/**
+ * The field `F` of rows with an index signature, which do not extend `WithField`. An overload with it has a third type
+ * parameter, so that a call with two type arguments does not choose it.
+ */
+export type UntypedField<T, F> = F & NoInfer<string extends keyof T ? unknown : never>;
+
 /** Aggregators skip these values, as SQL skips NULL. */
 export type Missing = null | undefined;
 

@@ -13,6 +13,7 @@ import type {
   ListsKeys,
   Missing,
   NumberSummary,
+  UntypedField,
   WithField,
 } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
@@ -227,6 +228,9 @@ export function count(where?: (value: never) => boolean): Aggregator<never, numb
  */
 export function first<V>(): Combiner<V>;
 export function first<V, R>(of: (value: V) => R): Aggregator<V, R>;
+export function first<F extends string, T, _Inferred>(
+  field: UntypedField<T, F>,
+): Aggregator<T, T[F & keyof T]>;
 export function first<F extends string, T extends WithField<F, unknown>>(field: F): Aggregator<T, T[F]>;
 export function first(of?: Taken): Aggregator<never, unknown> {
   type State = readonly [unknown] | undefined;
@@ -249,6 +253,9 @@ export function first(of?: Taken): Aggregator<never, unknown> {
  */
 export function collect<V>(): Aggregator<V, V[]>;
 export function collect<V, R>(of: (value: V) => R): Aggregator<V, R[]>;
+export function collect<F extends string, T, _Inferred>(
+  field: UntypedField<T, F>,
+): Aggregator<T, T[F & keyof T][]>;
 export function collect<F extends string, T extends WithField<F, unknown>>(field: F): Aggregator<T, T[F][]>;
 export function collect(of?: Taken): Aggregator<never, unknown[]> {
   return ofField(of, {
@@ -273,6 +280,9 @@ export function collect(of?: Taken): Aggregator<never, unknown[]> {
 export function distinct<V extends StepKey, _Inferred>(): Aggregator<V, V[]> & ListsKeys<V, V>;
 export function distinct<V extends StepKey>(): Aggregator<V, V[]>;
 export function distinct<V, R>(of: (value: V) => R): Aggregator<V, R[]>;
+export function distinct<F extends string, T, _Inferred>(
+  field: UntypedField<T, F>,
+): Aggregator<T, T[F & keyof T][]>;
 export function distinct<F extends string, T extends WithField<F, StepKey | undefined>, _Inferred>(
   field: F,
 ): Aggregator<T, T[F][]> & ListsKeys<T, T[F]>;

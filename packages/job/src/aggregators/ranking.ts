@@ -5,7 +5,15 @@ import { warnJob } from "../errors/job-warnings.js";
 import { copyOf } from "../values/copy-of.js";
 import type { Key, StepKey } from "../values/key.js";
 import { compareKeys, isMissing, isNumeric, keyTypeOf } from "../values/key-order.js";
-import type { Aggregator, Combiner, FieldOf, ListsKeys, Missing, WithField } from "./aggregator.js";
+import type {
+  Aggregator,
+  Combiner,
+  FieldOf,
+  ListsKeys,
+  Missing,
+  UntypedField,
+  WithField,
+} from "./aggregator.js";
 import { checkTaken, ofField, type Taken, takenOf } from "./composition.js";
 
 /** The usual types of values that are compared. Booleans, bytes and tuples have the order of keys too. */
@@ -23,6 +31,7 @@ export type Ordered = number | bigint | string | Date;
 export function min<V extends StepKey | undefined = number>(): Combiner<V>;
 export function min(): Combiner<number>;
 export function min<V, R extends StepKey | undefined>(of: (value: V) => R): Aggregator<V, R>;
+export function min<F extends string, T, _Inferred>(field: UntypedField<T, F>): Aggregator<T, T[F & keyof T]>;
 export function min<
   F extends string,
   T extends Partial<WithField<F, StepKey | undefined>> = WithField<F, number>,
@@ -43,6 +52,7 @@ export function min(of?: Taken): Aggregator<never, unknown> {
 export function max<V extends StepKey | undefined = number>(): Combiner<V>;
 export function max(): Combiner<number>;
 export function max<V, R extends StepKey | undefined>(of: (value: V) => R): Aggregator<V, R>;
+export function max<F extends string, T, _Inferred>(field: UntypedField<T, F>): Aggregator<T, T[F & keyof T]>;
 export function max<
   F extends string,
   T extends Partial<WithField<F, StepKey | undefined>> = WithField<F, number>,

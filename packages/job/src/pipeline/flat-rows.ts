@@ -39,6 +39,42 @@ export type JoinedRow<T, U, H extends JoinOnKind> = H extends "semi" | "anti"
         Own<U, T, H extends "left" | "full" ? true : false>
     >;
 
+/**
+ * `Omit` keeps only the common fields of a union. An intersection with this type restores its variants, without the
+ * fields `Gone`. Unlike a conditional type of the whole row, that leaves the rows of a generic function usable.
+ */
+export type Variants<T, Gone, Own = Gone> = unknown extends Own
+  ? unknown
+  : true extends IsUnion<T>
+    ? T extends unknown
+      ? Flat<Omit<T, Gone & PropertyKey>>
+      : never
+    : unknown;
+
+/** The same for the rows of a join. */
+export type JoinedVariants<T, U, H extends JoinOnKind> = unknown extends U
+  ? unknown
+  : H extends "semi" | "anti"
+    ? unknown
+    : true extends IsUnion<T> | IsUnion<U>
+      ? EachJoined<T, U, H>
+      : unknown;
+
+type EachJoined<T, U, H extends JoinOnKind> = T extends unknown
+  ? U extends unknown
+    ? JoinedRow<T, U, H>
+    : never
+  : never;
+
+/** `unknown` if `T` is a union of objects and `U` are objects, and otherwise `never`. */
+export type IfVariants<T, U> = unknown extends U
+  ? never
+  : [T | U] extends [object]
+    ? true extends IsUnion<T>
+      ? unknown
+      : never
+    : never;
+
 /** One field whose values can be keys, or several. */
 export type KeyFields<T> = FieldOf<T, StepKey> | readonly FieldOf<T, StepKey>[];
 

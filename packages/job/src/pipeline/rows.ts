@@ -15,7 +15,9 @@ import type { CheckRules } from "./checks.js";
 import type {
   Flat,
   IfFieldsDiffer,
+  IfVariants,
   JoinedRow,
+  JoinedVariants,
   JoinFields,
   JoinOnKind,
   KeyField,
@@ -29,6 +31,7 @@ import type {
   Renamed,
   United,
   UnlessClashing,
+  Variants,
 } from "./flat-rows.js";
 import type { Joined, JoinKind } from "./joined-pairs.js";
 import type { OutputSteps } from "./output-steps.js";
@@ -186,7 +189,7 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
   withFields<R, S extends Sides = NoSides>(
     fields: { readonly [N in keyof R]: (row: T, side: Given<S>, context: StepContext) => R[N] },
     side?: S,
-  ): Rows<Flat<Omit<T, keyof R> & R>>;
+  ): Rows<Flat<Omit<T, keyof R> & R> & Variants<T, keyof R, R>>;
   /**
    * Renames fields, as in `{ id: "customer" }`. They keep their place in the row.
    *
@@ -202,7 +205,7 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
    * shops.drop("shop")
    * // { town: "Ulm" }, { town: "Graz" }
    */
-  drop<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Omit<T, F>>>;
+  drop<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Omit<T, F>> & Variants<T, F>>;
   /**
    * Adds fields that depend on the neighbouring rows of a group, like SQL's `OVER (PARTITION BY … ORDER BY …)`. Without `by`, all rows
    * form one group. Rows that tie in `order` keep a repeatable order. This is the input order, or the order of their hashes after a
@@ -219,7 +222,7 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
   window<R>(
     over: { readonly by?: KeyFields<T>; readonly order: Order<T>; readonly name?: string },
     fields: { readonly [N in keyof R]: WindowFunction<T, R[N]> },
-  ): Rows<Flat<Omit<T, keyof R> & R>>;
+  ): Rows<Flat<Omit<T, keyof R> & R> & Variants<T, keyof R, R>>;
   /**
    * Keeps the first `rows` rows (default 1) of each group, in this order. Each task drops the other rows before the shuffle. `rows` is
    * at most 10,000. Groups and ties are the same as in `window`.
@@ -260,7 +263,9 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
       readonly prefix?: Prefix;
       readonly name?: string;
     },
-  ): Rows<JoinedRow<T, Prefixed<T, U, By, Prefix>, "left">>;
+  ): Rows<
+    JoinedRow<T, Prefixed<T, U, By, Prefix>, "left"> & JoinedVariants<T, Prefixed<T, U, By, Prefix>, "left">
+  >;
   /**
    * Joins by one or more fields, and gives one flat row per match. A row whose key is missing matches nothing, as in SQL. Other fields
    * may have the same name on both sides only with a `prefix`, which renames those of the right side. A prefix requires that the left
@@ -283,7 +288,7 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
     on: OfKnownFields<On, T>,
     kind?: H,
     options?: StepOptions & { readonly prefix?: Prefix },
-  ): Rows<JoinedRow<T, Prefixed<T, U, On, Prefix>, H>>;
+  ): Rows<JoinedRow<T, Prefixed<T, U, On, Prefix>, H> & JoinedVariants<T, Prefixed<T, U, On, Prefix>, H>>;
   /**
    * Marks the rows as a small table. A `joinOn` then sends them to every task, and does not shuffle its other side. The mark is
    * ignored on a side whose unmatched rows the join keeps, such as the left side of a left join.
@@ -338,6 +343,10 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
   ): Rows<United<T, U[number]>>;
   union(...others: readonly Rows<T>[]): Rows<T>;
   union<U>(this: NoInfer<[T] extends [U] ? unknown : never>, ...others: readonly Rows<U>[]): Rows<U>;
+  union<U extends readonly unknown[]>(
+    this: NoInfer<IfVariants<T, U[number]>>,
+    ...others: { readonly [I in keyof U]: Rows<U[I]> }
+  ): Rows<United<T, U[number]>>;
   /**
    * Keeps the first of equal rows. Objects are equal if their fields are, and `null` equals `undefined`.
    *
