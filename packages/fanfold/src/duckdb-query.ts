@@ -2,7 +2,7 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type * as Api from "@duckdb/node-api";
-import { type ColumnSpec, FanfoldError, type SourceFileContext } from "@fanfold/job";
+import { type ColumnSpec, FanfoldError, isInScript, type SourceFileContext } from "@fanfold/job";
 import { columnOf, convertedTypes, type ResultColumns, refusal } from "./duckdb-columns.js";
 import type { DuckdbConnection, DuckdbOptions } from "./duckdb-options.js";
 
@@ -177,7 +177,7 @@ function parameterOf(params: unknown, name: string): unknown {
     entries.find(([own]) => own.toLowerCase() === name.toLowerCase());
   if (found === undefined)
     throw refusal(
-      `the query has $${name}, but the job has no such parameter; give it with --set ${name}=VALUE`,
+      `the query has $${name}, but the job has no such parameter; give it with ${isInScript() ? `params: { ${name}: VALUE }` : `--set ${name}=VALUE`}`,
     );
   return found[1];
 }

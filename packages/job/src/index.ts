@@ -111,6 +111,7 @@ export {
 } from "./errors/findings.js";
 export {
   collectWarnings,
+  isInScript,
   type JobWarning,
   separateWarnings,
   warningCharsMax,
@@ -131,6 +132,7 @@ export {
 export { responseHeaderOf } from "./errors/response-header.js";
 export { isTransientError } from "./errors/transient-error.js";
 export { userStack } from "./errors/user-stack.js";
+export { withFlags } from "./errors/with-flags.js";
 export { withoutQuery } from "./errors/without-query.js";
 export { type ArrowOptions, arrow } from "./formats/arrow.js";
 export type { CompressionOption } from "./formats/compression.js";

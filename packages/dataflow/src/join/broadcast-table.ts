@@ -1,6 +1,6 @@
 /** Loads a broadcast side into a table: in memory or, if it does not fit there and the job cannot change its plan, in a file. */
 import { join } from "node:path";
-import { FanfoldError, warnJob } from "@fanfold/job";
+import { FanfoldError, warnJob, withFlags } from "@fanfold/job";
 import { decodeKeyAt, tagBigint, tagTuple } from "@fanfold/records";
 import type { KeyCheck } from "../checks/key-check.js";
 import type { RunningPlace } from "../codegen/operator.js";
@@ -34,7 +34,7 @@ export function broadcastTableAt(at: RunningPlace, step: string, keys: KeyCheck)
     return held;
   }
   const message = (outcome: string): string =>
-    `The broadcast side of ${step} does not fit in an eighth of --memory, so ${outcome}. Increase --memory, or remove broadcast() if the side has it.`;
+    withFlags`The broadcast side of ${step} does not fit in an eighth of --memory, so ${outcome}. Increase --memory, or remove broadcast() if the side has it.`;
   if (canFallBack === true) {
     // Setting `function` keeps the error from being wrapped as a failure of the user's code.
     const details = { fallsBack: true, function: "setup" };

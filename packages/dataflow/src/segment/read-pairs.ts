@@ -1,5 +1,5 @@
 /** Reads a small shuffled result completely into memory. Pipeline tasks load their side values this way. */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, withFlags } from "@fanfold/job";
 import { blockBytes, decodeKeyAt, decodeValueAt } from "@fanfold/records";
 import type { SegmentSlice } from "./block-reader.js";
 import type { RecordView } from "./record-view.js";
@@ -46,7 +46,7 @@ export function* recordsIn(slices: readonly SegmentSlice[]): Generator<RecordVie
 
 function tooLarge(name: string, bytesMax: number, advice: string): FanfoldError {
   const mebibytes = Math.floor(bytesMax / 2 ** 20);
-  const message = `"${name}" is larger than ${mebibytes} MiB, an eighth of the memory of a task, and every task needs all of it; ${advice}, or increase --memory`;
+  const message = withFlags`"${name}" is larger than ${mebibytes} MiB, an eighth of the memory of a task, and every task needs all of it; ${advice}, or increase --memory`;
   return new FanfoldError("VALUE_TOO_LARGE", message, {
     details: { step: name, limit: bytesMax, retry: "never" },
   });

@@ -1,4 +1,4 @@
-import { copyOf, FanfoldError, fieldOf, isMissing } from "@fanfold/job";
+import { copyOf, FanfoldError, fieldOf, isMissing, withFlags } from "@fanfold/job";
 import { fieldsOfWindow, isInInputOrder, pathToSameGroups, type StepOf } from "@fanfold/planner";
 import type { MemoryBudget } from "@fanfold/records";
 import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
@@ -132,7 +132,7 @@ function memoryCheckOf(
     if (bytes <= bytesMax) return;
     const sizes = columns.map((column) => column.heldBytes?.() ?? 0);
     const field = fields[sizes.indexOf(Math.max(...sizes))]!;
-    const message = `"${name}": the values that the field ${JSON.stringify(field)} needs of one group do not fit in half of --memory. Increase --memory, or use smaller groups or ranges. In running(), approxDistinct() and quantiles() need little memory.`;
+    const message = withFlags`"${name}": the values that the field ${JSON.stringify(field)} needs of one group do not fit in half of --memory. Increase --memory, or use smaller groups or ranges. In running(), approxDistinct() and quantiles() need little memory.`;
     // Setting `function` keeps the error from being blamed on a record, which might then be skipped.
     throw new FanfoldError("VALUE_TOO_LARGE", message, {
       details: { field, function: "setup", retry: "never" },

@@ -9,6 +9,7 @@ import {
   syncOfNewFilesProblem,
   type UpsertSpec,
   type WriterSpec,
+  withFlags,
 } from "@fanfold/job";
 import { type PipelineSteps, usedBy } from "@fanfold/planner";
 import { resolveLocation } from "@fanfold/stores";
@@ -73,12 +74,12 @@ function checkUpsert(upsert: UpsertSpec, isJob: boolean, { mode, incremental }: 
     );
   const instead =
     option === "sync"
-      ? 'to keep the other partitions, leave out --mode and name the partition columns in within, as in within: "day"'
-      : "use --mode append";
+      ? withFlags`to keep the other partitions, leave out --mode and name the partition columns in within, as in within: "day"`
+      : withFlags`use --mode append`;
   if (mode === "replace-partitions" || incremental === true)
     throw new FanfoldError(
       "USAGE",
-      `delta() with ${option} cannot be used with ${incremental ? "--incremental; to read only new files, use newFiles()" : `--mode replace-partitions; ${instead}`}.`,
+      `delta() with ${option} cannot be used with ${incremental ? "--incremental; to read only new files, use newFiles()" : withFlags`--mode replace-partitions; ${instead}`}.`,
     );
 }
 
@@ -90,7 +91,7 @@ export function loadingOf(
   const reload = fileList(given.reload ?? []).map((glob) => resolveLocation(glob));
   if (!hasNewFiles(sources)) {
     if (reload.length === 0) return {};
-    throw new FanfoldError("USAGE", `--reload is for an input of newFiles(), and ${name} has none.`);
+    throw new FanfoldError("USAGE", withFlags`--reload is for an input of newFiles(), and ${name} has none.`);
   }
   const custom = Object.keys(sinks).find((output) => extensionOf(sinks[output]) === undefined);
   if (custom !== undefined)

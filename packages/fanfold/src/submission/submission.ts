@@ -31,6 +31,7 @@ import {
   warningCharsMax,
   warningsMax,
   warningsOfPart,
+  withFlags,
 } from "@fanfold/job";
 import { type PipelineSteps, scriptWarnings } from "@fanfold/planner";
 import { encodeValue, memoryBytesDefault } from "@fanfold/records";
@@ -261,7 +262,7 @@ function checkNamesOfFiles({ job, pipeline }: Compiled, { mode, force }: SubmitO
   if (replacesInPlace && written.some((each) => each?.writer.kind === "wholeFiles" && !each.writer.archives))
     throw new FanfoldError(
       "USAGE",
-      `${mode ? `--mode ${mode}` : "Beside a table, --force"} cannot be used with an output of wholeFiles(), whose files could replace earlier ones.`,
+      `${mode ? withFlags`--mode ${mode}` : withFlags`Beside a table, --force`} cannot be used with an output of wholeFiles(), whose files could replace earlier ones.`,
     );
 }
 
@@ -432,7 +433,7 @@ function modePart({ mode, force, incremental, folders = {} }: SubmitOptions): { 
   if (force === true)
     throw new FanfoldError(
       "USAGE",
-      `--force replaces the whole output, and --mode ${mode} keeps it: use only one of them.`,
+      withFlags`--force replaces the whole output, and --mode ${mode} keeps it: use only one of them.`,
     );
   if (Object.keys(folders).length > 0)
     throw new FanfoldError(

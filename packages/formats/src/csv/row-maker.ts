@@ -62,6 +62,12 @@ function addLookUp(prototype: object, columns: ColumnNames): void {
     constructor: { value: Object, writable: true },
     // Defined here so that JSON.stringify() does not reach the lookup of missing columns.
     toJSON: { value: undefined, writable: true },
+    // Node would print the prototypes, and probe for properties such as `href`.
+    [Symbol.for("nodejs.util.inspect.custom")]: {
+      value(this: object): object {
+        return { ...this };
+      },
+    },
   });
   addPlainPrototype(prototype);
 }

@@ -3,6 +3,7 @@
  * errors. JavaScript can throw anything, so these functions assume nothing about the value, and never throw
  * themselves.
  */
+import { isInScript } from "./job-warnings.js";
 
 /** Length limits for one message, and for one string inside an object. */
 const textCharsMax = 2_000;
@@ -54,7 +55,7 @@ export function isErrorLike(thrown: unknown): thrown is { readonly [name: string
  */
 export function missingModuleAdvice(thrown: unknown): string {
   const code = read(thrown, "code");
-  if (code !== "MODULE_NOT_FOUND" && code !== "ERR_MODULE_NOT_FOUND") return "";
+  if (isInScript() || (code !== "MODULE_NOT_FOUND" && code !== "ERR_MODULE_NOT_FOUND")) return "";
   const message = textOf(read(thrown, "message"));
   if (/^Cannot find \w+ '(?:file:\/\/)?\/[^']*\/node_modules\//.test(message)) {
     return "\nPackages outside of a job's bundle must be installed on every machine that runs it, at the same path.";

@@ -43,6 +43,11 @@ export function separateWarnings(runOf: () => object | undefined): void {
   };
 }
 
+/** Whether this code runs for a chain in the user's own process. */
+export function isInScript(): boolean {
+  return ofProcess().ofRun?.() !== undefined;
+}
+
 /** Adds a warning to the running attempt, or prints it if there is none. Give a `topic` if the text differs between tasks. */
 export function warnJob(text: string, topic: string = text): void {
   const { texts, attempts } = pending();

@@ -2,7 +2,7 @@
  * Checks the options of async steps. Unknown options are rejected, because silently ignoring
  * a misspelled limit on calls to a paid service could cost money.
  */
-import { type BatchOptions, msOfDuration, type OptionNames } from "@fanfold/job";
+import { type BatchOptions, msOfDuration, type OptionNames, withFlags } from "@fanfold/job";
 import { StepMistake, shown } from "../schema.js";
 import { dayMs, fieldsOf, whole } from "../step-options.js";
 import type { CallPolicy } from "../steps/map-async.js";
@@ -39,7 +39,7 @@ export function callPolicyOf(given: unknown, method: AsyncMethod): CallPolicy {
     throw new StepMistake("it takes no cache, because every run must write all its rows");
   if (isWrite && options.onError !== undefined)
     throw new StepMistake(
-      "it takes no onError, because its rows have no results. Use --skip-bad-records or skipBadRecords",
+      withFlags`it takes no onError, because its rows have no results. Use --skip-bad-records (in a program, skipBadRecords)`,
     );
   const rate =
     rateLimit === undefined

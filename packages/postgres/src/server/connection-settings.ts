@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
+import { isInScript } from "@fanfold/job";
 import { type Keywords, parseConnectionString } from "./connection-string.js";
 import { PostgresError } from "./server-options.js";
 
@@ -66,7 +67,7 @@ function givenKeywords(urlFrom: string | undefined): Keywords {
   const text = process.env[urlFrom ?? defaultVariable] ?? "";
   if (text === "" && urlFrom !== undefined)
     throw new PostgresError(
-      `the environment variable ${urlFrom}, which should contain the server's URL, is not set: pass it to jobs by starting the worker with --pass-env ${urlFrom}`,
+      `the environment variable ${urlFrom}, which should contain the server's URL, is not set${isInScript() ? "" : `: pass it to jobs by starting the worker with --pass-env ${urlFrom}`}`,
     );
   const keywords = parseConnectionString(text);
   if (keywords === undefined)

@@ -41,7 +41,7 @@ export async function openConnection(urlFrom: string | undefined): Promise<Clien
   const reasons = [...new Set(errors.map(({ message }) => message))].join("; ");
   const isAstray = errors.some(({ message }) => /^there is no |for a password/.test(message));
   const { code } = errors.find(isTransientError) ?? errors.at(-1)!;
-  throw new PostgresError(isAstray ? `${reasons}: ${whereFrom}` : reasons, code);
+  throw new PostgresError(isAstray ? `${reasons}: ${whereFrom()}` : reasons, code);
 }
 
 /** Ends a connection, which may be gone already. */

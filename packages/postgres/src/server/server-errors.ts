@@ -1,5 +1,5 @@
 /** Turns server and connection errors into messages that say what to do. */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isInScript } from "@fanfold/job";
 import type { Client } from "pg";
 import { PostgresError } from "./server-options.js";
 
@@ -15,8 +15,10 @@ interface ErrorFields {
  * Advice on how the server is configured. In a cluster, jobs see only the variables that the worker passes
  * on.
  */
-export const whereFrom: string =
-  "the server is set by DATABASE_URL, or by PGHOST, PGPORT, PGUSER, PGPASSWORD and PGDATABASE, in the worker's environment; pass them to jobs with --pass-env NAME";
+export function whereFrom(): string {
+  const text = "the server is set by DATABASE_URL, or by PGHOST, PGPORT, PGUSER, PGPASSWORD and PGDATABASE";
+  return isInScript() ? text : `${text}, in the worker's environment; pass them to jobs with --pass-env NAME`;
+}
 
 export function notConnected(error: unknown, { host, port }: Client): PostgresError {
   if (error instanceof PostgresError) return error;

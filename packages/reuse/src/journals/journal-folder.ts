@@ -1,6 +1,6 @@
 /** Lists and reads the journals of an async step. A journal is one file, or a folder of pieces that are named by their offsets. */
 import type { JournalFolder } from "@fanfold/dataflow";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, withFlags } from "@fanfold/job";
 import { type FileState, type Files, filesAt, isGone, isReplaced, listAll } from "@fanfold/stores";
 
 interface Piece extends FileState {
@@ -94,6 +94,6 @@ function unlessGone(error: unknown): undefined {
 
 export function journalError(place: string, error: unknown): FanfoldError {
   const { code, message } = FanfoldError.from(error, "OUTPUT_UNWRITABLE");
-  const text = `The results of an async step cannot be stored in ${place}: ${message}. For a step with cache, choose another location with --cache-dir.`;
+  const text = withFlags`The results of an async step cannot be stored in ${place}: ${message}. For a step with cache, choose another location with --cache-dir.`;
   return new FanfoldError(code, text, { cause: error });
 }

@@ -2,7 +2,7 @@
 import { isAbsolute, posix, relative, resolve } from "node:path";
 import { env } from "node:process";
 import { fileURLToPath } from "node:url";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, withFlags } from "@fanfold/job";
 import { nameNodesOf } from "./hdfs-location.js";
 
 export interface ObjectPlace {
@@ -50,7 +50,7 @@ export function objectPlaceOf(location: string): ObjectPlace {
   if (/[@:]/.test(bucket))
     throw new FanfoldError(
       "USAGE",
-      `An ${scheme}:// path must begin with the bucket name only. Credentials belong in the worker's environment${scheme.startsWith("s3") ? ", and the endpoint of S3 in --s3-endpoint" : ""}.`,
+      `An ${scheme}:// path must begin with the bucket name only. Credentials belong in the worker's environment${scheme.startsWith("s3") ? withFlags`, and the endpoint of S3 in --s3-endpoint` : ""}.`,
     );
   if (!/^[A-Za-z0-9][\w.-]+$/.test(bucket))
     throw new FanfoldError("USAGE", `${location} does not name a bucket; write ${scheme}://bucket/path.`);
@@ -139,7 +139,7 @@ export function adviceOn(given: string): string {
     return " For Azure, write az://CONTAINER/path or abfss://CONTAINER@ACCOUNT.dfs.core.windows.net/path.";
   if (scheme === "gcs") return " For Google Cloud Storage, write gs://bucket/path.";
   if (/^(?:s3n|r2|oss|cosn?|minio)$/.test(scheme))
-    return " For a service with the interface of S3, write s3://bucket/path, and give --s3-endpoint.";
+    return withFlags` For a service with the interface of S3, write s3://bucket/path, and give --s3-endpoint.`;
   if (/^postgres(?:ql)?$/.test(scheme))
     return " A database is not a path: declare the input with postgres().";
   return scheme === "hf" ? " For Hugging Face, give the https:// URL of a file." : "";

@@ -1,6 +1,6 @@
 /** Sends signed requests to S3. */
 import { createHash } from "node:crypto";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, withFlags } from "@fanfold/job";
 import aws4 from "aws4";
 import { type S3Access, s3Access } from "./s3-access.js";
 import { textOf } from "./s3-xml.js";
@@ -34,7 +34,9 @@ export interface S3Request {
 
 const service: Try["service"] = {
   name: "S3",
-  ifUnreached: "is --s3-endpoint right?",
+  get ifUnreached(): string {
+    return withFlags`is --s3-endpoint right?`;
+  },
   ifUntrusted: "set AWS_CA_BUNDLE to the certificate authorities to trust",
 };
 

@@ -5,7 +5,7 @@
 import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isInScript } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
 
 export interface S3Settings {
@@ -60,7 +60,13 @@ export function s3Settings(variables: Variables, profile: Profile): S3Settings {
   return {
     region: variables["AWS_REGION"] || variables["AWS_DEFAULT_REGION"] || profile["region"] || "us-east-1",
     ...(endpoint
-      ? { endpoint: checkedEndpoint(endpoint, "S3", "--s3-endpoint and AWS_ENDPOINT_URL_S3") }
+      ? {
+          endpoint: checkedEndpoint(
+            endpoint,
+            "S3",
+            `${isInScript() ? "" : "--s3-endpoint and "}AWS_ENDPOINT_URL_S3`,
+          ),
+        }
       : {}),
     ...(addressing === "auto" ? {} : { addressing }),
     ...(awsService === "s3" ? {} : { awsService }),

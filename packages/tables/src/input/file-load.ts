@@ -12,6 +12,7 @@ import {
   type ReaderSpec,
   readerFacts,
   type Split,
+  withFlags,
 } from "@fanfold/job";
 import { paced } from "@fanfold/stores";
 import picomatch from "picomatch";
@@ -137,7 +138,7 @@ export class FileLoad {
       return { ...load, to: ahead[0]! };
     }
     for (const glob of this.#unmatched)
-      throw new FanfoldError("USAGE", `--reload ${glob} matches no file of the input.`);
+      throw new FanfoldError("USAGE", withFlags`--reload ${glob} matches no file of the input.`);
     if (isDry || load.files === 0) return { ...load, to: from };
     if (!(await this.#lists.hasConditionalWrites()))
       throw new FanfoldError(
@@ -204,11 +205,11 @@ export class FileLoad {
     const { warn } = this.#options;
     if (changed.length > 0)
       warn(
-        `These files have changed since they were loaded, and are not read again: ${listOf(changed)}. To read one again, use --reload.`,
+        withFlags`These files have changed since they were loaded, and are not read again: ${listOf(changed)}. To read one again, use --reload.`,
       );
     if (moved.length > 0)
       warn(
-        `These files were loaded under other paths, and are not read again: ${listOf(moved)}. To read one again, use --reload.`,
+        withFlags`These files were loaded under other paths, and are not read again: ${listOf(moved)}. To read one again, use --reload.`,
       );
     return {
       ...result,
@@ -293,7 +294,7 @@ export class FileLoad {
   }
 
   #lost(code: "INPUT_CHANGED" | "INPUT_NOT_FOUND", path: string, problem: string): FanfoldError {
-    const message = `${path} is loaded into some outputs, but not yet into ${this.#behind}, and it ${problem}. Restore it, or name it with --reload to go on with it as it is now.`;
+    const message = withFlags`${path} is loaded into some outputs, but not yet into ${this.#behind}, and it ${problem}. Restore it, or name it with --reload to go on with it as it is now.`;
     return new FanfoldError(code, message, { details: { path } });
   }
 }

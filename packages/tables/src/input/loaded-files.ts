@@ -14,7 +14,7 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, withFlags } from "@fanfold/job";
 import { type Files, filesAt, isGone, listAll } from "@fanfold/stores";
 
 export const loadsFolder = "_loads";
@@ -233,7 +233,7 @@ export class LoadedFiles {
 
   #unreadable(id: number, problem: string): FanfoldError {
     const path = this.#pathOf(id);
-    const message = `${path} ${problem}, so it is unknown which files the job has loaded. Use the --out folder of its earlier runs, or restore ${loadsFolder} there. To load all files again, give the job another name.`;
+    const message = withFlags`${path} ${problem}, so it is unknown which files the job has loaded. Use the --out folder of its earlier runs, or restore ${loadsFolder} there. To load all files again, give the job another name.`;
     return new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path } });
   }
 

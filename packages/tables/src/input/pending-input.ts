@@ -4,7 +4,7 @@
  * A listing takes time. The files of an output change only while it has no `_SUCCESS`, so a listing is complete if the same job's
  * manifest is there before and after it. An update of a table is the exception: its `_PENDING` names the files to leave out.
  */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, withFlags } from "@fanfold/job";
 import type { ManifestPart } from "@fanfold/stores";
 import {
   eachInParallel,
@@ -144,7 +144,7 @@ export function ignoreRefusal(error: unknown): undefined {
 }
 
 export function beingPublished(path: string, publisher: string): FanfoldError {
-  const message = `${path} is being published by ${publisher}: it is not committed yet. If that job has failed, run it again with --force`;
+  const message = withFlags`${path} is being published by ${publisher}: it is not committed yet. If that job has failed, run it again with --force`;
   return new FanfoldError("INPUT_UNREADABLE", message, { details: { path } });
 }
 

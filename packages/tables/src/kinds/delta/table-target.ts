@@ -13,6 +13,7 @@ import {
   nestingOf,
   type OutputTable,
   type TableKind,
+  withFlags,
 } from "@fanfold/job";
 import { visibleFilesBelow } from "@fanfold/stores";
 import { type Destination, tableRoot } from "../../output/committer.js";
@@ -140,7 +141,7 @@ export class TableTarget {
     if (!force && mode === undefined)
       throw this.#refusal(
         "OUTPUT_EXISTS",
-        "already exists. To add to it, use --mode append or --mode replace-partitions. To replace its rows, use --force",
+        withFlags`already exists. To add to it, use --mode append or --mode replace-partitions. To replace its rows, use --force`,
       );
     const lacking = lacksToWrite(snapshot);
     if (lacking !== undefined)
@@ -158,7 +159,7 @@ export class TableTarget {
     if ((mode !== "append" || this.isMerged) && setting("delta.appendOnly") === "true")
       throw this.#refusal(
         "OUTPUT_UNWRITABLE",
-        `has the feature appendOnly, so it can only be written with --mode append, and without ${this.#mergeMode}`,
+        withFlags`has the feature appendOnly, so it can only be written with --mode append, and without ${this.#mergeMode}`,
       );
     const unfit = this.#mergeMode === "update" && columnsOf(snapshot).find((column) => !canCopy(column));
     if (unfit)

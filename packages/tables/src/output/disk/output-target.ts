@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isInScript, withFlags } from "@fanfold/job";
 import type { Steps } from "@fanfold/stores";
 import { manifestChunkBytes, manifestName, osCodeOf, outputError } from "@fanfold/stores";
 import { earlierManifests, foreignFiles, holdsOutput, insidePrefix, namedMax } from "./earlier-output.js";
@@ -127,20 +127,22 @@ export function targetStats(out: string): Stats | undefined {
     throw outputError(out, error);
   }
   const message =
-    `${out} is a file, but the output must be a folder; to get a single file, write: fanfold run … ` +
-    `--out - > ${out}`;
+    `${out} is a file, but the output must be a folder; to get a single file, ` +
+    (isInScript()
+      ? "give save() a path with an extension such as .csv"
+      : `write: fanfold run … --out - > ${out}`);
   throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
 }
 
 export function outputExists(out: string): FanfoldError {
-  const message = `The output folder ${out} already exists. Choose another, or replace it with --force (in a program, force: true). To add to it, use --mode append or --mode replace-partitions.`;
+  const message = withFlags`The output folder ${out} already exists. Choose another, or replace it with --force (in a program, force: true). To add to it, use --mode append or --mode replace-partitions.`;
   return new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out } });
 }
 
 export function holdsForeignFiles(out: string, files: readonly string[]): FanfoldError {
   const message =
     `${out} holds files that Fanfold did not write (${files.join(", ")}). ` +
-    "Choose another output folder; --force replaces earlier output only.";
+    withFlags`Choose another output folder; --force replaces earlier output only.`;
   return new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out, files: files.join(", ") } });
 }
 

@@ -1,6 +1,7 @@
 /** Warns about the effects of `force` other than replacing files with newer ones. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { withFlags } from "@fanfold/job";
 import type { Steps } from "@fanfold/stores";
 import { isValueFolder, manifestHead, manifestName, manifestParts, namesOf } from "@fanfold/stores";
 import { namedMax } from "./earlier-output.js";
@@ -44,7 +45,7 @@ class DroppedFolders {
   warnings(out: string): string[] {
     if (this.#count === 0) return [];
     return [
-      `This job replaces all of ${out}, so folders that it does not write are deleted: ${listOf(this.#names, this.#count)}. To keep other partitions, use --mode replace-partitions`,
+      withFlags`This job replaces all of ${out}, so folders that it does not write are deleted: ${listOf(this.#names, this.#count)}. To keep other partitions, use --mode replace-partitions`,
     ];
   }
 }

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
 import { folderDate, folderValues } from "@fanfold/formats";
-import { FanfoldError, loadConflictText, loadOutcome } from "@fanfold/job";
+import { FanfoldError, loadConflictText, loadOutcome, withFlags } from "@fanfold/job";
 import { skippedOutputName } from "@fanfold/records";
 import {
   DiskSort,
@@ -222,7 +222,7 @@ export class TableChange {
       );
     if (this.#request.mode === "replace-partitions" && flat !== undefined && !hasPartitions)
       this.warnings.push(
-        `${this.#site.out} has no partitions, so files such as ${flat} were replaced as a whole; to keep earlier rows, write with inFolders(), or use --mode append`,
+        withFlags`${this.#site.out} has no partitions, so files such as ${flat} were replaced as a whole; to keep earlier rows, write with inFolders(), or use --mode append`,
       );
   }
 
@@ -260,7 +260,7 @@ export class TableChange {
 }
 
 function nameTaken(out: string, name: string): FanfoldError {
-  const message = `${out} already has the file ${name}, and --mode append replaces no file. Give the new file another name.`;
+  const message = withFlags`${out} already has the file ${name}, and --mode append replaces no file. Give the new file another name.`;
   return new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out } });
 }
 
