@@ -69,7 +69,9 @@ export function thrownByUser(thrown: unknown, place: UserPlace): FanfoldError {
   }
   if (thrown instanceof FanfoldError) {
     // An error about a field already names its step, so it gets no prefix.
-    const message = `${"field" in thrown.details ? "" : `${subject} was refused: `}${thrown.message}${where}`;
+    const isStored = subject === "a function" && "what" in thrown.details;
+    const prefix = isStored ? "a row cannot be stored: " : `${subject} was refused: `;
+    const message = `${"field" in thrown.details ? "" : prefix}${thrown.message}${where}`;
     return new FanfoldError(thrown.code, message, {
       details: { retry: "once", ...thrown.details, ...details },
       cause: thrown.cause ?? thrown,

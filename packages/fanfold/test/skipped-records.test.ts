@@ -15,7 +15,7 @@ function notTwo(n: number): number {
   return n;
 }
 
-async function run(rows: Rows<unknown>, options: ChainOptions = {}) {
+async function run<T>(rows: Rows<T>, options: ChainOptions = {}) {
   const [skipped, warnings] = [[] as unknown[], [] as string[]];
   const result = await rows
     .toArray({
@@ -56,7 +56,12 @@ it("reports stored rows and files", async () => {
   expect((await run(rows.sortBy("sort", (n) => n).map(notTwo))).skipped).toMatchObject([
     { row: 2, error: { cause } },
   ]);
-  expect((await run(rows.mapAsync("call", notTwo, { retries: 0 }))).skipped).toMatchObject([{ row: 2 }]);
+  expect((await run(rows.mapAsync("call", notTwo, { retries: 0 }))).skipped).toMatchObject([
+    { row: 2, error: { cause } },
+  ]);
+  expect((await run(rows.pipelined().mapAsync("call", notTwo, { retries: 0 }))).skipped).toMatchObject([
+    { row: 2, error: { cause } },
+  ]);
   expect((await run(from(path, parquet()), { skipBadFiles: 1 })).skipped).toMatchObject([{ path }]);
 });
 

@@ -1,5 +1,6 @@
 /** The fields in which a chain carries the results of its aggregators' functions. No message or result may show them. */
 import { fieldOf } from "./mappers.js";
+import { isInstanceCopy } from "./values/instance-copy.js";
 
 const mark = "\u0000(…) ";
 
@@ -14,6 +15,7 @@ export function aggregatorOfField(field: string): string | undefined {
 
 /** Returns a row as the user knows it. */
 export function withoutHoistedFields(row: unknown): unknown {
+  if (isInstanceCopy(row)) return withoutHoistedFields({ ...row });
   if (typeof row !== "object" || row === null || Object.getPrototypeOf(row) !== Object.prototype) return row;
   if (!Object.keys(row).some(aggregatorOfField)) return row;
   return Object.fromEntries(Object.entries(row).filter(([name]) => !aggregatorOfField(name)));

@@ -410,6 +410,15 @@ export {
 export { copyOf, fieldsBesideElements } from "./values/copy-of.js";
 export { Decimal, hasDecimal, shortestText } from "./values/decimal.js";
 export { inSmallerUnit, msOfDuration } from "./values/duration.js";
+export {
+  hasMoreThanFields,
+  hasToJson,
+  type InstanceParts,
+  instanceCopy,
+  instancePartsOf,
+  isBuiltInValue,
+  isInstanceCopy,
+} from "./values/instance-copy.js";
 export type { Emit, Key } from "./values/key.js";
 export { KeyMap } from "./values/key-map.js";
 export {
@@ -421,5 +430,6 @@ export {
   keyTypeOf,
 } from "./values/key-order.js";
 export { literal, literalKey, valueOfLiteral } from "./values/literal.js";
+export { savedForm } from "./values/saved-form.js";
 export { hashOf, hashOfText, mixBits, wholeHasher } from "./values/value-hash.js";
 export { visibleText } from "./values/visible-text.js";

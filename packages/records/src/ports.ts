@@ -186,6 +186,8 @@ export type InternalWriterSpec = WriterSpec | { readonly kind: "records" };
  * Opens the sinks for an attempt's output files. `fileStem` is a file's path without the writer's extension.
  */
 export interface SinkFactory {
+  /** Set if the rows go to the program, and not to a file. */
+  readonly takesObjects?: true;
   /** Loads the libraries that these formats need. Await it before `open`. */
   load?(writers: readonly InternalWriterSpec[]): Promise<void> | undefined;
   open(writer: InternalWriterSpec, fileStem: string, memory?: MemoryBudget): RecordSink;

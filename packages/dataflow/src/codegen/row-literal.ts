@@ -2,7 +2,8 @@
  * Creates rows with given fields, from generated object literals. A literal is ten times as fast as a spread or a
  * loop over names, and all rows get one shape.
  */
-import { FanfoldError, fieldCode, fieldOf, generated, literalCode } from "@fanfold/job";
+import { FanfoldError, fieldCode, fieldOf, generated, hasMoreThanFields, literalCode } from "@fanfold/job";
+import { type Reshaping, withInstanceParts } from "./instance-rows.js";
 
 /**
  * Where a field of a new row comes from. A row is built from two arguments, and `from` selects one of them.
@@ -32,6 +33,25 @@ export function rowMaker(sources: readonly FieldSource[]): RowMaker {
     generated<RowMaker>(`return (a, b) => (${literal});`) ??
     ((...given) => Object.fromEntries(sources.map((source) => [source.name, taken(source, given)])))
   );
+}
+
+/** Like `rowMaker`, for a step that keeps the fields which it does not name. It also keeps getters and `toJSON()`. */
+export function reshaper(sources: readonly FieldSource[], reshaping: Reshaping): RowMaker {
+  const isJoin = reshaping.checkSides !== undefined;
+  const finish = (made: Record<string, unknown>, a: unknown, b: unknown): Record<string, unknown> =>
+    hasMoreThanFields(a) || (isJoin && hasMoreThanFields(b))
+      ? withInstanceParts(made, (isJoin ? [a, b] : [a]) as object[], reshaping)
+      : made;
+  const literal = literalCode(sources.map((source) => [source.name, sourceCode(source)]));
+  // After the literal, V8 knows the shape of each row, and so removes this test.
+  const isPlain = (isJoin ? ["a", "b"] : ["a"]).map(
+    (row) => `Object.getPrototypeOf(${row}) === Object.prototype`,
+  );
+  const source = `return (a, b) => { const made = ${literal}; return ${isPlain.join(" && ")} ? made : finish(made, a, b); };`;
+  const fast = generated<RowMaker>(source, { finish });
+  if (fast !== undefined) return fast;
+  const make = rowMaker(sources);
+  return (a, b) => finish(make(a, b), a, b);
 }
 
 /** Returns the code that reads a field from the arguments `a` and `b`. */
@@ -88,12 +108,13 @@ export class ByFields<T> {
  */
 export function extenderOf(step: string, fields: readonly string[]): ByFields<RowMaker> {
   return new ByFields(step, (names) =>
-    rowMaker(
+    reshaper(
       [...new Set([...names, ...fields])].map((name) =>
         fields.includes(name)
           ? { name, from: 1, field: fields.indexOf(name) }
           : { name, from: 0, field: name },
       ),
+      { added: fields },
     ),
   );
 }

@@ -2,13 +2,17 @@
  * Runs `joinOn`: on two shuffles, as a sort-merge join, or with the table of a broadcast side
  * in each task of the other side.
  */
+
+import { FanfoldError } from "@fanfold/job";
 import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
+import { encodeValue } from "@fanfold/records";
 import { KeyCheck } from "../checks/key-check.js";
 import { EncodingCode, encodedCellsMax } from "../codegen/encoding-code.js";
 import { JoinKey, unmatchedKey } from "../codegen/join-key.js";
 import type { OperatorKind } from "../codegen/operator.js";
 import { type Cell, type Code, cellOf, RowCode } from "../codegen/row-code.js";
 import { type FieldValues, getterOf } from "../codegen/row-literal.js";
+import type { EmitFunction } from "../program/emitter.js";
 import { copiesMatches, copyingDecoded, copyingStreamed } from "../sharing/copied-matches.js";
 import { RecordBuffer } from "../shuffle/record-buffer.js";
 import { broadcastTableAt } from "./broadcast-table.js";
@@ -20,7 +24,7 @@ import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 export const joinOn: OperatorKind<StepOf<"joinOn">> = {
   join: ({ name, kind }) => ({ kind, step: `"${name}"`, folds: [] }),
   shuffle: (_step, at, exchange) => shuffleOfJoin(at, exchange),
-  write(step, emit, at, exchange) {
+  write(step, given, at, exchange) {
     const { side = 0, isKeys = false } = exchange;
     const target = at.task.direct[at.stage.exchanges.indexOf(exchange)];
     const key = new JoinKey(step, side, at);
@@ -28,6 +32,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
     const fields = isKeys || (side === 1 && isFilter(step.kind)) ? [] : carriedAt(at)?.[side];
     const filter = isKeys ? undefined : keyFilterAt(at, `"${step.name}"`);
     const carried = carrier(fields);
+    const emit = fields === undefined ? given : namingFields(given, fields);
     let missing = 0;
     const emitUnmatched = (value: unknown): void => emit(unmatchedKey(side, missing++), value);
     return {
@@ -189,4 +194,22 @@ function carrier(fields: readonly string[] | undefined): (row: unknown) => unkno
   if (fields === undefined) return (row) => row;
   const getters = fields.map(getterOf);
   return fields.length === 0 ? () => null : (row) => getters.map((get) => get(row as FieldValues));
+}
+
+/** The refusal of a row that is shuffled as a list of values would name an index. */
+function namingFields(emit: EmitFunction, fields: readonly string[]): EmitFunction {
+  return (key, values) => {
+    try {
+      emit(key, values);
+    } catch (thrown) {
+      if (!(thrown instanceof FanfoldError && thrown.code === "VALUE_UNSUPPORTED")) throw thrown;
+      try {
+        encodeValue(Object.fromEntries(fields.map((name, n) => [name, (values as Pair)[n]])));
+      } catch (named) {
+        // The task's guard already holds this error.
+        thrown.message = (named as Error).message;
+      }
+      throw thrown;
+    }
+  };
 }

@@ -2,12 +2,12 @@
  * Builds the output rows of `joinOn` from a left and a right row. Those are either objects, or arrays with
  * the values of the fields that the plan lists.
  */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, hasMoreThanFields, type InstanceParts, warnJob } from "@fanfold/job";
 import { clashOf, isFilter, type StepOf } from "@fanfold/planner";
 import type { Place } from "../codegen/operator.js";
 import type { Operator } from "../codegen/row-code.js";
 import { rowPusher } from "../codegen/row-code.js";
-import { ByFields, copied, type FieldSource, type RowMaker, rowMaker } from "../codegen/row-literal.js";
+import { ByFields, copied, type FieldSource, type RowMaker, reshaper } from "../codegen/row-literal.js";
 
 type Step = StepOf<"joinOn">;
 type Carried = readonly (readonly string[])[];
@@ -50,20 +50,34 @@ export function merger(step: Omit<Step, "type">, { pipeline }: Place): RowMaker 
   const [leftFields = [], rightFields = []] = [step.of, step.other].map((id) => [
     ...(pipeline.steps[id]!.schema?.keys() ?? []),
   ]);
+  const refusal = (clash: string): FanfoldError =>
+    new FanfoldError("JOB_INVALID", `${label}: ${clash}`, { details: { function: "map", retry: "never" } });
   const makerOf = (left: readonly string[], right: readonly string[], isLeftAbsent = false): RowMaker => {
     const clash = clashOf(step, left, right);
-    if (clash !== undefined)
-      throw new FanfoldError("JOB_INVALID", `${label}: ${clash}`, {
-        details: { function: "map", retry: "never" },
-      });
+    const checkSides = (a: InstanceParts, b: InstanceParts): void => {
+      // The models of an ORM have the same hidden fields.
+      if (clash !== undefined && !(a.json && b.json)) throw refusal(clash);
+      const shown = clashOf(step, shownFields(a), shownFields(b));
+      if (shown === undefined) return;
+      if (clash !== undefined) throw refusal(shown);
+      warnJob(`${label} keeps only one of two values, because ${shown}.`);
+    };
     const lefts = left.map((name) => copied([name], isLeftAbsent && right.includes(name) ? 1 : 0)[0]!);
-    return rowMaker([
-      ...lefts,
-      ...copied(
-        right.filter((name) => !left.includes(name)),
-        1,
-      ),
-    ]);
+    const make = reshaper(
+      [
+        ...lefts,
+        ...copied(
+          right.filter((name) => !left.includes(name)),
+          1,
+        ),
+      ],
+      { checkSides },
+    );
+    if (clash === undefined) return make;
+    return (a, b) => {
+      if (!hasMoreThanFields(a)) throw refusal(clash);
+      return make(a, b);
+    };
   };
   const both = new ByFields(label, (left) => new ByFields(label, (right) => makerOf(left, right)));
   const leftOnly = new ByFields(label, (left) => makerOf(left, rightFields));
@@ -72,4 +86,8 @@ export function merger(step: Omit<Step, "type">, { pipeline }: Place): RowMaker 
     if (right === undefined) return leftOnly.of(left)(left, absent);
     return left === undefined ? rightOnly.of(right)(absent, right) : both.of(left).of(right)(left, right);
   };
+}
+
+function shownFields({ fields, getters, json }: InstanceParts): readonly string[] {
+  return json === undefined ? [...Object.keys(fields), ...getters.keys()] : Object.keys(json);
 }

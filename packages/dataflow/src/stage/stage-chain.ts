@@ -24,6 +24,7 @@ import { operatorOf } from "./known-operators.js";
 import { watchingLostFields } from "./lost-fields.js";
 import { parsingLines } from "./parsed-lines.js";
 import { digesting, storingIfPlain } from "./recomputed-rows.js";
+import { savingRows } from "./saved-rows.js";
 import { selectionOf } from "./selection.js";
 import { StageValues } from "./stage-values.js";
 
@@ -89,7 +90,7 @@ export class StageChain {
         operator: watchingLostFields(
           pipeline,
           name,
-          watchingGuessedRows(pipeline, name, this.#outputOf(name)),
+          watchingGuessedRows(pipeline, name, this.#saving(name, this.#outputOf(name))),
         ),
         mayModify: false,
       });
@@ -205,7 +206,19 @@ export class StageChain {
     if (kindOf(steps[of]!).rows === undefined) return { operator: withoutKey(emit), mayModify: false };
     const step = by === undefined ? undefined : steps[by]!;
     const operator = (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
+    if (step?.type === "merge" && step.phase === "changes")
+      return {
+        operator: savingRows(operator, this.#place.pipeline, step.writer),
+        mayModify: step.mayModify !== undefined,
+      };
     return { operator, mayModify: step?.mayModify !== undefined, isCheck: step?.type === "check" };
+  }
+
+  #saving(name: string, next: Operator): Operator {
+    const { pipeline } = this.#place;
+    const output = pipeline.outputs.find((each) => each.name === name);
+    if (output === undefined || this.#task.outputs.takesObjects(name)) return next;
+    return savingRows(next, pipeline, output.sink === undefined ? output.writer : undefined);
   }
 
   #outputOf(name: string): Operator {

@@ -4,7 +4,7 @@ import { renamedFields, type StepOf } from "@fanfold/planner";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
 import { RowCode } from "../codegen/row-code.js";
-import { ByFields, rowMaker } from "../codegen/row-literal.js";
+import { ByFields, reshaper } from "../codegen/row-literal.js";
 
 export const rename: OperatorKind<StepOf<"rename" | "drop">> = {
   run(step, next, at) {
@@ -19,8 +19,12 @@ export const rename: OperatorKind<StepOf<"rename" | "drop">> = {
         });
       }
     };
+    const nameOf = (field: string): string | undefined => sourcesOf([field])[0]?.[0];
     const makers = new ByFields(label, (names) =>
-      rowMaker(sourcesOf(names).map(([name, field]) => ({ name, from: 0, field }))),
+      reshaper(
+        sourcesOf(names).map(([name, field]) => ({ name, from: 0, field })),
+        { nameOf },
+      ),
     );
     const push = (row: unknown): void => {
       if (check.isOpen) check.see(row);

@@ -129,6 +129,14 @@ export class AttemptOutputs {
     if (collectRecords) this.#records = this.#openSink(recordsName, "records", { kind: "records" });
   }
 
+  /** Whether the rows of an output go to the user's code, which gets class instances as they are. */
+  takesObjects(name: string): boolean {
+    return (
+      this.#sinks.takesObjects ??
+      this.#outputs.rows.some((each) => each.name === name && each.writer.kind === "own")
+    );
+  }
+
   beginFile(name: string, number: string): void {
     this.#open.find((output) => output.name === name)?.sink.beginFile?.(number);
   }

@@ -7,14 +7,18 @@
  * have this overhead.
  */
 
-import { copyOf, FanfoldError, hasDecimal } from "@fanfold/job";
+import { copyOf, FanfoldError, hasDecimal, hasMoreThanFields } from "@fanfold/job";
 import { decodeValueAt, isPlainScalar, trialBytesMax, ValueEncoder } from "@fanfold/records";
 import { Counters } from "../counters.js";
 import type { Guard } from "../guard.js";
 import type { EmitFunction } from "../program/emitter.js";
+import { isObject } from "../sharing/object-parts.js";
 
 export interface TrialParts {
-  readonly outputs: { named(name: string): { write(value: unknown): void } };
+  readonly outputs: {
+    named(name: string): { write(value: unknown): void };
+    takesObjects?(name: string): boolean;
+  };
   readonly counters: Counters;
   readonly guard: Guard;
   /** The maximum size of the buffered effects, in bytes. Tests set a lower one. */
@@ -98,13 +102,14 @@ export class Trial {
   readonly outputs: TrialParts["outputs"] = {
     named: (name) => {
       const output = this.#parts.outputs.named(name);
+      const takesObjects = this.#parts.outputs.takesObjects?.(name);
       return {
         write: (value) => {
           if (!this.#isOpen || this.#isSpent) {
             output.write(value);
             return;
           }
-          const copy = cloneOf(value);
+          const copy = takesObjects && holdsInstance(value) ? copyOf(value) : cloneOf(value);
           this.#hold(() => output.write(copy), typeof value === "string" ? value.length : actionBytes);
         },
       };
@@ -141,6 +146,19 @@ export class Trial {
     this.#bytes += length;
     return decodeValueAt(Buffer.from(this.#values.bytes.subarray(0, length)), 0, length);
   }
+}
+
+/** Whether a structured clone would lose getters or a `toJSON()`. */
+function holdsInstance(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  const objects = new Set([value]);
+  for (const each of objects) {
+    if (hasMoreThanFields(each)) return true;
+    if (ArrayBuffer.isView(each)) continue;
+    for (const part of each instanceof Map || each instanceof Set ? each.values() : Object.values(each))
+      if (isObject(part)) objects.add(part);
+  }
+  return false;
 }
 
 /**

@@ -1,6 +1,13 @@
 /** `toArray()`, `for await` and `show()`: runs whose rows go to the program. */
 import { basename } from "node:path";
-import { type ChainOptions, copyOf, FanfoldError, shownOption } from "@fanfold/job";
+import {
+  type ChainOptions,
+  copyOf,
+  FanfoldError,
+  hasMoreThanFields,
+  savedForm,
+  shownOption,
+} from "@fanfold/job";
 import { type Chain, reopenChecks } from "@fanfold/planner";
 import type { SinkFactory } from "@fanfold/records";
 import { rowTable } from "@fanfold/tables";
@@ -62,7 +69,15 @@ export async function show(chain: Chain, count = 20, options: ChainOptions = {})
   const rows: unknown[] = [];
   for await (const row of iterate(chain, options, true)) if (rows.push(row) > count) break;
   const last = rows.length === 0 ? ["(no rows)"] : rows.length > count ? ["(more rows follow)"] : [];
-  console.log([...rowTable(rows.slice(0, count), []), ...last].join("\n"));
+  console.log(
+    [
+      ...rowTable(
+        rows.slice(0, count).map((row) => (hasMoreThanFields(row) ? savedForm(row) : row)),
+        [],
+      ),
+      ...last,
+    ].join("\n"),
+  );
 }
 
 type Taker = Omit<RowTaker, "sinks"> & {
@@ -89,6 +104,7 @@ async function read(chain: Chain, { take, waiting, ...rest }: Taker, scope: RunS
 
 function sinksTo(take: (row: unknown) => unknown): SinkFactory {
   return {
+    takesObjects: true,
     open(_writer, path) {
       // The other output has the skipped records.
       const writeValue = basename(path) === "rows" ? take : () => undefined;

@@ -19,7 +19,7 @@
  * Lone surrogates are escaped, and so preserved. No other value silently becomes `null` or is omitted.
  */
 
-import { Decimal, FanfoldError, type JsonDialect, warnJob, writeJson } from "@fanfold/job";
+import { Decimal, FanfoldError, hasToJson, type JsonDialect, warnJob, writeJson } from "@fanfold/job";
 import { isPlainPrototype } from "@fanfold/records";
 import { isFirstWarning } from "../reader-warning.js";
 import { isHeldByDouble } from "./whole-numbers.js";
@@ -102,9 +102,7 @@ export function isFields(value: unknown): value is Readonly<Record<string, unkno
 }
 
 function hasOnlyJson(value: object): value is { toJSON(): unknown } {
-  return (
-    typeof (value as { readonly toJSON?: unknown }).toJSON === "function" && Object.keys(value).length === 0
-  );
+  return hasToJson(value) && Object.keys(value).length === 0;
 }
 
 /**
@@ -119,6 +117,11 @@ function checkInstance(value: object): void {
     throw new FanfoldError("VALUE_UNSUPPORTED", message);
   }
   if (value instanceof Map || value instanceof Set || ArrayBuffer.isView(value)) return;
+  // The rows of pipelines and chains are already converted.
+  if (hasToJson(value) && isFirstWarning(prototype, "toJSON"))
+    warnJob(
+      `an instance of ${value.constructor?.name} is written with all its own fields; call its toJSON() first to write only that result`,
+    );
   if (Object.keys(value).length > 0 || !isFirstWarning(prototype, "no fields")) return;
   const name = value.constructor?.name || Object.prototype.toString.call(value).slice("[object ".length, -1);
   warnJob(

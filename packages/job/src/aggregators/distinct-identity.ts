@@ -1,5 +1,6 @@
 import { FanfoldError } from "../errors/fanfold-error.js";
 import { warnJob } from "../errors/job-warnings.js";
+import { comparedForm, isInstanceCopy } from "../values/instance-copy.js";
 import { identityOf, type OnUnreadable } from "../values/key-order.js";
 
 const report: OnUnreadable = (className, isBlank) => {
@@ -23,5 +24,5 @@ const report: OnUnreadable = (className, isBlank) => {
  * @throws `VALUE_UNSUPPORTED` if nothing of the value can be read
  */
 export function distinctIdentityOf(value: unknown): unknown {
-  return identityOf(value, report);
+  return identityOf(isInstanceCopy(value) ? comparedForm(value) : value, report);
 }

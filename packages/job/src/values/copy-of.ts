@@ -1,3 +1,4 @@
+import { isInstanceCopy, withValuesMapped } from "./instance-copy.js";
 import { KeyMap } from "./key-map.js";
 
 /**
@@ -18,6 +19,7 @@ export function copyOf<T>(value: T, depth = 0): T {
   if (Array.isArray(value))
     return withFields(value.some((part) => typeof part === "object") ? value.map(inner) : value.slice());
   const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype !== Object.prototype && isInstanceCopy(value)) return withValuesMapped(value, inner) as T;
   if (isRowPrototype(prototype)) {
     const copy: Record<string, unknown> = { ...(value as object) };
     for (const name of Object.keys(copy)) if (typeof copy[name] === "object") copy[name] = inner(copy[name]);

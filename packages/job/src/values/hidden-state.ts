@@ -24,8 +24,7 @@ const classes = new WeakMap<object, ClassFacts>();
 export function hiddenStateOf(value: object): HiddenState | undefined {
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === Object.prototype || prototype === null) return undefined;
-  if (!classes.has(prototype)) classes.set(prototype, factsOf(prototype));
-  const { className, getters, privateFields, hasTag } = classes.get(prototype)!;
+  const { className, getters, privateFields, hasTag } = classes.get(prototype) ?? factsOf(prototype);
   if (privateFields === 0 && Object.keys(value).length > 0) return undefined;
   const gotten = (): unknown[] => getters.map((name) => Reflect.get(value, name));
   try {
@@ -42,6 +41,10 @@ export function hiddenStateOf(value: object): HiddenState | undefined {
   }
 }
 
+export function gettersOfClass(prototype: object): readonly string[] {
+  return (classes.get(prototype) ?? factsOf(prototype)).getters;
+}
+
 function factsOf(prototype: object): ClassFacts {
   const [getters, fields] = [[] as string[], new Set<string>()];
   for (let own = prototype; Object.getPrototypeOf(own) !== null; own = Object.getPrototypeOf(own)) {
@@ -49,12 +52,14 @@ function factsOf(prototype: object): ClassFacts {
       if (get !== undefined) getters.push(name);
     for (const field of String(own.constructor).match(privateField) ?? []) fields.add(field);
   }
-  return {
+  const facts = {
     className: prototype.constructor?.name || "a class",
     getters,
     privateFields: fields.size,
     hasTag: Symbol.toStringTag in prototype,
   };
+  classes.set(prototype, facts);
+  return facts;
 }
 
 /** Returns the object's value in the first standard form that its class offers, as a list of one or none. */

@@ -5,6 +5,7 @@ import { valueDepthMax } from "../limits.js";
 import { magnitudeAt } from "./magnitudes.js";
 import { latin1Slice, ucs2Slice, utf8Slice } from "./native-text.js";
 import { emptyShape } from "./object-shape.js";
+import { restoredInstance, type StoredRest } from "./stored-instance.js";
 import * as tag from "./value-tags.js";
 
 const doubleView = new Float64Array(1);
@@ -171,6 +172,14 @@ function readContainer(bytes: Buffer, head: number, depth: number): unknown {
       return readObject(bytes, depth);
     case tag.valueBareObject:
       return Object.setPrototypeOf(readObject(bytes, depth), null);
+    case tag.valueInstance: {
+      const [fields, rest] = [readObject(bytes, depth), read(bytes, depth + 1)];
+      try {
+        return restoredInstance(fields as Record<string, unknown>, rest as StoredRest);
+      } catch {
+        throw corrupt();
+      }
+    }
     case tag.valueMap:
     case tag.valueKeyMap: {
       const map = head === tag.valueMap ? new Map<unknown, unknown>() : new KeyMap([]);

@@ -8,8 +8,8 @@
  * Supported: undefined, null, booleans, numbers (with -0 and NaN), bigints, strings (with lone surrogates),
  * dates (also invalid), ArrayBuffer, Buffer, typed arrays and DataView, arrays (holes become undefined),
  * plain and null-prototype objects (own enumerable string keys, in order), Map, Set, RegExp, Decimal, and the built-in
- * errors (class, message, cause). An object that is referenced twice is decoded as two objects. Anything else
- * is rejected, with its path.
+ * errors (class, message, cause). An object that is referenced twice is decoded as two objects. For class
+ * instances, see `stored-instance.ts`. Anything else is rejected, with its path.
  */
 
 import { Decimal, FanfoldError, KeyMap } from "@fanfold/job";
@@ -18,6 +18,7 @@ import { copyBytes } from "./compare-bytes.js";
 import { copyMagnitude, loadMagnitude } from "./magnitudes.js";
 import { ucs2Write, utf8Write } from "./native-text.js";
 import { isPlainPrototype } from "./plain-prototypes.js";
+import { conversionOf, storedInstance } from "./stored-instance.js";
 import * as tag from "./value-tags.js";
 
 const doubleView = new Float64Array(1);
@@ -25,6 +26,7 @@ const doubleWords = new Int32Array(doubleView.buffer);
 /** Strings up to this length are encoded with a loop, which is faster for them than a native call. */
 export const loopedStringMax = 24;
 const numberBytesMax = 9;
+let checker: ValueEncoder | undefined;
 
 /** Encodes one value at a time into `bytes`, which it reuses. Not re-entrant. */
 export class ValueEncoder {
@@ -37,6 +39,7 @@ export class ValueEncoder {
    */
   readonly #path: (string | number)[] = [];
   readonly #bufferClass: number;
+  #takesInstances = true;
 
   /** @param bufferClass 0 encodes a `Buffer` as a plain `Uint8Array` */
   constructor(bufferClass: number = tag.bufferClass) {
@@ -319,9 +322,29 @@ export class ValueEncoder {
       this.#put(tag.valueRegExp);
       this.#writeString((value as RegExp).source);
       this.#writeString((value as RegExp).flags);
-    } else {
+    } else if (value instanceof Error) {
       this.#writeError(value, prototype, depth);
+    } else {
+      this.#writeInstance(value, depth);
     }
+  }
+
+  #writeInstance(value: object, depth: number): void {
+    const stored = this.#takesInstances
+      ? storedInstance(value, depth === 0, ValueEncoder.#checkPlain)
+      : undefined;
+    if (stored === undefined)
+      throw this.#unsupported(classOf(value), depth, conversionOf(value, this.#path.slice(0, depth)));
+    this.#writeFields(tag.valueInstance, stored[0], depth);
+    this.#path[depth] = "(toJSON)";
+    this.#write(stored[1], depth + 1);
+  }
+
+  /** It refuses instances, because their getters may lead to every object of the program. */
+  static #checkPlain(value: unknown): void {
+    checker ??= new ValueEncoder();
+    checker.#takesInstances = false;
+    checker.encode(value);
   }
 
   #writeMap(map: ReadonlyMap<unknown, unknown>, depth: number): void {
@@ -363,9 +386,9 @@ export class ValueEncoder {
     this.length += data.length;
   }
 
-  #writeError(value: object, prototype: unknown, depth: number): void {
+  #writeError(value: Error, prototype: unknown, depth: number): void {
     const kind = tag.errorClasses.findIndex((candidate) => candidate.prototype === prototype);
-    if (kind < 0 || !(value instanceof Error)) throw this.#unsupported(classOf(value), depth);
+    if (kind < 0) throw this.#unsupported(classOf(value), depth);
     this.#put(tag.valueError);
     this.#put(kind);
     this.#writeString(String(value.name));
@@ -393,14 +416,14 @@ export class ValueEncoder {
     this.bytes = grown;
   }
 
-  #unsupported(what: string, depth: number): FanfoldError {
+  #unsupported(what: string, depth: number, conversion?: string): FanfoldError {
     const steps = this.#path.slice(0, depth);
     const where = steps.length > 20 ? `${steps.slice(0, 20).map(step).join("")}…` : steps.map(step).join("");
     const subject =
       where === "" ? `a value cannot be ${what}` : `a value cannot contain ${what}, found at ${where}`;
     const advice = what.endsWith(" Promise")
       ? "is an await missing?"
-      : "values must be plain, structured-cloneable data";
+      : `values must be plain, structured-cloneable data${conversion === undefined ? "" : `. Convert it first, as in ${conversion}`}`;
     return new FanfoldError("VALUE_UNSUPPORTED", `${subject}: ${advice}`, { details: { what, where } });
   }
 }

@@ -33,6 +33,8 @@ export const valueError = 0x15;
 export const valueKeyMap = 0x16;
 /** The tag of a `Decimal`. It is followed by its scale as a varint, and its units as an encoded bigint. */
 export const valueDecimal = 0x17;
+/** The fields of an object, and then a `StoredRest`. */
+export const valueInstance = 0x18;
 /** The first byte of a group's encoded aggregator states. No encoded value begins with it. */
 export const statesMark = 0x1f;
 /** The base tag of Latin-1 strings of up to 31 characters. The string's length is added to it. */

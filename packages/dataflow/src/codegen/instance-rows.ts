@@ -1,0 +1,74 @@
+/** Gives the row that a step has made the getters and the `toJSON()` of the class instances that it came from. */
+import {
+  hasMoreThanFields,
+  hasToJson,
+  type InstanceParts,
+  instanceCopy,
+  instancePartsOf,
+  warnJob,
+} from "@fanfold/job";
+
+type Row = Record<string, unknown>;
+
+/** How a step changes the fields of its rows. */
+export interface Reshaping {
+  /** The fields that it computes. */
+  readonly added?: readonly string[];
+  /** Returns the new name of a field; `undefined` if it is dropped. */
+  readonly nameOf?: (field: string) => string | undefined;
+  /** Set if the row is made of two. It may refuse them. */
+  readonly checkSides?: (left: InstanceParts, right: InstanceParts) => void;
+}
+
+/** @param made the result of the step for the own fields of `rows` */
+export function withInstanceParts(made: Row, rows: readonly object[], reshaping: Reshaping): Row {
+  const { added = [], nameOf = (field: string) => field, checkSides } = reshaping;
+  const sides = rows.map(partsOf);
+  checkSides?.(sides[0]!, sides[1]!);
+  const renamed = <T>(entries: Iterable<readonly [string, T]>): (readonly [string, T, string])[] =>
+    [...entries].flatMap(([field, value]) => {
+      const name = nameOf(field);
+      return name === undefined ? [] : [[name, value, field] as const];
+    });
+  const fields = new Map(Object.entries(made));
+  if (hasToJson(made)) fields.delete("toJSON");
+  const own = new Set(sides.flatMap((side) => Object.keys(side.fields).map(nameOf)));
+  const [getters, json] = [new Map<string, () => unknown>(), new Map<string, unknown>()];
+  for (const side of sides) {
+    for (const [name, get, field] of renamed(side.getters)) {
+      if (own.has(name) || added.includes(name) || (getters.has(name) && name === field)) continue;
+      // An outer join or a union may have filled it with `undefined`.
+      fields.delete(name);
+      getters.set(name, get);
+      if (name === field || side.json !== undefined) continue;
+      fields.set(name, get());
+      own.add(name);
+      getters.delete(name);
+    }
+    for (const [name, value, field] of renamed(Object.entries(side.json ?? side.fields)))
+      if (
+        !json.has(name) ||
+        name !== field ||
+        (Object.hasOwn(side.fields, name) && !Object.hasOwn(sides[0]!.fields, name))
+      )
+        json.set(name, value);
+  }
+  for (const [name, value] of fields)
+    if (added.includes(name) || !(own.has(name) || json.has(name))) json.set(name, value);
+  const failure = sides.find((side) => side.json instanceof Error)?.json;
+  return instanceCopy({
+    fields: Object.fromEntries(fields),
+    getters,
+    json: failure ?? (sides.some((side) => side.json) ? Object.fromEntries(json) : undefined),
+    hasHiddenState: sides.some((side) => side.hasHiddenState),
+  });
+}
+
+function partsOf(row: object): InstanceParts {
+  const parts = instancePartsOf(row);
+  if (parts.json === undefined && hasMoreThanFields(row) && hasToJson(row))
+    warnJob(
+      `The toJSON() of ${row.constructor?.name} returns no fields, so a step has copied all own fields of such a row. Use map() to choose them.`,
+    );
+  return parts;
+}

@@ -1,0 +1,164 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ObjectId } from "bson";
+import dayjs from "dayjs";
+import { Decimal } from "decimal.js";
+import { csv, delta, from, jsonLines, lag, type Rows, type SaveOptions, sum } from "fanfold";
+import { DataTypes, Model, Sequelize } from "sequelize";
+import { afterAll, describe, expect, it, vi } from "vitest";
+
+// biome-ignore lint/suspicious/noExplicitAny: the same steps run on rows of several classes
+type AnyRow = Record<string, any>;
+
+const dir = mkdtempSync(join(tmpdir(), "fanfold-instances-"));
+afterAll(() => rmSync(dir, { recursive: true }));
+let files = 0;
+const fresh = (end = ""): string => join(dir, `${files++}${end}`);
+
+async function saved(rows: Rows<unknown>, end = ".jsonl", options: SaveOptions = {}): Promise<unknown[]> {
+  const path = fresh(end);
+  expect((await rows.save(path, options)).warnings).toEqual([]);
+  return await from(path).toArray();
+}
+
+// Models are only built, so it never connects.
+const sequelize = new Sequelize({ dialect: "mysql", host: "127.0.0.1" });
+class Sailor extends Model {
+  override toJSON(): object {
+    const { pin: _, ...shown } = super.toJSON();
+    return shown;
+  }
+}
+Sailor.init({ name: DataTypes.STRING, pin: DataTypes.STRING }, { sequelize, timestamps: false });
+const Boat = sequelize.define("boat", { knots: DataTypes.INTEGER }, { timestamps: false });
+
+class Open {
+  id = 7;
+  name = "Ida";
+  pin = "secret";
+  toJSON(): object {
+    return { id: this.id, name: this.name };
+  }
+}
+class Closed {
+  #state = new Open();
+  get id() {
+    return this.#state.id;
+  }
+  get name() {
+    return this.#state.name;
+  }
+  get pin() {
+    return this.#state.pin;
+  }
+  toJSON(): object {
+    return this.#state.toJSON();
+  }
+}
+
+const ida = { id: 7, name: "Ida" };
+const boats = from<AnyRow>([{ id: 7, knots: 9 }]);
+const steps: [string, (rows: Rows<AnyRow>) => Rows<AnyRow>, object][] = [
+  ["no step", (rows) => rows, ida],
+  ["withFields and a sort", (rows) => rows.withFields({ n: () => 2 }).orderBy("name"), { ...ida, n: 2 }],
+  ["drop", (rows) => rows.drop("id"), { name: "Ida" }],
+  ["rename", (rows) => rows.rename({ id: "key" }), { key: 7, name: "Ida" }],
+  [
+    "a limit and a change",
+    (rows) => rows.limit(1).map((row) => Object.assign(row, { id: 8 })),
+    { ...ida, id: 8 },
+  ],
+  ["a join", (rows) => rows.joinOn(boats.broadcast(), "id"), { ...ida, knots: 9 }],
+  ["a broadcast", (rows) => boats.joinOn(rows.broadcast(), "id"), { ...ida, knots: 9 }],
+  [
+    "a join of models",
+    (rows) => rows.joinOn(from<AnyRow>([Boat.build({ id: 7, knots: 9 })]), "id"),
+    { ...ida, knots: 9 },
+  ],
+  ["a window", (rows) => rows.window({ order: "id" }, { last: lag("id") }).drop("last"), ida],
+  ["distinct", (rows) => rows.union(rows).distinct(), ida],
+  ["an async step", (rows) => rows.mapAsync("same", async (row) => row), ida],
+];
+
+describe.each<[string, AnyRow]>([
+  ["own fields", new Open()],
+  ["private fields", new Closed()],
+  ["a model", Sailor.build({ ...ida, pin: "secret" })],
+])("a row with %s", (_, row) => {
+  it.each(steps)("keeps its getters and toJSON() after %s", async (_step, step, expected) => {
+    const rows = step(from([row])).filter(({ pin }) => pin === "secret");
+    for (const options of [{}, { skipBadRecords: 1 }]) {
+      expect(await saved(rows, ".jsonl", options)).toEqual([expected]);
+      expect(JSON.parse(JSON.stringify(await rows.toArray(options)))).toEqual([expected]);
+    }
+  });
+
+  it("is saved alike in all formats, and as a field", async () => {
+    for (const end of [".csv", ".tsv", ".json", ".parquet", ".arrow"])
+      expect(await saved(from([row]), end)).toEqual([ida]);
+    expect(await saved(from([{ crew: [row] }]).limit(1))).toEqual([{ crew: [ida] }]);
+    const [sized, table] = [fresh(), fresh()];
+    await from([row]).save(sized, jsonLines(), { rowsPerFile: 1 });
+    await from([row]).save(table, delta({ fields: { id: "int32", name: "string" }, upsert: "id" }));
+    for (const path of [sized, table]) expect(await from(path).toArray()).toEqual([ida]);
+    expect(
+      await from([row])
+        .limit(1)
+        .groupBy("name", { id: sum(({ id }) => Number(id)) })
+        .toArray(),
+    ).toEqual([ida]);
+  });
+
+  it("gives a hidden field to a declared column, with a warning", async () => {
+    const [path, onWarning] = [fresh(".csv"), vi.fn()];
+    await from([row]).save(path, csv({ columns: ["id", "pin"] }), { onWarning });
+    expect(readFileSync(path, "utf8")).toContain("7,secret");
+    expect(onWarning).toHaveBeenCalledWith(expect.stringContaining("toJSON()"));
+  });
+});
+
+it("stores a model with its associations", async () => {
+  const include = Boat.hasMany(Sailor, { as: "crew" });
+  const boat = Boat.build({ id: 1, crew: [ida] }, { include });
+  expect(await saved(from([boat]).limit(1))).toEqual([{ id: 1, crew: [ida] }]);
+});
+
+it.each([
+  [new ObjectId("ab".repeat(12)), "String(row.value)"],
+  [dayjs(0), "row.value.toDate()"],
+  [new Decimal("0.1"), "String(row.value)"],
+])("saves %s as JSON does, and says how to store it", async (value, conversion) => {
+  const [rows, path] = [from([{ id: 7, value }]), fresh(".jsonl")];
+  await rows.save(path);
+  expect(readFileSync(path, "utf8")).toBe(`${JSON.stringify({ id: 7, value })}\n`);
+  expect((await rows.toArray({ skipBadRecords: 1 }))[0]!.value).toBe(value);
+  for (const stored of [
+    rows.limit(1),
+    rows.joinOn(boats, "id", "full"),
+    rows.select("id", "value").joinOn(boats.select("id"), "id", "full"),
+  ]) {
+    const message = await stored.toArray().catch(String);
+    expect(message).toContain(`an instance of ${value.constructor.name}, found at .value`);
+    expect(message).toContain(conversion);
+  }
+});
+
+it("keys a cached call by the own fields, unless the function may read more", async () => {
+  const shape = (factor: number): AnyRow =>
+    new (class {
+      size = 2;
+      get area() {
+        return factor * this.size;
+      }
+    })();
+  const [call, cacheDir] = [vi.fn((n: number) => n), fresh()];
+  const run = (rows: AnyRow[], name: string, f: (row: AnyRow) => unknown) =>
+    from(rows)
+      .withFields({ n: () => 1 })
+      .mapAsync(name, f, { cache: { version: "1" } })
+      .toArray({ cacheDir });
+  for (const row of [{ size: 2 }, shape(3)]) await run([row], "size", ({ size }) => call(size));
+  expect(call).toHaveBeenCalledOnce();
+  expect(await run([shape(3), shape(4)], "area", ({ area }) => area)).toEqual([6, 8]);
+});
