@@ -5,6 +5,7 @@ import {
   copyOf,
   FanfoldError,
   hasMoreThanFields,
+  hasToJson,
   savedForm,
   shownOption,
 } from "@fanfold/job";
@@ -72,7 +73,9 @@ export async function show(chain: Chain, count = 20, options: ChainOptions = {})
   console.log(
     [
       ...rowTable(
-        rows.slice(0, count).map((row) => (hasMoreThanFields(row) ? savedForm(row) : row)),
+        rows
+          .slice(0, count)
+          .map((row) => (hasMoreThanFields(row) && hasToJson(row as object) ? savedForm(row) : row)),
         [],
       ),
       ...last,
