@@ -382,6 +382,7 @@ export {
   resourcesOf,
   resourceText,
 } from "./resources.js";
+export { savedForm } from "./saved-form.js";
 export type { FieldPath } from "./scan-request.js";
 export {
   type Comparison,
@@ -430,6 +431,5 @@ export {
   keyTypeOf,
 } from "./values/key-order.js";
 export { literal, literalKey, valueOfLiteral } from "./values/literal.js";
-export { savedForm } from "./values/saved-form.js";
 export { hashOf, hashOfText, mixBits, wholeHasher } from "./values/value-hash.js";
 export { visibleText } from "./values/visible-text.js";

@@ -6,8 +6,7 @@
  */
 
 import type { FieldOf, Missing } from "../aggregators/aggregator.js";
-import type { Decimal } from "../values/decimal.js";
-import type { Key, StepKey } from "../values/key.js";
+import type { StepKey } from "../values/key.js";
 
 /** Shows an intersection as one object type, in editors and in errors. */
 export type Flat<T> = { [N in keyof T]: T[N] } & {};
@@ -38,51 +37,6 @@ export type JoinedRow<T, U, H extends JoinOnKind> = H extends "semi" | "anti"
         Own<T, U, H extends "right" | "full" ? true : false> &
         Own<U, T, H extends "left" | "full" ? true : false>
     >;
-
-/**
- * `Omit` keeps only the common fields of a union. An intersection with this type restores its variants, without the
- * fields `Gone`. Unlike a conditional type of the whole row, that leaves the rows of a generic function usable.
- */
-export type Variants<T, Gone, Own = Gone> = unknown extends Own
-  ? unknown
-  : true extends IsUnion<T>
-    ? T extends unknown
-      ? Flat<Omit<T, Gone & PropertyKey>>
-      : never
-    : unknown;
-
-/** The same for the rows of a join. */
-export type JoinedVariants<T, U, H extends JoinOnKind> = unknown extends U
-  ? unknown
-  : H extends "semi" | "anti"
-    ? unknown
-    : true extends IsUnion<T> | IsUnion<U>
-      ? EachJoined<T, U, H>
-      : unknown;
-
-type EachJoined<T, U, H extends JoinOnKind> = T extends unknown
-  ? U extends unknown
-    ? JoinedRow<T, U, H>
-    : never
-  : never;
-
-/** `unknown` if `T` is a union of objects and `U` are objects, and otherwise `never`. */
-export type IfVariants<T, U> = unknown extends U
-  ? never
-  : [T | U] extends [object]
-    ? true extends IsUnion<T>
-      ? unknown
-      : never
-    : never;
-
-/** One field whose values can be keys, or several. */
-export type KeyFields<T> = FieldOf<T, StepKey> | readonly FieldOf<T, StepKey>[];
-
-/** The fields to sort by. A leading `-` means descending. */
-export type Order<T> =
-  | FieldOf<T, StepKey>
-  | `-${FieldOf<T, StepKey>}`
-  | readonly (FieldOf<T, StepKey> | `-${FieldOf<T, StepKey>}`)[];
 
 /** The fields that every row is known to have. Optional fields and index signatures do not count. */
 type Named<T> = keyof {
@@ -139,38 +93,3 @@ export type NewNames<T, M> = { readonly [N in keyof M]: N extends keyof T ? stri
 export type Renamed<T, M> = unknown extends M
   ? NoInfer<T>
   : Flat<{ [N in keyof T as N extends keyof M ? M[N] & string : N]: T[N] }>;
-
-type FieldOfAny<T> = T extends unknown ? keyof T : never;
-type ValueOfAny<T, N> = T extends unknown ? (N extends keyof T ? T[N] : never) : never;
-
-/** The rows of a union. A field that only some of them have is optional. */
-export type United<T, U> = unknown extends U ? NoInfer<T> : AllFields<T | U>;
-
-type AllFields<T> = Flat<
-  Pick<T, keyof T> & { readonly [N in Exclude<FieldOfAny<T>, keyof T>]?: ValueOfAny<T, N> | undefined }
->;
-
-/** `unknown` if the objects `T` and `U` have different fields, and otherwise `never`. */
-export type IfFieldsDiffer<T, U> = unknown extends U
-  ? never
-  : [T | U] extends [object]
-    ? [Exclude<FieldOfAny<T | U>, keyof (T | U)>] extends [never]
-      ? never
-      : true extends IsUnion<T>
-        ? never
-        : unknown
-    : never;
-
-type IsUnion<T, All = T> = T extends unknown ? ([All] extends [T] ? false : true) : never;
-
-/** The type of the key that `keyBy` makes from field `F`. `reduce` and `groups` get a missing value as `null`. */
-export type KeyIn<T, F extends keyof T> =
-  | (T[F] & (Key | Decimal))
-  | (unknown extends F ? never : undefined extends T[F] ? null : never);
-
-/** Fields of a row whose values can be keys. */
-export type KeyField<T> = { [N in keyof T & string]: T[N] extends StepKey | undefined ? N : never }[keyof T &
-  string];
-export type KeysOf<T, F extends readonly KeyField<T>[]> = {
-  readonly [I in keyof F]: F[I] extends keyof T ? KeyIn<T, F[I]> : never;
-};

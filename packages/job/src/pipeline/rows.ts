@@ -14,28 +14,20 @@ import type { BranchRows, BranchTests, SplitBy, SplitOptions } from "./branches.
 import type { CheckRules } from "./checks.js";
 import type {
   Flat,
-  IfFieldsDiffer,
-  IfVariants,
   JoinedRow,
-  JoinedVariants,
   JoinFields,
   JoinOnKind,
-  KeyField,
-  KeyFields,
-  KeyIn,
-  KeysOf,
   NewNames,
   OfKnownFields,
-  Order,
   Prefixed,
   Renamed,
-  United,
   UnlessClashing,
-  Variants,
 } from "./flat-rows.js";
 import type { Joined, JoinKind } from "./joined-pairs.js";
+import type { KeyField, KeyFields, KeyIn, KeysOf, Order } from "./key-fields.js";
 import type { OutputSteps } from "./output-steps.js";
 import type { Given, NoSides, Planned, planned, Sides, StepContext, Value } from "./planned.js";
+import type { IfFieldsDiffer, IfVariants, JoinedVariants, United, Variants } from "./row-unions.js";
 import type { Runnable } from "./runnable.js";
 import type { WindowFunction } from "./window-functions.js";
 

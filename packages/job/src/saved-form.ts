@@ -1,6 +1,6 @@
 /** Replaces the objects in a row that have a `toJSON()` by its result, so that all formats and sinks write the same. */
-import { FanfoldError } from "../errors/fanfold-error.js";
-import { hasToJson, isBuiltInValue, isInstanceCopy } from "./instance-copy.js";
+import { FanfoldError } from "./errors/fanfold-error.js";
+import { hasToJson, isBuiltInValue, isInstanceCopy } from "./values/instance-copy.js";
 
 /** No format writes deeper values. */
 const depthMax = 257;
