@@ -7,12 +7,18 @@ const depthMax = 257;
 
 /** Returns the value itself if there is nothing to replace. @throws `VALUE_UNSUPPORTED` for a cycle, and what `toJSON()` throws */
 export function savedForm(value: unknown, depth = 0): unknown {
-  if (typeof value !== "object" || value === null || value instanceof Date) return value;
+  if (typeof value !== "object" || value === null) return value;
   if (depth > depthMax)
     throw new FanfoldError(
       "VALUE_UNSUPPORTED",
       "a value that is nested deeper than 256 levels or contains itself cannot be written",
     );
+  if (value.constructor === Object && !hasToJson(value)) {
+    if (Object.getPrototypeOf(value) === Object.prototype) return savedFields(value, depth);
+    // `instanceof` and `for…in` are slow for the rows of `csv()`, which inherit from a proxy.
+    if (!Object.values(value).some(isObject) && !isInstanceCopy(value)) return value;
+  }
+  if (value instanceof Date) return value;
   if (Array.isArray(value)) return savedItems(value, depth);
   if (!hasToJson(value) || isBuiltInValue(value)) return savedParts(value, depth);
   const json = value.toJSON();
@@ -20,7 +26,7 @@ export function savedForm(value: unknown, depth = 0): unknown {
     return savedForm(json, depth + 1);
   // As in `JSON.stringify`, the result's own `toJSON` is not called.
   const { toJSON: _, ...fields } = json;
-  return savedParts(fields, depth);
+  return savedFields(fields, depth);
 }
 
 const isObject = (value: unknown): boolean => typeof value === "object" && value !== null;
@@ -32,7 +38,6 @@ function savedItems(items: readonly unknown[], depth: number): readonly unknown[
 }
 
 function savedParts(value: object, depth: number): unknown {
-  if (Object.getPrototypeOf(value) === Object.prototype) return savedFields(value, depth);
   if (value instanceof Map || value instanceof Set) {
     const items = [...value];
     const saved = savedItems(items, depth);
