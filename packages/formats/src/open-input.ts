@@ -11,6 +11,7 @@ import {
   PeekedBytes,
 } from "@fanfold/stores";
 import { type Compression, compressionOf } from "./input-content.js";
+import type { TextStream } from "./text/text-stream.js";
 
 /** An open input file and the reader of its decompressed bytes. */
 export interface OpenInput {
@@ -20,16 +21,20 @@ export interface OpenInput {
   readonly compression: Compression | undefined;
   /** The file's first bytes, before any decompression. */
   readonly head: Buffer;
+  readonly stream?: TextStream;
   close(): void;
 }
 
 export interface OpenableRange extends InputRange {
   /** Set for a file that no store has, such as a member of an archive. */
   readonly open?: (range: InputRange) => Promise<InputFile>;
+  /** Set for text that can be read only once. */
+  readonly stream?: TextStream;
 }
 
 /** @param isRaw Reads a compressed file without decompressing it. */
 export async function openRange(range: OpenableRange, isRaw = false): Promise<OpenInput> {
+  if (range.stream !== undefined) return await range.stream.open();
   return await inputOf(await (range.open ?? openFile)(range), isRaw);
 }
 
@@ -60,7 +65,7 @@ export async function inputOf(file: InputFile, isRaw: boolean): Promise<OpenInpu
 }
 
 /** Opens a decompressing reader. The compression library is loaded on first use. */
-async function decompressedBytes(
+export async function decompressedBytes(
   file: InputFile,
   compression: Compression,
 ): Promise<GzipReader | DecompressingReader> {

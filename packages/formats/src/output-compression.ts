@@ -5,7 +5,7 @@
 import { constants, crc32, deflateRawSync, gzipSync } from "node:zlib";
 import { type CompressionOption, FanfoldError } from "@fanfold/job";
 import { hasRoomForWasm } from "@fanfold/records";
-import { type Compress, noAddressSpace } from "@fanfold/stores";
+import { type Compress, noAddressSpace, type Outlet } from "@fanfold/stores";
 
 /** The compression level, which is zstd's own default. */
 const zstdLevel = 3;
@@ -65,4 +65,14 @@ export function compressedFile(
   // Python's `tarfile` reads only the first member of a stream, and WebDataset opens every shard as a stream.
   if (compression === "gzip" && path.endsWith(".tar")) return [`${path}.gz`, oneGzipMember()];
   return [path + (compression === "gzip" ? ".gz" : ".zst"), compressorOf(compression)];
+}
+
+/** Like `compressedFile`, for a writer that may have an `outlet`. Many HTTP clients read only one gzip member. */
+export function textOutput(
+  path: string,
+  spec: object,
+): readonly [to: string | Outlet, compress: Compress | undefined] {
+  const { outlet, compression } = spec as CompressionOption & { readonly outlet?: Outlet };
+  if (outlet === undefined) return compressedFile(path, spec);
+  return [outlet, compression === "gzip" ? oneGzipMember() : compression && compressorOf(compression)];
 }

@@ -25,7 +25,7 @@ import type { FileLook, ReadContext } from "./format.js";
 import { checkGuessedColumns, withGuessAdvice } from "./guessed-fields.js";
 import { formatReader } from "./known-formats.js";
 import { listedFileBatch } from "./listed-files.js";
-import { type OpenInput, openRange } from "./open-input.js";
+import { type OpenableRange, type OpenInput, openRange } from "./open-input.js";
 import { warnOnce } from "./reader-warning.js";
 import { ReadSession } from "./text/block-batch.js";
 import { SplitLineNumbers } from "./text/line-numbers.js";
@@ -157,12 +157,15 @@ class FileRecordSource implements RecordSource {
       : undefined;
   }
 
-  async *#readRange(range: InputRange, context: ReadContext): AsyncGenerator<RecordBatch, void, undefined> {
+  async *#readRange(
+    range: OpenableRange,
+    context: ReadContext,
+  ): AsyncGenerator<RecordBatch, void, undefined> {
     const reader = this.#reader;
     if (reader.kind === "files") return yield listedFileBatch(range);
     const files: FilesOfRange = () => this.#filesIn(range, context);
     // Other tasks would keep the rows of a file that is divided, as in a job that was resumed with the option.
-    if (this.#skipsBadFiles && range.end - range.start === range.fileBytes) {
+    if (this.#skipsBadFiles && range.stream === undefined && range.end - range.start === range.fileBytes) {
       const isOneRecord = reader.kind === "wholeFiles" && reader.archives === undefined;
       return yield* withoutBadFiles(range, files, isOneRecord);
     }

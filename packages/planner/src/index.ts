@@ -10,7 +10,7 @@ export {
   chainLoop,
   WritingChain,
 } from "./chain/chain.js";
-export { claimChecks, reopenChecks } from "./chain/chain-checks.js";
+export { claimChecks, neededBy, reopenChecks } from "./chain/chain-checks.js";
 export {
   type BoundInput,
   type ChainBinding,

@@ -141,6 +141,8 @@ export interface RecordSink {
    * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
    */
   settled?(rest?: () => Promise<void> | undefined): Promise<void>;
+  /** Passes on the buffered rows. The formats that can be written to a stream have it. */
+  flush?(): void;
   /** Whether the sink has no rows and no column names to write. It is then aborted instead of closed. */
   readonly hasNothing?: boolean;
   /** Flushes, fsyncs and closes the file. */

@@ -12,14 +12,15 @@ export {
   recordBytesMax,
   recordTooLarge,
 } from "./bytes/line-blocks.js";
-export { LineCounter } from "./bytes/line-counter.js";
+export { feedsIn, LineCounter } from "./bytes/line-counter.js";
 export { lastLineFeed } from "./bytes/line-feeds.js";
 export { LineWriter } from "./bytes/line-writer.js";
 export { openInput, statOf, unsupportedInput } from "./bytes/local-file.js";
-export { type Compress, OutputFile } from "./bytes/output-file.js";
+export { type Compress, type Outlet, OutputFile } from "./bytes/output-file.js";
 export { PeekedBytes } from "./bytes/peeked-bytes.js";
 export { type Rewrite, RewrittenBytes, returnsToLineFeeds } from "./bytes/rewritten-bytes.js";
 export { inputName, isStandardInput, spoolStandardInput } from "./bytes/standard-input.js";
+export { type NextChunk, StreamFile } from "./bytes/stream-file.js";
 export { encodingOf, singleBytes, type TextEncoding, type Units } from "./bytes/text-encoding.js";
 export {
   encodingWarning,

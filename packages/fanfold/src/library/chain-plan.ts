@@ -1,4 +1,5 @@
 /** Plans chains for a run in the calling process. */
+
 import { type Compiled, compileOnce } from "@fanfold/dataflow";
 import {
   checkedJobOptions,
@@ -7,6 +8,7 @@ import {
   isPortableName,
   type Readers,
   type Source,
+  type Split,
   shownOption,
 } from "@fanfold/job";
 import { Chain, type ChainInput, ChainPipeline, WritingChain } from "@fanfold/planner";
@@ -17,6 +19,7 @@ import { guessReader, type SkipLimits } from "@fanfold/tables";
 import { checkBatchWrites } from "../submission/batch-writes.js";
 import { sourceBytesOf, withConditions } from "../submission/pipeline-spec.js";
 import { outputPart, withInputMarks } from "../submission/submission.js";
+import { ByteInput } from "./byte-input.js";
 import { namesFile } from "./file-formats.js";
 import { type RunScope, untilAborted } from "./run-scope.js";
 
@@ -26,14 +29,18 @@ export interface PlannedChains {
   readonly spec: JobSpec;
   readonly params: unknown;
   readonly inputs: readonly ChainInput[];
+  /** For each input that is parsed as it arrives, its split. */
+  readonly streams: readonly (readonly Split[] | undefined)[];
 }
 
 /** @throws `JOB_INVALID`, `USAGE`, and the errors of an input whose reader is guessed */
 export async function planChains(
   outputs: object,
   out: string | null,
-  { options, signal, warn }: RunScope,
+  scope: RunScope,
+  isSaved: boolean = out !== null,
 ): Promise<PlannedChains> {
+  const { options, signal, warn } = scope;
   const { params = {}, memoryBytes = memoryBytesDefault } = options;
   const settings = { ...checkedJobOptions(options), memoryBytes, collectRecords: false };
   const chains = new ChainPipeline(checkedChains(outputs), true);
@@ -45,21 +52,27 @@ export async function planChains(
     warn(
       "from() takes an array as rows, so these rows are names of files. To read the files, pass a glob, or a reader as in from(paths, csv()). If the names are meant, pass paths.values().",
     );
-  const paths = inputs.map((input) => (input.type === "files" ? input.paths.map(resolveLocation) : []));
+  const bytes = inputs.map((input) => (input.type === "bytes" ? new ByteInput(input, scope) : undefined));
+  const paths = inputs.map((input, n) =>
+    input.type === "files" ? input.paths.map(resolveLocation) : (bytes[n]?.paths ?? []),
+  );
   const readers: Record<string, Readers[string]> = {};
   for (const [n, own] of [...chains.inputs.keys()].entries()) {
-    const format = await untilAborted(readerOf(inputs[n]!, paths[n]!, options), signal);
-    readers[own] = out === null ? unsaved(format) : format;
+    const format = await untilAborted(bytes[n]?.reader() ?? readerOf(inputs[n]!, paths[n]!, options), signal);
+    readers[own] = isSaved ? format : unsaved(format);
   }
   const code = compileOnce({ name, inputs: readers, plan: chains.plan }, params);
   for (const text of code.pipeline!.warnings) warn(text);
   const given = code.sources.map(({ reader }, n) => ({ inputs: paths[n]!, reader }));
   const skipsRecords = Boolean(options.skipBadRecords || options.skipBadFiles);
-  const sourceBytes = (await untilAborted(sourceBytesOf(code, given), signal))?.map(
-    (bytes, n) => bytes ?? bytesOfArray(inputs[n]!),
+  const measured = given.map((source, n) => (bytes[n]?.splits ? { ...source, ...ownRows } : source));
+  const sourceBytes = (await untilAborted(sourceBytesOf(code, measured), signal))?.map(
+    (size, n) => size ?? bytesOfArray(inputs[n]!),
   );
   // A broadcast join runs while one record is processed, so one bad match would skip all its matches.
   const plan = code.plan({ sourceBytes, skipsRecords, shufflesAll: Boolean(options.skipBadRecords) });
+  for (const [n, each] of bytes.entries())
+    if (each !== undefined && isReadTwice(plan, n)) await untilAborted(each.store(), signal);
   const sources = options.skipBadRecords ? given : given.map((source, n) => withConditions(source, n, plan));
   const spec = withInputMarks({
     name,
@@ -73,7 +86,11 @@ export async function planChains(
     params: new Uint8Array(0),
   });
   checkBatchWrites(code.pipeline!, spec);
-  return { code, spec, params, inputs };
+  return { code, spec, params, inputs, streams: bytes.map((each) => each?.splits) };
+}
+
+export function isReadTwice({ stages }: JobSpec["plan"], source: number): boolean {
+  return stages.filter(({ input }) => input.type === "splits" && (input.source ?? 0) === source).length > 1;
 }
 
 function unsaved(format: Readers[string]): Readers[string] {
@@ -103,7 +120,7 @@ async function readerOf(
   paths: readonly string[],
   limits: SkipLimits,
 ): Promise<Readers[string]> {
-  if (input.type !== "files") return input.type === "rows" ? ownRows : input.format;
+  if (input.type !== "files") return input.type === "source" ? input.format : ownRows;
   return input.format ?? (await guessReader(paths, limits, input.corrected));
 }
 

@@ -43,9 +43,9 @@ import {
   withEarlierForms,
 } from "@fanfold/tables";
 import { listJob, openJob, outputPorts, publishAll } from "@fanfold/worker";
-import type { PlannedChains } from "./chain-plan.js";
 import { type FlowingSink, flowingSinkOf } from "./flowing-sink.js";
 import { flowingSourceOf } from "./flowing-source.js";
+import { isReadTwice, type PlannedChains } from "./chain-plan.js";
 import { wholeInput } from "./input-batches.js";
 import { warnIfOwnInput } from "./own-input.js";
 import { ProgressBar } from "./progress-bar.js";
@@ -88,8 +88,12 @@ export class ChainRun {
     return this.#spec.options.basis?.load;
   }
 
-  async read(taker: RowTaker): Promise<void> {
-    await this.#runTasks(await this.#listInputs(), taker);
+  get skippedRecords(): number {
+    return this.#skipped.records;
+  }
+
+  async read(taker: RowTaker): Promise<Pick<SaveResult, "counters">> {
+    return { counters: await this.#runTasks(await this.#listInputs(), taker) };
   }
 
   /** Runs the plan, and commits its outputs as a job does. The caller then moves them to `files`, if there are any. */
@@ -134,7 +138,11 @@ export class ChainRun {
 
   /** Checks the sinks, and returns the splits of each input. */
   async #listInputs(): Promise<readonly (readonly Split[])[]> {
-    const [{ code, params }, { dir, warn, signal }, jobId] = [this.#planned, this.#scope, this.#jobId];
+    const [{ code, params, streams }, { dir, warn, signal }, jobId] = [
+      this.#planned,
+      this.#scope,
+      this.#jobId,
+    ];
     const { name: jobName, sources = [], out, options } = this.#spec;
     if (options.loading !== undefined && (out === null || isWithin(out, dir) || options.mode !== "append"))
       throw new FanfoldError(
@@ -146,11 +154,13 @@ export class ChainRun {
       { ...options, jobId, sources, out, folders: [], sourcesOut: join(dir, "sources"), splitBytes },
       {
         warn,
-        open(files) {
+        async open(files) {
           signal.throwIfAborted();
           const loadsFiles = options.loading !== undefined;
           const opening = openJob(code, { jobId, jobName, params, files, signal, loadsFiles });
-          return files.length > 0 ? opening : untilAborted(opening, signal);
+          const opened = await (files.length > 0 ? opening : untilAborted(opening, signal));
+          // A stream has no files to list.
+          return { ...opened, splits: opened.splits.map((own, n) => (streams[n] ? [] : own)) };
         },
         take(_source, own) {
           signal.throwIfAborted();
@@ -168,7 +178,7 @@ export class ChainRun {
   /** Returns the counters. */
   async #runTasks(splits: readonly (readonly Split[])[], taker?: RowTaker): Promise<Record<string, number>> {
     const [
-      { code, params, inputs },
+      { code, params, inputs, streams },
       {
         dir,
         warn,
@@ -210,7 +220,10 @@ export class ChainRun {
         const source = flowingSourceOf(this.#planned, stage, input, flow) ?? usual.source;
         const sinks = this.#flowing?.before(usual.sinks) ?? usual.sinks;
         return {
-          source: input === undefined ? source : wholeInput(inputs[input]!, splits[input]!, source, signal),
+          source:
+            input === undefined
+              ? source
+              : wholeInput(inputs[input]!, streams[input] ?? splits[input]!, source, this.#scope),
           sinks: taker?.sinks ?? sinks,
           skipListener: this.#skipListenerOf(input),
           calls: { ...this.#callsOf(stage), isRealRun: true, endsEarly: taker?.endsEarly },
@@ -248,12 +261,9 @@ export class ChainRun {
 
   #skipListenerOf(source: number | undefined): SkipListener {
     if (source === undefined) return this.#skipped.listener(false, undefined);
-    const readers = this.#spec.plan.stages.filter(
-      ({ input }) => input.type === "splits" && (input.source ?? 0) === source,
-    );
     return this.#skipped.listener(
       this.#planned.inputs[source]!.type === "rows",
-      readers.length > 1 ? source : undefined,
+      isReadTwice(this.#spec.plan, source) ? source : undefined,
     );
   }
 

@@ -31,9 +31,18 @@ const runner: ChainRunner = {
   run: claiming((rows, options: SaveOptions = {}) => saveFiles({ rows }, options)),
 };
 
+/** A Node or web stream, a buffer or a `Blob`. */
+type Bytes =
+  | AsyncIterable<Uint8Array | string>
+  | { getReader(): unknown }
+  | Uint8Array
+  | ArrayBuffer
+  | { readonly size: number; stream(): unknown };
+
 /**
  * Begins a chain of steps with the rows of files, a source or an iterable. Nothing is read until the chain runs. A path
  * without a reader gets a guessed one, which `guess()` corrects. As the default export of a file, a chain is a job.
+ * With a reader or `guess()`, it also parses a Node or web stream, a `Buffer` or a `Blob`. `"-"` is standard input.
  *
  * @throws `USAGE`
  * @example
@@ -43,6 +52,8 @@ const runner: ChainRunner = {
 export function from<T = AnyRow>(path: string | URL): Input<T>;
 export function from<T = AnyRow>(paths: string | URL | readonly (string | URL)[], guessed: Guess): Input<T>;
 export function from<T>(paths: string | URL | readonly (string | URL)[], reader: Reader<T>): Input<T>;
+export function from<T = AnyRow>(bytes: Bytes, guessed: Guess): Input<T>;
+export function from<T>(bytes: Bytes, reader: Reader<T>): Input<T>;
 export function from<T>(rows: Source<T> | Iterable<T> | AsyncIterable<T>): Rows<T>;
 export function from(given: unknown, reader?: unknown): unknown {
   return chainFrom(runner, given, reader);

@@ -1,27 +1,24 @@
 /** Reads a whole input for the one task of its stage. */
-import { setTimeout } from "node:timers/promises";
+import { isUint8Array } from "node:util/types";
 import { sourceFailed, withRowNumber } from "@fanfold/formats";
-import { FanfoldError, type Split } from "@fanfold/job";
+import type { Split } from "@fanfold/job";
 import type { ChainInput } from "@fanfold/planner";
 import type { RecordBatch, RecordSource } from "@fanfold/records";
+import type { RunScope } from "./run-scope.js";
+import { briefly } from "./taken-input.js";
 
-type Rows = Extract<ChainInput, { type: "rows" }>["rows"];
-
-/** How long an aborted run waits for a read in progress, after which that read closes its files by itself. */
-const closingMs = 1_000;
-
-/** The generators and streams that a run has read. A second run would silently get no rows. */
-const usedUp = new WeakSet<object>();
+type RowsInput = Extract<ChainInput, { type: "rows" }>;
 
 export function wholeInput(
   input: ChainInput,
   splits: readonly Split[],
   source: RecordSource,
-  signal: AbortSignal,
+  scope: RunScope,
 ): RecordSource {
+  const { signal } = scope;
   if (input.type === "rows")
     return {
-      batches: () => abortable(batchesOf(input.rows), signal, () => destroy(input.rows)),
+      batches: () => abortable(batchesOf(input, scope), signal),
       withLine: async (error) => withRowNumber(error),
     };
   let latest: Split = { ranges: [] };
@@ -31,49 +28,46 @@ export function wholeInput(
   return {
     batches: (whole, memory) => abortable(inTurn(whole, memory), signal),
     withLine: async (error) => (await source.withLine?.(error, latest)) ?? error,
-    lineNumbers: (whole) => source.lineNumbers?.(whole),
+    lineNumbers: () => source.lineNumbers?.({ ranges: splits.flatMap(({ ranges }) => ranges) }),
   };
 }
 
-/** An iterator is not read ahead, so it may be slow, endless, or reuse its object. */
-async function* batchesOf(rows: Rows): AsyncGenerator<RecordBatch> {
-  const batchOf = (records: readonly unknown[], first: number): RecordBatch => ({
-    path: "from()",
-    records,
-    offsetOf: (index) => first + index,
-    inputBytes: 0,
-  });
-  if (Array.isArray(rows)) return yield batchOf(rows, 0);
-  if (usedUp.has(rows))
-    throw new FanfoldError(
-      "USAGE",
-      "The generator or stream of from() has already been read. Make a new one for each run, keep its rows with toArray(), or write several outputs in one run with saveAll().",
-    );
-  if (["next", "pipe", "getReader", "close"].some((name) => name in rows)) usedUp.add(rows);
-  let count = 0;
-  try {
-    for await (const row of rows) yield batchOf([row], count++);
-  } catch (thrown) {
-    throw sourceFailed("the iterable of from()", thrown);
-  }
+function batchOf(records: readonly unknown[], first: number): RecordBatch {
+  return { path: "from()", records, offsetOf: (index) => first + index, inputBytes: 0 };
 }
 
-/** The iterator of a Node stream cannot end while it waits for data. */
-function destroy(rows: Rows): void {
-  if ("pipe" in rows && "destroy" in rows && typeof rows.destroy === "function") rows.destroy();
+async function* oneBatch(rows: readonly unknown[]): AsyncGenerator<RecordBatch> {
+  yield batchOf(rows, 0);
+}
+
+function batchesOf(input: RowsInput, { inputs, warn }: RunScope): AsyncGenerator<RecordBatch> {
+  const { rows } = input;
+  if (Array.isArray(rows)) return oneBatch(rows);
+  let count = 0;
+  return inputs.get(input)!.read(
+    (row) => {
+      if (count === 0 && isUnparsed(rows, row))
+        warn(
+          "from() has no reader, so its rows are bytes, or chunks that end anywhere. To parse them, pass one, as in from(stream, csv()) or from(stream, guess()). If they are meant, pass their iterator.",
+        );
+      return batchOf([row], count++);
+    },
+    (thrown) => sourceFailed("the iterable of from()", thrown),
+  );
+}
+
+function isUnparsed(rows: object, first: unknown): boolean {
+  if ("readableObjectMode" in rows) return rows.readableObjectMode === false;
+  return Buffer.isBuffer(rows) || ("getReader" in rows && isUint8Array(first));
 }
 
 /** Ends with the signal's reason even if the input has fallen silent. */
 async function* abortable(
   batches: AsyncGenerator<RecordBatch>,
   signal: AbortSignal,
-  interrupt?: () => void,
 ): AsyncGenerator<RecordBatch> {
   let fail: (reason: unknown) => void;
-  const abort = (): void => {
-    fail(signal.reason);
-    interrupt?.();
-  };
+  const abort = (): void => fail(signal.reason);
   signal.addEventListener("abort", abort);
   try {
     for (;;) {
@@ -87,9 +81,7 @@ async function* abortable(
     }
   } finally {
     signal.removeEventListener("abort", abort);
-    const [closing, closed] = [batches.return(undefined), new AbortController()];
-    if (!signal.aborted) await closing;
-    else
-      await Promise.race([closing, setTimeout(closingMs, undefined, closed)]).finally(() => closed.abort());
+    const closing = batches.return(undefined);
+    await (signal.aborted ? briefly(closing) : closing);
   }
 }

@@ -19,7 +19,7 @@ import { WaitingRows } from "./waiting-rows.js";
 
 export async function toArray(chain: Chain, options: ChainOptions = {}): Promise<unknown[]> {
   const rows: unknown[] = [];
-  await inRunScope({ method: "toArray", options, names: chainOptions }, (scope) =>
+  await inRunScope({ method: "toArray", outputs: { chain }, options, names: chainOptions }, (scope) =>
     read(chain, { take: (row) => rows.push(row) }, scope),
   );
   return rows;
@@ -35,8 +35,9 @@ export async function* iterate(
   const taker: Taker = { take, backlog, endsEarly, waiting };
   stop.signal.addEventListener("abort", waiting.end);
   let [hasEnded, isJudged] = [false, false];
-  const run = inRunScope({ method: "iterate", options, names: chainOptions, stop }, (scope) =>
-    read(chain, taker, scope),
+  const run = inRunScope(
+    { method: "iterate", outputs: { chain }, options, names: chainOptions, stop },
+    (scope) => read(chain, taker, scope),
   );
   const ended = Promise.allSettled([run]).then(() => {
     hasEnded = true;

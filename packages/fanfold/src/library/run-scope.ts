@@ -1,4 +1,5 @@
 /** Gives a run in the calling process a temporary folder and warnings of its own, and removes both when it ends. */
+
 import { AsyncLocalStorage } from "node:async_hooks";
 import {
   type ChainOptions,
@@ -11,7 +12,9 @@ import {
   warningsMax,
 } from "@fanfold/job";
 import { RunFolder } from "@fanfold/tables";
+import type { ChainInput } from "@fanfold/planner";
 import { printWarning, warnOnce } from "../call-options.js";
+import { type TakenInput, takeInputs } from "./taken-input.js";
 
 export const chainOptions: OptionNames<ChainOptions> = {
   signal: ["abortSignal"],
@@ -28,6 +31,9 @@ export const chainOptions: OptionNames<ChainOptions> = {
 
 export interface RunScope {
   readonly options: SaveOptions;
+  readonly inputs: ReadonlyMap<ChainInput, TakenInput>;
+  /** These are called when the run has ended. */
+  readonly closers: (() => void)[];
   readonly dir: string;
   readonly signal: AbortSignal;
   readonly warnings: ReadonlySet<string>;
@@ -38,6 +44,8 @@ export interface RunScope {
 
 interface Call {
   readonly method: string;
+  /** The chains, by name. */
+  readonly outputs: object;
   readonly options: SaveOptions;
   readonly names: typeof chainOptions;
   /** Lets the caller end the run too. */
@@ -53,8 +61,30 @@ function removeFolders(): void {
 }
 
 /** @throws `USAGE` for an unknown option, the reason of the signal, and what `run` throws */
-export async function inRunScope<T>(
-  { method, options, names, stop = new AbortController() }: Call,
+export async function inRunScope<T>(call: Call, run: (scope: RunScope) => Promise<T>): Promise<T> {
+  // Nothing may be awaited before this, or a stream could lose rows, or fail without a listener.
+  const inputs = takeInputs(call.outputs);
+  const [{ stop = new AbortController() }, closers] = [call, [] as (() => void)[]];
+  let isRefused = false;
+  const close = (): Promise<unknown> =>
+    Promise.all([...inputs.values()].map((input) => input.close(isRefused)));
+  stop.signal.addEventListener("abort", close);
+  try {
+    return await inFolder({ ...call, stop }, { inputs, closers }, run);
+  } catch (error) {
+    isRefused =
+      error instanceof FanfoldError &&
+      ["USAGE", "JOB_INVALID", "OUTPUT_EXISTS", "OUTPUT_UNWRITABLE", "INPUT_NOT_FOUND"].includes(error.code);
+    throw error;
+  } finally {
+    await close();
+    for (const closer of closers) closer();
+  }
+}
+
+async function inFolder<T>(
+  { method, options, names, stop }: Required<Call>,
+  held: Pick<RunScope, "inputs" | "closers">,
   run: (scope: RunScope) => Promise<T>,
 ): Promise<T> {
   const [unknown] = checkOptions(method, options, names, "USAGE");
@@ -65,6 +95,7 @@ export async function inRunScope<T>(
     );
   const given = options.signal as AbortSignal | undefined;
   given?.throwIfAborted();
+  stop.signal.throwIfAborted();
   const abort = (): void => stop.abort(given!.reason);
   given?.addEventListener("abort", abort);
   const warnings = new Set<string>();
@@ -79,6 +110,7 @@ export async function inRunScope<T>(
   };
   const folder = new RunFolder();
   const scope = {
+    ...held,
     options,
     dir: folder.path,
     signal: stop.signal,

@@ -1,4 +1,5 @@
 /** `save()` and `saveAll()`: runs whose rows go to files, folders, tables and sinks. */
+
 import { join } from "node:path";
 import {
   FanfoldError,
@@ -18,6 +19,8 @@ import { checkedChains, checkHasRows, planChains } from "./chain-plan.js";
 import { ChainRun } from "./chain-run.js";
 import { finishedFile, namesFile, notOneFile, writerOfFile } from "./file-formats.js";
 import { chainOptions, inRunScope, type RunScope } from "./run-scope.js";
+import { saveStream } from "./save-stream.js";
+import { isOutputStream } from "./taken-output.js";
 
 const saveOptions: OptionNames<SaveOptions> = {
   ...chainOptions,
@@ -34,8 +37,9 @@ export async function save(
   third: SaveOptions & FileSizes = {},
 ): Promise<SaveResult> {
   checkHasRows(chain);
+  if (isOutputStream(to)) return await saveStream(chain, to, second, third);
   if (isSink(to)) {
-    const result = await saving(second, (scope) =>
+    const result = await saving({ chain }, second, (scope) =>
       runInto(join(scope.dir, "output"), { rows: written(chain, to) }, scope),
     );
     // The caller has not named this output, so its counters get no prefix.
@@ -50,17 +54,21 @@ export async function save(
   const sizes = Object.entries({ rowsPerFile, bytesPerFile, files }).filter(([, size]) => size !== undefined);
   const part = written(chain, second, sizes.length === 0 ? undefined : Object.fromEntries(sizes));
   if (namesFile(String(to))) return await saveFiles({ [pathOf(to)]: part }, options);
-  return await saving(options, (scope) => runInto(pathOf(to), { part }, scope));
+  return await saving({ chain }, options, (scope) => runInto(pathOf(to), { part }, scope));
 }
 
 export async function saveFolder(folder: string, outputs: object, options: SaveOptions): Promise<SaveResult> {
   if ("part" in checkedChains(outputs)) throw new FanfoldError("USAGE", '"part" is not a valid output name.');
-  return await saving(options, (scope) => runInto(pathOf(folder), outputs, scope));
+  return await saving(outputs, options, (scope) => {
+    if (folder === "-")
+      scope.warn('saveAll() writes a folder named "-". For standard output, use save("-", writer).');
+    return runInto(pathOf(folder), outputs, scope);
+  });
 }
 
 /** The files are first published in a temporary folder, where they get their final headers and types. */
 export function saveFiles(outputs: object, options: SaveOptions): Promise<SaveResult> {
-  return saving(options, async (scope) => {
+  return saving(outputs, options, async (scope) => {
     const { force = false, mode } = options;
     const all = Object.entries(checkedChains(outputs)).map(([path, chain], n) => ({
       path: pathOf(path),
@@ -99,9 +107,13 @@ export function saveFiles(outputs: object, options: SaveOptions): Promise<SaveRe
 
 type Saved = Omit<SaveResult, "warnings">;
 
-async function saving(options: SaveOptions, run: (scope: RunScope) => Promise<Saved>): Promise<SaveResult> {
+async function saving(
+  outputs: object,
+  options: SaveOptions,
+  run: (scope: RunScope) => Promise<Saved>,
+): Promise<SaveResult> {
   const { warnings, ...saved } = await inRunScope(
-    { method: "save", options, names: saveOptions },
+    { method: "save", outputs, options, names: saveOptions },
     async (scope) => ({ ...(await run(scope)), warnings: scope.warnings }),
   );
   return { ...saved, warnings: [...warnings] };

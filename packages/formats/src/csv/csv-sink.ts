@@ -25,7 +25,7 @@ import { LineWriter } from "../columns/line-writer.js";
 import { pairCells, valueCells } from "../columns/row-cells.js";
 import { noteHeader } from "../columns/table-schema.js";
 import { UnusedColumns } from "../columns/unused-columns.js";
-import { compressedFile } from "../output-compression.js";
+import { textOutput } from "../output-compression.js";
 import { CellWriter } from "./cell-writer.js";
 
 /** `planned` lists the fields of all rows, if a pipeline's plan knows that some rows lack some of them. */
@@ -64,7 +64,7 @@ export class CsvSink implements RecordSink {
     this.#mark = spec.isForSpreadsheets === true ? "\uFEFF" : "";
     this.#cells = new CellWriter(spec);
     this.#dates = spec.dates && new DateWriter("csv", spec.dates, spec.decimal);
-    this.#file = new OutputFile(...compressedFile(path, spec));
+    this.#file = new OutputFile(...textOutput(path, spec));
   }
 
   writePair(key: unknown, value: unknown): void {
@@ -104,6 +104,11 @@ export class CsvSink implements RecordSink {
   get #valueLines(): LineWriter | undefined {
     const lines = this.#lines;
     return lines?.columns === (this.#columns ?? this.#foundColumns) ? lines?.writer : undefined;
+  }
+
+  flush(): void {
+    this.#lines?.writer.flush();
+    this.#file.flush();
   }
 
   settled(): Promise<void> {

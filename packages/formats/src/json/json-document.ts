@@ -10,6 +10,7 @@
 import { FanfoldError } from "@fanfold/job";
 import type { Rewrite, TextEncoding, Units } from "@fanfold/stores";
 import { endOfString } from "../columns/json-values.js";
+import { firstBytesOf, type TextInput } from "../text/text-input.js";
 
 /** How many leading bytes usually suffice to recognize a document. */
 const firstBytes = 4096;
@@ -17,17 +18,17 @@ const firstBytes = 4096;
 const firstLineBytesMax = 16 * 1024 * 1024;
 
 /**
- * Whether a file is a JSON document instead of JSON lines. `peek` returns its first bytes.
+ * Whether a file is a JSON document instead of JSON lines.
  */
-export async function isDocument(
-  peek: (bytes: number) => Buffer | Promise<Buffer>,
-  encoding: TextEncoding | undefined,
-): Promise<boolean> {
-  for (let count = firstBytes; ; count *= 16) {
-    const head = await peek(count);
+export async function isDocument(input: TextInput): Promise<boolean> {
+  const { encoding } = input.form;
+  for (let [count, seen] = [firstBytes, 0]; ; ) {
+    const { bytes: head, isWhole } = await firstBytesOf(input, count, seen);
+    seen = head.length;
     const text = encoding === undefined || encoding.name === "auto" ? head.toString() : encoding.textOf(head);
-    const found = isJsonDocument(text, head.length < count) ?? (count >= firstLineBytesMax || undefined);
+    const found = isJsonDocument(text, isWhole) ?? (seen >= firstLineBytesMax || undefined);
     if (found !== undefined) return found;
+    if (seen === count) count *= 16;
   }
 }
 

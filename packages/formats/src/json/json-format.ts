@@ -6,7 +6,7 @@ import { isWrittenAsDouble } from "../columns/whole-numbers.js";
 import type { FormatReader, FormatWriter, ReaderOf, WriterOf } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { openRange } from "../open-input.js";
-import { compressedFile } from "../output-compression.js";
+import { textOutput } from "../output-compression.js";
 import type { ReadSession } from "../text/block-batch.js";
 import type { BatchParser, BlockRecords } from "../text/text-batches.js";
 import { lineRecords, textReader } from "../text/text-batches.js";
@@ -45,7 +45,7 @@ export const jsonReader: FormatReader<JsonSpec> = {
 
 export const jsonWriter: FormatWriter<WriterOf<"jsonLines">> = {
   open: (spec, fileStem) => {
-    const [path, compress] = compressedFile(`${fileStem}.jsonl`, spec);
+    const [path, compress] = textOutput(`${fileStem}.jsonl`, spec);
     return new JsonLinesSink(path, spec.dates, compress);
   },
 };
@@ -98,7 +98,7 @@ async function valueLinesOf(input: OpenInput, spec: JsonSpec): Promise<TextInput
   const text = await plainInputOf(input, spec);
   const { path } = input.file.range;
   const [{ at: keys }, { encoding }, units] = [spec, text.form, unitsOf(text.form)];
-  if (keys === undefined && (spec.lines || !(await isDocument(text.peek, encoding)))) return text;
+  if (keys === undefined && (spec.lines || !(await isDocument(text)))) return text;
   checkDocumentEncoding(path, encoding);
   const textOf = (key: Buffer): string => encoding?.textOf(key) ?? key.toString();
   const rewrite =

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type DateColumns, isSwitchedOff } from "@fanfold/job";
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
-import { type Compress, OutputFile } from "@fanfold/stores";
+import { type Compress, type Outlet, OutputFile } from "@fanfold/stores";
 import { DateWriter } from "../columns/date-writer.js";
 import { isFields, jsonTextOf } from "../columns/json-text.js";
 import { type LineFormat, LineWriter } from "../columns/line-writer.js";
@@ -22,10 +22,10 @@ export class JsonLinesSink implements RecordSink {
   #lines: { readonly names: readonly string[]; readonly writer: LineWriter } | undefined;
   #slowRows = 0;
 
-  constructor(path: string, dates?: DateColumns, compress?: Compress) {
+  constructor(to: string | Outlet, dates?: DateColumns, compress?: Compress) {
     if (dates === undefined) this.kernelLines = "jsonLines";
     else this.#dates = new DateWriter("jsonLines", dates);
-    this.#file = new OutputFile(path, compress);
+    this.#file = new OutputFile(to, compress);
   }
 
   writePair(key: unknown, value: unknown): void {
@@ -72,6 +72,11 @@ export class JsonLinesSink implements RecordSink {
     if (!isFields(value)) return jsonTextOf(dates.jsonOf(value, name));
     const fields = Object.entries(value).map(([field, inner]) => [field, dates.jsonOf(inner, field)]);
     return jsonTextOf(Object.fromEntries(fields));
+  }
+
+  flush(): void {
+    this.#lines?.writer.flush();
+    this.#file.flush();
   }
 
   settled(): Promise<void> {

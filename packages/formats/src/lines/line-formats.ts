@@ -2,7 +2,7 @@
 
 import type { RecordBatch } from "@fanfold/records";
 import type { FormatReader, FormatWriter, ReaderOf, WriterOf } from "../format.js";
-import { compressedFile } from "../output-compression.js";
+import { textOutput } from "../output-compression.js";
 import { isMalformed } from "../text/malformed.js";
 import { lineRecords, textReader } from "../text/text-batches.js";
 import { rulesOf } from "../text/text-input.js";
@@ -37,9 +37,9 @@ export const wholeFilesReader: FormatReader<ReaderOf<"wholeFiles">> = {
 };
 
 export const textLinesWriter: FormatWriter<WriterOf<"textLines">> = {
-  open: (spec, fileStem) => new LinesSink(...compressedFile(`${fileStem}.txt`, spec)),
+  open: (spec, fileStem) => new LinesSink(...textOutput(`${fileStem}.txt`, spec)),
 };
 
 export const tsvWriter: FormatWriter<WriterOf<"tsv">> = {
-  open: (spec, fileStem) => new TsvSink(...compressedFile(`${fileStem}.tsv`, spec)),
+  open: (spec, fileStem) => new TsvSink(...textOutput(`${fileStem}.tsv`, spec)),
 };

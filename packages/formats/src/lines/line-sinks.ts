@@ -2,7 +2,7 @@
 
 import { FanfoldError } from "@fanfold/job";
 import type { GatheredLayout, RawPair, RecordSink, SinkSummary } from "@fanfold/records";
-import { type Compress, LineWriter, OutputFile } from "@fanfold/stores";
+import { type Compress, LineWriter, type Outlet, OutputFile } from "@fanfold/stores";
 import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
 import { quotedStart } from "../quoted-start.js";
 
@@ -20,8 +20,8 @@ export class TsvSink implements RecordSink {
   readonly #file: OutputFile;
   readonly #line: LineWriter;
 
-  constructor(path: string, compress?: Compress) {
-    this.#file = new OutputFile(path, compress);
+  constructor(to: string | Outlet, compress?: Compress) {
+    this.#file = new OutputFile(to, compress);
     this.#line = new LineWriter(this.#file, "\t\n\r\\");
   }
 
@@ -49,6 +49,11 @@ export class TsvSink implements RecordSink {
     const done = Array.isArray(value) ? this.#line.simpleCells(value, tab) : 0;
     if (done === 0) this.writePair(value, undefined);
     else if (done < (value as unknown[]).length) this.writePair((value as unknown[]).slice(done), undefined);
+  }
+
+  flush(): void {
+    this.#line.flush();
+    this.#file.flush();
   }
 
   settled(): Promise<void> {
@@ -113,8 +118,8 @@ export class LinesSink implements RecordSink {
   readonly gathers: GatheredLayout = { kind: "textLines" };
   readonly #file: OutputFile;
 
-  constructor(path: string, compress?: Compress) {
-    this.#file = new OutputFile(path, compress);
+  constructor(to: string | Outlet, compress?: Compress) {
+    this.#file = new OutputFile(to, compress);
   }
 
   writePair(key: unknown, value: unknown): void {
@@ -139,6 +144,10 @@ export class LinesSink implements RecordSink {
     const text = typeof value === "string" ? value : tsvElement(value);
     if (text.includes("\n") || text.endsWith("\r") || !text.isWellFormed()) throw notALine(text);
     this.#file.writeRecord(`${text}\n`);
+  }
+
+  flush(): void {
+    this.#file.flush();
   }
 
   settled(): Promise<void> {

@@ -11,7 +11,7 @@ import type { RecordBatch, RecordSink, SinkSummary } from "@fanfold/records";
 import type { ByteReader, InputFile } from "@fanfold/stores";
 import { OutputFile, recordTooLarge } from "@fanfold/stores";
 import type { FormatReader, FormatWriter } from "../format.js";
-import { compressedFile } from "../output-compression.js";
+import { textOutput } from "../output-compression.js";
 
 export const ownReader: FormatReader<OwnReaderSpec> = {
   read: (spec, input, { recordBytesMax, blockBytes }) =>
@@ -104,7 +104,7 @@ class OwnSink implements RecordSink {
 
   constructor(path: string, writer: OwnWriterSpec) {
     this.#writer = writer;
-    this.#file = new OutputFile(...compressedFile(path, writer));
+    this.#file = new OutputFile(...textOutput(path, writer));
     this.#file.writeText(writer.head);
   }
 
@@ -123,6 +123,10 @@ class OwnSink implements RecordSink {
 
   writeValue(value: unknown): void {
     this.writePair(undefined, value);
+  }
+
+  flush(): void {
+    this.#file.flush();
   }
 
   settled(): Promise<void> {

@@ -3,7 +3,7 @@
 import type { ReaderSpec, Split } from "@fanfold/job";
 import type { LineNumbers } from "@fanfold/records";
 import { LineCounter } from "@fanfold/stores";
-import { type OpenInput, openRange } from "../open-input.js";
+import { type OpenableRange, type OpenInput, openRange } from "../open-input.js";
 import { plainInputOf, unitsOf } from "./text-input.js";
 
 /**
@@ -23,11 +23,14 @@ export class SplitLineNumbers implements LineNumbers {
   }
 
   async at(path: string, offset: number): Promise<number | undefined> {
+    // An element of a JSON array may be preceded by line ends, which are skipped.
+    const isWithoutBlanks = this.#reader.kind === "jsonLines";
+    const stream = (this.#split.ranges[0] as OpenableRange | undefined)?.stream;
+    if (stream !== undefined) return stream.lineAt(offset, isWithoutBlanks);
     if (offset > countedBytesMax) return undefined;
     try {
       const counter = await this.#counterOf(path, offset);
-      // An element of a JSON array may be preceded by line ends, which are skipped.
-      return await counter?.lineAt(offset, this.#reader.kind === "jsonLines");
+      return await counter?.lineAt(offset, isWithoutBlanks);
     } catch {
       // If the file has become unreadable, that was already reported.
       return undefined;

@@ -14,6 +14,7 @@ import {
   batchesOf,
   beginningBlock,
   firstByteOf,
+  firstBytesOf,
   plainInputOf,
   rulesOf,
   unitsOf,
@@ -62,7 +63,7 @@ async function* textBatches<Spec extends ReaderSpec>(
   input: OpenInput,
   { session, blockBytes = blockBytesDefault, recordBytesMax, warn }: ReadContext,
 ): AsyncGenerator<RecordBatch, void, undefined> {
-  const { file } = input;
+  const { file, stream } = input;
   const { path, end, fileBytes } = file.range;
   const text = await (parsing.open ?? plainInputOf)(input, spec);
   const { form, isDocument = false } = text;
@@ -84,11 +85,13 @@ async function* textBatches<Spec extends ReaderSpec>(
     recordBytesMax,
     units: unitsOf(form),
     hasGrown: () => file.hasGrown(),
+    isQuiet: stream && (() => stream.isQuiet()),
   });
   try {
     text.goTo(start);
     if (isWithin) await blocks.skipLine();
     for (let block = await blocks.next(); block !== undefined; block = await blocks.next()) {
+      stream?.passed(block.offset);
       warnOfGuess?.(block.bytes.subarray(0, block.length));
       const preparing = records.prepare?.(block, path);
       if (preparing !== undefined) await preparing;
@@ -117,11 +120,15 @@ export async function showBeginning(
   if (records.begin === undefined) return 0;
   const { path } = context;
   const limit = Math.min(context.recordBytesMax, beginningBytesMax);
-  for (let count = textHeadBytes; ; count *= 2) {
-    const bytes = await text.peek(count);
-    const { block, sourceOf } = beginningBlock(bytes, bytes.length < count, text.form);
+  for (let [count, seen] = [textHeadBytes, 0]; ; ) {
+    const { bytes, isWhole } = await firstBytesOf(text, count, seen);
+    const { block, sourceOf } = beginningBlock(bytes, isWhole, text.form);
     const first = records.begin(block, context);
+    seen = bytes.length;
+    // A slow stream has not sent its first record yet.
+    if (!isWhole && seen < count && (first ?? block.length) >= block.length) continue;
     if (first !== undefined) return sourceOf(first);
     if (count > limit) throw recordTooLarge(path, 0, limit);
+    count *= 2;
   }
 }

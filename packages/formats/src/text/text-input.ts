@@ -24,10 +24,11 @@ import {
   textHeadBytes,
   type Units,
 } from "@fanfold/stores";
-import { checkDecompressed } from "../input-content.js";
+import { checkDecompressed, checkIsText } from "../input-content.js";
 import type { OpenInput } from "../open-input.js";
 import { convertedBatch } from "./converted-batch.js";
 import type { TextRules } from "./encoding-error.js";
+import type { Beginning, TextStream } from "./text-stream.js";
 
 /** A file's bytes, with their encoding and line-end style. */
 export interface TextInput {
@@ -39,6 +40,18 @@ export interface TextInput {
   goTo(position: number): void;
   /** Whether the file is one JSON document, so that the range at its start contains all records. */
   readonly isDocument?: boolean;
+  readonly stream?: TextStream;
+}
+
+/** Returns the first `count` bytes. Of a slow stream, it may return fewer, but more than the `seen` ones. */
+export async function firstBytesOf(
+  { peek, stream }: TextInput,
+  count: number,
+  seen: number,
+): Promise<Beginning> {
+  if (stream !== undefined) return await stream.beginning(count, { seen });
+  const bytes = await peek(count);
+  return { bytes, isWhole: bytes.length < count };
 }
 
 /**
@@ -46,7 +59,7 @@ export interface TextInput {
  * @throws `INPUT_ENCODING` for text that cannot be read without an option
  */
 export async function plainInputOf(
-  { file, bytes, compression, head }: OpenInput,
+  { file, bytes, compression, head, stream }: OpenInput,
   reader: ReaderSpec,
 ): Promise<TextInput> {
   const { path } = file.range;
@@ -56,6 +69,20 @@ export async function plainInputOf(
     const mayBe = isWhole && reader.kind === "csv" && decoding.lineEnd === undefined;
     return mayBe && hasReturnsAndFinalFeed(start) ? { ...form, endsInReturns: true } : form;
   };
+  if (stream !== undefined) {
+    const lines = reader.kind === "csv" ? (reader.skip ?? 0) + (Array.isArray(reader.header) ? 1 : 2) : 1;
+    const { bytes: start, isWhole } = await stream.beginning(textHeadBytes, { lines });
+    if (compression === undefined) checkIsText(path, start.subarray(0, edgeBytes));
+    else checkDecompressed(path, start, compression);
+    stream.form = formOf(start, isWhole);
+    return {
+      stream,
+      form: stream.form,
+      bytes: withLineFeeds(bytes, stream.form),
+      peek: async (count) => (await stream.beginning(count)).bytes,
+      goTo: (position) => file.seek(position),
+    };
+  }
   if (compression !== undefined) {
     const peeked = new PeekedBytes(bytes);
     const start = await peeked.peek(textHeadBytes);

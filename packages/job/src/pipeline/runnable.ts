@@ -101,6 +101,12 @@ export interface Runnable<T> extends AsyncIterable<T> {
    */
   save(path: string, options?: SaveOptions): Promise<SaveResult>;
   save(path: string, writer: Writer, options?: SaveOptions & FileSizes): Promise<SaveResult>;
+  /** Writes to a Node or web stream, and ends it. A failure destroys it. The path `"-"` is standard output. */
+  save(
+    stream: { write(bytes: Uint8Array): unknown; end(): unknown } | { getWriter(): unknown },
+    writer: Writer,
+    options?: ChainOptions,
+  ): Promise<SaveResult>;
   save(sink: TransactionalSink<T>, options?: SaveOptions): Promise<SaveResult>;
 }
 

@@ -29,7 +29,12 @@ export class ChainPipeline {
     const inputs = new Map<string, ChainInput>();
     for (const chain of [...needed].sort((a, b) => a.number - b.number)) {
       const { link, round } = chain;
-      if (link.type === "files" || link.type === "source" || link.type === "rows") {
+      if (link.type === "bytes" && !isScript)
+        throw new FanfoldError(
+          "JOB_INVALID",
+          'In a job, from() cannot take a stream, a Buffer, a Blob or "-", because its tasks run in other processes. Pass a path; fanfold run can replace it with standard input, by --input NAME=-.',
+        );
+      if (link.type === "files" || link.type === "bytes" || link.type === "source" || link.type === "rows") {
         inputs.set(freeName(stemOf(link), inputs), link);
         this.#starts.push(chain);
       } else if (this.#chains.get(round)?.push(chain) === undefined) this.#chains.set(round, [chain]);
@@ -90,7 +95,8 @@ function called(handle: Handle, method: string, given: readonly unknown[]): unkn
 
 /** An input of files is named after the last part of its path that is neither a pattern nor a partition. */
 function stemOf(input: ChainInput): string {
-  if (input.type !== "files") return portableStem(input.type === "rows" ? "rows" : input.format.reader.name);
+  if (input.type !== "files")
+    return portableStem(input.type === "source" ? input.format.reader.name : input.type);
   const parts = withoutQuery(input.paths[0]!).split(/[/\\]/);
   return portableStem(parts.findLast((part) => /^[^*?[{=.]+(\.|$)/.test(part)) ?? "input");
 }

@@ -16,6 +16,13 @@ export type ChainInput =
       readonly format: Reader<unknown> | undefined;
       readonly corrected?: Guess;
     }
+  | {
+      readonly type: "bytes";
+      /** A stream, a buffer, a Blob, or standard input. */
+      readonly bytes: object | "-";
+      readonly format: Reader<unknown> | undefined;
+      readonly corrected?: Guess;
+    }
   | { readonly type: "source"; readonly format: Source<unknown> }
   | { readonly type: "rows"; readonly rows: Iterable<unknown> | AsyncIterable<unknown> };
 
@@ -241,20 +248,41 @@ function inputOf(given: unknown, format: unknown): ChainInput {
   const isGuess = Object.hasOwn(Object(format), "guess");
   if (format !== undefined && !isGuess && (kindOf(format) ?? "source") === "source")
     throw usage(`takes a reader such as csv() as its second argument, not ${shown(format)}`);
+  if (given === "-" || (format !== undefined && isBytes(given))) {
+    if (isGuess) return { type: "bytes", bytes: given, format: undefined, corrected: format as Guess };
+    const { reader } = (format ?? {}) as Partial<Reader<unknown>>;
+    if (reader && (reader.table || reader.folders || reader.newFiles || reader.kind === "files"))
+      throw usage("needs a path for a reader of folders or tables, not bytes");
+    return { type: "bytes", bytes: given, format: format as Reader<unknown> | undefined };
+  }
   if (pathOf(given) !== undefined || format !== undefined) {
     const paths = [given].flat().map(pathOf);
     if (paths.length === 0 || !paths.every((path): path is string => Boolean(path)))
-      throw usage(`takes a path or, with a reader, a list of paths, not ${shown(given)}`);
+      throw usage(
+        `takes a path or, with a reader, a list of paths, a stream of bytes, a Buffer or a Blob, not ${shown(given)}`,
+      );
     if (isGuess) return { type: "files", paths, format: undefined, corrected: format as Guess };
     return { type: "files", paths, format: format as Reader<unknown> | undefined };
   }
   if (Symbol.iterator in Object(given) || Symbol.asyncIterator in Object(given))
     return { type: "rows", rows: given as Iterable<unknown> };
+  if (isBytes(given))
+    throw usage("needs a reader for bytes, as in from(bytes, csv()) or from(bytes, guess())");
   if (kindOf(given) === "source") return { type: "source", format: given as Source<unknown> };
   if (kindOf(given) !== undefined)
     throw usage('needs the path before the reader, as in from("sales.csv", csv())');
   throw usage(
     `takes a path, a source or an iterable of rows, not ${given instanceof Promise ? "a promise; wait for it first" : shown(given)}`,
+  );
+}
+
+function isBytes(given: unknown): given is object {
+  // A chain gives rows, and readline gives lines without their ends.
+  if (typeof given !== "object" || given === null || given instanceof Chain || "question" in given)
+    return false;
+  return (
+    [Symbol.asyncIterator, "getReader", "byteLength"].some((name) => name in given) ||
+    ("stream" in given && "size" in given)
   );
 }
 
@@ -302,6 +330,8 @@ function codeOf(link: Link): string {
       return `from(${link.paths.map((path) => JSON.stringify(withoutQuery(path))).join(", ")})`;
     case "source":
       return `from(${link.format.reader.name}(…))`;
+    case "bytes":
+      return link.bytes === "-" ? 'from("-")' : "from(bytes)";
     case "rows":
       return "from(rows)";
     case "value":

@@ -109,12 +109,13 @@ function damaged(
   decompressedBytes: number,
 ): FanfoldError {
   const name = inputName(path);
+  const isStream = !Number.isFinite(fileBytes);
   const plain = (command: string): string =>
-    isStandardInput(path) ? `pipe it through ${command}` : commandFor(path, toPlain(command));
+    isStream || isStandardInput(path) ? `pipe it through ${command}` : commandFor(path, toPlain(command));
   const rest = `continue with the ${decompressedBytes} bytes of text before: ${plain(`${program} -dcq`)}`;
   const messages = {
     cut: `${name} is truncated: it ends within its ${program} data, at byte ${at}. Get the complete file, or ${rest}`,
-    garbage: `${name} has ${fileBytes - at} trailing bytes after its ${program} data that are not ${program} data, from byte ${at}. To drop them, ${rest}`,
+    garbage: `${name} has ${isStream ? "some" : fileBytes - at} trailing bytes after its ${program} data that are not ${program} data, from byte ${at}. To drop them, ${rest}`,
     // A checksum follows the text that it covers, so the text before the failure may be wrong too. Do not suggest using it.
     data: `${name} is damaged: decompression fails near byte ${at}, and the text before may be wrong too. Get the file again`,
     memory: `${name} was compressed with a window of more than 128 MiB, which needs too much memory to read. Decompress it first: ${plain(`${program} -dc --long=31`)}`,

@@ -45,6 +45,11 @@ export async function gzipDamage(
   cause: Error | undefined,
 ): Promise<FanfoldError> {
   const { path, fileBytes } = file.range;
+  // A stream cannot be read again.
+  if (!Number.isFinite(fileBytes)) {
+    const message = `${path} is truncated or damaged: ${cause?.message ?? "trailing bytes"} after ${goodBytes} bytes of gzip data`;
+    return new FanfoldError("INPUT_CORRUPT", message, { details: { path, retry: "never" }, cause });
+  }
   const damage = await findDamage(file, goodBytes);
   if (damage === undefined) {
     const message = `${path} could not be decompressed (${cause?.message}), but was intact when it was read again`;

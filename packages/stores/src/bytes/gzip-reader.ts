@@ -131,6 +131,7 @@ export class GzipReader implements ByteReader {
     await this.#fetching;
     for (let at = this.#gunzip.bytesWritten; at < fileBytes; at += chunkBytes) {
       const rest = await bytesAt(this.#file, at, Math.min(chunkBytes, fileBytes - at));
+      if (rest.length === 0) break;
       if (rest.some((byte) => byte !== 0)) {
         throw await gzipDamage(this.#file, this.#gunzip.bytesWritten, undefined);
       }

@@ -29,6 +29,8 @@ export const recordBytesMax: number = 256 * 1024 * 1024;
  * ends.
  */
 const overreadBytes = 64 * 1024;
+/** An unfinished record is parsed again with each block, so beyond this size it waits for a full one. */
+const promptBytesMax = 1024 * 1024;
 
 export interface LineBlocksOptions {
   readonly path: string;
@@ -44,6 +46,8 @@ export interface LineBlocksOptions {
    * may be incomplete.
    */
   readonly hasGrown?: () => boolean;
+  /** Set for a stream. If it returns true, the lines that have arrived do not wait for a full block. */
+  readonly isQuiet?: (() => Promise<boolean>) | undefined;
 }
 
 /** Whole lines: `bytes[0, length)`, valid until the next call. */
@@ -78,6 +82,7 @@ export class LineBlocks {
   #taken = 0;
   /** The number of bytes after the first `#taken` that were already searched, and contain no `\n`. */
   #scanned = 0;
+  #putBackBytes = 0;
   #offset: number;
   #overread = overreadBytes;
   #isAtEnd = false;
@@ -126,6 +131,7 @@ export class LineBlocks {
       if (length > 0) {
         this.#taken = length;
         this.#scanned = 0;
+        this.#putBackBytes = 0;
         return {
           bytes: this.#buffer,
           length,
@@ -152,6 +158,7 @@ export class LineBlocks {
   #putBack(at: number, blockLength: number): void {
     this.#taken = at;
     this.#scanned = blockLength - at;
+    this.#putBackBytes = this.#scanned;
     this.#isDone = this.#isCutOff;
   }
 
@@ -201,6 +208,8 @@ export class LineBlocks {
       const count = typeof result === "number" ? result : await result;
       if (count === 0) this.#isAtEnd = true;
       this.#filled += count;
+      const { isQuiet } = this.#options;
+      if (isQuiet !== undefined && this.#putBackBytes < promptBytesMax && (await isQuiet())) return;
     }
   }
 

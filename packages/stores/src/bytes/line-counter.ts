@@ -64,7 +64,7 @@ export class LineCounter {
   }
 }
 
-function feedsIn(bytes: Buffer, units: Units): number {
+export function feedsIn(bytes: Buffer, units: Units): number {
   let count = 0;
   for (let at = firstLineFeed(bytes, 0, units); at >= 0; at = firstLineFeed(bytes, at + units.bytes, units))
     count += 1;

@@ -33,10 +33,19 @@ export interface Compress {
   end?(): Uint8Array;
 }
 
+/** Takes the bytes in place of a file. */
+export interface Outlet {
+  /** The name for messages. */
+  readonly path: string;
+  /** The bytes are valid only during the call. */
+  write(bytes: Uint8Array): void;
+}
+
 export class OutputFile {
   readonly path: string;
   readonly #compress: Compress | undefined;
-  readonly #descriptor: number;
+  readonly #descriptor: number = -1;
+  readonly #outlet: Outlet | undefined;
   readonly #hash = createHash("sha256");
   #buffer: Buffer = nothing;
   #filled = 0;
@@ -54,13 +63,14 @@ export class OutputFile {
   #isEnding = false;
 
   /** Creates the file, or truncates the one that an earlier attempt left. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`. */
-  constructor(path: string, compress?: Compress) {
+  constructor(to: string | Outlet, compress?: Compress) {
     this.#compress = compress;
-    this.path = path;
+    this.path = typeof to === "string" ? to : to.path;
     try {
-      this.#descriptor = created(path);
+      if (typeof to === "string") this.#descriptor = created(to);
+      else this.#outlet = to;
     } catch (error) {
-      throw outputError(path, error);
+      throw outputError(this.path, error);
     }
     this.#buffer = takeBuffer(bufferBytes);
   }
@@ -93,6 +103,11 @@ export class OutputFile {
     else for (let i = start; i < end; i += 1) this.#buffer[this.#filled++] = bytes[i]!;
   }
 
+  flush(): void {
+    this.#encode();
+    this.#flush();
+  }
+
   /** Waits for the pending background sync, if any. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`. */
   async settled(): Promise<void> {
     this.#isEnding = true;
@@ -104,12 +119,11 @@ export class OutputFile {
   /** Flushes, syncs and closes the file. Await `settled` first. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`. */
   close(): SinkSummary {
     try {
-      this.#encode();
-      this.#flush();
+      this.flush();
       // An empty file is not valid compressed data.
       if (this.#bytes === 0) this.#write(nothing);
       this.#store(this.#compress?.end?.() ?? nothing);
-      fsyncSync(this.#descriptor);
+      if (this.#outlet === undefined) fsyncSync(this.#descriptor);
     } catch (error) {
       throw outputError(this.path, error);
     }
@@ -121,7 +135,7 @@ export class OutputFile {
   abort(): void {
     try {
       this.#closeDescriptor();
-      rmSync(this.path, { force: true });
+      if (this.#outlet === undefined) rmSync(this.path, { force: true });
     } catch {
       // The attempt has already failed, and leftovers are removed with its folder.
     }
@@ -156,6 +170,10 @@ export class OutputFile {
 
   #store(bytes: Uint8Array): void {
     this.#bytes += bytes.length;
+    if (this.#outlet !== undefined) {
+      this.#outlet.write(bytes);
+      return;
+    }
     this.#hash.update(bytes);
     try {
       for (let at = 0; at < bytes.length; ) at += writeSync(this.#descriptor, bytes, at);
@@ -185,7 +203,7 @@ export class OutputFile {
     this.#buffer = nothing;
     // A pending sync closes the descriptor itself. If it were closed here, its number could be reused for
     // another file before the sync starts.
-    if (this.#sync === undefined) closeSync(this.#descriptor);
+    if (this.#sync === undefined && this.#outlet === undefined) closeSync(this.#descriptor);
   }
 }
 

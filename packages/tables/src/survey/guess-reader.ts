@@ -4,6 +4,7 @@ import {
   FanfoldError,
   type Guess,
   type GuessOptions,
+  type InputRange,
   type ReaderSpec,
   visibleText,
   withGuessCalls,
@@ -28,8 +29,9 @@ export async function guessReader(
   inputs: readonly string[],
   { skipBadRecords, skipBadFiles }: SkipLimits,
   { guess: given, warnings: ofOptions = [] }: Guess = { guess: {} },
+  held?: InputRange,
 ): Promise<GuessedReader> {
-  const options = { given, keepsAuto: true, refusesMixed: true, skipsBadFiles: Boolean(skipBadFiles) };
+  const options = { given, held, keepsAuto: true, refusesMixed: true, skipsBadFiles: Boolean(skipBadFiles) };
   const survey = await surveyInput(inputs, options)
     .catch((error: unknown) => {
       // Records are skipped only if nothing else fits, because their errors tell formats and dialects apart.
@@ -43,7 +45,8 @@ export async function guessReader(
       throw error instanceof FanfoldError ? withGuessAdvice(error, given) : error;
     });
   const warnings = [...survey.notes, ...survey.fields.flatMap(notesOf)]
-    .filter((note) => note.includes("CHECK: "))
+    // Without an extension, a table with a malformed row looks like lines of text.
+    .filter((note) => note.includes("CHECK: ") || (held !== undefined && survey.format === "textLines"))
     .map((note) =>
       visibleText(`from(${withoutQuery(inputs[0]!)}): ${withGuessCalls(note.replace("CHECK: ", ""), given)}`),
     );

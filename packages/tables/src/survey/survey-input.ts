@@ -44,6 +44,8 @@ export interface SurveyOptions {
   readonly keepsDocs?: boolean;
   /** Keeps the encoding `auto`, even if the files that were seen have one encoding. */
   readonly keepsAuto?: boolean;
+  /** The beginning of a stream, which is inspected instead of files. */
+  readonly held?: InputRange | undefined;
   readonly refusesMixed?: boolean;
   readonly skipsMalformed?: boolean;
   readonly skipsBadFiles?: boolean;
@@ -56,19 +58,19 @@ export interface SurveyOptions {
  */
 export async function surveyInput(
   inputs: readonly string[],
-  { given = {}, keepsAuto, keepsDocs, refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
+  { given = {}, held, keepsAuto, keepsDocs, refusesMixed, skipsMalformed, skipsBadFiles }: SurveyOptions = {},
 ): Promise<Survey> {
-  const table = await surveyDelta(inputs);
+  const table = held ? undefined : await surveyDelta(inputs);
   if (table !== undefined) return withGivenFields(table, given);
   const warnings: string[] = [];
   const warn = (message: string): void => void warnings.push(message);
-  const listed = (await listInputFiles(inputs, { warn })).filter(({ bytes }) => bytes > 0);
-  if (listed.length === 0)
+  const listed = held ? [] : (await listInputFiles(inputs, { warn })).filter(({ bytes }) => bytes > 0);
+  const all = held ? [held] : listed.map(wholeOf);
+  if (all.length === 0)
     throw new FanfoldError(
       "INPUT_NOT_FOUND",
       `${inputs.join(", ")} has no data: there are no files, or all are empty.`,
     );
-  const all = listed.map(wholeOf);
   const docs = new Set(keepsDocs ? [] : await documentationAmong(all));
   const stored = all.filter((file) => !docs.has(file));
   const zipped = await zippedTables(stored, given, skipsBadFiles);
