@@ -124,6 +124,12 @@ importers:
         specifier: workspace:@fanfold/api@^
         version: link:../../packages/fanfold
 
+  examples/csv-server:
+    dependencies:
+      fanfold:
+        specifier: workspace:@fanfold/api@^
+        version: link:../../packages/fanfold
+
   examples/databases:
     dependencies:
       fanfold:

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { switches } from "@fanfold/job";
-import { from, type Rows, repeat, value } from "fanfold";
+import { from, jsonLines, type Rows, repeat, value } from "fanfold";
 import { afterEach, expect, it, vi } from "vitest";
 import { seeds } from "../../../test/sweeps.js";
 import { interpret, plainAggregators, textOf } from "../../dataflow/test/plain-interpreter.js";
@@ -9,18 +9,39 @@ import { randomInputs, randomPipeline } from "../../dataflow/test/random-pipelin
 
 afterEach(() => void vi.unstubAllEnvs());
 
+/** Each run gets the JSON lines of the rows, cut at other places. */
+function cutLines(rows: readonly unknown[], random: (below: number) => number): AsyncIterable<Buffer> {
+  const bytes = Buffer.from(rows.map((row) => `${JSON.stringify(row)}\n`).join(""));
+  return {
+    async *[Symbol.asyncIterator]() {
+      for (let at = 0; at < bytes.length; ) {
+        const chunk = bytes.subarray(at, at + random(40));
+        at += chunk.length;
+        yield await setImmediate(chunk);
+      }
+    },
+  };
+}
+
 it.each(
-  seeds({ sample: 40, full: 400 }).flatMap((seed) =>
-    [false, true].map((isMarked) => [seed, isMarked] as const),
+  seeds({ sample: 40, full: 400 }).flatMap(
+    (seed) =>
+      [
+        [seed, false, false],
+        [seed, true, false],
+        [seed, seed % 2 === 0, true],
+      ] as const,
   ),
 )(
-  "a random pipeline as a chain gives the rows of a plain interpreter: seed %i, pipelined: %s",
-  async (seed, isMarked) => {
+  "a random pipeline as a chain gives the rows of a plain interpreter: seed %i, pipelined: %s, from bytes: %s",
+  async (seed, isMarked, isCut) => {
     const [random, inputs] = [randomOf(seed + 2e9), randomInputs(seed)];
     vi.stubEnv("FANFOLD_OFF", random(2) === 0 ? "" : switches.filter(() => random(4) === 0).join());
     const chains = Object.entries(inputs).map(([name, records]) => {
       // The rows have no files, so their paths are a part of them.
-      const plain = from(structuredClone(records));
+      const plain = isCut
+        ? from(cutLines(records, random), jsonLines<(typeof records)[number]>())
+        : from(structuredClone(records));
       const marked = isMarked ? plain.pipelined() : plain;
       const pairs =
         isMarked && random(2) === 0

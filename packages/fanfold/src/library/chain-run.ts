@@ -43,9 +43,9 @@ import {
   withEarlierForms,
 } from "@fanfold/tables";
 import { listJob, openJob, outputPorts, publishAll } from "@fanfold/worker";
+import { isReadTwice, type PlannedChains } from "./chain-plan.js";
 import { type FlowingSink, flowingSinkOf } from "./flowing-sink.js";
 import { flowingSourceOf } from "./flowing-source.js";
-import { isReadTwice, type PlannedChains } from "./chain-plan.js";
 import { wholeInput } from "./input-batches.js";
 import { warnIfOwnInput } from "./own-input.js";
 import { ProgressBar } from "./progress-bar.js";

@@ -11,8 +11,8 @@ import {
   separateWarnings,
   warningsMax,
 } from "@fanfold/job";
-import { RunFolder } from "@fanfold/tables";
 import type { ChainInput } from "@fanfold/planner";
+import { RunFolder } from "@fanfold/tables";
 import { printWarning, warnOnce } from "../call-options.js";
 import { type TakenInput, takeInputs } from "./taken-input.js";
 

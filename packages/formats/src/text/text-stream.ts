@@ -19,9 +19,9 @@ export interface Beginning {
 }
 
 interface Patience {
- readonly seen?: number;
- readonly lines?: number;
- readonly waitMs?: number;
+  readonly seen?: number;
+  readonly lines?: number;
+  readonly waitMs?: number;
 }
 
 /** How long the first lines wait for more, which show the dialect better. */
@@ -64,7 +64,10 @@ export class TextStream {
    * Returns the first `count` bytes. If these are slow to come, it returns fewer: whole lines, of which at least `lines`
    * end after the position `seen`.
    */
-  async beginning(count: number, { seen = 0, lines = 1, waitMs = patienceMs }: Patience = {}): Promise<Beginning> {
+  async beginning(
+    count: number,
+    { seen = 0, lines = 1, waitMs = patienceMs }: Patience = {},
+  ): Promise<Beginning> {
     await this.open();
     const text = this.#text;
     const isShort = (): boolean => text.end < count && !text.hasEnded;
