@@ -1,7 +1,14 @@
 /** Determines from a file's first bytes whether it is compressed, and whether it can be read as text. */
 import { constants, gunzipSync } from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
-import { insideCompressed, notText, signatureOf } from "@fanfold/stores";
+import {
+  DecompressingReader,
+  GzipReader,
+  type InputFile,
+  insideCompressed,
+  notText,
+  signatureOf,
+} from "@fanfold/stores";
 
 /**
  * The gzip magic number, followed by the only compression method, deflate (RFC 1952, 2.3.1). No valid UTF-8
@@ -58,4 +65,12 @@ function decompressedStart(head: Buffer): Buffer {
   } catch {
     return Buffer.alloc(0);
   }
+}
+
+/** Opens a decompressing reader. The compression library is loaded on first use. */
+export async function decompressedBytes(
+  file: InputFile,
+  compression: Compression,
+): Promise<GzipReader | DecompressingReader> {
+  return compression === "gzip" ? new GzipReader(file) : DecompressingReader.open(file, compression);
 }

@@ -1,16 +1,7 @@
 /** Opens a range of an input file, which may be compressed. */
 import type { InputRange } from "@fanfold/job";
-import {
-  type ByteReader,
-  bytesAt,
-  DecompressingReader,
-  edgeBytes,
-  GzipReader,
-  type InputFile,
-  openFile,
-  PeekedBytes,
-} from "@fanfold/stores";
-import { type Compression, compressionOf } from "./input-content.js";
+import { type ByteReader, bytesAt, edgeBytes, type InputFile, openFile, PeekedBytes } from "@fanfold/stores";
+import { type Compression, compressionOf, decompressedBytes } from "./input-content.js";
 import type { TextStream } from "./text/text-stream.js";
 
 /** An open input file and the reader of its decompressed bytes. */
@@ -34,7 +25,17 @@ export interface OpenableRange extends InputRange {
 
 /** @param isRaw Reads a compressed file without decompressing it. */
 export async function openRange(range: OpenableRange, isRaw = false): Promise<OpenInput> {
-  if (range.stream !== undefined) return await range.stream.open();
+  const { stream } = range;
+  if (stream !== undefined) {
+    const opened = await stream.open();
+    return {
+      ...opened,
+      stream,
+      bytes: opened.file,
+      isCompressed: opened.compression !== undefined,
+      close: () => undefined,
+    };
+  }
   return await inputOf(await (range.open ?? openFile)(range), isRaw);
 }
 
@@ -62,14 +63,6 @@ export async function inputOf(file: InputFile, isRaw: boolean): Promise<OpenInpu
     file.close();
     throw error;
   }
-}
-
-/** Opens a decompressing reader. The compression library is loaded on first use. */
-export async function decompressedBytes(
-  file: InputFile,
-  compression: Compression,
-): Promise<GzipReader | DecompressingReader> {
-  return compression === "gzip" ? new GzipReader(file) : DecompressingReader.open(file, compression);
 }
 
 /** Returns the first bytes of a file, decompressed; fewer than `bytesMax` only if the file is shorter. */

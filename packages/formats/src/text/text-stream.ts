@@ -2,6 +2,7 @@
  * Text that can be read only once, as it arrives. Readers get from it what they would get by reading a file again: its
  * beginning, and the numbers of its lines.
  */
+import type { InputRange } from "@fanfold/job";
 import {
   feedsIn,
   type NextChunk,
@@ -10,8 +11,13 @@ import {
   singleBytes,
   type TextForm,
 } from "@fanfold/stores";
-import { compressionOf } from "../input-content.js";
-import { decompressedBytes, type OpenableRange, type OpenInput } from "../open-input.js";
+import { type Compression, compressionOf, decompressedBytes } from "../input-content.js";
+
+interface OpenStream {
+  readonly file: StreamFile;
+  readonly compression: Compression | undefined;
+  readonly head: Buffer;
+}
 
 export interface Beginning {
   readonly bytes: Buffer;
@@ -34,12 +40,12 @@ const keptBytes = 4 * 1024 * 1024;
 const [lineFeed, blank] = [10, 32];
 
 export class TextStream {
-  readonly range: OpenableRange;
+  readonly range: InputRange & { readonly stream: TextStream };
   /** Set by the reader, because it decides what ends a line. */
   form: TextForm | undefined;
   readonly #raw: StreamFile;
   #text: StreamFile;
-  #opening: Promise<OpenInput> | undefined;
+  #opening: Promise<OpenStream> | undefined;
   #decompressor: { close(): void } | undefined;
   #hasWaited = false;
   #counted = { position: 0, line: 1 };
@@ -51,7 +57,7 @@ export class TextStream {
   }
 
   /** The input is already decompressed. */
-  open(): Promise<OpenInput> {
+  open(): Promise<OpenStream> {
     this.#opening ??= this.#open();
     return this.#opening;
   }
@@ -108,17 +114,17 @@ export class TextStream {
 
   /** Yields all decompressed bytes, instead of giving them to a reader. */
   async *chunks(): AsyncGenerator<Uint8Array> {
-    const { bytes } = await this.open();
+    const { file } = await this.open();
     const chunk = Buffer.allocUnsafeSlow(chunkBytes);
     for (;;) {
-      const count = await bytes.read(chunk, 0, chunkBytes);
+      const count = await file.read(chunk, 0, chunkBytes);
       if (count === 0) return;
       this.#text.release(this.#text.position);
       yield chunk.subarray(0, count);
     }
   }
 
-  async #open(): Promise<OpenInput> {
+  async #open(): Promise<OpenStream> {
     const raw = this.#raw;
     while (!raw.hasEnded && raw.end < magicBytes && !raw.held(0, magicBytes).includes(lineFeed))
       await raw.fetch();
@@ -133,8 +139,7 @@ export class TextStream {
         return count === 0 ? undefined : chunk.subarray(0, count);
       });
     }
-    const [file, isCompressed] = [this.#text, compression !== undefined];
-    return { file, bytes: file, isCompressed, compression, head, stream: this, close: () => undefined };
+    return { file: this.#text, compression, head };
   }
 
   async #fetchWhile(isWanted: () => boolean, waitMs: number): Promise<void> {
