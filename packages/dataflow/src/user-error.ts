@@ -8,6 +8,7 @@ import {
   FanfoldError,
   isTransientError,
   missingModuleAdvice,
+  savedForm,
   withoutHoistedFields,
 } from "@fanfold/job";
 
@@ -105,12 +106,21 @@ function whereOf(place: UserPlace): string {
   return "key" in place ? `, at key ${printKey(place.key)}` : "";
 }
 
+/** Returns a row without the fields that its `toJSON()` hides, for messages and lists of skipped rows. */
+export function shownForm(row: unknown): unknown {
+  try {
+    return savedForm(row);
+  } catch {
+    return typeof Object(row).toJSON === "function" ? "(its toJSON() failed)" : row;
+  }
+}
+
 /** Returns the beginning of a row for messages. */
 export function printRow(row: unknown): string {
-  return inspect(withoutHoistedFields(row), { breakLength: Number.POSITIVE_INFINITY, compact: true }).slice(
-    0,
-    2 * printedMax,
-  );
+  return inspect(withoutHoistedFields(shownForm(row)), {
+    breakLength: Number.POSITIVE_INFINITY,
+    compact: true,
+  }).slice(0, 2 * printedMax);
 }
 
 /** Returns a key as short text for messages. */

@@ -1,9 +1,10 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { PassThrough } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { usedListOf } from "@fanfold/dataflow";
-import { count, from, type Rows, saveAll } from "fanfold";
+import { count, from, jsonLines, type Rows, saveAll } from "fanfold";
 import fc from "fast-check";
 import { afterAll, describe, expect, it, vi } from "vitest";
 
@@ -255,6 +256,35 @@ it.each([false, true])(
     await closed.opened;
   },
 );
+
+it.each([false, true])(
+  "leaves hidden fields out of messages and skipped rows; pipelined: %s",
+  async (isMarked) => {
+    class User {
+      name = "ann";
+      password = "secret";
+      toJSON() {
+        return { name: this.name };
+      }
+    }
+    const [out, users] = [join(home, `users-${isMarked}`), from([new User()])];
+    const { warnings } = await (isMarked ? users.pipelined() : users)
+      .mapAsync("call", () => Promise.reject(new Error("down")))
+      .save(out, jsonLines(), { skipBadRecords: 1, ...quiet });
+    const [list] = readdirSync(join(out, "_skipped"));
+    for (const text of [warnings.join(), readFileSync(join(out, "_skipped", list!), "utf8")])
+      expect([text.includes("ann"), text.includes("secret")]).toEqual([true, false]);
+  },
+);
+
+it("fails at once if onSkipped rejects while the source is silent", async () => {
+  const lines = new PassThrough();
+  lines.write("1\n{\n");
+  const onSkipped = () => Promise.reject(new Error("the log is down"));
+  await expect(from(lines, jsonLines()).toArray({ skipBadRecords: 9, onSkipped, ...quiet })).rejects.toThrow(
+    "the log is down",
+  );
+});
 
 describe("for await", () => {
   it("pauses and closes an endless generator of flatMap", async () => {

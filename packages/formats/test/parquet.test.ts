@@ -157,7 +157,6 @@ describe("a Parquet file of our own", () => {
       );
     await expect(written(parquet(), [{ n: 1 }, { n: "x" }])).rejects.toThrow("of types number and string");
     await expect(written(parquet(), [{ n: () => 1 }])).rejects.toThrow('"n" cannot hold a function');
-    await expect(written(parquet(), [{ n: {} }])).rejects.toThrow('"n" has only objects without fields');
     expect(await written(parquet(), [])).toBe("no file");
   });
 

@@ -2,7 +2,7 @@
  * The hashes that identify rows, steps and their results. They are stored in caches, so changing them would make
  * users repeat every cached call.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { inspect } from "node:util";
 import { FanfoldError } from "@fanfold/job";
 import { canonicalSource, type SideValues, type StepOf } from "@fanfold/planner";
@@ -14,10 +14,7 @@ const prefixes = 2 ** 32;
 
 /** Returns the first 128 bits of the SHA-256, in hex. */
 export function digestOf(data: Uint8Array | string): string {
-  return createHash("sha256")
-    .update(data)
-    .digest("hex")
-    .slice(0, 2 * keyBytes);
+  return hash("sha256", data, "hex").slice(0, 2 * keyBytes);
 }
 
 /**

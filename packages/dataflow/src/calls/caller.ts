@@ -12,6 +12,7 @@ import {
 import type { StepOf } from "@fanfold/planner";
 import { decodeValue, encodeValue } from "@fanfold/records";
 import { errorOfDeath, type RowWatch } from "../row-watch.js";
+import { shownForm } from "../user-error.js";
 import { inOrderOfRows } from "./batch-order.js";
 import { type StepFacts, TryContext } from "./call-context.js";
 import { CallGate } from "./call-gate.js";
@@ -406,7 +407,7 @@ export function rowText({ bytes }: CallRow): string {
 }
 
 function shown(value: unknown): string {
-  const text = inspect(value, {
+  const text = inspect(shownForm(value), {
     breakLength: Infinity,
     compact: true,
     maxStringLength: 80,

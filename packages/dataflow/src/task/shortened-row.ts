@@ -1,5 +1,6 @@
 /** Shortens a large row for `_skipped`. It keeps its fields and their types, so that all entries have one shape. */
 import { decodeValue } from "@fanfold/records";
+import { shownForm } from "../user-error.js";
 
 const lengthMax = 1_024;
 const itemsMax = 100;
@@ -35,8 +36,9 @@ export function skippedRowOf(bytes: Uint8Array): {
   readonly row: unknown;
   readonly isShortened?: true;
 } {
-  const key = decodeValue(bytes);
+  const row = decodeValue(bytes);
+  const key = shownForm(row);
   return bytes.length <= skippedRowBytesMax
-    ? { key, row: key }
-    : { key: shortenedRow(key), row: key, isShortened: true };
+    ? { key, row }
+    : { key: shortenedRow(key), row, isShortened: true };
 }

@@ -11,7 +11,7 @@ import { Alarm } from "../calls/alarm.js";
 import type { CallPorts } from "../calls/call-ports.js";
 import type { Demand, Flow, FlowNode } from "../calls/flow.js";
 import type { Guard } from "../guard.js";
-import type { UserPlace } from "../user-error.js";
+import { shownForm, type UserPlace } from "../user-error.js";
 import type { AttemptOptions } from "./attempt-options.js";
 import { skippedRowOf } from "./shortened-row.js";
 import type { Skips } from "./skips.js";
@@ -157,7 +157,7 @@ export class TaskFlow implements Flow {
       const error = this.#attempt.blame(thrown, { function: "map", row });
       if (!trial?.canRollBack || this.settings.signal.aborted || !isBadRecord(error)) throw error;
       trial.rollback();
-      skips!.add({ partition: 0, key: row, row }, error);
+      skips!.add({ partition: 0, key: shownForm(row), row }, error);
     }
   }
 

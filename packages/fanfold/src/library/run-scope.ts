@@ -36,6 +36,8 @@ export interface RunScope {
   readonly closers: (() => void)[];
   readonly dir: string;
   readonly signal: AbortSignal;
+  /** Ends the run with this error, wherever it waits. */
+  readonly fail: (error: unknown) => void;
   readonly warnings: ReadonlySet<string>;
   readonly warn: (text: string) => void;
   /** Warns even if the run has too many warnings, or an earlier run gave the same. */
@@ -114,6 +116,7 @@ async function inFolder<T>(
     options,
     dir: folder.path,
     signal: stop.signal,
+    fail: (error: unknown) => stop.abort(error),
     warnings,
     warn,
     warnAlways,

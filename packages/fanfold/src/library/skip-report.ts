@@ -72,7 +72,10 @@ export class SkipReport {
       if ("then" in Object(returned)) {
         const earlier = this.#pending;
         this.#pending = Promise.resolve(returned)
-          .catch(fail)
+          .catch((cause: unknown) => {
+            fail(cause);
+            this.#scope.fail(this.#failure);
+          })
           .then(() => earlier);
       }
     } catch (thrown) {

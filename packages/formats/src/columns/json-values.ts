@@ -23,6 +23,7 @@ export function hasPlainNumbers(bytes: Buffer, length: number): boolean {
     while (isDigit(bytes[end])) end += 1;
     const isText = bytes[start - 1] === quote && bytes[end] === quote;
     if (end - start >= manyDigits && !isText && bytes[start - 1] !== point) return false;
+    at += manyDigits * Math.floor((end - at) / manyDigits);
   }
   return true;
 }
