@@ -130,7 +130,7 @@ export function shell(
 }
 
 /** Where DuckDB's package is, if it is anywhere. */
-const peersFolder: string = join(repositoryRoot, ".fanfold/bench/peers");
+export const peersFolder: string = join(repositoryRoot, ".fanfold/bench/peers");
 
 /** SQL for a work, by DuckDB with two threads. */
 export function duckDb(work: string, options: FanfoldOptions, layout: AnswerLayout = "pairs"): Contender {

@@ -11,6 +11,7 @@ import { shareNames } from "./cpu-shares.js";
 import { type DataFile, type DataRequest, dataFile } from "./data/data-file.js";
 import { sortRecordBytes } from "./data/sort-records.js";
 import { measureDelta } from "./delta.js";
+import { measureEveryday } from "./everyday.js";
 import { measureIncremental } from "./incremental.js";
 import { kernelTable, measureKernels } from "./kernels/measure-kernels.js";
 import { measureLoading } from "./loading.js";
@@ -82,6 +83,9 @@ async function bench(options: BenchOptions): Promise<number> {
       return 0;
     case "algorithms":
       console.log(await measureAlgorithms(options, progress));
+      return 0;
+    case "everyday":
+      console.log(await measureEveryday(options, progress));
       return 0;
     case "loop":
       console.log(await measureLoop(options));

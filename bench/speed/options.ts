@@ -63,6 +63,7 @@ export type Verb =
   | "events"
   | "documents"
   | "algorithms"
+  | "everyday"
   | "loop"
   | "bound"
   | "timeline"
@@ -104,6 +105,7 @@ export const verbs: readonly Verb[] = [
   "events",
   "documents",
   "algorithms",
+  "everyday",
   "loop",
   "bound",
   "timeline",
@@ -139,6 +141,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   events            seven queries on nested JSON like that of GH Archive, with DuckDB and a plain Node program; needs duckdb
   documents         filters, exact and MinHash deduplication, and a shuffle of texts, with a plain Node program; needs duckdb
   algorithms        six jobs with the user's own algorithms, against plain scripts; takes --scale, and runs them with --checkout if given
+  everyday          small programs with from(), against scripts, Arquero and DuckDB; takes --scale, --query, --only and --checkout
   loop              one round of a loop on ten keys, against a job without rounds
   bound             an executor's peak with --memory 16M: a wide read, a join before a grouping, eight outputs; needs duckdb
   timeline JOB      which slot was busy when, and for how much of the time: words, words-kernel, sort-fixed, …
