@@ -31,7 +31,7 @@ export const works = {
     (await read()).orderby(desc("cents"), "id").slice(0, 10).select("id", "cents").objects(),
   "csv-pivot": async () =>
     (await read())
-      .groupby("shop")
+      .groupby("day")
       .pivot("kind", { cents: op.sum("cents") })
       .objects(),
   "csv-sort": async () => saveCsv((await read()).orderby("cents", "id")),

@@ -24,7 +24,7 @@ export const works = {
   "csv-to-json": copy("FROM 'sales.csv' WHERE kind <> 'gift'", "json"),
   "csv-dedupe": copy("SELECT DISTINCT ON (user) * FROM 'sales.csv' ORDER BY id", "csv"),
   "csv-sort-top": copy("SELECT id, cents FROM 'sales.csv' ORDER BY cents DESC, id LIMIT 10"),
-  "csv-pivot": copy("PIVOT 'sales.csv' ON kind IN ('card', 'cash', 'gift') USING sum(cents) GROUP BY shop"),
+  "csv-pivot": copy("PIVOT 'sales.csv' ON kind IN ('card', 'cash', 'gift') USING sum(cents) GROUP BY day"),
   "csv-sort": copy("FROM 'sales.csv' ORDER BY cents, id", "csv"),
   "csv-join": copy(totals("'sales.csv' JOIN 'shops.csv' USING (shop)", "town")),
   "csv-window": copy(

@@ -26,7 +26,7 @@ export const works = {
   "csv-sort-top": () => from("sales.csv").orderBy(["-cents", "id"]).limit(10).select("id", "cents").toArray(),
   "csv-pivot": () =>
     from("sales.csv")
-      .groupBy("shop", pivot("kind", kinds, sum("cents")))
+      .groupBy("day", pivot("kind", kinds, sum("cents")))
       .toArray(),
   "csv-sort": () => save(from("sales.csv").orderBy(["cents", "id"]), "csv"),
   "csv-join": () => totals(from("sales.csv").joinOn(from("shops.csv"), "shop"), "town"),

@@ -4,7 +4,6 @@ import { inferSchema, initParser } from "udsv";
 import { generated, optional, sales, shops, steps } from "./rows.mjs";
 
 const text = (path) => readFileSync(path, "utf8");
-const parse = (content) => initParser(inferSchema(content)).typedObjs(content);
 const read = (path = "sales.csv") => parse(text(path));
 const events = () =>
   text("events.jsonl")
@@ -19,6 +18,13 @@ const saveCsv = (rows, names = Object.keys(rows[0])) =>
     `${names}\n${rows.map((row) => names.map((name) => cell(row[name])).join()).join("\n")}\n`,
   );
 const sorted = (rows) => rows.sort((a, b) => a.cents - b.cents || a.id - b.id);
+
+/** Dates stay texts until a work needs them. */
+function parse(content) {
+  const schema = inferSchema(content);
+  for (const column of schema.cols) if (column.type === "d") column.type = "s";
+  return initParser(schema).typedObjs(content);
+}
 
 function totals(rows, key = "shop", keeps = () => true) {
   const groups = new Map();
@@ -80,9 +86,9 @@ export const works = {
       .map(({ id, cents }) => ({ id, cents })),
   "csv-pivot": () => {
     const groups = new Map();
-    for (const { shop, kind, cents } of read()) {
-      if (!groups.has(shop)) groups.set(shop, { shop });
-      const group = groups.get(shop);
+    for (const { day, kind, cents } of read()) {
+      if (!groups.has(day)) groups.set(day, { day });
+      const group = groups.get(day);
       group[kind] = (group[kind] ?? 0) + cents;
     }
     return [...groups.values()];
