@@ -45,6 +45,8 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   // `pnpm bench algorithms` has the jobs of these two, and follows FANFOLD_OFF.
   "shared-matches": [],
   "loop-inputs": [],
+  // Only scripts have it: see `pnpm bench everyday`.
+  "memory-segments": [],
   "parquet-paths": ["stored q07"],
   "json-paths": ["events events/q01"],
   "text-bytes": ["clicks q15"],

@@ -1,9 +1,9 @@
 /** Runs a question in this process: as a chain, or as the tasks of a job. */
 
-import { readFileSync, rmSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { env } from "node:process";
-import { compile, localAttempts, type PlanHost, PlanRun } from "@fanfold/dataflow";
+import { compile, localAttempts, type PlanHost, PlanRun, WorkArea } from "@fanfold/dataflow";
 import type { Guess } from "@fanfold/job";
 import {
   type AnyJob,
@@ -47,6 +47,8 @@ export interface JobSetting {
   readonly splitBytes: number;
   readonly blockBytes: number | undefined;
   readonly memoryBytes: number;
+  /** The room for segments in memory. Only scripts have any, but jobs try more plans and smaller budgets. */
+  readonly heldBytes: number;
   /** The input sizes for the planner, so that small inputs get the plans of large ones. */
   readonly sourceBytes: readonly number[];
   /** The tasks per partition, where the plan allows several. */
@@ -165,7 +167,8 @@ async function runJob(run: Run, job: JobSetting): Promise<Output> {
       planned,
       hostOf({ ...run, dir: join(run.dir, "lost") }, job, { rows: [], files: [] }),
     ).all();
-  await new PlanRun(planned, hostOf(run, job, output)).all();
+  const area = job.heldBytes > 0 ? new WorkArea(run.dir, job.heldBytes, () => undefined) : undefined;
+  await new PlanRun(planned, hostOf(run, job, output)).all().finally(() => area?.close());
   return output;
 }
 
@@ -180,6 +183,7 @@ function hostOf({ dir, setting }: Run, { memoryBytes, blockBytes }: JobSetting, 
       limits: { memoryBytesMin: 0 },
     }),
     ports(task) {
+      mkdirSync(task.outputDir, { recursive: true });
       const [{ source, sinks }, { program }] = [taskPorts(task), task];
       const isCut = program.kind === "map" && blockBytes !== undefined;
       return {

@@ -30,6 +30,7 @@ export function drawSetting(question: Draft, inputRows: number, wanted: Wishes):
       [1e11, 1e8],
       [1e8, 1e11],
     ]),
+    heldBytes: draws.one([0, 0, 200 + 20 * inputRows, 2 ** 24]),
     pieces: rarely(2, 1),
     losesResults: draws.chance(0.05),
   };

@@ -26,8 +26,9 @@ export type { Obstacle, TaskPath } from "./program/task-path.js";
 export type { Death, RowNote, RowWatch } from "./row-watch.js";
 export type { SegmentSlice } from "./segment/block-reader.js";
 export { segmentFileName } from "./segment/segment-format.js";
-export { readSegmentIndex, type SegmentIndex } from "./segment/segment-index.js";
+export { readSegmentIndex, type SegmentIndex, sliceOf } from "./segment/segment-index.js";
 export type { SegmentSummary } from "./segment/segment-writer.js";
+export { WorkArea } from "./segment/work-area.js";
 export type { Shuffle } from "./shuffle-spec.js";
 export { chainBindingOf, definitionOf, withChainBinding } from "./stage/chain-binding.js";
 export { type Compiled, compile, compileAccepted, compileOnce, type StageOfTask } from "./stage/compile.js";
@@ -43,7 +44,7 @@ export type { OutputFile } from "./task/attempt-outputs.js";
 export { canCombineParts, combineParts } from "./task/combined-parts.js";
 export { LateCall, noteOwnResources } from "./task/late-calls.js";
 export { localAttempts } from "./task/local-attempts.js";
-export { type PlanHost, type PlannedJob, PlanRun, plannedTaskOf, sliceOf } from "./task/plan-run.js";
+export { type PlanHost, type PlannedJob, PlanRun, plannedTaskOf } from "./task/plan-run.js";
 export {
   type PathOptions,
   recordPathOf,

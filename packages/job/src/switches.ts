@@ -35,6 +35,7 @@ export const switches = [
   "nested-columns",
   "shared-matches",
   "loop-inputs",
+  "memory-segments",
   // The readers.
   "json-paths",
   "parquet-paths",

@@ -18,6 +18,9 @@ function ownTmpdir(): string {
 it("removes the folders of dead processes, but not those of live ones or of other containers", async () => {
   const dir = ownTmpdir();
   const first = new RunFolder();
+  expect(readdirSync(dir)).toEqual([]);
+  first.make();
+  expect(readdirSync(first.path)).toEqual([]);
   await first.remove();
   expect(readdirSync(dir)).toEqual([]);
   const [parent, [machine], dead] = [
@@ -41,6 +44,11 @@ it("keeps out of a parent that is a link", async () => {
   await first.remove();
   mkdirSync(join(dir, "elsewhere"));
   symlinkSync(join(dir, "elsewhere"), dirname(first.path));
-  expect(dirname(new RunFolder().path)).toBe(dir);
+  const second = new RunFolder();
+  second.make();
+  expect(dirname(second.path)).toBe(dir);
+  // This one chose its path before the link appeared.
+  expect(() => first.make()).toThrow(/other users may write there/);
+  await first.remove();
   expect(readdirSync(join(dir, "elsewhere"))).toEqual([]);
 });

@@ -1,8 +1,10 @@
 /** A double-ended queue of plain data in bounded memory. The values at both ends are in memory, and those between them in a file. */
+
 import { closeSync, mkdtempSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { decodeValueAt, ValueEncoder } from "@fanfold/records";
 import { readError, writeError } from "../segment/disk-error.js";
+import { onDisk } from "../segment/work-area.js";
 
 /** Values go to the file, and come back, in chunks of this many. At most four chunks are in memory. */
 const chunkValues = 512;
@@ -78,7 +80,7 @@ export class SpillingDeque<T> {
     const start = this.#chunks.at(-1)?.end ?? 0;
     try {
       if (this.#file === undefined) {
-        const dir = mkdtempSync(join(this.#workDir, "window-"));
+        const dir = mkdtempSync(join(onDisk(this.#workDir), "window-"));
         this.#file = { dir, descriptor: openSync(join(dir, "rows"), "w+") };
       }
       for (let done = 0; done < length; )

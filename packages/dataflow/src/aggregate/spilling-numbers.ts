@@ -2,9 +2,11 @@
  * Finds the numbers at some ranks of a list in bounded memory. A list that outgrows its buffer goes to a file, and each pass over that file
  * finds 16 more bits of the wanted number (radix selection).
  */
+
 import { appendFileSync, closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { readError, writeError } from "../segment/disk-error.js";
+import { onDisk } from "../segment/work-area.js";
 
 /** The number of doubles held in memory (2 MiB). Each aggregator of a key has a buffer of its own. */
 const heldMax = 2 ** 18;
@@ -52,7 +54,7 @@ export class SpillingNumbers {
 
   #spill(): void {
     try {
-      this.#dir ??= mkdtempSync(join(this.#workDir, "median-"));
+      this.#dir ??= mkdtempSync(join(onDisk(this.#workDir), "median-"));
       appendFileSync(join(this.#dir, "numbers"), new Uint8Array(this.#held.buffer, 0, 8 * this.#count));
     } catch (thrown) {
       throw writeError(thrown, this.#workDir);

@@ -2,6 +2,7 @@
  * Counts distinct primitives in bounded memory, by their encoded bytes. Once the set is full, all values go to files by their hash. Equal values
  * are then in one file, so the files are counted one by one, each by another such set.
  */
+
 import { appendFileSync, closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -15,6 +16,7 @@ import {
   ValueEncoder,
 } from "@fanfold/records";
 import { writeError } from "../segment/disk-error.js";
+import { onDisk } from "../segment/work-area.js";
 
 const fileBits = 5;
 const files = 2 ** fileBits;
@@ -109,7 +111,7 @@ export class SpillingSet {
   #spillAll(): void {
     const table = this.#table;
     try {
-      const dir = mkdtempSync(join(this.#workDir, "distinct-"));
+      const dir = mkdtempSync(join(onDisk(this.#workDir), "distinct-"));
       this.#spilled = { dir, chunks: Array.from({ length: files }, () => new ValueEncoder()) };
     } catch (thrown) {
       throw writeError(thrown, this.#workDir);

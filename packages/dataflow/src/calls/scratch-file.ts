@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { closeSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
+import { onDisk } from "../segment/work-area.js";
 
 /** A file that is appended to and read at any place. It is created on first use and unlinked at once, so a killed process leaves nothing. */
 export class ScratchFile {
@@ -17,7 +18,7 @@ export class ScratchFile {
   append(bytes: Uint8Array): number {
     try {
       if (this.#file === undefined) {
-        const path = join(this.#dir, `scratch-${randomUUID()}`);
+        const path = join(onDisk(this.#dir), `scratch-${randomUUID()}`);
         this.#file = openSync(path, "ax+", 0o600);
         rmSync(path);
       }

@@ -5,10 +5,12 @@
  * It holds the first 8 bytes of each key in ascending order, the digest of the side values (8 bytes), the time as a double, and
  * the CRC-32 of all that. Numbers are big-endian.
  */
+
 import { appendFileSync, createReadStream, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import type { StepOf } from "@fanfold/planner";
+import { onDisk } from "../segment/work-area.js";
 import { cacheFolderOf, digestOf, type KeyRange } from "./call-keys.js";
 import type { CallPorts, JournalFolder } from "./call-ports.js";
 
@@ -40,7 +42,7 @@ export class UsedKeys {
   private constructor({ step, range, jobName, workDir }: UsingTask, folder: JournalFolder) {
     this.#folder = folder;
     this.#name = `used-${digestOf(jobName).slice(0, 16)}-${range.first}-${range.last}`;
-    this.#path = join(workDir, `used-keys-${digestOf(step.name)}`);
+    this.#path = join(onDisk(workDir), `used-keys-${digestOf(step.name)}`);
     rmSync(this.#path, { force: true });
   }
 

@@ -1,10 +1,12 @@
 /** Loads a broadcast side into a table: in memory or, if it does not fit there and the job cannot change its plan, in a file. */
+
 import { join } from "node:path";
 import { FanfoldError, warnJob, withFlags } from "@fanfold/job";
 import { decodeKeyAt, tagBigint, tagTuple } from "@fanfold/records";
 import type { KeyCheck } from "../checks/key-check.js";
 import type { RunningPlace } from "../codegen/operator.js";
 import { recordsIn } from "../segment/read-pairs.js";
+import { onDisk } from "../segment/work-area.js";
 import { FileTable } from "./file-table.js";
 import { type JoinTable, MemoryTable } from "./join-table.js";
 import { sharedTable } from "./shared-tables.js";
@@ -43,7 +45,7 @@ export function broadcastTableAt(at: RunningPlace, step: string, keys: KeyCheck)
     });
   }
   warnJob(message("each task keeps it on disk, which is slow"));
-  const stored = new FileTable(join(at.task.workDir, `table-${at.id}`), bytesMax);
+  const stored = new FileTable(join(onDisk(at.task.workDir), `table-${at.id}`), bytesMax);
   at.task.atClose(() => stored.close());
   fill(stored);
   return stored;

@@ -4,6 +4,7 @@
  * Keys are compared as bytes, and decoded only if they produce rows. The left side's values are streamed. The
  * right side's are buffered, unless the left side has only one value.
  */
+
 import { join } from "node:path";
 import type { JoinOnKind } from "@fanfold/job";
 import { compareBytes, decodeValueAt } from "@fanfold/records";
@@ -11,6 +12,7 @@ import type { KeyCheck } from "../checks/key-check.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { JoinFold } from "../program/program.js";
 import type { RecordView } from "../segment/record-view.js";
+import { onDisk } from "../segment/work-area.js";
 import { RepeatedValues } from "./repeated-values.js";
 
 /** One side of the join, with an optional fold of all values of a key into one. */
@@ -145,7 +147,7 @@ export class JoinedGroups {
   /** Emits the cross product of both sides. */
   #giveProduct(key: unknown, first: unknown, other: unknown, take: TakeJoined): Remainder {
     const { workDir, heldBytesMax: bytesMax } = this.#options;
-    const pathOf = (): string => join(workDir, `join-${this.group}.values`);
+    const pathOf = (): string => join(onDisk(workDir), `join-${this.group}.values`);
     const rights = new RepeatedValues(other, this.#right.groups, { pathOf, bytesMax });
     const withAll = (left: unknown): void => {
       for (const right of rights.inMemory) take(key, [left, right]);

@@ -1,6 +1,8 @@
 /** Lets a stage's tasks in one process share the tables that they build from the same segments. */
+
 import { statSync } from "node:fs";
 import type { Given } from "../codegen/operator.js";
+import { heldSegment } from "../segment/work-area.js";
 
 /** The built tables. The references are weak, so that a table takes no memory from later stages. */
 const built = new Map<string, WeakRef<object>>();
@@ -11,7 +13,7 @@ export function sharedTable<T extends object>(
   build: () => T | undefined,
 ): T | undefined {
   const places = slices.map(({ path, start, end, order }) => {
-    const file = start === end ? undefined : statSync(path, { throwIfNoEntry: false });
+    const file = start === end || heldSegment(path) ? undefined : statSync(path, { throwIfNoEntry: false });
     return [path, start, end, order, file?.ino, file?.ctimeMs];
   });
   const key = JSON.stringify([bytesMax, places]);

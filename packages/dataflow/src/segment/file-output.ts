@@ -1,7 +1,11 @@
-/** Appends to a new file through one large buffer, with few large synchronous writes. */
+/** Appends to a new file through one large buffer, with few large synchronous writes. In a work area, a segment stays in memory while there is room. */
 import { closeSync, openSync, rmSync, writeSync, writevSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import { notePath } from "@fanfold/job";
 import { copyBytes, returnBytes, takeBuffer } from "@fanfold/records";
 import { writeError } from "./disk-error.js";
+import { segmentFileName } from "./segment-format.js";
+import { areaOf, onDisk, type WorkArea } from "./work-area.js";
 
 const bufferBytes = 512 * 1024;
 /**
@@ -15,12 +19,26 @@ export class FileOutput {
   /** How many bytes were appended. */
   bytes = 0;
   #file: number | undefined;
-  #buffer: Buffer;
+  #buffer: Buffer = nothing;
+  #held: { readonly area: WorkArea; readonly chunks: Buffer[] } | undefined;
   #used = 0;
 
   /** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
   constructor(path: string) {
     this.path = path;
+    // Spills are written because memory has run out.
+    const area = basename(path) === segmentFileName ? areaOf(path) : undefined;
+    if (area?.freeBytes) this.#held = { area, chunks: [] };
+    else this.#open();
+  }
+
+  get isHeld(): boolean {
+    return this.#held !== undefined;
+  }
+
+  #open(): void {
+    const { path } = this;
+    onDisk(dirname(path));
     try {
       this.#file = openSync(path, "wx");
     } catch (thrown) {
@@ -32,7 +50,13 @@ export class FileOutput {
   /** Appends `source[start, end)`, which may be reused at once. */
   append(source: Buffer, start: number, end: number): void {
     const length = end - start;
+    if (this.#held !== undefined && length > this.#held.area.freeBytes) this.#moveToDisk();
     this.bytes += length;
+    if (this.#held !== undefined) {
+      this.#held.area.freeBytes -= length;
+      this.#held.chunks.push(Buffer.from(source.subarray(start, end)));
+      return;
+    }
     if (length >= writtenAtOnce) {
       this.#writeWithBuffered(source.subarray(start, end));
       return;
@@ -44,18 +68,38 @@ export class FileOutput {
 
   /** Writes the buffered bytes and closes the file. */
   close(): void {
+    if (this.#held !== undefined) {
+      notePath("memory-segments");
+      this.#held.area.segments.set(this.path, Buffer.concat(this.#held.chunks));
+      this.#held = undefined;
+      return;
+    }
     this.#flush();
     this.#close();
   }
 
   /** Closes and removes the file. Never throws. */
   abort(): void {
+    this.#release();
     try {
       this.#close();
       rmSync(this.path, { force: true });
     } catch {
       // The attempt has already failed, and the worker removes its folder.
     }
+  }
+
+  #moveToDisk(): void {
+    const chunks = this.#release();
+    this.#open();
+    for (const chunk of chunks) this.#write(chunk, 0, chunk.length);
+  }
+
+  #release(): readonly Buffer[] {
+    const held = this.#held;
+    this.#held = undefined;
+    if (held !== undefined) held.area.freeBytes += this.bytes;
+    return held?.chunks ?? [];
   }
 
   #flush(): void {

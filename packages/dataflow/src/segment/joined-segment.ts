@@ -3,12 +3,14 @@
  * segment follow those of the previous one. A task thus has a single output file, however many steps read it,
  * and that file is served, copied or lost as a whole.
  */
+
 import { createHash } from "node:crypto";
-import { closeSync, openSync, readSync, rmSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 import { readError } from "./disk-error.js";
 import { FileOutput } from "./file-output.js";
 import { readSegmentIndex, segmentFooter } from "./segment-index.js";
 import type { SegmentSummary } from "./segment-writer.js";
+import { heldSegment, removeSegment } from "./work-area.js";
 
 const chunkBytes = 1024 * 1024;
 
@@ -28,9 +30,11 @@ export function joinSegments(parts: readonly SegmentSummary[], path: string): Se
         records.push(range.records);
       }
       const last = ranges.at(-1);
-      appendFile(output, part.path, last === undefined ? 0 : last.offset + last.bytes);
+      const [held, bytes] = [heldSegment(part.path), last === undefined ? 0 : last.offset + last.bytes];
+      if (held === undefined) appendFile(output, part.path, bytes);
+      else output.append(held, 0, bytes);
       digest.update(part.digest);
-      rmSync(part.path);
+      removeSegment(part.path);
     }
     const sum = digest.digest();
     const footer = segmentFooter({ ends, records, dataBytes: output.bytes, digest: sum });

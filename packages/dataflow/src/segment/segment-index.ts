@@ -2,10 +2,13 @@
  * The footer of a segment file, with the byte range of each partition. A shuffle server needs nothing else to
  * send a partition.
  */
+
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { crc32 } from "node:zlib";
+import type { SegmentSlice } from "./block-reader.js";
 import { corruptSegment, readError } from "./disk-error.js";
 import { digestBytes, indexEntryBytes, trailerBytes, trailerMagic } from "./segment-format.js";
+import { heldSegment } from "./work-area.js";
 
 /**
  * The bytes `[offset, offset + bytes)` of a segment file, which hold one partition. They can be sent and
@@ -58,6 +61,9 @@ export function segmentFooter({ ends, records, dataBytes, digest }: SegmentConte
  * @throws `SEGMENT_UNAVAILABLE` if the file cannot be read, `SEGMENT_CORRUPT` if it is truncated or damaged.
  */
 export function readSegmentIndex(path: string): SegmentIndex {
+  const held = heldSegment(path);
+  if (held !== undefined)
+    return parseIndex(path, (at, length) => held.subarray(at, at + length), held.length);
   let file: number;
   try {
     file = openSync(path, "r");
@@ -65,7 +71,7 @@ export function readSegmentIndex(path: string): SegmentIndex {
     throw readError(thrown, path);
   }
   try {
-    return parseIndex(path, file, fstatSync(file).size);
+    return parseIndex(path, (at, length) => readRange(file, at, length), fstatSync(file).size);
   } catch (thrown) {
     throw readError(thrown, path);
   } finally {
@@ -73,17 +79,33 @@ export function readSegmentIndex(path: string): SegmentIndex {
   }
 }
 
-function parseIndex(path: string, file: number, size: number): SegmentIndex {
+/**
+ * Returns one partition of a segment. Partitions are numbered consecutively across all exchanges in the
+ * segment, and `index` is such a number.
+ */
+export function sliceOf(path: string, index: number, order: number): SegmentSlice {
+  const { offset, bytes } = readSegmentIndex(path).partition(index);
+  const held = heldSegment(path);
+  return {
+    path,
+    start: offset,
+    end: offset + bytes,
+    order,
+    ...(held && { cached: { start: 0, bytes: held } }),
+  };
+}
+
+function parseIndex(path: string, read: (at: number, length: number) => Buffer, size: number): SegmentIndex {
   const trailerAt = size - trailerBytes;
   if (trailerAt < 0) throw corruptSegment(path, size, "the file is too short");
-  const trailer = readRange(file, trailerAt, trailerBytes);
+  const trailer = read(trailerAt, trailerBytes);
   if (trailer.readUInt32LE(trailerBytes - 4) !== trailerMagic)
     throw corruptSegment(path, trailerAt, "no trailer");
   const indexAt = trailer.readDoubleLE(0);
   const partitions = trailer.readUInt32LE(8);
   if (indexAt + partitions * indexEntryBytes !== trailerAt)
     throw corruptSegment(path, trailerAt, "wrong index size");
-  const footer = readRange(file, indexAt, size - indexAt);
+  const footer = read(indexAt, size - indexAt);
   const covered = footer.length - 8;
   if (crc32(footer.subarray(0, covered)) !== footer.readUInt32LE(covered)) {
     throw corruptSegment(path, indexAt, "the index does not match its checksum");

@@ -11,7 +11,7 @@ import { BlockBuilder } from "./block-builder.js";
 import type { BlockGatherer } from "./block-gatherer.js";
 import { checksumOf } from "./checksum.js";
 import { FileOutput } from "./file-output.js";
-import { lz4 } from "./lz4.js";
+import { hasLz4, lz4 } from "./lz4.js";
 import { placeWords } from "./places-stream.js";
 import { blockHeaderBytes, codecLz4, codecStored, writeBlockHeader } from "./segment-format.js";
 import { segmentFooter } from "./segment-index.js";
@@ -225,10 +225,12 @@ export class SegmentWriter {
 
   /** Returns the compressed payload; `undefined` if compression is off, is paused, or saves too little. */
   #compress(raw: Buffer): Buffer | undefined {
+    if (this.#output.isHeld) return undefined;
     if (!this.#isCompressing && this.#storeFor > 0) {
       this.#storeFor -= 1;
       return undefined;
     }
+    if (!hasLz4()) return undefined;
     const compressed = lz4().compressSync(raw);
     this.#isCompressing = compressed.length * compressionRatioMin <= raw.length;
     if (this.#isCompressing) return compressed;

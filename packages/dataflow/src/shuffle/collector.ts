@@ -7,7 +7,6 @@
  * runs are merged, partition by partition, and combined again.
  */
 
-import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { FixedBlock, Numbers, RecordPosition, ValueEncoder } from "@fanfold/records";
 import { bufferBytesMax, type Kernel, PlainMemory, returnKernel, takeKernel } from "@fanfold/records";
@@ -17,6 +16,7 @@ import type { Pace } from "../pace.js";
 import { BlockGatherer } from "../segment/block-gatherer.js";
 import { segmentFileName } from "../segment/segment-format.js";
 import { type Compression, type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js";
+import { removeSegment } from "../segment/work-area.js";
 import type { Shuffle } from "../shuffle-spec.js";
 import { KnownPartitions } from "./known-partitions.js";
 import { type KernelTable, NumberPairs } from "./number-pairs.js";
@@ -206,7 +206,7 @@ export class Collector {
   /** Removes spilled runs, and the segment if it was already written. */
   abort(): void {
     this.#release();
-    rmSync(this.#segmentPath, { force: true });
+    removeSegment(this.#segmentPath);
   }
 
   #release(): void {

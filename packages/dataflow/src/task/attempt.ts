@@ -24,6 +24,7 @@ import { isThenable, Pace } from "../pace.js";
 import { createEmitter, type EmitFunction, type Emitter } from "../program/emitter.js";
 import type { RowOutput, RunningTask } from "../program/program.js";
 import type { TaskPath } from "../program/task-path.js";
+import { onDisk } from "../segment/work-area.js";
 import { nameAttempt, thrownByUser, type UserPlace } from "../user-error.js";
 import type {
   AttemptMetrics,
@@ -194,7 +195,7 @@ export class Attempt implements RunningTask {
   }
 
   sizeOfFile(writer: WriterSpec, rows: readonly unknown[]): number | undefined {
-    return this.outputs.sizeOfFile(writer, rows, this.workDir);
+    return this.outputs.sizeOfFile(writer, rows, onDisk(this.workDir));
   }
 
   atClose(release: () => void): void {

@@ -3,7 +3,7 @@
  * exist, and calls the step's function for the other rows. One loop does all the work. Finished calls,
  * replies from the rate and concurrency limiter, and timers only wake that loop.
  */
-import { rmSync } from "node:fs";
+
 import { join } from "node:path";
 import { type CallCounts, FanfoldError } from "@fanfold/job";
 import { decodeValueAt, progressIntervalMs } from "@fanfold/records";
@@ -21,6 +21,7 @@ import { twinOutcome } from "../calls/twin-outcome.js";
 import { UsedKeys } from "../calls/used-keys.js";
 import { GroupStream } from "../group/group-stream.js";
 import type { CallChain } from "../program/program.js";
+import { removeWorkFolder } from "../segment/work-area.js";
 import type { Attempt, Feed } from "./attempt.js";
 import type { ReduceAttemptOptions } from "./attempt-options.js";
 import { PartitionFeed } from "./partition-feed.js";
@@ -149,7 +150,7 @@ export class CallFeed extends PartitionFeed {
   override close(): void {
     super.close();
     this.#stored?.close();
-    rmSync(join(this.options.workDir, "stored"), { recursive: true, force: true });
+    removeWorkFolder(join(this.options.workDir, "stored"));
   }
 
   get #callCounts(): CallCounts {

@@ -1,6 +1,5 @@
 /** A task's shuffle output: one collector per exchange, and one segment for all of them. */
 
-import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { partitionsOf } from "@fanfold/job";
 import { type AggregatingTarget, aggregationOf } from "../aggregate/aggregation.js";
@@ -9,6 +8,7 @@ import type { Program, RunningTask } from "../program/program.js";
 import { joinSegments } from "../segment/joined-segment.js";
 import { segmentFileName } from "../segment/segment-format.js";
 import type { SegmentSummary } from "../segment/segment-writer.js";
+import { addWorkFolder } from "../segment/work-area.js";
 import { Collector } from "../shuffle/collector.js";
 import { LimitedTarget } from "../shuffle/limited-target.js";
 import type { EmitTarget } from "../shuffle-spec.js";
@@ -44,7 +44,7 @@ export class Exchanges {
     this.#workDir = workDir;
     this.#open = program.exchanges.map((exchange, index) => {
       const dir = program.exchanges.length === 1 ? workDir : join(workDir, `exchange-${index}`);
-      if (dir !== workDir) mkdirSync(dir);
+      if (dir !== workDir) addWorkFolder(dir);
       return openExchange(exchange, { ...options, workDir: dir }, task);
     });
     this.targets = this.#open.map(({ target }) => target);

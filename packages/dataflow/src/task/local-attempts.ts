@@ -1,8 +1,8 @@
-import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { JobLog } from "@fanfold/job";
 import { memoryBytesDefault } from "@fanfold/records";
 import type { AttemptSettings } from "../attempt-settings.js";
+import { addWorkFolder } from "../segment/work-area.js";
 import type { PlanHost } from "./plan-run.js";
 
 const nothing = (): void => undefined;
@@ -15,7 +15,7 @@ export function localAttempts(
   return ({ id, kind }, taskIndex) => {
     const workDir = join(given.workDir, `${id}-${taskIndex}`);
     const outputDir = join(given.outputDir ?? given.workDir, `${id}-${taskIndex}-output`);
-    for (const dir of [workDir, outputDir]) mkdirSync(dir, { recursive: true });
+    for (const dir of [workDir, outputDir]) addWorkFolder(dir, true);
     return {
       attempt: 1,
       memoryBytes: memoryBytesDefault,

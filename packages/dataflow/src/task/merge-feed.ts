@@ -1,7 +1,9 @@
 /** Runs one phase of a merge into a table. The table's own code reads the groups, because it awaits files between them. */
+
 import { GroupStream } from "../group/group-stream.js";
 import { GroupValues } from "../group/group-values.js";
 import type { MergeTask } from "../program/merge-port.js";
+import { onDisk } from "../segment/work-area.js";
 import { PartitionFeed } from "./partition-feed.js";
 
 export class MergeFeed extends PartitionFeed {
@@ -16,7 +18,7 @@ export class MergeFeed extends PartitionFeed {
       count: (name, rows) => this.attempt.context.counters.add(name, rows),
       index: taskIndex,
       partitions,
-      workDir,
+      workDir: onDisk(workDir),
       memory,
       rest: () => pace.restWhenDue(),
     });

@@ -2,11 +2,12 @@
  * The base class of the feeds that read shuffles. It merges each shuffle's segments, loops over the keys, and
  * adds the current key to errors.
  */
-import { mkdirSync } from "node:fs";
+
 import { join } from "node:path";
 import type { FanfoldError } from "@fanfold/job";
 import type { PendingRows, ReduceChain } from "../program/program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
+import { addWorkFolder } from "../segment/work-area.js";
 import type { Shuffle } from "../shuffle-spec.js";
 import type { Attempt, Feed } from "./attempt.js";
 import type { ReduceAttemptOptions } from "./attempt-options.js";
@@ -78,7 +79,7 @@ export abstract class PartitionFeed implements Feed {
   ): Promise<ShuffledSide> {
     const { partition, workDir } = this.options;
     const dir = count === 1 ? workDir : join(workDir, `side-${this.sides.length}`);
-    if (dir !== workDir) mkdirSync(dir);
+    if (dir !== workDir) addWorkFolder(dir);
     const reserved = this.attempt.memory.reserve("merge", 1 / count);
     const side = await ShuffledSide.open(segments, {
       shuffle,

@@ -26,8 +26,7 @@ import { ownLedger } from "../calls/call-gate.js";
 import type { CallLink } from "../calls/call-ports.js";
 import { Resources } from "../calls/resources.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
-import { hasLz4 } from "../segment/lz4.js";
-import { readSegmentIndex } from "../segment/segment-index.js";
+import { sliceOf } from "../segment/segment-index.js";
 import type { Compiled } from "../stage/compile.js";
 import type { AttemptPorts } from "./attempt-options.js";
 import { runTask, type TaskOptions, type TaskOutcome } from "./run-task.js";
@@ -191,7 +190,7 @@ export class PlanRun {
         ...reads.map((read) => this.#slicesOf(read, partition)),
       ],
       boundaries: this.#boundariesOf(stage),
-      compression: hasLz4() ? "auto" : "none",
+      compression: "auto",
     });
   }
 
@@ -231,13 +230,4 @@ export function plannedTaskOf(
     partitions,
     sampleRecordsMax: stage.output.type === "boundaries" ? sampleRecordsPerTask(stage, planned) : undefined,
   });
-}
-
-/**
- * Returns one partition of a segment. Partitions are numbered consecutively across all exchanges in the
- * segment, and `index` is such a number.
- */
-export function sliceOf(path: string, index: number, order: number): SegmentSlice {
-  const { offset, bytes } = readSegmentIndex(path).partition(index);
-  return { path, start: offset, end: offset + bytes, order };
 }

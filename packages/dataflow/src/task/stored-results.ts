@@ -2,13 +2,14 @@
  * Looks up the results of an async step that earlier attempts or jobs stored in journals. The results are
  * sorted on disk like a shuffle, so memory use does not grow with the cache.
  */
-import { mkdirSync } from "node:fs";
+
 import { join } from "node:path";
 import { decodeValueAt } from "@fanfold/records";
 import type { Entry, Note } from "../calls/journal-format.js";
 import type { Origin, TaskJournal } from "../calls/task-journal.js";
 import { GroupStream } from "../group/group-stream.js";
-import { readSegmentIndex } from "../segment/segment-index.js";
+import { sliceOf } from "../segment/segment-index.js";
+import { addWorkFolder } from "../segment/work-area.js";
 import { Collector } from "../shuffle/collector.js";
 import { ShuffledSide, type ShuffledSideOptions } from "./shuffled-side.js";
 
@@ -34,15 +35,14 @@ export class StoredResults {
     let collector: Collector | undefined;
     try {
       for await (const { entries, isOwnJob, isOwnCode } of journal.stored()) {
-        if (collector === undefined) mkdirSync(own.workDir);
+        if (collector === undefined) addWorkFolder(own.workDir);
         collector ??= new Collector({ ...own, partitions: 1, boundaries: undefined, compression: "none" });
         for (const { key, result, note } of entries) collector.emit(key, [isOwnJob, isOwnCode, result, note]);
         await options.pace.restWhenDue();
       }
       if (collector === undefined) return undefined;
       const { path } = await collector.finish(options.pace);
-      const { offset, bytes } = readSegmentIndex(path).partition(0);
-      const slice = { path, start: offset, end: offset + bytes, order: 0 };
+      const slice = sliceOf(path, 0, 0);
       return new StoredResults(await ShuffledSide.open([slice], { ...own, partition: 0 }));
     } catch (thrown) {
       collector?.abort();

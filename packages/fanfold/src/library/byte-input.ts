@@ -1,5 +1,5 @@
 /** The input of `from(bytes, reader)`. Text is read as it arrives, and anything else from a temporary file. */
-import { mkdir, mkdtemp, writeFile } from "node:fs/promises";
+import { mkdtemp, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { isAnyArrayBuffer } from "node:util/types";
 import { TextStream } from "@fanfold/formats";
@@ -67,7 +67,7 @@ export class ByteInput {
     const extension = /(\.\w{1,10})$/.exec(this.#name.replace(/\.(?:gz|zst|bz2)$/i, ""))?.[1] ?? "";
     signal.throwIfAborted();
     try {
-      await mkdir(dir, { recursive: true });
+      this.#scope.area.makeFolder(dir);
       const path = join(await mkdtemp(join(dir, "input-")), `stream${extension}`);
       await writeFile(path, chunks, { signal });
       this.paths.push(path);

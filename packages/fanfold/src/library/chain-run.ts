@@ -3,7 +3,6 @@
  * so rows reach a function in order, and nothing is repeated.
  */
 import { randomBytes } from "node:crypto";
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import {
   type CallPorts,
@@ -149,6 +148,8 @@ export class ChainRun {
         "USAGE",
         'newFiles() keeps its lists of loaded files in an output folder. Use save(folder, writer, { mode: "append" }), or saveAll(folder, { rows: chain.write(sink) }, { mode: "append" }).',
       );
+    const writesFile = sources.some(({ reader }) => reader.kind === "source" && reader.file !== undefined);
+    if (out !== null || writesFile) this.#scope.area.makeFolder(dir);
     const splits: (readonly Split[])[] = [];
     const listing = listJob(
       { ...options, jobId, sources, out, folders: [], sourcesOut: join(dir, "sources"), splitBytes },
@@ -169,7 +170,6 @@ export class ChainRun {
       },
     );
     // A source that writes a file stops by itself, and must have stopped before its folder is removed.
-    const writesFile = sources.some(({ reader }) => reader.kind === "source" && reader.file !== undefined);
     const basis = await (writesFile ? listing : untilAborted(listing, signal));
     this.#spec = { ...this.#spec, options: { ...options, ...(basis && { basis }) } };
     return splits;
@@ -181,6 +181,7 @@ export class ChainRun {
       { code, params, inputs, streams },
       {
         dir,
+        area,
         warn,
         options: { log, progress },
       },
@@ -210,6 +211,8 @@ export class ChainRun {
     const host: PlanHost = {
       attempt(stage, task) {
         const settings = settingsOf(stage, task);
+        // Writers and sinks expect their folders.
+        if (out !== null) for (const own of [settings.workDir, settings.outputDir]) area.makeFolder(own);
         workDirs[stage.id] = settings.workDir;
         return { ...settings, onProgress: (done) => bar?.show(stage, done) };
       },
@@ -245,8 +248,7 @@ export class ChainRun {
         if (out !== null) await this.#keepOutputs(stage, outcome, out);
         // Otherwise a loop would keep the rows of all its rounds.
         for (const id of stage.after)
-          if (lastReaders.get(id) === stage.id && id in workDirs)
-            await rm(workDirs[id]!, { recursive: true });
+          if (lastReaders.get(id) === stage.id && id in workDirs) await area.removeFolder(workDirs[id]!);
       },
     };
     const whole = splits.map((own, source) => ({ source, ranges: own.flatMap(({ ranges }) => ranges) }));
@@ -280,7 +282,8 @@ export class ChainRun {
         (step.isPipelined ? !stage.makesCalls : id === stage.steps!.head),
     );
     if (!isCached) return undefined;
-    const [{ out, options }, { dir }] = [this.#spec, this.#scope];
+    const [{ out, options }, { dir, area }] = [this.#spec, this.#scope];
+    area.makeFolder(dir);
     const cacheDir = cacheDirOf(options.cacheDir, out === null || isWithin(out, dir) ? undefined : out);
     const attempt = formatAttemptId(this.#attemptOf(stage));
     return { journals: journalsAt({ jobId: this.#jobId, attempt, out: null, localDir: dir, cacheDir }) };

@@ -1,6 +1,7 @@
 /** Gives a run in the calling process a temporary folder and warnings of its own, and removes both when it ends. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import { WorkArea } from "@fanfold/dataflow";
 import {
   type ChainOptions,
   checkOptions,
@@ -34,7 +35,9 @@ export interface RunScope {
   readonly inputs: ReadonlyMap<ChainInput, TakenInput>;
   /** These are called when the run has ended. */
   readonly closers: (() => void)[];
+  /** Exists only after `area.makeFolder`. */
   readonly dir: string;
+  readonly area: WorkArea;
   readonly signal: AbortSignal;
   /** Ends the run with this error, wherever it waits. */
   readonly fail: (error: unknown) => void;
@@ -54,6 +57,8 @@ interface Call {
   readonly stop?: AbortController;
 }
 
+/** The outputs of stages stay in memory up to this size, or a quarter of a smaller budget. */
+const heldBytesMax = 64 * 2 ** 20;
 const current = new AsyncLocalStorage<RunScope>();
 const running = new Set<RunFolder>();
 
@@ -111,7 +116,10 @@ async function inFolder<T>(
     (options.onWarning ?? printWarning)(text);
   };
   const folder = new RunFolder();
+  const heldBytes = Math.min(heldBytesMax, Number(options.memoryBytes ?? Infinity) / 4);
+  const area = new WorkArea(folder.path, heldBytes, () => folder.make());
   const scope = {
+    area,
     ...held,
     options,
     dir: folder.path,
@@ -129,6 +137,7 @@ async function inFolder<T>(
     throw stop.signal.aborted ? stop.signal.reason : error;
   } finally {
     given?.removeEventListener("abort", abort);
+    area.close();
     await folder.remove();
     running.delete(folder);
     if (running.size === 0) {

@@ -2,49 +2,71 @@
  * The temporary folders of runs that cannot clean up after a signal. The name of each says which process owns it, so a later
  * run can. They share a parent for each user, so that nobody has to list `TMPDIR`, which may be huge.
  */
-import { createHash } from "node:crypto";
-import { lstatSync, mkdirSync, mkdtempSync, rmdirSync, rmSync } from "node:fs";
+import { createHash, randomUUID } from "node:crypto";
+import { lstatSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { hostname, tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { osCodeOf } from "@fanfold/stores";
+import { dirname, join, resolve } from "node:path";
+import { osCodeOf, outputError } from "@fanfold/stores";
 import { hasEnded, machineId } from "../updates/job-owner.js";
 import { makeFolders } from "./made-folders.js";
-import { makeTemporaryFolder } from "./temporary-folder.js";
 
 const everything = { recursive: true, force: true, maxRetries: 3 } as const;
 /** Another process may remove the empty parent just before it is used. */
 const triesMax = 3;
-/** By parent. Overlapping runs share a sweep. */
-const sweeps = new Map<string, Promise<void>>();
+/** A server may start hundreds of runs in a second. */
+const sweepEveryMs = 10_000;
+/** By parent. */
+const nextSweepMs = new Map<string, number>();
+let machinePrefix: string | undefined;
 
 export class RunFolder {
   readonly path: string;
   readonly #parent: string | undefined;
+  readonly #sweep: Promise<void> | undefined;
+  #isMade = false;
 
-  /** Also begins to remove the folders of dead processes. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
+  /** Only chooses the path, because most runs need no file. Also begins to remove the folders of dead processes. */
   constructor() {
-    const [parent, prefix] = [
-      resolve(tmpdir(), `fanfold-run-of-${process.geteuid?.() ?? "user"}`),
-      ownPrefix(),
-    ];
-    const path = prefix && makeWithin(parent, `${prefix}${process.pid}-`);
-    this.path = path ?? makeTemporaryFolder("fanfold-run-");
-    this.#parent = path && parent;
-    if (path !== undefined && !sweeps.has(parent))
-      sweeps.set(
-        parent,
-        sweep(parent, prefix!).finally(() => sweeps.delete(parent)),
-      );
+    const parent = resolve(tmpdir(), `fanfold-run-of-${process.geteuid?.() ?? "user"}`);
+    machinePrefix ??= ownPrefix();
+    const state = machinePrefix === undefined ? "unusable" : stateOf(parent);
+    this.#parent = state === "unusable" ? undefined : parent;
+    this.path =
+      state === "unusable"
+        ? resolve(tmpdir(), `fanfold-run-${randomUUID()}`)
+        : join(parent, `${machinePrefix}${process.pid}-${randomUUID()}`);
+    if (state !== "private" || performance.now() < (nextSweepMs.get(parent) ?? 0)) return;
+    nextSweepMs.set(parent, performance.now() + sweepEveryMs);
+    this.#sweep = sweep(parent, machinePrefix!);
+  }
+
+  /** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
+  make(): void {
+    const temporary = dirname(this.#parent ?? this.path);
+    makeFolders(temporary, "temporary files");
+    for (let tries = 1; !this.#isMade; tries++) {
+      try {
+        mkdirSync(this.path, { recursive: true, mode: 0o700 });
+        this.#isMade = true;
+      } catch (error) {
+        if (osCodeOf(error) !== "ENOENT" || tries === triesMax)
+          throw outputError(temporary, error, "temporary files");
+      }
+    }
+    // Until it had a child, the parent could still be removed and replaced.
+    if (this.#parent !== undefined && stateOf(this.#parent) !== "private")
+      throw outputError(this.#parent, new Error("other users may write there"), "temporary files");
   }
 
   async remove(): Promise<void> {
-    if (this.#parent !== undefined) await sweeps.get(this.#parent);
-    await rm(this.path, everything);
-    this.#leaveParent();
+    await this.#sweep;
+    if (this.#isMade) await rm(this.path, everything);
+    if (this.#isMade || this.#sweep !== undefined) this.#leaveParent();
   }
 
   removeNow(): void {
+    if (!this.#isMade) return;
     rmSync(this.path, everything);
     this.#leaveParent();
   }
@@ -65,27 +87,16 @@ function ownPrefix(): string | undefined {
   return `${createHash("sha256").update(machine).digest("hex").slice(0, 16)}-`;
 }
 
-/** Returns `undefined` if the parent is unusable, as when another user has taken its name. */
-function makeWithin(parent: string, prefix: string): string | undefined {
-  makeFolders(resolve(tmpdir()), "temporary files");
-  for (let tries = 0; tries < triesMax; tries++) {
-    try {
-      mkdirSync(parent, { recursive: true, mode: 0o700 });
-      const path = mkdtempSync(join(parent, prefix));
-      // Until it had a child, the parent could still be removed and replaced.
-      if (isPrivate(parent)) return path;
-      rmdirSync(path);
-      break;
-    } catch (error) {
-      if (osCodeOf(error) !== "ENOENT") break;
-    }
+/** A parent is unusable if, for example, another user has taken its name. */
+function stateOf(parent: string): "absent" | "private" | "unusable" {
+  try {
+    const [stats, user] = [lstatSync(parent, { throwIfNoEntry: false }), process.geteuid?.()];
+    if (stats === undefined) return "absent";
+    const isOwn = user === undefined || (stats.uid === user && (stats.mode & 0o022) === 0);
+    return stats.isDirectory() && isOwn ? "private" : "unusable";
+  } catch {
+    return "unusable";
   }
-  return undefined;
-}
-
-function isPrivate(folder: string): boolean {
-  const [stats, user] = [lstatSync(folder), process.geteuid?.()];
-  return stats.isDirectory() && (user === undefined || (stats.uid === user && (stats.mode & 0o022) === 0));
 }
 
 /** The folders of other containers and machines stay, whatever their age, because their runs may be alive. */
