@@ -33,11 +33,9 @@ it.each(["jsonl", "parquet", "arrow"])(
     writeFileSync(input, '{"shelf":{"row":4}}\n');
     // biome-ignore lint/suspicious/noShadowRestrictedNames: in a script, the analysis takes this name for the built-in
     const Boolean = (shelf: object) => Object.assign(shelf, { isFull: true });
-    const saved = from<{ shelf: object }>(input)
+    await from<{ shelf: object }>(input)
       .filter((book) => Boolean(book.shelf) !== null)
       .save(out, options);
-    if (ending !== "jsonl") return await expect(saved).rejects.toThrow('has the field "isFull"');
-    await saved;
     expect(await from(out).toArray()).toEqual([{ shelf: { row: 4, isFull: true } }]);
   },
 );
