@@ -6,8 +6,11 @@ import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync
 import { dirname, join } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
 import { hideFromBundlers, libraryBanner } from "./bundler-proof.js";
+import { directImportsAfter } from "./direct-imports.js";
 import { bundleLazyPackages, lazyPackages } from "./lazy-packages.js";
-import { importPath } from "./portable-paths.js";
+import { oneStartupChunk } from "./one-startup-chunk.js";
+import { importPath, pathPattern } from "./portable-paths.js";
+import { withStableShapes } from "./stable-shapes.js";
 
 /** By the name of the file in `dist`. The root's `package.json` exports them. */
 const entries: Readonly<Record<string, string>> = {
@@ -25,6 +28,11 @@ const bundledTypes: Readonly<Record<string, string>> = {
   valibot:
     "declare namespace v { interface GenericSchema<In, Out> { readonly in?: In; readonly out?: Out } }",
 };
+
+/** Functions of `job` become steps, whose text is analysed and hashed, so they stay as a job's bundle has them. */
+const engineModules: Plugin = directImportsAfter((code, path) =>
+  /\{\s*\.\.\./.test(code) && !pathPattern(/\/packages\/job\//).test(path) ? withStableShapes(code) : code,
+);
 
 /** Builds the library into `dist` below `root`, which has the compiled packages. */
 export async function bundleLibrary(
@@ -50,7 +58,13 @@ export async function bundleLibrary(
   } satisfies BuildOptions;
   const { "job-entry": jobEntry = "", postgres = "", duckdb = "", ...others } = entries;
   await Promise.all([
-    build({ ...options, entryPoints: others, splitting: true, chunkNames: "[name]-[hash]" }),
+    build({
+      ...options,
+      plugins: [...options.plugins, engineModules, oneStartupChunk(root, entries["index"]!)],
+      entryPoints: others,
+      splitting: true,
+      chunkNames: "[name]-[hash]",
+    }),
     // Every job has it in its bundle: alone, and without anything that only Node has. In a checkout, too, jobs import one file.
     build({ ...options, entryPoints: { "job-entry": jobEntry }, banner: {} }),
     build({

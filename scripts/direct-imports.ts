@@ -15,15 +15,17 @@ interface Barrel {
 
 const barrels = new Map<string, Barrel>();
 
-/** Only names that a barrel re-exports one by one; whatever it stars or makes itself is imported from it as before. */
-export const directImports: Plugin = {
+/**
+ * Only names that a barrel re-exports one by one; whatever it stars or makes itself is imported from it as before.
+ * @param change edits each module first, because only one plugin can load a file
+ */
+export const directImportsAfter = (change: (code: string, path: string) => string): Plugin => ({
   name: "direct-imports",
   setup(build) {
     build.onLoad(
-      { filter: pathPattern(/\/packages\/[a-z]+\/dist\/[^/]+(\/[^/]+)*\.js$/) },
+      { filter: pathPattern(/\/packages\/[a-z]+\/dist\/[^/]+(\/[^/]+)*\.js$/), namespace: "file" },
       async ({ path }) => {
-        // See `import.cjs` in the bundle.
-        const code = readFileSync(path, "utf8").replaceAll(/\bimport\((?=[(\w`])/g, "fanfoldImport(");
+        const code = change(readFileSync(path, "utf8"), path);
         const pattern = /^(import|export) \{([^}]*)\} from "((?:@fanfold\/[a-z]+)|fanfold)";$/gm;
         const parts: string[] = [];
         let end = 0;
@@ -41,7 +43,12 @@ export const directImports: Plugin = {
       },
     );
   },
-};
+});
+
+/** For programs: see `import.cjs` in the bundle. */
+export const directImports: Plugin = directImportsAfter((code) =>
+  code.replaceAll(/\bimport\((?=[(\w`])/g, "fanfoldImport("),
+);
 
 function direct(verb: string, list: string, from: string, barrel: Barrel): string {
   const statements = list

@@ -4,17 +4,11 @@
  */
 
 import { rmSync } from "node:fs";
-import { Coordinator, type NodeLog } from "@fanfold/coordinator";
+import type { Coordinator, NodeLog } from "@fanfold/coordinator";
 import { FanfoldError, type OptionNames } from "@fanfold/job";
 import { discardStaging, makeTemporaryFolder } from "@fanfold/tables";
 import { createToken, nearNetwork, type Surroundings, systemSurroundings } from "@fanfold/transport";
-import {
-  availableCores,
-  ExecutorsAhead,
-  installationProblem,
-  loadInlineExecutor,
-  WorkerDaemon,
-} from "@fanfold/worker";
+import { availableCores, ExecutorsAhead, installationProblem, type WorkerDaemon } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import type { Bundle } from "../submission/bundle-job.js";
 import type { ClientOptions } from "./coordinator-client.js";
@@ -97,13 +91,14 @@ export class LocalCluster {
     const { workersAhead = slots } = options;
     const ahead = new ExecutorsAhead(isInline ? 0 : Math.min(slots, workersAhead));
     try {
+      const daemons = await import("./daemons.js");
       const lease = isInline ? { leaseMs: inlineLeaseMs } : {};
       const surroundings = { ...systemSurroundings, network: nearNetwork() };
-      const coordinator = await Coordinator.start(
+      const coordinator = await daemons.Coordinator.start(
         { token, ...lease },
         { log, surroundings, onFatal: () => undefined },
       );
-      const startExecutor = isInline ? await loadInlineExecutor() : ahead.startExecutor;
+      const startExecutor = isInline ? await daemons.loadInlineExecutor() : ahead.startExecutor;
       const coordinators = [coordinator.url];
       const sharesProcesses = isInline || options.reuseProcesses === true;
       const processes = {
@@ -112,7 +107,7 @@ export class LocalCluster {
         isForOneJob: forOneJob in options,
         sharesProcesses,
       };
-      const worker = new WorkerDaemon(
+      const worker = new daemons.WorkerDaemon(
         { name: "local", ...processes, coordinators, token, dataDir, isAlone: true },
         { log, surroundings, startExecutor },
       );
