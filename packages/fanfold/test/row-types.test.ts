@@ -41,15 +41,13 @@ it("leaves the rows of generic functions usable", async () => {
 it("aggregates any field of untyped rows", () => {
   const rows = from("trips.csv");
   rows.groupBy("isle", { all: collect("day"), top: max("day") });
-  const grouped = rows
-    .withFields({ week: () => 1 })
-    .groupBy("isle", {
-      a: max("day"),
-      b: min("week"),
-      c: collect("day"),
-      d: first("day"),
-      e: distinct("day"),
-    });
+  const grouped = rows.withFields({ week: () => 1 }).groupBy("isle", {
+    a: max("day"),
+    b: min("week"),
+    c: collect("day"),
+    d: first("day"),
+    e: distinct("day"),
+  });
   expectTypeOf<Awaited<ReturnType<typeof grouped.toArray>>[number]["b"]>().toEqualTypeOf<number>();
   // @ts-expect-error typed rows are still checked
   trips.groupBy("isle", { top: max("dya") });
