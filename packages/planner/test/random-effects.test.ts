@@ -3,6 +3,7 @@ import { inspect } from "node:util";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { sweep } from "../../../test/sweeps.js";
+import { cannot } from "../src/effects/effects.js";
 import { JobCode } from "../src/effects/job-code.js";
 
 const helpers = `
@@ -288,6 +289,27 @@ it("never says that a function cannot do what it does", () => {
   fc.assert(property, { numRuns: sweep({ sample: 1_000, full: 30_000 }) });
   expect(done.size).toBeGreaterThanOrEqual(8);
   expect(proved.size).toBe(9);
+});
+
+it("never says that an aggregator only reads a row that it modifies, or whose objects reach its state", () => {
+  let proved = 0;
+  const property = fc.property(functions, (ofRow) => {
+    fc.pre(isValid(ofRow));
+    const text = ofRow.replace("(row) => { let a = {}, b = [];", "({ a, b }, row) => {");
+    const code = new JobCode(() => `${helpers}; use(${text});`);
+    const effects = code.effectsOfAdd(new Function(`return ${text}`)(), "all");
+    if (!cannot(effects, "modifies", "keeps", "hasState", "leaks")) return;
+    proved += 1;
+    const { result, seen } = watched(
+      `(row) => { const state = { a: {}, b: [] }; try { state.next = (${text})(state, row); } catch {} return [state, row]; }`,
+      false,
+    );
+    const [state, row] = (result as unknown[]).map((each) => within(each));
+    expect(seen).toMatchObject({ modifies: false, keeps: false, leaks: false });
+    expect([...state!].filter((each) => row!.has(each))).toEqual([]);
+  });
+  fc.assert(property, { numRuns: sweep({ sample: 1_000, full: 5_000 }), seed: 1 });
+  expect(proved).toBeGreaterThan(20);
 });
 
 function isValid(text: string): boolean {

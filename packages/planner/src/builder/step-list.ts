@@ -7,6 +7,7 @@ import { shown } from "../schema.js";
 import type { Round } from "../step-kind.js";
 import { functionsOf, type KindOfStep, kindOf, sidesOf } from "../steps/known-steps.js";
 import { listedFieldsOf } from "./listed-fields.js";
+import { withReadingAggregators } from "./reading-aggregators.js";
 
 /** The maximum number of steps. It is large because a loop adds a few steps per round. */
 export const stepsMax = 20_000;
@@ -62,7 +63,7 @@ export class StepList {
         : kind.rows?.fields !== "listed" && inputs.some((input) => input.mayHaveLateFields);
     return (
       this.steps.push({
-        ...step,
+        ...withReadingAggregators(step, inputs, this.#pipeline.code),
         ...this.scope,
         schema,
         ...(schema && isOpen && { mayHaveLateFields: true }),

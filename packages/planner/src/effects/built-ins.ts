@@ -205,6 +205,8 @@ function callUnknown(heap: Heap, call: Call): Value {
 
 export function callValue(heap: Heap, callee: Value, call: Call, isNew = false): Value {
   const callOne = (thing: Thing): Value => {
+    if (thing.name === "Set" || thing.name === "Map")
+      heap.comparesArguments ||= heap.within(call.args.flat()).some(({ isArgument }) => isArgument);
     if (thing.is("builtIn"))
       return (functionNamed((isNew ? "new:" : "") + thing.name) ?? callUnknown)(heap, { ...call, self: [] });
     if (thing.invoke !== undefined && !isNew) return thing.invoke(call);

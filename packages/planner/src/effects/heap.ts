@@ -79,6 +79,8 @@ export class Heap {
   /** Set while the value of an outer variable is evaluated. Its code has run before the call. */
   isLoading = false;
   hasGrown = false;
+  /** Set if two objects of the arguments may be compared with each other. Their copies could give another answer. */
+  comparesArguments = false;
   readonly plain: PlainArguments;
   readonly row: Thing = new Thing("row");
   readonly part: Thing = new Thing("part");
@@ -223,6 +225,7 @@ export class Heap {
 
   /** Notes that the identity of `a` is compared with that of `b`. */
   compare(a: Value, b: Value): void {
+    this.comparesArguments ||= [a, b].every((value) => value.some(({ isArgument }) => isArgument));
     this.#compareWith(a, b);
     this.#compareWith(b, a);
   }

@@ -55,11 +55,29 @@ export class Interpreter {
   }
 
   effectsOf(node: AnyNode): Effects {
+    const heap = this.#heap;
+    const args = Array.from({ length: argumentsMax }, (_, n) => [n === 0 ? heap.row : heap.given]);
+    for (const thing of heap.within([...this.#run(node, args), heap.row]))
+      if (thing.is("foreign", "result", "content", "given")) heap.note("unknown", "leaks");
+      else if (thing.isOuter || thing.is("instance", "pattern", "function")) heap.note("does", "leaks");
+    return { ...heap.answers, drawn: [...this.#drawn] };
+  }
+
+  /** See `JobCode.effectsOfAdd`. */
+  effectsOfAdd(node: AnyNode): Effects {
+    const [heap, state] = [this.#heap, new Thing("data")];
+    for (const thing of heap.within([...this.#run(node, [[state], [heap.row]]), state]))
+      if (thing.isArgument || thing.isView) heap.note("unknown", "keeps", "keepsRow");
+      else if (thing.isOuter || !thing.is("record", "list", "numbers", "data")) heap.note("unknown", "leaks");
+    if (heap.comparesArguments) heap.note("unknown", "comparesParts");
+    return { ...heap.answers, drawn: [...this.#drawn] };
+  }
+
+  #run(node: AnyNode, args: readonly Value[]): Value {
     const [heap, f] = [this.#heap, node as FunctionNode];
     const frame: Frame = { f, outer: this.#module, isLoaded: false, cells: new Map(), made: new Map() };
-    const args = Array.from({ length: argumentsMax }, (_, n) => [n === 0 ? heap.row : heap.given]);
     const call = { self: [heap.foreign], args, make: this.#maker(node, frame) };
-    if (/^(Object|Array)Pattern$/.test(f.params[0]?.type ?? ""))
+    if (args[0]!.includes(heap.row) && /^(Object|Array)Pattern$/.test(f.params[0]?.type ?? ""))
       for (const leaf of leavesOf(f.params[0]!)) this.#assign(leaf, [heap.named], frame);
     let result: Value;
     do {
@@ -67,11 +85,8 @@ export class Interpreter {
       this.#loaded.clear();
       result = this.#enter(frame, this.#closure(node, this.#module), call, true);
     } while (heap.hasGrown && this.#steps <= stepsMax);
-    for (const thing of heap.within([...result, heap.row]))
-      if (thing.is("foreign", "result", "content", "given")) heap.note("unknown", "leaks");
-      else if (thing.isOuter || thing.is("instance", "pattern", "function")) heap.note("does", "leaks");
     if (this.#steps > stepsMax) heap.note("unknown", ...effectNames);
-    return { ...heap.answers, drawn: [...this.#drawn] };
+    return result;
   }
 
   #value(node: AnyNode | null | undefined, frame: Frame): Value {

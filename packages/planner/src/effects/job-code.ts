@@ -12,10 +12,12 @@ const natives = new Map<unknown, Effects>([
   [Math["random"], { ...noEffects, draws: "does", acts: "does" }],
 ]);
 
+type Question = "effectsOf" | "effectsOfAdd";
+
 export class JobCode {
   readonly #read: () => string;
   #bundle: { readonly scopes: Scopes; readonly packages: string } | undefined;
-  readonly #found = new WeakMap<object, Partial<Record<PlainArguments, Effects>>>();
+  readonly #found = new WeakMap<object, Partial<Record<`${Question} ${PlainArguments}`, Effects>>>();
 
   /** @param read returns the job's bundle. It is called only for a function that uses an outer name. */
   constructor(read: () => string) {
@@ -23,25 +25,39 @@ export class JobCode {
   }
 
   effectsOf(f: UserFunction, plain: PlainArguments = "none"): Effects {
+    return this.#answer("effectsOf", f, plain);
+  }
+
+  /**
+   * Returns the effects of an aggregator's `add(state, row)`, given a state of plain data that nothing else refers to. Changing
+   * that state is no effect. If it neither `keeps` nor `leaks`, the next state is of that kind too.
+   */
+  effectsOfAdd(add: UserFunction, plain: PlainArguments): Effects {
+    return this.#answer("effectsOfAdd", add, plain);
+  }
+
+  #answer(question: Question, f: UserFunction, plain: PlainArguments): Effects {
     const tree = treeOf(f) as AnyNode | undefined;
     if (tree === undefined) return natives.get(f) ?? unknown;
     const found = this.#found.get(tree) ?? {};
     this.#found.set(tree, found);
-    found[plain] ??= this.#analyzed(tree, Function.prototype.toString.call(f), plain);
-    return found[plain];
+    const key = `${question} ${plain}` as const;
+    found[key] ??= this.#analyzed(tree, Function.prototype.toString.call(f), (scopes, node) =>
+      new Interpreter(scopes, plain)[question](node),
+    );
+    return found[key];
   }
 
-  #analyzed(tree: AnyNode, text: string, plain: PlainArguments): Effects {
+  #analyzed(tree: AnyNode, text: string, ask: (scopes: Scopes, node: AnyNode) => Effects): Effects {
     const own = new Scopes(tree);
     if (own.hasOuterNames) {
       this.#bundle ??= parsed(this.#read());
       const { scopes, packages } = this.#bundle;
       // Only its text identifies a function, so it may be any of those that have this text.
       const places = packages.includes(text) ? [] : scopes.functionsWith(text);
-      if (places.length > 0)
-        return joinedEffects(places.map((node) => new Interpreter(scopes, plain).effectsOf(node)));
+      if (places.length > 0) return joinedEffects(places.map((node) => ask(scopes, node)));
     }
-    return new Interpreter(own, plain).effectsOf(tree);
+    return ask(own, tree);
   }
 }
 
