@@ -235,6 +235,7 @@ function cutsOf(leaf: Leaf, { bytesUpTo }: ChunkValues, rows: number): readonly 
   const { entries, definitions, definitionMax, repetitions, buffer } = leaf;
   const cuts = [{ entry: 0, value: 0, row: 0 }];
   const total = bytesUpTo(buffer.count);
+  const isDense = definitions === undefined || buffer.count === entries;
   let limit = pageBytesMax;
   for (let entry = 0, value = 0, row = 0; entry < entries && limit < total; entry++) {
     if (repetitions === undefined || repetitions[entry] === 0) {
@@ -244,7 +245,15 @@ function cutsOf(leaf: Leaf, { bytesUpTo }: ChunkValues, rows: number): readonly 
       }
       row += 1;
     }
-    if (definitions === undefined || definitions[entry] === definitionMax) value += 1;
+    if (isDense) {
+      if (repetitions !== undefined) entry = rowEndOf(repetitions, entry) - 1;
+      value = entry + 1;
+    } else if (definitions[entry] === definitionMax) value += 1;
   }
   return [...cuts, { entry: entries, value: buffer.count, row: rows }];
+}
+
+function rowEndOf(repetitions: Uint16Array, entry: number): number {
+  const next = repetitions.indexOf(0, entry + 1);
+  return next < 0 ? repetitions.length : next;
 }

@@ -295,20 +295,27 @@ function define(error: Error, field: string, value: unknown): void {
   Object.defineProperty(error, field, { value, writable: true, enumerable: false, configurable: true });
 }
 
+/** V8 keeps a typed array of up to 64 bytes in its heap, which is much cheaper, unless it is made from a buffer. */
+const shortBytes = new Uint8Array(64);
+const shortViews: readonly ArrayBufferView[] = tag.viewClasses.map((View) => new View(shortBytes.buffer));
+
 function readView(bytes: Buffer): ArrayBufferView {
   const kind = readByte(bytes);
   if (kind === tag.bufferClass) return Buffer.from(readBytes(bytes));
   const ViewClass = tag.viewClasses[kind];
   if (ViewClass === undefined) throw corrupt();
-  const data = readBytes(bytes);
+  const count = readCount(bytes);
   const width = (ViewClass as { BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1;
-  if (data.byteLength % width !== 0) throw corrupt();
-  return new ViewClass(data);
+  if (count % width !== 0) throw corrupt();
+  const short = shortViews[kind]!;
+  if (count > shortBytes.length || short instanceof DataView) return new ViewClass(readBytes(bytes, count));
+  for (let i = 0; i < count; i++) shortBytes[i] = bytes[position + i]!;
+  position += count;
+  return (short as Uint8Array).slice(0, count / width);
 }
 
 /** Reads a byte string into its own memory, so that the value does not keep a block alive. */
-function readBytes(bytes: Buffer): ArrayBuffer {
-  const count = readCount(bytes);
+function readBytes(bytes: Buffer, count: number = readCount(bytes)): ArrayBuffer {
   position += count;
   return new Uint8Array(new Uint8Array(bytes.buffer, bytes.byteOffset + position - count, count)).buffer;
 }
