@@ -92,6 +92,7 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "loop-inputs": { steps: [loop], formats: ["jsonl", "parquet"], isNested: true, job: {} },
   "json-paths": { steps: [mapNested, select, countAndSum], formats: ["jsonl"], isNested: true },
   "parquet-paths": { steps: [mapNested], formats: ["parquet"], isNested: true, isUndeclared: true },
+  "recalled-texts": { steps: [select, modify, ...filters], formats: ["jsonl", "csv"] },
   "text-bytes": { steps: [select, orderBy, countAndSum], formats: ["parquet"] },
 };
 

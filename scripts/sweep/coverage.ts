@@ -21,6 +21,7 @@ const readersOf: Readonly<Partial<Record<Switch, readonly string[]>>> = {
   "text-bytes": ["Parquet"],
   "skip-data": ["Parquet"],
   "numbered-words": ["words"],
+  "recalled-texts": ["flat text"],
   "kernel-map": ["flat text"],
 };
 

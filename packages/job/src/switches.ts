@@ -39,13 +39,14 @@ export const switches = [
   // The readers.
   "json-paths",
   "parquet-paths",
+  "recalled-texts",
   "text-bytes",
 ] as const;
 
 export type Switch = (typeof switches)[number];
 
 /** Names of optimizations that a release had. They are accepted, and have no effect. */
-const removed: readonly string[] = ["typed-rows", "recalled-texts"];
+const removed: readonly string[] = ["typed-rows"];
 
 const holder = globalThis as { process?: { env: Readonly<Record<string, string | undefined>> } };
 

@@ -15,6 +15,7 @@ export { useJson } from "./json-members";
 export { appendColumns, pairsNeedFallback, pairsEnd } from "./pairs";
 export { encodeStrings } from "./string-keys";
 export { mergedStates, mergeStates } from "./states";
+export { recallTexts } from "./recall";
 export { markWords } from "./marks";
 export { countWords, numberWords, wordsStop, wordsTaken } from "./words";
 export { appendFixed, placeByHash, placeByRange, useRows } from "./rows";

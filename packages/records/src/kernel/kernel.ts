@@ -129,6 +129,7 @@ export interface KernelCalls {
   scanDelimited(from: number, to: number, starts: number, most: number): number;
   delimitedStop(): number;
   delimitedNeedsFallback(): number;
+  recallTexts(column: number, count: number, found: number, added: number, dictionary: number): number;
   useRows(arena: number, rows: number): void;
   appendFixed(
     input: number,

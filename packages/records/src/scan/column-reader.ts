@@ -1,19 +1,25 @@
 /** Reads declared fields into columns of JavaScript values. */
-import { textAt } from "../codec/native-text.js";
 import type { Column } from "../columns.js";
 import type { Kernel } from "../kernel/kernel.js";
-import { type FieldLayout, FieldScanner } from "./field-scanner.js";
+import { type FieldLayout, FieldScanner, scanRecordsMax } from "./field-scanner.js";
+import { RecalledTexts } from "./recalled-texts.js";
 
 const missingBigint = -(2n ** 63n);
 
 export class ColumnReader extends FieldScanner {
   readonly #kernel: Kernel;
   readonly #fields: FieldLayout["fields"];
+  readonly #texts: RecalledTexts;
 
-  constructor(kernel: Kernel, layout: FieldLayout) {
+  constructor(
+    kernel: Kernel,
+    layout: FieldLayout,
+    texts: RecalledTexts = new RecalledTexts(kernel, scanRecordsMax),
+  ) {
     super(kernel, layout);
     this.#kernel = kernel;
     this.#fields = layout.fields;
+    this.#texts = texts;
   }
 
   /** Returns a column of numbers, valid until the next scan. `NaN` marks a missing value. */
@@ -32,14 +38,7 @@ export class ColumnReader extends FieldScanner {
 
   /** Returns a column of strings. `undefined` marks a missing value. */
   texts(field: number, records: number): (string | undefined)[] {
-    const [{ bytes }, places] = [this.#kernel, this.#kernel.words(this.columnAt(field), 2 * records)];
-    // Use a loop, because `Array.from` takes several times as long.
-    const texts = new Array<string | undefined>(records);
-    for (let row = 0; row < records; row++) {
-      const start = places[2 * row]!;
-      texts[row] = start === 0 ? undefined : textAt(bytes, start, start + places[2 * row + 1]!);
-    }
-    return texts;
+    return this.#texts.column(field, this.columnAt(field), records);
   }
 
   /** Returns the column of a field that is not a date, valid until the next scan. */

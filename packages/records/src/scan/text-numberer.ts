@@ -18,8 +18,9 @@ import { onePartition, type Partitioner } from "../hash/partitioner.js";
 import { SortedEntries } from "../hash/sorted-entries.js";
 import { type Kernel, type KernelMark, returnKernel, takeKernel } from "../kernel/kernel.js";
 import { ColumnReader } from "./column-reader.js";
-import type { FieldLayout } from "./field-scanner.js";
+import { type FieldLayout, scanRecordsMax } from "./field-scanner.js";
 import { PathScanner } from "./path-scanner.js";
+import { RecalledTexts } from "./recalled-texts.js";
 import { type WordClass, WordMarker } from "./word-class.js";
 
 /** The largest block of text, in bytes. The caller handles longer ones. */
@@ -89,6 +90,8 @@ export class TextNumberer {
   /** Whether `words` also adds 1 to the sum of each word; see `NumberedSums`. */
   countsWords = false;
   readonly #readers: Map<string, ColumnReader | PathScanner> = new Map();
+  /** The readers share one dictionary, because each file may have a layout of its own. */
+  #recalled: RecalledTexts | undefined;
   #marker: WordMarker | undefined;
 
   private constructor(kernel: Kernel) {
@@ -201,7 +204,8 @@ export class TextNumberer {
 
   /** Returns a cached reader for lines with this field layout. It shares this object's kernel and memory. */
   readerOf(layout: FieldLayout): ColumnReader {
-    return this.#cached(layout, () => new ColumnReader(this.kernel, layout));
+    this.#recalled ??= new RecalledTexts(this.kernel, scanRecordsMax);
+    return this.#cached(layout, () => new ColumnReader(this.kernel, layout, this.#recalled));
   }
 
   /** Like `readerOf`, for the values at these paths of JSON objects. */
