@@ -28,6 +28,9 @@ async function medianMs(cluster: LocalCluster, count: number, isPaused: boolean)
   return Math.round(times.sort((a, b) => a - b)[count >> 1]!);
 }
 
+// As for the commands of the other benchmarks: with it, each process of Node 20 parses the certificates as it starts.
+delete process.env["NODE_EXTRA_CA_CERTS"];
+
 try {
   writeFileSync(inputs, "to be or not to be\n");
   console.log("| processes | ms per job, after a pause | ms per job, in a row |\n|---|---|---|");
