@@ -45,8 +45,9 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   // `pnpm bench algorithms` has the jobs of these two, and follows FANFOLD_OFF.
   "shared-matches": [],
   "loop-inputs": [],
-  // Only scripts have it: see `pnpm bench everyday`.
+  // These are for scripts: see `pnpm bench everyday`.
   "memory-segments": [],
+  "own-rows": [],
   "parquet-paths": ["stored q07"],
   "json-paths": ["events events/q01"],
   "recalled-texts": ["stations csv", "json json-template"],

@@ -8,6 +8,7 @@ import { counting, pairJobs, sorting } from "./pair-jobs.js";
 import type { Wishes } from "./settings.js";
 import {
   countAndSum,
+  extendTwice,
   filter,
   flatMap,
   groupBy,
@@ -90,6 +91,7 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
     job: { sourceBytes: [1e8, 1e3] },
   },
   "loop-inputs": { steps: [loop], formats: ["jsonl", "parquet"], isNested: true, job: {} },
+  "own-rows": { steps: [extendTwice] },
   "json-paths": { steps: [mapNested, select, countAndSum], formats: ["jsonl"], isNested: true },
   "parquet-paths": { steps: [mapNested], formats: ["parquet"], isNested: true, isUndeclared: true },
   "recalled-texts": { steps: [select, modify, ...filters], formats: ["jsonl", "csv"] },
@@ -99,6 +101,7 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
 /** Changes the aim at another path so that its questions may take this one too. */
 export const additions: Readonly<Partial<Record<Switch, (aim: Aim) => Aim>>> = {
   "shared-matches": followedBy(lookUp(["x"])),
+  "own-rows": followedBy(extendTwice),
   "dictionary-memo": followedBy(lookUp("x")),
   "nested-columns": (aim) => ({ ...followedBy(withSomeLists)(aim), writer: "parquet" }),
   "parquet-paths": (aim) => ({ ...aim, formats: ["parquet"], only: /^(?:struct|"string|"int32)/ }),

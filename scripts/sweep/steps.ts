@@ -108,6 +108,14 @@ const map: Step = (draft) => {
   draft.add(`.map(${code})`, draft.rows.map(run));
 };
 
+/** The plan does not know the fields after a spread, so later steps work on objects. */
+export const extendTwice: Step = (draft) => {
+  draft.add(".map((row) => ({ ...row }))", draft.rows);
+  withFields(draft);
+  if (draft.draws.chance(0.3)) filter(1)(draft);
+  withFields(draft);
+};
+
 export const mapNested: Step = (draft) => {
   const field = draft.field(["object", "list"]);
   const part = draft.draws.one([...Object.keys(draft.valueIn(field) as object), "length"]);

@@ -21,6 +21,7 @@ export { readJson } from "./calls/task-journal.js";
 export { parseUsedName, usedListOf } from "./calls/used-keys.js";
 export { collectGarbage } from "./collect-garbage.js";
 export { heavyKeyOf } from "./group/heavy-keys.js";
+export { isThenable } from "./pace.js";
 export { type JobProgram, type Program, programOfJob } from "./program/program.js";
 export type { Obstacle, TaskPath } from "./program/task-path.js";
 export type { Death, RowNote, RowWatch } from "./row-watch.js";

@@ -36,6 +36,7 @@ export const switches = [
   "shared-matches",
   "loop-inputs",
   "memory-segments",
+  "own-rows",
   // The readers.
   "json-paths",
   "parquet-paths",

@@ -46,6 +46,35 @@ export function fieldsReadBy(f: UserFunction, top?: BundledFunctions): Fields {
 }
 
 /**
+ * Whether a function does nothing with its row but read fields, by any names, before it returns. Nothing then refers to
+ * the row afterwards, not even the result.
+ */
+export function onlyReadsFields(f: UserFunction): boolean {
+  const { tree } = factsOf(f);
+  if (tree === undefined || tree.generator || tree.async) return false;
+  const [own] = tree.params;
+  if (own !== undefined && own.type !== "Identifier" && own.type !== "ObjectPattern") return false;
+  const row = own?.type === "Identifier" ? own.name : undefined;
+  let escapes = false;
+  const visit = (node: AnyNode, isRead: boolean, mayRunLater: boolean): void => {
+    if (node.type === "Identifier") escapes ||= [row, "arguments", "eval"].includes(node.name);
+    else if (
+      node.type === "MemberExpression" &&
+      node.object.type === "Identifier" &&
+      node.object.name === row
+    ) {
+      escapes ||= !isRead || mayRunLater;
+      if (node.computed) visit(node.property, true, mayRunLater);
+    } else {
+      const defers = mayRunLater || "params" in node || node.type === "ClassBody";
+      forEachChild(node, (child, place) => visit(child, isReadAt(node, place, isRead), defers));
+    }
+  };
+  for (const node of [...tree.params.slice(row === undefined ? 0 : 1), tree.body]) visit(node, true, false);
+  return !escapes;
+}
+
+/**
  * Whether a function may add fields to its row. This check runs even if the analysis of functions is switched
  * off, because it decides which errors are reported.
  */

@@ -26,7 +26,13 @@ export type { Effects } from "./effects/effects.js";
 export { codeOf, noteBundle } from "./effects/job-code.js";
 export { builtInEqualTo } from "./emitted-fields.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
-export { type Fields, fieldsCopiedBy, fieldsOfAggregators, fieldsReadBy } from "./function-fields.js";
+export {
+  type Fields,
+  fieldsCopiedBy,
+  fieldsOfAggregators,
+  fieldsReadBy,
+  onlyReadsFields,
+} from "./function-fields.js";
 export {
   canonicalSource,
   reachesOutside,

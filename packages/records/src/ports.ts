@@ -86,8 +86,14 @@ export interface RecordSource {
   /**
    * Yields batches of some tens of kilobytes, because more live records make garbage collection costlier.
    * Returning early must release the file.
+   * @param offer spares a source of single records the cost of yielding each. It may pass a batch to `offer` first,
+   *   and then yields it only if that returns false.
    */
-  batches(split: Split, memory?: MemoryBudget): AsyncIterable<RecordBatch>;
+  batches(
+    split: Split,
+    memory?: MemoryBudget,
+    offer?: (batch: RecordBatch) => boolean,
+  ): AsyncIterable<RecordBatch>;
   /** Adds the line number to an error that has the offset of a record of `split`. */
   withLine?(error: FanfoldError, split: Split): Promise<FanfoldError>;
   /** For formats whose records are lines: returns a lookup of the line numbers in `split`. */

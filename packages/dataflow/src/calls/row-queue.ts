@@ -28,6 +28,11 @@ export class RowQueue<T> {
     this.#back = [];
   }
 
+  /** Whether `peek` has a row ready, and so cannot fail. */
+  get isAtHand(): boolean {
+    return this.#front.length > 0;
+  }
+
   /** Returns the oldest row, which must exist. */
   peek(): T {
     if (this.#front.length === 0) {

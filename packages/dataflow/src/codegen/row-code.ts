@@ -21,6 +21,8 @@ const operatorsMax = 24;
 /** Receives the rows of a step. Its functions do not use `this`. */
 export interface Operator {
   readonly push: (row: unknown) => void;
+  /** Like `push`, for a plain object that no other code has, and that the operator may therefore modify. */
+  readonly pushOwn?: ((row: unknown) => void) | undefined;
   /** Takes a row that is a key-value pair as two arguments, which saves creating an array. */
   readonly pushPair?: EmitFunction | undefined;
   /** Generates code that does the same as `push`. */

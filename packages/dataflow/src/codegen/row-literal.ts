@@ -24,34 +24,42 @@ export type FieldValues = Readonly<Record<string | number, unknown>>;
  * code.
  */
 const makersMax = 1_000;
+/** Compiling costs as much as copying hundreds of rows. A step does it for its first shapes, and for those that prove common. */
+const [shapesCompiledAtOnce, rowsToCompile] = [8, 256];
 
 export function rowMaker(sources: readonly FieldSource[]): RowMaker {
   const literal = literalCode(sources.map((source) => [source.name, sourceCode(source)]));
-  const taken = ({ from, field }: FieldSource, given: readonly unknown[]): unknown =>
-    field === undefined ? given[from] : fieldOf(given[from] as FieldValues, field);
-  return (
-    generated<RowMaker>(`return (a, b) => (${literal});`) ??
-    ((...given) => Object.fromEntries(sources.map((source) => [source.name, taken(source, given)])))
-  );
+  return generated<RowMaker>(`return (a, b) => (${literal});`) ?? ((a, b) => rowOf(sources, a, b));
+}
+
+function rowOf(sources: readonly FieldSource[], a: unknown, b: unknown): Record<string, unknown> {
+  const row: Record<string, unknown> = {};
+  for (const { name, from, field } of sources) {
+    const given = from === 0 ? a : b;
+    const value = field === undefined ? given : fieldOf(given as FieldValues, field);
+    if (name in Object.prototype)
+      Object.defineProperty(row, name, { value, writable: true, enumerable: true, configurable: true });
+    else row[name] = value;
+  }
+  return row;
 }
 
 /** Like `rowMaker`, for a step that keeps the fields which it does not name. It also keeps getters and `toJSON()`. */
-export function reshaper(sources: readonly FieldSource[], reshaping: Reshaping): RowMaker {
+export function reshaper(sources: readonly FieldSource[], reshaping: Reshaping, isCommon: boolean): RowMaker {
   const isJoin = reshaping.checkSides !== undefined;
   const finish = (made: Record<string, unknown>, a: unknown, b: unknown): Record<string, unknown> =>
     hasMoreThanFields(a) || (isJoin && hasMoreThanFields(b))
       ? withInstanceParts(made, (isJoin ? [a, b] : [a]) as object[], reshaping)
       : made;
+  const looping: RowMaker = (a, b) => finish(rowOf(sources, a, b), a, b);
+  if (!isCommon) return looping;
   const literal = literalCode(sources.map((source) => [source.name, sourceCode(source)]));
   // After the literal, V8 knows the shape of each row, and so removes this test.
   const isPlain = (isJoin ? ["a", "b"] : ["a"]).map(
     (row) => `Object.getPrototypeOf(${row}) === Object.prototype`,
   );
   const source = `return (a, b) => { const made = ${literal}; return ${isPlain.join(" && ")} ? made : finish(made, a, b); };`;
-  const fast = generated<RowMaker>(source, { finish });
-  if (fast !== undefined) return fast;
-  const make = rowMaker(sources);
-  return (a, b) => finish(make(a, b), a, b);
+  return generated<RowMaker>(source, { finish }) ?? looping;
 }
 
 /** Returns the code that reads a field from the arguments `a` and `b`. */
@@ -65,18 +73,27 @@ export function copied(names: readonly string[], from: 0 | 1): readonly FieldSou
   return names.map((name) => ({ name, from, field: name }));
 }
 
+/** @param isCommon whether code for this shape is worth compiling */
+type ResultOf<T> = (names: readonly string[], isCommon: boolean) => T;
+
+interface Shape<T> {
+  readonly names: readonly string[];
+  result: T;
+  /** How many more rows make it common. */
+  rowsLeft: number;
+}
+
 /**
  * Caches a value, such as a row constructor, for each list of field names. It tries the previous row's list
  * first, because most rows have the same fields.
  */
 export class ByFields<T> {
-  readonly #resultOf: (names: readonly string[]) => T;
+  readonly #resultOf: ResultOf<T>;
   readonly #step: string;
-  readonly #results = new Map<string, T>();
-  #names: readonly string[] = [];
-  #last: T | undefined;
+  readonly #shapes = new Map<string, Shape<T>>();
+  #last: Shape<T> | undefined;
 
-  constructor(step: string, resultOf: (names: readonly string[]) => T) {
+  constructor(step: string, resultOf: ResultOf<T>) {
     this.#step = step;
     this.#resultOf = resultOf;
   }
@@ -84,22 +101,31 @@ export class ByFields<T> {
   /** @throws `USER_CODE_FAILED` for a row without fields */
   of(row: unknown): T {
     const fields = flatRow(row, this.#step);
-    const known = this.#names;
-    let same = 0;
-    for (const name in fields) {
-      // biome-ignore lint/suspicious/noPrototypeBuiltins: V8 compiles this form, unlike Object.hasOwn, without a call
-      const isOwn = Object.prototype.hasOwnProperty.call(fields, name);
-      if (isOwn && name !== known[same++]) same = known.length + 1;
-    }
-    if (same === known.length && this.#last !== undefined) return this.#last;
-    const names = Object.keys(fields);
-    const text = JSON.stringify(names);
-    const result = this.#results.get(text) ?? this.#resultOf(names);
-    if (this.#results.size < makersMax) this.#results.set(text, result);
-    this.#names = names;
-    this.#last = result;
-    return result;
+    if (this.#last === undefined || !hasExactly(fields, this.#last.names))
+      this.#last = this.#shapeOf(Object.keys(fields));
+    const shape = this.#last;
+    if (shape.rowsLeft > 0 && --shape.rowsLeft === 0) shape.result = this.#resultOf(shape.names, true);
+    return shape.result;
   }
+
+  #shapeOf(names: readonly string[]): Shape<T> {
+    const text = JSON.stringify(names);
+    const known = this.#shapes.get(text);
+    if (known !== undefined) return known;
+    const isCommon = this.#shapes.size < shapesCompiledAtOnce;
+    const shape = { names, result: this.#resultOf(names, isCommon), rowsLeft: isCommon ? 0 : rowsToCompile };
+    if (this.#shapes.size < makersMax) this.#shapes.set(text, shape);
+    return shape;
+  }
+}
+
+function hasExactly(row: FieldValues, names: readonly string[]): boolean {
+  let same = 0;
+  for (const name in row) {
+    // biome-ignore lint/suspicious/noPrototypeBuiltins: V8 compiles this form, unlike Object.hasOwn, without a call
+    if (Object.prototype.hasOwnProperty.call(row, name) && name !== names[same++]) return false;
+  }
+  return same === names.length;
 }
 
 /**
@@ -107,16 +133,12 @@ export class ByFields<T> {
  * argument is the list of the new values.
  */
 export function extenderOf(step: string, fields: readonly string[]): ByFields<RowMaker> {
-  return new ByFields(step, (names) =>
-    reshaper(
-      [...new Set([...names, ...fields])].map((name) =>
-        fields.includes(name)
-          ? { name, from: 1, field: fields.indexOf(name) }
-          : { name, from: 0, field: name },
-      ),
-      { added: fields },
-    ),
-  );
+  const added = new Map(fields.map((name, field): [string, FieldSource] => [name, { name, from: 1, field }]));
+  return new ByFields(step, (names, isCommon) => {
+    const sources = names.map((name): FieldSource => added.get(name) ?? { name, from: 0, field: name });
+    for (const source of added.values()) if (!names.includes(source.name)) sources.push(source);
+    return reshaper(sources, { added: fields }, isCommon);
+  });
 }
 
 /** @throws `USER_CODE_FAILED` for a row without fields */

@@ -52,7 +52,12 @@ export function merger(step: Omit<Step, "type">, { pipeline }: Place): RowMaker 
   ]);
   const refusal = (clash: string): FanfoldError =>
     new FanfoldError("JOB_INVALID", `${label}: ${clash}`, { details: { function: "map", retry: "never" } });
-  const makerOf = (left: readonly string[], right: readonly string[], isLeftAbsent = false): RowMaker => {
+  const makerOf = (
+    left: readonly string[],
+    right: readonly string[],
+    isCommon: boolean,
+    isLeftAbsent = false,
+  ): RowMaker => {
     const clash = clashOf(step, left, right);
     const checkSides = (a: InstanceParts, b: InstanceParts): void => {
       // The models of an ORM have the same hidden fields.
@@ -72,6 +77,7 @@ export function merger(step: Omit<Step, "type">, { pipeline }: Place): RowMaker 
         ),
       ],
       { checkSides },
+      isCommon,
     );
     if (clash === undefined) return make;
     return (a, b) => {
@@ -79,9 +85,13 @@ export function merger(step: Omit<Step, "type">, { pipeline }: Place): RowMaker 
       return make(a, b);
     };
   };
-  const both = new ByFields(label, (left) => new ByFields(label, (right) => makerOf(left, right)));
-  const leftOnly = new ByFields(label, (left) => makerOf(left, rightFields));
-  const rightOnly = new ByFields(label, (right) => makerOf(leftFields, right, true));
+  const both = new ByFields(
+    label,
+    (left, isLeftCommon) =>
+      new ByFields(label, (right, isCommon) => makerOf(left, right, isLeftCommon && isCommon)),
+  );
+  const leftOnly = new ByFields(label, (left, isCommon) => makerOf(left, rightFields, isCommon));
+  const rightOnly = new ByFields(label, (right, isCommon) => makerOf(leftFields, right, isCommon, true));
   return (left, right) => {
     if (right === undefined) return leftOnly.of(left)(left, absent);
     return left === undefined ? rightOnly.of(right)(absent, right) : both.of(left).of(right)(left, right);

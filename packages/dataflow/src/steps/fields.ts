@@ -3,7 +3,8 @@ import { aggregatorOfField, fieldOf } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
-import { RowCode } from "../codegen/row-code.js";
+import { newRowsTo, staysOwn } from "../codegen/own-rows.js";
+import { Code, type Operator, RowCode } from "../codegen/row-code.js";
 import { copied, extenderOf, flatRow, getterOf, rowMaker } from "../codegen/row-literal.js";
 import { settled } from "./map.js";
 
@@ -31,6 +32,20 @@ export const withFields: OperatorKind<StepOf<"withFields">> = {
     const makers = extenderOf(`${labels[0] ?? "withFields"}()`, fields);
     const named = (hoistedFor ?? []).map((name) => ({ name, get: getterOf(name) }));
     const values: unknown[] = [];
+    const pass = newRowsTo(next);
+    const resultsOf = (row: RowCode, code: Code): readonly string[] =>
+      runs.map((run, n) =>
+        code.compute(
+          `${code.bind(settled)}(${code.call(run, row, sides, context)}, ${JSON.stringify(labels[n])})`,
+        ),
+      );
+    const assigning = (): Operator["pushOwn"] => {
+      const code = new Code();
+      for (const [n, result] of resultsOf(new RowCode({ variable: "row" }), code).entries())
+        code.line(`row[${JSON.stringify(fields[n])}] = ${result};`);
+      code.line(`${code.bind(next.pushOwn ?? next.push)}(row);`);
+      return code.toFunction("row");
+    };
     const push = (row: unknown): void => {
       const make = makers.of(row);
       for (let i = 0; i < runs.length; i++) values[i] = settled(runs[i]!(row, sides, context), labels[i]!);
@@ -39,18 +54,15 @@ export const withFields: OperatorKind<StepOf<"withFields">> = {
         const inherited = get(made) === undefined ? fieldOf(row as object, name) : undefined;
         if (inherited !== undefined) made[name] = inherited;
       }
-      next.push(made);
+      pass(made);
     };
     return {
       push,
+      pushOwn: staysOwn(runs) && !fields.some((field) => field in Object.prototype) ? assigning() : undefined,
       generate(row, code) {
         const names = row.cells?.keys();
         if (names === undefined) return code.line(`${code.bind(push)}(${row.code});`);
-        const results = runs.map((run, n) =>
-          code.compute(
-            `${code.bind(settled)}(${code.call(run, row, sides, context)}, ${JSON.stringify(labels[n])})`,
-          ),
-        );
+        const results = resultsOf(row, code);
         const cells = new Map([...names].map((name) => [name, row.cell(name)]));
         for (const [index, field] of fields.entries()) cells.set(field, { code: results[index]! });
         code.pass(next, new RowCode({ cells }));

@@ -2,6 +2,7 @@ import { FanfoldError } from "@fanfold/job";
 import { comparedDates, fieldsCopiedBy, fieldsReadBy, promiseRefused, type StepOf } from "@fanfold/planner";
 import { DateCheck } from "../checks/date-check.js";
 import { type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "../codegen/operator.js";
+import { staysOwn } from "../codegen/own-rows.js";
 import { type Operator, RowCode } from "../codegen/row-code.js";
 import { isThenable } from "../pace.js";
 import { sharedInCall } from "../sharing/shared-rows.js";
@@ -37,11 +38,15 @@ export const filter: OperatorKind<StepOf<"filter">> = {
     const [sides, { context }, { push }] = [at.sides(side), at, next];
     const dates = comparedDates(at.pipeline).filter(({ step, isText }) => step === at.id && !isText);
     const check = dates.length === 0 ? undefined : new DateCheck(dates, (row) => run(row, sides, context));
-    return {
-      push(row) {
-        if (isKept(run(row, sides, context))) push(row);
+    const keepingFor =
+      (take: Operator["push"]): Operator["push"] =>
+      (row) => {
+        if (isKept(run(row, sides, context))) take(row);
         else if (check?.isDue()) check.see(row as never);
-      },
+      };
+    return {
+      push: keepingFor(push),
+      pushOwn: next.pushOwn && staysOwn([run]) ? keepingFor(next.pushOwn) : undefined,
       generate(row, code) {
         const result = code.compute(code.call(run, row, sides, context));
         const test = `${result} === true || (${result} !== false && ${code.bind(isKept)}(${result}))`;

@@ -3,6 +3,7 @@ import { FanfoldError } from "@fanfold/job";
 import { renamedFields, type StepOf } from "@fanfold/planner";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
+import { newRowsTo } from "../codegen/own-rows.js";
 import { RowCode } from "../codegen/row-code.js";
 import { ByFields, reshaper } from "../codegen/row-literal.js";
 
@@ -20,15 +21,17 @@ export const rename: OperatorKind<StepOf<"rename" | "drop">> = {
       }
     };
     const nameOf = (field: string): string | undefined => sourcesOf([field])[0]?.[0];
-    const makers = new ByFields(label, (names) =>
+    const makers = new ByFields(label, (names, isCommon) =>
       reshaper(
         sourcesOf(names).map(([name, field]) => ({ name, from: 0, field })),
         { nameOf },
+        isCommon,
       ),
     );
+    const pass = newRowsTo(next);
     const push = (row: unknown): void => {
       if (check.isOpen) check.see(row);
-      next.push(makers.of(row)(row));
+      pass(makers.of(row)(row));
     };
     return {
       push,

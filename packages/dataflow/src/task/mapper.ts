@@ -107,6 +107,21 @@ export class Mapper {
     this.#bytesDone += batch.inputBytes;
   }
 
+  /** Maps a batch of one record, for a `map` that returns nothing and a job that skips nothing. */
+  mapSingle(batch: RecordBatch): void {
+    const { chain, context, position, guard } = this.#parts;
+    position.batch = batch;
+    position.index = 0;
+    try {
+      chain.map(batch.records[0], this.#emit as never, context);
+      guard.check();
+    } catch (thrown) {
+      throw this.#parts.blame(thrown, { function: "map", path: batch.path, offset: batch.offsetOf(0) });
+    }
+    position.batch = undefined;
+    this.pass(1, batch.inputBytes);
+  }
+
   /** Maps the records of a batch, and skips those that are bad. */
   async #tryAll(batch: RecordBatch, stride: number, trial: Trial): Promise<void> {
     const { chain, context, position, guard, watch } = this.#parts;

@@ -26,6 +26,9 @@ export class SplitFeed implements Feed {
   readonly #fallbackLines: FallbackLines = new FallbackLines();
   /** The number of records that a kernel has turned into pairs. */
   #kernelRecords = 0;
+  /** The error of an offered record. Thrown into the source, it would count as a failure of the source. */
+  #failure: { readonly error: unknown } | undefined;
+  #offered: RecordBatch | undefined;
 
   constructor(attempt: Attempt, options: MapAttemptOptions, source: RecordSource) {
     this.#attempt = attempt;
@@ -57,7 +60,8 @@ export class SplitFeed implements Feed {
   async run(): Promise<void> {
     const { skips, sample, pace, memory, flow } = this.#attempt;
     const { split, program, loopInputs } = this.#options;
-    const read = (): AsyncIterable<RecordBatch> => this.#source.batches(split, memory);
+    const read = (): AsyncIterable<RecordBatch> =>
+      this.#source.batches(split, memory, this.#takesOffers() ? this.#offer : undefined);
     const kept =
       program.loopScan === undefined || sample !== undefined
         ? undefined
@@ -66,7 +70,9 @@ export class SplitFeed implements Feed {
     try {
       for await (const batch of kept ?? (flow.isActive ? flow.whileWanted(read()) : read())) {
         if (batch.badFile !== undefined) this.#attempt.skipped.addFile(batch.path, batch.badFile);
-        await (sample === undefined ? this.#mapBatch(batch) : this.#sampleBatch(batch));
+        if (this.#failure !== undefined) throw this.#failure.error;
+        if (batch !== this.#offered)
+          await (sample === undefined ? this.#mapBatch(batch) : this.#sampleBatch(batch));
         await skips?.save(lines);
         await pace.restWhenDue();
         if (this.#chain.isDone?.() === true) break;
@@ -92,6 +98,26 @@ export class SplitFeed implements Feed {
     const { recordsIn, bytesIn } = this.#mapper;
     return { recordsIn, bytesIn, pairsEmitted: this.#kernelRecords, groups: 0, spills: 0, spilledBytes: 0 };
   }
+
+  /** Whether nothing has to run between two records. A loop over the output does: the source may reuse its objects. */
+  #takesOffers(): boolean {
+    const { skips, sample, flow } = this.#attempt;
+    const { backlog, program } = this.#options;
+    const hasReader = backlog !== undefined && program.outputs.rows.length > 0;
+    return skips === undefined && sample === undefined && !flow.isActive && !hasReader;
+  }
+
+  /** Maps a record at once, and returns whether the next one may follow without a turn of the loop in `run`. */
+  readonly #offer = (batch: RecordBatch): boolean => {
+    this.#offered = batch;
+    try {
+      this.#mapper.mapSingle(batch);
+      return !this.#attempt.pace.isDue() && this.#chain.isDone?.() !== true;
+    } catch (error) {
+      this.#failure = { error };
+      return false;
+    }
+  };
 
   #mapBatch(batch: RecordBatch): Promise<void> | undefined {
     if (batch.fixed !== undefined && this.#path.kind === "fixedRecords") {

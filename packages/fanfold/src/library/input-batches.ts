@@ -18,7 +18,7 @@ export function wholeInput(
   const { signal } = scope;
   if (input.type === "rows")
     return {
-      batches: () => abortable(batchesOf(input, scope), signal),
+      batches: (_whole, _memory, offer) => abortable(batchesOf(input, scope, offer), signal),
       withLine: async (error) => withRowNumber(error),
     };
   let latest: Split = { ranges: [] };
@@ -40,7 +40,11 @@ async function* oneBatch(rows: readonly unknown[]): AsyncGenerator<RecordBatch> 
   yield batchOf(rows, 0);
 }
 
-function batchesOf(input: RowsInput, { inputs, warn }: RunScope): AsyncGenerator<RecordBatch> {
+function batchesOf(
+  input: RowsInput,
+  { inputs, warn, signal }: RunScope,
+  offer: ((batch: RecordBatch) => boolean) | undefined,
+): AsyncGenerator<RecordBatch> {
   const { rows } = input;
   if (Array.isArray(rows)) return oneBatch(rows);
   let count = 0;
@@ -53,6 +57,8 @@ function batchesOf(input: RowsInput, { inputs, warn }: RunScope): AsyncGenerator
       return batchOf([row], count++);
     },
     (thrown) => sourceFailed("the iterable of from()", thrown),
+    // The run may be aborted while it waits for a row, or by the functions that get the row.
+    offer && ((batch) => !signal.aborted && offer(batch) && !signal.aborted),
   );
 }
 

@@ -1,5 +1,6 @@
 /** `toArray()`, `for await` and `show()`: runs whose rows go to the program. */
 import { basename } from "node:path";
+import { isThenable } from "@fanfold/dataflow";
 import {
   type ChainOptions,
   copyOf,
@@ -25,12 +26,46 @@ export async function toArray(chain: Chain, options: ChainOptions = {}): Promise
   return rows;
 }
 
-export async function* iterate(
+/** A `yield` makes several promises, so `next()` bypasses the generator while that is paused and a row is waiting. */
+export function iterate(
   chain: Chain,
   options: ChainOptions = {},
   endsEarly = false,
 ): AsyncGenerator<unknown, void, undefined> {
-  const [stop, waiting] = [new AbortController(), new WaitingRows()];
+  const waiting = new WaitingRows();
+  const { queue } = waiting;
+  const rows = yieldedRows(chain, options, { waiting, endsEarly });
+  const { next, return: finish, throw: fail } = rows;
+  let [unanswered, isOver] = [0, false];
+  const ask = (answer: Promise<IteratorResult<unknown>>): typeof answer => {
+    unanswered += 1;
+    // After a failure the count stays above zero, so only the generator answers.
+    answer.then(
+      (result) => {
+        unanswered -= 1;
+        isOver ||= result.done === true;
+      },
+      () => undefined,
+    );
+    return answer;
+  };
+  rows.return = (value) => ask(finish.call(rows, value));
+  rows.throw = (error) => ask(fail.call(rows, error));
+  rows.next = () => {
+    if (unanswered > 0 || isOver || !queue.isAtHand || options.signal?.aborted || isThenable(queue.peek()))
+      return ask(next.call(rows));
+    waiting.finishRow();
+    return Promise.resolve({ value: queue.shift(), done: false });
+  };
+  return rows;
+}
+
+async function* yieldedRows(
+  chain: Chain,
+  options: ChainOptions,
+  { waiting, endsEarly }: { readonly waiting: WaitingRows; readonly endsEarly: boolean },
+): AsyncGenerator<unknown, void, undefined> {
+  const stop = new AbortController();
   const { queue, take, backlog } = waiting;
   const taker: Taker = { take, backlog, endsEarly, waiting };
   stop.signal.addEventListener("abort", waiting.end);

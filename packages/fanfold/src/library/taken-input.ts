@@ -1,6 +1,7 @@
 /** Holds a stream or iterable of the program for one run: from its first moment, as a `for await` would, until it is closed. */
 import type { Readable } from "node:stream";
 import { setTimeout } from "node:timers/promises";
+import { isThenable } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 import { Chain, type ChainInput, neededBy } from "@fanfold/planner";
 
@@ -51,18 +52,36 @@ export class TakenInput {
     }
   }
 
-  /** Yields what `made` returns for each value. The input is not read ahead, so it may be slow, endless, or reuse its object. */
-  async *read<T>(made: (value: unknown) => T, failed: (thrown: unknown) => Error): AsyncGenerator<T> {
+  /**
+   * Yields what `made` returns for each value, unless `offer` takes it. The input is not read ahead, so it may be slow,
+   * endless, or reuse its object.
+   */
+  async *read<T>(
+    made: (value: unknown) => T,
+    failed: (thrown: unknown) => Error,
+    offer?: (item: T) => boolean,
+  ): AsyncGenerator<T> {
     try {
       if (this.#failure !== undefined) throw this.#failure.error;
       if (this.#state !== "unread") this.#hold = this.#take();
       this.#state = "waiting";
       try {
-        for await (const value of this.#hold!.values) {
-          this.#state = "paused";
-          yield made(value);
-          this.#state = "waiting";
-        }
+        const { values } = this.#hold!;
+        if (offer === undefined || Symbol.asyncIterator in values)
+          for await (const value of values) {
+            this.#state = "paused";
+            const item = made(value);
+            if (!offer?.(item)) yield item;
+            this.#state = "waiting";
+          }
+        // `for await` would make several promises for each value.
+        else
+          for (const value of values) {
+            const item = made(isThenable(value) ? await value : value);
+            this.#state = "paused";
+            if (!offer(item)) yield item;
+            this.#state = "waiting";
+          }
       } finally {
         this.#state = "ended";
       }

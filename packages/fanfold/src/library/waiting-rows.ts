@@ -64,7 +64,7 @@ class Wakeup {
   }
 
   ring(): void {
-    this.#resolve?.();
+    if (this.#next !== undefined) this.#resolve!();
     this.#next = undefined;
   }
 }
