@@ -49,9 +49,9 @@ export function stepsOf(all: readonly PublicName[]): readonly PublicName[] {
     const members = all.find(({ name }) => name === owner)?.declarations[0]?.members;
     if (members === undefined) throw new Error(`${owner} is not exported`);
     const methods = members.flatMap(({ name, method }) => (method === undefined ? [] : [{ name, method }]));
-    return methods
-      .filter(({ method }) => method.docs !== "")
-      .map(({ name }) => ({
+    const documented = new Set(methods.filter(({ method }) => method.docs !== "").map(({ name }) => name));
+    return [...documented]
+      .map((name) => ({
         name: `${owner}.${name}`,
         module: "fanfold",
         declarations: methods.filter((each) => each.name === name).map(({ method }) => method),
