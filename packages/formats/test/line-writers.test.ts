@@ -6,7 +6,7 @@ import { type ColumnBatch, rowsOf } from "@fanfold/records";
 import { parse } from "csv-parse/sync";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { putNumber } from "../src/columns/number-bytes.js";
+import { isoText, putNumber } from "../src/columns/number-bytes.js";
 import { temporaryFolder } from "./files.js";
 import { kinds, openedSink, randomTable, seeded, ways, writtenEachWay } from "./random-tables.js";
 
@@ -48,6 +48,20 @@ describe.each([1, 2, 3, 4])("a random table (%i)", (seed) => {
       rows.map((row) => row.map((value = null, n) => [names[n], isJson(value) ? value : textOf(value)])),
     );
   });
+});
+
+test("a Date has the text of toISOString(), also that of its own class", () => {
+  const days = Array.from({ length: 160_000 }, (_, day) => day * 86_400_000 - (day % 2));
+  const others = fc.sample(fc.integer({ min: -1e13, max: 3e14 }), 5000);
+  const dates = [...days, ...others, -1, Date.UTC(10_000, 0) - 1, Date.UTC(10_000, 0)].map(
+    (time) => new Date(time),
+  );
+  class Zoned extends Date {
+    override toISOString(): string {
+      return "1970-01-01T01:00:00.000+01:00";
+    }
+  }
+  expect([...dates, new Zoned(0)].filter((date) => isoText(date) !== date.toISOString())).toEqual([]);
 });
 
 describe("a batch of text rows", () => {

@@ -30,6 +30,33 @@ it.each([65, 512, 3000])("reads %d declared fields, and notices a missing one", 
   await expect(json([rows[0]!, { ...rows[0], c64: undefined }])).rejects.toThrow('"c64" is missing');
 });
 
+it("reads two of 600 declared fields, and checks the others", async () => {
+  const names = Array.from({ length: 600 }, (_, column) => `c${column}`);
+  const { reader } = csv({ fields: Object.fromEntries(names.map((name) => [name, "int32?" as const])) });
+  const rows = Array.from({ length: 700 }, (_, row) => names.map((_, at) => (at % 599 < 2 ? row + at : "")));
+  const read = (text: string) =>
+    rowsIn(reader, fileOf(folder, `${files++}.csv`, text), { columns: ["c1", "c599"], blockBytes: 200_000 });
+  const table = [names, ...rows].join("\n");
+  expect(await read(table)).toMatchObject(rows.map((row) => ({ c1: row[1], c599: row[599] })));
+  await expect(read(table.replace("\n650,", "\nx,"))).rejects.toThrow('"c0" is "x"');
+});
+
+it("reads a long JSON array with brackets and escapes in its texts, and then lines at the same path", async () => {
+  const texts = ['"', "\\", '\\"]', "},{", "[", "é\n", ""];
+  const rows = Array.from({ length: 20_000 }, (_, n) => ({
+    n,
+    [texts[n % 7]!]: [texts[n % 5], { a: texts[n % 6] }],
+  }));
+  for (const text of [JSON.stringify(rows), JSON.stringify(rows, null, "\t")])
+    expect(JSON.stringify(await rowsIn(jsonLines().reader, fileOf(folder, "array.json", text)))).toBe(
+      JSON.stringify(rows),
+    );
+  expect(await rowsIn(jsonLines().reader, fileOf(folder, "array.json", "[{}]\n[{}]\n"))).toEqual([
+    [{}],
+    [{}],
+  ]);
+});
+
 async function written(writer: WriterSpec, rows: readonly object[]) {
   const table = join(folder, `table-${files++}`);
   mkdirSync(table);

@@ -35,7 +35,8 @@ export function fieldList(given: unknown, least = 1): readonly string[] {
     throw new StepMistake(
       `it takes field names, not ${shown(fields.find((field) => typeof field !== "string") ?? "none")}`,
     );
-  const repeated = fields.find((field, index) => fields.indexOf(field) < index);
+  const seen = new Set<string>();
+  const repeated = fields.find((field) => seen.size === seen.add(field).size);
   if (repeated !== undefined) throw new StepMistake(`the field ${shown(repeated)} is listed twice`);
   return fields as readonly string[];
 }

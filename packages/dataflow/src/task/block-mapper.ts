@@ -95,6 +95,8 @@ export class BlockMapper {
    * because its columns may be in a different order.
    */
   readonly #layoutText: string | undefined;
+  /** The last layout that had this text. */
+  #fitting: RecordBlock["layout"] | undefined;
   /** The block that was last copied to the kernel's memory. */
   #loaded: RecordBlock | undefined;
   /** Set if a word is defined as a run of characters from a character class, such as `[a-z]+`. */
@@ -140,7 +142,9 @@ export class BlockMapper {
   #fits({ layout, start, end }: RecordBlock): boolean {
     if (end - start > blockBytesMax) return false;
     if (this.#lines === undefined) return layout.kind === "words";
-    return layout === this.#lines.layout || JSON.stringify(layout) === this.#layoutText;
+    if (layout !== this.#fitting && JSON.stringify(layout) !== this.#layoutText) return false;
+    this.#fitting = layout;
+    return true;
   }
 
   /**

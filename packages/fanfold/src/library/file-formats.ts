@@ -80,7 +80,9 @@ export async function finishedFile(folder: string, path: string): Promise<string
   const written = join(folder, name ?? "empty");
   if (name === undefined) await writeFile(written, withoutColumns(path.toLowerCase()));
   if (!/\.json$/i.test(path)) return written;
-  await pipeline(createReadStream(written, "utf8"), asArray, createWriteStream(`${written}.json`));
+  // Latin-1 keeps every byte, and needs no decoding.
+  const lines = createReadStream(written, { encoding: "latin1", highWaterMark: 512 * 1024 });
+  await pipeline(lines, asArray, createWriteStream(`${written}.json`, "latin1"));
   return `${written}.json`;
 }
 

@@ -13,6 +13,7 @@ import {
 import { quotedStart } from "../quoted-start.js";
 import { DatePattern } from "./date-pattern.js";
 import { decimalValue, exactTimeText } from "./exact-values.js";
+import { isoText } from "./number-bytes.js";
 import { isWholeDay } from "./whole-days.js";
 
 export class DateWriter {
@@ -88,13 +89,13 @@ export class DateWriter {
     if (Number.isNaN(value.getTime())) throw this.#unfit(name, "an invalid Date");
     const pattern = dateFormat === undefined ? undefined : DatePattern.of(dateFormat);
     const hasTime = pattern?.hasTime === true;
-    if (type === "timestamp" && !hasTime) return value.toISOString();
+    if (type === "timestamp" && !hasTime) return isoText(value);
     if ((type === "date" || !hasTime) && !isWholeDay(value))
       throw this.#unfit(
         name,
         `${value.toISOString()}, which has a time of day; write midnight in UTC, or declare it as "timestamp"`,
       );
-    const text = pattern === undefined ? value.toISOString().split("T")[0] : pattern.write(value);
+    const text = pattern === undefined ? isoText(value).replace(/T.*/, "") : pattern.write(value);
     if (text !== undefined) return text;
     throw this.#unfit(
       name,

@@ -22,6 +22,7 @@
 import { Decimal, FanfoldError, hasToJson, type JsonDialect, warnJob, writeJson } from "@fanfold/job";
 import { isPlainPrototype } from "@fanfold/records";
 import { isFirstWarning } from "../reader-warning.js";
+import { isoText } from "./number-bytes.js";
 import { isHeldByDouble } from "./whole-numbers.js";
 
 const depthMax = 256;
@@ -76,7 +77,7 @@ function isPlainJson(value: unknown, depth: number): boolean {
  * expression or an error.
  */
 export function simpleTextOf(value: object): string | undefined {
-  if (value instanceof Date) return Number.isNaN(value.getTime()) ? "Invalid Date" : value.toISOString();
+  if (value instanceof Date) return Number.isNaN(value.getTime()) ? "Invalid Date" : isoText(value);
   if (value instanceof Uint8Array) {
     return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64");
   }

@@ -1,10 +1,10 @@
 /**
- * Writes flat rows as CSV or JSON lines directly into a byte buffer. Ordinary numbers and strings need no
+ * Writes flat rows as CSV or JSON lines directly into a byte buffer. Ordinary numbers, dates and strings need no
  * intermediate string; the format supplies the text of all other values.
  */
 import { type Column, isPlainPrototype, storedAt } from "@fanfold/records";
 import type { OutputFile } from "@fanfold/stores";
-import { numberBytesMax, putNumber } from "./number-bytes.js";
+import { isPlainDate, numberBytesMax, putNumber, putTime } from "./number-bytes.js";
 
 export interface LineFormat {
   /** The fields of a row, in the order of its cells. */
@@ -20,7 +20,7 @@ export interface LineFormat {
   /** Whether a string without special characters can be written as it is. */
   isOrdinary(text: string): boolean;
   /**
-   * Returns the text of a value that is not an ordinary number or string. Undefined leaves the whole row to
+   * Returns the text of a value that is not an ordinary number, date or string. Undefined leaves the whole row to
    * the sink's general code.
    */
   textOf(value: unknown): string | undefined;
@@ -47,6 +47,7 @@ export class LineWriter {
   readonly #frame: Uint8Array;
   readonly #frameStarts: Int32Array;
   readonly #isSpecial = new Uint8Array(0x80).fill(1, 0, 0x20);
+  readonly #hasPlainTimes: boolean;
   #bytes: Buffer = Buffer.allocUnsafe(1024);
   #end = 0;
   #rows = 0;
@@ -57,6 +58,7 @@ export class LineWriter {
     const { names, frame, special } = format;
     const keys = Object.keys(Object.fromEntries(names.map((name) => [name, true])));
     this.#keys = names.every((name, n) => name === keys[n]) ? keys : undefined;
+    this.#hasPlainTimes = !/[\d.:TZ-]/.test(special);
     this.#frame = Buffer.from(frame.join(""));
     this.#frameStarts = new Int32Array(frame.length + 1);
     for (const [n, text] of frame.entries())
@@ -91,12 +93,11 @@ export class LineWriter {
     for (let row = 0; row < count; row++) {
       const start = at;
       for (let n = 0; n < columns.length && at >= 0; n++) {
-        const [value, { holds }] = [storedAt(columns[n]!, row), columns[n]!];
-        at = this.#putCell(
-          holds === "times" && value !== undefined ? new Date(value as number) : value,
-          n,
-          at,
-        );
+        const value = storedAt(columns[n]!, row);
+        at =
+          columns[n]!.holds === "times" && value !== undefined
+            ? this.#putTime(value as number, this.#putFrame(n, at))
+            : this.#putCell(value, n, at);
       }
       at = this.#endLine(start, at);
       if (at < 0 || at > batchBytesMax) return false;
@@ -142,7 +143,18 @@ export class LineWriter {
     if (typeof value === "number") end = putNumber(this.#bytes, at, value);
     else if (typeof value === "string" && value.length <= loopedCharsMax && this.#format.isOrdinary(value))
       end = this.#putString(value, at);
+    else if (isPlainDate(value)) return this.#putTime((value as Date).getTime(), at);
     return end < 0 ? this.#putOther(value, at) : end;
+  }
+
+  #putTime(time: number, at: number): number {
+    const { quotesStrings } = this.#format;
+    const end = this.#hasPlainTimes ? putTime(this.#bytes, quotesStrings ? at + 1 : at, time) : -1;
+    if (end < 0) return this.#putOther(new Date(time), at);
+    if (!quotesStrings) return end;
+    this.#bytes[at] = 0x22;
+    this.#bytes[end] = 0x22;
+    return end + 1;
   }
 
   #putString(text: string, start: number): number {

@@ -14,12 +14,19 @@ export function pairCells(columns: readonly string[], key: unknown, value: unkno
 /** Returns the cells of a value without a key, one per column. */
 export function valueCells(columns: readonly string[], value: unknown, areColumnsFound: boolean): unknown[] {
   if (!isFields(value)) return fitted(columns, partsOf(value));
-  const unknown = areColumnsFound ? Object.keys(value).find((name) => !columns.includes(name)) : undefined;
+  const unknown = areColumnsFound ? fieldWithoutColumn(columns, value) : undefined;
   if (unknown !== undefined) {
     const message = `the field "${unknown}" has no column: the first value set the columns ${columns.join(", ")}; name them with csv({ columns })`;
     throw new FanfoldError("VALUE_UNSUPPORTED", message);
   }
   return columns.map((column) => (Object.hasOwn(value, column) ? value[column] : undefined));
+}
+
+const columnSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+
+function fieldWithoutColumn(columns: readonly string[], value: object): string | undefined {
+  const known = columnSets.get(columns) ?? columnSets.set(columns, new Set(columns)).get(columns)!;
+  return Object.keys(value).find((name) => !known.has(name));
 }
 
 function partsOf(value: unknown): readonly unknown[] {

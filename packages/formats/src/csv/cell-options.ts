@@ -30,7 +30,7 @@ export function cellOptionsOf(
 ): CellOptions {
   const { currency, longNumbers } = spec;
   checkGuessedDecimal(spec, dialect, data, reports);
-  return { ...decimalOptionsOf(spec, dialect, data, reports), currency, longNumbers };
+  return { currency, longNumbers, ...decimalOptionsOf(spec, dialect, data, reports) };
 }
 
 /** A guess has one decimal separator for all files, but the delimiter of one may show another convention. */
@@ -61,8 +61,8 @@ function decimalOptionsOf(
 ): CellOptions {
   if (fields.length === 0) return {};
   if (decimal !== undefined) return { decimal, nulls };
-  const columnsOfFields = fields.map(({ name }) => columns.indexOf(name));
-  const fieldsOfColumns = columns.names.map((_, column) => fields[columnsOfFields.indexOf(column)]);
+  const byColumn = new Map(fields.map((field) => [columns.indexOf(field.name), field] as const).reverse());
+  const fieldsOfColumns = columns.names.map((_, column) => byColumn.get(column));
   const { separator, openText, isMixed, unsettled = [] } = findDecimal(data, style, fieldsOfColumns);
   // Earlier releases read such files with decimal points, and their jobs must keep working.
   const prefersPoints = delimiter !== undefined || style.delimiter === ",";

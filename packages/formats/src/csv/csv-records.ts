@@ -54,7 +54,7 @@ export class CsvRecords {
   readonly #skipsMalformed: boolean;
   readonly #spec: CsvReaderSpec & { readonly guessed?: GuessedSpec };
   readonly #session: ReadSession;
-  readonly #make: RecordMaker | undefined;
+  #make: RecordMaker | undefined;
   #table: Table | undefined;
   /** The format for reading rows with the WebAssembly kernels; undefined if they cannot read this file. */
   #quick: BlockFormat | undefined;
@@ -70,7 +70,6 @@ export class CsvRecords {
     this.spansLines = spec.isMultiline;
     this.#spec = spec;
     this.#session = session;
-    this.#make = spec.fields === undefined ? undefined : objectMaker(spec.fields);
   }
 
   /**
@@ -167,7 +166,7 @@ export class CsvRecords {
     dialect,
     columnsOfFields: found,
     cells,
-    header: { names },
+    header: repeated,
     late,
   }: Table): BlockFormat | undefined {
     const { style, columns, fills } = dialect;
@@ -178,23 +177,25 @@ export class CsvRecords {
     // Kernels check for null texts only in cells that do not parse, so these must not look like values.
     const mayBeValues = nulls.some((text) => /\d|^(?:true|false)$/i.test(text));
     if (fields === undefined || !isUsual || mayBeValues) return undefined;
-    if (found.includes(-1) || new Set(found).size < found.length) return undefined;
+    const fieldsOfColumns = new Map(found.map((column, field) => [column, field]));
+    if (fieldsOfColumns.has(-1) || fieldsOfColumns.size < found.length) return undefined;
     if (style.delimiter.charCodeAt(0) > 0x7f) return undefined;
     const width = columns.names.length;
     const openFields = unsettled.map((field) => fields.indexOf(field));
+    const scanned = late?.scanned ?? fields;
     // If a repeated header has a name where a number is expected, the kernel stops at that row anyway, and need not search for it.
-    const stops = fields.some(
+    const stops = scanned.some(
       ({ name, type }) => type !== "string" && hasLetters(name) && !/^(?:t|f|true|false)$/i.test(name),
     );
-    const field = fields.findIndex(({ type }, index) => type === "string" && names[found[index]!] !== "");
-    const header =
-      stops || names.length === 0 ? undefined : { field, names: names.filter((name) => name !== "") };
+    const names = stops ? [] : repeated.names;
+    const field = scanned.findIndex(({ type }, index) => type === "string" && names[found[index]!] !== "");
+    const header = names.length === 0 ? undefined : { field, names: names.filter((name) => name !== "") };
     if (header?.field === -1) return undefined;
     const layout: FieldLayout = {
       kind: "delimited",
-      fields: late?.scanned ?? fields,
+      fields: scanned,
       delimiter: style.delimiter,
-      columns: columns.names.map((_, index) => found.indexOf(index)),
+      columns: columns.names.map((_, index) => fieldsOfColumns.get(index) ?? -1),
       rowFields: width,
       rowFieldsMin: fills ? 0 : width,
       isMultiline,
@@ -343,7 +344,8 @@ export class CsvRecords {
       if (field.isOptional) return undefined;
       throw problem(missingColumn([field], dialect.columns));
     });
-    return this.#make!(values);
+    this.#make ??= objectMaker(fields);
+    return this.#make(values);
   }
 }
 

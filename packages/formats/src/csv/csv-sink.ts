@@ -88,13 +88,15 @@ export class CsvSink implements RecordSink {
 
   #headerFor(first: object): readonly string[] {
     const [own, { planned = [] }] = [Object.keys(first), this.#spec];
-    return planned.every((name) => own.includes(name)) ? own : [...new Set([...planned, ...own])];
+    const all = new Set([...planned, ...own]);
+    return all.size === own.length ? own : [...all];
   }
 
   writeColumns(batch: ColumnBatch): boolean {
     const names = this.#columns ?? this.#foundColumns ?? [];
     const given = new Map(batch.columns.map((column) => [column.name, column]));
-    if (this.#columns === undefined && batch.columns.some(({ name }) => !names.includes(name))) return false;
+    if (this.#columns === undefined && names.filter((name) => given.has(name)).length < given.size)
+      return false;
     const columns = names.map((name) => given.get(name) ?? ({ name, values: [], holds: "scalars" } as const));
     if (this.#valueLines?.writeColumns(columns, batch.count) !== true) return false;
     this.#unused.seeBatch(batch);

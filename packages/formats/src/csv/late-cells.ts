@@ -32,9 +32,17 @@ import type { Warn } from "../reader-warning.js";
 import type { ReadSession } from "../text/block-batch.js";
 import type { CsvDialect } from "./csv-rows.js";
 
+const usualInteger = /^-?(?:0|[1-9]\d{0,8})$/;
+const usualFraction = /^-?(?:0|[1-9]\d{0,8})(?:\.\d+)?$/;
 const leadingZero = /^[+-]?0\d/;
 /** Matches the numbers that are more likely codes among whole numbers. The kernel's `mayBeCode` must find all of them. */
 const codeShape = /^[+-]?0\d|^\+\d{6,}$|^\d+e\d+$/i;
+
+/** Whether a text is a number that is neither a code nor a mark, and that needs none of the table's options. */
+function isUsualNumber(text: string, { decimal, isDecimalOpen, currency, nulls }: CellOptions): boolean {
+  const shape = decimal === "," || isDecimalOpen ? usualInteger : usualFraction;
+  return shape.test(text) && currency === undefined && !nulls?.includes(text);
+}
 
 interface TableStyle {
   readonly cells: CellOptions;
@@ -74,18 +82,24 @@ export class LateCells {
     });
   }
 
-  /** The fields for a kernel, which must keep an empty text empty if the sample had none. */
+  /** The fields for a kernel, which must keep an empty text empty if the sample had none, and need not parse unread dates. */
   get scanned(): readonly FieldSpec[] {
-    return this.#fields.map((field, index) =>
-      field.type === "string" && this.#sampled[index]?.isOptional === false
+    return this.#fields.map((field, index) => {
+      const sampled = this.#sampled[index];
+      if (sampled === undefined) return field;
+      if (isDateType(field.type) && !this.#areRead[index])
+        return { name: field.name, type: "string", isOptional: true };
+      return field.type === "string" && field.isOptional && !sampled.isOptional
         ? { ...field, isOptional: false }
-        : field,
-    );
+        : field;
+    });
   }
 
   /** @throws the error of `problem` */
   valueOf(given: string, index: number, problem: CellProblem): unknown {
-    const [field, sampled, { cells }] = [this.#fields[index]!, this.#sampled[index], this.#style];
+    const field = this.#fields[index]!;
+    const sampled = this.#sampled[index];
+    const { cells } = this.#style;
     if (sampled === undefined) return cellValue(given, field, cells, problem);
     // Within the sample, no cell of such a field would have mattered.
     if (!this.#areRead[index] && !this.#skipsMalformed) return field.isOptional ? undefined : given;
@@ -98,6 +112,7 @@ export class LateCells {
         );
       return given === "" && !sampled.isOptional ? given : cellValue(given, field, cells, problem);
     }
+    if (field.type === "number" && isUsualNumber(given, cells)) return Number(given);
     const text = given.trim();
     if (nullText.test(text)) return this.#missing(text, sampled);
     const value = tried(text, field, cells);

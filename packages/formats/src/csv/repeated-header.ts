@@ -11,12 +11,9 @@ export class RepeatedHeader {
   readonly #dialect: CsvDialect;
   readonly #data: CsvSample;
   readonly #text: string;
-  /**
-   * The header's cells in lower case. Empty if the header could not be distinguished from a row of numbers.
-   */
-  readonly names: readonly string[];
+  #names: readonly string[] | undefined;
   /** A lookup table of the names' signatures, for rejecting most rows quickly. */
-  readonly #signatures = new Uint8Array(256);
+  #signatures: Uint8Array | undefined;
   /**
    * Whether repeated headers are skipped. It is decided at the first repetition, since most files have none.
    */
@@ -28,9 +25,16 @@ export class RepeatedHeader {
     this.#dialect = dialect;
     this.#data = data;
     this.#text = dialect.headerText;
-    const [cells = []] = tryStyle({ text: this.#text, isWhole: true }, dialect.style).rows;
-    this.names = spec.repeatedHeaders !== "keep" && cells.some(hasLetters) ? cells.map(lowerCase) : [];
-    for (const name of this.names) this.#signatures[signatureOf(name)] = 1;
+  }
+
+  /** The header's cells in lower case. Empty if the header could not be distinguished from a row of numbers. */
+  get names(): readonly string[] {
+    if (this.#names !== undefined) return this.#names;
+    const [cells = []] = tryStyle({ text: this.#text, isWhole: true }, this.#dialect.style).rows;
+    this.#names = this.#spec.repeatedHeaders !== "keep" && cells.some(hasLetters) ? cells.map(lowerCase) : [];
+    this.#signatures = new Uint8Array(256);
+    for (const name of this.#names) this.#signatures[signatureOf(name)] = 1;
+    return this.#names;
   }
 
   /** Returns whether a row repeats the header, in the same or another order. Case and quotes are ignored. */
@@ -38,7 +42,7 @@ export class RepeatedHeader {
     const { names } = this;
     if (row.length !== names.length) return undefined;
     const last = row.length === 1 ? withoutMark(row[0]!) : row[row.length - 1]!;
-    if (this.#signatures[signatureOf(last)] === 0 || !names.includes(lowerCase(last))) return undefined;
+    if (this.#signatures![signatureOf(last)] === 0 || !names.includes(lowerCase(last))) return undefined;
     const cells = row.map(withoutMark).map(lowerCase);
     if (cells.every((cell, index) => cell === names[index])) return "same";
     const [known, found] = [new Set(names), new Set(cells)];

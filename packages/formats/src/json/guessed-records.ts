@@ -32,6 +32,7 @@ export function guessedParser(
   const isDeclared = ({ name }: FieldSpec): boolean => values.sampled(name) === undefined;
   const fields = all.filter((field) => isWhole || reads.includes(field.name) || isDeclared(field));
   const sampled = fields.map(({ name }) => values.sampled(name));
+  const places = new Map(fields.map(({ name }, n) => [name, n]));
   const declaredIn = declaredValues(fields.filter(isDeclared), rounds);
   const make = objectMaker(fields);
   const project: Projection = (record, problem, text) => {
@@ -43,11 +44,17 @@ export function guessedParser(
     if (rounds) rounded(record);
     // The records that are skipped must not depend on the fields that are read.
     if (skipsMalformed && !isWhole) values.check(record, problem);
-    const row = make(
-      sampled.map((field) =>
-        field ? values.convert(ownField(record, field.name), field, problem) : declared.shift(),
-      ),
-    ) as Record<string, unknown>;
+    // A record may have few of many names, and looking up an absent one is slow.
+    const cells = new Array<unknown>(sampled.length);
+    for (const name of Object.keys(record)) {
+      const place = places.get(name);
+      if (place !== undefined) cells[place] = record[name];
+    }
+    for (let n = 0; n < sampled.length; n += 1) {
+      const field = sampled[n];
+      cells[n] = field ? values.convert(cells[n], field, problem) : declared.shift();
+    }
+    const row = make(cells) as Record<string, unknown>;
     if (isWhole) values.addLateFields(record, row);
     if (isWhole && guessed.copied) reportRewrite(record, row, guessed.copied);
     return row;

@@ -7,7 +7,7 @@
  * a value become spaces.
  */
 
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, type InputRange } from "@fanfold/job";
 import type { Rewrite, TextEncoding, Units } from "@fanfold/stores";
 import { endOfString } from "../columns/json-values.js";
 import { firstBytesOf, type TextInput } from "../text/text-input.js";
@@ -17,10 +17,21 @@ const firstBytes = 4096;
 /** An array whose first line is longer than this is assumed to be the whole file. */
 const firstLineBytesMax = 16 * 1024 * 1024;
 
-/**
- * Whether a file is a JSON document instead of JSON lines.
- */
-export async function isDocument(input: TextInput): Promise<boolean> {
+/** The last file that was found to be a document. A run opens it several times, and its first line may be long. */
+let latestDocument: string | undefined;
+
+/** Whether a file is a JSON document instead of JSON lines. */
+export async function isDocument(input: TextInput, range: InputRange): Promise<boolean> {
+  const { path, fileBytes, modifiedMs, inode, edgesCrc } = range;
+  if (edgesCrc === undefined || input.stream !== undefined) return await beginsAsDocument(input);
+  const { encoding, endsInReturns } = input.form;
+  const state = JSON.stringify([path, fileBytes, modifiedMs, inode, edgesCrc, encoding?.name, endsInReturns]);
+  if (state !== latestDocument && !(await beginsAsDocument(input))) return false;
+  latestDocument = state;
+  return true;
+}
+
+async function beginsAsDocument(input: TextInput): Promise<boolean> {
   const { encoding } = input.form;
   for (let [count, seen] = [firstBytes, 0]; ; ) {
     const { bytes: head, isWhole } = await firstBytesOf(input, count, seen);
@@ -69,6 +80,9 @@ function isObject(line: string): boolean {
   }
 }
 
+/** Matches text without brackets, line ends and escapes. The limit bounds the matcher's stack. */
+const flatText = /[^"\n[\]{}]*(?:"[^"\\\n]*"[^"\n[\]{}]*){0,256}/y;
+
 /**
  * Returns the index after the array or object at `start` if it ends on the same line; undefined if the text
  * ends first.
@@ -76,7 +90,10 @@ function isObject(line: string): boolean {
 function endOfValue(text: string, start: number): number | "over lines" | "broken" | undefined {
   let depth = 0;
   for (let at = start; at < text.length; at += 1) {
-    const character = text[at]!;
+    flatText.lastIndex = at;
+    flatText.test(text);
+    at = flatText.lastIndex;
+    const character = text[at];
     if (character === '"') {
       at = endOfString(text, at);
       if (at < 0) return undefined;
@@ -109,12 +126,32 @@ export function documentToLines(path: string, { bytes: width, low }: Units): Rew
   const scan = newScan();
   return (bytes, isLast) => {
     const end = bytes.length - (bytes.length % width);
-    for (let at = low; at < end; at += width) {
-      if (width === 1 || bytes[at + 1 - 2 * low] === 0) bytes[at] = lineByte(scan, bytes[at]!);
-    }
+    if (width === 1) rewriteBytes(scan, bytes);
+    else
+      for (let at = low; at < end; at += width)
+        if (bytes[at + 1 - 2 * low] === 0) bytes[at] = lineByte(scan, bytes[at]!);
     if (isLast && scan.depth > 0) throw cutOff(path);
     return isLast ? bytes.length : end;
   };
+}
+
+/** The bytes that `lineByte` must see inside a record. */
+const isStructure = Uint8Array.from({ length: 256 }, (_, byte) =>
+  Number(byte < code.blank || "[]{}\\".includes(String.fromCharCode(byte))),
+);
+
+function rewriteBytes(scan: DocumentScan, bytes: Buffer): void {
+  const last = bytes.length - 1;
+  for (let at = 0; at <= last; at += 1) {
+    if (scan.depth > 1 && !scan.isEscaped) {
+      // Counting quotes needs no branch, which the processor would mispredict for each string.
+      let quotes = 0;
+      for (let byte = bytes[at]!; at < last && isStructure[byte] === 0; byte = bytes[++at]!)
+        quotes ^= ((byte ^ code.quote) - 1) >>> 31;
+      if (quotes === 1) scan.isInString = !scan.isInString;
+    }
+    bytes[at] = lineByte(scan, bytes[at]!);
+  }
 }
 
 export function newScan(): DocumentScan {

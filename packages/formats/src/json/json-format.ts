@@ -98,7 +98,7 @@ async function valueLinesOf(input: OpenInput, spec: JsonSpec): Promise<TextInput
   const text = await plainInputOf(input, spec);
   const { path } = input.file.range;
   const [{ at: keys }, { encoding }, units] = [spec, text.form, unitsOf(text.form)];
-  if (keys === undefined && (spec.lines || !(await isDocument(text)))) return text;
+  if (keys === undefined && (spec.lines || !(await isDocument(text, input.file.range)))) return text;
   checkDocumentEncoding(path, encoding);
   const textOf = (key: Buffer): string => encoding?.textOf(key) ?? key.toString();
   const rewrite =

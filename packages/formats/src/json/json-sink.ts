@@ -70,8 +70,12 @@ export class JsonLinesSink implements RecordSink {
     const dates = this.#dates;
     if (dates === undefined) return jsonTextOf(value);
     if (!isFields(value)) return jsonTextOf(dates.jsonOf(value, name));
-    const fields = Object.entries(value).map(([field, inner]) => [field, dates.jsonOf(inner, field)]);
-    return jsonTextOf(Object.fromEntries(fields));
+    const fields = { ...value };
+    for (const field of Object.keys(fields)) {
+      const stored = dates.jsonOf(fields[field], field);
+      if (stored !== fields[field]) fields[field] = stored;
+    }
+    return jsonTextOf(fields);
   }
 
   flush(): void {

@@ -95,7 +95,7 @@ export function blockBatch(
 ): RecordBatch {
   return !session.skipsMalformed &&
     session.areKernelsOn &&
-    (!("fields" in format.layout) || fitsScanner(format.layout)) &&
+    (!("fields" in format.layout) || fitsScanner(format.layout, session.reads)) &&
     canBeRead(block, context)
     ? new BlockBatch(format, block, context, session)
     : format.fallback(block, context);

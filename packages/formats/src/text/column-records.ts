@@ -27,18 +27,17 @@ export class ColumnRecords {
   readonly #layout: FieldLayout;
   /** Whether records are arrays instead of objects. */
   readonly #isTuple: boolean;
-  readonly #reads: readonly string[] | undefined;
+  readonly #reads: ReadonlySet<string> | undefined;
   readonly #fallbackLines: FallbackLines = new FallbackLines();
   /** For each field, a cache of recently parsed times. */
-  readonly #times: Map<string, number>[];
+  readonly #times: Map<string, number>[] = [];
   #reader: { readonly of: TextNumberer; readonly reader: ColumnReader } | undefined;
 
   /** @param reads the fields that records need; the others are only checked */
   constructor(layout: FieldLayout, shape: "object" | "tuple", reads?: readonly string[]) {
     this.#layout = layout;
     this.#isTuple = shape === "tuple";
-    this.#reads = reads;
-    this.#times = layout.fields.map(() => new Map());
+    this.#reads = reads && new Set(reads);
   }
 
   read(block: RecordBlock, numberer: TextNumberer): MadeRecords {
@@ -97,7 +96,7 @@ export class ColumnRecords {
     const columns: Column[] = [];
     for (const [index, field] of this.#layout.fields.entries()) {
       const { name, type } = field;
-      const isRead = this.#reads?.includes(name) ?? true;
+      const isRead = this.#reads?.has(name) ?? true;
       if (isDateType(type)) {
         const values = this.#timesOf(reader.texts(index, count), index);
         if (values === undefined) return undefined;
@@ -113,7 +112,8 @@ export class ColumnRecords {
   }
 
   #timesOf(texts: readonly (string | undefined)[], index: number): (number | undefined)[] | undefined {
-    const known = this.#times[index]!;
+    this.#times[index] ??= new Map();
+    const known = this.#times[index];
     const times: (number | undefined)[] = [];
     for (const text of texts) {
       let time = text === undefined ? undefined : known.get(text);

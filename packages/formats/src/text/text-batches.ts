@@ -95,7 +95,7 @@ async function* textBatches<Spec extends ReaderSpec>(
       warnOfGuess?.(block.bytes.subarray(0, block.length));
       const preparing = records.prepare?.(block, path);
       if (preparing !== undefined) await preparing;
-      const blockContext = { ...context, inputBytes: file.takeBytesRead() };
+      const blockContext = { inputBytes: file.takeBytesRead(), ...context };
       const parse = (lines: LineBlock): RecordBatch => records.batch(lines, blockContext);
       for (const batch of batchesOf(block, (lines) => utf8Batch(lines, form, parse))) {
         const hasAny = batch.block !== undefined || batch.records.length > 0 || batch.malformed !== undefined;

@@ -8,6 +8,8 @@ import type { Kernel } from "../kernel/kernel.js";
 
 /** The maximum number of records that one scan reads. */
 export const scanRecordsMax = 4096;
+/** The same for more than `fieldsMax` fields, each of which takes eight bytes per record. */
+const wideRecordsMax = 128;
 const specBytes = 16;
 /**
  * How many member names of a JSON object the kernel remembers for the next line. Must match the kernel's
@@ -93,13 +95,18 @@ const usualCells: CellLayout = {
 
 /**
  * The most fields that each kernel supports. The JSON kernel tracks a line's fields in one 64-bit word, and
- * the other needs 32 KiB of memory per field.
+ * the other counts only the fields that are read, for which code is generated.
  */
 const fieldsMax = { json: 64, delimited: 512 } as const;
 
-export function fitsScanner({ fields, kind }: Pick<FieldLayout, "fields" | "kind">): boolean {
+/** @param reads the fields that records need; by default all */
+export function fitsScanner(
+  { fields, kind }: Pick<FieldLayout, "fields" | "kind">,
+  reads?: readonly string[],
+): boolean {
+  const counted = kind === "json" ? fields : (reads ?? fields);
   return (
-    fields.length <= fieldsMax[kind] &&
+    counted.length <= fieldsMax[kind] &&
     fields.every(
       ({ type, path }) =>
         path === undefined && (type in typeNumbers || isDateType(type) || isExactTime(type)),
@@ -118,6 +125,7 @@ export interface Scan {
 export class FieldScanner {
   readonly #kernel: Kernel;
   readonly #layout: FieldLayout;
+  readonly #recordsMax: number;
   readonly #startsAt: number;
   readonly #fieldsAt: number;
   readonly #columnsAt: number;
@@ -130,12 +138,13 @@ export class FieldScanner {
 
   /** Allocates the scanner's columns in the memory of `kernel`. */
   constructor(kernel: Kernel, layout: FieldLayout) {
-    if (!fitsScanner(layout)) throw new Error(`no kernel can scan the layout ${JSON.stringify(layout)}`);
+    if (!fitsScanner(layout, [])) throw new Error(`no kernel can scan the layout ${JSON.stringify(layout)}`);
     this.#kernel = kernel;
     this.#layout = layout;
     const { fields } = layout;
-    this.#startsAt = kernel.allocate(scanRecordsMax * 4);
-    this.#columnsAt = kernel.allocate(fields.length * scanRecordsMax * 8);
+    this.#recordsMax = fields.length > fieldsMax.delimited ? wideRecordsMax : scanRecordsMax;
+    this.#startsAt = kernel.allocate(this.#recordsMax * 4);
+    this.#columnsAt = kernel.allocate(fields.length * this.#recordsMax * 8);
     const names = fields.map((field) => Buffer.from(field.name));
     const nameBytes = names.reduce((total, name) => total + name.length, 0);
     this.#fieldsAt = kernel.allocate(fields.length * specBytes + nameBytes);
@@ -163,10 +172,10 @@ export class FieldScanner {
   scan(from: number, to: number, ofBlock?: { readonly kind: string; readonly cells?: CellLayout }): Scan {
     const { calls } = this.#kernel;
     const layout = this.#layout;
-    calls.useColumns(this.#fieldsAt, layout.fields.length, this.#columnsAt, scanRecordsMax);
+    calls.useColumns(this.#fieldsAt, layout.fields.length, this.#columnsAt, this.#recordsMax);
     if (layout.kind === "json") {
       calls.useJson(this.#membersAt, membersMax);
-      const records = calls.scanJson(from, to, this.#startsAt, scanRecordsMax);
+      const records = calls.scanJson(from, to, this.#startsAt, this.#recordsMax);
       return { records, end: calls.jsonStop() >>> 0, needsFallback: calls.jsonNeedsFallback() !== 0 };
     }
     const [watches, { bytes }] = [ofBlock?.cells?.watches?.(), this.#kernel];
@@ -188,7 +197,7 @@ export class FieldScanner {
       isMultiline ? 1 : 0,
       this.#knownAt,
     );
-    const records = calls.scanDelimited(from, to, this.#startsAt, scanRecordsMax);
+    const records = calls.scanDelimited(from, to, this.#startsAt, this.#recordsMax);
     return { records, end: calls.delimitedStop() >>> 0, needsFallback: calls.delimitedNeedsFallback() !== 0 };
   }
 
@@ -201,7 +210,7 @@ export class FieldScanner {
   /** Address of a field's column. */
   columnAt(field: number): number {
     if (this.#layout.fields[field] === undefined) throw new Error(`the scanned layout has no field ${field}`);
-    return this.#columnsAt + field * scanRecordsMax * 8;
+    return this.#columnsAt + field * this.#recordsMax * 8;
   }
 
   #writeSpecs(names: readonly Buffer[]): void {
