@@ -40,7 +40,7 @@ export const works = {
   "jsonl-group": async () => totals((await events()).filter((row) => row.device.version > 2)),
   "jsonl-to-csv": async () => saveCsv((await events()).select("id", "user", "cents", "note")),
   "json-group": async () => totals(await loadJSON("events.json")),
-  "wide-copy": async () => saveCsv((await loadCSV("wide-10.csv")).filter((row) => row.c0 > 100)),
+  "wide-copy": async () => saveCsv((await loadCSV("wide-10.csv")).filter((row) => row.c0 > 0)),
   "small-files": () => {
     const [first, ...others] = readdirSync("small-10").map((name) =>
       fromCSV(readFileSync(`small-10/${name}`, "utf8")),

@@ -33,6 +33,6 @@ export const works = {
   "jsonl-group": copy(totals("'events.jsonl' WHERE device.version > 2")),
   "jsonl-to-csv": copy("SELECT id, user, cents, note FROM 'events.jsonl'", "csv"),
   "json-group": copy(totals("'events.json'")),
-  "wide-copy": copy("FROM 'wide-10.csv' WHERE c0 > 100", "csv"),
+  "wide-copy": copy("FROM 'wide-10.csv' WHERE c0 > 0", "csv"),
   "small-files": copy(totals("'small-10/*.csv'")),
 };

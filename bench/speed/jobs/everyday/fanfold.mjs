@@ -36,7 +36,7 @@ export const works = {
   "json-group": () => totals(from("events.json")),
   "wide-copy": () =>
     save(
-      from("wide-10.csv").filter((row) => row.c0 > 100),
+      from("wide-10.csv").filter((row) => row.c0 > 0),
       "csv",
     ),
   "small-files": () => totals(from("small-10/*.csv")),

@@ -99,7 +99,7 @@ export const works = {
   "jsonl-group": () => totals(events(), "shop", (row) => row.device.version > 2),
   "jsonl-to-csv": () => saveCsv(events(), ["id", "user", "cents", "note"]),
   "json-group": () => totals(JSON.parse(text("events.json"))),
-  "wide-copy": () => saveCsv(read("wide-10.csv").filter((row) => row.c0 > 100)),
+  "wide-copy": () => saveCsv(read("wide-10.csv").filter((row) => row.c0 > 0)),
   "small-files": () => totals(readdirSync("small-10").flatMap((name) => read(`small-10/${name}`))),
   generator: () => totals(generated(), "shop", (row) => row.cents > 500),
   "optional-fields": () => withField(optional(), "twice", (row) => 2 * row.cents),
