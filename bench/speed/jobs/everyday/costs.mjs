@@ -1,13 +1,13 @@
 // Prints milliseconds: `warm NAME` the median time of a small chain, `tenfold NAME 1|10` the CPU time of a first run.
 import { from, sum } from "fanfold";
-import { sale, scaled, shops, times } from "./rows.mjs";
+import { sale, scaled, times } from "./rows.mjs";
 
 const [kind, name, size] = process.argv.slice(2);
-const [few, towns] = [times(100, sale), shops().slice(0, 100)];
+const [few, towns] = [times(100, sale), times(100, (id) => ({ id, town: `town ${id}` }))];
 const grouped = (rows) => rows.groupBy("shop", { total: sum("cents") }).toArray();
 const warm = {
   sort: () => from(few).orderBy("cents").toArray(),
-  join: () => from(few).joinOn(from(towns), { id: "shop" }).toArray(),
+  join: () => from(few).joinOn(from(towns), "id").toArray(),
   grouping: () => grouped(from(few)),
 };
 const tenfold = {
