@@ -73,7 +73,7 @@ export class KeyValueFile implements TransactionalSink<readonly [string, number]
 export async function reach(step: string, { params }: Pick<SinkTransaction, "params">): Promise<void> {
   const { trace, hold } = params as Params;
   appendFileSync(trace, `${step} ${process.ppid} ${process.pid}\n`);
-  while (existsSync(hold) && readFileSync(hold, "utf8") === step) await pause(20);
+  while (isHeldAt(hold, step)) await pause(20);
 }
 
 /** Counts words; long ones also go to a folder of their own, and the counts to a ledger. */
@@ -96,3 +96,13 @@ export default defineJob({
   output: tsv(),
   sinks: { ledger: new KeyValueFile() },
 });
+
+/** The test may remove the file at any moment. */
+export function isHeldAt(hold: string, step: string): boolean {
+  try {
+    return existsSync(hold) && readFileSync(hold, "utf8") === step;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
+    throw error;
+  }
+}

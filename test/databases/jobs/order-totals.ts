@@ -1,7 +1,7 @@
-import { appendFileSync, existsSync, readFileSync } from "node:fs";
+import { appendFileSync } from "node:fs";
 import { defineJob, type Emit, type SinkTransaction, type TransactionalSink } from "fanfold";
 import { type PostgresRow, postgres, postgresSink } from "fanfold/postgres";
-import { type Params, reach } from "../../cluster/jobs/ledger.js";
+import { isHeldAt, type Params, reach } from "../../cluster/jobs/ledger.js";
 
 /** The order whose reading can be held. */
 const lateOrder = 2_900;
@@ -38,7 +38,7 @@ function* heldRows(rows: Iterable<PostgresRow>, transaction: SinkTransaction): G
   const { trace, hold } = transaction.params as Params;
   appendFileSync(trace, `copying ${process.ppid} ${process.pid}\n`);
   const never = new Int32Array(new SharedArrayBuffer(4));
-  while (existsSync(hold) && readFileSync(hold, "utf8") === "copying") Atomics.wait(never, 0, 0, 20);
+  while (isHeldAt(hold, "copying")) Atomics.wait(never, 0, 0, 20);
 }
 
 export default defineJob({
