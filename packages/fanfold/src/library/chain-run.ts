@@ -187,7 +187,7 @@ export class ChainRun {
       },
       jobId,
     ] = [this.#planned, this.#scope, this.#jobId];
-    const { signal } = this.#flowing ?? this.#scope;
+    const scope = { ...this.#scope, signal: (this.#flowing ?? this.#scope).signal };
     const flow = { pagedReads: this.#pagedReads, output: this.#flowing?.output };
     const { plan, out, options } = this.#spec;
     const bar = progress === true && process.stderr.isTTY ? new ProgressBar(plan.stages.length) : undefined;
@@ -199,7 +199,7 @@ export class ChainRun {
       ...(log && { log }),
       jobId,
       params,
-      signal,
+      signal: scope.signal,
       isGuest: true,
       maxAttempts: 1,
       backlog: (taker ?? this.#flowing)?.backlog,
@@ -226,7 +226,7 @@ export class ChainRun {
           source:
             input === undefined
               ? source
-              : wholeInput(inputs[input]!, streams[input] ?? splits[input]!, source, this.#scope),
+              : wholeInput(inputs[input]!, streams[input] ?? splits[input]!, source, scope),
           sinks: taker?.sinks ?? sinks,
           skipListener: this.#skipListenerOf(input),
           calls: { ...this.#callsOf(stage), isRealRun: true, endsEarly: taker?.endsEarly },
