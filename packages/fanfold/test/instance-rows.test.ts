@@ -162,3 +162,14 @@ it("keys a cached call by the own fields, unless the function may read more", as
   expect(call).toHaveBeenCalledOnce();
   expect(await run([shape(3), shape(4)], "area", ({ area }) => area)).toEqual([6, 8]);
 });
+
+it("keeps a computed field that is named toJSON", async () => {
+  class Shelf {
+    row = 4;
+    toJSON() {
+      return { row: this.row };
+    }
+  }
+  const rows = from([new Shelf()]).withFields({ toJSON: () => "yes" });
+  expect(await rows.orderBy("row").toArray()).toEqual([{ row: 4, toJSON: "yes" }]);
+});

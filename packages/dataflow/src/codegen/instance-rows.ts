@@ -56,10 +56,12 @@ export function withInstanceParts(made: Row, rows: readonly object[], reshaping:
   for (const [name, value] of fields)
     if (added.includes(name) || !(own.has(name) || json.has(name))) json.set(name, value);
   const failure = sides.find((side) => side.json instanceof Error)?.json;
+  // As on the instance itself, assigning a field of this name replaces the method.
+  const hasJson = sides.some((side) => side.json) && !(added.includes("toJSON") && fields.has("toJSON"));
   return instanceCopy({
     fields: Object.fromEntries(fields),
     getters,
-    json: failure ?? (sides.some((side) => side.json) ? Object.fromEntries(json) : undefined),
+    json: hasJson ? (failure ?? Object.fromEntries(json)) : undefined,
     hasHiddenState: sides.some((side) => side.hasHiddenState),
   });
 }
