@@ -361,7 +361,7 @@ describe("a guessed date that is compared with text", () => {
   });
 
   it.each<Test>([({ day }) => day >= date, ({ day }) => !(day < date)])(
-    "is told from one that is compared with a Date: %s",
+    "is distinguished from one that is compared with a Date: %s",
     async (test) => {
       expect(await outcome(from(path).filter(test))).toEqual({ rows: [], message: "" });
     },

@@ -13,7 +13,7 @@ export class SkipReport {
   /** Resolves when all promises of `onSkipped` have settled. */
   #pending: Promise<unknown> | undefined;
   #failure: FanfoldError | undefined;
-  /** What the readers have skipped of the inputs that several stages read. */
+  /** The skipped input of each source that several stages read. */
   readonly #seen = new Set<string>();
 
   /** @throws `USAGE` */

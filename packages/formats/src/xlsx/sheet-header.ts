@@ -14,7 +14,7 @@ export interface SheetHeader {
   /** Set if the header seems to be data: a value for the option `header`. */
   readonly unnamed?: readonly string[];
   /** Describes another likely header, with the call that takes it. */
-  readonly doubt?: string;
+  readonly warning?: string;
 }
 
 /** @param rows the first rows below those that the job skips */
@@ -48,7 +48,7 @@ export function sheetHeader(rows: readonly SheetRow[], { header, skip }: XlsxSpe
       other === undefined &&
       firstRowOf(texts) !== "header" && { unnamed: texts[0]!.map((_, n) => unnamedColumn(left + n)) }),
     ...(other !== undefined && {
-      doubt: `row ${number} is read as the header; if that is row ${other}, use xlsx({ skip: ${other - 1} })`,
+      warning: `row ${number} is read as the header; if that is row ${other}, use xlsx({ skip: ${other - 1} })`,
     }),
   };
 }

@@ -36,13 +36,13 @@ async function* read(
       const header = sheetHeader(rows.slice(0, firstRowsMax), spec);
       table = new SheetRecords(spec, header, { path, title, warn });
       rows = rows.slice(header.start);
-      const doubt =
+      const warning =
         header.unnamed === undefined
-          ? header.doubt
+          ? header.warning
           : `the header seems to be data; if so, use xlsx({ header: ${JSON.stringify(header.unnamed)} })`;
       // Declared fields confirm the header.
-      if (doubt !== undefined && (spec.fields === undefined || spec.guessed !== undefined))
-        warn("header", `in ${title}, ${doubt}`);
+      if (warning !== undefined && (spec.fields === undefined || spec.guessed !== undefined))
+        warn("header", `in ${title}, ${warning}`);
     }
     yield { path, inputBytes: input.file.takeBytesRead(), ...recordsOf(rows, table, session.skipsMalformed) };
   }
@@ -74,8 +74,8 @@ async function look(spec: XlsxSpec, input: OpenInput): Promise<FileLook> {
     if (other !== sheet && !other.isHidden && (await hasData(book, other))) others.push(other.name);
   let first: readonly SheetRow[] = [];
   for await (first of tableRows(sheetRows(book, sheet), spec)) break;
-  const { columns, unnamed, doubt } = sheetHeader(first.slice(0, firstRowsMax), spec);
-  return { columns, sheet: { name: sheet.name, others, unnamed, hasRival: doubt !== undefined } };
+  const { columns, unnamed, warning } = sheetHeader(first.slice(0, firstRowsMax), spec);
+  return { columns, sheet: { name: sheet.name, others, unnamed, hasRival: warning !== undefined } };
 }
 
 /** Drops the skipped rows. The first batch has all rows that decide the header. */
