@@ -51,7 +51,7 @@ export const describedElsewhere: ReadonlyMap<string, string> = new Map([
   ["PipelineTestOptions", "testing-jobs.md#pipelines"],
   ["PostgresOptions", "databases.md#reading"],
   ["PostgresSinkOptions", "databases.md#writing"],
-  ["ServerOptions", "databases.md#the-server"],
+  ["ServerOptions", "databases.md#connecting"],
   ["SourceContext", "extending.md#sources"],
   ["SourceDefinition", "extending.md#sources"],
   ["TaskContext", "job-api.md#context"],

@@ -33,7 +33,7 @@ ${sections.map((section) => sectionText(section, targets)).join("\n\n")}
 
 ## Types that other pages describe
 
-${[...describedElsewhere].map(([name, link]) => `<a id="${anchorOf(name).slice(1)}"></a>[${name}](${link})`).join(", ")}
+${[...describedElsewhere].map(([name, link]) => `[${name}](${link})`).join(", ")}
 `;
 }
 

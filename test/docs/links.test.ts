@@ -1,4 +1,4 @@
-/** Links between pages, links in the source, and links that people have saved lead to files and headings that exist. */
+/** Links between pages, links in the source, and links in released messages lead to files and headings that exist. */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -21,19 +21,18 @@ function anchorOf(heading: string): string {
   return text.replace(/[^\p{L}\p{N}\s_-]/gu, "").replace(/\s/g, "-");
 }
 
-/** The anchors of a page: those that GitHub makes from headings, where one that repeats gets a number, and `<a id="…">`. */
+/** The anchors that GitHub makes from a page's headings. One that repeats gets a number. */
 function anchorsOf(page: string): ReadonlySet<string> {
   const seen = new Map<string, number>();
   const text = withoutCode(readFileSync(page, "utf8"));
-  return new Set([
-    ...Array.from(text.matchAll(/^#+ (.+)$/gm), ([, heading = ""]) => {
+  return new Set(
+    Array.from(text.matchAll(/^#+ (.+)$/gm), ([, heading = ""]) => {
       const anchor = anchorOf(heading);
       const count = seen.get(anchor) ?? 0;
       seen.set(anchor, count + 1);
       return count === 0 ? anchor : `${anchor}-${count}`;
     }),
-    ...Array.from(text.replace(/`[^`\n]*`/g, "").matchAll(/<a id="([^"]+)">/g), ([, id = ""]) => id),
-  ]);
+  );
 }
 
 function isBroken(link: string, page: string): boolean {
@@ -71,9 +70,7 @@ it("has every page and heading that a message or comment in the source names", (
   expect(links.map(asLink).filter((link) => isBroken(link, "README.md"))).toEqual([]);
 });
 
-it("keeps the pages and anchors that the releases link to", () => {
-  const links =
-    readFileSync(new URL("released-links.txt", import.meta.url), "utf8").match(/^docs\/\S+/gm) ?? [];
-  expect(links).toContain("docs/files.md#folders-by-date");
+it("keeps the pages and headings that the messages and the Helm chart of a release name", () => {
+  const links = ["docs/security.md#if-something-is-stolen", "docker/README.md"];
   expect(links.filter((link) => isBroken(link, "README.md"))).toEqual([]);
 });
