@@ -218,6 +218,7 @@ export {
   ownField,
   type PartRules,
   partAt,
+  setField,
   withNumbersAsText,
 } from "./formats/nested-values.js";
 export { type NewFilesOptions, newFiles } from "./formats/new-files.js";

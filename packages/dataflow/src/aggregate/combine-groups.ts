@@ -94,6 +94,11 @@ export class StreamWriter {
         this.#writeAhead(groups, encoder, combine);
         continue;
       }
+      if ("kind" in combine && combine.kind === "first") {
+        const { bytes, keyStart, keyEnd, valueStart, valueEnd } = groups.view;
+        writer.append(partition, bytes, keyStart, keyEnd, bytes, valueStart, valueEnd);
+        continue;
+      }
       try {
         if (combine instanceof Accumulators) mergeStates(groups, combine).write(0, encoder);
         else if (typeof combine === "function") encoder.encode(callCombine(groups, combine));

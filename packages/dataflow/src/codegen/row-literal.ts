@@ -2,7 +2,15 @@
  * Creates rows with given fields, from generated object literals. A literal is ten times as fast as a spread or a
  * loop over names, and all rows get one shape.
  */
-import { FanfoldError, fieldCode, fieldOf, generated, hasMoreThanFields, literalCode } from "@fanfold/job";
+import {
+  FanfoldError,
+  fieldCode,
+  fieldOf,
+  generated,
+  hasMoreThanFields,
+  literalCode,
+  setField,
+} from "@fanfold/job";
 import { type Reshaping, withInstanceParts } from "./instance-rows.js";
 
 /**
@@ -36,10 +44,7 @@ function rowOf(sources: readonly FieldSource[], a: unknown, b: unknown): Record<
   const row: Record<string, unknown> = {};
   for (const { name, from, field } of sources) {
     const given = from === 0 ? a : b;
-    const value = field === undefined ? given : fieldOf(given as FieldValues, field);
-    if (name in Object.prototype)
-      Object.defineProperty(row, name, { value, writable: true, enumerable: true, configurable: true });
-    else row[name] = value;
+    setField(row, name, field === undefined ? given : fieldOf(given as FieldValues, field));
   }
   return row;
 }

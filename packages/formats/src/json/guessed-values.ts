@@ -12,6 +12,7 @@ import {
   leavesOf,
   nestingOf,
   ownField,
+  setField,
   warnJob,
   withGuessCalls,
 } from "@fanfold/job";
@@ -158,11 +159,6 @@ export class GuessedValues {
 
 /** Bounds the memory for data whose keys are ids. */
 const examinedMax = 1000;
-
-function setField(object: Fields, name: string, value: unknown): void {
-  if (name !== "__proto__") object[name] = value;
-  else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true });
-}
 
 function callFor(field: string, type: string): string {
   return guessCall({ fields: { [field]: type } });

@@ -72,9 +72,8 @@ export function nestedValue(
     );
     return rules.map?.(entries, part) ?? Object.fromEntries(entries);
   }
-  const fields = Object.fromEntries(
-    nested.fields.map(([key, field]) => [key, inner(key, ownField(value!, key), field)]),
-  );
+  const fields: Record<string, unknown> = {};
+  for (const [key, field] of nested.fields) setField(fields, key, inner(key, ownField(value!, key), field));
   const hasOthers = rules.keepsOthers && Object.keys(value!).some((key) => !Object.hasOwn(fields, key));
   return hasOthers ? { ...value, ...fields } : fields;
 }
@@ -108,6 +107,15 @@ export function ownField(value: object, name: string): unknown {
     ? undefined
     : field;
 }
+
+/** Adds a field to a plain object, also one named `__proto__`. It is several times as fast as `Object.fromEntries`. */
+export function setField(object: Record<string, unknown>, name: string, value: unknown): void {
+  if (!inheritedNames.has(name)) object[name] = value;
+  else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true });
+}
+
+/** Assigning any of these fails if the program has frozen `Object.prototype`. */
+const inheritedNames: ReadonlySet<string> = new Set(Object.getOwnPropertyNames(Object.prototype));
 
 /** Returns the scalar and `"json"` parts of a type. A scalar is its own part. */
 export function leavesOf(spec: ColumnSpec): readonly ColumnSpec[] {

@@ -48,9 +48,9 @@ export function equalBytes(
 
 /**
  * Cached `DataView`s for copying four bytes at a time. Creating a view costs as much as a copy, and copies
- * mostly go between the same few buffers.
+ * mostly go between the same few buffers: five while a combiner runs.
  */
-const viewed: Buffer[] = Array.from({ length: 4 }, () => Buffer.alloc(0));
+const viewed: Buffer[] = Array.from({ length: 6 }, () => Buffer.alloc(0));
 const views: DataView[] = viewed.map(({ buffer }) => new DataView(buffer));
 let nextView = 0;
 

@@ -1,5 +1,5 @@
 /** A tree of the shapes that decoded objects have had. A shape is a sequence of field names. */
-import { generated, literalCode } from "@fanfold/job";
+import { generated, literalCode, setField } from "@fanfold/job";
 
 /**
  * Limits on the tree of object shapes. Objects that are used as maps keep bringing new field names, which
@@ -53,7 +53,7 @@ class Shape {
       shapes = 0;
       emptyShape.#branches.length = 0;
     }
-    const shape = new Shape(this, name, Uint8Array.from(encoded));
+    const shape = new Shape(this, name, new Uint8Array(encoded));
     if (this.#branches.unshift(shape) > (this === emptyShape ? 4 * branchesMax : branchesMax))
       this.#branches.pop();
     return shape;
@@ -67,7 +67,9 @@ class Shape {
       this.#literal = generated(
         `return (values) => (${literalCode(names.map((name, n) => [name, `values[${n}]`]))});`,
       );
-    return Object.fromEntries(names.map((name, n) => [name, values[n]]));
+    const made: Record<string, unknown> = {};
+    for (let n = 0; n < names.length; n++) setField(made, names[n]!, values[n]);
+    return made;
   }
 
   #allNames(): readonly string[] {

@@ -255,9 +255,9 @@ function readNumbers(bytes: Buffer, count: number): number[] | undefined {
  * the object is built as a literal.
  */
 function readObject(bytes: Buffer, depth: number): unknown {
-  const values: unknown[] = [];
+  const values = new Array<unknown>(readCount(bytes));
   let shape = emptyShape;
-  for (let left = readCount(bytes); left > 0; left--) {
+  for (let n = 0; n < values.length; n++) {
     const start = position;
     const known = shape.nextAt(bytes, start, limit);
     if (known === undefined) shape = shape.add(readString(bytes), bytes.subarray(start, position));
@@ -265,7 +265,7 @@ function readObject(bytes: Buffer, depth: number): unknown {
       shape = known;
       position += known.encoded.length;
     }
-    values.push(read(bytes, depth + 1));
+    values[n] = read(bytes, depth + 1);
   }
   return shape.make(values);
 }

@@ -295,9 +295,14 @@ export class ValueEncoder {
     this.#put(kind);
     this.#writeVarint(names.length);
     for (const name of names) {
-      this.#path[depth] = name;
       this.#writeString(name);
-      this.#write((value as Readonly<Record<string, unknown>>)[name], depth + 1);
+      const field = (value as Readonly<Record<string, unknown>>)[name];
+      if (typeof field === "number") this.#writeNumber(field);
+      else if (typeof field === "string") this.#writeString(field);
+      else {
+        this.#path[depth] = name;
+        this.#write(field, depth + 1);
+      }
     }
   }
 
