@@ -5,7 +5,7 @@ import { csv, jsonLines } from "@fanfold/job";
 import { type ColumnBatch, rowsOf } from "@fanfold/records";
 import { parse } from "csv-parse/sync";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { isoText, putNumber } from "../src/columns/number-bytes.js";
 import { temporaryFolder } from "./files.js";
 import { kinds, openedSink, randomTable, seeded, ways, writtenEachWay } from "./random-tables.js";
@@ -62,6 +62,68 @@ test("a Date has the text of toISOString(), also that of its own class", () => {
     }
   }
   expect([...dates, new Zoned(0)].filter((date) => isoText(date) !== date.toISOString())).toEqual([]);
+});
+
+describe.each(["", "generated-code"])("declared types, with FANFOLD_OFF=%s", (off) => {
+  const fields = { day: "date?", at: "timestamp", price: "decimal(9,2)", n: "int32" } as const;
+  const times = Float64Array.from({ length: 200 }, (_, n) => (n - 100) * 37 * 86_400_000);
+  const batch: ColumnBatch = {
+    count: times.length,
+    columns: [
+      { name: "day", values: times, holds: "times" },
+      { name: "at", values: times, holds: "times" },
+      { name: "price", values: Array.from(times, (_, n) => n + 0.5), holds: "scalars" },
+      { name: "n", values: [...times.keys()], holds: "scalars" },
+    ],
+  };
+  const rows = Array.from(times, (time, n) => {
+    const at = new Date(time).toISOString();
+    return { day: at.slice(0, 10), at, price: `${n}.50`, n };
+  });
+  const switchOff = () => {
+    vi.stubEnv("FANFOLD_OFF", off);
+    onTestFinished(() => void vi.unstubAllEnvs());
+  };
+
+  test("give each row the same text", async () => {
+    switchOff();
+    const twice = [...rows, ...rows];
+    const lines = twice.map((row) => `${Object.values(row)}\n`).join("");
+    expect(await writtenText(csv({ fields }), [batch, batch])).toBe(`day,at,price,n\n${lines}`);
+    expect(await writtenText(csv({ fields, dateFormat: { day: "dd.MM.yyyy" } }), [batch, batch])).toBe(
+      `day,at,price,n\n${lines.replaceAll(/^(\d+)-(\d+)-(\d+)/gm, "$3.$2.$1")}`,
+    );
+    expect(await writtenText(jsonLines({ fields }), [batch, batch])).toBe(
+      twice.map((row) => `${JSON.stringify(row)}\n`).join(""),
+    );
+  });
+
+  test.each([csv({ fields }), jsonLines({ fields })])(
+    "refuse a time of day in a late row (%#)",
+    async (format) => {
+      switchOff();
+      const sink = await openedSink(format, join(folder, "late"));
+      ways.objects(sink, batch);
+      expect(() => sink.writeValue({ day: new Date(1), at: new Date(1), price: 1, n: 1 })).toThrow(
+        "has a time of day",
+      );
+      sink.abort();
+    },
+  );
+
+  test("are not needed for nested rows with Dates", async () => {
+    switchOff();
+    const sink = await openedSink(jsonLines(), join(folder, "nested"));
+    const nested = Array.from(times, (time, n) => ({
+      at: new Date(time),
+      parts: n % 7 ? { list: [n, 'é"', new Date(n)] } : n,
+      ...(n % 50 === 49 && { more: {} }),
+    }));
+    for (const row of nested) sink.writeValue(row);
+    expect(readFileSync(sink.close().path, "utf8")).toBe(
+      nested.map((row) => `${JSON.stringify(row)}\n`).join(""),
+    );
+  });
 });
 
 describe("a batch of text rows", () => {

@@ -16,6 +16,9 @@ import { decimalValue, exactTimeText } from "./exact-values.js";
 import { isoText } from "./number-bytes.js";
 import { isWholeDay } from "./whole-days.js";
 
+/** How a column is written: as without declarations, with whole days as `2024-01-31`, or in a way that only `DateWriter` knows. */
+export type CellForm = "usual" | "days" | "own";
+
 export class DateWriter {
   readonly #format: string;
   readonly #point: string;
@@ -38,6 +41,12 @@ export class DateWriter {
    */
   textOf(value: unknown, name: string): string | undefined {
     return this.#textOf(value, name, this.#columns.get(name) ?? this.#others);
+  }
+
+  formOf(name: string): CellForm {
+    const { type, dateFormat, nested } = this.#columns.get(name) ?? this.#others;
+    if (dateFormat !== undefined || nested !== undefined) return "own";
+    return type === undefined || type === "timestamp" ? "usual" : type === "date" ? "days" : "own";
   }
 
   /** Returns what JSON stores for a field: its text as in `textOf`, its declared parts, or else the value itself. */

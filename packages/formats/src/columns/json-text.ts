@@ -47,6 +47,11 @@ export function jsonTextOf(value: unknown): string {
   return isPlainJson(value, 0) ? JSON.stringify(value) : writeJson(value, inFiles);
 }
 
+/** Like `jsonTextOf`, for a value that is one level down in its row. */
+export function jsonFieldText(value: unknown): string {
+  return isPlainJson(value, 1) ? JSON.stringify(value) : writeJson(value, inFiles, 1);
+}
+
 const inColumns: JsonDialect = { ...inFiles, quotesBigints: false };
 
 /** Like `jsonTextOf`, for a `"json"` column. A bigint is a number there, as it was in the JSON that it came from. */
@@ -55,7 +60,7 @@ export function jsonColumnText(value: unknown): string {
 }
 
 /** Whether `JSON.stringify`, which is much faster, gives the same result for this value. */
-function isPlainJson(value: unknown, depth: number): boolean {
+export function isPlainJson(value: unknown, depth: number): boolean {
   if (typeof value === "string" || typeof value === "boolean" || value === null) return true;
   if (typeof value === "number")
     return Math.abs(value) <= Number.MAX_SAFE_INTEGER

@@ -1,10 +1,12 @@
 /**
- * Writes flat rows as CSV or JSON lines directly into a byte buffer. Ordinary numbers, dates and strings need no
+ * Writes rows as CSV or JSON lines directly into a byte buffer. Ordinary numbers, dates and strings need no
  * intermediate string; the format supplies the text of all other values.
  */
 import { type Column, isPlainPrototype, storedAt } from "@fanfold/records";
 import type { OutputFile } from "@fanfold/stores";
+import type { CellForm } from "./date-writer.js";
 import { isPlainDate, numberBytesMax, putNumber, putTime } from "./number-bytes.js";
+import { msPerDay } from "./whole-days.js";
 
 export interface LineFormat {
   /** The fields of a row, in the order of its cells. */
@@ -17,13 +19,15 @@ export interface LineFormat {
   readonly quotesStrings: boolean;
   /** Whether a row whose cells are all empty is refused, and so left to the sink's general code. */
   readonly refusesEmpty: boolean;
+  /** What the declarations change in each field. Default: nothing. */
+  readonly forms?: readonly CellForm[] | undefined;
   /** Whether a string without special characters can be written as it is. */
   isOrdinary(text: string): boolean;
   /**
-   * Returns the text of a value that is not an ordinary number, date or string. Undefined leaves the whole row to
+   * Returns the text of a value that is not an ordinary number, date or string. An error leaves the whole row to
    * the sink's general code.
    */
-  textOf(value: unknown): string | undefined;
+  textOf(value: unknown, field: number): string;
 }
 
 const flushedBytes = 128 * 1024;
@@ -48,6 +52,7 @@ export class LineWriter {
   readonly #frameStarts: Int32Array;
   readonly #isSpecial = new Uint8Array(0x80).fill(1, 0, 0x20);
   readonly #hasPlainTimes: boolean;
+  readonly #forms: readonly CellForm[];
   #bytes: Buffer = Buffer.allocUnsafe(1024);
   #end = 0;
   #rows = 0;
@@ -59,6 +64,7 @@ export class LineWriter {
     const keys = Object.keys(Object.fromEntries(names.map((name) => [name, true])));
     this.#keys = names.every((name, n) => name === keys[n]) ? keys : undefined;
     this.#hasPlainTimes = !/[\d.:TZ-]/.test(special);
+    this.#forms = format.forms ?? names.map(() => "usual");
     this.#frame = Buffer.from(frame.join(""));
     this.#frameStarts = new Int32Array(frame.length + 1);
     for (const [n, text] of frame.entries())
@@ -96,7 +102,7 @@ export class LineWriter {
         const value = storedAt(columns[n]!, row);
         at =
           columns[n]!.holds === "times" && value !== undefined
-            ? this.#putTime(value as number, this.#putFrame(n, at))
+            ? this.#putTime(value as number, n, this.#putFrame(n, at))
             : this.#putCell(value, n, at);
       }
       at = this.#endLine(start, at);
@@ -139,18 +145,22 @@ export class LineWriter {
 
   #putCell(value: unknown, n: number, start: number): number {
     const at = this.#putFrame(n, start);
+    if (this.#forms[n] === "own") return this.#putOther(value, n, at);
     let end = -1;
     if (typeof value === "number") end = putNumber(this.#bytes, at, value);
     else if (typeof value === "string" && value.length <= loopedCharsMax && this.#format.isOrdinary(value))
       end = this.#putString(value, at);
-    else if (isPlainDate(value)) return this.#putTime((value as Date).getTime(), at);
-    return end < 0 ? this.#putOther(value, at) : end;
+    else if (isPlainDate(value)) return this.#putTime((value as Date).getTime(), n, at);
+    return end < 0 ? this.#putOther(value, n, at) : end;
   }
 
-  #putTime(time: number, at: number): number {
+  #putTime(time: number, n: number, at: number): number {
     const { quotesStrings } = this.#format;
-    const end = this.#hasPlainTimes ? putTime(this.#bytes, quotesStrings ? at + 1 : at, time) : -1;
-    if (end < 0) return this.#putOther(new Date(time), at);
+    const form = this.#forms[n];
+    const isIso = this.#hasPlainTimes && (form === "usual" || (form === "days" && time % msPerDay === 0));
+    let end = isIso ? putTime(this.#bytes, quotesStrings ? at + 1 : at, time) : -1;
+    if (end < 0) return this.#putOther(new Date(time), n, at);
+    if (form === "days") end -= "T00:00:00.000Z".length;
     if (!quotesStrings) return end;
     this.#bytes[at] = 0x22;
     this.#bytes[end] = 0x22;
@@ -182,15 +192,15 @@ export class LineWriter {
     return at;
   }
 
-  #putOther(value: unknown, at: number): number {
+  #putOther(value: unknown, n: number, at: number): number {
     if (typeof value === "string" && value.length > flushedBytes) return -1;
-    let text: string | undefined;
+    let text: string;
     try {
-      text = this.#format.textOf(value);
+      text = this.#format.textOf(value, n);
     } catch {
       return -1;
     }
-    if (text === undefined || text.length > batchBytesMax) return -1;
+    if (text.length > batchBytesMax) return -1;
     const bytes = this.#reserve(at + 3 * text.length);
     for (let i = 0; i < text.length; i++) {
       const code = text.charCodeAt(i);

@@ -1,6 +1,7 @@
 /** Formats values as CSV cells that Fanfold and other programs read back as the same text. */
 
 import { type CsvWriterSpec, Decimal, FanfoldError, isSwitchedOff } from "@fanfold/job";
+import { DateWriter } from "../columns/date-writer.js";
 import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
 import type { LineFormat } from "../columns/line-writer.js";
 import { quotedStart } from "../quoted-start.js";
@@ -16,6 +17,7 @@ export class CellWriter {
   /** The cell for an empty string. It is quoted, because an empty cell means null. */
   readonly emptyText: string;
   readonly #spec: CsvWriterSpec;
+  readonly #dates: DateWriter | undefined;
   readonly #quote: string | null;
   /** Matches characters that require quotes around the cell. */
   readonly #special: RegExp;
@@ -25,6 +27,7 @@ export class CellWriter {
   constructor(spec: CsvWriterSpec) {
     const { delimiter, quote = '"', escape: escaping } = spec;
     this.#spec = spec;
+    this.#dates = spec.dates && new DateWriter("csv", spec.dates, spec.decimal);
     this.#quote = quote;
     this.emptyText = quote === null ? "" : quote + quote;
     const quoted = (quote ?? "") + (escaping === "\\" ? escaping : "");
@@ -33,7 +36,10 @@ export class CellWriter {
   }
 
   /** @throws `VALUE_UNSUPPORTED` for what a cell cannot hold, naming the file. */
-  textOf(value: unknown, path: string): string {
+  textOf(value: unknown, path: string, column?: string): string {
+    // A date is not wrapped in a formula, because a spreadsheet should read it as a date.
+    const date = column === undefined ? undefined : this.#dates?.textOf(value, column);
+    if (date !== undefined) return this.#quoted(date, path);
     if (value === null || value === undefined) return "";
     if ((typeof value === "number" || value instanceof Decimal) && this.#spec.decimal === ",") {
       return this.#quoted(String(value).replace(".", ","), path);
@@ -53,10 +59,10 @@ export class CellWriter {
    * numbers and strings unchanged.
    */
   lineFormat(names: readonly string[], path: string): LineFormat | undefined {
-    const { delimiter, decimal, isForSpreadsheets, dates } = this.#spec;
+    const { delimiter, decimal, isForSpreadsheets } = this.#spec;
     const special = `${delimiter.charAt(0)}${this.#quote ?? ""}\\`;
     if (isSwitchedOff("generated-code")) return undefined;
-    if (decimal === "," || isForSpreadsheets === true || dates !== undefined) return undefined;
+    if (decimal === "," || isForSpreadsheets === true) return undefined;
     if (names.length === 0 || /[\d.-]|\P{ASCII}/u.test(special)) return undefined;
     return {
       names,
@@ -65,15 +71,9 @@ export class CellWriter {
       quotesStrings: false,
       refusesEmpty: names.length !== 2,
       isOrdinary: (text) => !hasOddEnds(text),
-      textOf: (value) => this.textOf(value, path),
+      forms: this.#dates && names.map((name) => this.#dates!.formOf(name)),
+      textOf: (value, field) => this.textOf(value, path, names[field]),
     };
-  }
-
-  /**
-   * Returns a date's cell. It is not wrapped in a formula, because a spreadsheet should read it as a date.
-   */
-  dateCell(text: string, path: string): string {
-    return this.#quoted(text, path);
   }
 
   #quoted(text: string, path: string): string {

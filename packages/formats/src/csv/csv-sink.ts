@@ -19,7 +19,6 @@
 import { type CsvWriterSpec, warnJob } from "@fanfold/job";
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
 import { OutputFile } from "@fanfold/stores";
-import { DateWriter } from "../columns/date-writer.js";
 import { isFields } from "../columns/json-text.js";
 import { LineWriter } from "../columns/line-writer.js";
 import { pairCells, valueCells } from "../columns/row-cells.js";
@@ -48,7 +47,6 @@ export class CsvSink implements RecordSink {
   /** The byte-order mark for spreadsheets. Without it, Excel assumes the system's Windows code page. */
   readonly #mark: string;
   readonly #cells: CellWriter;
-  readonly #dates: DateWriter | undefined;
   readonly #unused: UnusedColumns;
   readonly #takesPairs: boolean;
   /** The fast writer for ordinary rows, with the columns that it was created for. */
@@ -63,7 +61,6 @@ export class CsvSink implements RecordSink {
     this.#columns = spec.columns;
     this.#mark = spec.isForSpreadsheets === true ? "\uFEFF" : "";
     this.#cells = new CellWriter(spec);
-    this.#dates = spec.dates && new DateWriter("csv", spec.dates, spec.decimal);
     this.#file = new OutputFile(...textOutput(path, spec));
   }
 
@@ -174,10 +171,7 @@ export class CsvSink implements RecordSink {
    */
   #row(cells: readonly unknown[], columns?: readonly string[]): string {
     const { path } = this.#file;
-    const texts = cells.map((cell, index) => {
-      const date = columns && this.#dates?.textOf(cell, columns[index]!);
-      return date === undefined ? this.#cells.textOf(cell, path) : this.#cells.dateCell(date, path);
-    });
+    const texts = cells.map((cell, index) => this.#cells.textOf(cell, path, columns?.[index]));
     // Quote the first cell of an all-empty row. Otherwise it would look like an empty line or a spreadsheet's
     // empty row, and readers would skip it.
     if (texts.length !== 2 && !texts.some((text) => text !== "")) texts[0] = this.#cells.emptyText;

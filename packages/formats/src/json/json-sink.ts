@@ -4,7 +4,7 @@ import { type DateColumns, isSwitchedOff } from "@fanfold/job";
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
 import { type Compress, type Outlet, OutputFile } from "@fanfold/stores";
 import { DateWriter } from "../columns/date-writer.js";
-import { isFields, jsonTextOf } from "../columns/json-text.js";
+import { isFields, isPlainJson, jsonFieldText, jsonTextOf } from "../columns/json-text.js";
 import { type LineFormat, LineWriter } from "../columns/line-writer.js";
 
 /** Once per this many rows on the slow path, the current row's shape is used to set up the fast path. */
@@ -18,7 +18,7 @@ export class JsonLinesSink implements RecordSink {
   readonly kernelLines?: "jsonLines";
   readonly #file: OutputFile;
   readonly #dates: DateWriter | undefined;
-  /** The fast writer for flat objects, with the field names that it was created for. */
+  /** The fast writer for objects, with the field names that it was created for. */
   #lines: { readonly names: readonly string[]; readonly writer: LineWriter } | undefined;
   #slowRows = 0;
 
@@ -45,7 +45,9 @@ export class JsonLinesSink implements RecordSink {
     this.#slowRows += 1;
     if (this.#slowRows % slowRowsPerShape !== 0) return;
     this.#lines = undefined;
-    if (isFields(value) && Object.values(value).every(isFlat)) this.#writerFor(Object.keys(value));
+    if (!isFields(value)) return;
+    // One call of `JSON.stringify` is faster for a nested row, unless it has a Date or another value that JSON lacks.
+    if (Object.values(value).every(isFlat) || !isPlainJson(value, 0)) this.#writerFor(Object.keys(value));
   }
 
   writeColumns({ columns, count }: ColumnBatch): boolean {
@@ -55,10 +57,10 @@ export class JsonLinesSink implements RecordSink {
   }
 
   #writerFor(names: readonly string[]): LineWriter | undefined {
-    if (this.#dates !== undefined || names.length === 0 || isSwitchedOff("generated-code")) return undefined;
+    if (names.length === 0 || isSwitchedOff("generated-code")) return undefined;
     if (!isDeepStrictEqual(this.#lines?.names, names)) {
       this.#lines?.writer.flush();
-      this.#lines = { names, writer: new LineWriter(this.#file, lineFormat(names)) };
+      this.#lines = { names, writer: new LineWriter(this.#file, lineFormat(names, this.#dates)) };
     }
     return this.#lines!.writer;
   }
@@ -98,15 +100,12 @@ export class JsonLinesSink implements RecordSink {
   }
 }
 
-/**
- * Whether a value has no nested lists or objects. Rows that have some are faster to write with one call of
- * `JSON.stringify`.
- */
+/** Whether a value has no nested lists or objects. */
 function isFlat(value: unknown): boolean {
   return typeof value !== "object" || value === null || value instanceof Date || value instanceof Uint8Array;
 }
 
-function lineFormat(names: readonly string[]): LineFormat {
+function lineFormat(names: readonly string[], dates: DateWriter | undefined): LineFormat {
   return {
     names,
     frame: [...names.map((name, n) => `${n === 0 ? "{" : ","}${JSON.stringify(name)}:`), "}\n"],
@@ -114,6 +113,7 @@ function lineFormat(names: readonly string[]): LineFormat {
     quotesStrings: true,
     refusesEmpty: false,
     isOrdinary: () => true,
-    textOf: (value) => (isFlat(value) ? jsonTextOf(value) : undefined),
+    forms: dates && names.map((name) => dates.formOf(name)),
+    textOf: (value, field) => jsonFieldText(dates ? dates.jsonOf(value, names[field]!) : value),
   };
 }
