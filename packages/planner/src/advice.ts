@@ -37,6 +37,7 @@ function adviceOnInput({ pipeline, steps, needed, top }: StepGraph, input: numbe
     const kind = kindOf(step);
     if (
       !kind.inputs(step).some((each) => carriers.has(each)) ||
+      step.type === "window" ||
       (kind.uses === undefined && step.type !== "joinOn")
     )
       continue;

@@ -78,9 +78,10 @@ export function usesOf(graph: StepGraph, decided: Decisions, end?: number): Uses
     } else {
       const sources = kind.inputs(step);
       const isInOrder = sources.length === 1 && isInInputOrder(pipeline, sources[0]!);
-      // Users preview shuffled rows, so these keep all fields, at least as a line. A line cannot be cached, or saved as a bad record.
+      // Users preview a job's shuffled rows, so these keep all fields, at least as a line. A line cannot be cached, or saved as a bad record.
       const hasLine = (id === end || id === folded) && !graph.isIncremental && !graph.skipsRecords;
-      const staysWhole = shufflesRows(step) && !hasLine;
+      const isUnseen = pipeline.runsOnce === true && !graph.skipsRecords;
+      const staysWhole = shufflesRows(step) && !hasLine && !isUnseen;
       const place = { id, steps, decided, top, isInInputOrder: isInOrder };
       const fields = staysWhole ? undefined : kind.uses?.(step, own, place);
       const deep = fields && kind.paths?.(step, parts, top);

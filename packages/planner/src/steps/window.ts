@@ -1,5 +1,6 @@
 import { type Aggregator, aggregatorSignature, fieldsTakenBy, type WindowCall } from "@fanfold/job";
 import { type ColumnTypes, counted, type FieldType, type TypeEntry, typeOfResult } from "../field-types.js";
+import { fieldsOfAggregators, unionOf } from "../function-fields.js";
 import { fieldList, StepMistake, schemaOf, shown } from "../schema.js";
 import { sameSize } from "../size.js";
 import type { FieldUse, StepKind } from "../step-kind.js";
@@ -106,6 +107,18 @@ export const window: StepKind<WindowStep> = {
     fields,
     computed.map((each) => ("by" in each ? { ...each, by: aggregatorSignature(each.by) } : each)),
   ],
+  // In any other order, ties are broken by the hash of the whole row.
+  uses: ({ by, order, fields, computed }, wanted, { isInInputOrder, top }) =>
+    isInInputOrder
+      ? unionOf(
+          new Set([...by, ...order, ...fieldsOfWindow(computed)]),
+          fieldsOfAggregators(
+            computed.flatMap((each) => ("by" in each ? each.by : [])),
+            top,
+          ),
+          wanted && new Set([...wanted].filter((field) => !fields.includes(field))),
+        )
+      : undefined,
   functions: ({ computed }) =>
     computed.flatMap((each) => ("by" in each ? functionsOfAggregator(each.by) : [])),
   schema: ({ fields }, [schema]) => schema && new Map([...schema, ...schemaOf(fields)]),
