@@ -11,9 +11,17 @@ import {
   type Row,
   sumOf,
 } from "./plain-values.js";
-import { literal } from "./source-text.js";
+import { literal, member } from "./source-text.js";
 
-export type AggregateName = "count" | "sum" | "mean" | "min" | "max" | "countDistinct" | "median";
+export type AggregateName =
+  | "count"
+  | "sum"
+  | "mean"
+  | "min"
+  | "max"
+  | "countDistinct"
+  | "median"
+  | "countPresent";
 
 interface Aggregate {
   readonly kinds: readonly Kind[];
@@ -27,6 +35,7 @@ const aggregates: Readonly<Record<AggregateName, Aggregate>> = {
   min: { kinds: keyKinds, of: (values) => values.sort(compare)[0] },
   max: { kinds: keyKinds, of: (values) => values.sort((a, b) => compare(a, b, -1))[0] },
   countDistinct: { kinds: keyKinds, of: (values) => groupsOf(values, (value) => value).size },
+  countPresent: { kinds: [...keyKinds, "list"], of: (values) => values.length },
   median: {
     kinds: ["number"],
     of(values) {
@@ -55,7 +64,12 @@ export function aggregated(draft: Draft, name: AggregateName): Aggregated {
   const taken = draft.draws.chance(0.15) ? draft.function([field], (value) => value)[0] : literal(field);
   return {
     field,
-    code: name === "count" ? "count()" : `${name}(${taken})`,
+    code:
+      name === "count"
+        ? "count()"
+        : name === "countPresent"
+          ? customCount(draft, field)
+          : `${name}(${taken})`,
     of(rows) {
       const present = valuesOf(rows).filter((value) => !isMissing(value));
       // The type of an empty sum of decimals depends on whether the plan knows the column.
@@ -63,4 +77,17 @@ export function aggregated(draft: Draft, name: AggregateName): Aggregated {
       return of(present, rows.length);
     },
   };
+}
+
+/** Custom aggregators get copies of rows, unless the analysis shows that they only read them. */
+function customCount({ draws }: Draft, field: string): string {
+  const value = member("row", field);
+  need(!(field in {}));
+  const add = draws.one([
+    `(seen, row) => ${value} == null ? seen : [...seen, 1]`,
+    `(seen, row) => { if (${value} != null) seen.push(${value}); return seen; }`,
+    `(seen, row) => { if (${value} != null) seen.push(1); ${value} = null; return seen; }`,
+  ]);
+  const merge = draws.chance(0.7) ? "merge: (a, b) => a.concat(b), " : "";
+  return `defineAggregator({ initial: () => [], add: ${add}, ${merge}finish: (seen) => seen.length })`;
 }

@@ -38,6 +38,8 @@ export interface Setting {
   readonly writer: WriterName | undefined;
   /** Set if the chain is the job of a simulated cluster. */
   readonly clusterSeed?: number;
+  /** Set if a chain gives its rows to `for await`, and through that as an iterable to a second chain. */
+  readonly isRelayed?: boolean;
   /** Absent for a chain. */
   readonly job: JobSetting | undefined;
 }
@@ -120,14 +122,20 @@ interface Output {
   readonly files: string[];
 }
 
-async function runChain({ question, inputs, setting: { writer, clusterSeed }, dir }: Run): Promise<Output> {
+async function runChain({
+  question,
+  inputs,
+  setting: { writer, clusterSeed, isRelayed },
+  dir,
+}: Run): Promise<Output> {
   const declarations = [...inputsCode(inputs), ...question.declarations];
   if (clusterSeed !== undefined) {
     const source = [...declarations, `export default ${question.code}.write(${writer}());`].join("\n");
     return { rows: [], files: await runOnCluster(source, clusterSeed, dir) };
   }
   const chain = evaluate<Rows<Row>>(question.code, declarations);
-  if (writer === undefined) return { rows: await chain.toArray(quiet), files: [] };
+  if (writer === undefined)
+    return { rows: await (isRelayed ? from(chain.iterate(quiet)) : chain).toArray(quiet), files: [] };
   const file = join(dir, `rows.${writer === "jsonLines" ? "jsonl" : writer}`);
   await chain.save(file, evaluate<Writer>(`${writer}()`), quiet);
   return { rows: [], files: [file] };

@@ -41,6 +41,7 @@ export function drawSetting(question: Draft, inputRows: number, wanted: Wishes):
     writer: writers.find((name) => name === wanted.writer) ?? draws.one(writers),
     job:
       wanted.job !== undefined || question.isJob || draws.chance(0.7) ? { ...job, ...wanted.job } : undefined,
+    isRelayed: draws.chance(0.2),
   };
 }
 

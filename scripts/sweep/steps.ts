@@ -17,6 +17,8 @@ export type Step = (draft: Draft) => void;
 
 /** Limits the result of a join whose keys repeat on both sides. */
 const joinedRowsMax = 10_000;
+/** The plain loop for a running aggregate takes quadratic time. */
+const runningRowsMax = 300;
 
 function picked(row: Row, fields: readonly string[]): Row {
   return Object.fromEntries(fields.map((name) => [name, fieldOf(row, name)]));
@@ -247,9 +249,16 @@ function distinctOn(draft: Draft, by: string = draft.field()): void {
 
 function window(draft: Draft, by: string = draft.field()): void {
   const [[code, groups], name] = [sortedGroups(draft, by), draft.newName()];
+  const isSmall = draft.rows.length <= runningRowsMax;
+  const running =
+    isSmall && draft.draws.chance(0.5)
+      ? aggregated(draft, draft.draws.one(["countDistinct", "countPresent"]))
+      : undefined;
   draft.regroup(
-    `.window({ by: ${literal(by)}, order: ${code} }, { ${name}: rowNumber() })`,
-    groups.flatMap((rows) => rows.map((row, n) => ({ ...row, [name]: n + 1 }))),
+    `.window({ by: ${literal(by)}, order: ${code} }, { ${name}: ${running ? `running(${running.code})` : "rowNumber()"} })`,
+    groups.flatMap((rows) =>
+      rows.map((row, n) => ({ ...row, [name]: running?.of(rows.slice(0, n + 1)) ?? n + 1 })),
+    ),
   );
 }
 
@@ -406,6 +415,11 @@ export const steps: readonly Step[] = [
   ...[groupBy(2, "max"), groupBy(2, "count"), groupBy(1, "min", "max", "sum"), groupBy(1, "countDistinct")],
   ...[groupBy(1, "median", "count"), groupBy(0, "count", "sum"), groupBy(0, "countDistinct"), groupBy(2)],
   ...[distinct, orderBy, limit, inTurn(orderBy, limit), distinctOn, window, regroup, union, loop],
+  ...[
+    groupBy(1, "countPresent", "countDistinct"),
+    inTurn(window, groupBy(1, "max")),
+    inTurn(orderBy, select),
+  ],
   ...[
     joinOn("inner"),
     joinOn("left"),
