@@ -199,8 +199,8 @@ function simulatedCrypto(chance: Chance, saw: (name: string) => void): object {
       const [low, high] = second === undefined ? [0, first] : [first, second];
       return low + chance.below(high - low);
     },
-    getRandomValues: <T extends Uint8Array>(array: T) => {
-      array.set(bytes(array.length));
+    getRandomValues: <T extends ArrayBufferView>(array: T) => {
+      new Uint8Array(array.buffer, array.byteOffset, array.byteLength).set(bytes(array.byteLength));
       return array;
     },
   });
