@@ -18,7 +18,7 @@ export interface SinkTransaction {
 }
 
 /**
- * A custom destination for an output, which takes part in the job's atomic commit. Each step runs in a separate process
+ * A custom destination for an output, which takes part in the job's atomic commit. Each step may run in a separate process
  * and **may run again at any time**, even concurrently with an earlier run that is presumed dead. Make each step
  * idempotent: use `jobId` to find out what has already been done.
  */

@@ -69,7 +69,7 @@ const shrinkRunsMax = 200;
 const shownRecordsMax = 10;
 
 /**
- * Runs the job or pipeline on the records in about twenty different ways, in this process, and checks that the result is
+ * Runs the job or pipeline on the records in several different ways, in this process, and checks that the result is
  * always the same.
  *
  * @throws `LAW_BROKEN` naming the law, the first key that differs with both its values, and the smallest input found that

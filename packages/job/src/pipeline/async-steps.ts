@@ -43,6 +43,7 @@ export interface AsyncOptions<T, R = undefined, S = Readonly<Record<never, never
   /**
    * Keeps the results for later jobs. Change `version` when the function's results should change. `key` returns the part
    * of a row that decides its result; rows with equal keys share one result. Default: the whole row.
+   * The cache does not see the variables that the function captures.
    */
   readonly cache?:
     | { readonly version: string; readonly key?: (row: T) => unknown }
