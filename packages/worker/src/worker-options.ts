@@ -92,10 +92,11 @@ export function poolOptionsOf(options: WorkerOptions): PoolOptions {
   const { slots, slotsAhead, cwd = process.cwd(), nodeFlags = [], tlsCa, executorBytesMax } = options;
   const env = options.env ?? withoutOwnVariables(process.env);
   const tempDir = tempDirOf(options);
-  const { isForOneJob, sharesProcesses } = options;
+  const { isAlone, isForOneJob, sharesProcesses } = options;
   return {
     slots,
     slotsAhead,
+    isAlone,
     isForOneJob,
     sharesProcesses,
     cwd,

@@ -265,6 +265,16 @@ describe("a process belongs to one job", () => {
     expect(run("a", { firstVersion: 5 })).toBe(3);
   });
 
+  it("which takes no second one for a moment after a single task, in an embedded cluster", () => {
+    const { pool, started, clock, run } = sharedPool(2, { isAlone: true });
+    run(order(0).assignment.attempt.jobId);
+    pool.run(order(1));
+    pool.run(order(2));
+    expect([pool.busy.length, started.length]).toEqual([1, 3]);
+    clock.pass(100);
+    expect([pool.busy.length, started.length]).toEqual([2, 4]);
+  });
+
   it("and ends with it, or after a minute without a task", () => {
     const { pool, started, clock, run } = sharedPool(1);
     const [a, b] = [run("a"), run("b")];

@@ -29,6 +29,11 @@ const startTimeoutMs = 60_000;
  * attempts end within this time.
  */
 const patienceMs = 50;
+/**
+ * How long a job that has run in one process so far stays in it when more attempts arrive. A spare needs about as long to load
+ * the job and warm up, and another process must be started in its place.
+ */
+const soleProcessMs = 100;
 /** The spares that are kept while all slots have a process. An idle worker has one for each slot. */
 const sparesMin = 2;
 /** A job's process ends after this long without a task. Workers are not told that a job has failed while it can be resumed. */
@@ -50,6 +55,8 @@ export interface PoolOptions {
   readonly slotsAhead?: number | undefined;
   /** Set if only one job will run, so that a spare need not be replaced. */
   readonly isForOneJob?: boolean | undefined;
+  /** Set for the only worker of an embedded cluster, whose jobs are often tiny. See `soleProcessMs`. */
+  readonly isAlone?: boolean | undefined;
   /** Set if jobs without an environment of their own share their processes. */
   readonly sharesProcesses?: boolean | undefined;
   readonly cwd: string;
@@ -353,12 +360,29 @@ export class ExecutorPool {
     executor.running = undefined;
     this.#executors.delete(executor);
     this.#executors.add(executor);
+    if (executor.isSole === undefined) this.#firstEnded(executor);
     executor.limit(idleMsMax, () => {
       if (executor.owner?.jobId !== undefined && this.#options.isForOneJob !== true) void executor.retire();
     });
     if (running.isStopping) this.#handlers.onStopped(running.attempt);
     else this.#handlers.onMessage(message);
     this.#dispatch();
+  }
+
+  #firstEnded(executor: PooledExecutor): void {
+    const { isAlone, isForOneJob } = this.#options;
+    const { jobId, start } = executor.owner!;
+    const all = [...this.#bound, ...this.#queue].filter(({ owner }) => owner!.start === start);
+    executor.isSole = isAlone === true && isForOneJob !== true && jobId !== undefined && all.length === 1;
+    const widen = (): void => {
+      executor.isSole = false;
+      this.#dispatch();
+    };
+    if (executor.isSole) this.#dependencies.clock.after(soleProcessMs, widen, true);
+  }
+
+  #mayTakeSpare({ start }: Queued["owner"]): boolean {
+    return !this.#bound.some(({ isSole, owner }) => isSole && owner!.start === start);
   }
 
   #exited(executor: PooledExecutor, how: string): void {
@@ -425,7 +449,7 @@ export class ExecutorPool {
   /** Returns an idle process of the attempt's job, or else a spare. */
   #executorFor({ order, env, owner }: Queued): PooledExecutor | undefined {
     const own = this.#bound.findLast((each) => each.isIdle && each.owner!.start === owner.start);
-    if (own !== undefined) return own;
+    if (own !== undefined || !this.#mayTakeSpare(owner)) return own;
     for (const spare of this.#spares.filter(({ isIdle }) => isIdle)) {
       const { preloaded } = spare;
       if (preloaded === undefined || (preloaded === order.bundlePath && env === undefined)) return spare;
@@ -438,7 +462,8 @@ export class ExecutorPool {
   /** Starts a process for each waiting attempt that has a free slot, and those that later jobs will need. */
   #startSpares(): void {
     const { isForOneJob, sharesProcesses } = this.#options;
-    const waiting = Math.max(0, Math.min(this.#queue.length, this.#width - this.busy.length));
+    const takers = this.#queue.filter(({ owner }) => this.#mayTakeSpare(owner));
+    const waiting = Math.max(0, Math.min(takers.length, this.#width - this.busy.length));
     const ahead = Math.max(this.#width - this.#bound.length, waiting + Math.min(this.#width, sparesMin));
     const wanted = isForOneJob === true || sharesProcesses === true ? waiting : ahead;
     while (this.#spares.length < wanted && !this.#cannotStart) this.#spawn();

@@ -44,6 +44,8 @@ export class PooledExecutor {
   /** The bundle that it has loaded as a spare. */
   preloaded: string | undefined;
   running: RunningAttempt | undefined;
+  /** Whether the attempts of its job wait for it, instead of taking a spare. Undefined until its first attempt ends. */
+  isSole: boolean | undefined;
   /** How many bytes it has printed, as last reported. */
   printed: PrintedBytes | undefined;
   /** Set once it is going to end, so that it gets no other attempt. */
