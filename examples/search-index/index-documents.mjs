@@ -1,4 +1,4 @@
-import { definePipeline, wholeFiles } from "fanfold";
+import { from, wholeFiles } from "fanfold";
 import { postgresSink } from "fanfold/postgres";
 import { model, openModel } from "./model.mjs";
 
@@ -8,20 +8,16 @@ function chunksOf({ path, text }) {
   return pieces.map((piece, n) => ({ doc: path, n, text: piece.trim() }));
 }
 
-export default definePipeline({
-  name: "index-documents",
-  inputs: { documents: wholeFiles() },
-  plan: ({ documents }) => ({
-    chunks: documents
-      .flatMap(chunksOf)
-      .mapBatches(
-        "embed",
-        async (batch, { resource: embed }) => {
-          const embeddings = await embed(batch.map(({ text }) => text));
-          return batch.map((chunk, row) => ({ ...chunk, embedding: embeddings[row] }));
-        },
-        { size: 32, open: openModel, cache: { version: `${model} q8` } },
-      )
-      .write(postgresSink({ table: "chunks", sync: ["doc", "n"], maxDeleted: 0.4 })),
-  }),
-});
+const chunks = from("documents", wholeFiles())
+  .flatMap(chunksOf)
+  .mapBatches(
+    "embed",
+    async (batch, { resource: embed }) => {
+      const embeddings = await embed(batch.map(({ text }) => text));
+      return batch.map((chunk, row) => ({ ...chunk, embedding: embeddings[row] }));
+    },
+    { size: 32, open: openModel, cache: { version: `${model} q8` } },
+  )
+  .write(postgresSink({ table: "chunks", sync: ["doc", "n"], maxDeleted: 0.4 }));
+
+export default { chunks };
