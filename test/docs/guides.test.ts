@@ -56,13 +56,24 @@ it("prints what the tutorial says", async () => {
 
 it("runs the first lines of the README as a script and as a job", async () => {
   const { dir: cwd, blocks } = withLibrary("../../README.md");
-  const [script, ending] = blocks.filter(({ language }) => language === "js").map(({ text }) => text);
+  const job = blocks[0]!.text;
   writeFileSync(join(cwd, "sales.csv"), "shop,amount\na,2\nb,9\na,-1\na,3\n");
-  writeFileSync(join(cwd, "shops.mjs"), script!);
+  writeFileSync(join(cwd, "shops.mjs"), job.replace("export default", "await").replace(/;\n$/, ".show();"));
   expect(String(execFileSync(process.execPath, ["shops.mjs"], { cwd }))).toMatch(/b\W+1\W+9\W+a\W+2\W+5/);
-  writeFileSync(join(cwd, "shops.mjs"), script!.replace(/.+\n$/, ending!));
+  writeFileSync(join(cwd, "shops.mjs"), job);
   const { stdout } = await fanfold(["run", "shops.mjs", "--out", "-"], { cwd });
   expect(stdout).toBe('{"shop":"b","sales":1,"revenue":9}\n{"shop":"a","sales":2,"revenue":5}\n');
+});
+
+it("runs the README's chain with types", async () => {
+  const { dir: cwd, blocks } = new GuideReader("../../README.md");
+  const commits = ["Fix a typo", "Revert it", "Add a prefix\nfix"].map((message) => ({ message, author: { email: "a" } }));
+  const events = [{ commits }, {}].map((payload) => JSON.stringify({ repo: { id: 1 }, payload }));
+  writeFileSync(join(cwd, "events.jsonl"), events.join("\n"));
+  writeFileSync(join(cwd, "repos.csv"), "id,language\n1,Go\n2,C\n");
+  writeFileSync(join(cwd, "fixes.ts"), blocks.find(({ language }) => language === "ts")!.text);
+  const { stdout } = await fanfold(["run", "fixes.ts", "--out", "-"], { cwd });
+  expect(stdout).toBe('{"language":"Go","fixes":2,"authors":1}\n');
 });
 
 it("joins and aggregates tables as the guide's SQL does", async () => {

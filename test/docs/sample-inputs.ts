@@ -25,6 +25,7 @@ export const inputs: Readonly<Record<string, string | Buffer | Readonly<Record<s
   "word-count": "a b\na\n",
   paragraphs: "a b\n\na\n",
   "requests-as-parquet": '{"path":"/","status":200,"bytes":7,"agent":"curl"}\n',
+  "count-words": "to be or not to be\n",
   "slowest-pages": "GET / 7\n",
   "sales-by-shop": "Shop;Amount\ns;1.234,50\ns;n/a\n",
   // A Parquet file: day 2026-12-21, amount 2.5.

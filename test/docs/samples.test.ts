@@ -66,6 +66,7 @@ const samples: readonly Sample[] = [
 
 /** These are only compiled here: guides.test.ts runs them. So are the samples that need a table as their output. */
 const guidePrograms = readdirSync(join(root, "docs/guides"))
+  .concat("../tutorial.md", "../../README.md")
   .flatMap((name) => blocksOf(guideText(name)))
   .filter(({ language }) => language === "ts")
   .concat(
