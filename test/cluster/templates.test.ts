@@ -36,16 +36,19 @@ async function project(template: string) {
   };
 }
 
-it.skipIf(!hasPython(["duckdb"], "the template for tables"))("tables gives DuckDB's answer", async () => {
-  const { dir, run, printed } = await project("tables");
-  await run();
-  const expected = await query(`
+it.skipIf(!hasPython(["duckdb"], "the templates for tables")).each(["tables", "chain"])(
+  "%s gives DuckDB's answer",
+  async (name) => {
+    const { dir, run, printed } = await project(name);
+    await run();
+    const expected = await query(`
     SELECT country, count(*), count(DISTINCT customer), sum(quantity * price) AS revenue
     FROM '${dir}/data/orders.csv' JOIN '${dir}/data/customers.csv' c ON customer = c.id
     WHERE status = 'paid' GROUP BY country ORDER BY revenue DESC, country LIMIT 10`);
-  expect(expected).toHaveLength(4);
-  expect(printed()).toBe(`country,orders,customers,revenue\n${expected.join("\n")}\n`);
-});
+    expect(expected).toHaveLength(4);
+    expect(printed()).toBe(`country,orders,customers,revenue\n${expected.join("\n")}\n`);
+  },
+);
 
 it("api-calls labels its reviews with the mock, or with a given service, which it calls once per row", async () => {
   const { run, printed } = await project("api-calls");

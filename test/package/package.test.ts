@@ -59,15 +59,18 @@ describe("the installed package", () => {
 
   it.skipIf(isSample)("starts projects from the other templates, whose types and tests pass", () => {
     const home = join(dir, "home");
-    for (const template of ["tables", "api-calls"])
+    for (const template of ["tables", "api-calls", "chain"])
       type(`${fanfold} init ${template} --template ${template}`, home);
     // The other project finds Fanfold in the folder above.
     install("npm install", join(home, "tables"));
-    const project = { extends: "./tables/tsconfig.json", include: ["tables", "api-calls"] };
+    const project = { extends: "./tables/tsconfig.json", include: ["tables", "api-calls", "chain"] };
     writeFileSync(join(home, "templates.json"), JSON.stringify(project));
     type("npx tsc -p templates.json", home);
-    const tests = "tables/sales.test.ts api-calls/label-reviews.test.ts";
-    expect(type(`tables/node_modules/.bin/tsx --test ${tests}`, home)).toMatch(/^# pass 3$/m);
+    const tests = "tables/sales.test.ts api-calls/label-reviews.test.ts chain/revenue.test.ts";
+    expect(type(`tables/node_modules/.bin/tsx --test ${tests}`, home)).toMatch(/^# pass 4$/m);
+    expect(type("../tables/node_modules/.bin/tsx revenue.ts", join(home, "chain"))).toMatch(
+      /Sweden\W+3\W+2\W+140/,
+    );
   });
 
   it("has the licence texts of what its programs, library and page bundle", () => {

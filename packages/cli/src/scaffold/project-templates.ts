@@ -10,7 +10,7 @@ export interface ProjectTemplate {
   readonly results: string;
 }
 
-export type TemplateName = "word-count" | "tables" | "api-calls";
+export type TemplateName = "word-count" | "tables" | "api-calls" | "chain";
 
 export const projectTemplates: Readonly<Record<TemplateName, ProjectTemplate>> = {
   "word-count": { job: "word-count", input: "input", out: "counts", results: "counts" },
@@ -21,6 +21,12 @@ export const projectTemplates: Readonly<Record<TemplateName, ProjectTemplate>> =
     results: "report/countries",
   },
   "api-calls": { job: "label-reviews", input: "data/reviews.csv", out: "labels", results: "labels/reviews" },
+  chain: {
+    job: "revenue",
+    input: { orders: "data/orders.csv", customers: "data/customers.csv" },
+    out: "report",
+    results: "report/countries",
+  },
 };
 
 /** Returns the arguments of `fanfold` that run the project; `locate` maps a path in the project to the one to use. */

@@ -38,7 +38,7 @@ export const runningVerbs: readonly Verb[] = [
     options: [
       option(
         "--template <name>",
-        "a job that counts words, or a pipeline that joins tables or calls an API for each row",
+        "a job that counts words, a pipeline that joins tables or calls an API for each row, or a chain with from()",
       )
         .choices(Object.keys(projectTemplates))
         .default("word-count"),
@@ -48,6 +48,7 @@ export const runningVerbs: readonly Verb[] = [
     ],
     examples: [
       "fanfold init my-job",
+      "fanfold init revenue --template chain",
       "fanfold init sales --template tables",
       "fanfold init reviews --template api-calls",
       "fanfold init report --from sales.csv",
