@@ -1,9 +1,9 @@
-/** `pnpm fuzz --minutes N [--seed S]`: changed bytes at every decoder, and random jobs, for as long as one likes; prints the seed. */
+/** `pnpm chaos fuzz --minutes N [--seed S]`: changed bytes at every decoder, and random jobs, for as long as one likes; prints the seed. */
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { flagsOf, positive, whole } from "./command-line.js";
 
-const usage = `pnpm fuzz [--minutes 1] [--seed S] [--reader csv|json|parquet|arrow]
+const usage = `pnpm chaos fuzz [--minutes 1] [--seed S] [--reader csv|json|parquet|arrow]
 
 Changed bytes at every decoder and reader, and random jobs held against plain JavaScript, for as long as one likes.
 With --reader, all the time goes to that reader.`;
@@ -12,7 +12,7 @@ const minutes = positive("--minutes", values.minutes);
 const seed = whole("--seed", values.seed);
 const { reader } = values;
 console.log(
-  `seed ${seed}; again: pnpm fuzz --minutes ${minutes} --seed ${seed}${reader === "" ? "" : ` --reader ${reader}`}`,
+  `seed ${seed}; again: pnpm chaos fuzz --minutes ${minutes} --seed ${seed}${reader === "" ? "" : ` --reader ${reader}`}`,
 );
 const env = {
   ...process.env,

@@ -1,5 +1,5 @@
 /**
- * `pnpm sim [--seeds N] [--first K]`: replicas of package `paxos` on virtual time, under every mixture of faults, a seed a
+ * `pnpm chaos sim [--seeds N] [--first K]`: replicas of package `paxos` on virtual time, under every mixture of faults, a seed a
  * cluster's life. Prints seeds a second, and each seed that broke an invariant; such a seed replays bit for bit.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -17,7 +17,7 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 /** Seeds between two lines of progress. */
 const batch = 250;
 
-const usage = `pnpm sim [--seeds 2000] [--first 1]
+const usage = `pnpm chaos sim [--seeds 2000] [--first 1]
 
 Replicas of Paxos on virtual time, under every mixture of faults: a seed is a cluster's life.`;
 const values = flagsOf(usage, { seeds: "2000", first: "1" });

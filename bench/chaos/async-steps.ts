@@ -10,7 +10,7 @@ import { type AnyPipeline, CoordinatorClient, submitJob, whileLeadersChange } fr
 import { CallService } from "./call-service.js";
 import { Fleet, root } from "./fleet.js";
 
-const flags = flagsOf("pnpm bench:async [--rows 5000] [--rate 195] [--only TRIAL,…]", {
+const flags = flagsOf("pnpm bench async [--rows 5000] [--rate 195] [--only TRIAL,…]", {
   rows: "5000",
   rate: "195",
   only: "",

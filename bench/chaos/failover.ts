@@ -1,4 +1,4 @@
-/** `pnpm bench:failover`: how long decisions pause when the leader goes silent, and how much work is repeated. */
+/** `pnpm chaos failover`: how long decisions pause when the leader goes silent, and how much work is repeated. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { type SilenceResult, silenceTrial } from "./silence-trial.js";
 
 const workers = 2;
 
-const usage = `pnpm bench:failover [--trials 50] [--way freeze|power|from|to|both|elections] [--sync-ms 800,10000]
+const usage = `pnpm chaos failover [--trials 50] [--way freeze|power|from|to|both|elections] [--sync-ms 800,10000]
 
 Three coordinators and two workers run a job, and the leader goes silent: frozen, without power, or with its packets dropped in one
 direction or both, in turn. Exits with 1 if a task runs twice, or if the 99th percentile of the pauses is above ${silenceGoalMs} ms;

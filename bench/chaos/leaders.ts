@@ -1,5 +1,5 @@
 /**
- * `pnpm chaos:leaders [--minutes 10] [--every 5]`: kills whoever leads, every few seconds, while jobs go on; in the
+ * `pnpm chaos leaders [--minutes 10] [--every 5]`: kills whoever leads, every few seconds, while jobs go on; in the
  * end all coordinators at once. Case F6. Prints jobs, kills, wrong outputs and hangs; exit code 1 if there was any.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -13,7 +13,7 @@ import { Workload } from "./workload.js";
 /** A cluster that has no leader for so long has failed. */
 const electionMs = 30_000;
 
-const usage = `pnpm chaos:leaders [--minutes 10] [--every 5]
+const usage = `pnpm chaos leaders [--minutes 10] [--every 5]
 
 Kills whoever leads, every so many seconds, while jobs go on; in the end all coordinators at once.`;
 const values = flagsOf(usage, { minutes: "10", every: "5" });

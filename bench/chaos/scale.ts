@@ -1,4 +1,4 @@
-/** `pnpm bench:scale`: the costs that grow with a cluster, and what overload does to it. */
+/** `pnpm bench cluster`: the costs that grow with a cluster, and what overload does to it. */
 import { execFileSync, spawn } from "node:child_process";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -17,7 +17,7 @@ import {
   textOf,
 } from "./timed-job.js";
 
-const usage = `pnpm bench:scale [--only NAME] [--checkout DIR] [--width 1000] [--tasks 200000]
+const usage = `pnpm bench cluster [--only NAME] [--checkout DIR] [--width 1000] [--tasks 200000]
 
   local     CPU time of fanfold run for a shuffle of --width maps and as many reduces, with four records per block
   network   the same on six workers that fetch over the network

@@ -1,4 +1,4 @@
-/** `pnpm bench:soak`: whether the disks and the memory of the daemons stop growing while small jobs follow each other. */
+/** `pnpm chaos soak`: whether the disks and the memory of the daemons stop growing while small jobs follow each other. */
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import type { Member } from "./fleet.js";
 import { residentMiB } from "./proc.js";
 import { onFleet, type Trial, textOf } from "./timed-job.js";
 
-const usage = `pnpm bench:soak [--jobs 2000] [--history 20]
+const usage = `pnpm chaos soak [--jobs 2000] [--history 20]
 
 Three coordinators and two workers run small jobs, two at a time. Each job brings a file and a secret of its own, and every tenth fails.
 Forty times, the command prints the disk, the live heap and the resident memory of each daemon.

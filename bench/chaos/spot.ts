@@ -1,4 +1,4 @@
-/** `pnpm bench:spot`: how much work is repeated when workers are replaced all the time, with a warning and without. */
+/** `pnpm chaos spot`: how much work is repeated when workers are replaced all the time, with a warning and without. */
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -22,7 +22,7 @@ const trials = [
   { name: "killed", signal: "SIGKILL", copies: 2, runsPerMapMax: 1.3 },
 ] as const;
 
-const usage = `pnpm bench:spot [--only warned|killed] [--checkout DIR]
+const usage = `pnpm chaos spot [--only warned|killed] [--checkout DIR]
 
 Four workers run a job of ${job.maps} maps and ${job.reducers} reduces, and one of them is replaced every ${everyMs / 1_000} s.
   warned  It gets SIGTERM and 15 s to drain. No map may run again.

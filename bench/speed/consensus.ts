@@ -1,5 +1,5 @@
 /**
- * `pnpm bench:consensus`: what three real coordinator processes do with real disks. Decided commands a second and
+ * `pnpm bench consensus`: what three real coordinator processes do with real disks. Decided commands a second and
  * their latency, one at a time and many at once; and the time from a leader's SIGKILL to the first command that
  * the next one decides. A command is a `pause` or `resume` of a job, asked for by a client and answered when decided.
  */
@@ -25,7 +25,7 @@ interface Replica {
   process: ChildProcess;
 }
 
-const usage = `pnpm bench:consensus [--kills 50] [--commands 2000] [--inflight 64]
+const usage = `pnpm bench consensus [--kills 50] [--commands 2000] [--inflight 64]
 
 Three real coordinators: decided commands a second, one at a time and many at once, and failovers after SIGKILL.`;
 const values = flagsOf(usage, { kills: "50", commands: "2000", inflight: "64" });

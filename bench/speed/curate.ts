@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
 
 const flags = flagsOf(
-  'pnpm bench:curate [--pages 100000] [--python PATH]; that Python needs datatrove, orjson, regex, tokenizers, "xxhash<4" and zstandard',
+  'pnpm bench curate [--pages 100000] [--python PATH]; that Python needs datatrove, orjson, regex, tokenizers, "xxhash<4" and zstandard',
   { pages: "100000", python: "" },
 );
 const root = fileURLToPath(new URL("../../..", import.meta.url));

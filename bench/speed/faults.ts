@@ -1,5 +1,5 @@
 /**
- * `pnpm bench:faults`: what failures cost, in the manner of section 5 of the MapReduce paper. A total sort on 18 (or
+ * `pnpm chaos faults`: what failures cost, in the manner of section 5 of the MapReduce paper. A total sort on 18 (or
  * `--workers`) workers of one slot each and three coordinators, all real processes: a ninth of the workers killed
  * half-way through the maps, one worker ten times slower with and without backups, the leader killed. Each beside an
  * undisturbed run just before it. Of nine workers, a slow one is 10 % of what they can do: whatever is done about it
@@ -21,7 +21,7 @@ import { Fleet } from "./fleet.js";
 import { spreadOf } from "./statistics.js";
 import { markdownTable } from "./table.js";
 
-const usage = `pnpm bench:faults [--size 120M] [--workers 18] [--repeats 3] [--only "part of a case's name"]
+const usage = `pnpm chaos faults [--size 120M] [--workers 18] [--repeats 3] [--only "part of a case's name"]
 
 What dead workers, a slow one and a dead leader cost a sort, each beside an undisturbed run.`;
 const values = flagsOf(usage, { size: "120M", repeats: "3", only: "", workers: "18" });

@@ -8,7 +8,7 @@ import { flagsOf, whole } from "@fanfold/scripts/command-line";
 import { removeTree } from "@fanfold/stores";
 import { runCommand } from "./run-command.js";
 
-const flags = flagsOf("pnpm bench:folders [--folders 100000,1100000]; needs 20 kB per folder in TMPDIR", {
+const flags = flagsOf("pnpm bench folders [--folders 100000,1100000]; needs 20 kB per folder in TMPDIR", {
   folders: "100000,1100000",
 });
 const counts = flags.folders.split(",").map((count) => Math.max(whole("--folders", count), 300));

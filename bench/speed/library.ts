@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
 
 const flags = flagsOf(
-  "pnpm bench:library [--megabytes 1000] [--memory 64] [--only guesses|async|pipe|sizes]; the memory of the sorts is in MiB",
+  "pnpm bench library [--megabytes 1000] [--memory 64] [--only guesses|async|pipe|sizes]; the memory of the sorts is in MiB",
   { megabytes: "1000", memory: "64", only: "" },
 );
 const [megabytes, memory] = [whole("--megabytes", flags.megabytes), whole("--memory", flags.memory)];

@@ -10,7 +10,7 @@ import { slowBackfills } from "./slow-backfill.js";
 import { markdownTable } from "./table.js";
 
 const usage =
-  "DATABASE_URL=… pnpm bench:live [--rows 1000000] [--batch 5000] [--only jobs|calls]; it creates and drops the schema fanfold_bench";
+  "DATABASE_URL=… pnpm bench live [--rows 1000000] [--batch 5000] [--only jobs|calls]; it creates and drops the schema fanfold_bench";
 const flags = flagsOf(usage, { rows: "1000000", batch: "5000", only: "" });
 const [rows, batch, url] = [
   whole("--rows", flags.rows),

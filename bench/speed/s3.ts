@@ -12,7 +12,7 @@ import { dataFile } from "./data/data-file.js";
 import { runCommand } from "./run-command.js";
 import { ratioOf, spreadOf } from "./statistics.js";
 
-const flags = flagsOf("pnpm bench:s3 [--megabytes 256] [--rounds 5]", { megabytes: "256", rounds: "5" });
+const flags = flagsOf("pnpm bench s3 [--megabytes 256] [--rounds 5]", { megabytes: "256", rounds: "5" });
 const bytes = whole("--megabytes", flags.megabytes) * 1024 * 1024;
 const rounds = whole("--rounds", flags.rounds);
 const root = fileURLToPath(new URL("../../..", import.meta.url));

@@ -1,5 +1,5 @@
 /**
- * `pnpm bench:scheduler`: the scheduler's core alone, with a log that decides at once and workers that do as they are
+ * `pnpm bench scheduler`: the scheduler's core alone, with a log that decides at once and workers that do as they are
  * told. Time an event and memory a task, for jobs of 1,000 to 200,000 map tasks on 2,000 workers: the size of the
  * largest jobs in the MapReduce paper's section 3.5. Flat columns are the point; how high they are is the machine's.
  */
@@ -39,7 +39,7 @@ const taskMs = 2_000;
 const slowness = 10;
 const beatMs = 500;
 
-const usage = `pnpm bench:scheduler [--tasks 1000,10000,50000,200000] [--workers 2000] [--slow 0] [--range-partitioned]
+const usage = `pnpm bench scheduler [--tasks 1000,10000,50000,200000] [--workers 2000] [--slow 0] [--range-partitioned]
 
 The scheduler's core alone: time an event and memory a task, for jobs of so many map tasks; so many of a hundred workers
 are slow.`;

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { flagsOf, whole } from "@fanfold/scripts/command-line";
 import { LocalCluster, runJob } from "fanfold";
 
-const flags = flagsOf("pnpm bench:jobs [--jobs 200]", { jobs: "200" });
+const flags = flagsOf("pnpm bench jobs [--jobs 200]", { jobs: "200" });
 const jobs = whole("--jobs", flags.jobs);
 const job = fileURLToPath(new URL("../../../test/cluster/jobs/word-count.ts", import.meta.url));
 const dir = mkdtempSync(join(tmpdir(), "fanfold-jobs-"));

@@ -65,7 +65,7 @@ try {
   run(
     `git add test/released && git commit -qm "release: record ${version}" -m "Later versions must keep its surface, and open its data."`,
   );
-  run(`git tag v${version} ${commit}`);
+  run(`git tag --annotate -m "Fanfold ${version}" v${version} ${commit}`);
   console.log(`Tagged ${commit} as v${version}. Nothing was pushed or published. The package is ${packed}.`);
 } catch (error) {
   console.error(

@@ -1,4 +1,4 @@
-/** The inputs of the manual's jobs, by the job's name. `pnpm released` also needs those of the last release's manual. */
+/** The inputs of the manual's jobs, by the job's name. `pnpm test:compat` also needs those of the last release's manual. */
 
 /** Samples that begin with a source, which needs no files. */
 export const sources: ReadonlySet<string> = new Set(["years"]);

@@ -1,5 +1,5 @@
 /**
- * Jobs on a real Hadoop, with HDFS and YARN. `pnpm test:hadoop` gets its programs by Maven, and the tests start it. Needs Java 17 and the
+ * Jobs on a real Hadoop, with HDFS and YARN. `bash .ci/all hadoop` gets its programs by Maven, and the tests start it. Needs Java 17 and the
  * right to use network namespaces.
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -30,7 +30,7 @@ import { HadoopCluster } from "./hadoop/hadoop-cluster.js";
 import { S3Runs } from "./s3-runs.js";
 
 const jars = fileURLToPath(new URL("../../.fanfold/hadoop", import.meta.url));
-const problem = existsSync(jars) ? hostsProblem : "its programs are not here: run pnpm test:hadoop";
+const problem = existsSync(jars) ? hostsProblem : "its programs are not here: run bash .ci/all hadoop";
 if (problem !== undefined) notTested(`jobs on Hadoop. ${problem}`);
 
 /** `concat_tables` refuses tables of different schemas. */

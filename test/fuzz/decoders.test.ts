@@ -1,6 +1,6 @@
 /**
  * Throws changed bytes at every decoder: each is to take them or to refuse them by a code, soon, and nothing else.
- * A few seconds here; `pnpm fuzz --minutes N --seed S` for as long as one likes.
+ * A few seconds here; `pnpm chaos fuzz --minutes N --seed S` for as long as one likes.
  */
 import type { FanfoldError } from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";

@@ -1,7 +1,7 @@
 /**
  * Gives damaged files to the readers of CSV, JSON, Parquet and Arrow. Each file must be read or refused with an error code, soon and in
  * bounded memory.
- * A fixed number of files here; `pnpm fuzz --reader csv --minutes N` for as long as one likes.
+ * A fixed number of files here; `pnpm chaos fuzz --reader csv --minutes N` for as long as one likes.
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { copyFileSync, writeFileSync } from "node:fs";

@@ -42,7 +42,7 @@ export const hostsProblem: string | undefined =
     ? `no network namespaces here (iproute2, and root or user namespaces): ${problem}`
     : undefined;
 
-/** `pnpm test:hosts`; without it, one test of each kind is enough. */
+/** `bash .ci/all hosts`; without it, one test of each kind is enough. */
 export const areAllWanted: boolean = process.env["FANFOLD_HOSTS"] === "all";
 
 /** Runs a command in the namespaces of a process. No route leads out of them, so it may use any address. */

@@ -12,7 +12,7 @@ const problem =
   hostsProblem ?? (spawnSync("nft", ["--version"]).status === 0 ? undefined : "nftables is missing");
 if (problem !== undefined) notTested(`a worker behind NAT: ${problem}`);
 
-/** `pnpm test:hosts` gives certificates a minute, and holds the job until the first ones have expired. */
+/** `bash .ci/all hosts` gives certificates a minute, and holds the job until the first ones have expired. */
 const lifeMs = areAllWanted ? 60_000 : 600_000;
 const patiently = { timeout: 120_000, interval: 200 };
 const files = 12;

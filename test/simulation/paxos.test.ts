@@ -1,4 +1,4 @@
-/** The model is in packages/paxos/test/simulation; `pnpm sim --seeds N` runs any number of seeds of it. */
+/** The model is in packages/paxos/test/simulation; `pnpm chaos sim --seeds N` runs any number of seeds of it. */
 import { describe, expect, it } from "vitest";
 import { runSeed, runSeeds } from "../../packages/paxos/test/simulation/run-seeds.js";
 import { sweep, testSeed } from "../sweeps.js";

@@ -1,4 +1,4 @@
-/** Elections on slow disks and with pauses, in virtual time. `pnpm bench:failover` measures them on real processes. */
+/** Elections on slow disks and with pauses, in virtual time. `pnpm chaos failover` measures them on real processes. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

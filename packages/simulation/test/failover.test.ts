@@ -1,4 +1,4 @@
-/** The pause after a leader goes silent, in virtual time: `pnpm bench:failover` without the noise of a machine. */
+/** The pause after a leader goes silent, in virtual time: `pnpm chaos failover` without the noise of a machine. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

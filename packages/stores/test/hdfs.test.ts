@@ -1,4 +1,4 @@
-/** Paths and requests. `pnpm test:hadoop` tests the store on a real HDFS. */
+/** Paths and requests. `bash .ci/all hadoop` tests the store on a real HDFS. */
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";

@@ -7,7 +7,7 @@ import { notTested } from "../../../test/oracles.js";
 
 export { keys, type S3Server } from "../../../scripts/s3/ceph.js";
 
-/** `pnpm test:seaweedfs` runs tests on the second service. */
+/** `bash .ci/all seaweedfs` runs tests on the second service. */
 const isSeaweedFs = process.env["FANFOLD_TEST_S3"] === "seaweedfs";
 export const startS3 = isSeaweedFs ? startSeaweedFs : startCeph;
 export const s3Problem = isSeaweedFs ? undefined : cephProblem;

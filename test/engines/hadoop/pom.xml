@@ -1,4 +1,4 @@
-<!-- The programs of Hadoop, for `pnpm test:hadoop`. -->
+<!-- The programs of Hadoop, for `bash .ci/all hadoop`. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>fanfold</groupId>

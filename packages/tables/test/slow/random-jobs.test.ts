@@ -1,6 +1,6 @@
 /**
  * Jobs put together at random, run with and without kernels, in any memory, any number of splits and partitions; each held
- * against a few lines of plain JavaScript. `pnpm fuzz` runs them for as long as one likes.
+ * against a few lines of plain JavaScript. `pnpm chaos fuzz` runs them for as long as one likes.
  */
 
 import { env } from "node:process";

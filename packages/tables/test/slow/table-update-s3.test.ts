@@ -33,7 +33,7 @@ describe.skipIf(s3Problem !== undefined)("on S3", () => {
   });
   afterAll(() => server.stop());
 
-  // All of them take a minute here: `pnpm test:s3`.
+  // All of them take a minute here: `FANFOLD_TEST_S3=ceph`.
   testUpdates({ newOut, entriesOf }, process.env["FANFOLD_TEST_S3"] !== undefined);
 
   test("of two jobs that publish to one new path at once, one is refused", async () => {
