@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { brokenLinksOf } from "../docs/links.js";
 import { install, type } from "../npm.js";
 import { isSample } from "../sweeps.js";
 
@@ -71,6 +72,22 @@ describe("the installed package", () => {
     expect(type("../tables/node_modules/.bin/tsx revenue.ts", join(home, "chain"))).toMatch(
       /Sweden\W+3\W+2\W+140/,
     );
+  });
+
+  it("has the manual where --help says, and every link in its pages resolves", () => {
+    const installed = join(dir, "home/node_modules/fanfold");
+    expect(type(`${fanfold} --help`, dir)).toContain(`The manual is in ${join(installed, "docs")}.`);
+    const files = type(`tar -tf ${packed}`, dir)
+      .split("\n")
+      .map((path) => path.replace("package/", ""));
+    const pages = files.filter((path) => path.endsWith(".md"));
+    expect(pages).toEqual(
+      expect.arrayContaining(["README.md", "docs/tutorial.md", "examples/graphs/README.md"]),
+    );
+    expect(
+      pages.flatMap((page) => brokenLinksOf(join(installed, page)).map((link) => `${page}: ${link}`)),
+    ).toEqual([]);
+    expect(files.filter((path) => /node_modules|\/test\/|^docs\/site/.test(path))).toEqual([]);
   });
 
   it("has the licence texts of what its programs, library and page bundle", () => {

@@ -1,5 +1,6 @@
 /** Builds the command-line parser from the tables of subcommands, and adds the hooks that they share. */
 
+import { fileURLToPath } from "node:url";
 import { Command, Help, type Option } from "commander";
 import { clusterVerbs } from "./verbs/cluster-verbs.js";
 import { jobVerbs } from "./verbs/job-verbs.js";
@@ -18,6 +19,11 @@ export const verbs: readonly Verb[] = [
   ...securityVerbs,
   ...settingVerbs,
 ];
+
+/** The path is relative to the bundle, which a checkout and an installed package have at the same place. */
+function manualFolder(): string {
+  return fileURLToPath(new URL("../../../../docs", import.meta.url));
+}
 
 /** Returns an option's help text, omitting a default of false or an empty list. */
 function descriptionOf(option: Option): string {
@@ -46,6 +52,7 @@ export function createProgram(first?: string): Command {
   const program = new Command("fanfold")
     .description("MapReduce for TypeScript, on every core of this machine or on a cluster.")
     .version(version)
+    .addHelpText("after", () => `\nThe manual is in ${manualFolder()}. Begin with tutorial.md.`)
     // Options after `cluster up` belong to `up`, even if `cluster` has options with the same names.
     .enablePositionalOptions()
     .configureHelp({ optionDescription: descriptionOf })
