@@ -67,7 +67,10 @@ it("runs the first lines of the README as a script and as a job", async () => {
 
 it("runs the README's chain with types", async () => {
   const { dir: cwd, blocks } = new GuideReader("../../README.md");
-  const commits = ["Fix a typo", "Revert it", "Add a prefix\nfix"].map((message) => ({ message, author: { email: "a" } }));
+  const commits = ["Fix a typo", "Revert it", "Add a prefix\nfix"].map((message) => ({
+    message,
+    author: { email: "a" },
+  }));
   const events = [{ commits }, {}].map((payload) => JSON.stringify({ repo: { id: 1 }, payload }));
   writeFileSync(join(cwd, "events.jsonl"), events.join("\n"));
   writeFileSync(join(cwd, "repos.csv"), "id,language\n1,Go\n2,C\n");
