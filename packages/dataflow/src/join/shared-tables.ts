@@ -2,7 +2,7 @@
 
 import { statSync } from "node:fs";
 import type { Given } from "../codegen/operator.js";
-import { heldSegment } from "../segment/work-area.js";
+import { areaOf, heldSegment } from "../segment/work-area.js";
 
 /** The built tables. The references are weak, so that a table takes no memory from later stages. */
 const built = new Map<string, WeakRef<object>>();
@@ -14,7 +14,7 @@ export function sharedTable<T extends object>(
 ): T | undefined {
   const places = slices.map(({ path, start, end, order }) => {
     const file = start === end || heldSegment(path) ? undefined : statSync(path, { throwIfNoEntry: false });
-    return [path, start, end, order, file?.ino, file?.ctimeMs];
+    return [path, start, end, order, file?.ino, file?.ctimeMs, areaOf(path)?.id];
   });
   const key = JSON.stringify([bytesMax, places]);
   const known = places.length === 0 ? undefined : (built.get(key)?.deref() as T | undefined);

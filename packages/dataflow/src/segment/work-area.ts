@@ -9,8 +9,11 @@ import { isSwitchedOff } from "@fanfold/job";
 import { writeError } from "./disk-error.js";
 
 const areas = new Map<string, WorkArea>();
+let opened = 0;
 
 export class WorkArea {
+  /** Tells its segments from those of an earlier area at the same path. */
+  readonly id: number = opened++;
   readonly segments: Map<string, Buffer> = new Map();
   /** The room for further segments. Their writers take from it as they go. */
   freeBytes: number;
