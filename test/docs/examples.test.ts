@@ -1,5 +1,5 @@
 /** Runs the commands in the README of each example. The examples' own tests check the answers in detail. */
-import { cpSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
@@ -12,7 +12,10 @@ function outputOf(name: string, env: Record<string, string> = {}): Promise<strin
   const guide = new GuideReader(`../../examples/${name}/README.md`, { env });
   const options = { recursive: true, filter: (path: string) => !path.endsWith("node_modules") };
   cpSync(join(examples, name), guide.dir, options);
-  cpSync(join(examples, "word-count"), join(guide.dir, "../word-count"), options);
+  for (const other of ["word-count", "distributed-sort"])
+    cpSync(join(examples, other), join(guide.dir, "..", other), options);
+  mkdirSync(join(guide.dir, "../node_modules"));
+  symlinkSync(join(examples, ".."), join(guide.dir, "../node_modules/fanfold"));
   return guide.follow();
 }
 
@@ -29,7 +32,7 @@ it.each([
   ["graphs", /\tInfinity$/m],
   ["pipelines", /Grace/],
   ["web-pages", /^similar,10$/m],
-  ["own-store", /objects/],
+  ["own-store", /^fanfold\t2$/m],
 ])("the commands of %s work", async (name, printed) => expect(await outputOf(name)).toMatch(printed));
 
 it.runIf(hasPostgres)("the commands of the examples with a database work", async () => {
