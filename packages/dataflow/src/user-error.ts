@@ -69,9 +69,9 @@ export function thrownByUser(thrown: unknown, place: UserPlace): FanfoldError {
     return new FanfoldError("USER_CODE_FAILED", message, { details: { ...details, retry: "never" } });
   }
   if (thrown instanceof FanfoldError) {
-    // An error about a field already names its step, so it gets no prefix.
-    const isStored = subject === "a function" && "what" in thrown.details;
-    const prefix = isStored ? "a row cannot be stored: " : `${subject} was refused: `;
+    // An error about a field already names its step, so it gets no prefix. Nor does a pipeline's writer, which names itself.
+    const ofPipeline = "what" in thrown.details ? "a row cannot be stored: " : "";
+    const prefix = subject === "a function" ? ofPipeline : `${subject} was refused: `;
     const message = `${"field" in thrown.details ? "" : prefix}${thrown.message}${where}`;
     return new FanfoldError(thrown.code, message, {
       details: { retry: "once", ...thrown.details, ...details },

@@ -25,3 +25,10 @@ it("prints the rows of csv() as their fields", async () => {
   await from(rows).save(path);
   expect(inspect(await from(path, csv()).toArray())).toBe(inspect(rows));
 });
+
+it("a writer's refusal begins with the writer, and blames no function", async () => {
+  const rows = from([{ day: new Date(1) }]);
+  await expect(rows.save(new WritableStream(), csv({ fields: { day: "date" } }))).rejects.toThrow(
+    /^csv\(\): the column "day"/,
+  );
+});

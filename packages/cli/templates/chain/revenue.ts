@@ -23,7 +23,7 @@ const countries = revenueByCountry(
   from("data/customers.csv", csv({ fields: { id: "int32", country: "string" } })),
 );
 
-// As a job, on all cores: fanfold run revenue.ts --out report
+// As a job, on all cores: fanfold run revenue.ts --out -
 export default { countries: countries.write(csv()) };
 
 // As a script, in one process: npx tsx revenue.ts
