@@ -15,7 +15,10 @@ export interface JobOptions {
   readonly splitBytes?: number;
   /** Memory for the buffers of one executor, in bytes; default 256 MiB. */
   readonly memoryBytes?: number;
-  /** The maximum number of attempts per task. Default: 4 if the code throws, 10 if the executor dies. */
+  /**
+   * The maximum number of attempts per task. Default: 4 if the code throws, 10 if the executor dies. A task that keeps failing at the
+   * same record gets at most 4.
+   */
   readonly maxAttempts?: number;
   /** An attempt that shows no progress for this long is stopped, and counts as failed. Default 10 minutes. */
   readonly stallTimeoutMs?: number;
@@ -53,7 +56,10 @@ export interface JobOptions {
    * without `force`. Default false.
    */
   readonly incremental?: boolean;
-  /** The folder or `s3://` path for the results of incremental runs and of async steps with `cache`. Default: `.fanfold-cache` beside the output. */
+  /**
+   * The folder or `s3://` path for the results of incremental runs and of async steps with `cache`. Default: `.fanfold-cache` beside
+   * the output, or else in the working directory.
+   */
   readonly cacheDir?: string;
 }
 
@@ -111,7 +117,7 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
     kind: "n",
     most: 1_000,
     alias: "attempts",
-    help: "number of failed attempts of one task after which the job fails",
+    help: "maximum number of attempts per task; at most 4 if the same record keeps failing",
   },
   stallTimeoutMs: {
     kind: "time",
@@ -159,7 +165,7 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
   },
   cacheDir: {
     kind: "dir",
-    help: "where incremental runs and async steps cache results, also s3://bucket/path (default: .fanfold-cache beside the output)",
+    help: "where incremental runs and async steps cache results, also s3://bucket/path (default: .fanfold-cache beside the output, or else in the working directory)",
   },
 };
 

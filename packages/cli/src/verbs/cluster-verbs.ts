@@ -140,7 +140,7 @@ export const clusterVerbs: readonly Verb[] = [
     summary: "start a cluster on this machine, in the background",
     group,
     options: [
-      option("--coordinators <n>", "number of coordinators: 1, 3 or 5", parseWhole).default(3),
+      option("--coordinators <n>", "number of coordinators: odd, at most 9", parseWhole).default(3),
       option("--workers <n>", "number of workers", parseWhole).default(2),
       option("--slots <n>", "number of tasks that each worker runs at a time", parseWhole).default(1),
       localDir,
@@ -301,7 +301,7 @@ export const clusterVerbs: readonly Verb[] = [
   },
   {
     name: "coordinator",
-    summary: "run a coordinator: alone, or as one of 3 or 5",
+    summary: "run a coordinator: alone, or as one of up to 9",
     group,
     options: [
       coordinatorId,

@@ -196,7 +196,7 @@ export const jobVerbs: readonly Verb[] = [
   ...scheduleVerbs,
   {
     name: "resume",
-    summary: "resume a paused or failed job; options that are not given keep the job's values",
+    summary: "resume a paused or failed job; job options and settings change only a failed one",
     group,
     args: [id, ["[job]", "the job file, if its code has changed"]],
     options: [

@@ -198,8 +198,8 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   }
 
   /**
-   * Yields all events from the job's start to its end. It may be called several times; a late caller gets only the
-   * latest 10,000 log lines.
+   * Yields all events from the job's start to its end. It may be called several times; a late caller may get only the latest 10,000
+   * log lines.
    */
   async *events(): AsyncGenerator<JobEvent, void, undefined> {
     this.#hasEventReader = true;
@@ -218,8 +218,8 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   }
 
   /**
-   * Cancels the job, so that it leaves no output. Resolves when the cancellation is decided. Has no effect on a job that
-   * has ended.
+   * Cancels the job, so that it leaves no output. Resolves when the cancellation is decided. Has no effect on a job that has ended,
+   * or whose commit is decided.
    */
   async cancel(): Promise<void> {
     const deadline = performance.now() + reconnectTimeoutMs;

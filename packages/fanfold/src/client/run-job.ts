@@ -58,7 +58,7 @@ export const runOptions: OptionNames<RunOptions> = {
 };
 
 /**
- * Runs a job on this machine, on a cluster that exists only for that job. Resolves as soon as the job is submitted. Use
+ * Runs a job on this machine, on a cluster that exists only for that job. Resolves as soon as its input is listed. Use
  * `run.result()` to wait for it, `run.events()` to follow its progress, and `run.output()` to read its output.
  *
  * You pass the job's module instead of the job itself, so that it cannot depend on a closure by accident. To get its

@@ -6,7 +6,10 @@ import { describeThrown, FanfoldError } from "@fanfold/job";
 export interface ContractCase {
   /** A sentence that says what must hold. */
   readonly name: string;
-  /** Runs the case. If it fails, rejects with `LAW_BROKEN` and a description of what happened. */
+  /**
+   * Runs the case. If it fails, rejects with `LAW_BROKEN` and a description of what happened, or with the error that the tested code
+   * threw.
+   */
   run(): Promise<void>;
 }
 

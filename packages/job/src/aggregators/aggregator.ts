@@ -125,7 +125,7 @@ const options: OptionNames<AggregatorDefinition<never, never, unknown>> = {
 };
 
 /**
- * Creates an aggregator from your own functions. It works wherever a built-in one does.
+ * Creates an aggregator from your own functions. It works wherever a built-in one does, except as a combiner.
  *
  * @throws `JOB_INVALID` if a function is missing or `async`.
  * @example

@@ -122,7 +122,8 @@ function totalling(
 /**
  * Computes the exact sum of numbers and rounds it once to the nearest double, so the result does not depend on their order. The sum
  * of bigints is a bigint, and that of Decimals a `Decimal`. Missing values are skipped, and the sum of no values is 0. With a field
- * or a function, it adds up that part of each value. Can be a combiner. To add bigints in `defineJob`, write `sum<bigint>()`.
+ * or a function, it adds up that part of each value. Without an argument, it can be a combiner. To add bigints in `defineJob`, write
+ * `sum<bigint>()`.
  *
  * @example
  * sales.total("result", sum("price"))
@@ -304,7 +305,7 @@ export function distinct(of?: Taken): Aggregator<never, unknown[]> {
 
 /**
  * Counts the distinct values exactly. Missing values are skipped. If the values do not fit in memory, they spill to disk. All tasks
- * share the work if it is the only aggregator of a `total` or a `groupBy([])`. Otherwise one task counts each group.
+ * share the work if it is the only aggregator of a `total` or a `groupBy([])` outside a loop. Otherwise one task counts each group.
  *
  * @example
  * sales.total("result", countDistinct("shop"))

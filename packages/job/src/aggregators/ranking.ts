@@ -21,8 +21,8 @@ export type Ordered = number | bigint | string | Date;
 
 /**
  * Finds the smallest value, or the smallest of a part of each. Missing values are skipped, the first value wins a tie, and the
- * result is `NaN` only if all values are. Can be a combiner. Values are ordered like keys, except that numbers and bigints are
- * ordered together. Objects cannot be ordered.
+ * result is `NaN` only if all values are. Without an argument, it can be a combiner. Values are ordered like keys, except that
+ * numbers and bigints are ordered together. Objects cannot be ordered.
  *
  * @example
  * sales.total("result", min("price"))
@@ -42,8 +42,8 @@ export function min(of?: Taken): Aggregator<never, unknown> {
 
 /**
  * Finds the largest value, or the largest of a part of each. Missing values are skipped, the first value wins a tie, and the result
- * is `NaN` only if all values are. Can be a combiner. Values are ordered like keys, except that numbers and bigints are ordered
- * together. Objects cannot be ordered.
+ * is `NaN` only if all values are. Without an argument, it can be a combiner. Values are ordered like keys, except that numbers and
+ * bigints are ordered together. Objects cannot be ordered.
  *
  * @example
  * sales.total("result", max("price"))

@@ -18,8 +18,8 @@ export interface CsvOptions extends TextOptions, DateOptions, CompressionOption 
   /** One character. Reading: by default `,`, `;`, tab or `|`, detected for each file. Writing: default `,`. */
   readonly delimiter?: string;
   /**
-   * Reading: `true` (default) takes the names from each file's header; an array supplies the names, and every row is read
-   * as data.
+   * Reading: `true` (default) takes the names from each file's header; an array supplies the names, and every row is read as data,
+   * unless it repeats them (see `repeatedHeaders`).
    */
   readonly header?: true | readonly string[];
   /**
@@ -51,7 +51,10 @@ export interface CsvOptions extends TextOptions, DateOptions, CompressionOption 
   readonly strict?: boolean;
   /** Reading: whether `\,` in a cell without quotes is a comma, and `\\` a backslash. Default `false`. */
   readonly unquotedEscapes?: boolean;
-  /** Reading: whether a row that contains only delimiters is skipped (the default) or read as a record. */
+  /**
+   * Reading: whether a row that contains only delimiters is skipped (the default) or read as a record. A row with a single delimiter
+   * is always a record.
+   */
   readonly emptyRows?: "skip" | "keep";
   /**
    * Reading: with `"keep"`, a row that repeats the column names is read as a record. This includes the first row if
@@ -78,7 +81,10 @@ export interface CsvOptions extends TextOptions, DateOptions, CompressionOption 
    * scanning for quotes, which saves reading them twice; a line break in a field is an error.
    */
   readonly multiline?: boolean;
-  /** Writing: the columns of the header row, default `key,value`. Object values give their fields by name. */
+  /**
+   * Writing: the columns of the header row, by default the fields of the rows, or `key,value` for a job's pairs. Object values give
+   * their fields by name.
+   */
   readonly columns?: readonly string[];
   /**
    * Writing: whether the file is for a spreadsheet, default `false`. If so, strings that a spreadsheet would interpret as

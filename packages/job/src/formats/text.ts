@@ -47,7 +47,7 @@ export interface WholeFileBytes {
  * Files are never split. Writes each row `{ path, bytes }` or `{ path, text }` as a file at that relative
  * path in the output.
  *
- * A task fails if a path is absolute, contains `..` or a backslash, or starts like one of Fanfold's own files, such as
+ * A task fails if a path is absolute, has a `..` segment or a backslash, or starts like one of Fanfold's own files, such as
  * `_SUCCESS`.
  *
  * The job fails before anything is published if two rows have the same path, or if one path is used as both a file and

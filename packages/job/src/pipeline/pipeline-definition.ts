@@ -31,9 +31,9 @@ export interface PlanTools<P> {
    * Repeats steps up to `roundsMax` times. `round` builds one round from the previous round's rows or value and its own number, from
    * 1. It is called once per round during planning. If it returns `done`, the loop ends as soon as that is true.
    *
-   * A plan can have up to 1,000 stages, so a loop with four stages per round can have 250 rounds. Later steps must use the result of
-   * `repeat`, not a step of a round that might be skipped. Steps in a round have names such as `centre/weighed#3`; `fanfold explain`
-   * shows the first round, and `fanfold status ID` shows all.
+   * A plan can have up to 1,000 stages, so a loop with four stages per round can have almost 250 rounds. Later steps must use the
+   * result of `repeat`, not a step of a round that might be skipped. Steps in a round have names such as `centre/weighed#3`;
+   * `fanfold explain` shows the first round, and `fanfold status ID` shows all.
    *
    * @example
    * repeat("double", sales.map((sale) => sale.price), 3, (prices) => prices.map((price) => price * 2))

@@ -64,8 +64,8 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
   ): Rows<U>;
   /**
    * Maps rows with a function that waits or is expensive, such as an API call. Limits apply to the whole job.
-   * Results are journaled, so a failure does not repeat finished calls, and equal rows share one call. Rows
-   * and results must be plain data; their order is kept.
+   * A job journals the results, so a failure does not repeat finished calls. Equal rows share one call; a script guarantees that only
+   * with `cache`. Rows and results must be plain data; their order is kept.
    *
    * @example
    * shops.mapAsync("look up", async ({ town }) => town.toUpperCase(), { concurrency: 8, retries: 5 })
@@ -78,8 +78,8 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
   ): Rows<U | NoInfer<E>>;
   /**
    * Works like `mapAsync`, but `f` gets up to `size` rows and returns one result for each, in the same order. If `f` begins with
-   * `batch.sort(…)`, that is the sorted order; any other reordering causes a warning. A batch has rows of similar size rather than
-   * consecutive ones, which saves a model the work of padding short texts.
+   * `batch.sort(…)`, that is the sorted order; any other reordering in place causes a warning. A batch has rows of similar size
+   * rather than consecutive ones, which saves a model the work of padding short texts, except in a `pipelined` script.
    *
    * @example
    * sales.mapBatches("score", async (batch) => batch.map(({ price }) => price * 10), { size: 100 })
@@ -172,7 +172,7 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
    */
   select<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Pick<T, F>>>;
   /**
-   * Adds or replaces fields. The functions get the row without the fields of this step.
+   * Adds or replaces fields. The functions get the row as it was before this step.
    *
    * @example
    * shops.withFields({ letters: (row) => row.town.length })
@@ -232,9 +232,9 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
    * `direction` is `"forward"`. A row without a match within `tolerance` is kept, as in a left join. `tolerance` is a number, or a
    * duration such as `"5m"` for dates and exact times.
    *
-   * `on` must have the same type on both sides. A row matches nothing if `on` is missing or `NaN`, or if a field of `by` is missing.
-   * Without `by`, one task joins all rows. Groups and ties are the same as in `window`; of several rows that tie, a backward join
-   * takes the last and a forward join the first. `prefix` works as in `joinOn`, and also keeps the right side's `on`.
+   * `on` must have one type, or be numbers and bigints. A row matches nothing if `on` is missing or `NaN`, or if a field of `by` is
+   * missing. Without `by`, one task joins all rows. Groups and ties are the same as in `window`; of several rows that tie, a backward
+   * join takes the last and a forward join the first. `prefix` works as in `joinOn`, and also keeps the right side's `on`.
    *
    * @example
    * sales.joinAsOf(rates, { on: "day" }).select("price", "rate")

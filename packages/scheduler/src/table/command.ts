@@ -245,9 +245,9 @@ export interface PublishedFile {
   readonly records: number;
   readonly sha256: string;
   /**
-   * The number of files that this entry stands for. Set only if a partitioned output has more than 10,000 files. Its name
-   * is then a glob, its bytes and records are totals, and `sha256` is that of their checksums in hex. `_SUCCESS` lists
-   * each file.
+   * The number of files that this entry stands for. Set only if partitioned or `wholeFiles()` outputs have more than 10,000 files.
+   * Its name is then a glob, its bytes and records are totals, and `sha256` is that of their checksums in hex. `_SUCCESS` lists each
+   * file.
    */
   readonly count?: number;
 }

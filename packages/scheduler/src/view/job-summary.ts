@@ -95,7 +95,7 @@ export interface StageSummary {
   readonly remade: number;
   /** Outputs of finished tasks that were lost, whether or not they have been recomputed. Absent if there are none. */
   readonly outputsLost?: number;
-  /** Backup attempts of slow tasks that are running, or that finished before the original attempt. */
+  /** Backup attempts of slow tasks that are running. `backupsWon` counts those that finished before the original attempt. */
   readonly backups: number;
   readonly backupsWon: number;
   /** Workers that are much slower at this stage's tasks than others, slowest first. They do not get its last tasks. */
