@@ -45,6 +45,15 @@ export async function createCertificates(names: readonly string[], options: Cert
   for (const host of options.host) checkHost(host);
   mkdirSync(options.dir, { recursive: true, mode: 0o700 });
   const isThere = (name: string): boolean => existsSync(join(options.dir, `${name}.pem`));
+  const isHolder = (name: string): boolean => name === "ca" || names.includes(name) || isThere(`${name}-key`);
+  const shared = names
+    .flatMap((name) => [name, `${name}-key`])
+    .find((stem) => stem.endsWith("-key") && isHolder(stem) && isHolder(stem.slice(0, -"-key".length)));
+  if (shared !== undefined)
+    throw new FanfoldError(
+      "USAGE",
+      `${shared}.pem would be both a certificate and a private key; choose another name.`,
+    );
   const taken = names.filter(isThere).map((name) => join(options.dir, `${name}.pem`));
   if (taken.length > 0 && !options.force && !options.keep) {
     throw new FanfoldError("OUTPUT_EXISTS", `${taken.join(", ")} already exists; use --force to replace it.`);
@@ -69,6 +78,11 @@ export async function createCertificates(names: readonly string[], options: Cert
 /** Returns the authority in the folder, creating one if there is none. */
 async function authorityIn(dir: string): Promise<Authority> {
   const [certPath, keyPath] = [join(dir, "ca.pem"), join(dir, "ca-key.pem")];
+  if (existsSync(certPath) && !existsSync(keyPath))
+    throw new FanfoldError(
+      "USAGE",
+      `${keyPath} is missing; put it back to sign certificates with ${certPath}.`,
+    );
   if (existsSync(certPath))
     return { cert: readFileSync(certPath, "utf8"), key: readFileSync(keyPath, "utf8") };
   const authority = await createAuthority(0);
