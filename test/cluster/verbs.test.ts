@@ -339,7 +339,7 @@ describe("a cluster that one command started", () => {
     const args = ["submit", join(jobs, "touchy.ts"), file, "--out", join(dir, "out"), "--detach"];
     args.push("--reducers", "2", "--skip-bad-records", "1");
     const id = (await fanfold(args, { env })).stdout.trim();
-    const waited = await fanfold(["wait", id, "--timeout", "60s"], { env });
+    const waited = await fanfold(["wait", id, "--timeout", "30d"], { env });
     expect([waited.exitCode, waited.stdout]).toEqual([0, `${id} succeeded\n`]);
     expect((await fanfold(["why", id], { env })).stdout).toContain("the job has succeeded");
 

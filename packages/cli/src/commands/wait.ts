@@ -33,12 +33,21 @@ export async function wait(ids: readonly string[], options: WaitOptions): Promis
   }
 }
 
+/** A longer timer would fire at once. */
+const timerMsMax = 2 ** 31 - 1;
+
 /** Waits for the promise. Returns false if the timeout expires first. */
 async function inTime(promise: Promise<unknown>, timeoutMs: number | undefined): Promise<boolean> {
   if (timeoutMs === undefined) return promise.then(() => true);
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<false>((resolve) => {
-    timer = setTimeout(() => resolve(false), timeoutMs);
+    const after = (ms: number): void => {
+      timer = setTimeout(
+        () => (ms > timerMsMax ? after(ms - timerMsMax) : resolve(false)),
+        Math.min(ms, timerMsMax),
+      );
+    };
+    after(timeoutMs);
   });
   try {
     return await Promise.race([promise.then(() => true), late]);
