@@ -1,6 +1,6 @@
 /**
  * `pnpm chaos leaders [--minutes 10] [--every 5]`: kills whoever leads, every few seconds, while jobs go on; in the
- * end all coordinators at once. Case F6. Prints jobs, kills, wrong outputs and hangs; exit code 1 if there was any.
+ * end all coordinators at once. Prints jobs, kills, wrong outputs and hangs; exit code 1 if there was any.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -24,7 +24,7 @@ import { noFacts, noteRecord, type ReplicaFacts, type StoredRecord } from "./sto
 export interface ReplicaStorageOptions {
   /** The replica that the storage belongs to. */
   readonly replica: ReplicaId;
-  /** When a segment of the log exceeds this size, a new one starts. Default 16 MiB. */
+  /** When a segment of the log exceeds this size, a new one starts. Default 2 MiB. */
   readonly segmentBytesMax?: number;
   /** Throws if this build cannot continue with the stored state. Nothing is changed before. */
   checkStored?(directory: string, stored: DurableState): void;

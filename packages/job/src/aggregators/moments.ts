@@ -103,8 +103,8 @@ function spread(kind: "variance" | "stddev"): Aggregator<never, number> {
 }
 
 /**
- * Computes the variance of a sample, like SQL's `var_samp`, from exact sums. Missing values are skipped, and
- * the result is `NaN` for fewer than two values.
+ * Computes the variance of a sample, like SQL's `var_samp`, from exact sums of the values as doubles. Missing
+ * values are skipped. The result is `NaN` for fewer than two values, or if their squares overflow.
  *
  * @example
  * sales.total("result", variance("price"))
