@@ -45,7 +45,8 @@ export async function createCertificates(names: readonly string[], options: Cert
   for (const host of options.host) checkHost(host);
   mkdirSync(options.dir, { recursive: true, mode: 0o700 });
   const isThere = (name: string): boolean => existsSync(join(options.dir, `${name}.pem`));
-  const isHolder = (name: string): boolean => name === "ca" || names.includes(name) || isThere(`${name}-key`);
+  const isHolder = (name: string): boolean =>
+    name === "ca" || names.includes(name) || (isThere(name) && isThere(`${name}-key`));
   const shared = names
     .flatMap((name) => [name, `${name}-key`])
     .find((stem) => stem.endsWith("-key") && isHolder(stem) && isHolder(stem.slice(0, -"-key".length)));
