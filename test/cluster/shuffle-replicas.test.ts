@@ -105,18 +105,17 @@ describe("workers that are replaced one after the other", () => {
     };
     const run = await submitJob(join(jobs, "late-reduce.ts"), options);
     for await (const event of run.events()) if ("job" in event && event.job.stages[0]?.done === 4) break;
-    const logIndex = async (): Promise<number | null | undefined> =>
-      (await CoordinatorClient.describe({ coordinators: [url], token })).replicas[0]?.decidedIndex;
+    // A copy counts once the log names it. Counting entries would include the loss of the previous worker.
+    const loggedCopiesOn = (name: string): number => {
+      const files = readdirSync(join(dir, "c"), { recursive: true, withFileTypes: true }).filter((entry) =>
+        entry.isFile(),
+      );
+      const log = Buffer.concat(files.map((file) => readFileSync(join(file.parentPath, file.name))));
+      return copiesOn(name).filter((path) => log.includes(join(name, "jobs", path))).length;
+    };
     for (const name of ["w1", "w2"]) {
-      const before = (await logIndex()) ?? 0;
       const next = await start(name);
-      // The log gets two entries: the new worker, and its copies.
-      if (signal === "SIGKILL")
-        await expect
-          .poll(async () => copiesOn(name).length === 4 && ((await logIndex()) ?? 0) >= before + 2, {
-            timeout: 60_000,
-          })
-          .toBe(true);
+      if (signal === "SIGKILL") await expect.poll(() => loggedCopiesOn(name), { timeout: 60_000 }).toBe(4);
       worker.child.kill(signal);
       await worker.finished;
       await expect
