@@ -1,5 +1,5 @@
 /**
- * `pnpm chaos leaders [--minutes 10] [--every 5]`: kills whoever leads, every few seconds, while jobs go on; in the
+ * `pnpm chaos leaders [--minutes 10] [--every 5]`: kills the leader every few seconds while jobs run, and at the
  * end all coordinators at once. Prints jobs, kills, wrong outputs and hangs; exit code 1 if there was any.
  */
 import { mkdtempSync, rmSync } from "node:fs";

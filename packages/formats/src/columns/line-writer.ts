@@ -19,7 +19,7 @@ export interface LineFormat {
   readonly quotesStrings: boolean;
   /** Whether a row whose cells are all empty is refused, and so left to the sink's general code. */
   readonly refusesEmpty: boolean;
-  /** What the declarations change in each field. Default: nothing. */
+  /** The form of each field. Default: "usual". */
   readonly forms?: readonly CellForm[] | undefined;
   /** Whether a string without special characters can be written as it is. */
   isOrdinary(text: string): boolean;
