@@ -86,7 +86,7 @@ it.skipIf(!hasSpark)(
       await from([{ id }, { id: -id }]).save(small, writer, { mode: "append" });
       if (id !== 3) continue;
       await sql(
-        `ALTER TABLE delta.\`${small}\` SET TBLPROPERTIES (delta.enableDeletionVectors = true, delta.logRetentionDuration = 'interval 0 seconds')`,
+        `ALTER TABLE delta.\`${small}\` SET TBLPROPERTIES (delta.enableDeletionVectors = true, delta.logRetentionDuration = 'interval 0 seconds', delta.deletedFileRetentionDuration = 'interval 0 seconds')`,
       );
       await sql(`DELETE FROM delta.\`${small}\` WHERE id = -2`);
       expect(readdirSync(small).join()).toContain("deletion_vector");

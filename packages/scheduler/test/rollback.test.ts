@@ -183,9 +183,13 @@ function runWithFaults(seed: number): number {
   );
   for (const { read } of published.values())
     expect(read).toEqual(read.map(([task]) => [task, published.get(task)?.rows]));
-  for (const { stage, tasks } of driver.job().stages) {
+  const needed = new Set<number>();
+  for (const { stage, tasks } of driver.job().stages.toReversed()) {
     const runs = stage.unless === undefined || published.get(`${stage.unless}/0`)?.endsLoop === false;
+    // The job does not wait for a stage that only skipped rounds would read.
+    if (runs && stage.output.type !== "sink" && !needed.has(stage.id)) continue;
     expect(winners.filter(({ attempt }) => attempt.stage === stage.id)).toHaveLength(runs ? tasks : 0);
+    if (runs) for (const id of stage.after) needed.add(id);
   }
   expect(counters).toEqual({ tasks: winners.length });
   const replayed = new JobTable();
@@ -204,4 +208,8 @@ it("publishes only results that were computed from each other, whatever is drawn
     }
   }
   expect(rollbacks).toBeGreaterThan(40);
+});
+
+it("publishes while a stage is running whose readers were all skipped", () => {
+  expect(runWithFaults(254_943_627)).toBe(0);
 });
