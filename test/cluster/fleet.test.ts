@@ -139,9 +139,23 @@ describe("a cluster of daemons", () => {
     await startWorker("w1", url, join(dir, "w1"), ["--slots", "1"]);
     const cluster = ["--coordinators", url];
     const args = ["submit", join(jobs, "waits.ts"), input, "--out", out, "--detach", "--json", ...cluster];
-    const { id } = JSON.parse((await fanfold(args)).stdout) as { readonly id: string };
+    const { id } = JSON.parse((await fanfold([...args, "--max-attempts", "2"])).stdout) as {
+      readonly id: string;
+    };
     const following = new FanfoldProcess(["logs", id, "--follow", ...cluster]);
     await following.printed(/\[map\.0#1 info\] waiting \{"line":"w0 x0"\}/);
+    await fanfold(["pause", id, ...cluster]);
+    const changed = await fanfold([
+      "resume",
+      id,
+      "--max-attempts",
+      "2",
+      "--skip-bad-records",
+      "7",
+      ...cluster,
+    ]);
+    expect(changed.stdout).toBe(`${id} running\n`);
+    expect(changed.stderr).toContain(`warning: Job ${id} keeps its skipBadRecords: only a failed job`);
     const states: string[] = [];
     for (const verb of ["pause", "resume", "cancel"]) {
       const { stdout } = await fanfold([verb, id, "--json", ...cluster]);

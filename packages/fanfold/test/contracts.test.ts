@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import {
   arrow,
   csv,
@@ -271,6 +272,12 @@ describe("formatContract", () => {
   const check = (format: Reader<string> & Writer): Promise<readonly string[]> =>
     failing(formatContract({ format, records: texts }));
   const lines = { name: "lines", write: (value: unknown): string => `${value}\n` };
+
+  it("warns that a format without a writer needs a file", async () => {
+    const warned = once(process, "warning");
+    expect(formatContract({ format: words(), records: ["one", "two"] })).toEqual([]);
+    expect((await warned)[0].message).toContain("has nothing to test");
+  });
 
   it("finds a format that takes what arrives at a time for a record, or loses the last one", async () => {
     const hasty = defineFormat({

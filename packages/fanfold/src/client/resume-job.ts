@@ -2,6 +2,7 @@
 
 import { rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { chainBindingOf } from "@fanfold/dataflow";
 import type { OptionNames } from "@fanfold/job";
 import {
@@ -15,7 +16,7 @@ import { type JobChange, stepAfterFailure } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
 import { makeTemporaryFolder } from "@fanfold/tables";
 import { sentListOf } from "@fanfold/worker";
-import { checkCall } from "../call-options.js";
+import { checkCall, printWarning } from "../call-options.js";
 import { type Brought, sealedSecretsOf, type Upload } from "../submission/brought.js";
 import { type BundleOptions, bundleJob, bundleOptions, pathOf } from "../submission/bundle-job.js";
 import { changeOf, submittedAgain } from "../submission/job-change.js";
@@ -72,12 +73,25 @@ export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
     await withStored(target, [...uploads, ...secrets.uploads], (link) =>
       afterAborts(() => link.request({ type: "resume", jobId, ...change })),
     );
+    if (change !== undefined && job.summary.state !== "failed") warnOfIgnored(job, change.change);
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
   const run = new JobRun<J>({ ...target, jobId, ...outputFactsOf(job.spec) });
   await run.follow();
   return run;
+}
+
+/** The command also passes its settings, so only the values that differ from the job's get a warning. */
+function warnOfIgnored({ summary, spec }: ReplayedJob, { options, secrets }: JobChange): void {
+  const before = new Map(Object.entries(spec.options));
+  const ignored = Object.entries({ ...options, secrets })
+    .filter(([name, value]) => !isDeepStrictEqual(value, before.get(name)))
+    .map(([name]) => name);
+  if (ignored.length === 0) return;
+  printWarning(
+    `Job ${summary.id} keeps its ${ignored.join(", ")}: only a failed job can be resumed with other options. To change them, cancel the job and submit it again.`,
+  );
 }
 
 const abortPollMs = 250;
