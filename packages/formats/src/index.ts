@@ -34,6 +34,7 @@ export {
   folderChoice,
   folderDate,
   foldersOf,
+  folderTimeKey,
   folderValues,
   nullName as nullFolderName,
 } from "./folders/folder-names.js";

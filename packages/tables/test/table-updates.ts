@@ -267,6 +267,14 @@ export function testUpdates({ newOut, entriesOf }: Place, isThorough = true): vo
     },
   );
 
+  thorough("a partition does not replace others of the same millisecond", async () => {
+    const out = newOut();
+    const at = (rest: string): string => `2026-12-21 10:00:00.${rest}`;
+    await publish(await nightlyJob(out, ["123 a", "123450 b", "123450001 c"].map(at)));
+    await publish(await nightlyJob(out, [at("12345 d")], { mode: "replace-partitions" }));
+    await expectTable(out, ["123 a", "12345 d", "123450001 c"].map(at));
+  });
+
   thorough("a partition is replaced under the name that an earlier release gave its time", async () => {
     const out = newOut();
     await publish(await nightlyJob(out, ["2026-12-21T10:00:00.000Z a", "2026-12-21 b", "2026-12-22 c"]));

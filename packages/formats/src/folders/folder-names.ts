@@ -120,9 +120,11 @@ function valueChoice(
   nulls: readonly string[],
 ): (text: string | null) => boolean {
   const values = new Set(wanted);
-  const times = new Set(
-    wanted.map((each) => (typeof each === "string" ? folderDate(each).getTime() : Number.NaN)),
-  );
+  const texts = wanted.filter((each) => typeof each === "string");
+  const isExact = (text: string): boolean => /\.\d{4}/.test(text);
+  const exactTimes = new Set(texts.filter(isExact).flatMap((text) => folderTimeKey(text) ?? []));
+  // A time in milliseconds also chooses the folders that are read as that Date.
+  const times = new Set(texts.filter((text) => !isExact(text)).map((text) => folderDate(text).getTime()));
   times.delete(Number.NaN);
   return (text) => {
     if (text === null || nulls.includes(text)) return values.has(null) || values.has("");
@@ -131,6 +133,7 @@ function valueChoice(
     if (/^f(?:alse)?$/i.test(text)) return values.has(false);
     return (
       (text.trim() !== "" && values.has(Number(text))) ||
+      (exactTimes.size > 0 && exactTimes.has(folderTimeKey(text) ?? "")) ||
       (times.size > 0 && times.has(folderDate(text).getTime()))
     );
   };
@@ -147,4 +150,10 @@ export function folderDate(text: string): Date {
   // ISO 8601 allows 24:00 for the end of a day.
   const isEndOfDay = hour === 24 && minute + second + Number(fraction ?? 0) === 0;
   return new Date(isEndOfDay ? timeOf({ ...moment, hour: 0 }) + msPerDay : timeOf(moment));
+}
+
+/** Returns a text that is equal for all spellings of a folder's time, with the digits that a Date drops. */
+export function folderTimeKey(text: string): string | undefined {
+  const ms = folderDate(text).getTime();
+  return Number.isNaN(ms) ? undefined : `${ms} ${/\.\d{3}(\d*[1-9])/.exec(text)?.[1] ?? ""}`;
 }

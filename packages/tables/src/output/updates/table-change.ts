@@ -1,7 +1,7 @@
 /** Decides which files of a table an update keeps, and what its manifest says afterwards. */
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
-import { folderDate, folderValues } from "@fanfold/formats";
+import { folderTimeKey, folderValues } from "@fanfold/formats";
 import { FanfoldError, loadConflictText, loadOutcome, withFlags } from "@fanfold/job";
 import { skippedOutputName } from "@fanfold/records";
 import {
@@ -297,8 +297,8 @@ function partitionOf(name: string): string {
   const folder = name.slice(0, name.lastIndexOf("/") + 1);
   const values = [...folderValues(name)].map(([column, text]) => {
     const isTime = /^\d{4}-\d\d-\d\d(?: [\d:.]+|T[\d:.]+Z)?$/.test(text ?? "");
-    const ms = isTime ? folderDate(text!).getTime() : Number.NaN;
-    return [column, Number.isNaN(ms) ? text : ms];
+    const time = isTime ? folderTimeKey(text!) : undefined;
+    return [column, time === undefined ? text : { time }];
   });
   return JSON.stringify([folder.split("/").filter((each) => !isValueFolder(each)), values]);
 }
