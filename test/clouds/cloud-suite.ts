@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { delta } from "fanfold";
@@ -12,6 +13,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import type { ObjectStore, StoreDefinition } from "../../packages/stores/dist/index.js";
 import { type Fault, startProxy } from "../../packages/stores/test/s3-server.js";
 import { publish } from "../../packages/tables/dist/index.js";
+import { storeSite } from "../../packages/tables/dist/output/objects/store-site.js";
 import { readTable, stagedJob } from "../../packages/tables/test/delta-jobs.js";
 import { testUpdates } from "../../packages/tables/test/table-updates.js";
 import {
@@ -85,6 +87,16 @@ function testStore(cloud: Cloud): void {
     await write("second", version);
     await write("outdated", version);
     expect(await cloud.objects("if/")).toEqual({ "if/a": "second" });
+  });
+
+  it("keeps the manifest that a later job has written while a worker's lease lasted", async () => {
+    await store.write("late/_SUCCESS", Buffer.from("first"));
+    const site = storeSite(`${cloud.definition.scheme}://${bucket}/late`, store, "late");
+    await site.writeManifest("job-2", "_SUCCESS", Readable.from(["second"]), async () => {
+      await store.write("late/_SUCCESS", Buffer.from("third"));
+      return true;
+    });
+    expect(await cloud.objects("late/")).toEqual({ "late/_SUCCESS": "third" });
   });
 
   it.each([0, 1, 70])(

@@ -121,6 +121,10 @@ export class AzureStore implements ObjectStore, StoreFolders {
     await askAzure(this.#bucket, { method: "PUT", key, headers: blockBlob, body, beforeRetry });
   }
 
+  async obeysConditions(): Promise<boolean> {
+    return true;
+  }
+
   async writeIf(
     key: string,
     body: Uint8Array,

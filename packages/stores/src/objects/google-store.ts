@@ -90,6 +90,10 @@ export class GoogleStore implements ObjectStore {
     await askGoogle({ ...this.#insertion(key, body, {}), beforeRetry });
   }
 
+  async obeysConditions(): Promise<boolean> {
+    return true;
+  }
+
   async writeIf(
     key: string,
     body: Uint8Array,

@@ -42,7 +42,7 @@ async function* inParts(
   yield Buffer.concat(held);
 }
 
-/** A store that must be probed, because only some services with its protocol support conditional writes. */
+/** A store that says whether its conditional writes are atomic. S3 must probe, because only some services with its protocol have them. */
 export interface ProbedStore extends ObjectStore {
   obeysConditions?(key: string): Promise<boolean>;
   writeIf?(
