@@ -22,6 +22,8 @@ const kept: ReadonlySet<string> = new Set([
   "SSL_CERT_FILE",
   "SSL_CERT_DIR",
   "SYSTEMROOT",
+  // Tasks write into folders that their worker has made, so both must be the same HDFS user.
+  "HADOOP_USER_NAME",
   // Fanfold's variables that hold no secrets: optimization switches and the modules of custom stores.
   "FANFOLD_ANALYSIS",
   "FANFOLD_KERNELS",

@@ -7,10 +7,11 @@ const own = {
   FANFOLD_KERNELS: "off",
   AWS_SECRET: "secret",
   LC_ALL: "C",
+  HADOOP_USER_NAME: "etl",
 };
 
 test("user code on a cluster gets what programs need, what is named, and the switch for kernels", () => {
-  const usual = { PATH: "/bin", FANFOLD_KERNELS: "off", LC_ALL: "C" };
+  const usual = { PATH: "/bin", FANFOLD_KERNELS: "off", LC_ALL: "C", HADOOP_USER_NAME: "etl" };
   expect(scrubbedEnvironment(own)).toEqual(usual);
   expect(scrubbedEnvironment(own, ["AWS_SECRET", "FANFOLD_TOKEN"])).toEqual({
     ...usual,
