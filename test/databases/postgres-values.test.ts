@@ -285,6 +285,7 @@ describe.skipIf(!hasPostgres)("a source", () => {
     ],
     [{ table: "lottery" }, 900, "random()"],
     [{ query: "SELECT n, n AS k FROM numbers TABLESAMPLE BERNOULLI (100)" }, 900, "TABLESAMPLE"],
+    [{ query: "SELECT n, n AS k FROM numbers LIMIT 300" }, 300, "LIMIT without ORDER BY"],
   ])("reads %o by one task, because each part would see other rows", async (relation, count, cause) => {
     await server.query(`CREATE TABLE IF NOT EXISTS numbers AS SELECT generate_series(1, 900) AS n;
       CREATE OR REPLACE VIEW lottery AS SELECT n, random() AS k FROM numbers`);
@@ -293,6 +294,12 @@ describe.skipIf(!hasPostgres)("a source", () => {
     expect(parts.map((rows) => new Set(rows.map((row) => JSON.stringify(row))).size)).toEqual([count]);
     expect(warnings).toEqual([expect.stringMatching(/splitBy "k" is ignored/)]);
     expect(warnings[0]).toContain(cause);
+  });
+
+  it("still splits a query whose LIMIT has an order", async () => {
+    await server.query("CREATE TABLE ranked AS SELECT generate_series(1, 900) AS n");
+    const query = "SELECT n FROM ranked ORDER BY n DESC LIMIT 300";
+    expect(await partsOf(postgres({ query, splitBy: "n", splits: 3 }))).toHaveLength(3);
   });
 
   it("still splits a query that only mentions a volatile function in text", async () => {

@@ -45,6 +45,9 @@ async function unstablePart(client: Client, relation: Relation): Promise<string 
     .join("\n")
     .replaceAll(/'[^']*'/g, "''");
   if (/^\s*Sampling: (?!.*REPEATABLE)/m.test(plan)) return "TABLESAMPLE without REPEATABLE";
+  // A scan of a large table starts where the previous one stopped (`synchronize_seqscans`).
+  if (plan.startsWith("Limit") && plan.includes("Seq Scan") && !/Sort Key:|Index (?:Only )?Scan/.test(plan))
+    return "LIMIT without ORDER BY";
   const called = [...plan.matchAll(/"([^"]+)"\(|([\p{L}\d_$]+)\(/gu)].map(
     ([, quoted, plain]) => quoted ?? plain,
   );
