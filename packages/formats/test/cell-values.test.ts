@@ -79,7 +79,9 @@ test.each<readonly [string, FieldType | `${FieldType}?`, CsvOptions, string]>([
   ["9007199254740993", "number", {}, 'declare it as "bigint"'],
   ["-9007199254740993.00", "number", {}, 'declare it as "bigint"'],
   ["9.007.199.254.740.993,0", "number", { decimal: "," }, 'declare it as "bigint"'],
-  ["1.5", "bigint", {}, '"1.5", not a whole number'],
+  ["1.5", "bigint", {}, '"1.5", not a whole number; declare it as "number"'],
+  ["3000000000", "int32", {}, 'not a 32-bit integer; declare it as "bigint"'],
+  ["1.234", "int32", {}, 'csv({ decimal: "," })'],
 ])("%j as %j with %j is refused: %s", async (text, type, options, message) => {
   expect(await cellOf(text, type, options)).toContain(message);
 });

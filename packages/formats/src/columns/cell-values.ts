@@ -202,6 +202,13 @@ function advice(text: string, field: FieldSpec, { decimal, isDecimalFound }: Cel
     const point = /,\d\d?(?!\d)/.test(text) ? "," : (decimal ?? ".");
     return `; if it is an amount of money, use csv({ currency: ${JSON.stringify(currency)}, decimal: "${point}" }), or declare it as "string"`;
   }
+  // "1.234" may instead have a thousands separator.
+  if (
+    (type === "int32" || type === "bigint") &&
+    numberText.test(plainNumber(text, decimal)) &&
+    !groupedText.test(text)
+  )
+    return `; declare it as "${/^[+-]?\d+$/.test(text) ? "bigint" : "number"}"`;
   const isOpen = decimal === undefined || isDecimalFound === true;
   const isNumber = type !== "boolean" && isOpen && /^[+-]?\d[\d.,'\u2019 \u00a0\u2009\u202f]*$/.test(text);
   return isNumber ? '; specify the decimal separator: csv({ decimal: "," }) or csv({ decimal: "." })' : "";
