@@ -1,7 +1,6 @@
 /**
- * A node's environment: the clock, random numbers, the network and folder locks. Coordinators, workers and
- * clients use these only through this interface. So package `simulation` can run a whole cluster of their
- * unchanged code in virtual time.
+ * A node's environment: the clock, random numbers, the network and folder locks. Package `simulation` replaces them,
+ * and so runs a whole cluster of unchanged coordinators, workers and clients in virtual time.
  */
 
 import { randomBytes } from "node:crypto";
