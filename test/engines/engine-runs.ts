@@ -122,18 +122,26 @@ export async function expectTotalOrder(engine: EngineCommand): Promise<void> {
   expect(parts.join("").trim().split("\n").map(Number)).toEqual(numbers.toSorted((a, b) => a - b));
 }
 
-export async function expectSamePipeline(engine: EngineCommand): Promise<void> {
-  const text = Object.values(await sameFiles(shares, engine, 2)).join("");
-  expect(text.trim().split("\n").sort()).toEqual(["DE\t0.875", "FR\t0.125"]);
-  expect(Object.values(await sameFiles(flatRows, engine, 2)).join("")).toBe("DE 7 of 2, 4\nFR 1 of 1, 1\n");
-  expect(Object.values(await sameFiles(chained, engine, 2)).join("")).toBe("France 1\nGermany 7\n");
-  const refused = new JobPlace({ ...chained, code: chained.code.replace("min: 3", "min: 4") });
-  const { exitCode, stdout, stderr } = await refused.start(["in", "--out", "out"], engine).finished;
-  expect(stdout + stderr).toMatch(/CHECK_FAILED.*it has 3 rows/s);
-  expect([exitCode, existsSync(join(refused.dir, "out"))]).toEqual([1, false]);
-  const doubled = Object.values(await sameFiles(asyncSteps, engine, 2)).join("");
-  expect(doubled.trim().split("\n").sort()).toEqual(["DE 14", "FR 2"]);
+async function sameText(job: TestJob, engine: EngineCommand): Promise<string> {
+  return Object.values(await sameFiles(job, engine, 2)).join("");
 }
+
+/** Each is a test of its own, because Hadoop needs minutes for one pipeline. */
+export const pipelineCases = Object.entries<(engine: EngineCommand) => Promise<void>>({
+  "a pipeline of several stages": async (engine) =>
+    expect((await sameText(shares, engine)).trim().split("\n").sort()).toEqual(["DE\t0.875", "FR\t0.125"]),
+  "a pipeline of flat rows": async (engine) =>
+    expect(await sameText(flatRows, engine)).toBe("DE 7 of 2, 4\nFR 1 of 1, 1\n"),
+  "a chain": async (engine) => expect(await sameText(chained, engine)).toBe("France 1\nGermany 7\n"),
+  "a check that fails, and publishes nothing": async (engine) => {
+    const refused = new JobPlace({ ...chained, code: chained.code.replace("min: 3", "min: 4") });
+    const { exitCode, stdout, stderr } = await refused.start(["in", "--out", "out"], engine).finished;
+    expect(stdout + stderr).toMatch(/CHECK_FAILED.*it has 3 rows/s);
+    expect([exitCode, existsSync(join(refused.dir, "out"))]).toEqual([1, false]);
+  },
+  "async steps": async (engine) =>
+    expect((await sameText(asyncSteps, engine)).trim().split("\n").sort()).toEqual(["DE 14", "FR 2"]),
+});
 
 /** A task deletes the client's file, and then reads the copy that was sent. */
 export async function expectFileSent(engine: EngineCommand): Promise<void> {

@@ -19,11 +19,11 @@ import {
   expectEndWithCommand,
   expectErrorOfUserCode,
   expectHarmfulRowsSkipped,
-  expectSamePipeline,
   expectSameThoughKilled,
   expectUnseenRefused,
   JobPlace,
   ownWorkers,
+  pipelineCases,
   resultOf,
 } from "./engine-runs.js";
 import { HadoopCluster } from "./hadoop/hadoop-cluster.js";
@@ -177,7 +177,7 @@ export default definePipeline({ name: "sparse", inputs: { rows: jsonLines() }, p
 
   it("skips rows that crash or block their process", () => expectHarmfulRowsSkipped(command));
 
-  it("stores on HDFS what one job of Hadoop has for the next", () => expectSamePipeline(command));
+  it.each(pipelineCases)("runs %s", (_, expectRun) => expectRun(command));
 
   it("names the line of code and the record of an error", () => expectErrorOfUserCode(command));
 

@@ -16,11 +16,11 @@ import {
   expectFileSent,
   expectHarmfulRowsSkipped,
   expectSameLoops,
-  expectSamePipeline,
   expectSameThoughKilled,
   expectTotalOrder,
   expectUnseenRefused,
   JobPlace,
+  pipelineCases,
   resultOf,
 } from "./engine-runs.js";
 import { S3Runs } from "./s3-runs.js";
@@ -117,7 +117,7 @@ describe.skipIf(!hasSpark)("a job on Spark", { timeout: 600_000 }, () => {
 
   it("skips rows that crash or block their process", () => expectHarmfulRowsSkipped(spark()));
 
-  it("runs a pipeline", () => expectSamePipeline(spark()));
+  it.each(pipelineCases)("runs %s", (_, expectRun) => expectRun(spark()));
 
   it("updates a Delta table from another and a URL", () => expectDeltaUpdate(spark()));
 
