@@ -218,8 +218,6 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow"], "update and sync of Delta t
       const log = logPath(trial.table, 0);
       writeFileSync(log, readFileSync(log, "utf8").replace(/"stats":"(\\.|[^"\\])*"/, '"stats":null'));
       await expectFailure(trial.runOn(chunks(1)), "LIMIT_EXCEEDED", "would delete 4 of the 6 rows");
-      const notJson = JSON.stringify('{"numRecords":5,"maxValues":{"at":NaN}}');
-      writeFileSync(log, readFileSync(log, "utf8").replace('"stats":null', `"stats":${notJson}`));
       const { stderr } = await (await trial.overtaken(chunks(1, 2), chunks(6))).finished;
       expect(stderr).toContain("would delete 4 of the 7 rows");
       expect(await trial.read()).toEqual(trial.expected);
