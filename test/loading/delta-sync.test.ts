@@ -216,8 +216,12 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow"], "update and sync of Delta t
       const trial = new Trial("within", variants.within.replace("maxDeleted: 1,", ""));
       await trial.appendAsOther([...chunks(1, 2, 3, 4, 5), { id: 9, doc: "d1", at: 1, note: "n" }]);
       const log = logPath(trial.table, 0);
-      writeFileSync(log, readFileSync(log, "utf8").replace(/"stats":"(\\.|[^"\\])*"/, '"stats":null'));
-      await expectFailure(trial.runOn(chunks(1)), "LIMIT_EXCEEDED", "would delete 4 of the 6 rows");
+      const entry = readFileSync(log, "utf8");
+      // Null comes last, because delta-rs cannot read a table with the bare NaN.
+      for (const stats of ['{"numRecords":5,"maxValues":{"at":NaN}}', null]) {
+        writeFileSync(log, entry.replace(/"stats":"(\\.|[^"\\])*"/, `"stats":${JSON.stringify(stats)}`));
+        await expectFailure(trial.runOn(chunks(1)), "LIMIT_EXCEEDED", "would delete 4 of the 6 rows");
+      }
       const { stderr } = await (await trial.overtaken(chunks(1, 2), chunks(6))).finished;
       expect(stderr).toContain("would delete 4 of the 7 rows");
       expect(await trial.read()).toEqual(trial.expected);

@@ -128,3 +128,12 @@ export function encodedPath(name: string): string {
     [...Buffer.from(text)].map((byte) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`).join(""),
   );
 }
+
+export function statisticsOf({ stats }: AddAction): FileStatistics {
+  try {
+    return JSON.parse(stats ?? "{}") ?? {};
+  } catch {
+    // Ignore unparsable statistics. Some writers emit a bare NaN, which is not valid JSON.
+    return {};
+  }
+}

@@ -9,7 +9,7 @@ import {
   type StoredBounds,
 } from "@fanfold/formats";
 import type { ColumnSpec, FieldCondition } from "@fanfold/job";
-import type { AddAction, FileStatistics } from "./actions.js";
+import { type AddAction, type FileStatistics, statisticsOf } from "./actions.js";
 import { type DeltaColumn, scalarTypeOf } from "./delta-schema.js";
 import { partitionValue } from "./partition-values.js";
 
@@ -82,15 +82,6 @@ export function boundsOfFile(
       kind === "day" ? (raw as number) * msPerDay : kind === "time" ? Number((raw as bigint) / 1000n) : raw;
     return declaredBounds(field, { kind, min: value, max: value });
   };
-}
-
-function statisticsOf({ stats }: AddAction): FileStatistics {
-  try {
-    return JSON.parse(stats ?? "{}") ?? {};
-  } catch {
-    // Ignore unparsable statistics. Some writers emit a bare NaN, which is not valid JSON.
-    return {};
-  }
 }
 
 function boundOf({ type }: DeltaColumn, value: unknown): unknown {

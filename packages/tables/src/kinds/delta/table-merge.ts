@@ -15,7 +15,7 @@ import { DiskSort, filesAt, inParallel, type ManifestFile, paced, requestsAtATim
 import { tableRoot } from "../../output/committer.js";
 import { localValues } from "../../output/delivered-outputs.js";
 import type { PublishRequest } from "../../output/publish-request.js";
-import { type AddAction, decodedPath, type FileStatistics } from "./actions.js";
+import { type AddAction, decodedPath, statisticsOf } from "./actions.js";
 import { columnsOf } from "./delta-schema.js";
 import { MergeColumns } from "./merge-columns.js";
 import {
@@ -116,7 +116,7 @@ export class TableMerge {
     let stored = 0;
     await this.#withFiles(snapshot, async (files) => {
       for await (const add of paced(snapshot.files.values())) {
-        const rows = (JSON.parse(add.stats || "{}") as FileStatistics).numRecords;
+        const rows = statisticsOf(add).numRecords;
         const file = { role: "stored", add, partition: add.partitionValues } as const;
         if (typeof rows === "number") stored += rows - (add.deletionVector?.cardinality ?? 0);
         else for await (const { records } of files.read(file, this.#columns.keys)) stored += records.length;
