@@ -34,8 +34,8 @@ export interface ConditionalWrite {
 }
 
 /**
- * Returns a `write` for `key` that does nothing if the object has changed since this call. Only a probed store has
- * one, because the public `writeIf` has no `beforeRetry`, which a lease needs.
+ * Returns a `write` for `key` that does nothing if the object has changed since this call. A custom store has
+ * none, because the public `writeIf` has no `beforeRetry`, which a lease needs.
  */
 export async function writeUnlessChanged(
   store: ProbedStore,
