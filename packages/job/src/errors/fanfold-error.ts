@@ -96,8 +96,11 @@ export interface ErrorReport {
 
 /** The error that Fanfold throws. Branch on its `code`, never on its message. */
 export class FanfoldError extends Error {
-  /** The name is set explicitly, because bundlers rename the class and Node prints the class name. */
-  static override readonly name: string = "FanfoldError";
+  static {
+    // Bundlers rename the class, and Node prints its name. Next.js would compile a static field to an
+    // assignment, which throws because the property is read-only.
+    Object.defineProperty(FanfoldError, "name", { value: "FanfoldError" });
+  }
 
   readonly code: ErrorCode;
   readonly details: ErrorDetails;
