@@ -1,13 +1,11 @@
 /** The chains, checks and backfills that cb983cca stored, under today's build, against DuckDB: see `README.md` beside this file. */
-import { execFile, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdirSync, renameSync, symlinkSync } from "node:fs";
+import { renameSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { startWorker } from "../cluster/fanfold-process.js";
 import { hasPostgres, PostgresServer } from "../databases/postgres-server.js";
-import { root } from "./built-release.js";
 import { essence } from "./stored-cluster.js";
 import { storedRecord } from "./stored-record.js";
 
@@ -19,6 +17,7 @@ const {
   idsOf,
   rowsOf,
   succeed,
+  runScript,
   onCluster,
   startCoordinator,
   startStored,
@@ -30,12 +29,6 @@ const orders = "read_csv('in/orders.csv', nullstr = ['NA', ''], types = {zip: 'v
 const valuesOf = (rows: readonly object[]): string[] =>
   rows.map((row) => JSON.stringify(Object.values(row))).sort();
 const valuesIn = (output: string): string[] => valuesOf(written(output).map((line) => JSON.parse(line)));
-
-async function runScript(...words: string[]): Promise<string> {
-  mkdirSync(join(dir, "node_modules"));
-  symlinkSync(root, join(dir, "node_modules/fanfold"));
-  return (await promisify(execFile)(process.execPath, words, { cwd: dir })).stdout;
-}
 
 it("posts the waiting failure and warnings, and finishes the paused and the failed job without calling again", async () => {
   const [enrich, checked] = [idsOf("enrich")[0]!, idsOf("checked")[0]!];

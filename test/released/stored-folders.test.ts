@@ -47,7 +47,7 @@ function countsIn(dir: string): string[] {
 }
 
 // `pnpm release` makes these records. The earlier ones have tests of their own.
-describe.each(releases.slice(releases.indexOf("cb983cca") + 1))("the record of %s", async (release) => {
+describe.each(releases.slice(releases.indexOf("3090df85") + 1))("the record of %s", async (release) => {
   const { dir, urls, text, written, onCluster, startStored } = await storedRecord(release, 17901);
 
   it("has its jobs, ends the paused one, and loads only the new file", async () => {

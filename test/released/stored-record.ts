@@ -1,14 +1,18 @@
 /** Commands on what a release stored, for the records whose coordinators a, b and c know their own addresses. */
+
+import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
+import { promisify } from "node:util";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { beforeEach, expect, onTestFinished } from "vitest";
 import { FanfoldProcess, fanfold, outputLines, token } from "../cluster/fanfold-process.js";
 import { leadersView } from "../cluster/replicas.js";
+import { root } from "./built-release.js";
 import { essence, unpack, unpackedForTests } from "./stored-cluster.js";
 
 /** Unpacks the record before each test of the file. */
@@ -44,6 +48,12 @@ export async function storedRecord(release: string, firstPort: number) {
       expect(exitCode, stderr).toBe(0);
       return stdout;
     }
+  }
+
+  async function runScript(...words: string[]): Promise<string> {
+    mkdirSync(join(dir, "node_modules"));
+    symlinkSync(root, join(dir, "node_modules/fanfold"));
+    return (await promisify(execFile)(process.execPath, words, { cwd: dir })).stdout;
   }
 
   const onCluster = (line: string): Promise<string> => succeed(`${line} --coordinators ${urls}`);
@@ -117,6 +127,7 @@ export async function storedRecord(release: string, firstPort: number) {
     idsOf,
     rowsOf,
     succeed,
+    runScript,
     onCluster,
     startCoordinator,
     startStored,
