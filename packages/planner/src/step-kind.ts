@@ -123,7 +123,7 @@ export interface StepKind<S> {
   uses?(
     step: S,
     wanted: Fields,
-    place: StepPlace & { readonly top: BundledFunctions; readonly isInInputOrder: boolean },
+    place: StepPlace & { readonly top: BundledFunctions; isInInputOrder(): boolean },
   ): Fields;
   /**
    * Returns the nested values that the step needs of the fields that `uses` returns. It needs any other of

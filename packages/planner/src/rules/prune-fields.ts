@@ -77,7 +77,8 @@ export function usesOf(graph: StepGraph, decided: Decisions, end?: number): Uses
       if (own !== undefined) inputs.set(id, parts);
     } else {
       const sources = kind.inputs(step);
-      const isInOrder = sources.length === 1 && isInInputOrder(pipeline, sources[0]!);
+      // This walks back to the input, so it is asked only by the few steps that need it.
+      const isInOrder = (): boolean => sources.length === 1 && isInInputOrder(pipeline, sources[0]!);
       // Users preview a job's shuffled rows, so these keep all fields, at least as a line. A line cannot be cached, or saved as a bad record.
       const hasLine = (id === end || id === folded) && !graph.isIncremental && !graph.skipsRecords;
       const isUnseen = pipeline.runsOnce === true && !graph.skipsRecords;

@@ -26,7 +26,7 @@ export const distinctOn: StepKind<DistinctOnStep> = {
   args: ({ by, order, descending, rows }) => [by, order, descending, rows],
   // In any other order, ties are broken by the hash of the whole row.
   uses: ({ by, order }, wanted, { isInInputOrder }) =>
-    isInInputOrder ? unionOf(new Set([...by, ...order]), wanted) : undefined,
+    isInInputOrder() ? unionOf(new Set([...by, ...order]), wanted) : undefined,
   paths: ({ by, order }, wanted) => [...[...by, ...order].map((field) => [field]), ...wanted],
   schema: (_step, [schema]) => schema,
   functions: undefined,

@@ -109,7 +109,7 @@ export const window: StepKind<WindowStep> = {
   ],
   // In any other order, ties are broken by the hash of the whole row.
   uses: ({ by, order, fields, computed }, wanted, { isInInputOrder, top }) =>
-    isInInputOrder
+    isInInputOrder()
       ? unionOf(
           new Set([...by, ...order, ...fieldsOfWindow(computed)]),
           fieldsOfAggregators(
