@@ -9,6 +9,7 @@ class Process {
   collectionMs = 0;
   /** Until then something can reach the task. */
   reachedUntilMs = 0;
+  mayCallLate = true;
   givenUp = 0;
   signsOfLife = 0;
   readonly #target = {};
@@ -32,6 +33,7 @@ class Process {
     await this.work.ended({
       reach: { deref } as WeakRef<object>,
       signal,
+      mayCallLate: () => this.mayCallLate,
       onWaiting: () => {
         this.signsOfLife += 1;
       },
@@ -62,6 +64,14 @@ describe("the end of a task", () => {
     process.resources = [...process.resources, "TCPSocketWrap"];
     expect(await process.end()).toBe(0);
     expect(process.collections).toBe(1);
+  });
+
+  test("costs no collection if user code has had neither emit nor the context", async () => {
+    const process = started();
+    process.resources = [...process.resources, "Timeout"];
+    process.mayCallLate = false;
+    await process.end();
+    expect(process.collections).toBe(0);
   });
 
   test("waits for what can still call, with signs of life", async () => {

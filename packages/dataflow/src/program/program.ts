@@ -246,6 +246,8 @@ interface ProgramParts<Chain> {
   readonly teardown?: AnyJob["teardown"] | undefined;
   /** How errors name the user's code. Default: `map` or `reduce`. */
   readonly subject?: string;
+  /** Whether user code may hold `emit` or the context, and so could call them after it has returned. */
+  mayCallLate(): boolean;
   /** Connects the user's code to an attempt. */
   open(task: RunningTask): Chain;
 }
@@ -325,6 +327,8 @@ export function programOfJob(job: AnyJob, kind: Stage["kind"]): Program {
     // Hooks that are written as methods may use `this`.
     setup: job.setup?.bind(job),
     teardown: job.teardown?.bind(job),
+    mayCallLate: () =>
+      kind !== "reduce" || [reduce, job.setup, job.teardown].some((f) => typeof f === "function"),
   };
   if (kind === "reduce") {
     const called = typeof reduce === "function" ? (reduce as ReduceChain["reduce"]) : undefined;

@@ -11,11 +11,13 @@ import {
 } from "@fanfold/job";
 import {
   columnsOfStep,
+  functionsOf,
   kindOf,
   nameOf,
   type PipelineSteps,
   type StageWork,
   usedBy,
+  usesParameter,
   workOf,
 } from "@fanfold/planner";
 import { inTaskOrder, type Place } from "../codegen/operator.js";
@@ -78,6 +80,9 @@ export function programOfStage(
     sideBytes: given === undefined ? 0 : sideBytesOf(given),
     // Error messages name no particular function, because the stack shows which one failed.
     subject: "a function",
+    mayCallLate: () =>
+      isSwitchedOff("analysis") ||
+      pipeline.steps.some((step) => functionsOf(step).some((f) => usesParameter(f, 2))),
   };
   const values =
     given === undefined ? { pairs: new Map(), tables: new Map() } : valuesOf(pipeline, stage, given);

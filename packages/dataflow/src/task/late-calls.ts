@@ -113,12 +113,13 @@ export class LateCalls {
   /** @throws {LateCall} */
   async end(onWaiting: () => void): Promise<void> {
     if (this.#reach === undefined) return;
-    const { signal, log } = this.#options;
+    const { signal, log, program } = this.#options;
+    const { mayCallLate } = program;
     const onGivenUp = (): void =>
       log.warn(
         "The functions of this task have returned, but something that they started is still open and could call emit. Later output is not included. Close connections and stop timers in teardown.",
       );
-    const ended = pendingWork.ended({ reach: this.#reach, signal, onWaiting, onGivenUp });
+    const ended = pendingWork.ended({ reach: this.#reach, signal, mayCallLate, onWaiting, onGivenUp });
     await Promise.race([this.#failure, ended]);
     this.#isAwaited = false;
   }

@@ -45,6 +45,8 @@ export interface Wait {
    */
   readonly reach: WeakRef<object>;
   readonly signal: AbortSignal;
+  /** Returns false if user code has never had that object, so that a collection would show nothing new. */
+  mayCallLate(): boolean;
   /** Called periodically during a long wait. */
   onWaiting(): void;
   /** Called when the wait times out; at most once per process. */
@@ -81,13 +83,14 @@ export class PendingWork {
   }
 
   /** Resolves when the task can make no more calls, or when the wait times out. */
-  async ended({ reach, signal, onWaiting, onGivenUp }: Wait): Promise<void> {
+  async ended({ reach, signal, mayCallLate, onWaiting, onGivenUp }: Wait): Promise<void> {
     const { elapsedMs, pause } = this.#parts;
     const startMs = elapsedMs();
     if (this.#isInVain || !this.#isBusy()) return;
     if (startMs < this.#restsUntilMs && !this.#isBusy(this.#harmless)) return;
     // Creating or reading a `WeakRef` keeps its target alive until the end of the current turn.
     await pause(0);
+    if (!mayCallLate()) return;
     for (let polls = 0; this.#isBusy(); polls += 1) {
       this.#collect();
       if (reach.deref() === undefined || signal.aborted) return;
