@@ -231,8 +231,9 @@ function recordCode(): void {
         writeFileSync(join(inputOf("logs"), `${file}.log`), logLines(file + files));
       record("logs-report", inputOf("logs"), { dir, recorder, options });
     }
-    // One job is enough for the executors of a daemon: most of their code is for starting.
-    record("words", inputOf("words"), { dir, recorder, flag: "--no-flush-bytecode" });
+    // The executors of a daemon get a job and a pipeline: most of their code is for starting.
+    for (const name of ["words", "table-write"])
+      record(name, inputOf(name), { dir, recorder, flag: "--no-flush-bytecode" });
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
