@@ -25,6 +25,7 @@ class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const usual = await super.sort(files);
     const isLong = ({ moduleId, project }: TestSpecification): boolean =>
+      project.config.isolate &&
       /^(test|bench|examples)\/|\/simulation\/|\/random-/.test(posix.relative(project.config.root, moduleId));
     return [...usual.filter(isLong), ...usual.filter((file) => !isLong(file))];
   }
@@ -42,7 +43,7 @@ const withRunSeed: Plugin = {
 };
 
 /** Mocks reach only the modules that Vite loads. */
-const mockingTest = "/collect-garbage.test.ts";
+const mockingTest = "/collect-garbage.isolated.test.ts";
 
 /**
  * Tests name a package or its sources, and get its built and linked files. Vite would transform the sources for each run and evaluate
@@ -85,12 +86,18 @@ function testSet(name: string, include: string[], exclude: string[]): TestProjec
       hookTimeout: 240_000,
       // Node loads what is built already, so Vite does not transform it for the tests.
       server: { deps: { external: [/\/packages\/[^/]+\/dist\//, builtLibrary] } },
-      setupFiles: ["test/isolation/setup.ts"],
+      isolate: name !== "unit",
+      setupFiles: [
+        ...(name === "unit" ? ["test/isolation/shared-process.ts"] : []),
+        "test/isolation/setup.ts",
+        "test/file-cost.ts",
+      ],
       env: {
         NODE_OPTIONS: `--require ${JSON.stringify(networkGuard)}`,
         FANFOLD_TEST_SEED: String(seed),
         // `pnpm test` needs only Node, also in a CI job that has not installed the other programs.
-        FANFOLD_ORACLES: process.env["FANFOLD_ORACLES"] ?? (name === "quick" ? "optional" : ""),
+        FANFOLD_ORACLES:
+          process.env["FANFOLD_ORACLES"] ?? (name === "unit" || name === "quick" ? "optional" : ""),
         // Every Node process would parse these certificates as it starts. Only npm needs them.
         NODE_EXTRA_CA_CERTS: "",
         REGISTRY_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] ?? "",
@@ -102,11 +109,11 @@ function testSet(name: string, include: string[], exclude: string[]): TestProjec
 export default defineConfig({
   test: {
     projects: Object.entries(testSets).map(([name, { include, exclude }]) => testSet(name, include, exclude)),
-    globalSetup: ["test/isolation/homes.ts"],
+    globalSetup: ["test/isolation/run-folder.ts", "test/harness/s3-service.ts"],
     reporters: ["default", new RunSummary(seed), new SkipSummary()],
     // The reporter lists every test that takes longer than this.
     slowTestThreshold: 20_000,
-    sequence: { sequencer: LongestFirst },
+    sequence: { sequencer: LongestFirst, setupFiles: "list" },
     // Tests of real processes wait as much as they compute: one file at a time would leave half of two cores idle.
     maxWorkers: Math.max(2, availableParallelism() - 1),
   },

@@ -243,7 +243,7 @@ function checkSurroundings(file: string, text: string): void {
 }
 
 function checkNames(file: string): void {
-  const stem = basename(file).replace(/(\.test|\.config)?\.tsx?$/, "");
+  const stem = basename(file).replace(/((\.quick|\.isolated)?\.test|\.config)?\.tsx?$/, "");
   if (bannedNames.has(stem)) breaches.push(`${file}: "${stem}" says nothing about what is inside`);
   if (!/^[a-z0-9]+(-[a-z0-9]+)*$/.test(stem)) breaches.push(`${file}: file names are kebab-case`);
 }

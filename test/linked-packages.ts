@@ -1,5 +1,5 @@
 /**
- * Links each built package into a few files for the tests. Each test file has a process of its own, and Node takes longer to find and
+ * Links each built package into a few files for the tests. Many test files have a process of their own, and Node takes longer to find and
  * load some 900 modules than most files take for their tests. Every module keeps an entry of its own, so tests import what they like.
  */
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";

@@ -15,7 +15,7 @@ export function sweep<T>(choices: { readonly sample: T; readonly full: T }): T {
 /** For `skipIf`, on a long test that only a full run includes. */
 export const isSample: boolean = extent === "sample";
 
-/** The sample of a list of like cases is every `step`-th. The run's seed chooses the first. */
+/** Returns every `step`-th of some generated cases. The run's seed chooses the first. Written cases all run, or show as skipped. */
 export function sampled<T>(cases: readonly T[], step = 2): T[] {
   const stride = Math.min(step, cases.length);
   return sweep({ sample: cases.filter((_, index) => (index + testSeed) % stride === 0), full: [...cases] });

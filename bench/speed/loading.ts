@@ -153,7 +153,7 @@ function mergersOf(
   const spark = process.env["FANFOLD_DELTA_SPARK"] ?? "";
   const sql = `MERGE INTO delta.\`${dir}/lake/orders\` t USING parquet.\`${dir}/${changes}\` s ON t.id = s.id
     WHEN MATCHED AND s.updated >= t.updated THEN UPDATE SET * WHEN NOT MATCHED THEN INSERT *`;
-  const script = join(repositoryRoot, "test/loading/delta-spark/sql.py");
+  const script = join(repositoryRoot, "test/delta/spark/sql.py");
   return {
     Fanfold: [...fanfold, "run", "merge.ts", changes, "--out", "lake", ...flags],
     deltalake: [python, "-c", deltalakeMerge, changes],

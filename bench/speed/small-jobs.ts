@@ -9,7 +9,7 @@ import { LocalCluster, runJob } from "fanfold";
 
 const flags = flagsOf("pnpm bench jobs [--jobs 200]", { jobs: "200" });
 const jobs = whole("--jobs", flags.jobs);
-const job = fileURLToPath(new URL("../../../test/cluster/jobs/word-count.ts", import.meta.url));
+const job = fileURLToPath(new URL("../../../test/harness/jobs/word-count.ts", import.meta.url));
 const dir = mkdtempSync(join(tmpdir(), "fanfold-jobs-"));
 const inputs = join(dir, "words.txt");
 /** Long enough for the spare processes to start. */

@@ -3,8 +3,8 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { FanfoldProcess, fanfold, jobs, startWorker, tempFolder, token } from "../cluster/fanfold-process.js";
-import { Replicas } from "../cluster/replicas.js";
+import { FanfoldProcess, fanfold, jobs, startWorker, tempFolder, token } from "../harness/fanfold-process.js";
+import { Replicas } from "../harness/replicas.js";
 import { expectAccessible } from "./accessibility.js";
 import { chromiumPath, launch } from "./chromium.js";
 

@@ -81,11 +81,11 @@ if (process.env["FANFOLD_TEST_INNER"] === "error") {
     );
     expect(filesOf(/./)).toEqual(all.trim().split("\n").sort());
     expect(filesOf(/external/).filter((path) => !path.startsWith("test/hosts/"))).toEqual([
+      "test/delta/spark.test.ts",
       "test/engines/hadoop.test.ts",
       "test/engines/spark.test.ts",
-      "test/loading/spark.test.ts",
     ]);
-    const tested = filesOf(/quick/).map((path) => path.split("/")[1]);
+    const tested = filesOf(/unit|quick/).map((path) => path.split("/")[1]);
     expect(readdirSync(join(root, "packages")).filter((name) => !tested.includes(name))).toEqual([]);
   });
 }

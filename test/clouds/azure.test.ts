@@ -8,7 +8,7 @@ import { findAzureAccess } from "../../packages/stores/dist/objects/azure-access
 import { AzureStore, azure } from "../../packages/stores/dist/objects/azure-store.js";
 import { publish } from "../../packages/tables/dist/index.js";
 import { readTable, stagedJob, writeTable } from "../../packages/tables/test/delta-jobs.js";
-import { fanfold, jobs, tempFolder } from "../cluster/fanfold-process.js";
+import { fanfold, jobs, tempFolder } from "../harness/fanfold-process.js";
 import { bucket, testCloud } from "./cloud-suite.js";
 import { account, accountKey, azurite, type Emulator, isInstalled, startAzurite } from "./emulators.js";
 

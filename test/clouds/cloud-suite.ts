@@ -23,7 +23,7 @@ import {
   startCoordinator,
   startWorker,
   tempFolder,
-} from "../cluster/fanfold-process.js";
+} from "../harness/fanfold-process.js";
 import { isSample, sweep } from "../sweeps.js";
 
 export const bucket = "lake";

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
-import { hasPostgres, PostgresServer } from "../databases/postgres-server.js";
+import { hasPostgres, PostgresServer } from "../postgres/postgres-server.js";
 import { GuideReader } from "./guide-reader.js";
 
 const examples = fileURLToPath(new URL("../../examples", import.meta.url));

@@ -13,7 +13,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
-import { command } from "../cluster/fanfold-process.js";
+import { command } from "../harness/fanfold-process.js";
 
 export interface Block {
   readonly language: string;

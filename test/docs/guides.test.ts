@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { freePorts } from "../../scripts/free-ports.js";
-import { fanfold, outputLines } from "../cluster/fanfold-process.js";
+import { fanfold, outputLines } from "../harness/fanfold-process.js";
 import { GuideReader } from "./guide-reader.js";
 
 const hasDuckDb = hasPython(["duckdb"], "the SQL of the guides");

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { freePorts } from "../../scripts/free-ports.js";
-import { FanfoldProcess, fanfold, startWorker, tempFolder } from "../cluster/fanfold-process.js";
+import { FanfoldProcess, fanfold, startWorker, tempFolder } from "../harness/fanfold-process.js";
 
 const page = readFileSync(new URL("../../docs/operations.md", import.meta.url), "utf8");
 const lines = [...page.matchAll(/```sh\n([^`]*)```/g)].flatMap(([, block = ""]) =>

@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { PostgresServer, pgvectorPrograms } from "../databases/postgres-server.js";
 import { notTested } from "../oracles.js";
+import { PostgresServer, pgvectorPrograms } from "../postgres/postgres-server.js";
 import { GuideReader } from "./guide-reader.js";
 
 const programs = pgvectorPrograms();

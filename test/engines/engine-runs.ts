@@ -11,7 +11,7 @@ import {
   parentOf,
   processesWith,
   tempFolder,
-} from "../cluster/fanfold-process.js";
+} from "../harness/fanfold-process.js";
 import {
   asyncSteps,
   chained,

@@ -10,7 +10,7 @@ import { buildSync } from "esbuild";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { s3Problem } from "../../packages/stores/test/s3-server.js";
-import { parentOf } from "../cluster/fanfold-process.js";
+import { parentOf } from "../harness/fanfold-process.js";
 import { hostsProblem } from "../hosts/host-network.js";
 import { notTested } from "../oracles.js";
 import { sorted, type TestJob, words } from "./engine-jobs.js";

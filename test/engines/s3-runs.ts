@@ -5,8 +5,9 @@ import { expect, onTestFinished } from "vitest";
 import { useS3Access } from "../../packages/stores/src/index.js";
 import { askS3 } from "../../packages/stores/src/objects/s3-requests.js";
 import { S3Store } from "../../packages/stores/src/objects/s3-store.js";
-import { keys, startS3 } from "../../packages/stores/test/s3-server.js";
-import { type FanfoldProcess, tempFolder } from "../cluster/fanfold-process.js";
+import { keys } from "../../packages/stores/test/s3-server.js";
+import { type FanfoldProcess, tempFolder } from "../harness/fanfold-process.js";
+import { startS3 } from "../harness/s3-service.js";
 import type { TestJob } from "./engine-jobs.js";
 import { type EngineCommand, JobPlace, ownWorkers, resultOf } from "./engine-runs.js";
 

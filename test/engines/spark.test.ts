@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { s3Problem } from "../../packages/stores/test/s3-server.js";
-import { fanfold, jobs, parentOf, processesWith } from "../cluster/fanfold-process.js";
+import { fanfold, jobs, parentOf, processesWith } from "../harness/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { expectDeltaUpdate } from "../tables/delta-runs.js";
 import { drawnKeys, longLoop, shares } from "./engine-jobs.js";

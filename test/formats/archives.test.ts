@@ -19,7 +19,7 @@ import { createSinkFactory } from "../../packages/formats/dist/index.js";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { withWarnings } from "../../packages/formats/test/warnings.js";
 import { createRecordSource, planSplits } from "../../packages/tables/dist/index.js";
-import { tempFolder } from "../cluster/fanfold-process.js";
+import { tempFolder } from "../harness/fanfold-process.js";
 
 let dir: string;
 const at = (name: string): string => join(dir, name);

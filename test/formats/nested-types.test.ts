@@ -6,7 +6,7 @@ import { describe, expect, expectTypeOf, it } from "vitest";
 import { createSinkFactory } from "../../packages/formats/dist/index.js";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
 import { createRecordSource, planSplits } from "../../packages/tables/dist/index.js";
-import { fanfold, tempFolder } from "../cluster/fanfold-process.js";
+import { fanfold, tempFolder } from "../harness/fanfold-process.js";
 
 const hasOracles = hasPython(["pyarrow", "duckdb", "deltalake"], "nested types in other programs");
 const python = pythonAnswers<string, Record<string, unknown>>(`

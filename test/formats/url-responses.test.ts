@@ -9,7 +9,7 @@ import { textLines } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { rowsIn } from "../../packages/formats/test/files.js";
 import { createRecordSource, planSplits } from "../../packages/tables/dist/index.js";
-import { fanfold, tempFolder } from "../cluster/fanfold-process.js";
+import { fanfold, tempFolder } from "../harness/fanfold-process.js";
 
 interface Reply {
   readonly body?: Buffer | string;

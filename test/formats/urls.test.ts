@@ -18,7 +18,7 @@ import {
   outputLines,
   startCoordinator,
   tempFolder,
-} from "../cluster/fanfold-process.js";
+} from "../harness/fanfold-process.js";
 import { hasNginx, type Nginx, startNginx } from "./nginx.js";
 
 const dir = temporaryFolder();

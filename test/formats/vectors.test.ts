@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { csv, jsonLines, parquet, type Reader, vector } from "fanfold";
 import { expect, expectTypeOf, it } from "vitest";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
-import { fanfold, outputLines, tempFolder } from "../cluster/fanfold-process.js";
+import { fanfold, outputLines, tempFolder } from "../harness/fanfold-process.js";
 
 const hasOracles = hasPython(["pyarrow", "lancedb", "deltalake"], "vectors in other programs");
 const python = pythonAnswers<string, Record<string, unknown>>(`

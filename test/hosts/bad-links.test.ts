@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { fanfold, jobs } from "../cluster/fanfold-process.js";
+import { fanfold, jobs } from "../harness/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { closeNetworks, Fleet, partsOf, undisturbed } from "./fleet.js";
 import { areAllWanted } from "./host-network.js";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { ArchiveBuilder } from "@fanfold/worker";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { PackageTree } from "../../packages/fanfold/src/submission/package-tree.js";
-import { FanfoldProcess, fanfold, jobs, outputLines, tempFolder } from "../cluster/fanfold-process.js";
+import { FanfoldProcess, fanfold, jobs, outputLines, tempFolder } from "../harness/fanfold-process.js";
 import { installEnvironment } from "../isolation/environment.js";
 import { install, type } from "../npm.js";
 import { notTested } from "../oracles.js";

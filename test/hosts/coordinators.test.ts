@@ -1,7 +1,7 @@
 /** Coordinators on hosts of their own, and the links between them cut. The simulation checks how long elections take. */
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { jobs } from "../cluster/fanfold-process.js";
+import { jobs } from "../harness/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { closeNetworks, doneOf, Fleet, partsOf, undisturbed } from "./fleet.js";
 import { areAllWanted, hostsProblem } from "./host-network.js";

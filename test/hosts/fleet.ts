@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { JobSummary } from "fanfold";
-import { FanfoldProcess, fanfold, jobs, tempFolder } from "../cluster/fanfold-process.js";
-import type { ClusterView } from "../cluster/replicas.js";
+import { FanfoldProcess, fanfold, jobs, tempFolder } from "../harness/fanfold-process.js";
+import type { ClusterView } from "../harness/replicas.js";
 import { HostNetwork } from "./host-network.js";
 import { Relay } from "./relay.js";
 

@@ -5,7 +5,7 @@
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { FanfoldProcess, type Finished, fanfold } from "../cluster/fanfold-process.js";
+import { FanfoldProcess, type Finished, fanfold } from "../harness/fanfold-process.js";
 
 /** Nobody's: a frame to it reaches every host, and none of them takes it. */
 const nobodysMac = "02:00:00:00:00:00";

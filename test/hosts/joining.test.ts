@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { FanfoldProcess, outputLines, tempFolder } from "../cluster/fanfold-process.js";
+import { FanfoldProcess, outputLines, tempFolder } from "../harness/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { areAllWanted, HostNetwork, hostsProblem } from "./host-network.js";
 

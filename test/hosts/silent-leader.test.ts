@@ -1,7 +1,7 @@
 /** A leader whose packets are dropped in the middle of a loop. The repeated work is counted, since the output would be right either way. */
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { NotedRounds } from "../cluster/noted-rounds.js";
+import { NotedRounds } from "../harness/noted-rounds.js";
 import { closeNetworks, desk, Fleet } from "./fleet.js";
 import { areAllWanted, hostsProblem } from "./host-network.js";
 

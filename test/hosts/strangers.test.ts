@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { token } from "../cluster/fanfold-process.js";
+import { token } from "../harness/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { closeNetworks, desk, Fleet, partsOf, undisturbed } from "./fleet.js";
 import { areAllWanted, type Host, hostsProblem } from "./host-network.js";

@@ -5,8 +5,8 @@
 import { existsSync, readdirSync, readFileSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { fanfold, jobs } from "../cluster/fanfold-process.js";
-import { filesBelow } from "../cluster/files-below.js";
+import { fanfold, jobs } from "../harness/fanfold-process.js";
+import { filesBelow } from "../harness/files-below.js";
 import { closeNetworks, Fleet, partsOf } from "./fleet.js";
 import { areAllWanted, hostsProblem } from "./host-network.js";
 

@@ -6,7 +6,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { FanfoldProcess } from "../cluster/fanfold-process.js";
+import { FanfoldProcess } from "../harness/fanfold-process.js";
 import { HostNetwork } from "../hosts/host-network.js";
 
 export interface Service {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { jobs, outputLines, tempFolder } from "../cluster/fanfold-process.js";
+import { jobs, outputLines, tempFolder } from "../harness/fanfold-process.js";
 import { hostsProblem } from "../hosts/host-network.js";
 import { notTested } from "../oracles.js";
 import { hasProgram } from "../programs.js";

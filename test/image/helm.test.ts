@@ -349,7 +349,7 @@ describe.skipIf(!hasHelm || !hasApiServer)("the chart, on a real API server", ()
   });
 
   it("replaces all coordinators across a change of protocol, although the last old one is not ready", async () => {
-    /** Reports each pod's readiness as `cluster/upgrade.test.ts` finds it in real processes. Returns the images. */
+    /** Reports each pod's readiness as `upgrades/rolling-upgrade.test.ts` finds it in real processes. Returns the images. */
     const probe = (): string[] => {
       const { items } = JSON.parse(
         succeed("kubectl", ["get", "pods", "--selector", "app=rolled", "--output", "json"]),

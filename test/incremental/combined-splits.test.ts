@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync } from "node
 import { explainJob } from "fanfold";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { FanfoldProcess, fanfold, startCoordinator, startWorker } from "../cluster/fanfold-process.js";
+import { FanfoldProcess, fanfold, startCoordinator, startWorker } from "../harness/fanfold-process.js";
 import { sweep } from "../sweeps.js";
 import { bytesOf, Project, sharedCluster, tasksOf } from "./project.js";
 

@@ -8,7 +8,7 @@ import {
   type ProcessOptions,
   startCoordinator,
   startWorker,
-} from "../cluster/fanfold-process.js";
+} from "../harness/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { bytesOf, Project, reasonsOf, tasksOf } from "./project.js";
 

@@ -61,7 +61,7 @@ const examples: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
-it.each(sampled(Object.keys(examples), 4))(
+it.each(Object.keys(examples))(
   "misses the cache for every mutation of %s that changes the output",
   async (path) => {
     const project = new Project({ "job.ts": example(path), ...examples[path] }, cluster());
@@ -157,7 +157,7 @@ const hidden: Readonly<Record<string, string>> = {
 
 describe("an edit that the function's text does not show", () => {
   const all = Object.entries(hidden);
-  it.each(sampled(all, 10))("misses the cache: %s", async (_, code) => {
+  it.each(all)("misses the cache: %s", async (_, code) => {
     const filesWith = (value: number): Record<string, string> => ({
       "job.ts": `
         import { readFileSync } from "node:fs";

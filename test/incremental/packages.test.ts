@@ -2,7 +2,6 @@
 import { symlinkSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { sampled } from "../sweeps.js";
 import { Project, sharedCluster } from "./project.js";
 
 const cluster = sharedCluster();
@@ -139,19 +138,16 @@ async function outcomeOf(project: Project): Promise<readonly [row: unknown, task
   return [JSON.parse(Object.values(bytes).join("")), Object.keys(tasks["lines"]!).join()];
 }
 
-it.each(sampled(Object.entries(pure), 5))(
-  "reuses a step that uses %s, until it is edited",
-  async (_, use) => {
-    const project = projectOf(jobOf(use));
-    expect(await outcomeOf(project)).toEqual([use.gives(1), "first run"]);
-    expect(await outcomeOf(project)).toEqual([use.gives(1), "reused"]);
-    project.write({ "job.ts": jobOf(use, 2) });
-    expect(await outcomeOf(project)).toEqual([
-      use.gives(2),
-      expect.stringMatching(/^(?:code|bundle) changed$/),
-    ]);
-  },
-);
+it.each(Object.entries(pure))("reuses a step that uses %s, until it is edited", async (_, use) => {
+  const project = projectOf(jobOf(use));
+  expect(await outcomeOf(project)).toEqual([use.gives(1), "first run"]);
+  expect(await outcomeOf(project)).toEqual([use.gives(1), "reused"]);
+  project.write({ "job.ts": jobOf(use, 2) });
+  expect(await outcomeOf(project)).toEqual([
+    use.gives(2),
+    expect.stringMatching(/^(?:code|bundle) changed$/),
+  ]);
+});
 
 const impure = [
   ["uses random numbers, in uuid", 'import { v4 } from "uuid";', "v4()"],
@@ -163,7 +159,7 @@ const impure = [
   ["reads the clock, in luxon", 'import { DateTime } from "luxon";', "+DateTime.now()"],
 ] as const;
 
-it.each(sampled(impure, 4))("runs a step again that %s", async (reason, top, call) => {
+it.each(impure)("runs a step again that %s", async (reason, top, call) => {
   const project = projectOf(jobOf({ top, call }));
   const [[first], [second, tasks]] = [await outcomeOf(project), await outcomeOf(project)];
   expect([tasks, second === first]).toEqual([reason, false]);

@@ -3,15 +3,15 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync }
 import { dirname, join } from "node:path";
 import { type AnyPipeline, LocalCluster, type RunOptions, runJob, type StageSummary } from "fanfold";
 import { afterAll, beforeAll, expect } from "vitest";
-import { tempFolder } from "../cluster/fanfold-process.js";
+import { tempFolder } from "../harness/fanfold-process.js";
 
 type Stage = Pick<StageSummary, "name" | "kind" | "incremental">;
 
-/** Its executors outlive the runs, as those of a real cluster do. */
-export function sharedCluster(): () => LocalCluster {
+/** Each run gets new processes, as on a real cluster, so a second worker doubles the cost of a small one. */
+export function sharedCluster(workers = 1): () => LocalCluster {
   let cluster: LocalCluster;
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ workers: 2 });
+    cluster = await LocalCluster.start({ workers });
   });
   afterAll(async () => {
     await cluster.close();

@@ -4,11 +4,11 @@ import { mkdirSync, readdirSync, rmSync, statSync, symlinkSync, utimesSync } fro
 import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { FanfoldProcess } from "../cluster/fanfold-process.js";
+import { FanfoldProcess } from "../harness/fanfold-process.js";
 import { sweep } from "../sweeps.js";
 import { Project, sharedCluster } from "./project.js";
 
-const cluster = sharedCluster();
+const cluster = sharedCluster(2);
 
 /** A function that runs leaves a file in `ran`. Writing is no dependency, so this does not affect the cache. */
 const job = `

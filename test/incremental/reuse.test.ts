@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { explainJob } from "fanfold";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { sampled, sweep } from "../sweeps.js";
+import { sweep } from "../sweeps.js";
 import { Project, sharedCluster, tasksOf } from "./project.js";
 
 const cluster = sharedCluster();
@@ -79,7 +79,7 @@ const plans: Readonly<Record<string, string>> = {
   "the position of its task": "words.map((word, _, context) => [word, context.task.index])",
 };
 
-it.each(sampled(Object.entries(plans), 6))(
+it.each(Object.entries(plans))(
   "reuses all of a pipeline with %s, and is right after a new file moves the others",
   async (_, plan) => {
     const project = projectOf(plan);
@@ -158,7 +158,7 @@ describe("a function that reads by itself", () => {
     ],
   ] as const;
 
-  it.each(sampled(accesses, 6))("is not cached: %s, %s", async (reason, top) => {
+  it.each(accesses)("is not cached: %s, %s", async (reason, top) => {
     const project = projectOf('words.map((word) => ({ word, f: f() })).groupBy("word", { n: count() })', top);
     await project.run();
     const words = { [reason.includes(",") ? reason : `${reason}, in job.ts:4`]: 3 };

@@ -6,8 +6,7 @@ import { fileURLToPath } from "node:url";
 import { explainJob, type RunOptions, runJob } from "fanfold";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
-import { fanfold } from "../cluster/fanfold-process.js";
-import { sweep } from "../sweeps.js";
+import { fanfold } from "../harness/fanfold-process.js";
 import { bytesOf, Project, sharedCluster, tasksOf } from "./project.js";
 
 const cluster = sharedCluster();
@@ -195,10 +194,7 @@ it("leaves the output that another job has published while it ran", async () => 
   expect(Object.values(bytesOf(project.at("out"))).join("")).toBe('"theirs"\n');
 });
 
-// The tests of S3 cover stores by default.
-const triesAllStores = sweep({ sample: false, full: true });
-
-it.runIf(triesAllStores)("keeps input, output and cache in a custom store", async () => {
+it("keeps input, output and cache in a custom store", async () => {
   const project = projectOf("textLines()", "rows.map((line) => Number(line))");
   const store = fileURLToPath(new URL("../../examples/own-store/folder-store.mjs", import.meta.url));
   const env = { SHELF: project.at("shelf"), FANFOLD_STORES: store };

@@ -23,4 +23,6 @@ export function isolateEnvironment(home: string): void {
   for (const name of Object.keys(process.env))
     if (!kept.some((names) => names.test(name))) delete process.env[name];
   Object.assign(process.env, { HOME: home, AWS_EC2_METADATA_DISABLED: "true", PYTHONUNBUFFERED: "1" });
+  // esbuild spends a fifth of a small build on collecting garbage.
+  process.env["GOGC"] = "800";
 }

@@ -4,4 +4,4 @@ import { join } from "node:path";
 import { inject } from "vitest";
 import { isolateEnvironment } from "./environment.js";
 
-isolateEnvironment(mkdtempSync(join(inject("homes"), "home-")));
+isolateEnvironment(mkdtempSync(join(inject("runFolder"), "home-")));

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
-import { fanfold, outputLines, startCoordinator, startWorker } from "../cluster/fanfold-process.js";
+import { fanfold, outputLines, startCoordinator, startWorker } from "../harness/fanfold-process.js";
 import { root } from "../released/built-release.js";
 import { tsc, UserProject } from "../released/user-project.js";
 

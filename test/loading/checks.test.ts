@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { definePipeline, from, jsonLines, newFiles, parquet, resumeJob, submitJob } from "fanfold";
 import { testJob } from "fanfold/testing";
 import { expect, it } from "vitest";
-import { fanfold, startCoordinator, startWorker, tempFolder, token } from "../cluster/fanfold-process.js";
+import { fanfold, startCoordinator, startWorker, tempFolder, token } from "../harness/fanfold-process.js";
 import { expectFailure, Project } from "./project.js";
 
 const repeated = [{ id: 1 }, { id: 2 }, { id: 1 }];

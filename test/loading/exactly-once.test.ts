@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { hasPython } from "../../packages/formats/test/python.js";
 import { python } from "../../packages/tables/test/delta-oracle.js";
-import { hasPostgres, leftoversQuery, PostgresServer } from "../databases/postgres-server.js";
+import { hasPostgres, leftoversQuery, PostgresServer } from "../postgres/postgres-server.js";
 import { sampled, seeds, sweep } from "../sweeps.js";
 import { Draws } from "../tables/draws.js";
 import { ageLog, type IssueEvent, IssueModel, Lake, succeeded } from "./lake.js";

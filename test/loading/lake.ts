@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "vitest";
 import { python } from "../../packages/tables/test/delta-oracle.js";
-import { FanfoldProcess, type Finished, tempFolder } from "../cluster/fanfold-process.js";
-import { type PostgresServer, psql } from "../databases/postgres-server.js";
+import { FanfoldProcess, type Finished, tempFolder } from "../harness/fanfold-process.js";
+import { type PostgresServer, psql } from "../postgres/postgres-server.js";
 
 export const loadIssues: string = fileURLToPath(new URL("./jobs/load-issues.ts", import.meta.url));
 export const faults: string = new URL("./faults.mjs", import.meta.url).href;

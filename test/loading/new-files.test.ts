@@ -20,7 +20,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { explainJob } from "fanfold";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { fanfold } from "../cluster/fanfold-process.js";
+import { fanfold } from "../harness/fanfold-process.js";
 import { expectFailure, Project, warningsOf } from "./project.js";
 
 const loading = (options = "{}", outputs = "a: rows"): Project =>

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type FanfoldError, type JobResult, LocalCluster, type RunOptions, runJob } from "fanfold";
 import { afterAll, beforeAll, expect } from "vitest";
-import { tempFolder } from "../cluster/fanfold-process.js";
+import { tempFolder } from "../harness/fanfold-process.js";
 
 let cluster: LocalCluster;
 beforeAll(async () => {

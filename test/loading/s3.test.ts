@@ -11,12 +11,12 @@ import { S3Store } from "../../packages/stores/src/objects/s3-store.js";
 import {
   type FaultyProxy,
   keys,
-  type S3Server,
+  type SharedS3,
   s3Problem,
+  sharedS3,
   startProxy,
-  startS3,
 } from "../../packages/stores/test/s3-server.js";
-import { FanfoldProcess, startCoordinator } from "../cluster/fanfold-process.js";
+import { FanfoldProcess, startCoordinator } from "../harness/fanfold-process.js";
 import { sampled, testSeed } from "../sweeps.js";
 import { Draws } from "../tables/draws.js";
 import { IssueModel, Lake, loadIssues, succeeded } from "./lake.js";
@@ -32,7 +32,7 @@ const env = {
 /** More than the number of requests by which a run changes something. */
 const changesMax = 80;
 
-let server: S3Server;
+let server: SharedS3;
 let proxy: FaultyProxy;
 /** Returns true if it has killed the sender of the request, which is then dropped. */
 let kills = (_request: IncomingMessage): boolean => false;
@@ -107,7 +107,7 @@ describe.skipIf(s3Problem !== undefined || !hasPython(["deltalake", "pyarrow"], 
   { timeout: 3_600_000 },
   () => {
     beforeAll(async () => {
-      server = await startS3();
+      server = await sharedS3();
       proxy = await startProxy(server.url, (request) =>
         kills(request) ? { status: 500, code: "InternalError" } : undefined,
       );
@@ -116,7 +116,6 @@ describe.skipIf(s3Problem !== undefined || !hasPython(["deltalake", "pyarrow"], 
     });
     afterAll(async () => {
       await proxy?.stop();
-      await server?.stop();
     });
 
     it("is made by a chain, from single files that another chain has saved", async () => {

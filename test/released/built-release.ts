@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -21,16 +21,20 @@ export function builtRelease(commit: string): string {
     `git archive ${commit} | tar -x -C "$0"`,
     'cd "$0"',
     "npx -y pnpm@10 install --frozen-lockfile",
-    "npx -y pnpm@10 build",
+    // The build of every release is these two steps, and its types have been checked before.
+    "node_modules/.bin/tsc -b --noCheck",
+    "node scripts/dist/bundle.js",
     "touch .built",
   ].join(" && ");
   install(`flock "${dir}.lock" sh -c '[ -e "$0/.built" ] || { ${build}; }' "${dir}"`, root);
   return dir;
 }
 
-/** Packs the commit, and installs it in a new project in `dir`. Returns the path of its command. */
+/** Makes `dir` a project that has the commit as its package. Returns the path of its command. */
 export function installRelease(commit: string, dir: string): string {
-  install(`npm pack --ignore-scripts --pack-destination ${dir}`, builtRelease(commit));
-  install("echo {} >package.json && npm install --omit=peer ./fanfold-*.tgz", dir);
-  return join(dir, "node_modules/.bin/fanfold");
+  mkdirSync(join(dir, "node_modules/.bin"), { recursive: true });
+  symlinkSync(builtRelease(commit), join(dir, "node_modules/fanfold"));
+  const command = join(dir, "node_modules/.bin/fanfold");
+  symlinkSync("../fanfold/packages/cli/bin/fanfold.js", command);
+  return command;
 }

@@ -1,11 +1,13 @@
 /** Runs the same commands on two builds, and lists what a user would find changed. */
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { DuckDBInstance } from "@duckdb/node-api";
-import { FanfoldProcess, type Finished, token } from "../cluster/fanfold-process.js";
+import { FanfoldProcess, type Finished, token } from "../harness/fanfold-process.js";
 import { differences, type Likeness } from "./differences.js";
+import { lockFolder } from "./stored-cluster.js";
 import { UserProject } from "./user-project.js";
 
 export interface Step {
@@ -32,32 +34,69 @@ export const duckdb = await (
   await DuckDBInstance.create(":memory:", { autoinstall_known_extensions: "false" })
 ).connect();
 
-/** The builds take turns in one folder, because rows can contain its path, and `split` draws by their content. */
+interface Answers extends Awaited<ReturnType<typeof runProgram>> {
+  readonly looks: readonly Step[];
+  readonly seen: readonly Finished[];
+}
+
+/**
+ * The release's answers and files are kept beside its build. Both builds run in one folder, because rows can contain its path, and
+ * `split` draws by their content.
+ */
 export async function compareRuns(program: Program, release: string, build: string): Promise<string[]> {
-  const project = new UserProject(release);
+  const key = JSON.stringify([program, process.version, readFileSync(import.meta.filename, "utf8")]);
+  const folder = join(`${release}-answers`, createHash("sha256").update(key).digest("hex").slice(0, 16));
+  const [home, kept, file] = [join(folder, "home"), join(folder, "kept"), join(folder, "answers.json")];
+  mkdirSync(folder, { recursive: true });
+  const lock = await lockFolder(folder);
+  const compare = (): Promise<string[]> => {
+    rmSync(home, { recursive: true, force: true });
+    execFileSync("cp", ["-a", kept, home]);
+    return compareWith(JSON.parse(readFileSync(file, "utf8")), program, build, home);
+  };
   try {
-    const before = await runProgram(program, project);
-    const tables = before.files
-      .filter(({ name }) => /\.(parquet|arrow)$/.test(name))
-      .map(({ name }) => dirname(name).replace(/\/[^/]*=.*/, ""));
-    const looks = [...new Set(tables)].flatMap(looksAt);
-    const seenBefore = await runSteps(looks, project);
-    project.use(build);
-    const seenAfter = await runSteps(looks, project);
-    project.remove();
-    project.use(build);
-    const after = await runProgram(program, project);
-    // A step that failed on the release left no output there.
-    const isFixed = before.steps.some(({ exitCode }, n) => exitCode !== 0 && after.steps[n]!.exitCode === 0);
-    const files = after.files.filter(({ name }) => !isFixed || before.files.some((old) => old.name === name));
-    return [
-      ...compareSteps(program.steps, before.steps, after.steps),
-      ...compareFiles(before.files, files),
-      ...compareSteps(looks, seenBefore, seenAfter),
-    ];
+    // A kept answer may depend on its day, so only a new one can show a difference.
+    if (existsSync(file) && (await compare()).length === 0) return [];
+    for (const path of [file, kept, home]) rmSync(path, { recursive: true, force: true });
+    writeFileSync(`${file}.new`, JSON.stringify(await answersOf(program, new UserProject(release, home))));
+    renameSync(home, kept);
+    renameSync(`${file}.new`, file);
+    return await compare();
   } finally {
-    project.remove();
+    rmSync(home, { recursive: true, force: true });
+    lock.stdin?.end();
   }
+}
+
+async function answersOf(program: Program, project: UserProject): Promise<Answers> {
+  const run = await runProgram(program, project);
+  const tables = run.files
+    .filter(({ name }) => /\.(parquet|arrow)$/.test(name))
+    .map(({ name }) => dirname(name).replace(/\/[^/]*=.*/, ""));
+  const looks = [...new Set(tables)].flatMap(looksAt);
+  return { ...run, looks, seen: await runSteps(looks, project) };
+}
+
+/** @param home has the files that the release wrote */
+async function compareWith(
+  before: Answers,
+  program: Program,
+  build: string,
+  home: string,
+): Promise<string[]> {
+  const project = new UserProject(build, home);
+  const seen = await runSteps(before.looks, project);
+  project.remove();
+  project.use(build);
+  const after = await runProgram(program, project);
+  // A step that failed on the release left no output there.
+  const isFixed = before.steps.some(({ exitCode }, n) => exitCode !== 0 && after.steps[n]!.exitCode === 0);
+  const files = after.files.filter(({ name }) => !isFixed || before.files.some((old) => old.name === name));
+  return [
+    ...compareSteps(program.steps, before.steps, after.steps),
+    ...compareFiles(before.files, files),
+    ...compareSteps(before.looks, before.seen, seen),
+  ];
 }
 
 async function runProgram(program: Program, project: UserProject) {

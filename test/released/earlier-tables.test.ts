@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
-import { fanfold, outputLines, tempFolder } from "../cluster/fanfold-process.js";
+import { fanfold, outputLines, tempFolder } from "../harness/fanfold-process.js";
 
 function store(out: string, contents: Record<string, string>, isPublished = true): void {
   const files = Object.entries(contents).map(([name, text]) => {

@@ -49,7 +49,7 @@ beforeAll(async () => {
   const entry =
     source === undefined ? join(checkout, "dist/index.js") : join(source, "packages/fanfold/dist/index.js");
   api = (await import(pathToFileURL(entry).href)) as typeof api;
-  cluster = await api.LocalCluster.start({ workers: 2, tempDir: dir });
+  cluster = await api.LocalCluster.start({ workers: 2, reuseProcesses: true, tempDir: dir });
 });
 
 afterAll(async () => {

@@ -55,7 +55,7 @@ beforeAll(async () => {
   });
   writePipelineInputs(join(dir, "in"));
   api = (await import(pathToFileURL(join(checkout, "dist/index.js")).href)) as typeof api;
-  cluster = await api.LocalCluster.start({ workers: 2, tempDir: dir });
+  cluster = await api.LocalCluster.start({ workers: 2, reuseProcesses: true, tempDir: dir });
 });
 
 afterAll(async () => {

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { fanfold } from "../cluster/fanfold-process.js";
+import { fanfold } from "../harness/fanfold-process.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 /** Inside the checkout, so that `fanfold` resolves; ignored by git. */

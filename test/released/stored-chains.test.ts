@@ -4,8 +4,8 @@ import { createHash } from "node:crypto";
 import { renameSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { startWorker } from "../cluster/fanfold-process.js";
-import { hasPostgres, PostgresServer } from "../databases/postgres-server.js";
+import { startWorker } from "../harness/fanfold-process.js";
+import { hasPostgres, PostgresServer } from "../postgres/postgres-server.js";
 import { essence } from "./stored-cluster.js";
 import { storedRecord } from "./stored-record.js";
 

@@ -5,8 +5,8 @@ import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect } from "vitest";
-import { FanfoldProcess, fanfold } from "../cluster/fanfold-process.js";
-import { Replicas } from "../cluster/replicas.js";
+import { FanfoldProcess, fanfold } from "../harness/fanfold-process.js";
+import { Replicas } from "../harness/replicas.js";
 
 interface Job {
   readonly id: string;
@@ -27,7 +27,7 @@ export function essence(text: string): Job[] {
  * Waits for the folder until no other run of this test, nor `store.sh`, uses it. `flock` keeps it until `cat` reads the end of its input,
  * which also comes when this process is killed.
  */
-async function lockFolder(dir: string): Promise<ChildProcess> {
+export async function lockFolder(dir: string): Promise<ChildProcess> {
   const holder = spawn("flock", [`${dir}.lock`, "sh", "-c", "echo locked; exec cat"], {
     stdio: ["pipe", "pipe", "inherit"],
   });

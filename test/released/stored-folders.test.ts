@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { from } from "fanfold";
 import { describe, expect, it } from "vitest";
-import { outputLines, startWorker, token } from "../cluster/fanfold-process.js";
+import { outputLines, startWorker, token } from "../harness/fanfold-process.js";
 import { releases } from "./built-release.js";
 import { essence, openedThreeTimes, unpackedForTests } from "./stored-cluster.js";
 import { storedRecord } from "./stored-record.js";

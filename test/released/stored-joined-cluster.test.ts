@@ -4,9 +4,9 @@ import { request } from "node:https";
 import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { FanfoldProcess, type Finished, fanfold, outputLines } from "../cluster/fanfold-process.js";
-import { canFakeTime, clockShiftedBy, passingShiftedClock } from "../cluster/other-date.js";
-import { leadersView } from "../cluster/replicas.js";
+import { FanfoldProcess, type Finished, fanfold, outputLines } from "../harness/fanfold-process.js";
+import { canFakeTime, clockShiftedBy, passingShiftedClock } from "../harness/other-date.js";
+import { leadersView } from "../harness/replicas.js";
 import { essence, unpack, unpackedForTests } from "./stored-cluster.js";
 import { ordersIn, type Sale, salesIn } from "./stored-shop.js";
 

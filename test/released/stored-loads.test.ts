@@ -5,8 +5,8 @@ import { readdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { outputLines, startWorker } from "../cluster/fanfold-process.js";
-import { hasPostgres, PostgresServer, psql } from "../databases/postgres-server.js";
+import { outputLines, startWorker } from "../harness/fanfold-process.js";
+import { hasPostgres, PostgresServer, psql } from "../postgres/postgres-server.js";
 import { essence } from "./stored-cluster.js";
 import { storedRecord } from "./stored-record.js";
 

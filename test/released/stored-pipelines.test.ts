@@ -2,7 +2,7 @@
 import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { fanfold, outputLines, startWorker, token } from "../cluster/fanfold-process.js";
+import { fanfold, outputLines, startWorker, token } from "../harness/fanfold-process.js";
 import { essence, openedThreeTimes, unpackedForTests } from "./stored-cluster.js";
 import { ordersIn, salesIn } from "./stored-shop.js";
 

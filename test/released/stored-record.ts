@@ -10,8 +10,8 @@ import { text as textOf } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { beforeEach, expect, onTestFinished } from "vitest";
-import { FanfoldProcess, fanfold, outputLines, token } from "../cluster/fanfold-process.js";
-import { leadersView } from "../cluster/replicas.js";
+import { FanfoldProcess, fanfold, outputLines, token } from "../harness/fanfold-process.js";
+import { leadersView } from "../harness/replicas.js";
 import { root } from "./built-release.js";
 import { essence, unpack, unpackedForTests } from "./stored-cluster.js";
 

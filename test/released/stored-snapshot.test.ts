@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
-import { Replicas } from "../cluster/replicas.js";
+import { Replicas } from "../harness/replicas.js";
 
 const dir: string = mkdtempSync(join(tmpdir(), "fanfold-snapshot-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));

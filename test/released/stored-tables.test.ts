@@ -2,7 +2,7 @@
 import { appendFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { startWorker } from "../cluster/fanfold-process.js";
+import { startWorker } from "../harness/fanfold-process.js";
 import { essence } from "./stored-cluster.js";
 import { storedRecord } from "./stored-record.js";
 

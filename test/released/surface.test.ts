@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { ExportedNames } from "../../scripts/api-reference/exported-names.js";
-import { fanfold } from "../cluster/fanfold-process.js";
+import { fanfold } from "../harness/fanfold-process.js";
 import { releases } from "./built-release.js";
 
 interface Surface {

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import type { Finished } from "../cluster/fanfold-process.js";
+import type { Finished } from "../harness/fanfold-process.js";
 import { root } from "./built-release.js";
 
 /** Compiles the files that follow it, with the settings of a new project. */
@@ -11,10 +11,12 @@ export const tsc =
 
 /** A user's folder outside the checkout, in which the package and the command `fanfold` are those of one build. */
 export class UserProject {
-  readonly home = mkdtempSync(join(tmpdir(), "fanfold-project-"));
-  readonly dir: string = join(this.home, "work");
+  readonly home: string;
+  readonly dir: string;
 
-  constructor(build: string) {
+  constructor(build: string, home = mkdtempSync(join(tmpdir(), "fanfold-project-"))) {
+    this.home = home;
+    this.dir = join(home, "work");
     this.use(build);
   }
 

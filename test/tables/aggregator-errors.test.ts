@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { fanfold, tempFolder } from "../cluster/fanfold-process.js";
+import { fanfold, tempFolder } from "../harness/fanfold-process.js";
 
 it("names the field, the file and the line of a value that an aggregator refuses", async () => {
   const cwd = tempFolder();

@@ -14,7 +14,7 @@ import {
   encodeValue,
   MemoryBudget,
 } from "../../packages/records/dist/index.js";
-import { fanfold, tempFolder } from "../cluster/fanfold-process.js";
+import { fanfold, tempFolder } from "../harness/fanfold-process.js";
 
 const of = Decimal.from;
 

@@ -3,9 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { pythonAnswers } from "../../packages/formats/test/python.js";
-import { fanfold, tempFolder } from "../cluster/fanfold-process.js";
 import type { EngineCommand } from "../engines/engine-runs.js";
 import { hasNginx, startNginx } from "../formats/nginx.js";
+import { fanfold, tempFolder } from "../harness/fanfold-process.js";
 
 const python = pythonAnswers<{ dir: string; creates?: true }, unknown>(`
 import datetime, pyarrow as pa

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasPython, pythonAnswers } from "../../packages/formats/test/python.js";
-import { fanfold } from "../cluster/fanfold-process.js";
+import { fanfold } from "../harness/fanfold-process.js";
 
 const ask = pythonAnswers<string, unknown[][]>(`
 import duckdb

@@ -12,10 +12,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ColumnDeclaration } from "fanfold";
 import { type DuckdbOptions, duckdb } from "fanfold/duckdb";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { useS3Access } from "../../packages/stores/dist/index.js";
 import { askS3 } from "../../packages/stores/dist/objects/s3-requests.js";
-import { keys, s3Problem, startS3 } from "../../packages/stores/test/s3-server.js";
+import { keys, s3Problem, sharedS3 } from "../../packages/stores/test/s3-server.js";
 import {
   createRecordSource,
   discardDestination,
@@ -30,7 +30,7 @@ import {
   startCoordinator,
   startWorker,
   tempFolder,
-} from "../cluster/fanfold-process.js";
+} from "../harness/fanfold-process.js";
 import { sweep } from "../sweeps.js";
 
 async function rowsOf(options: DuckdbOptions<ColumnDeclaration>, params: object = {}): Promise<unknown[]> {
@@ -174,8 +174,7 @@ describe("a query", () => {
   it.skipIf(s3Problem !== undefined)(
     "is staged on S3 with the job's output, and removed with it",
     async () => {
-      const server = await startS3();
-      onTestFinished(() => server.stop());
+      const server = await sharedS3();
       useS3Access({ endpoint: server.url, region: "us-east-1", ...keys.writer });
       await askS3("queries", { method: "PUT" });
       const { reader } = duckdb({ query: "FROM range(100000) r(n)", fields: { n: "number" } });
@@ -269,22 +268,19 @@ describe("a job with a query", () => {
       .toEqual([]);
   });
 
-  it.runIf(sweep({ sample: false, full: true }))(
-    "stops it when the command is interrupted, and leaves nothing",
-    async () => {
-      const { dir, runs } = place();
-      writeFileSync(
-        join(dir, "job.ts"),
-        job.replace("range($n::BIGINT)", "range(1e15::BIGINT) r(n) WHERE hash(n) = 1"),
-      );
-      const run = new FanfoldProcess(["run", "job.ts", "--set", `dir=${dir}`, "--out", "out"], { cwd: dir });
-      await expect.poll(() => runs().length, { timeout: 120_000 }).toBe(1);
-      run.child.kill("SIGINT");
-      await run.finished;
-      await expect.poll(() => existsSync(`/proc/${runs()[0]}`), { timeout: 30_000 }).toBe(false);
-      expect(readdirSync(dir).filter((name) => name.includes("out"))).toEqual([]);
-    },
-  );
+  it("stops it when the command is interrupted, and leaves nothing", async () => {
+    const { dir, runs } = place();
+    writeFileSync(
+      join(dir, "job.ts"),
+      job.replace("range($n::BIGINT)", "range(1e15::BIGINT) r(n) WHERE hash(n) = 1"),
+    );
+    const run = new FanfoldProcess(["run", "job.ts", "--set", `dir=${dir}`, "--out", "out"], { cwd: dir });
+    await expect.poll(() => runs().length, { timeout: 120_000 }).toBe(1);
+    run.child.kill("SIGINT");
+    await run.finished;
+    await expect.poll(() => existsSync(`/proc/${runs()[0]}`), { timeout: 30_000 }).toBe(false);
+    expect(readdirSync(dir).filter((name) => name.includes("out"))).toEqual([]);
+  });
 
   it("says what to install where DuckDB is missing", async () => {
     const dir = tempFolder();

@@ -58,7 +58,7 @@ describe.skipIf(!hasPython(["duckdb", "pyarrow"], "the types of outputs"))("the 
     mkdirSync(dir, { recursive: true });
     writeFileSync(input, "id,day,note,price\n1,2026-01-02,,2\n2,2026-01-03,,3\n");
     writeFileSync(join(dir, "trades.csv"), "at,cost\n2026-01-02T03:04:05.000006Z,19.9\n");
-    cluster = await LocalCluster.start({ workers: 1 });
+    cluster = await LocalCluster.start({ workers: 1, reuseProcesses: true });
     await run("steps", { form: "steps" });
   });
   afterAll(async () => {

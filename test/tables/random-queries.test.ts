@@ -129,7 +129,7 @@ describe.skipIf(!hasPython(["duckdb"], "random pipelines on tables"))("a random 
   let dir: string;
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), "fanfold-tables-"));
-    cluster = await LocalCluster.start({ workers: 2 });
+    cluster = await LocalCluster.start({ workers: 2, reuseProcesses: true });
   });
   afterAll(async () => {
     await cluster?.close();

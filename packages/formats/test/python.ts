@@ -1,21 +1,30 @@
 /** Python and its modules, as judges of what Fanfold reads and writes. `.ci/install` installs them, and `.ci/environment` names the program. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
 import { env } from "node:process";
 import { createInterface } from "node:readline";
 import { afterAll } from "vitest";
+import { oncePerRun } from "../../../test/harness/once-per-run.js";
 import { notTested } from "../../../test/oracles.js";
 
 const program: string = env["FANFOLD_PYTHON"] ?? "python3";
 
 /** Whether Python has all of these modules. If not, says loudly that `what` is not tested. */
 export function hasPython(modules: readonly string[], what: string): boolean {
-  const { status } = spawnSync(program, ["-c", `import ${["sys", ...modules].join()}`]);
-  if (status !== 0) {
+  const isThere = ["sys", ...modules].every(hasModule);
+  if (!isThere) {
     const install = `python3 -m venv …, pip install ${modules.join(" ")}, and FANFOLD_PYTHON=…/bin/python3`;
     notTested(`${what}: ${program} lacks ${modules.join(", ")} (${install})`);
   }
-  return status === 0;
+  return isThere;
+}
+
+/** It does not import the module, which takes up to a second. */
+function hasModule(name: string): boolean {
+  const code = `import importlib.util; assert importlib.util.find_spec("${name}")`;
+  const probe = (path: string) => writeFileSync(path, String(spawnSync(program, ["-c", code]).status));
+  return readFileSync(oncePerRun(`python-${name}`, probe), "utf8") === "0";
 }
 
 /** Asks a function `answer(request)` of a Python program. The process starts with the first question, and ends with the tests. */

@@ -1,18 +1,25 @@
-/** A real S3 service for the tests of one file, and a proxy that makes it fail. */
+/** A real S3 service for the tests, and a proxy that makes it fail. */
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { cephProblem, startS3 as startCeph } from "../../../scripts/s3/ceph.js";
-import { startSeaweedFs } from "../../../scripts/s3/seaweedfs.js";
+import { inject } from "vitest";
+import { cephProblem, type S3Server } from "../../../scripts/s3/ceph.js";
+import { isSeaweedFs } from "../../../test/harness/s3-service.js";
 import { notTested } from "../../../test/oracles.js";
 
-export { keys, type S3Server } from "../../../scripts/s3/ceph.js";
+export { keys } from "../../../scripts/s3/ceph.js";
 
-/** `bash .ci/all seaweedfs` runs tests on the second service. */
-const isSeaweedFs = process.env["FANFOLD_TEST_S3"] === "seaweedfs";
-export const startS3 = isSeaweedFs ? startSeaweedFs : startCeph;
+export type SharedS3 = Pick<S3Server, "url">;
+
 export const s3Problem = isSeaweedFs ? undefined : cephProblem;
 
 if (s3Problem !== undefined) notTested(`S3. ${s3Problem}`);
+
+/** Returns the service that the test files of a run share. Each uses buckets of its own. */
+export async function sharedS3(): Promise<SharedS3> {
+  const answer = await fetch(inject("s3Starter"));
+  if (!answer.ok) throw new Error(await answer.text());
+  return { url: await answer.text() };
+}
 
 /** What becomes of a request: nothing bad, an answer in place of the service's, or a connection that breaks half way. */
 export type Fault = undefined | { readonly status: number; readonly code: string } | "cut";

@@ -3,7 +3,6 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { delta } from "@fanfold/job";
 import { expect, test } from "vitest";
-import { sampled } from "../../../test/sweeps.js";
 import { temporaryFolder } from "../../formats/test/files.js";
 import { commitPublication, discardStaging, preparePublication, publish } from "../src/index.js";
 import { readTable, stagedJob, writeTable } from "./delta-jobs.js";
@@ -53,7 +52,7 @@ test("a folder that was moved aside comes back if it is another job's", async ()
 test.each([false, true])(
   "another worker replaces the job's own output from any step; filled: %s",
   async (isLinked) => {
-    for (const step of sampled([...(await stepsOf(await secondRun(isLinked))).keys()], 3)) {
+    for (const step of (await stepsOf(await secondRun(isLinked))).keys()) {
       const request = await secondRun(isLinked);
       await crashAfter(request, step + 1);
       await publish(request);

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type AnyPipeline, runJob } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasPostgres, PostgresServer } from "../../../../test/databases/postgres-server.js";
+import { hasPostgres, PostgresServer } from "../../../../test/postgres/postgres-server.js";
 
 let server: PostgresServer;
 let dir: string;

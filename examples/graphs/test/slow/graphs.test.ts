@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 
 let cluster: LocalCluster;
 beforeAll(async () => {
-  cluster = await LocalCluster.start();
+  cluster = await LocalCluster.start({ reuseProcesses: true });
 });
 afterAll(() => cluster.close());
 

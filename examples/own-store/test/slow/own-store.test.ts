@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import type { ObjectStore, StoreDefinition } from "fanfold";
 import { storeContract } from "fanfold/testing";
 import { describe, expect, it } from "vitest";
-import { fanfold, tempFolder } from "../../../../test/cluster/fanfold-process.js";
+import { fanfold, tempFolder } from "../../../../test/harness/fanfold-process.js";
 
 const module = fileURLToPath(new URL("../../folder-store.mjs", import.meta.url));
 const env = { SHELF: tempFolder(), FANFOLD_STORES: module };

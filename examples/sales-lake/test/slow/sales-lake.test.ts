@@ -5,15 +5,15 @@ import { fileURLToPath } from "node:url";
 import { submitJob } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { askS3 } from "../../../../packages/stores/src/objects/s3-requests.js";
-import { keys, type S3Server, s3Problem, startS3 } from "../../../../packages/stores/test/s3-server.js";
+import { keys, type SharedS3, s3Problem, sharedS3 } from "../../../../packages/stores/test/s3-server.js";
 import {
   fanfold,
   startCoordinator,
   startWorker,
   tempFolder,
   token,
-} from "../../../../test/cluster/fanfold-process.js";
-import { hasPostgres, PostgresServer, password } from "../../../../test/databases/postgres-server.js";
+} from "../../../../test/harness/fanfold-process.js";
+import { hasPostgres, PostgresServer, password } from "../../../../test/postgres/postgres-server.js";
 
 const fileOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 const countries = ["de", "fr", "it"];
@@ -26,11 +26,11 @@ const orders = Array.from({ length: 3_000 }, (_, n) => ({
 }));
 
 describe.skipIf(!hasPostgres || s3Problem !== undefined)("the example of a lake", () => {
-  let s3: S3Server;
+  let s3: SharedS3;
   let database: PostgresServer;
 
   beforeAll(async () => {
-    [s3, database] = await Promise.all([startS3(), PostgresServer.start()]);
+    [s3, database] = await Promise.all([sharedS3(), PostgresServer.start()]);
     Object.assign(process.env, {
       DATABASE_URL: `postgres://tester:${password}@127.0.0.1:${database.port}/postgres`,
       AWS_ENDPOINT_URL_S3: s3.url,
@@ -50,7 +50,6 @@ describe.skipIf(!hasPostgres || s3Problem !== undefined)("the example of a lake"
       ]);
   });
   afterAll(async () => {
-    await s3?.stop();
     await database?.remove();
   });
 

@@ -51,7 +51,7 @@ describe.skipIf(!canRun)("TPC-H at scale 0.01", () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), "fanfold-tpch-"));
     execFileSync(generator!, ["parquet", "--scale-factor", "0.01", "--output-dir", dir]);
-    cluster = await LocalCluster.start({ workers: 2 });
+    cluster = await LocalCluster.start({ workers: 2, reuseProcesses: true });
   });
   afterAll(async () => {
     await cluster?.close();

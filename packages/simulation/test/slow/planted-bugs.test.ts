@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { sampled } from "../../../../test/sweeps.js";
 import { foundSeeds } from "../found-seeds.js";
 import { type Find, findBug, type PlantedBug, PlantedSimulation, plantedBugs } from "../planted-bugs.js";
 
@@ -79,7 +78,7 @@ it("the page lists every planted bug, and says which ones the tests must find", 
 
 describe("the simulation finds", () => {
   const full = plantedBugs.filter(({ isRare }) => isRare !== true);
-  for (const bug of sampled(full, 3)) {
+  for (const bug of full) {
     it(bug.mistake, async () => {
       const found = await withBug(
         bug,

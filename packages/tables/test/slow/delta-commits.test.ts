@@ -6,13 +6,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { delta } from "@fanfold/job";
 import { type S3Access, useS3Access } from "@fanfold/stores";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { sweep } from "../../../../test/sweeps.js";
 import { temporaryFolder } from "../../../formats/test/files.js";
 import { hasPython, pythonAnswers } from "../../../formats/test/python.js";
 import { askS3 } from "../../../stores/src/objects/s3-requests.js";
 import { S3Store } from "../../../stores/src/objects/s3-store.js";
-import { keys, type S3Server, s3Problem, startProxy, startS3 } from "../../../stores/test/s3-server.js";
+import { keys, type SharedS3, s3Problem, sharedS3, startProxy } from "../../../stores/test/s3-server.js";
 import { discardDestination, type PublishRequest, preparePublication, publish } from "../../src/index.js";
 import { uploadOf } from "../../src/output/objects/object-staging.js";
 import { readTable, stagedJob, writeTable } from "../delta-jobs.js";
@@ -39,18 +39,17 @@ const hasOracle = hasPython(["deltalake", "pyarrow"], "commits to Delta tables")
 describe.skipIf(!hasOracle).each(s3Problem === undefined ? ["a disk", "S3"] : ["a disk"])(
   "a Delta table on %s",
   (place) => {
-    let server: S3Server | undefined;
+    let server: SharedS3 | undefined;
     let access: S3Access | undefined;
     const at = (name: string): string => (server === undefined ? join(folder, name) : `s3://lake/${name}`);
 
     beforeAll(async () => {
       if (place !== "S3") return;
-      server = await startS3();
+      server = await sharedS3();
       access = { endpoint: server.url, region: "us-east-1", ...keys.writer };
       useS3Access(access);
       await askS3("lake", { method: "PUT" });
     });
-    afterAll(() => server?.stop());
 
     /** Returns false if the publication has fewer steps. */
     async function isKilledAfter(step: number | string, request: PublishRequest): Promise<boolean> {

@@ -9,10 +9,10 @@ import {
   type Fault,
   type FaultyProxy,
   keys,
-  type S3Server,
+  type SharedS3,
   s3Problem,
+  sharedS3,
   startProxy,
-  startS3,
 } from "../../../stores/test/s3-server.js";
 import {
   checkDestination,
@@ -24,7 +24,7 @@ import {
 import { uploadedJob } from "../s3-jobs.js";
 
 describe.skipIf(s3Problem !== undefined)("on S3", () => {
-  let server: S3Server;
+  let server: SharedS3;
   let proxy: FaultyProxy;
   let faultOf: (request: IncomingMessage) => Fault = () => undefined;
   const store = new S3Store("refusals");
@@ -38,7 +38,7 @@ describe.skipIf(s3Problem !== undefined)("on S3", () => {
   };
 
   beforeAll(async () => {
-    server = await startS3();
+    server = await sharedS3();
     proxy = await startProxy(server.url, (request) => faultOf(request));
     useS3Access({ endpoint: proxy.url, region: "us-east-1", ...keys.writer });
     await askS3("refusals", { method: "PUT" });
@@ -48,7 +48,6 @@ describe.skipIf(s3Problem !== undefined)("on S3", () => {
   });
   afterAll(async () => {
     await proxy.stop();
-    await server.stop();
   });
 
   test("an error of publishing names the service and the reason", async () => {

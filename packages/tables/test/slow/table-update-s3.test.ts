@@ -1,9 +1,9 @@
 import { useS3Access } from "@fanfold/stores";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { askS3 } from "../../../stores/src/objects/s3-requests.js";
 import { S3Store } from "../../../stores/src/objects/s3-store.js";
 import { elementsOf, textOf } from "../../../stores/src/objects/s3-xml.js";
-import { keys, type S3Server, s3Problem, startS3 } from "../../../stores/test/s3-server.js";
+import { keys, type SharedS3, s3Problem, sharedS3 } from "../../../stores/test/s3-server.js";
 import { discardDestination, publish } from "../../src/index.js";
 import { nightlyJob, rowsIn, testUpdates } from "../table-updates.js";
 
@@ -24,14 +24,13 @@ async function entriesOf(out: string): Promise<string[]> {
 }
 
 describe.skipIf(s3Problem !== undefined)("on S3", () => {
-  let server: S3Server;
+  let server: SharedS3;
 
   beforeAll(async () => {
-    server = await startS3();
+    server = await sharedS3();
     useS3Access({ endpoint: server.url, region: "us-east-1", ...keys.writer });
     await askS3(bucket, { method: "PUT" });
   });
-  afterAll(() => server.stop());
 
   // All of them take a minute here: `FANFOLD_TEST_S3=ceph`.
   testUpdates({ newOut, entriesOf }, process.env["FANFOLD_TEST_S3"] !== undefined);

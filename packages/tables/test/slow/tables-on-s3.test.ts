@@ -5,11 +5,11 @@ import { join, relative } from "node:path";
 import { createSinkFactory } from "@fanfold/formats";
 import { arrow, csv, inFolders, parquet, type ReaderSpec, textLines } from "@fanfold/job";
 import { useS3Access } from "@fanfold/stores";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { recordsOf, takeListed, temporaryFolder } from "../../../formats/test/files.js";
 import { askS3 } from "../../../stores/src/objects/s3-requests.js";
 import { S3Store } from "../../../stores/src/objects/s3-store.js";
-import { keys, type S3Server, s3Problem, startS3 } from "../../../stores/test/s3-server.js";
+import { keys, type SharedS3, s3Problem, sharedS3 } from "../../../stores/test/s3-server.js";
 import {
   discardDestination,
   firstRows,
@@ -35,15 +35,14 @@ const packed = {
 };
 
 describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
-  let server: S3Server;
+  let server: SharedS3;
   const store = new S3Store(bucket);
 
   beforeAll(async () => {
-    server = await startS3();
+    server = await sharedS3();
     useS3Access({ endpoint: server.url, region: "us-east-1", ...keys.writer });
     await askS3(bucket, { method: "PUT" });
   });
-  afterAll(() => server.stop());
 
   async function rowsOf(reader: ReaderSpec, input: string, splitBytes?: number): Promise<unknown[]> {
     const splits = await planSplits({ inputs: [`s3://${bucket}/${input}`], reader, splitBytes });
