@@ -1,5 +1,5 @@
 /** Finds the programs that a release has given its users: the samples and guides of its manual, its examples and its templates. */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { publicNames } from "../../scripts/api-reference/public-names.js";
 import { docstringSamples } from "../docs/docstring-samples.js";
@@ -138,15 +138,17 @@ function examplesOf(release: string): Program[] {
 }
 
 function templatesOf(release: string): Program[] {
-  return ["word-count", "tables", "api-calls"].map((name) => ({
-    name: `a project from the template ${name}`,
-    steps: [
-      { run: `node '${release}/packages/cli/bin/fanfold.js' init made --template ${name}` },
-      { run: `cd made; ${tsc} *.ts; node --test *.test.js` },
-      {
-        run: `cd made; sh -c "$(node -p 'require("./package.json").scripts.start') --json"`,
-        prints: "report",
-      },
-    ],
-  }));
+  return ["word-count", "tables", "api-calls", "chain"]
+    .filter((name) => name !== "chain" || existsSync(join(release, "packages/cli/templates/chain")))
+    .map((name) => ({
+      name: `a project from the template ${name}`,
+      steps: [
+        { run: `node '${release}/packages/cli/bin/fanfold.js' init made --template ${name}` },
+        { run: `cd made; ${tsc} *.ts; node --test *.test.js` },
+        {
+          run: `cd made; sh -c "$(node -p 'require("./package.json").scripts.start') --json"`,
+          prints: "report",
+        },
+      ],
+    }));
 }
