@@ -72,6 +72,7 @@ export {
   withAttachedFiles,
 } from "./objects/attached-files.js";
 export { defineStore, type StoreDefinition } from "./objects/define-store.js";
+export { forgetDownloads } from "./objects/downloads.js";
 export { filesAt, isGone } from "./objects/files-at.js";
 export { filesInStore, inputFilesInStore } from "./objects/files-in-store.js";
 export { isOnHdfs } from "./objects/hdfs-location.js";

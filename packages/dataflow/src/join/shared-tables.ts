@@ -1,6 +1,7 @@
 /** Lets a stage's tasks in one process share the tables that they build from the same segments. */
 
 import { statSync } from "node:fs";
+import { isInScript } from "@fanfold/job";
 import type { Given } from "../codegen/operator.js";
 import { areaOf, heldSegment } from "../segment/work-area.js";
 
@@ -12,6 +13,8 @@ export function sharedTable<T extends object>(
   { slices, bytesMax }: Given,
   build: () => T | undefined,
 ): T | undefined {
+  // A script has one task per stage, and its `WeakRef` would keep the table until the event loop runs.
+  if (isInScript()) return build();
   const places = slices.map(({ path, start, end, order }) => {
     const file = start === end || heldSegment(path) ? undefined : statSync(path, { throwIfNoEntry: false });
     return [path, start, end, order, file?.ino, file?.ctimeMs, areaOf(path)?.id];

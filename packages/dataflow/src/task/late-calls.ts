@@ -95,7 +95,8 @@ export class LateCalls {
    * hold a reference to `guard`, so no call is possible once it has been garbage collected.
    */
   begin(guard: object): void {
-    this.#reach = new WeakRef(guard);
+    // A new `WeakRef` keeps its target until the event loop runs, which a loop of small runs may never let it.
+    if (!this.#options.isGuest) this.#reach = new WeakRef(guard);
   }
 
   /**

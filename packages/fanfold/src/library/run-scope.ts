@@ -13,6 +13,7 @@ import {
   warningsMax,
 } from "@fanfold/job";
 import type { ChainInput } from "@fanfold/planner";
+import { forgetDownloads } from "@fanfold/stores";
 import { RunFolder } from "@fanfold/tables";
 import { printWarning, warnOnce } from "../call-options.js";
 import { type TakenInput, takeInputs } from "./taken-input.js";
@@ -59,7 +60,9 @@ interface Call {
 
 /** The outputs of stages stay in memory up to this size, or a quarter of a smaller budget. */
 const heldBytesMax = 64 * 2 ** 20;
-const current = new AsyncLocalStorage<RunScope>();
+/** Every timer, socket and promise that begins in a run keeps this value, and a pooled connection outlives the run. So it is an empty token. */
+const current = new AsyncLocalStorage<object>();
+const currentRun = (): object | undefined => current.getStore();
 const running = new Set<RunFolder>();
 
 /** A program may exit in the middle of a `for await`. */
@@ -130,9 +133,9 @@ async function inFolder<T>(
     warnAlways,
   };
   if (running.add(folder).size === 1) process.on("exit", removeFolders);
-  separateWarnings(() => current.getStore());
+  separateWarnings(currentRun);
   try {
-    return await current.run(scope, () => withWarnings(scope, run));
+    return await current.run({}, () => withWarnings(scope, run));
   } catch (error) {
     throw stop.signal.aborted ? stop.signal.reason : error;
   } finally {
@@ -142,6 +145,7 @@ async function inFolder<T>(
     running.delete(folder);
     if (running.size === 0) {
       process.off("exit", removeFolders);
+      forgetDownloads();
       // Before Node 24, an enabled storage slows down every promise of the program.
       current.disable();
     }

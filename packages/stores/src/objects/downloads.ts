@@ -72,6 +72,10 @@ export function downloadOf(url: string): Download | undefined {
   return found;
 }
 
+export function forgetDownloads(): void {
+  for (const url of kept.keys()) forget(url);
+}
+
 function forget(url: string): void {
   const found = kept.get(url);
   kept.delete(url);

@@ -19,7 +19,7 @@ import { lockName } from "./disk/earlier-output.js";
 import { moveFile } from "./disk/moved-file.js";
 import { prepareStaging, stagingRemoval } from "./disk/staging.js";
 import type { OutputSite } from "./output-site.js";
-import { ownJob } from "./updates/job-owner.js";
+import { disownJob, ownJob } from "./updates/job-owner.js";
 import { OutputLock } from "./updates/output-lock.js";
 import { discardAt } from "./updates/pending-update.js";
 
@@ -47,7 +47,7 @@ export async function prepareDestination(out: string, jobId: string, endsWithPro
   if (isInStore(out)) await (await import("./objects/object-staging.js")).prepareObjects(out, jobId);
   else prepareStaging(out, jobId);
   if (!endsWithProcess) return;
-  await ownJob(await siteOf(out), jobId).catch((error: unknown) =>
+  await ownJob(await siteOf(out), out, jobId).catch((error: unknown) =>
     Promise.reject(publicationError(out, error)),
   );
 }
@@ -57,6 +57,7 @@ export async function prepareDestination(out: string, jobId: string, endsWithPro
  * long. @throws `OUTPUT_UNWRITABLE`
  */
 export function discardDestination(out: string, jobId: string): Promise<void> | undefined {
+  disownJob(out, jobId);
   const mayHoldLock = isInStore(out) || existsSync(join(out, lockName));
   return mayHoldLock ? discardAndUnlock(out, jobId) : atOnceIfFew(stagingRemoval(out, jobId));
 }

@@ -16,15 +16,24 @@ const renewalMs = 5 * 60_000;
  */
 const silenceMaxMs = 60 * 60_000;
 
-/** Records this process as the job's owner, and renews that note as long as the job's staging exists. */
-export async function ownJob({ staging }: OutputSite, jobId: string): Promise<void> {
+/** By job and output. */
+const renewals = new Map<string, NodeJS.Timeout>();
+
+/** Records this process as the job's owner, and renews that note until `disownJob`, or until the job's staging is gone. */
+export async function ownJob({ staging }: OutputSite, out: string, jobId: string): Promise<void> {
   const owner = `${process.pid} ${machineId()}`;
   await staging.setOwner(jobId, owner);
   const renew = async (): Promise<void> => {
     if (await staging.exists(jobId)) await staging.setOwner(jobId, owner);
-    else clearInterval(timer);
+    else disownJob(out, jobId);
   };
-  const timer = setInterval(() => renew().catch(() => undefined), renewalMs).unref();
+  disownJob(out, jobId);
+  renewals.set(`${jobId} ${out}`, setInterval(() => renew().catch(() => undefined), renewalMs).unref());
+}
+
+export function disownJob(out: string, jobId: string): void {
+  clearInterval(renewals.get(`${jobId} ${out}`));
+  renewals.delete(`${jobId} ${out}`);
 }
 
 export function isOwnerGone({ text, modifiedMs }: Pick<Note, "text" | "modifiedMs">): boolean {
