@@ -12,7 +12,9 @@ import type {
   Source,
   Value,
 } from "@fanfold/job";
+import { guess } from "@fanfold/job";
 import { Chain, type ChainRunner, chainFrom, chainLoop, claimChecks } from "@fanfold/planner";
+import { bytesOfPipe } from "./pipe-input.js";
 import { iterate, show, toArray } from "./read-rows.js";
 import { save, saveFiles, saveFolder } from "./save-rows.js";
 
@@ -56,7 +58,8 @@ export function from<T = AnyRow>(bytes: Bytes, guessed: Guess): Input<T>;
 export function from<T>(bytes: Bytes, reader: Reader<T>): Input<T>;
 export function from<T>(rows: Source<T> | Iterable<T> | AsyncIterable<T>): Rows<T>;
 export function from(given: unknown, reader?: unknown): unknown {
-  return chainFrom(runner, given, reader);
+  const bytes = bytesOfPipe(given);
+  return bytes === undefined ? chainFrom(runner, given, reader) : chainFrom(runner, bytes, reader ?? guess());
 }
 
 /** Wraps a constant as a value of a chain, with which a loop can start. A pipeline gets `value` from the second argument of `plan`. */

@@ -16,7 +16,14 @@ import { rowTable } from "@fanfold/tables";
 import { checkHasRows, planChains } from "./chain-plan.js";
 import { ChainRun, type RowTaker } from "./chain-run.js";
 import { chainOptions, inRunScope, type RunScope } from "./run-scope.js";
+import { briefly } from "./taken-input.js";
 import { WaitingRows } from "./waiting-rows.js";
+
+class RowsUnwanted extends FanfoldError {
+  constructor() {
+    super("JOB_CANCELLED", "The rows are no longer wanted.");
+  }
+}
 
 export async function toArray(chain: Chain, options: ChainOptions = {}): Promise<unknown[]> {
   const rows: unknown[] = [];
@@ -34,7 +41,8 @@ export function iterate(
 ): AsyncGenerator<unknown, void, undefined> {
   const waiting = new WaitingRows();
   const { queue } = waiting;
-  const rows = yieldedRows(chain, options, { waiting, endsEarly });
+  const stop = new AbortController();
+  const rows = yieldedRows(chain, options, { waiting, endsEarly, stop });
   const { next, return: finish, throw: fail } = rows;
   let [unanswered, isOver] = [0, false];
   const ask = (answer: Promise<IteratorResult<unknown>>): typeof answer => {
@@ -49,8 +57,14 @@ export function iterate(
     );
     return answer;
   };
-  rows.return = (value) => ask(finish.call(rows, value));
-  rows.throw = (error) => ask(fail.call(rows, error));
+  // A generator answers in order, so its end would wait for the next row of a quiet input.
+  const leave = (answer: Promise<IteratorResult<unknown>>): typeof answer => {
+    if (unanswered > 0)
+      void briefly(answer.catch(() => undefined)).then(() => stop.abort(new RowsUnwanted()));
+    return ask(answer);
+  };
+  rows.return = (value) => leave(finish.call(rows, value));
+  rows.throw = (error) => leave(fail.call(rows, error));
   rows.next = () => {
     if (unanswered > 0 || isOver || !queue.isAtHand || options.signal?.aborted || isThenable(queue.peek()))
       return ask(next.call(rows));
@@ -63,9 +77,12 @@ export function iterate(
 async function* yieldedRows(
   chain: Chain,
   options: ChainOptions,
-  { waiting, endsEarly }: { readonly waiting: WaitingRows; readonly endsEarly: boolean },
+  {
+    waiting,
+    endsEarly,
+    stop,
+  }: { readonly waiting: WaitingRows; readonly endsEarly: boolean; readonly stop: AbortController },
 ): AsyncGenerator<unknown, void, undefined> {
-  const stop = new AbortController();
   const { queue, take, backlog } = waiting;
   const taker: Taker = { take, backlog, endsEarly, waiting };
   stop.signal.addEventListener("abort", waiting.end);
@@ -87,11 +104,11 @@ async function* yieldedRows(
         waiting.finishRow();
       }
     }
-    isJudged = true;
-    await run;
+    isJudged = !(stop.signal.reason instanceof RowsUnwanted);
+    if (isJudged) await run;
   } finally {
     if (!isJudged) reopenChecks(chain);
-    stop.abort(new FanfoldError("JOB_CANCELLED", "The rows are no longer wanted."));
+    stop.abort(new RowsUnwanted());
     await ended;
     queue.close();
   }

@@ -156,10 +156,12 @@ function webHold(stream: ReadableStream): Hold {
 function nodeHold(stream: Readable): Hold {
   // The iterator listens only from its first `next()`. Until then, a flowing stream would lose its data.
   stream.on("readable", ignore);
-  // A socket may also be the output, so it must outlive the end of its input.
-  const iterator =
-    "remoteAddress" in stream ? stream.iterator({ destroyOnReturn: false }) : stream[Symbol.asyncIterator]();
-  const isRequest = "httpVersion" in stream && typeof Reflect.get(stream, "method") === "string";
+  // Only the stream of an HTTP/2 server can `respond`.
+  const isRequest =
+    has(stream, "respond") || ("httpVersion" in stream && typeof Reflect.get(stream, "method") === "string");
+  // These may also be the output, so they must outlive the end of their input.
+  const isDuplex = "remoteAddress" in stream || has(stream, "respond");
+  const iterator = isDuplex ? stream.iterator({ destroyOnReturn: false }) : stream[Symbol.asyncIterator]();
   const discard = async (): Promise<void> => {
     while (!(await iterator.next()).done);
   };
