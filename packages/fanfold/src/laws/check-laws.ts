@@ -13,6 +13,7 @@ import {
   type JobDefinition,
   type RecordIn,
 } from "@fanfold/job";
+import { Chain } from "@fanfold/planner";
 import { resolveParams } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { type Answer, type Difference, firstDifference, textOf } from "./answer.js";
@@ -87,6 +88,7 @@ export async function checkLaws(
   job: AnyJob | AnyPipeline,
   options: HowToCheck & { readonly records: unknown },
 ): Promise<void> {
+  refuseChain("checkLaws", job);
   checkCall("checkLaws", options, lawOptions);
   const { except = [], tolerance = 0 } = options;
   const records = givenRecords(job, options.records);
@@ -110,6 +112,15 @@ export async function checkLaws(
     const step = await differingStep({ ...input, records: smallest.records }, compare);
     throw brokenLaw(job, comparison.law, describeArrangement(comparison), { ...smallest, step });
   }
+}
+
+/** @throws `USAGE` for a chain or an object of chains, which has its own input */
+export function refuseChain(call: string, job: unknown): void {
+  if ([job, ...Object.values(job ?? {})].some((each) => each instanceof Chain))
+    throw new FanfoldError(
+      "USAGE",
+      `${call} takes the result of defineJob() or definePipeline(). To test a chain, put its steps in a function of its input, and run that on an array: await steps(from([row1, row2])).toArray().`,
+    );
 }
 
 /** Converts a job's list of records, or a pipeline's records by input name, to one list. @throws `USAGE` */

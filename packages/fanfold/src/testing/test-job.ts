@@ -4,7 +4,7 @@ import { resolveParams } from "@fanfold/worker";
 import { checkCall, warnOnce } from "../call-options.js";
 import { runTasks } from "../laws/arranged-run.js";
 import type { Arrangement } from "../laws/arrangement.js";
-import { givenRecords, type RecordOf, type RecordsOf } from "../laws/check-laws.js";
+import { givenRecords, type RecordOf, type RecordsOf, refuseChain } from "../laws/check-laws.js";
 
 export interface TestOptions<J> {
   /** The input records for `map`. */
@@ -67,6 +67,7 @@ export async function testJob(
   job: AnyJob | AnyPipeline,
   options: { readonly records: unknown; readonly params?: Readonly<Record<string, unknown>> },
 ): Promise<object> {
+  refuseChain("testJob", job);
   checkCall("testJob", options, testOptions);
   const params = await resolveParams(job, options.params ?? {});
   const output: OutputPair<AnyJob>[] = [];
