@@ -84,10 +84,27 @@ export async function bundleLibrary(
     bundleLazyPackages(root, { ...options, plugins: [notices] }),
   ]);
   hideFromBundlers(outdir);
+  await writeCommonJsEntries(root, outdir);
   for (const dir of [outdir, join(root, "packages/fanfold/dist")])
     writeFallback(join(dir, "fallback/fanfold"));
   copyTypes(root, join(outdir, "types"));
   linkPackage(root);
+}
+
+/** Node and most bundlers never see these files. Any other tool that can `require()` an ES module gets that one. */
+async function writeCommonJsEntries(root: string, outdir: string): Promise<void> {
+  const entryPoints = [join(root, "scripts/dist/sandbox-loader.js")];
+  await build({ entryPoints, outfile: join(outdir, "sandbox-loader.cjs"), format: "cjs", platform: "node" });
+  for (const name of ["index", "duckdb", "laws", "postgres", "testing"])
+    writeFileSync(
+      join(outdir, `${name}.cjs`),
+      `try {
+  module.exports = require("./${name}.js");
+} catch (error) {
+  module.exports = require("./sandbox-loader.cjs").loadConverted(\`\${__dirname}/${name}.js\`, error);
+}
+`,
+    );
 }
 
 /** Writes the stub package that `import "fanfold"` resolves to in a job that has not installed it. */

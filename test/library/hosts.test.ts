@@ -37,6 +37,15 @@ const [imports, requires] = [
   `const ${names} = require("fanfold");\n${ask}\n`,
 ];
 
+/** Node's errors and the results of `structuredClone` come from outside Jest's realm. */
+const jestTests = `test("asks", async () => expect(await ask()).toBe(${JSON.stringify(answer)}));
+test("takes and gives objects of the test's realm", async () => {
+  const rows = [2, 1].map((n) => ({ at: new Date(n), of: { n } }));
+  await from(structuredClone(rows)).orderBy("at").save("times.parquet", { force: true });
+  expect(await from("times.parquet").toArray()).toStrictEqual(rows.reverse());
+  await expect(from("absent.csv").toArray()).rejects.toMatchObject({ code: "INPUT_NOT_FOUND" });
+});`;
+
 beforeAll(() => {
   const files = {
     "package.json": "{}",
@@ -44,6 +53,8 @@ beforeAll(() => {
     "main.ts": `${imports}ask().then(console.log);`,
     "main.cjs": `${requires}ask().then(console.log);`,
     "main.test.mjs": `${imports}test("asks", async () => expect(await ask()).toBe(${JSON.stringify(answer)}), 200000);`,
+    "__tests__/jest.cjs": requires + jestTests,
+    "__tests__/jest.mjs": imports + jestTests,
     "app/towns/route.js": `${imports}export const GET = async () => new Response(await ask());`,
   };
   for (const [name, text] of Object.entries(files)) {
@@ -52,7 +63,7 @@ beforeAll(() => {
   }
   mkdirSync(bare);
   install(`npm pack --ignore-scripts --pack-destination ${dir}`, root);
-  install(`npm install --omit=peer ${dir}/*.tgz tsx@4`, app);
+  install(`npm install --omit=peer ${dir}/*.tgz tsx@4 jest@29`, app);
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
@@ -67,6 +78,14 @@ it.each([
 
 it("runs in Vitest", () => {
   expect(type(`NO_COLOR=1 ${root}node_modules/.bin/vitest run --globals`, app)).toMatch(/Tests +1 passed/);
+});
+
+it.each([
+  ["cjs", ""],
+  ["mjs", "--experimental-vm-modules"],
+])("runs in Jest, in a .%s file", (ending, flag) => {
+  const command = `node ${flag} node_modules/.bin/jest --testTimeout 200000 --testMatch '**/jest.${ending}' 2>&1`;
+  expect(type(`rm -rf data; NO_COLOR=1 ${command}`, app)).toMatch(/Tests: +2 passed, 2 total/);
 });
 
 it("runs in the REPL, which shows a chain as its steps", async () => {

@@ -2,6 +2,7 @@ import { defineSource, from, type Rows } from "fanfold";
 import { type PostgresSinkOptions, postgres, postgresSink } from "fanfold/postgres";
 import pg from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { CuttingProxy } from "./cutting-proxy.js";
 import { hasPostgres, leftoversQuery, PostgresServer } from "./postgres-server.js";
 
 type Row = Readonly<Record<string, unknown>>;
@@ -55,6 +56,38 @@ describe.skipIf(!hasPostgres)("a pipelined chain and PostgreSQL", () => {
       ...(warnings && { warnings }),
     });
   }
+
+  it("outlasts an outage in which a proxy accepts connections and closes them", async () => {
+    await fill(2);
+    const proxy = await CuttingProxy.start(server.port);
+    vi.stubEnv("DATABASE_URL", server.url.replace(`:${server.port}`, `:${proxy.port}`));
+    async function* rows() {
+      yield { id: 1, v: "new" };
+      await until(written, "1");
+      proxy.refusalsLeft = 3;
+      await ask(`SELECT pg_terminate_backend(pid) ${sessions}`);
+      yield { id: 2, v: "new" };
+    }
+    await from(rows())
+      .pipelined()
+      .save(sink())
+      .finally(() => proxy.close());
+    expect([await ask(written), proxy.refusalsLeft]).toEqual(["2", 0]);
+  });
+
+  it("writes a named column that the toJSON() of a row hides", async () => {
+    await fill(1);
+    class Secret {
+      [column: string]: unknown;
+      id = 1;
+      v = "new";
+      toJSON() {
+        return { id: this.id };
+      }
+    }
+    await from<Row>([new Secret()]).save(sink({ update: "id", columns: ["id", "v"] }), quiet);
+    expect(await ask(written)).toBe("1");
+  });
 
   it("writes a partial batch during a call, holds no snapshot, reconnects, and keeps edits", async () => {
     await fill(900);

@@ -3,11 +3,21 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 
 export class CuttingProxy {
+  /** It closes this many new connections, as it would while its server is down. */
+  refusalsLeft = 0;
   readonly #server: Server;
   #left = Number.POSITIVE_INFINITY;
 
   private constructor(port: number) {
     this.#server = createServer((client) => {
+      if (this.refusalsLeft > 0) {
+        this.refusalsLeft -= 1;
+        client
+          .on("error", () => undefined)
+          .resume()
+          .end();
+        return;
+      }
       const server = connect(port, "127.0.0.1");
       this.#pass(client, server);
       this.#pass(server, client);

@@ -23,6 +23,8 @@ export type Shuffle = {
   readonly checks?: {
     readonly step: string;
     readonly isSparse?: boolean | undefined;
+    /** Whether it is no mistake if all rows lack this field. */
+    readonly isOptional?: (field: string) => boolean;
     readonly knowsFields?: boolean;
   };
 };

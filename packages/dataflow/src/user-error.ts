@@ -6,6 +6,8 @@ import {
   describeThrown,
   type ErrorDetails,
   FanfoldError,
+  isByteArray,
+  isDateObject,
   isTransientError,
   missingModuleAdvice,
   savedForm,
@@ -134,8 +136,8 @@ function print(key: unknown): string {
     return JSON.stringify(key.length > printedMax ? key.slice(0, printedMax) : key);
   if (typeof key === "bigint") return `${key}n`;
   if (key instanceof Decimal) return String(key);
-  if (key instanceof Date) return Number.isNaN(key.getTime()) ? "Invalid Date" : key.toISOString();
-  if (key instanceof Uint8Array) return `bytes ${Buffer.from(key.subarray(0, 32)).toString("hex")}`;
+  if (isDateObject(key)) return Number.isNaN(key.getTime()) ? "Invalid Date" : key.toISOString();
+  if (isByteArray(key)) return `bytes ${Buffer.from(key.subarray(0, 32)).toString("hex")}`;
   if (Array.isArray(key)) return `[${key.slice(0, 10).map(print).join(", ")}]`;
   return typeof key === "object" && key !== null ? "an object" : String(key);
 }

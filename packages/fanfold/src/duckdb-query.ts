@@ -2,7 +2,14 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type * as Api from "@duckdb/node-api";
-import { type ColumnSpec, FanfoldError, isInScript, type SourceFileContext } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  FanfoldError,
+  isByteArray,
+  isDateObject,
+  isInScript,
+  type SourceFileContext,
+} from "@fanfold/job";
 import { columnOf, convertedTypes, type ResultColumns, refusal } from "./duckdb-columns.js";
 import type { DuckdbConnection, DuckdbOptions } from "./duckdb-options.js";
 
@@ -204,9 +211,8 @@ function bindingOf(session: Session, name: string, values: readonly unknown[]): 
   if (are("string")) return { type: api.VARCHAR, convert: String };
   if (are("boolean")) return { type: api.BOOLEAN, convert: Boolean };
   if (are("number", "bigint")) return numberBinding(session, name, present as (number | bigint)[]);
-  if (present.every((value) => value instanceof Uint8Array))
-    return { type: api.BLOB, convert: api.blobValue };
-  if (present.every((value) => value instanceof Date))
+  if (present.every((value) => isByteArray(value))) return { type: api.BLOB, convert: api.blobValue };
+  if (present.every((value) => isDateObject(value)))
     return {
       type: api.TIMESTAMPTZ,
       convert: (date: Date) => api.timestampTZValue(BigInt(date.getTime()) * 1000n),

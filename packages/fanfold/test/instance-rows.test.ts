@@ -1,10 +1,22 @@
+import { deepStrictEqual } from "node:assert";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ObjectId } from "bson";
 import dayjs from "dayjs";
 import { Decimal } from "decimal.js";
-import { csv, delta, from, jsonLines, lag, type Rows, type SaveOptions, sum } from "fanfold";
+import {
+  countDistinct,
+  csv,
+  delta,
+  from,
+  jsonLines,
+  lag,
+  parquet,
+  type Rows,
+  type SaveOptions,
+  sum,
+} from "fanfold";
 import { DataTypes, Model, Sequelize } from "sequelize";
 import { afterAll, describe, expect, it, vi } from "vitest";
 
@@ -172,4 +184,104 @@ it("keeps a computed field that is named toJSON", async () => {
   }
   const rows = from([new Shelf()]).withFields({ toJSON: () => "yes" });
   expect(await rows.orderBy("row").toArray()).toEqual([{ row: 4, toJSON: "yes" }]);
+});
+
+it("gives rows that are strictly equal to plain ones, and that still hide their fields in a later run", async () => {
+  const rows = await from([new Open()])
+    .withFields({ n: () => 2 })
+    .toArray();
+  deepStrictEqual(rows, [{ ...ida, pin: "secret", n: 2 }]);
+  expect(
+    await saved(
+      from(rows)
+        .withFields({ n: () => 3 })
+        .orderBy("id"),
+    ),
+  ).toEqual([{ ...ida, n: 3 }]);
+});
+
+it.each([false, true])("saves the changes to a model's dataValues; stored: %s", async (isStored) => {
+  const rows = from([Sailor.build({ ...ida, pin: "secret" })]).withFields({ n: () => 1 });
+  const edited = (isStored ? rows.limit(1) : rows).filter(({ dataValues }) => {
+    Object.assign(dataValues, { rank: 3, pin: "new" });
+    return delete dataValues.name;
+  });
+  expect(await saved(edited)).toEqual([{ id: 7, n: 1, rank: 3 }]);
+});
+
+describe("a toJSON() that formats", () => {
+  class Berth {
+    gateCode = "4711";
+    metres = 9.5;
+    owner = { name: "Ida", pin: "secret" };
+    toJSON() {
+      return { gate_code: this.gateCode, metres: `${this.metres} m`, owner: { name: this.owner.name } };
+    }
+  }
+  const berths = from([new Berth()]);
+
+  it("shows a masked field only with its mask", async () => {
+    expect(await saved(berths.withFields({ gateCode: () => "x" }).drop("metres", "owner"))).toEqual([
+      { gate_code: "x", gateCode: "x" },
+    ]);
+  });
+
+  it("names the hidden part that withFields has copied", async () => {
+    const copied = berths.withFields({ owner: ({ owner }) => ({ ...owner, name: "Bo" }) });
+    expect((await copied.save(fresh(".jsonl"), { onWarning() {} })).warnings).toEqual([
+      expect.stringContaining('"owner.pin"'),
+    ]);
+    expect(await saved(copied.drop("owner"))).toHaveLength(1);
+  });
+
+  it.each([
+    ["number", 9.5],
+    ["string", "9.5 m"],
+  ] as const)("gives a column of type %s the value that fits", async (type, metres) => {
+    const path = fresh(".parquet");
+    await berths.save(path, parquet({ fields: { metres: type } }));
+    expect(await from(path).toArray()).toEqual([{ metres }]);
+  });
+});
+
+it.each([false, true])(
+  "finds the results that are cached for the own fields; pipelined: %s",
+  async (isPipelined) => {
+    class Hull {
+      feet = 0;
+      get metres() {
+        return this.feet * 0.3;
+      }
+    }
+    const [called, cacheDir] = [[] as number[], fresh()];
+    const run = (rows: { feet: number }[]) =>
+      (isPipelined ? from(rows).pipelined() : from(rows))
+        .mapBatches("rate", async (batch) => batch.map(({ feet }) => called.push(feet) && -feet), {
+          size: 2,
+          cache: { version: "1" },
+        })
+        .toArray({ cacheDir });
+    const rows = [1, 2, 3, 4, 5, 6].map((feet) => ({ feet }));
+    await run(rows.slice(0, 4));
+    for (const _ of [1, 2])
+      expect(await run(rows.map((row) => Object.assign(new Hull(), row)))).toEqual(
+        rows.map(({ feet }) => -feet),
+      );
+    expect(called.sort()).toEqual([1, 2, 3, 4, 5, 6]);
+  },
+);
+
+it("warns if private state shows only in a toString()", async () => {
+  class Ticket {
+    #number = Math.random();
+    toString() {
+      return this.#number < 2 ? "valid" : "void";
+    }
+  }
+  const rows = from([1, 2].map(() => ({ ticket: new Ticket() })));
+  for (const chain of [rows.split({ some: 0.5 }).some, rows.groupBy([], { n: countDistinct("ticket") })]) {
+    const onWarning = vi.fn();
+    await chain.toArray({ onWarning });
+    expect(onWarning).toHaveBeenCalledWith(expect.stringContaining("instance of Ticket"));
+  }
 });

@@ -41,7 +41,7 @@ export {
   takenOf,
   thrownInField,
 } from "./aggregators/composition.js";
-export { distinctIdentityOf } from "./aggregators/distinct-identity.js";
+export { distinctIdentityOf, warnOfHiddenState } from "./aggregators/distinct-identity.js";
 export { ExactSum } from "./aggregators/exact-sum.js";
 export { median } from "./aggregators/median.js";
 export { corr, stddev, variance } from "./aggregators/moments.js";
@@ -109,15 +109,6 @@ export {
   type ObservedStage,
   warningsOfStage,
 } from "./errors/findings.js";
-export {
-  collectWarnings,
-  isInScript,
-  type JobWarning,
-  separateWarnings,
-  warningCharsMax,
-  warningsMax,
-  warnJob,
-} from "./errors/job-warnings.js";
 export {
   type AnyOptionNames,
   checkOptions,
@@ -272,6 +263,15 @@ export {
   memoryBytesMin,
   settingName,
 } from "./job-options.js";
+export {
+  collectWarnings,
+  isInScript,
+  type JobWarning,
+  separateWarnings,
+  warningCharsMax,
+  warningsMax,
+  warnJob,
+} from "./job-warnings.js";
 export { type JsonDialect, writeJson } from "./json-writer.js";
 export {
   type AnyBuiltInMapper,
@@ -409,18 +409,20 @@ export {
   type SinkState,
   sinkExtension,
 } from "./transactional-sink.js";
+export { hasFields, hasToJson, isBuiltInValue } from "./values/built-in-values.js";
 export { copyOf, fieldsBesideElements } from "./values/copy-of.js";
 export { Decimal, hasDecimal, shortestText } from "./values/decimal.js";
 export { inSmallerUnit, msOfDuration } from "./values/duration.js";
 export {
   hasMoreThanFields,
-  hasToJson,
-  type InstanceParts,
   instanceCopy,
+  instanceOrigin,
   instancePartsOf,
-  isBuiltInValue,
   isInstanceCopy,
+  isLiteral,
 } from "./values/instance-copy.js";
+export { warningOfRevealed } from "./values/json-edits.js";
+export { type InstanceParts, type JsonNote, type JsonNotes, noteAfter } from "./values/json-notes.js";
 export type { Emit, Key } from "./values/key.js";
 export { KeyMap } from "./values/key-map.js";
 export {
@@ -432,5 +434,16 @@ export {
   keyTypeOf,
 } from "./values/key-order.js";
 export { literal, literalKey, valueOfLiteral } from "./values/literal.js";
+export {
+  builtInNameOf,
+  isByteArray,
+  isDateObject,
+  isErrorObject,
+  isMapObject,
+  isOfBuiltIn,
+  isPromiseObject,
+  isRootPrototype,
+  isSetObject,
+} from "./values/realms.js";
 export { hashOf, hashOfText, mixBits, wholeHasher } from "./values/value-hash.js";
 export { visibleText } from "./values/visible-text.js";

@@ -1,5 +1,7 @@
 /** The JSON writer for files and databases. Unlike `JSON.stringify`, it never silently turns a value into `null` or `{}`. */
 
+import { isMapObject, isSetObject } from "./values/realms.js";
+
 /** The rules for writing JSON that differ between destinations, such as files and databases. */
 export interface JsonDialect {
   /** A value that is nested more deeply is assumed to be a cycle. */
@@ -53,12 +55,12 @@ function objectJson(value: object, dialect: JsonDialect, depth: number): string 
   const special = dialect.objectJson(value, depth);
   if (special !== undefined) return special;
   let text = "";
-  if (Array.isArray(value) || value instanceof Set || ArrayBuffer.isView(value)) {
+  if (Array.isArray(value) || isSetObject(value) || ArrayBuffer.isView(value)) {
     for (const element of Array.isArray(value) ? value : Array.from(value as Iterable<unknown>))
       text += `${text === "" ? "" : ","}${writeJson(element, dialect, depth)}`;
     return `[${text}]`;
   }
-  if (value instanceof Map) {
+  if (isMapObject(value)) {
     for (const [key, mapped] of value)
       text += `${text === "" ? "" : ","}[${writeJson(key, dialect, depth)},${writeJson(mapped, dialect, depth)}]`;
     return `[${text}]`;

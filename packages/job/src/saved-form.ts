@@ -1,6 +1,8 @@
 /** Replaces the objects in a row that have a `toJSON()` by its result, so that all formats and sinks write the same. */
 import { FanfoldError } from "./errors/fanfold-error.js";
-import { hasToJson, isBuiltInValue, isInstanceCopy } from "./values/instance-copy.js";
+import { hasToJson, isBuiltInValue, isObject } from "./values/built-in-values.js";
+import { isInstanceCopy, isLiteral } from "./values/instance-copy.js";
+import { isDateObject, isMapObject, isSetObject } from "./values/realms.js";
 
 /** No format writes deeper values. */
 const depthMax = 257;
@@ -14,11 +16,11 @@ export function savedForm(value: unknown, depth = 0): unknown {
       "a value that is nested deeper than 256 levels or contains itself cannot be written",
     );
   if (value.constructor === Object && !hasToJson(value)) {
-    if (Object.getPrototypeOf(value) === Object.prototype) return savedFields(value, depth);
+    if (isLiteral(value)) return savedFields(value, depth);
     // `instanceof` and `for…in` are slow for the rows of `csv()`, which inherit from a proxy.
     if (!Object.values(value).some(isObject) && !isInstanceCopy(value)) return value;
   }
-  if (value instanceof Date) return value;
+  if (isDateObject(value)) return value;
   if (Array.isArray(value)) return savedItems(value, depth);
   if (!hasToJson(value) || isBuiltInValue(value)) return savedParts(value, depth);
   const json = value.toJSON();
@@ -29,8 +31,6 @@ export function savedForm(value: unknown, depth = 0): unknown {
   return savedFields(fields, depth);
 }
 
-const isObject = (value: unknown): boolean => typeof value === "object" && value !== null;
-
 function savedItems(items: readonly unknown[], depth: number): readonly unknown[] {
   if (!items.some(isObject)) return items;
   const saved = items.map((item) => savedForm(item, depth + 1));
@@ -38,12 +38,12 @@ function savedItems(items: readonly unknown[], depth: number): readonly unknown[
 }
 
 function savedParts(value: object, depth: number): unknown {
-  if (value instanceof Map || value instanceof Set) {
+  if (isMapObject(value) || isSetObject(value)) {
     const items = [...value];
     const saved = savedItems(items, depth);
     return saved === items
       ? value
-      : value instanceof Set
+      : isSetObject(value)
         ? new Set(saved)
         : new Map(saved as [unknown, unknown][]);
   }

@@ -82,6 +82,8 @@ export interface SinkFlow {
 
 /** The abilities of built-in sinks beyond the public interface. */
 export interface SinkExtension {
+  /** The fields that the sink was told to write. */
+  readonly columns?: readonly string[] | undefined;
   /** The fields that the options of an upsert name, for the planner to check. */
   readonly upsert?: Readonly<Record<"newer" | "deleteIf", string | undefined>>;
   /** Runs in place of `check`. @throws also if the job loads new files, and the sink could not take each exactly once */

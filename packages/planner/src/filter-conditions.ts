@@ -2,7 +2,14 @@
  * Extracts conditions such as `row.price > 10` from a filter function. Each compares a field with a constant,
  * and holds for every row that passes the filter.
  */
-import { type ColumnSpec, type Comparison, type FieldCondition, isDateType, isExactTime } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  type Comparison,
+  type FieldCondition,
+  isDateObject,
+  isDateType,
+  isExactTime,
+} from "@fanfold/job";
 import { type ResolvedFunction, timeReceiver } from "./plan-constants.js";
 import { type AnyNode, type FunctionNode, sourceOf } from "./syntax-tree.js";
 
@@ -86,7 +93,7 @@ class Terms {
     if (node.type === "Literal" || (node.type === "Identifier" && node.name === "undefined")) return true;
     if (this.#fieldOf(node) !== undefined) return true;
     const value = this.#filter.evaluate(node);
-    return value instanceof Date || ["string", "number", "bigint", "boolean"].includes(typeof value);
+    return isDateObject(value) || ["string", "number", "bigint", "boolean"].includes(typeof value);
   }
 
   conditionOf(node: AnyNode): FieldCondition | undefined {
@@ -97,7 +104,7 @@ class Terms {
     if (is === undefined) return undefined;
     const [field, given] = [this.#fieldOf(sides[at]!)!, this.#filter.evaluate(sides[1 - at]!)];
     const type = typeOf(field, given);
-    const value = String(given instanceof Date ? given.getTime() : given);
+    const value = String(isDateObject(given) ? given.getTime() : given);
     return type === undefined || Math.max(value.length, field.name.length) > valueCharsMax
       ? undefined
       : { field: field.name, is, type, value };
@@ -120,7 +127,7 @@ class Terms {
  * either of them, except from a Date to its timestamp.
  */
 function typeOf({ type }: ColumnSpec, value: unknown): FieldCondition["type"] | undefined {
-  if (isDateType(type)) return value instanceof Date || typeof value === "number" ? "time" : undefined;
+  if (isDateType(type)) return isDateObject(value) || typeof value === "number" ? "time" : undefined;
   if (type === "boolean") return typeof value === "boolean" ? type : undefined;
   // Files order strings by UTF-8, and JavaScript by UTF-16. The two orders agree on every comparison with a
   // string whose characters are all below the surrogate range.

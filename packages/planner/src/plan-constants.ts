@@ -3,6 +3,8 @@
  * A closure's variables cannot be inspected, but the source of `plan` shows which of them are job parameters,
  * or constants derived from those.
  */
+
+import { isDateObject } from "@fanfold/job";
 import type { BundledFunctions } from "./function-fields.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
 import {
@@ -102,7 +104,7 @@ class Constants {
       case "CallExpression": {
         const date = timeReceiver(node);
         const value = date && inner(date);
-        return value instanceof Date ? value.getTime() : undefined;
+        return isDateObject(value) ? value.getTime() : undefined;
       }
       default:
         return undefined;
@@ -158,11 +160,11 @@ class Constants {
     const parent = this.#parents.get(use)!;
     if (parent.type === "MemberExpression" && parent.object === use) {
       const name = nameOf(parent.property, parent.computed);
-      return value instanceof Date
+      return isDateObject(value)
         ? /^(get|to)[A-Z]/.test(name ?? "")
         : this.#isOnlyRead(parent, this.#member(value, name));
     }
-    if (value instanceof Date) return parent.type === "BinaryExpression" || this.#isCopied(use, parent);
+    if (isDateObject(value)) return parent.type === "BinaryExpression" || this.#isCopied(use, parent);
     if (parent.type === "Property") return this.#parents.get(parent)!.type !== "ObjectPattern";
     if ("left" in parent && parent.left === use)
       return parent.type === "BinaryExpression" || parent.type === "LogicalExpression";
@@ -191,7 +193,7 @@ const absoluteTime = /^\d{4}-\d\d-\d\d(?:T[\d:.]+(?:Z|[+-]\d\d:\d\d))?$/;
 function dateOf(value: unknown): Date | undefined {
   const isKnown =
     typeof value === "number" ||
-    value instanceof Date ||
+    isDateObject(value) ||
     (typeof value === "string" && absoluteTime.test(value));
   return isKnown ? new Date(value) : undefined;
 }

@@ -45,6 +45,7 @@ export {
   valueArray,
   valueAscii,
   valueDouble,
+  valueInstance,
   valueNull,
   valueObject,
   valueShortString,

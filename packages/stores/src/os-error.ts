@@ -3,12 +3,12 @@
  */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { type ErrorCode, FanfoldError } from "@fanfold/job";
+import { type ErrorCode, FanfoldError, isErrorObject } from "@fanfold/job";
 import { type DiskUse, diskFullError, isDiskFull } from "@fanfold/records";
 
 /** The `code` of a Node system error, such as `ENOENT`. */
 export function osCodeOf(error: unknown): string | undefined {
-  const code = error instanceof Error && "code" in error ? error.code : undefined;
+  const code = isErrorObject(error) && "code" in error ? error.code : undefined;
   return typeof code === "string" ? code : undefined;
 }
 
@@ -17,7 +17,7 @@ export function osCodeOf(error: unknown): string | undefined {
  * `ENOENT: no such file or directory`.
  */
 export function osReasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
+  if (!isErrorObject(error)) return String(error);
   return error.message.replace(/, [a-z]+( '.*)?$/s, "");
 }
 

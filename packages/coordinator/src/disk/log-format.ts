@@ -7,7 +7,7 @@
  * and the table's snapshot, and is stored in every segment's first record. Bundles are named by their SHA-256
  * and have no format.
  */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isMapObject } from "@fanfold/job";
 import { tableFormat, tableFormatsRead } from "@fanfold/scheduler";
 import type { LogOwner, ReplicaFacts, StoredRecord } from "./stored-record.js";
 
@@ -114,7 +114,7 @@ const factChecks: { readonly [K in keyof ReplicaFacts]-?: (value: unknown) => bo
   },
   incarnation: isCount,
   voting: (value) => typeof value === "boolean",
-  remembered: (value) => value instanceof Map,
+  remembered: (value) => isMapObject(value),
   promised: (value) => isCount((value as Partial<ReplicaFacts["promised"]> | undefined)?.round),
   decidedIndex: isCount,
   writes: isCount,

@@ -12,7 +12,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isErrorObject } from "@fanfold/job";
 import type { DurableRecord, DurableState, PaxosStorage, ReplicaId } from "@fanfold/paxos";
 import type { LogFiles } from "./log-files.js";
 import { NodeLogFiles } from "./node-log-files.js";
@@ -303,7 +303,7 @@ function formatInDirectory(directory: string, error: FanfoldError): FanfoldError
  * Returns a disk error with its code. Other errors, thrown by an acknowledgement or the encoding, keep their message.
  */
 function storageFailure(cause: unknown): FanfoldError {
-  if (!(cause instanceof Error) || !("code" in cause) || typeof cause.code !== "string") {
+  if (!isErrorObject(cause) || !("code" in cause) || typeof cause.code !== "string") {
     return FanfoldError.from(cause);
   }
   if (cause instanceof FanfoldError) return cause;

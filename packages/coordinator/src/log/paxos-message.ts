@@ -1,5 +1,5 @@
 /** Encodes Paxos messages as msgpack, and validates their shape before they reach the replica. */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isByteArray } from "@fanfold/job";
 import { type Message, messageShape, type Trail } from "@fanfold/paxos";
 import { decodePlain, encodePlain, isCommand } from "@fanfold/protocol";
 import { JobTable, type TableSnapshot } from "@fanfold/scheduler";
@@ -8,7 +8,7 @@ import { JobTable, type TableSnapshot } from "@fanfold/scheduler";
 const isMessage = messageShape({
   isCommand,
   isResult: (value) => value === null,
-  isState: (value, trail) => value instanceof Uint8Array && isTable(value, trail),
+  isState: (value, trail) => isByteArray(value) && isTable(value, trail),
 });
 
 export function encodeMessage(message: Message): Uint8Array {

@@ -9,6 +9,7 @@
  * In each case the state gets copies in place of the originals that it already has.
  */
 import type { Aggregator, AggregatorPart, AggregatorRoom } from "@fanfold/job";
+import { isMapObject, isSetObject } from "@fanfold/job";
 import { reachesOutside } from "@fanfold/planner";
 import {
   areEqual,
@@ -162,6 +163,6 @@ function built(like: object, parts: Parts): object {
 function restore(target: object, parts: Parts): void {
   for (const name of Object.keys(target)) Reflect.deleteProperty(target, name);
   if (Array.isArray(target)) target.length = 0;
-  else if (target instanceof Map || target instanceof Set) target.clear();
+  else if (isMapObject(target) || isSetObject(target)) target.clear();
   fill(target, parts, target);
 }

@@ -4,7 +4,7 @@
  */
 import { hash } from "node:crypto";
 import { inspect } from "node:util";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isPromiseObject } from "@fanfold/job";
 import { canonicalSource, type SideValues, type StepOf } from "@fanfold/planner";
 import { encodeForHash } from "@fanfold/records";
 import { targetOf } from "./bound-function.js";
@@ -23,8 +23,8 @@ export function digestOf(data: Uint8Array | string): string {
  * @throws `USER_CODE_FAILED`, `VALUE_UNSUPPORTED`
  */
 export function digestOfKey(key: unknown, step: string): string {
-  if (key === undefined || key === null || key instanceof Promise) {
-    const given = key instanceof Promise ? "a promise" : key;
+  if (key === undefined || key === null || isPromiseObject(key)) {
+    const given = isPromiseObject(key) ? "a promise" : key;
     throw new FanfoldError(
       "USER_CODE_FAILED",
       `cache.key of "${step}" returned ${given}; it must return the data that identifies the row's result`,

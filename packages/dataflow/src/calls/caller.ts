@@ -5,6 +5,7 @@ import {
   describeThrown,
   type ErrorReport,
   FanfoldError,
+  isErrorObject,
   isTransientError,
   missingModuleAdvice,
   warnJob,
@@ -18,7 +19,7 @@ import { type StepFacts, TryContext } from "./call-context.js";
 import { CallGate } from "./call-gate.js";
 import type { CallLink } from "./call-ports.js";
 import type { Entry } from "./journal-format.js";
-import { backoffAfter, pauseAskedBy } from "./retry-delay.js";
+import { backoffAfter, pauseAskedBy, pauseInOutage } from "./retry-delay.js";
 
 export interface CallRow {
   readonly key: string;
@@ -45,6 +46,8 @@ interface Call<Row> {
    */
   tries: number;
   retriesLeft: number;
+  /** The time of the first transient error of these rows. */
+  failingSinceMs: number | undefined;
   /**
    * Set if these rows are one half of a batch that was split after it had used all its retries. Only transient
    * errors are retried further.
@@ -92,6 +95,8 @@ export class Caller<Row extends CallRow> {
   /** The number of calls that have timed out, and wait for a sign of life from the thread pool. */
   #held = 0;
   #latest: Call<Row> | undefined;
+  /** The time of the first transient error since the last success. */
+  #outageSinceMs: number | undefined;
 
   constructor(step: StepOf<"mapAsync">, parts: CallerParts) {
     this.#step = step;
@@ -177,7 +182,15 @@ export class Caller<Row extends CallRow> {
     if (this.#isStopped) return;
     const [retriesLeft, isHalf] = [this.#step.policy.retries, whole !== undefined];
     this.gate.add(
-      { rows, cost, tries: whole?.tries ?? 0, retriesLeft, isHalf, counters: whole?.counters },
+      {
+        rows,
+        cost,
+        tries: whole?.tries ?? 0,
+        retriesLeft,
+        failingSinceMs: whole?.failingSinceMs,
+        isHalf,
+        counters: whole?.counters,
+      },
       isHalf,
     );
     if (whole !== undefined) whole.counters = undefined;
@@ -275,6 +288,7 @@ export class Caller<Row extends CallRow> {
 
   #returned(call: Call<Row>, returned: unknown): void {
     const { rows } = call;
+    this.#outageSinceMs = undefined;
     const results = this.#step.policy.size === undefined ? [returned] : returned;
     if (!Array.isArray(results) || results.length !== rows.length) {
       const got = Array.isArray(results) ? `${results.length} results` : shown(results);
@@ -302,7 +316,9 @@ export class Caller<Row extends CallRow> {
     call.tries += 1;
     if (pauseMs !== undefined) this.gate.pause(performance.now() + pauseMs);
     if (this.#isStopped) return;
-    if (call.retriesLeft > 0 && this.#deservesRetry(call, thrown, pauseMs !== undefined)) {
+    const isTransient = pauseMs !== undefined || isTransientError(thrown);
+    if (isTransient && this.#waitsOut(call, thrown)) return;
+    if (call.retriesLeft > 0 && this.#deservesRetry(call, thrown, isTransient)) {
       call.retriesLeft -= 1;
       this.retried += 1;
       this.#retry(call, backoffAfter(this.#step.policy.retries - call.retriesLeft));
@@ -312,10 +328,27 @@ export class Caller<Row extends CallRow> {
       for (const half of [rows.slice(middle), rows.slice(0, middle)]) this.#queue(half, call);
     } else {
       const tries = call.tries === 1 ? "" : ` (tried ${call.tries} times)`;
-      const message = `"${this.#step.name}" threw ${describeThrown(thrown)}${tries}, at row ${rowText(rows[0]!)}${missingModuleAdvice(thrown)}`;
+      const mayWait = isTransient && call.tries > 1 && this.#step.policy.retryForMs === undefined;
+      const advice = mayWait
+        ? '. To wait out an outage or a rate limit, give the step retryFor: "5m"'
+        : missingModuleAdvice(thrown);
+      const message = `"${this.#step.name}" threw ${describeThrown(thrown)}${tries}, at row ${rowText(rows[0]!)}${advice}`;
       const error = new FanfoldError("USER_CODE_FAILED", message, { cause: thrown });
       this.#fail(rows[0]!, { error, thrown }, call.counters);
     }
+  }
+
+  /** Pauses the step and retries the call, unless it or the whole service has failed for all of `retryFor`. */
+  #waitsOut(call: Call<Row>, thrown: unknown): boolean {
+    const [{ retryForMs = 0 }, nowMs] = [this.#step.policy, performance.now()];
+    call.failingSinceMs ??= nowMs;
+    this.#outageSinceMs ??= nowMs;
+    const leftMs = Math.min(call.failingSinceMs, this.#outageSinceMs) + retryForMs - nowMs;
+    if (leftMs <= 0 || !this.#deservesRetry(call, thrown, true)) return false;
+    this.retried += 1;
+    this.gate.pause(nowMs + Math.min(leftMs, pauseInOutage(nowMs - this.#outageSinceMs)));
+    this.#retry(call, Math.min(leftMs, pauseInOutage(nowMs - call.failingSinceMs)));
+    return true;
   }
 
   #retry(call: Call<Row>, delayMs: number): void {
@@ -344,7 +377,7 @@ export class Caller<Row extends CallRow> {
     { error, thrown }: { readonly error: FanfoldError; readonly thrown: unknown },
     counters: Call<Row>["counters"],
   ): void {
-    const given = thrown instanceof Error ? thrown : new Error(describeThrown(thrown), { cause: thrown });
+    const given = isErrorObject(thrown) ? thrown : new Error(describeThrown(thrown), { cause: thrown });
     const {
       result,
       report,
@@ -358,9 +391,8 @@ export class Caller<Row extends CallRow> {
     });
   }
 
-  #deservesRetry({ isHalf }: Call<Row>, thrown: unknown, asksForPause: boolean): boolean {
+  #deservesRetry({ isHalf }: Call<Row>, thrown: unknown, isTransient: boolean): boolean {
     const { retryIf } = this.#step.policy;
-    const isTransient = asksForPause || isTransientError(thrown);
     if (retryIf === undefined || (isHalf && !isTransient)) return isTransient;
     try {
       return Boolean(retryIf(thrown));

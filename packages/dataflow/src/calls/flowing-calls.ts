@@ -168,7 +168,9 @@ export class FlowingCalls implements FlowNode {
   #enqueue({ key, bytes }: CallRow): boolean {
     const cache = this.#cache;
     const row: Row = { key, bytes, sharing: cache?.calling.get(key) };
-    const stored = row.sharing ? undefined : cache?.results.find(key);
+    const stored = row.sharing
+      ? undefined
+      : (cache?.results.find(key) ?? cache?.results.findEarlier(this.#parts.step, row));
     if (stored !== undefined) {
       row.outcome = { row, entry: stored };
       if (!stored.isOwnCode && !this.#hasWarned) warnOfOtherCode(this.#parts.step);
@@ -177,7 +179,7 @@ export class FlowingCalls implements FlowNode {
       if (this.#caller === undefined) return false;
       this.#call(row, this.#caller);
     }
-    cache?.used?.add(key);
+    cache?.used?.add(stored?.key ?? key);
     this.#queue.push(row);
     this.#counts.bytes += sizeOf(row);
     return true;

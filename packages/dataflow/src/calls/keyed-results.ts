@@ -4,8 +4,11 @@
  * They are copied into a hash table with chaining. Only its buckets are in memory, so that does not grow with the cache. A record
  * in the file has the position of the one before it in its bucket, the length of its result, whether that is of the same code, its key and its result.
  */
+
+import type { StepOf } from "@fanfold/planner";
 import { keyBytes, prefixOf } from "./call-keys.js";
 import type { Entry } from "./journal-format.js";
+import { earlierKeyOf } from "./row-keys.js";
 import { ScratchFile } from "./scratch-file.js";
 import type { Origin } from "./task-journal.js";
 
@@ -48,6 +51,14 @@ export class KeyedResults {
     if (found === undefined) return undefined;
     const result = this.#file.read(found.at + headBytes, found.head.readUInt32LE(lengthAt));
     return { key, result, isOwnCode: found.head[codeAt] === 1 };
+  }
+
+  findEarlier(
+    step: StepOf<"mapAsync">,
+    { bytes }: { readonly bytes: Uint8Array },
+  ): ReturnType<KeyedResults["find"]> {
+    const key = earlierKeyOf(step, bytes);
+    return key === undefined ? undefined : this.find(key);
   }
 
   close(): void {

@@ -15,6 +15,11 @@ export function backoffAfter(tries: number): number {
   return (backoffMs(backoff, tries - 1) * (1 + Math.random())) / 2;
 }
 
+/** Returns the pause of a whole step whose calls have all failed for this long. */
+export function pauseInOutage(outageMs: number): number {
+  return Math.min(backoff.maxMs, Math.max(backoff.firstMs, outageMs / 2));
+}
+
 /** Returns the pause that an error or one of its causes asks for, by `retryAfterMs` or a `Retry-After` header. */
 export function pauseAskedBy(thrown: unknown): number | undefined {
   try {

@@ -7,7 +7,14 @@
  */
 import { randomBytes } from "node:crypto";
 import type { StepOf } from "@fanfold/planner";
-import { type CodeDigest, cacheFolderOf, digestOf, type KeyRange, prefixOf } from "./call-keys.js";
+import {
+  type CodeDigest,
+  cacheFolderOf,
+  digestOf,
+  type KeyRange,
+  prefixOf,
+  rangeOfPartition,
+} from "./call-keys.js";
 import type { JournalFolder, Journals, JournalWriter, StoredJournal } from "./call-ports.js";
 import {
   type Entry,
@@ -102,6 +109,10 @@ export class TaskJournal {
         yield { ...origin, entries };
       }
     }
+  }
+
+  ofAllKeys(): TaskJournal {
+    return new TaskJournal({ ...this.#options, range: rangeOfPartition(0, 1) }, this.#journals);
   }
 
   append(entry: Entry): void {

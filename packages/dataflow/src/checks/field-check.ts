@@ -42,13 +42,19 @@ export class FieldCheck {
   #rows = 0;
   #others: readonly string[] = [];
 
-  constructor(observer: Observer, step: string, probes: readonly Probe[]) {
+  constructor(
+    observer: Observer,
+    step: string,
+    probes: readonly Probe[],
+    isOptional?: (field: string) => boolean,
+  ) {
     this.#observer = observer;
     this.#step = step;
     this.#pending = probes;
     this.isOpen = probes.length > 0;
     observer.atEnd(() => {
       for (const { field, of, isError } of this.#rows === 0 ? [] : this.#pending) {
+        if (isOptional?.(field)) continue;
         const similar = isError && this.#rows >= rowsToWarn ? nearestField(field, this.#others) : undefined;
         if (similar !== undefined)
           warnJob(
@@ -108,5 +114,5 @@ export function checkOfShuffle(observer: Observer, { reduce, checks }: Shuffle):
     const name = `${aggregatorName(kind)}()${index === 0 ? "" : ` (aggregator ${index + 1})`}`;
     return missing === "kept" ? [] : [{ field: name, of, isError: false }];
   });
-  return new FieldCheck(observer, checks.step, probes);
+  return new FieldCheck(observer, checks.step, probes, checks.isOptional);
 }

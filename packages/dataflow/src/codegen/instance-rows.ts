@@ -5,6 +5,10 @@ import {
   type InstanceParts,
   instanceCopy,
   instancePartsOf,
+  isErrorObject,
+  type JsonNote,
+  noteAfter,
+  warningOfRevealed,
   warnJob,
 } from "@fanfold/job";
 
@@ -55,15 +59,45 @@ export function withInstanceParts(made: Row, rows: readonly object[], reshaping:
   }
   for (const [name, value] of fields)
     if (added.includes(name) || !(own.has(name) || json.has(name))) json.set(name, value);
-  const failure = sides.find((side) => side.json instanceof Error)?.json;
+  const notes = new Map(sides.flatMap((side) => followNotes(side, json, { added, nameOf })));
+  const failure = sides.find((side) => isErrorObject(side.json))?.json;
   // As on the instance itself, assigning a field of this name replaces the method.
   const hasJson = sides.some((side) => side.json) && !(added.includes("toJSON") && fields.has("toJSON"));
   return instanceCopy({
     fields: Object.fromEntries(fields),
     getters,
+    notes,
     json: hasJson ? (failure ?? Object.fromEntries(json)) : undefined,
     hasHiddenState: sides.some((side) => side.hasHiddenState),
   });
+}
+
+/** Returns a row's notes after the step. In `json`, a field under another spelling is dropped or replaced with the field that it shows. */
+function followNotes(
+  side: InstanceParts,
+  json: Map<string, unknown>,
+  { added, nameOf }: Required<Pick<Reshaping, "added" | "nameOf">>,
+): (readonly [string, JsonNote])[] {
+  const notes = new Map<string, JsonNote>();
+  const isChanged = (field: string): boolean => added.includes(field) || nameOf(field) === undefined;
+  for (const [field, note] of side.notes ?? []) {
+    if (isChanged(field)) continue;
+    const name = nameOf(field)!;
+    const { alias, sources, warning } = noteAfter(name, note, isChanged);
+    if (alias !== undefined && nameOf(alias) === undefined) json.delete(name);
+    else
+      notes.set(name, {
+        alias: alias && nameOf(alias),
+        sources: sources?.map((each) => nameOf(each)!),
+        warning,
+      });
+    if (alias !== undefined && added.includes(alias)) json.set(name, json.get(alias));
+  }
+  for (const name of added) {
+    const warning = warningOfRevealed(side, name, json.get(name));
+    if (warning !== undefined) notes.set(name, { warning });
+  }
+  return [...notes];
 }
 
 function partsOf(row: object): InstanceParts {

@@ -1,6 +1,7 @@
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isDateObject } from "@fanfold/job";
 import { KeyEncoder } from "@fanfold/records";
 import { FieldCheck } from "../checks/field-check.js";
+import { isNamedInUnion } from "../checks/optional-fields.js";
 import type { RunningPlace } from "./operator.js";
 
 /**
@@ -17,7 +18,7 @@ export function checkOfFields(
   const probes = [...new Set(fields)]
     .filter((field) => schema?.has(field) !== true)
     .map((field) => ({ field, isError: !isSparse }));
-  return new FieldCheck(at.task.observer, step, probes);
+  return new FieldCheck(at.task.observer, step, probes, (field) => isNamedInUnion(at.pipeline, of, field));
 }
 
 const encoder = new KeyEncoder();
@@ -25,7 +26,7 @@ const encoder = new KeyEncoder();
 /** Returns the value of a field that a step uses as a key. @throws `KEY_UNSUPPORTED` with the names of the step and the field */
 export function checkKeyField<T>(value: T, step: string, field: string): T {
   if (typeof value !== "object" || value === null) return value;
-  if (value instanceof Date && !Number.isNaN(value.getTime())) return value;
+  if (isDateObject(value) && !Number.isNaN(value.getTime())) return value;
   try {
     encoder.encode(value);
     return value;

@@ -1,5 +1,5 @@
 /** Turns the values of some fields into parts of a key, whose bytes sort as `orderBy` promises. */
-import { compareKeys, Decimal, isMissing, type Key } from "@fanfold/job";
+import { compareKeys, Decimal, isDateObject, isMissing, type Key } from "@fanfold/job";
 import {
   descendingKey,
   descendingNumbers,
@@ -74,7 +74,7 @@ export function orderEncoder(
       bytes[at++] = tagFalse;
       if (typeof value === "number" && Math.abs(value) <= Number.MAX_SAFE_INTEGER)
         at = descending[i] ? writeDescendingNumber(bytes, at, value) : writeNumber(bytes, at, value);
-      else if (descending[i] || !(typeof value === "string" || value instanceof Date)) return -1;
+      else if (descending[i] || !(typeof value === "string" || isDateObject(value))) return -1;
       else at = putKeyPart(bytes, at, value, true, start + partBytesMax);
       if (at < 0) return -1;
       keys.seePart(value, getters.length === 1 ? -1 : i);

@@ -2,7 +2,7 @@
  * Lets `withFields` add its fields to the row that an earlier step has just made. With a copy in each step, a chain
  * would take quadratic time.
  */
-import { isSwitchedOff, notePath } from "@fanfold/job";
+import { isLiteral, isSwitchedOff, notePath } from "@fanfold/job";
 import { onlyReadsFields } from "@fanfold/planner";
 import type { Operator } from "./row-code.js";
 
@@ -17,7 +17,7 @@ export function newRowsTo({ push, pushOwn }: Operator): Operator["push"] {
   let isNoted = false;
   return (row) => {
     // The copy of a class instance has getters and a `toJSON()`, which each step must adapt.
-    if (Object.getPrototypeOf(row) !== Object.prototype) return push(row);
+    if (!isLiteral(row as object)) return push(row);
     if (!isNoted) notePath("own-rows");
     isNoted = true;
     pushOwn(row);

@@ -8,6 +8,7 @@ import {
   fieldOf,
   generated,
   hasMoreThanFields,
+  instanceOrigin,
   literalCode,
   setField,
 } from "@fanfold/job";
@@ -61,10 +62,10 @@ export function reshaper(sources: readonly FieldSource[], reshaping: Reshaping, 
   const literal = literalCode(sources.map((source) => [source.name, sourceCode(source)]));
   // After the literal, V8 knows the shape of each row, and so removes this test.
   const isPlain = (isJoin ? ["a", "b"] : ["a"]).map(
-    (row) => `Object.getPrototypeOf(${row}) === Object.prototype`,
+    (row) => `Object.getPrototypeOf(${row}) === Object.prototype && ${row}[instanceOrigin] === undefined`,
   );
   const source = `return (a, b) => { const made = ${literal}; return ${isPlain.join(" && ")} ? made : finish(made, a, b); };`;
-  return generated<RowMaker>(source, { finish }) ?? looping;
+  return generated<RowMaker>(source, { finish, instanceOrigin }) ?? looping;
 }
 
 /** Returns the code that reads a field from the arguments `a` and `b`. */

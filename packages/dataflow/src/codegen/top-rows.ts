@@ -3,7 +3,7 @@
  * Such a row needs no key, and its other fields are never made. A row for which that is not certain takes the
  * usual way, which also reports invalid values and mixed types.
  */
-import { compareKeys, isMissing, isNumeric, type Key, keyTypeOf, notePath } from "@fanfold/job";
+import { compareKeys, isDateObject, isMissing, isNumeric, type Key, keyTypeOf, notePath } from "@fanfold/job";
 import type { LimitedTarget } from "../shuffle/limited-target.js";
 import type { RowOrder } from "./order-key.js";
 import { type Cell, type Code, type RowCode, textsOf } from "./row-code.js";
@@ -21,7 +21,7 @@ export function topRows(
     getters.map((get, n) => {
       const value = get(row as FieldValues);
       types[n] = typeOf(value) ?? types[n];
-      return value instanceof Date ? new Date(value) : value;
+      return isDateObject(value) ? new Date(value) : value;
     });
   return (row, code, keep) => {
     notePath("top-bound");

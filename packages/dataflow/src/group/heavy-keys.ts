@@ -3,6 +3,8 @@
  * counts its records by hash. A second one counts the keys of the most frequent hash exactly. If the
  * partitions are even, nothing is read.
  */
+
+import { isByteArray } from "@fanfold/job";
 import { bytesHash, decodeKey, keyOfDescending } from "@fanfold/records";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { RecordView } from "../segment/record-view.js";
@@ -87,8 +89,8 @@ function eachRecord(slice: SegmentSlice, partition: number, take: (record: Recor
 function keyText(bytes: Buffer): string {
   const key: unknown = decodeKey(bytes);
   const text = JSON.stringify(key, (_name, inner: unknown) => {
-    const part = inner instanceof Uint8Array ? (keyOfDescending(inner) ?? inner) : inner;
-    if (part instanceof Uint8Array) return `bytes ${Buffer.from(part).toString("hex")}`;
+    const part = isByteArray(inner) ? (keyOfDescending(inner) ?? inner) : inner;
+    if (isByteArray(part)) return `bytes ${Buffer.from(part).toString("hex")}`;
     return typeof part === "bigint" ? `${part}n` : part;
   });
   return text.length > keyCharsMax ? `${text.slice(0, keyCharsMax)}…` : text;

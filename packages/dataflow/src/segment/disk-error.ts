@@ -1,9 +1,9 @@
 /** Converts the operating system's errors to codes that callers can branch on. */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isErrorObject } from "@fanfold/job";
 import { diskFullError, isDiskFull } from "@fanfold/records";
 
 function reasonOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
+  return isErrorObject(thrown) ? thrown.message : String(thrown);
 }
 
 function codeOf(thrown: unknown): unknown {

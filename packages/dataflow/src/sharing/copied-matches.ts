@@ -2,8 +2,8 @@
  * Gives each match of a join its own objects. Decoded values are trees without hidden parts, and no function has seen
  * them, so they can be copied without the checks of `SharedRows`.
  */
-import { Decimal, fieldsBesideElements, isSwitchedOff } from "@fanfold/job";
-import { isLiteral, isObject } from "./object-parts.js";
+import { Decimal, fieldsBesideElements, isDateObject, isLiteral, isSwitchedOff } from "@fanfold/job";
+import { isObject } from "./object-parts.js";
 import { matchParts, sharedAmong } from "./shared-rows.js";
 
 /** Matches share their objects only if no later function can tell. */
@@ -77,7 +77,7 @@ function copyOf(value: object): object {
     for (const name in copy) if (--partsLeft > 0 && isObject(copy[name])) copy[name] = copyOf(copy[name]);
     return copy;
   }
-  if (value instanceof Date) return new Date(value.getTime());
+  if (isDateObject(value)) return new Date(value.getTime());
   if (!(value instanceof Decimal)) partsLeft = 0;
   return value;
 }

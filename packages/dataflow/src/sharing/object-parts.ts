@@ -1,5 +1,15 @@
 /** Reads the contents of an object without calling its getters, and builds a new object from such contents. */
-import { fieldsBesideElements, KeyMap } from "@fanfold/job";
+import {
+  builtInNameOf,
+  fieldsBesideElements,
+  isDateObject,
+  isLiteral,
+  isMapObject,
+  isOfBuiltIn,
+  isRootPrototype,
+  isSetObject,
+  KeyMap,
+} from "@fanfold/job";
 
 /**
  * The contents of an object: the elements of a container, the bytes of a typed array, or alternating property names and values.
@@ -29,10 +39,10 @@ export function partsOf(target: object, isPlain: boolean, most: number = Number.
   }
   if (Array.isArray(target)) return withFields(Array.prototype.slice.call(target, 0, most), target, most);
   if (ArrayBuffer.isView(target)) return bytesOf(target).slice(0, most);
-  if (target instanceof Date) return withFields([target.getTime()], target, most);
+  if (isDateObject(target)) return withFields([target.getTime()], target, most);
   if (target instanceof URL) return [target.href];
   const parts: unknown[] = [];
-  if (target instanceof Map || target instanceof Set) {
+  if (isMapObject(target) || isSetObject(target)) {
     for (const [key, value] of target.entries()) if (parts.push(key, value) >= most) break;
     return target instanceof KeyMap ? parts : withFields(parts, target, most);
   }
@@ -48,10 +58,6 @@ function withFields(elements: unknown[], container: object, most: number): Parts
   const names = elements.length >= most ? [] : fieldsBesideElements(container);
   if (names.length === 0) return elements;
   return [...elements, fieldsMark, ...names.flatMap((name) => [name, fieldOf(container, name)])];
-}
-
-export function isLiteral(target: object): target is Record<string, unknown> {
-  return Object.getPrototypeOf(target) === Object.prototype;
 }
 
 /** Whether an object's contents still equal `parts`. For plain records and arrays, it allocates nothing. */
@@ -74,7 +80,7 @@ export const largeParts = 128;
 /** Copies a small tree of plain records, arrays and dates quickly. Returns `undefined` for anything else. */
 export function copyOfTree(target: object, seen: object[] = []): object | undefined {
   if (seen.includes(target) || seen.push(target) > listedMax) return undefined;
-  if (target instanceof Date) return hasFields(target) ? undefined : new Date(target.getTime());
+  if (isDateObject(target)) return hasFields(target) ? undefined : new Date(target.getTime());
   if (Array.isArray(target)) {
     if (target.length >= largeParts || hasFields(target)) return undefined;
     const copy = target.slice();
@@ -135,14 +141,19 @@ export function natureOf(target: object, parts: Parts): "record" | "container" |
   // Use only the prototype's own constructor, because an iterator inherits `Object` as its constructor.
   const kind: unknown = Object.hasOwn(prototype, "constructor") && prototype.constructor;
   if (Object.isFrozen(target) && !ArrayBuffer.isView(target)) return "opaque";
-  if (kind === Object) {
+  if (kind === Object || isRootPrototype(prototype)) {
     const hasHidden = 2 * Object.getOwnPropertyNames(target).length !== parts.length;
     return hasHidden || (parts as readonly unknown[]).some(isFunction) ? "opaque" : "record";
   }
-  return containers.includes(kind) || ArrayBuffer.isView(target) ? "container" : "opaque";
+  return kind === Array ||
+    kind === KeyMap ||
+    ArrayBuffer.isView(target) ||
+    containers.includes(builtInNameOf(prototype))
+    ? "container"
+    : "opaque";
 }
 
-const containers: readonly unknown[] = [Array, Date, Map, Set, KeyMap];
+const containers: readonly unknown[] = ["Array", "Date", "Map", "Set"];
 const isFunction = (part: unknown): boolean => typeof part === "function";
 
 /** Whether the methods of an object would fail on a copy, because its class has private members, perhaps compiled to a `WeakMap`. */
@@ -167,7 +178,9 @@ export function emptyLike(target: object): object {
   const prototype = Object.getPrototypeOf(target) as object | null;
   if (prototype === Object.prototype) return {};
   if (prototype === Array.prototype) return noElements.slice();
-  const Base = [Array, Date, Map, Set].find((each) => target instanceof each) ?? Object;
+  const Base = isDateObject(target)
+    ? Date
+    : ([Array, Map, Set].find((each) => isOfBuiltIn<object>(target, each)) ?? Object);
   return Object.setPrototypeOf(new (Base as new () => object)(), prototype) as object;
 }
 
@@ -179,10 +192,10 @@ export function fill(copy: object, parts: Parts, target: object): void {
     setFields(copy, (parts as unknown[]).slice(markAt + 1), target);
   } else if (ArrayBuffer.isView(copy)) bytesOf(copy).set(parts as Uint8Array);
   else if (copy instanceof URL) copy.href = parts[0] as string;
-  else if (copy instanceof Date) copy.setTime(parts[0] as number);
+  else if (isDateObject(copy)) copy.setTime(parts[0] as number);
   else if (Array.isArray(copy)) fillArray(copy, parts as unknown[]);
-  else if (copy instanceof Map) for (let i = 0; i < parts.length; i += 2) copy.set(parts[i], parts[i + 1]);
-  else if (copy instanceof Set) for (let i = 0; i < parts.length; i += 2) copy.add(parts[i]);
+  else if (isMapObject(copy)) for (let i = 0; i < parts.length; i += 2) copy.set(parts[i], parts[i + 1]);
+  else if (isSetObject(copy)) for (let i = 0; i < parts.length; i += 2) copy.add(parts[i]);
   else fillFields(copy, parts, target);
 }
 

@@ -9,7 +9,7 @@
  * modifies the object, it keeps it, and later consumers get a copy built from the saved parts. The rows of an
  * array that a function returns are lent too.
  */
-import { warnJob } from "@fanfold/job";
+import { copyOf, isInstanceCopy, isLiteral, isMapObject, isSetObject, warnJob } from "@fanfold/job";
 import {
   areEqual,
   copyOfTree,
@@ -17,7 +17,6 @@ import {
   fill,
   hasParts,
   hasPrivateMembers,
-  isLiteral,
   isObject,
   largeParts,
   listedMax,
@@ -112,7 +111,13 @@ export class SharedRows {
         push(row);
         continue;
       }
-      const copy = this.#copied === "all" && !isSaved ? copyOfTree(row) : undefined;
+      // The objects behind the getters of an instance copy are not among its parts.
+      const hasGetters = mayModify && !usesIdentity && !isSaved && isInstanceCopy(row);
+      const copy = hasGetters
+        ? copyOf(row)
+        : this.#copied === "all" && !isSaved
+          ? copyOfTree(row)
+          : undefined;
       if (copy !== undefined) {
         push(copy);
         continue;
@@ -364,7 +369,7 @@ function copiesIn(nature: ReturnType<typeof natureOf>, copied: Copied): Saved["c
  */
 function firstPartsOf(target: object): Parts {
   const { length, size } = target as { readonly length?: unknown; readonly size?: unknown };
-  const isCounted = Array.isArray(target) || target instanceof Map || target instanceof Set;
+  const isCounted = Array.isArray(target) || isMapObject(target) || isSetObject(target);
   return isCounted || ArrayBuffer.isView(target)
     ? [length ?? size, ...Array.from(partsOf(target, false, 64))]
     : [];

@@ -1,4 +1,4 @@
-import { takenOf, warnJob } from "@fanfold/job";
+import { isDateObject, takenOf, warnJob } from "@fanfold/job";
 import type { PipelineSteps } from "@fanfold/planner";
 import type { Operator } from "../codegen/row-code.js";
 
@@ -32,5 +32,5 @@ export function watchingLostFields(
 const dayMs = 86_400_000;
 
 function typeOf(value: unknown): string {
-  return value instanceof Date && value.getTime() % dayMs === 0 ? "day" : typeof value;
+  return isDateObject(value) && value.getTime() % dayMs === 0 ? "day" : typeof value;
 }

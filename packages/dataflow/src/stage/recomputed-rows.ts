@@ -1,7 +1,7 @@
 /** Handles rows that several stages need, and that may differ if they are computed again. They are stored if possible, and compared otherwise. */
 
 import { types } from "node:util";
-import { Decimal, FanfoldError, wholeHasher } from "@fanfold/job";
+import { Decimal, FanfoldError, isDateObject, isMapObject, isSetObject, wholeHasher } from "@fanfold/job";
 import { fieldsWithConstants, needsIdentity } from "@fanfold/planner";
 import { ValueEncoder } from "@fanfold/records";
 import type { Place } from "../codegen/operator.js";
@@ -49,7 +49,7 @@ export function storingIfPlain(emit: EmitFunction, { id, pipeline, stage }: Plac
 const rowBytesMax = 256 * 1024;
 
 const mayBeConstant = (part: unknown): boolean =>
-  isObject(part) && !(part instanceof Date || part instanceof Decimal);
+  isObject(part) && !(isDateObject(part) || part instanceof Decimal);
 
 /** Whether a decoded copy would behave like the value. It has no getters, no holes, no hidden fields, and no object twice. */
 function isTree(value: unknown, seen: Set<object>): boolean {
@@ -58,8 +58,8 @@ function isTree(value: unknown, seen: Set<object>): boolean {
   if (ArrayBuffer.isView(value))
     return value instanceof Buffer || value.byteLength === value.buffer.byteLength;
   const [names, isBranch] = [Reflect.ownKeys(value), (part: unknown): boolean => isTree(part, seen)];
-  if (value instanceof Date) return names.length === 0;
-  if (value instanceof Map || value instanceof Set) return names.length === 0 && [...value].every(isBranch);
+  if (isDateObject(value)) return names.length === 0;
+  if (isMapObject(value) || isSetObject(value)) return names.length === 0 && [...value].every(isBranch);
   if (Array.isArray(value)) return names.length === value.length + 1 && value.every(isBranch);
   return names.every((name) => {
     const field = Object.getOwnPropertyDescriptor(value, name)!;

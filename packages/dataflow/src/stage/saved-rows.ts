@@ -1,10 +1,19 @@
 /** Applies `toJSON()` to the rows of an output, before any format or sink sees them. */
 import {
+  type ColumnSpec,
+  Decimal,
+  extensionOf,
   fieldOf,
+  hasFields,
   hasMoreThanFields,
   hasToJson,
   isBuiltInValue,
-  isInstanceCopy,
+  isByteArray,
+  isDateObject,
+  isDateType,
+  isDecimalType,
+  isExactTime,
+  isMissing,
   savedForm,
   type WriterSpec,
   warnJob,
@@ -13,15 +22,19 @@ import type { PipelineSteps } from "@fanfold/planner";
 import { type Cell, type Operator, RowCode } from "../codegen/row-code.js";
 import { isObject } from "../sharing/object-parts.js";
 
-/** @param writer absent for a sink */
+/** The named columns of an output, with their types where those are declared. */
+type Columns = ReadonlyMap<string, ColumnSpec | undefined>;
+
 export function savingRows(
   next: Operator,
   { steps }: PipelineSteps,
-  writer: WriterSpec | undefined,
+  { writer, sink }: { readonly writer: WriterSpec; readonly sink?: object | undefined },
 ): Operator {
   if (steps.every(({ isPlain }) => isPlain)) return next;
-  const columns = writer && columnsOf(writer);
-  const save = columns ? (row: unknown) => savedColumns(row, columns) : writer ? savedForm : savedForSink;
+  const named = untyped(extensionOf(sink)?.columns);
+  const columns = sink === undefined ? columnsOf(writer) : undefined;
+  const forSink = named ? (row: unknown) => savedForm(savedColumns(row, named)) : savedForSink;
+  const save = columns ? (row: unknown) => savedColumns(row, columns) : sink ? forSink : savedForm;
   const push = (row: unknown): void => next.push(save(row));
   return {
     ...(next.end && { end: next.end }),
@@ -30,8 +43,7 @@ export function savingRows(
       if (row.cells === undefined || row.cells.has("toJSON"))
         return code.line(`${code.bind(push)}(${row.code});`);
       const cells = [...row.cells].map(([name, cell]): [string, Cell] => {
-        if (cell.isScalar || cell.source !== undefined || columns?.includes(name) === false)
-          return [name, cell];
+        if (cell.isScalar || cell.source !== undefined || columns?.has(name) === false) return [name, cell];
         const value = code.compute(cell.code);
         code.line(`if (typeof ${value} === "object") ${value} = ${code.bind(savedForm)}(${value});`);
         return [name, { code: value }];
@@ -41,45 +53,74 @@ export function savingRows(
   };
 }
 
-function columnsOf(writer: WriterSpec): readonly string[] | undefined {
+function untyped(names: readonly string[] | undefined): Columns | undefined {
+  return names && new Map(names.map((name) => [name, undefined]));
+}
+
+function columnsOf(writer: WriterSpec): Columns | undefined {
+  const fields = writer.kind === "parquet" || writer.kind === "arrow" ? writer.fields : undefined;
   const declared =
-    writer.kind === "csv"
-      ? writer.columns
-      : writer.kind === "parquet" || writer.kind === "arrow"
-        ? writer.fields?.map(({ name }) => name)
-        : undefined;
-  return declared && [...declared, ...(writer.folders?.names ?? [])];
+    writer.kind === "csv" ? untyped(writer.columns) : fields?.map((field) => [field.name, field] as const);
+  return declared && new Map([...(untyped(writer.folders?.names) ?? []), ...declared]);
 }
 
 /** A declared column is written even if `toJSON()` leaves it out. Other fields are not read, and so may hold anything. */
-function savedColumns(row: unknown, columns: readonly string[]): unknown {
+function savedColumns(row: unknown, columns: Columns): unknown {
   if (!isObject(row) || Array.isArray(row)) return savedForm(row);
   const isPlain = !hasToJson(row) && !hasMoreThanFields(row);
-  if (isPlain && !Object.values(row).some((value) => isObject(value) && !(value instanceof Date))) return row;
+  if (isPlain && !Object.values(row).some((value) => isObject(value) && !isDateObject(value))) return row;
   if (isBuiltInValue(row)) return savedForm(row);
   const json = hasToJson(row) ? row.toJSON() : row;
   if (!isObject(json) || isBuiltInValue(json)) return savedForm(json);
   let saved = json;
-  for (const name of columns) {
-    const isShown = Object.hasOwn(json, name);
+  for (const [name, column] of columns) {
+    // `{ ...this, pin: undefined }` hides a field too.
+    const isShown =
+      Object.hasOwn(json, name) && (fieldOf(json, name) !== undefined || fieldOf(row, name) === undefined);
     if (!isShown && !(name in row)) continue;
     if (!isShown && json !== row)
       warnJob(
         `The column "${name}" is written because the writer declares it, although the toJSON() of a row leaves it out.`,
       );
-    const own =
-      isShown && !Object.prototype.propertyIsEnumerable.call(row, name) ? undefined : fieldOf(row, name);
-    // A column of times or big numbers cannot take the text that JSON needs.
-    const value = isShown && !isTextOf(own, fieldOf(json, name)) ? fieldOf(json, name) : own;
-    const cell = savedForm(value);
+    const cell = isShown
+      ? cellOf(row, name, savedForm(fieldOf(json, name)), column)
+      : savedForm(fieldOf(row, name));
     if (!isShown || !Object.is(cell, fieldOf(json, name))) saved = { ...saved, [name]: cell };
   }
   return saved;
 }
 
+/** Prefers the row's own value where `toJSON()` has formatted it in a way that the column cannot take. */
+function cellOf(row: object, name: string, shown: unknown, column: ColumnSpec | undefined): unknown {
+  if (Object.prototype.propertyIsEnumerable.call(row, name) && isTextOf(fieldOf(row, name), shown))
+    return fieldOf(row, name);
+  if (column === undefined || !hasToJson(row) || fits(shown, column)) return shown;
+  const own = savedForm(fieldOf(row, name));
+  return own !== undefined && fits(own, column) ? own : shown;
+}
+
+/** Whether a value is of a kind that the column takes. The writer checks the rest. */
+function fits(value: unknown, column: ColumnSpec): boolean {
+  const { type, nested, elements } = column;
+  if (isMissing(value)) return true;
+  if (nested?.kind === "struct")
+    return hasFields(value) && nested.fields.every(([key, part]) => fits(value[key], part));
+  if (nested?.kind === "list" || elements !== undefined) {
+    const item = nested?.kind === "list" ? nested.item : { name: "", type, isOptional: true };
+    return Array.isArray(value) ? value.every((each) => fits(each, item)) : isObject(value);
+  }
+  if (type === "any") return true;
+  if (type === "string" || type === "boolean") return typeof value === type;
+  if (type === "bytes") return isByteArray(value);
+  if (isDateType(type) || isExactTime(type)) return isDateObject(value) || typeof value === "bigint";
+  if (isDecimalType(type) && typeof value === "string") return Number.isFinite(Number(value));
+  if (typeof value === "number") return Number.isInteger(value) || (type !== "int32" && type !== "bigint");
+  return typeof value === "bigint" || value instanceof Decimal;
+}
+
 function isTextOf(value: unknown, text: unknown): boolean {
   if (typeof text !== "string") return false;
-  return value instanceof Date
+  return isDateObject(value)
     ? value.toJSON()?.startsWith(text)
     : typeof value === "bigint" && String(value) === text;
 }
@@ -87,8 +128,8 @@ function isTextOf(value: unknown, text: unknown): boolean {
 /** A database may be the very place for a field that is hidden from exports. */
 function savedForSink(row: unknown): unknown {
   const saved = savedForm(row);
-  if (saved === row || !isInstanceCopy(row)) return saved;
-  const names = Object.keys(row);
+  if (saved === row || !hasMoreThanFields(row) || !hasFields(saved)) return saved;
+  const names = Object.keys(row as object);
   const hidden = names.filter((name) => !Object.hasOwn(saved as object, name));
   if (hidden.length > 0 && Object.keys(saved as object).every((name) => names.includes(name)))
     warnJob(

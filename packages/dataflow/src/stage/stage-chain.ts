@@ -208,7 +208,7 @@ export class StageChain {
     const operator = (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
     if (step?.type === "merge" && step.phase === "changes")
       return {
-        operator: savingRows(operator, this.#place.pipeline, step.writer),
+        operator: savingRows(operator, this.#place.pipeline, step),
         mayModify: step.mayModify !== undefined,
       };
     return { operator, mayModify: step?.mayModify !== undefined, isCheck: step?.type === "check" };
@@ -218,7 +218,7 @@ export class StageChain {
     const { pipeline } = this.#place;
     const output = pipeline.outputs.find((each) => each.name === name);
     if (output === undefined || this.#task.outputs.takesObjects(name)) return next;
-    return savingRows(next, pipeline, output.sink === undefined ? output.writer : undefined);
+    return savingRows(next, pipeline, output);
   }
 
   #outputOf(name: string): Operator {

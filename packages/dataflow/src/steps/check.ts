@@ -2,7 +2,16 @@
  * A check is two sums by key. The key `null` counts all rows, `[rule, example, file]` those that fail a rule, and `[null, …values]`
  * those with the same unique fields. Rows are counted only through `emit`, so that a skipped record is undone here too.
  */
-import { Decimal, describeThrown, FanfoldError, ownField, sum, warnJob, withoutQuery } from "@fanfold/job";
+import {
+  Decimal,
+  describeThrown,
+  FanfoldError,
+  isDateObject,
+  ownField,
+  sum,
+  warnJob,
+  withoutQuery,
+} from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { encodeForHash } from "@fanfold/records";
 import { digestOf } from "../calls/call-keys.js";
@@ -105,7 +114,7 @@ function keyPartOf(value: unknown): unknown {
       ? value.length <= textCharsMax
       : typeof value === "boolean" ||
         value instanceof Decimal ||
-        Number.isFinite(value instanceof Date ? value.getTime() : value);
+        Number.isFinite(isDateObject(value) ? value.getTime() : value);
   return isKey ? value : [shortened(printRow(value)), digestOf(encodeForHash(value))];
 }
 

@@ -1,5 +1,6 @@
 /** The operators of `select` and `withFields`. */
-import { aggregatorOfField, fieldOf } from "@fanfold/job";
+import { isDeepStrictEqual } from "node:util";
+import { aggregatorOfField, copyOf, fieldOf } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
@@ -26,7 +27,8 @@ export const select: OperatorKind<StepOf<"select">> = {
 };
 
 export const withFields: OperatorKind<StepOf<"withFields">> = {
-  run({ fields, runs, side, hoistedFor }, next, at) {
+  run({ fields, runs, side, hoistedFor, dropsChanges }, next, at) {
+    if (dropsChanges && at.pipeline.steps[at.id]!.mayModify) return droppingChanges(fields, runs, next);
     const [sides, { context }] = [at.sides(side), at];
     const labels = fields.map((field) => aggregatorOfField(field) ?? "withFields");
     const makers = extenderOf(`${labels[0] ?? "withFields"}()`, fields);
@@ -70,3 +72,23 @@ export const withFields: OperatorKind<StepOf<"withFields">> = {
     };
   },
 };
+
+/** The functions get the row itself until one has changed it, because they may look it up by its identity. */
+function droppingChanges(
+  fields: readonly string[],
+  runs: StepOf<"withFields">["runs"],
+  next: Operator,
+): Operator {
+  const label = `${aggregatorOfField(fields[0]!)}()`;
+  const [copiers, makers] = [extenderOf(label, []), extenderOf(label, fields)];
+  return {
+    push(row) {
+      const kept = copyOf(copiers.of(row)(row));
+      const values = runs.map((run, n) => {
+        const given = n === 0 || isDeepStrictEqual({ ...(row as object) }, { ...kept }) ? row : copyOf(kept);
+        return settled((run as (row: unknown) => unknown)(given), aggregatorOfField(fields[n]!)!);
+      });
+      next.push(makers.of(kept)(kept, values));
+    },
+  };
+}

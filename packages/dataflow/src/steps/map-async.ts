@@ -1,16 +1,8 @@
-/** The shuffles before and after the calls of an async step. `task/call-feed.ts` makes the calls. A pipelined step has no shuffles. */
-
-import { instancePartsOf, isInstanceCopy } from "@fanfold/job";
-import { fieldsReadBy, type StepOf } from "@fanfold/planner";
-import { bufferClass, decodeValue, encodeForHash, encodeValue } from "@fanfold/records";
-import {
-  digestOf,
-  digestOfKey,
-  keysInRowOrder,
-  partitionOfKey,
-  rangeOfPartition,
-} from "../calls/call-keys.js";
+import type { StepOf } from "@fanfold/planner";
+import { decodeValue, encodeValue } from "@fanfold/records";
+import { keysInRowOrder, partitionOfKey, rangeOfPartition } from "../calls/call-keys.js";
 import { FlowingCalls } from "../calls/flowing-calls.js";
+import { digestOfRow } from "../calls/row-keys.js";
 import type { OperatorKind } from "../codegen/operator.js";
 
 /**
@@ -25,22 +17,6 @@ const nudge = 1 / 1024;
  */
 function plain({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
   return new Uint8Array(buffer, byteOffset, byteLength);
-}
-
-/** Whether the function gets nothing from an instance copy that is not in its own fields, which are then its key. */
-function needsOnlyFields({ run, policy }: StepOf<"mapAsync">, row: object): boolean {
-  const { fields, getters, json } = instancePartsOf(row);
-  const read = policy.size === undefined ? fieldsReadBy(run) : undefined;
-  if (read !== undefined) return ![...getters.keys(), "toJSON"].some((name) => read.has(name));
-  return getters.size === 0 && Object.entries(json ?? {}).every(([name, value]) => value === fields[name]);
-}
-
-function digestOfRow(step: StepOf<"mapAsync">, row: unknown, bytes: Uint8Array): string {
-  const [{ name }, { key, version }] = [step, step.policy];
-  if (key !== undefined) return digestOfKey(key(row), name);
-  if (version !== undefined && isInstanceCopy(row) && needsOnlyFields(step, row))
-    return digestOf(encodeForHash({ ...row }));
-  return digestOf(bytes.includes(bufferClass) ? encodeForHash(row) : bytes);
 }
 
 export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {

@@ -1,4 +1,4 @@
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isPromiseObject } from "@fanfold/job";
 import { comparedDates, fieldsCopiedBy, fieldsReadBy, promiseRefused, type StepOf } from "@fanfold/planner";
 import { DateCheck } from "../checks/date-check.js";
 import { type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "../codegen/operator.js";
@@ -109,7 +109,7 @@ function pausing(
  * @throws `USER_CODE_FAILED` for a promise
  */
 export function settled(result: unknown, step: string): unknown {
-  if (result instanceof Promise) throw promiseRefused(step);
+  if (isPromiseObject(result)) throw promiseRefused(step);
   return result;
 }
 

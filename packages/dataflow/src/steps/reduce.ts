@@ -1,6 +1,7 @@
 import type { Aggregator } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
+import { isNamedInUnion } from "../checks/optional-fields.js";
 import {
   type OperatorKind,
   type Place,
@@ -17,7 +18,10 @@ export function shuffleOfAggregator(
   by: Aggregator<unknown, unknown>,
   at: Place,
 ): Shuffle {
-  const checks = { step: `"${name}"`, isSparse: at.pipeline.steps[at.id]!.isSparse };
+  const step = at.pipeline.steps[at.id]!;
+  const isOptional = (field: string): boolean =>
+    "of" in step && isNamedInUnion(at.pipeline, step.of as number, field);
+  const checks = { step: `"${name}"`, isSparse: step.isSparse, isOptional };
   if (by.kind === "first") return { reduce: by, combine: by as never };
   return { reduce: by, checks, merges: at.stage.merges?.includes(at.id) === true };
 }

@@ -2,7 +2,7 @@
  * The common part of `window`, `distinctOn` and `joinAsOf`. The key of a row begins with its group, and only that part chooses the
  * partition. So a task gets each of its groups whole and in order, one row at a time.
  */
-import { FanfoldError, hashOf, identity, isNumeric } from "@fanfold/job";
+import { FanfoldError, hashOf, identity, isDateObject, isNumeric } from "@fanfold/job";
 import type { Distance } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { keyPart } from "../codegen/join-key.js";
@@ -102,13 +102,12 @@ export function gapBetween(a: unknown, b: unknown): number {
  * value must not be missing. @throws `USER_CODE_FAILED`
  */
 export function checkUnit({ option, isTime }: Distance, value: unknown, step: string, field: string): void {
-  if (isTime ? value instanceof Date : isNumeric(value)) return;
-  const [type, advice] =
-    value instanceof Date
-      ? ["dates", `give the ${option} as a time, such as "7d"`]
-      : isNumeric(value)
-        ? ["numbers", `give the ${option} as a number`]
-        : [`a value of type ${typeof value}`, `a ${option} needs dates or numbers`];
+  if (isTime ? isDateObject(value) : isNumeric(value)) return;
+  const [type, advice] = isDateObject(value)
+    ? ["dates", `give the ${option} as a time, such as "7d"`]
+    : isNumeric(value)
+      ? ["numbers", `give the ${option} as a number`]
+      : [`a value of type ${typeof value}`, `a ${option} needs dates or numbers`];
   throw new FanfoldError(
     "USER_CODE_FAILED",
     `${step}: the field ${JSON.stringify(field)} has ${type}; ${advice}`,

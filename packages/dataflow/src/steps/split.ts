@@ -1,5 +1,5 @@
 /** The operators of `split` and its branches. A split passes each row to all branches, and only the chosen one passes it on. */
-import { distinctIdentityOf, fieldOf, hashOf, mixBits, wholeHasher } from "@fanfold/job";
+import { distinctIdentityOf, fieldOf, hashOf, mixBits, warnOfHiddenState, wholeHasher } from "@fanfold/job";
 import { hasShares, type StepOf } from "@fanfold/planner";
 import { FieldCheck } from "../checks/field-check.js";
 import { checkOfFields } from "../codegen/named-fields.js";
@@ -65,7 +65,14 @@ function hasherOf({ of, by, seed, counters }: StepOf<"split">, at: RunningPlace)
     seed,
     -countUpTo(at.pipeline, at.id, (step) => step.type === "split" && hasShares(step)),
   );
-  if (by === undefined) return wholeHasher(start, undefined, keepsObjectsConstant(at));
+  if (by === undefined) {
+    const hashOfWhole = wholeHasher(start, undefined, keepsObjectsConstant(at));
+    if (at.pipeline.steps.every(({ isPlain }) => isPlain)) return hashOfWhole;
+    return (row) => {
+      warnOfHiddenState(row);
+      return hashOfWhole(row);
+    };
+  }
   const hashOfKey = (parts: readonly unknown[]): number =>
     hashOf(distinctIdentityOf(parts.map(asDrawn)), start);
   if (typeof by === "function") {

@@ -66,12 +66,14 @@ export const window: OperatorKind<StepOf<"window">> = {
     const checkMemory = memoryCheckOf(step, columns, at.task.memory);
     const makers = extenderOf(`"${step.name}"`, step.fields);
     const values: unknown[] = [];
+    const isReturned =
+      at.pipeline.runsOnce && at.pipeline.outputs.some(({ name }) => at.task.outputs.takesObjects(name));
     const finish = (row: FieldValues): void => {
       for (let i = 0; i < columns.length; i++) values[i] = columns[i]!.next(row);
       const made = makers.of(row)(row, values);
-      // Copy the row if a later step may modify it, because the window still uses its objects for
+      // Copy the row if a later step or the program may modify it, because the window still uses its objects for
       // neighbouring rows.
-      give(at.mayBeModified ? copyOf(made) : made);
+      give(at.mayBeModified || isReturned ? copyOf(made) : made);
     };
     const waiting = deque<FieldValues>();
     let previous: FieldValues | undefined;

@@ -14,8 +14,10 @@ import { drainMs, errorOfCall, isAnswered, warnOfOtherCode } from "../calls/call
 import type { CallPorts } from "../calls/call-ports.js";
 import { type Caller, type CallRow, rowText, type Settled, sortedBatches } from "../calls/caller.js";
 import type { Entry } from "../calls/journal-format.js";
+import { KeyedResults } from "../calls/keyed-results.js";
 import { asUser, openCaller } from "../calls/open-caller.js";
 import { Resources } from "../calls/resources.js";
+import { earlierKeyOf } from "../calls/row-keys.js";
 import { type Origin, TaskJournal } from "../calls/task-journal.js";
 import { twinOutcome } from "../calls/twin-outcome.js";
 import { UsedKeys } from "../calls/used-keys.js";
@@ -76,6 +78,7 @@ export class CallFeed extends PartitionFeed {
   #hasInput = true;
   #journal: TaskJournal | undefined;
   #stored: StoredResults | undefined;
+  #earlier: KeyedResults | undefined;
   #caller: Caller<Row> | undefined;
   /**
    * `#row` is the row that is being read. `#first` holds the first row that needs a call, until the step's
@@ -150,6 +153,7 @@ export class CallFeed extends PartitionFeed {
   override close(): void {
     super.close();
     this.#stored?.close();
+    this.#earlier?.close();
     removeWorkFolder(join(this.options.workDir, "stored"));
   }
 
@@ -167,6 +171,12 @@ export class CallFeed extends PartitionFeed {
       for (const settled of caller?.takeSettled() ?? []) this.#settle(settled);
       const hasRead = this.#failure === undefined && this.#read();
       if (this.#first !== undefined) {
+        await this.#openEarlier(this.#first);
+        if (this.#tookEarlier(this.#first)) {
+          this.#first = undefined;
+          if (pace.isDue()) await Promise.all([this.#journal?.flush(performance.now()), pace.rest()]);
+          continue;
+        }
         // Open the step's resource at the first row that needs a call, so that a task whose results are all
         // stored opens nothing.
         this.#caller = await open();
@@ -255,9 +265,32 @@ export class CallFeed extends PartitionFeed {
       this.#waiting.rows += 1;
       this.#waiting.bytes += rowBytes + bytes.length;
       if (this.#caller === undefined) this.#first = row;
-      else this.#caller.add(row);
+      else if (!this.#tookEarlier(row)) this.#caller.add(row);
     }
     return row;
+  }
+
+  /** The keys of 0.6.0 are in another order and in any range, so they need an index of the whole cache. */
+  async #openEarlier({ key, bytes }: Row): Promise<void> {
+    if (this.#earlier || !this.#journal || (earlierKeyOf(this.#calls.step, bytes) ?? key) === key) return;
+    this.#earlier = new KeyedResults(this.options.workDir);
+    for await (const { entries, isOwnCode } of this.#journal.ofAllKeys().stored()) {
+      this.#earlier.add(
+        entries.filter(({ note }) => note?.error === undefined),
+        isOwnCode,
+      );
+      await this.attempt.pace.rest();
+    }
+  }
+
+  /** Settles a waiting row with its result of 0.6.0, which is thereby stored under the present key. */
+  #tookEarlier(row: Row): boolean {
+    const found = this.#earlier?.findEarlier(this.#calls.step, row);
+    if (found === undefined) return false;
+    row.isCalled = false;
+    this.#reuse({ ...found, isOwnJob: false });
+    this.#settle({ row, entry: { key: row.key, result: found.result } });
+    return true;
   }
 
   #reuse(stored: Entry & Origin): void {

@@ -2,9 +2,9 @@
  * Keeps the splits that a loop reads in every round in the memory of a process. Their records are kept encoded, so that their
  * size is known and each round gets objects of its own. Flat records are not kept, because kernels read those as quickly.
  */
-import { notePath, type Split } from "@fanfold/job";
+import { isLiteral, notePath, type Split } from "@fanfold/job";
 import { decodeValueAt, type RecordBatch, type RecordSource, ValueEncoder } from "@fanfold/records";
-import { isLiteral, isObject } from "../sharing/object-parts.js";
+import { isObject } from "../sharing/object-parts.js";
 
 /** The share of a task's memory for all kept splits. */
 const share = 1 / 3;

@@ -17,6 +17,8 @@
  *
  * For other values, a task that has emitted nothing logs a warning.
  */
+
+import { isMapObject } from "@fanfold/job";
 import { usesParameter } from "@fanfold/planner";
 import { Mistake, thrownByUser } from "../user-error.js";
 import type { AttemptOptions } from "./attempt-options.js";
@@ -103,7 +105,7 @@ export class ReturnedValues {
     // A number or a string from `reduce` is probably meant as its result. From `map`, it may just be the
     // number of bytes that some call has written.
     if (this.#parts.name === "reduce") return typeof returned === "object" && !isIterable(returned);
-    return !isPair(returned) && !(returned instanceof Map);
+    return !isPair(returned) && !isMapObject(returned);
   }
 
   /**

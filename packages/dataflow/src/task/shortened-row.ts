@@ -1,4 +1,6 @@
 /** Shortens a large row for `_skipped`. It keeps its fields and their types, so that all entries have one shape. */
+
+import { isLiteral, isMapObject, isSetObject } from "@fanfold/job";
 import { decodeValue } from "@fanfold/records";
 import { shownForm } from "../user-error.js";
 
@@ -17,10 +19,9 @@ function shortenedRow(row: unknown): unknown {
       return kept;
     }
     if (Array.isArray(value)) return value.slice(0, left > 0 ? itemsMax : 0).map(shorten);
-    if (value instanceof Set) return new Set(shorten([...value]) as unknown[]);
-    if (value instanceof Map) return new Map([...value].slice(0, itemsMax).map(([k, v]) => [k, shorten(v)]));
-    if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype)
-      return value;
+    if (isSetObject(value)) return new Set(shorten([...value]) as unknown[]);
+    if (isMapObject(value)) return new Map([...value].slice(0, itemsMax).map(([k, v]) => [k, shorten(v)]));
+    if (typeof value !== "object" || value === null || !isLiteral(value)) return value;
     const fields = Object.entries(value).slice(0, lengthMax);
     return Object.fromEntries(fields.map(([name, each]) => [name, shorten(each)]));
   };

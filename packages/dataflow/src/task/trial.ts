@@ -7,7 +7,7 @@
  * have this overhead.
  */
 
-import { copyOf, FanfoldError, hasDecimal, hasMoreThanFields } from "@fanfold/job";
+import { copyOf, FanfoldError, hasDecimal, hasMoreThanFields, isMapObject, isSetObject } from "@fanfold/job";
 import { decodeValueAt, isPlainScalar, trialBytesMax, ValueEncoder } from "@fanfold/records";
 import { Counters } from "../counters.js";
 import type { Guard } from "../guard.js";
@@ -155,7 +155,7 @@ function holdsInstance(value: unknown): boolean {
   for (const each of objects) {
     if (hasMoreThanFields(each)) return true;
     if (ArrayBuffer.isView(each)) continue;
-    for (const part of each instanceof Map || each instanceof Set ? each.values() : Object.values(each))
+    for (const part of isMapObject(each) || isSetObject(each) ? each.values() : Object.values(each))
       if (isObject(part)) objects.add(part);
   }
   return false;

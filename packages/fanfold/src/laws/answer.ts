@@ -1,4 +1,6 @@
 /** Collects a job's output by key, ignoring order, and finds the differences between two outputs. */
+
+import { isMapObject, isSetObject } from "@fanfold/job";
 import { decodeKey, encodeKey } from "@fanfold/records";
 
 export interface Answer {
@@ -95,8 +97,8 @@ export function textOf(value: unknown): string {
   const text = JSON.stringify(value, (_name, part: unknown) => {
     if (typeof part === "bigint") return `${part}n`;
     if (typeof part === "number" && !Number.isFinite(part)) return String(part);
-    if (part instanceof Map) return { map: [...part] };
-    if (part instanceof Set) return { set: [...part] };
+    if (isMapObject(part)) return { map: [...part] };
+    if (isSetObject(part)) return { set: [...part] };
     return part;
   });
   return (text ?? String(value)).slice(0, shownCharsMax);

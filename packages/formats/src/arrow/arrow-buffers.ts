@@ -1,6 +1,8 @@
 /**
  * Converts a column without lists or objects to Arrow's layout: a slot for every row, and a validity bitmap.
  */
+
+import { isByteArray } from "@fanfold/job";
 import { BinaryBuffer, copyBytes } from "../columns/binary-buffer.js";
 import {
   bitsOf,
@@ -29,7 +31,7 @@ export function flatBuffersOf(buffer: ColumnBuffer): FlatBuffers | undefined {
   if (!(buffer instanceof NumberBuffer || buffer instanceof Int64Buffer)) return undefined;
   const stored = buffer.stored();
   const values = spread(stored, missing);
-  return { ...head, values: stored instanceof Uint8Array ? bitsOf(values) : values };
+  return { ...head, values: isByteArray(stored) ? bitsOf(values) : values };
 }
 
 /** Returns the bytes of the values, with zeros in the missing rows. */

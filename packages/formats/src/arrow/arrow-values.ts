@@ -2,7 +2,7 @@
  * Converts the values of Arrow columns to JavaScript, with the same results as for a Parquet column of that
  * type.
  */
-import { exactTypeOf } from "@fanfold/job";
+import { exactTypeOf, isByteArray } from "@fanfold/job";
 import type { DataType, ExtractionOptions, Field } from "@uwdata/flechette";
 import type { ArrowLibrary } from "../columns/arrow-types.js";
 import { distinctNames } from "../columns/column-names.js";
@@ -251,7 +251,7 @@ function storedConversion(type: DataType, context: ColumnContext, asText: AsText
 
 /** Converts a number, or its little-endian bytes, to a bigint. */
 function wholeNumberOf(raw: unknown, isSigned: boolean): bigint {
-  if (!(raw instanceof Uint8Array)) return BigInt(raw as number | bigint);
+  if (!isByteArray(raw)) return BigInt(raw as number | bigint);
   const value = BigInt(`0x${Buffer.from(raw).reverse().toString("hex")}`);
   return isSigned ? BigInt.asIntN(raw.length * 8, value) : value;
 }

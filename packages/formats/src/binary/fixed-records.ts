@@ -3,7 +3,7 @@
  * range starts reading at the first multiple of the size within it.
  */
 
-import { FanfoldError, type FixedRecord } from "@fanfold/job";
+import { FanfoldError, type FixedRecord, isByteArray } from "@fanfold/job";
 import {
   type GatheredLayout,
   type RawPair,
@@ -169,7 +169,7 @@ export class FixedRecordsSink implements RecordSink {
 
 function bytesOf(part: unknown): Buffer {
   if (part === undefined || part === null) return nothing;
-  if (part instanceof Uint8Array) return Buffer.from(part.buffer, part.byteOffset, part.byteLength);
+  if (isByteArray(part)) return Buffer.from(part.buffer, part.byteOffset, part.byteLength);
   if (typeof part === "string" && part.isWellFormed()) return Buffer.from(part);
   const message = `fixedRecords() writes bytes and strings, not a ${typeof part}`;
   throw new FanfoldError("VALUE_UNSUPPORTED", message);

@@ -6,7 +6,7 @@
  * anything. The file ends with 0xFFFFFFFF and the number of pairs (64 bits), and is incomplete without them.
  */
 import { closeSync, fstatSync, readSync } from "node:fs";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isErrorObject } from "@fanfold/job";
 import { decodeValueAt, encodeValue, type RecordSink, type SinkSummary } from "@fanfold/records";
 import { inputError, OutputFile, openInput } from "@fanfold/stores";
 
@@ -155,7 +155,7 @@ class RecordFileReader {
     try {
       return decodeValueAt(this.#buffer, start, this.#used);
     } catch (error) {
-      throw this.corrupt(error instanceof Error ? error.message : String(error));
+      throw this.corrupt(isErrorObject(error) ? error.message : String(error));
     }
   }
 

@@ -1,5 +1,12 @@
 /** Which buffer holds each type of column, which values it takes as they are, and how large they count. */
-import { type ColumnValueType, digitsOf, isDecimalType, isExactTime } from "@fanfold/job";
+import {
+  type ColumnValueType,
+  digitsOf,
+  isByteArray,
+  isDateObject,
+  isDecimalType,
+  isExactTime,
+} from "@fanfold/job";
 import { BinaryBuffer } from "./binary-buffer.js";
 import { type ColumnBuffer, Int64Buffer, NumberBuffer, ValueBuffer } from "./column-buffers.js";
 import type { ColumnType } from "./column-types.js";
@@ -15,8 +22,8 @@ export const tests: Readonly<Record<TestName, Test>> = {
   string: (value) => typeof value === "string" && value.isWellFormed(),
   number: (value) => typeof value === "number",
   boolean: (value) => typeof value === "boolean",
-  timestamp: (value) => value instanceof Date && !Number.isNaN(value.getTime()),
-  bytes: (value) => value instanceof Uint8Array,
+  timestamp: (value) => isDateObject(value) && !Number.isNaN(value.getTime()),
+  bytes: (value) => isByteArray(value),
   bigint: (value) => typeof value === "bigint" && BigInt.asIntN(64, value) === value,
   int32: (value) => typeof value === "number" && value === (value | 0),
   date: isWholeDay,
@@ -52,8 +59,8 @@ export function testNameOf({ kind }: ColumnType): TestName {
 export function sizeOf(value: unknown): number {
   if (typeof value === "string") return value.length;
   if (typeof value !== "object" || value === null) return scalarBytes;
-  if (value instanceof Date) return objectBytes;
-  if (value instanceof Uint8Array) return value.length;
+  if (isDateObject(value)) return objectBytes;
+  if (isByteArray(value)) return value.length;
   if (ArrayBuffer.isView(value)) return 2 * value.byteLength;
   return Object.values(value).reduce((bytes: number, inner) => bytes + sizeOf(inner), objectBytes);
 }

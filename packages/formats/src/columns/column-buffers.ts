@@ -1,5 +1,5 @@
 /** Collects the values of one column of a row group in typed arrays, from which Parquet and Arrow are encoded. */
-import { hasDecimal } from "@fanfold/job";
+import { hasDecimal, isByteArray, isDateObject } from "@fanfold/job";
 import { type Column, decodeValue, encodeValue, storedAt } from "@fanfold/records";
 import { msPerDay } from "./whole-days.js";
 
@@ -86,7 +86,7 @@ export class NumberBuffer extends ColumnBuffer {
   }
 
   add(value: unknown): void {
-    this.addNumber(value instanceof Date ? value.getTime() : Number(value));
+    this.addNumber(isDateObject(value) ? value.getTime() : Number(value));
   }
 
   addNumber(value: number): void {
@@ -265,7 +265,7 @@ export class ValueBuffer extends ColumnBuffer {
   }
 
   addContent({ rest }: BufferContent): void {
-    for (const value of (rest instanceof Uint8Array ? decodeValue(rest) : rest) as unknown[]) this.add(value);
+    for (const value of (isByteArray(rest) ? decodeValue(rest) : rest) as unknown[]) this.add(value);
   }
 
   override clear(freesMemory: boolean): void {

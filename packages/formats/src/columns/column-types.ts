@@ -11,6 +11,8 @@ import {
   digitsOf,
   type ExactType,
   FanfoldError,
+  isByteArray,
+  isDateObject,
   isDecimalType,
   isExactTime,
   nestedValue,
@@ -37,18 +39,16 @@ type Scalar = Exclude<ColumnValueType, "any">;
 
 /** Arrays and typed arrays are lists, except for `Uint8Array`, which is bytes. */
 export function isList(value: unknown): value is readonly unknown[] {
-  return (
-    Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value && !(value instanceof Uint8Array))
-  );
+  return Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value && !isByteArray(value));
 }
 
 /** The type of a single value. @throws `UnfitValue` */
 function typeOf(value: unknown, name: string): ColumnType {
   if (value === null || value === undefined) return { kind: "nothing" };
-  if (value instanceof Date) return { kind: "timestamp" };
+  if (isDateObject(value)) return { kind: "timestamp" };
   if (value instanceof Decimal)
     return { kind: `decimal(${decimalDigitsMax},${Math.min(value.scale, decimalDigitsMax)})` };
-  if (value instanceof Uint8Array) return { kind: "bytes" };
+  if (isByteArray(value)) return { kind: "bytes" };
   if (value instanceof Float32Array) return { kind: "list", item: { kind: "float32" } };
   if (isList(value)) return { kind: "list", item: typeOfAll(Array.from(value), `${name}[]`) };
   if (isFields(value)) {
@@ -269,7 +269,7 @@ function storedFields(value: object, fields: ReadonlyMap<string, ColumnType>, na
 }
 
 function described(value: unknown): string {
-  if (value instanceof Date) return isDate(value) ? "a date" : "an invalid date";
+  if (isDateObject(value)) return isDate(value) ? "a date" : "an invalid date";
   if (value instanceof Decimal) return `the Decimal ${value}`;
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object") return "an object";
@@ -304,9 +304,9 @@ const scalars: Readonly<Record<Scalar, (value: unknown) => unknown>> = {
   boolean: (value) => (typeof value === "boolean" ? value : undefined),
   date: (value) => (isWholeDay(value) ? value : undefined),
   timestamp: (value) => (isDate(value) ? value : undefined),
-  bytes: (value) => (value instanceof Uint8Array ? value : undefined),
+  bytes: (value) => (isByteArray(value) ? value : undefined),
 };
 
 function isDate(value: unknown): value is Date {
-  return value instanceof Date && !Number.isNaN(value.getTime());
+  return isDateObject(value) && !Number.isNaN(value.getTime());
 }

@@ -4,6 +4,7 @@ import {
   type DateColumns,
   type ExactTimeType,
   FanfoldError,
+  isDateObject,
   isDateType,
   isExactTime,
   isExactType,
@@ -92,7 +93,7 @@ export class DateWriter {
         `${typeof value === "string" ? quotedStart(value) : String(value)}, which is not a ${type}`,
       );
     }
-    if (!(value instanceof Date)) return undefined;
+    if (!isDateObject(value)) return undefined;
     if ((type === undefined && dateFormat === undefined) || (isMinimum && !isWholeDay(value)))
       return undefined;
     if (Number.isNaN(value.getTime())) throw this.#unfit(name, "an invalid Date");

@@ -6,6 +6,8 @@ import {
   columnTypeText,
   decimalField,
   type FieldSpec,
+  isByteArray,
+  isDateObject,
   isDateType,
   isDecimalType,
   isExactTime,
@@ -70,8 +72,8 @@ function typedValue(value: unknown, column: ColumnSpec): unknown {
 
 function shown(value: unknown): string {
   if (typeof value === "string") return quotedStart(value);
-  if (value instanceof Date) return `the time ${value.toISOString()}`;
-  if (value instanceof Uint8Array) return "bytes";
+  if (isDateObject(value)) return `the time ${value.toISOString()}`;
+  if (isByteArray(value)) return "bytes";
   if (Array.isArray(value)) return "a list";
   return typeof value === "object" ? "an object" : String(value);
 }
@@ -82,7 +84,7 @@ function shown(value: unknown): string {
  */
 const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = {
   string(value) {
-    if (value instanceof Uint8Array) return isUtf8(value) ? Buffer.from(value).toString("utf8") : undefined;
+    if (isByteArray(value)) return isUtf8(value) ? Buffer.from(value).toString("utf8") : undefined;
     return typeof value === "object" ? undefined : String(value);
   },
   int32: (value) => (typeof value === "number" && value === (value | 0) ? value | 0 : undefined),
@@ -102,8 +104,8 @@ const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = 
   boolean: (value) => (typeof value === "boolean" ? value : undefined),
   // pandas has only timestamps, so one at midnight counts as a date.
   date: (value) => (isWholeDay(value) ? value : undefined),
-  timestamp: (value) => (value instanceof Date ? value : undefined),
-  bytes: (value) => (value instanceof Uint8Array ? value : undefined),
+  timestamp: (value) => (isDateObject(value) ? value : undefined),
+  bytes: (value) => (isByteArray(value) ? value : undefined),
   any: (value) => value,
 };
 

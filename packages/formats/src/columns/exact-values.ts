@@ -10,6 +10,7 @@ import {
   type ExactTimeType,
   exactTimeOf,
   type FieldSpec,
+  isDateObject,
   unitsPerMs,
 } from "@fanfold/job";
 import { timeIn } from "./date-values.js";
@@ -23,7 +24,7 @@ export function exactTime(
 ): bigint | undefined {
   if (typeof value === "bigint") return value;
   if (typeof value === "number") return Number.isSafeInteger(value) ? BigInt(value) : undefined;
-  if (value instanceof Date)
+  if (isDateObject(value))
     return Number.isNaN(value.getTime()) ? undefined : BigInt(value.getTime()) * unitsPerMs(type);
   if (typeof value !== "string") return undefined;
   let fraction = "";

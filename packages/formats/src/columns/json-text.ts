@@ -19,7 +19,20 @@
  * Lone surrogates are escaped, and so preserved. No other value silently becomes `null` or is omitted.
  */
 
-import { Decimal, FanfoldError, hasToJson, type JsonDialect, warnJob, writeJson } from "@fanfold/job";
+import {
+  Decimal,
+  FanfoldError,
+  hasToJson,
+  isByteArray,
+  isDateObject,
+  isErrorObject,
+  isMapObject,
+  isOfBuiltIn,
+  isSetObject,
+  type JsonDialect,
+  warnJob,
+  writeJson,
+} from "@fanfold/job";
 import { isPlainPrototype } from "@fanfold/records";
 import { isFirstWarning } from "../reader-warning.js";
 import { isoText } from "./number-bytes.js";
@@ -82,14 +95,14 @@ export function isPlainJson(value: unknown, depth: number): boolean {
  * expression or an error.
  */
 export function simpleTextOf(value: object): string | undefined {
-  if (value instanceof Date) return Number.isNaN(value.getTime()) ? "Invalid Date" : isoText(value);
-  if (value instanceof Uint8Array) {
+  if (isDateObject(value)) return Number.isNaN(value.getTime()) ? "Invalid Date" : isoText(value);
+  if (isByteArray(value)) {
     return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64");
   }
-  if (value instanceof ArrayBuffer) return Buffer.from(value).toString("base64");
+  if (isOfBuiltIn(value, ArrayBuffer)) return Buffer.from(value).toString("base64");
   if (value instanceof DataView)
     return simpleTextOf(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
-  if (value instanceof Decimal || value instanceof RegExp || value instanceof Error) return String(value);
+  if (value instanceof Decimal || isOfBuiltIn(value, RegExp) || isErrorObject(value)) return String(value);
   return undefined;
 }
 
@@ -101,7 +114,7 @@ export function isFields(value: unknown): value is Readonly<Record<string, unkno
   if (typeof value !== "object" || value === null || Array.isArray(value) || ArrayBuffer.isView(value))
     return false;
   if (isPlainPrototype(Object.getPrototypeOf(value))) return true;
-  if (value instanceof Map || value instanceof Set || simpleTextOf(value) !== undefined) return false;
+  if (isMapObject(value) || isSetObject(value) || simpleTextOf(value) !== undefined) return false;
   if (hasOnlyJson(value)) return false;
   checkInstance(value);
   return true;
@@ -122,7 +135,7 @@ function checkInstance(value: object): void {
     const message = "a promise cannot be written: await the result of the async function first";
     throw new FanfoldError("VALUE_UNSUPPORTED", message);
   }
-  if (value instanceof Map || value instanceof Set || ArrayBuffer.isView(value)) return;
+  if (isMapObject(value) || isSetObject(value) || ArrayBuffer.isView(value)) return;
   // The rows of pipelines and chains are already converted.
   if (hasToJson(value) && isFirstWarning(prototype, "toJSON"))
     warnJob(

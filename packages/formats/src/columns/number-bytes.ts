@@ -1,4 +1,6 @@
 /** Writes the numbers and times that are most common in tables as JavaScript does, at a fraction of its cost. */
+
+import { isDateObject } from "@fanfold/job";
 import { msPerDay } from "./whole-days.js";
 
 /** The longest number: a sign, ten digits, a point and six decimals. */
@@ -66,7 +68,7 @@ export function isoText(date: Date): string {
 /** A subclass, such as a date with a time zone, may have its own text. */
 export function isPlainDate(value: unknown): boolean {
   return (
-    value instanceof Date && value.constructor === Date && value.toISOString === Date.prototype.toISOString
+    isDateObject(value) && value.constructor === Date && value.toISOString === Date.prototype.toISOString
   );
 }
 

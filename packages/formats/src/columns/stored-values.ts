@@ -2,6 +2,8 @@
  * Converts the numbers and bytes that Parquet and Arrow store to JavaScript values, so that both formats give
  * the same results.
  */
+
+import { isByteArray } from "@fanfold/job";
 import { jsonTextOf, simpleTextOf } from "./json-text.js";
 /** Converts a library's raw value to a record's value; undefined if no conversion is needed. */
 export type Conversion = ((raw: unknown) => unknown) | undefined;
@@ -65,7 +67,7 @@ export function uuidText(raw: unknown): string {
 }
 
 export function ownBytes(raw: unknown): unknown {
-  return raw instanceof Uint8Array ? new Uint8Array(raw) : raw;
+  return isByteArray(raw) ? new Uint8Array(raw) : raw;
 }
 
 export function numberIfHeld(raw: unknown): unknown {

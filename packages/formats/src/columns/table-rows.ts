@@ -1,6 +1,6 @@
 /** Makes the records of typed tables (Parquet, Arrow): finds the declared columns in a file, and converts and checks their values. */
 
-import { type ColumnSpec, FanfoldError, type FieldPath, isExactTime } from "@fanfold/job";
+import { type ColumnSpec, FanfoldError, type FieldPath, isErrorObject, isExactTime } from "@fanfold/job";
 import { type RecordBatch, rowsOf } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
 import type { Warn } from "../reader-warning.js";
@@ -201,7 +201,7 @@ export class TableRows {
   }
 
   #malformed({ name }: TableColumn, row: number, error: unknown): FanfoldError {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = isErrorObject(error) ? error.message : String(error);
     const message = `row ${row + 1} of ${inputName(this.#path)}: the column "${name}" ${reason}`;
     return new FanfoldError("RECORD_MALFORMED", message, { details: { path: this.#path, offset: row } });
   }

@@ -5,7 +5,7 @@
  * compares the notes.
  */
 import { writeFileSync } from "node:fs";
-import { type ColumnSpec, isInferred, ownField } from "@fanfold/job";
+import { type ColumnSpec, isInferred, isMapObject, ownField } from "@fanfold/job";
 import { outputError } from "@fanfold/stores";
 import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
 import { isExactInteger } from "./whole-numbers.js";
@@ -92,7 +92,7 @@ export function differingHeaders(...headers: readonly (readonly string[])[]): st
 export function noteSchema(output: string, spec: TableSpec, columns: readonly TypedColumn[]): void {
   const { notesSchema: _, columnTypes: __, planned: ___, earlier: ____, widened: _widened, ...writer } = spec;
   const text = JSON.stringify({ writer, columns }, (_, value) =>
-    value instanceof Map ? { entries: [...value] } : value,
+    isMapObject(value) ? { entries: [...value] } : value,
   );
   try {
     writeFileSync(schemaNotePath(output), text);

@@ -1,5 +1,12 @@
 /** Uses the minimum and maximum of some rows to decide whether any of them can meet a condition. */
-import { type ColumnSpec, type FieldCondition, isDateType, isExactTime, unitsPerMs } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  type FieldCondition,
+  isDateObject,
+  isDateType,
+  isExactTime,
+  unitsPerMs,
+} from "@fanfold/job";
 
 type Comparable = string | number | bigint | boolean;
 
@@ -40,7 +47,7 @@ function constantOf({ type, value }: FieldCondition): Comparable {
 /** Returns the bounds of rows that all have this value. */
 export function boundsOfValue(value: unknown): FieldBounds {
   if (value === undefined || value === null) return "none";
-  const own = value instanceof Date ? value.getTime() : value;
+  const own = isDateObject(value) ? value.getTime() : value;
   return typeof own === "object" ? undefined : [own as Comparable, own as Comparable];
 }
 

@@ -1,5 +1,5 @@
 /** The rows that `wholeFiles()` writes, to a folder or into an archive. */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isByteArray } from "@fanfold/job";
 
 const nameBytesMax = 255;
 /** The longest path of a file. Object stores allow 1,024 bytes, including the output's own path. */
@@ -8,14 +8,14 @@ const pathBytesMax = 800;
 /** Returns the row for a pair. The key is the file's path, unless the value specifies a path. */
 export function fileOfPair(key: unknown, value: unknown): unknown {
   if (typeof value === "string") return { path: key, text: value };
-  return value instanceof Uint8Array ? { path: key, bytes: value } : value;
+  return isByteArray(value) ? { path: key, bytes: value } : value;
 }
 
 /** @throws `VALUE_UNSUPPORTED` */
 export function fileOfRow(value: unknown): { readonly path: string; readonly content: Buffer } {
   const { path, bytes, text } = Object(value) as { readonly [field: string]: unknown };
   const content = bytes === undefined && typeof text === "string" ? Buffer.from(text) : bytes;
-  if (typeof path !== "string" || !(content instanceof Uint8Array))
+  if (typeof path !== "string" || !isByteArray(content))
     throw new FanfoldError(
       "VALUE_UNSUPPORTED",
       "wholeFiles() writes rows like { path: string, bytes: Uint8Array } or { path: string, text: string }",

@@ -6,6 +6,7 @@ import {
   FanfoldError,
   type FieldCondition,
   type FieldSpec,
+  isDateObject,
   type ReaderSpec,
   readerFacts,
   type WriterSpec,
@@ -145,7 +146,7 @@ export class FolderColumns {
         if (!isNull && text === duckdbNull && this.#reader.folders?.nulls === undefined)
           this.#warnOfNull(column);
         const value = valueOfText(isNull ? null : text, column, problem);
-        if (value instanceof Date && /\.\d{3}0*[1-9]/.test(text!))
+        if (isDateObject(value) && /\.\d{3}0*[1-9]/.test(text!))
           warnOnce(
             this.#reader,
             `cut times of ${column.name}`,
@@ -164,14 +165,14 @@ export class FolderColumns {
 
 /** Each row gets its own Date or bytes, because a function may modify them. */
 function constantColumn(name: string, value: unknown, indices: Int32Array): BatchColumn {
-  if (value instanceof Date) return { name, values: [value.getTime()], indices, holds: "times" };
+  if (isDateObject(value)) return { name, values: [value.getTime()], indices, holds: "times" };
   if (typeof value !== "object") return { name, values: [value], indices, holds: "scalars" };
   return { name, values: Array.from(indices, () => copyOf(value)), holds: "any" };
 }
 
 function copyOf(value: unknown): unknown {
   if (value instanceof Decimal) return value;
-  return value instanceof Date ? new Date(value.getTime()) : Buffer.from(value as Uint8Array);
+  return isDateObject(value) ? new Date(value.getTime()) : Buffer.from(value as Uint8Array);
 }
 
 function valueOfText(

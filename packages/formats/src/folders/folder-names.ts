@@ -6,6 +6,7 @@ import {
   type FolderSpec,
   type FolderValue,
   type IsoSyntax,
+  isDateObject,
   parseIso,
   timeOf,
 } from "@fanfold/job";
@@ -53,7 +54,7 @@ function valueText(column: string, value: unknown, isTimestamp: boolean): string
     value instanceof Decimal
   )
     return String(value);
-  if (value instanceof Date && !Number.isNaN(value.getTime())) {
+  if (isDateObject(value) && !Number.isNaN(value.getTime())) {
     // Spark accepts only this format for a timestamp.
     const time = value
       .toISOString()

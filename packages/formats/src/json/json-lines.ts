@@ -4,6 +4,7 @@ import {
   FanfoldError,
   type FieldSpec,
   isDecimalType,
+  isErrorObject,
   isExactTime,
   leavesOf,
   withNumbersAsText,
@@ -237,7 +238,7 @@ function reasonOf(line: string): string {
     JSON.parse(line);
     return "it is nested too deeply for its long whole numbers to be read exactly";
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = isErrorObject(error) ? error.message : String(error);
     const position = /^(.*?)(?: in JSON)? at position (\d+)/.exec(reason);
     if (position === null) return reason;
     const at = Number(position[2]);

@@ -1,6 +1,6 @@
 /** The writer of `jsonLines()`. */
 import { isDeepStrictEqual } from "node:util";
-import { type DateColumns, isSwitchedOff } from "@fanfold/job";
+import { type DateColumns, isByteArray, isDateObject, isSwitchedOff } from "@fanfold/job";
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
 import { type Compress, type Outlet, OutputFile } from "@fanfold/stores";
 import { DateWriter } from "../columns/date-writer.js";
@@ -102,7 +102,7 @@ export class JsonLinesSink implements RecordSink {
 
 /** Whether a value has no nested lists or objects. */
 function isFlat(value: unknown): boolean {
-  return typeof value !== "object" || value === null || value instanceof Date || value instanceof Uint8Array;
+  return typeof value !== "object" || value === null || isDateObject(value) || isByteArray(value);
 }
 
 function lineFormat(names: readonly string[], dates: DateWriter | undefined): LineFormat {

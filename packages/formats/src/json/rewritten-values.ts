@@ -1,5 +1,5 @@
 /** Finds the values of a guessed JSON record that a JSON output cannot write as they were. */
-import { ownField } from "@fanfold/job";
+import { isDateObject, ownField } from "@fanfold/job";
 
 /** Days and times in UTC are written with the same meaning. */
 const keptTime = /^\d{4}-\d\d-\d\d(?:T.*(?:Z|\+00:?(?:00)?))?$/;
@@ -12,7 +12,7 @@ const keptTime = /^\d{4}-\d\d-\d\d(?:T.*(?:Z|\+00:?(?:00)?))?$/;
 export function rewriteOf(parsed: unknown, value: unknown): string | undefined {
   if (parsed === undefined) return " as null where the input lacks it";
   if (typeof value !== "object" || value === null || value === parsed) return undefined;
-  if (value instanceof Date)
+  if (isDateObject(value))
     return keptTime.test(parsed as string)
       ? undefined
       : ` in ISO 8601 and UTC where the input has ${JSON.stringify(parsed)}`;

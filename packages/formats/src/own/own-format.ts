@@ -4,6 +4,7 @@ import {
   describeThrown,
   FanfoldError,
   type FileBytes,
+  isByteArray,
   type OwnReaderSpec,
   type OwnWriterSpec,
 } from "@fanfold/job";
@@ -112,7 +113,7 @@ class OwnSink implements RecordSink {
     const { name, write } = this.#writer;
     const written = userCall(`write of the format ${name}`, this.#file.path, () => write(value, key));
     if (typeof written === "string") this.#file.writeRecord(written);
-    else if (written instanceof Uint8Array) {
+    else if (isByteArray(written)) {
       const bytes = Buffer.from(written.buffer, written.byteOffset, written.byteLength);
       this.#file.writeRange(bytes, 0, bytes.length, 1);
     } else {

@@ -1,4 +1,6 @@
 /** Finds the smallest and the greatest value of a column chunk, for its statistics. */
+
+import { isByteArray } from "@fanfold/job";
 import type { BinaryEntries } from "../columns/binary-buffer.js";
 import type { FixedValues } from "../columns/column-buffers.js";
 
@@ -14,7 +16,7 @@ export interface Bounds {
 export function fixedBounds(values: FixedValues): Bounds {
   if (values.length === 0) return {};
   if (values instanceof BigInt64Array) return int64Bounds(values);
-  if (values instanceof Uint8Array) return { min: !values.includes(0), max: values.includes(1) };
+  if (isByteArray(values)) return { min: !values.includes(0), max: values.includes(1) };
   let min = values[0]!;
   let max = min;
   for (let i = 0; i < values.length; i++) {

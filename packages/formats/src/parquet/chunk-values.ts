@@ -1,4 +1,6 @@
 /** Encodes the values of a column chunk: with a dictionary if that at least halves their size, and otherwise plain. */
+
+import { isByteArray } from "@fanfold/job";
 import { BinaryBuffer, type BinaryEntries } from "../columns/binary-buffer.js";
 import {
   bitsOf,
@@ -69,7 +71,7 @@ function plainBinary({ bytes, starts }: BinaryEntries, bounds: Bounds): ChunkVal
 function fixedValues(values: FixedValues): ChunkValues {
   const bounds = fixedBounds(values);
   // Booleans are bit-packed in the plain encoding, because Spark before 3.3 and StarRocks refuse them in RLE.
-  if (values instanceof Uint8Array)
+  if (isByteArray(values))
     return {
       bounds,
       bytesUpTo: (count) => count / 8,

@@ -1,5 +1,6 @@
 /** Finds the row groups that may have a row which meets a stage's conditions, by the statistics in the footer. */
 import type { ColumnSpec, FieldCondition } from "@fanfold/job";
+import { isDateObject } from "@fanfold/job";
 import type { ColumnMetaData, SchemaTree } from "hyparquet";
 import { declaredBounds, type FieldBounds, mayMatch, type StoredBounds } from "../columns/value-bounds.js";
 import type { ParquetFile, RowGroup } from "./parquet-file.js";
@@ -52,7 +53,7 @@ export function storedBounds(
   if (meaning === "text") return { kind: "text", min, max };
   if (meaning === "date" || meaning === "timestamp") {
     const kind = meaning === "date" ? "day" : "time";
-    return min instanceof Date && max instanceof Date
+    return isDateObject(min) && isDateObject(max)
       ? { kind, min: min.getTime(), max: max.getTime() }
       : undefined;
   }

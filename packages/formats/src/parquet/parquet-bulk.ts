@@ -3,6 +3,7 @@
  * type. `parquet-values.ts` handles the others.
  */
 import type { ColumnSpec } from "@fanfold/job";
+import { isByteArray, isDateObject } from "@fanfold/job";
 import type { ColumnMetaData, SchemaElement } from "hyparquet";
 import type { BulkConversion } from "../columns/table-columns.js";
 import { msPerDay } from "../columns/whole-days.js";
@@ -82,7 +83,7 @@ export function isValidByFooter(
   if (meaning === "text" || element.type === "FLOAT" || element.type === "DOUBLE") return true;
   // The remaining conversions fail only for values outside some range, so checking the bounds is enough.
   const bounds = [statistics?.min_value, statistics?.max_value];
-  if (bounds.every((bound) => bound instanceof Date))
+  if (bounds.every((bound) => isDateObject(bound)))
     return bounds.every((bound) => !Number.isNaN(bound.getTime()));
   if (bounds.every((bound) => typeof bound === "bigint"))
     return (
@@ -145,7 +146,7 @@ function ofBigEndian(stored: readonly unknown[]): Float64Array | undefined {
   const values = new Float64Array(stored.length);
   for (let i = 0; i < values.length; i++) {
     const bytes = stored[i];
-    if (!(bytes instanceof Uint8Array)) return undefined;
+    if (!isByteArray(bytes)) return undefined;
     let value = bytes[0]! >= 0x80 ? -1 : 0;
     for (let at = 0; at < bytes.length; at++) value = value * 0x100 + bytes[at]!;
     if (!(Math.abs(value) < 2 ** 52)) return undefined;

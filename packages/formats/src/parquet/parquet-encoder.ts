@@ -1,6 +1,7 @@
 /** Writes each group of rows as a row group: for each leaf of each column, a chunk of pages in version 2, compressed with Snappy or zstd. */
 
 import type { ColumnSpec } from "@fanfold/job";
+import { isByteArray } from "@fanfold/job";
 import type {
   ColumnChunk,
   ColumnMetaData,
@@ -162,8 +163,7 @@ export class ParquetEncoder implements TableEncoder {
       ...((element.type === "DOUBLE" || element.type === "FLOAT") && { nan_count: 0n }),
     };
     if (min === undefined || max === undefined) return counts;
-    if (!(min instanceof Uint8Array && max instanceof Uint8Array))
-      return { ...counts, min_value: min, max_value: max };
+    if (!(isByteArray(min) && isByteArray(max))) return { ...counts, min_value: min, max_value: max };
     // Long bounds are shortened now, because all bounds are held until the footer is written.
     const low = this.#library.unconvertMinMax(min, element, false)!;
     const high = this.#library.unconvertMinMax(max, element, true)!;

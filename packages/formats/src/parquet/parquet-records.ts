@@ -3,7 +3,14 @@
  * can be split anywhere without opening them. Only declared columns are read and decompressed.
  */
 
-import { type ColumnSpec, type InputRange, isSwitchedOff, notePath, type ScanRequest } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  type InputRange,
+  isPromiseObject,
+  isSwitchedOff,
+  notePath,
+  type ScanRequest,
+} from "@fanfold/job";
 import { MemoryBudget, type RecordBatch, type Reservation } from "@fanfold/records";
 import type { InputFile } from "@fanfold/stores";
 import { inputName } from "@fanfold/stores";
@@ -143,7 +150,7 @@ async function* batchesOf(
       const data = new Map<string, StoredCells>();
       for (const column of columns) {
         const cells = column.take(to - from);
-        data.set(column.name, cells instanceof Promise ? await cells : cells);
+        data.set(column.name, isPromiseObject(cells) ? await cells : cells);
       }
       reservation.resize(columns.reduce((bytes, { heldBytes }) => bytes + heldBytes, 0));
       yield { data, from, to };

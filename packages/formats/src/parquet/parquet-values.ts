@@ -13,6 +13,7 @@
  * | lists, structs, maps | arrays, and objects by name or key |
  */
 
+import { isByteArray } from "@fanfold/job";
 import type { ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
 import { exactValue } from "../columns/json-values.js";
 import type { AsText, Conversion } from "../columns/stored-values.js";
@@ -284,7 +285,7 @@ export function unitOf({ type, converted_type: converted, logical_type: logical 
 
 /** Returns the unscaled integer of a decimal, which is stored as a number or as two's complement bytes. */
 function wholeNumberOf(raw: unknown): bigint {
-  if (!(raw instanceof Uint8Array)) return BigInt(raw as number | bigint);
+  if (!isByteArray(raw)) return BigInt(raw as number | bigint);
   if (raw.length === 0) return 0n;
   return BigInt.asIntN(raw.length * 8, BigInt(`0x${Buffer.from(raw).toString("hex")}`));
 }

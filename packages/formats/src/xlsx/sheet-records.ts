@@ -1,5 +1,5 @@
 /** Converts the rows of a sheet to records. */
-import { FanfoldError, type FieldSpec } from "@fanfold/job";
+import { FanfoldError, type FieldSpec, isDateObject } from "@fanfold/job";
 import { cellValue, nullText, typeNamed } from "../columns/cell-values.js";
 import type { ReaderOf } from "../format.js";
 import { quotedStart } from "../quoted-start.js";
@@ -92,7 +92,7 @@ export class SheetRecords {
     if (cell === undefined ? isOptional : typeof cell === type) return cell;
     if (type === "int32" && typeof cell === "number" && cell === (cell | 0)) return cell | 0;
     const isGuessed = this.#spec.guessed?.sampled?.some((each) => each.name === name) === true;
-    if (cell instanceof Date && (type === "timestamp" || (type === "date" && isGuessed))) return cell;
+    if (isDateObject(cell) && (type === "timestamp" || (type === "date" && isGuessed))) return cell;
     // Spreadsheets show 15 digits, which hides the error in a result such as 0.1 + 0.2.
     const isRounded = type !== "string" && typeof cell === "number" && !Number.isInteger(cell);
     const text = textOfCell(isRounded ? Number(cell.toPrecision(15)) : cell);

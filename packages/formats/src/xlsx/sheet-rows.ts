@@ -1,4 +1,6 @@
 /** Streams the cells of a sheet, each with the type that it is stored with. */
+
+import { isDateObject } from "@fanfold/job";
 import { readIso } from "../columns/date-pattern.js";
 import { serialValue } from "./serial-dates.js";
 import { checkSize, type Sheet, type Workbook } from "./workbook.js";
@@ -41,7 +43,7 @@ export function isFilled(cell: Cell): boolean {
 }
 
 export function textOfCell(cell: Cell): string {
-  return cell instanceof Date ? cell.toISOString().replace("T00:00:00.000Z", "") : String(cell ?? "");
+  return isDateObject(cell) ? cell.toISOString().replace("T00:00:00.000Z", "") : String(cell ?? "");
 }
 
 /** Returns a name such as `AB12`. Columns are counted from 0. */

@@ -5,6 +5,7 @@ import { copyOf } from "../values/copy-of.js";
 import { Decimal } from "../values/decimal.js";
 import type { StepKey } from "../values/key.js";
 import { isMissing, keyTypeOf } from "../values/key-order.js";
+import { isPromiseObject } from "../values/realms.js";
 import type {
   Aggregator,
   AggregatorRoom,
@@ -79,7 +80,7 @@ export function notNumeric(kind: string, value: unknown): FanfoldError {
   const type = keyTypeOf(value) ?? typeof value;
   let advice =
     type === "object" ? `; specify a field, as in ${kind}("price"${kind === "quantiles" ? ", …" : ""})` : "";
-  if (value instanceof Promise) advice = "; is an await missing?";
+  if (isPromiseObject(value)) advice = "; is an await missing?";
   return new FanfoldError(
     "USER_CODE_FAILED",
     `${kind}() takes numbers, but got a value of type ${type}${advice}`,

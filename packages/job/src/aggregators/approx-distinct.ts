@@ -7,6 +7,7 @@
  */
 
 import { isMissing } from "../values/key-order.js";
+import { isSetObject } from "../values/realms.js";
 import { hashOf } from "../values/value-hash.js";
 import type { Aggregator, FieldOf, WithField } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
@@ -45,17 +46,17 @@ export function approxDistinct(of?: Taken): Aggregator<never, number> {
       );
     },
     merge: (sketch: Sketch, later: Sketch) => {
-      if (later instanceof Set) return [...later].reduce(added, sketch);
-      if (sketch instanceof Set) return [...sketch].reduce<Sketch>(added, later);
+      if (isSetObject(later)) return [...later].reduce(added, sketch);
+      if (isSetObject(sketch)) return [...sketch].reduce<Sketch>(added, later);
       for (let i = 0; i < registers; i++) sketch[i] = Math.max(sketch[i]!, later[i]!);
       return sketch;
     },
-    finish: (sketch: Sketch) => (sketch instanceof Set ? sketch.size : Math.round(estimateOf(sketch))),
+    finish: (sketch: Sketch) => (isSetObject(sketch) ? sketch.size : Math.round(estimateOf(sketch))),
   });
 }
 
 function added(sketch: Sketch, hash: number): Sketch {
-  if (sketch instanceof Set)
+  if (isSetObject(sketch))
     return sketch.add(hash).size <= hashesMax
       ? sketch
       : [...sketch].reduce<Sketch>(added, new Uint8Array(registers));

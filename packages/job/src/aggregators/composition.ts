@@ -7,6 +7,7 @@
 import { FanfoldError } from "../errors/fanfold-error.js";
 import { aggregatorOfField } from "../hoisted-fields.js";
 import { fieldOf } from "../mappers.js";
+import { isErrorObject } from "../values/realms.js";
 import { type Aggregator, type AggregatorKind, isAsyncFunction, type NumberSummary } from "./aggregator.js";
 import { aggregatorFacts } from "./aggregator-facts.js";
 
@@ -250,7 +251,7 @@ function addTo({ field, of, by }: AggregatorPart, state: unknown, value: unknown
 /** Adds the field's name to an aggregator's error message. */
 export function thrownInField(thrown: unknown, field: string | undefined): unknown {
   // An executor gets the errors of the job's bundle, which has its own copy of the class.
-  if (!(thrown instanceof Error) || thrown.name !== "FanfoldError" || field === undefined) return thrown;
+  if (!isErrorObject(thrown) || thrown.name !== "FanfoldError" || field === undefined) return thrown;
   if (aggregatorOfField(field) !== undefined) return thrown;
   const { code, message, constructor: own } = thrown as FanfoldError;
   return new (own as typeof FanfoldError)(code, `${message}, in the field ${JSON.stringify(field)}`);

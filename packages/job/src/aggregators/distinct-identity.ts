@@ -1,13 +1,15 @@
 import { FanfoldError } from "../errors/fanfold-error.js";
-import { warnJob } from "../errors/job-warnings.js";
-import { comparedForm, isInstanceCopy } from "../values/instance-copy.js";
+import { warnJob } from "../job-warnings.js";
+import { isBuiltInValue, isObject } from "../values/built-in-values.js";
+import { hiddenStateOf } from "../values/hidden-state.js";
+import { comparedForm, hasMoreThanFields, instancePartsOf, isInstanceCopy } from "../values/instance-copy.js";
 import { identityOf, type OnUnreadable } from "../values/key-order.js";
 
 const report: OnUnreadable = (className, isBlank) => {
   const advice =
     className === "Promise"
       ? "A function has returned a promise; use mapAsync() for a function that awaits"
-      : "Use a field or plain data instead, or give the class a toJSON()";
+      : "Use a field or plain data instead, or give the class a toJSON() with all its state";
   if (isBlank)
     throw new FanfoldError(
       "VALUE_UNSUPPORTED",
@@ -25,4 +27,16 @@ const report: OnUnreadable = (className, isBlank) => {
  */
 export function distinctIdentityOf(value: unknown): unknown {
   return identityOf(isInstanceCopy(value) ? comparedForm(value) : value, report);
+}
+
+/** Warns if a hash of this row, which reads fields and what `hiddenStateOf` finds, may miss a part of it. */
+export function warnOfHiddenState(row: unknown, levels = 3): void {
+  if (!isObject(row) || levels === 0 || (isBuiltInValue(row) && !Array.isArray(row))) return;
+  const state = hiddenStateOf(row);
+  if (state?.isComplete === false) report(state.className, false);
+  else if (isInstanceCopy(row) && instancePartsOf(row).hasHiddenState)
+    report("a class with private fields", false);
+  else if (!hasMoreThanFields(row))
+    for (const part of Array.isArray(row) ? row.slice(0, 1) : Object.values(row))
+      warnOfHiddenState(part, levels - 1);
 }

@@ -1,10 +1,11 @@
 /** Aggregators that compare values: `min`, `max`, `topK`, `minBy` and `maxBy`. All of them use the order of keys. */
 
 import { FanfoldError } from "../errors/fanfold-error.js";
-import { warnJob } from "../errors/job-warnings.js";
+import { warnJob } from "../job-warnings.js";
 import { copyOf } from "../values/copy-of.js";
 import type { Key, StepKey } from "../values/key.js";
 import { compareKeys, isMissing, isNumeric, keyTypeOf } from "../values/key-order.js";
+import { isDateObject } from "../values/realms.js";
 import type {
   Aggregator,
   Combiner,
@@ -98,7 +99,7 @@ function beats(value: Key, best: Key, kind: string, sign: number): boolean {
 }
 
 function isUnordered(value: Key): boolean {
-  return Number.isNaN(value instanceof Date ? value.getTime() : value);
+  return Number.isNaN(isDateObject(value) ? value.getTime() : value);
 }
 
 /**

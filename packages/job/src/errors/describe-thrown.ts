@@ -3,7 +3,7 @@
  * errors. JavaScript can throw anything, so these functions assume nothing about the value, and never throw
  * themselves.
  */
-import { isInScript } from "./job-warnings.js";
+import { isInScript } from "../job-warnings.js";
 
 /** Length limits for one message, and for one string inside an object. */
 const textCharsMax = 2_000;

@@ -2,6 +2,8 @@
  * The only error class of Fanfold. Callers branch on `code`. `details` holds the fields that the message was built
  * from, and is kept when the error is sent to another process.
  */
+
+import { isErrorObject } from "../values/realms.js";
 import { isErrorLike, messageOfThrown } from "./describe-thrown.js";
 
 /** Every stable error code. Each has a heading in `docs/errors.md`. */
@@ -157,7 +159,7 @@ export class FanfoldError extends Error {
 
 /** Maps the code of a Node system error to an error code. An exceeded quota counts as a full disk. */
 function refusedBySystem(thrown: unknown): ErrorCode | undefined {
-  const code = thrown instanceof Error && "code" in thrown && "syscall" in thrown ? thrown.code : undefined;
+  const code = isErrorObject(thrown) && "code" in thrown && "syscall" in thrown ? thrown.code : undefined;
   if (code === "ENOSPC" || code === "EDQUOT") return "DISK_FULL";
   return code === "EACCES" || code === "EPERM" || code === "EROFS" ? "OUTPUT_UNWRITABLE" : undefined;
 }

@@ -1,5 +1,5 @@
 /** Words the advice of a message for its reader: a command has flags, and a script has options. */
-import { isInScript } from "./job-warnings.js";
+import { isInScript } from "../job-warnings.js";
 
 const inScripts: Readonly<Record<string, string>> = {
   "--cache-dir": "cacheDir",

@@ -1,6 +1,7 @@
 /** Partitioned tables in the layout of Hive, Spark and DuckDB: `date=2026-12-21/country=de/`. */
 
 import { type OptionNames, warned } from "../errors/option-names.js";
+import { isDateObject } from "../values/realms.js";
 import type { FolderSpec, FolderValue, Reader, Writer } from "./format.js";
 import { readerFacts } from "./format-facts.js";
 import { formatInvalid } from "./format-invalid.js";
@@ -89,7 +90,7 @@ function chosenValues(column: string, values: unknown): readonly FolderValue[] {
     if (typeof value === "number" && Number.isFinite(value)) return Object.is(value, -0) ? 0 : value;
     if (typeof value === "bigint" && Number.isSafeInteger(Number(value))) return Number(value);
     if (typeof value === "number" || typeof value === "bigint") return String(value);
-    if (value instanceof Date && !Number.isNaN(value.getTime()))
+    if (isDateObject(value) && !Number.isNaN(value.getTime()))
       return value.toISOString().replace("T00:00:00.000Z", "");
     throw formatInvalid(
       `inFolders: only.${column}[${index}] cannot be used in a folder name; use well-formed text, a number, a boolean, a valid Date or null`,

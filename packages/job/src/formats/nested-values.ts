@@ -1,4 +1,6 @@
 /** Checks and converts values of nested types, in the same way for all readers and writers. */
+
+import { isByteArray, isDateObject, isMapObject, isSetObject } from "../values/realms.js";
 import { type ColumnSpec, nestingOf } from "./schema.js";
 
 /** The format's share of the work. */
@@ -44,8 +46,7 @@ export function nestedValue(
     return result;
   };
   const isList =
-    Array.isArray(value) ||
-    (ArrayBuffer.isView(value) && "length" in value && !(value instanceof Uint8Array));
+    Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value && !isByteArray(value));
   if (nested.kind === "list" && nested.isMap === undefined) {
     const { item, length } = nested;
     if (!isList)
@@ -60,7 +61,7 @@ export function nestedValue(
   if (
     isList ||
     typeof value !== "object" ||
-    [Date, Map, Set, Uint8Array].some((kind) => value instanceof kind)
+    [isDateObject, isMapObject, isSetObject, isByteArray].some((is) => is(value))
   )
     throw rules.error(
       part,

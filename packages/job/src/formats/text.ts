@@ -1,6 +1,7 @@
 /** Formats whose records are strings: lines, words and whole files. */
 
 import { type OptionNames, warned } from "../errors/option-names.js";
+import { isOfBuiltIn } from "../values/realms.js";
 import { type CompressionOption, compressionPart, compressionWarnings } from "./compression.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import type { Reader, Writer } from "./format.js";
@@ -90,7 +91,7 @@ export interface WordsOptions extends TextOptions {
  */
 export function words(options: WordsOptions = {}): Reader<string> {
   const { pattern } = options;
-  if (pattern !== undefined && !(pattern instanceof RegExp)) {
+  if (pattern !== undefined && !isOfBuiltIn(pattern, RegExp)) {
     throw formatInvalid("words: pattern must be a regular expression");
   }
   const warnings = warned("words", options, wordsOptions);

@@ -29,6 +29,11 @@ export interface AsyncOptions<T, R = undefined, S = Readonly<Record<never, never
   readonly rateLimit?: { readonly limit: number; readonly per: Duration; readonly cost?: (row: T) => number };
   /** How many times a failed call is retried, with exponential backoff. Default: 3 times, and only after transient errors. */
   readonly retries?: number;
+  /**
+   * Waits out an outage or a rate limit for up to this long. Transient errors then pause the whole step, for longer and longer,
+   * and use up no `retries`.
+   */
+  readonly retryFor?: Duration;
   /** Decides which errors are retried. */
   readonly retryIf?: (error: unknown) => boolean;
   /** A call that takes longer is aborted, and fails with a transient error. If it blocks its process, that is replaced. */

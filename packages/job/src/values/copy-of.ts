@@ -1,5 +1,6 @@
 import { isInstanceCopy, withValuesMapped } from "./instance-copy.js";
 import { KeyMap } from "./key-map.js";
+import { builtInNameOf, isMapObject, isRootPrototype, isSetObject } from "./realms.js";
 
 /**
  * The maximum depth of a copy. A shuffle rejects deeper values, and the limit also ends the recursion for
@@ -19,18 +20,19 @@ export function copyOf<T>(value: T, depth = 0): T {
   if (Array.isArray(value))
     return withFields(value.some((part) => typeof part === "object") ? value.map(inner) : value.slice());
   const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype !== Object.prototype && isInstanceCopy(value)) return withValuesMapped(value, inner) as T;
+  if (isInstanceCopy(value)) return withValuesMapped(value, inner) as T;
   if (isRowPrototype(prototype)) {
     const copy: Record<string, unknown> = { ...(value as object) };
     for (const name of Object.keys(copy)) if (typeof copy[name] === "object") copy[name] = inner(copy[name]);
     return (prototype === null ? Object.setPrototypeOf(copy, null) : copy) as T;
   }
-  if (prototype === Date.prototype) return withFields(new Date((value as unknown as Date).getTime()));
-  if (value instanceof Map && (prototype === Map.prototype || prototype === KeyMap.prototype)) {
+  const kind = ArrayBuffer.isView(value) ? undefined : builtInNameOf(prototype);
+  if (kind === "Date") return withFields(new Date((value as unknown as Date).getTime()));
+  if (isMapObject(value) && (kind === "Map" || prototype === KeyMap.prototype)) {
     const pairs = [...value].map(([key, item]) => [inner(key), inner(item)] as const);
-    return prototype === Map.prototype ? withFields(new Map(pairs)) : (new KeyMap(pairs) as T);
+    return kind === "Map" ? withFields(new Map(pairs)) : (new KeyMap(pairs) as T);
   }
-  if (value instanceof Set && prototype === Set.prototype) return withFields(new Set([...value].map(inner)));
+  if (isSetObject(value) && kind === "Set") return withFields(new Set([...value].map(inner)));
   // `Buffer` overrides `slice` with a function that does not copy.
   if (ArrayBuffer.isView(value) && "length" in value) return Uint8Array.prototype.slice.call(value) as T;
   return value;
@@ -59,6 +61,6 @@ function isIndex(name: string): boolean {
  * Whether objects with this prototype count as plain rows. Rows of `csv()` have a prototype of their own,
  * which names `Object` as its constructor.
  */
-function isRowPrototype(prototype: unknown): boolean {
-  return prototype === null || (prototype as object).constructor === Object;
+function isRowPrototype(prototype: object | null): boolean {
+  return prototype?.constructor === Object || isRootPrototype(prototype);
 }

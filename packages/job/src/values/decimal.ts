@@ -1,3 +1,5 @@
+import { isMapObject, isSetObject } from "./realms.js";
+
 /** A job's bundle has its own copy of this class, so instances are recognized by this mark. */
 const mark: symbol = Symbol.for("fanfold.Decimal");
 
@@ -147,6 +149,6 @@ export function hasDecimal(value: unknown, seen: Set<object> = new Set()): boole
     return false;
   if (value instanceof Decimal) return true;
   seen.add(value);
-  const parts = value instanceof Map || value instanceof Set ? [...value] : Object.values(value);
+  const parts = isMapObject(value) || isSetObject(value) ? [...value] : Object.values(value);
   return parts.some((part) => hasDecimal(part, seen));
 }

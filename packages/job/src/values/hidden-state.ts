@@ -1,5 +1,8 @@
 /** Reads objects whose fields do not show their state, such as a `URL` or an instance with private fields. */
 
+import { hasToJson, isObject } from "./built-in-values.js";
+import { isDateObject, isRootPrototype } from "./realms.js";
+
 export interface HiddenState {
   readonly className: string;
   /** The values that the object's class reveals of it. */
@@ -23,7 +26,7 @@ const classes = new WeakMap<object, ClassFacts>();
 /** Returns `undefined` if the object's own fields are all its state. It does not know containers and dates. */
 export function hiddenStateOf(value: object): HiddenState | undefined {
   const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype === Object.prototype || prototype === null) return undefined;
+  if (prototype === null || isRootPrototype(prototype)) return undefined;
   const { className, getters, privateFields, hasTag } = classes.get(prototype) ?? factsOf(prototype);
   if (privateFields === 0 && Object.keys(value).length > 0) return undefined;
   const gotten = (): unknown[] => getters.map((name) => Reflect.get(value, name));
@@ -31,14 +34,25 @@ export function hiddenStateOf(value: object): HiddenState | undefined {
     const described = descriptionOf(value);
     if (described.length > 0) {
       // A class of the user's may describe itself only in part.
-      const more = hasTag ? [] : gotten().filter((part) => typeof part !== "object" || part instanceof Date);
-      return { className, parts: [...described, ...more], isComplete: true };
+      const more = hasTag ? [] : gotten().filter((part) => typeof part !== "object" || isDateObject(part));
+      const shown = Math.max(more.length, valuesShownBy(value, described[0]));
+      return {
+        className,
+        parts: [...described, ...more],
+        isComplete: hasTag || shown >= Math.max(1, privateFields),
+      };
     }
     if (!hasTag && privateFields + getters.length === 0) return undefined;
     return { className, parts: gotten(), isComplete: !hasTag && getters.length >= privateFields };
   } catch {
     return { className, parts: [], isComplete: false };
   }
+}
+
+/** Returns how many private fields a description can account for. A `toString()` may leave out anything. */
+function valuesShownBy(value: object, description: unknown): number {
+  if (!hasToJson(value)) return Symbol.iterator in value || typeof value.valueOf() !== "object" ? 1 : 0;
+  return isObject(description) ? Math.max(1, Object.keys(description).length) : 1;
 }
 
 export function gettersOfClass(prototype: object): readonly string[] {

@@ -3,6 +3,7 @@
 import { Decimal, shortestText } from "./decimal.js";
 import { type HiddenState, hiddenStateOf } from "./hidden-state.js";
 import type { Key } from "./key.js";
+import { isByteArray, isDateObject, isErrorObject, isMapObject, isOfBuiltIn, isSetObject } from "./realms.js";
 
 /** The types of keys, in their order. */
 export const keyTypes = [
@@ -24,9 +25,9 @@ export function keyTypeOf(value: unknown): KeyType | undefined {
   if (type === "number" || type === "string" || type === "boolean" || type === "bigint") return type;
   if (value === null || value === undefined) return "null";
   if (Array.isArray(value)) return "tuple";
-  if (value instanceof Date) return "Date";
+  if (isDateObject(value)) return "Date";
   if (value instanceof Decimal) return "Decimal";
-  return value instanceof Uint8Array ? "bytes" : undefined;
+  return isByteArray(value) ? "bytes" : undefined;
 }
 
 export function isMissing(value: unknown): value is null | undefined {
@@ -98,17 +99,17 @@ function canonicalText(value: unknown, report?: OnUnreadable, levels = 0, isWhol
   if (typeof value === "string") return `s${value.length}:${value}`;
   if (isMissing(value)) return "n;";
   if (typeof value !== "object") return `${typeof value}:${String(value)};`;
-  if (value instanceof Date) return `d${value.getTime()};`;
+  if (isDateObject(value)) return `d${value.getTime()};`;
   if (value instanceof Decimal) return `m${shortestText(value)};`;
   if (Array.isArray(value)) return `[${textsOf(value, report, levels).join("")}]`;
-  if (value instanceof Map || value instanceof Set)
+  if (isMapObject(value) || isSetObject(value))
     return `<${textsOf([...value], report, levels)
       .sort()
       .join("")}>`;
-  if (value instanceof ArrayBuffer) return canonicalText(new Uint8Array(value));
+  if (isOfBuiltIn(value, ArrayBuffer)) return canonicalText(new Uint8Array(value));
   if (ArrayBuffer.isView(value))
     return `b${new Uint8Array(value.buffer, value.byteOffset, value.byteLength).join()};`;
-  if (value instanceof RegExp || value instanceof Error) return `e${canonicalText(String(value))}`;
+  if (isOfBuiltIn(value, RegExp) || isErrorObject(value)) return `e${canonicalText(String(value))}`;
   let text = "{";
   for (const { name, head } of sortedFields(Object.keys(value))) {
     const field = (value as Readonly<Record<string, unknown>>)[name];

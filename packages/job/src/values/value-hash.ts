@@ -3,6 +3,7 @@
 import { Decimal, shortestText } from "./decimal.js";
 import { hiddenStateOf } from "./hidden-state.js";
 import { identityOf } from "./key-order.js";
+import { isByteArray, isDateObject, isMapObject, isOfBuiltIn, isSetObject } from "./realms.js";
 
 const double = new Float64Array(1);
 const words = new Uint32Array(double.buffer);
@@ -41,7 +42,7 @@ export function hashOf(
   if (typeof value === "string") return ofText(value, seed);
   if (typeof value === "function" || typeof value === "symbol") return mixBits(seed, 1);
   if (typeof value !== "object" || value === null) return hashOf(String(value), mixBits(seed, 2));
-  if (value instanceof Date) return hashOf(value.getTime(), mixBits(seed, 3));
+  if (isDateObject(value)) return hashOf(value.getTime(), mixBits(seed, 3));
   if (value instanceof Decimal) return hashOf(shortestText(value), mixBits(seed, 5));
   let hash = mixBits(seed, 4);
   if (depth === 0 && onCut === undefined) return hash;
@@ -59,7 +60,7 @@ export function hashOf(
 
 function isContainer(value: object): value is Iterable<unknown> {
   const isList = Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value);
-  return isList || value instanceof Map || value instanceof Set;
+  return isList || isMapObject(value) || isSetObject(value);
 }
 
 function partsOf(value: object): Iterable<unknown> {
@@ -69,7 +70,7 @@ function partsOf(value: object): Iterable<unknown> {
 /** Whether `identityOf` can read more of an object than `partsOf` does. */
 function hasHiddenParts(value: object): boolean {
   if (value.constructor === Object || isContainer(value)) return false;
-  const isOpaque = [ArrayBuffer, DataView, RegExp, Error].some((kind) => value instanceof kind);
+  const isOpaque = [ArrayBuffer, DataView, RegExp, Error].some((kind) => isOfBuiltIn<object>(value, kind));
   return isOpaque || (hiddenStateOf(value)?.parts.length ?? 0) > 0;
 }
 
@@ -102,9 +103,9 @@ export function wholeHasher(
   };
   const wholeHashOf = (value: unknown, level: number): number | undefined => {
     parts += 1;
-    if (typeof value !== "object" || value === null || value instanceof Date || value instanceof Decimal)
+    if (typeof value !== "object" || value === null || isDateObject(value) || value instanceof Decimal)
       return hashOf(value, seed, 0, ofText);
-    if (value instanceof Uint8Array) return hashOfBytes(value, seed);
+    if (isByteArray(value)) return hashOfBytes(value, seed);
     if (level === levelsMax || tables.has(value)) return tables.get(value);
     const before = parts;
     let hash = Symbol.iterator in value ? seed : ofText(Object.keys(value).join(), seed);

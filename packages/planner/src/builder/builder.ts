@@ -4,7 +4,10 @@ import {
   type AnyPipeline,
   describeThrown,
   FanfoldError,
+  isDateObject,
+  isErrorObject,
   isOutputName,
+  isPromiseObject,
   jsonLines,
   mergeOutputOf,
 } from "@fanfold/job";
@@ -79,7 +82,7 @@ export function stepsOfPipeline(
 
 /** Returns the values of the parameters, with each Date replaced by its timestamp. */
 function scalarsIn(params: unknown): readonly unknown[] {
-  return Object.values(params ?? {}).map((value) => (value instanceof Date ? value.getTime() : value));
+  return Object.values(params ?? {}).map((value) => (isDateObject(value) ? value.getTime() : value));
 }
 
 function plannedBy(pipeline: AnyPipeline, inputs: object, tools: object): unknown {
@@ -88,14 +91,14 @@ function plannedBy(pipeline: AnyPipeline, inputs: object, tools: object): unknow
   } catch (thrown) {
     if (thrown instanceof FanfoldError) throw thrown;
     // Read the stack now, so that it is formatted while the caller has source maps enabled.
-    if (thrown instanceof Error) void thrown.stack;
+    if (isErrorObject(thrown)) void thrown.stack;
     const message = `Pipeline ${pipeline.name}: plan threw ${describeThrown(thrown)}`;
     throw new FanfoldError("JOB_INVALID", message, { cause: thrown });
   }
 }
 
 function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
-  if (planned instanceof Promise)
+  if (isPromiseObject(planned))
     throw list.invalid("plan cannot be async: it must return its outputs, and not a promise");
   if (typeof planned !== "object" || planned === null || planned instanceof Planned)
     throw list.invalid("plan must return its outputs by name, as in { byAuthor }");

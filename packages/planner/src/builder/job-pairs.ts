@@ -1,5 +1,5 @@
 /** Adapts a job without `reduce`, so that it can run as the function of a `flatMap` step. */
-import { type AnyJob, copyOf, FanfoldError } from "@fanfold/job";
+import { type AnyJob, copyOf, FanfoldError, isPromiseObject } from "@fanfold/job";
 import type { RowFunction } from "../step-kind.js";
 
 const mappers = new WeakMap<object, readonly [map: AnyJob["map"], name: string]>();
@@ -21,7 +21,7 @@ export function pairsOf({ map }: AnyJob, name: string): RowFunction {
       (key, value) => void pairs.push([copyOf(key), copyOf(value)]),
       context as never,
     );
-    if (returned instanceof Promise) throw promiseRefused(name);
+    if (isPromiseObject(returned)) throw promiseRefused(name);
     return pairs;
   };
   mappers.set(run, [map, name]);

@@ -3,7 +3,14 @@
  * `chain-pipeline.ts` then repeats the calls on the handles of a plan. Its methods are taken from those handles, so a new
  * step needs no code here.
  */
-import { FanfoldError, type Guess, type Reader, type Source, withoutQuery } from "@fanfold/job";
+import {
+  FanfoldError,
+  type Guess,
+  isPromiseObject,
+  type Reader,
+  type Source,
+  withoutQuery,
+} from "@fanfold/job";
 import { InputRows, KeyedRows, PlannedRows } from "../builder/planned-rows.js";
 import { stepsMax } from "../builder/step-list.js";
 import { shown } from "../schema.js";
@@ -272,7 +279,7 @@ function inputOf(given: unknown, format: unknown): ChainInput {
   if (kindOf(given) !== undefined)
     throw usage('needs the path before the reader, as in from("sales.csv", csv())');
   throw usage(
-    `takes a path, a source or an iterable of rows, not ${given instanceof Promise ? "a promise; wait for it first" : shown(given)}`,
+    `takes a path, a source or an iterable of rows, not ${isPromiseObject(given) ? "a promise; wait for it first" : shown(given)}`,
   );
 }
 

@@ -20,6 +20,7 @@ import {
   withOwnFields,
 } from "@fanfold/job";
 import { KeyedRows, PlannedRows } from "../builder/planned-rows.js";
+import { usesParameter } from "../function-source.js";
 import { treeOf } from "../syntax-tree.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
@@ -35,7 +36,13 @@ export function withHoistedFunctions(
   const fields: Record<string, Take> = {};
   const hoisted = (by: unknown): unknown => (isAggregator(by) ? withFieldsFor(by, fields) : by);
   const extendedRows = (hoistedFor: readonly string[]): PlannedRows => {
-    const own = { fields: Object.keys(fields), runs: Object.values(fields), side: {}, hoistedFor };
+    const own = {
+      fields: Object.keys(fields),
+      runs: Object.values(fields),
+      side: {},
+      hoistedFor,
+      dropsChanges: method === "window",
+    };
     return new PlannedRows(rows.list, rows.list.add({ type: "withFields", of: rows.step, ...own }));
   };
   const namedBy = (all: readonly unknown[]): readonly string[] =>
@@ -115,7 +122,7 @@ function withFieldsFor(
 
 /** A step passes more arguments than an aggregator does. A wrapper would hide which fields the function reads. */
 function withOneArgument(f: Take): Take {
-  return f.length === 1 && treeOf(f)?.params.length === 1 ? f : (row) => f(row);
+  return f.length === 1 && treeOf(f)?.params.length === 1 && !usesParameter(f, 1) ? f : (row) => f(row);
 }
 
 function ofRanked({ kind, args }: AnyAggregator): AnyAggregator {

@@ -9,6 +9,8 @@ export interface CallPolicy extends CallLimits {
   readonly isWrite: boolean;
   readonly cost: ((row: unknown) => unknown) | undefined;
   readonly retries: number;
+  /** How long transient errors are waited out before they use up retries. */
+  readonly retryForMs: number | undefined;
   /** Decides whether an error is retried. Default: transient errors are retried. */
   readonly retryIf: ((error: unknown) => unknown) | undefined;
   readonly timeoutMs: number | undefined;

@@ -18,6 +18,8 @@ export interface WithFieldsStep {
    * which the new row must have even if they are getters or inherited.
    */
   readonly hoistedFor?: readonly string[];
+  /** Set if the changes that a function makes to its row must reach neither the other functions nor the new row. */
+  readonly dropsChanges?: boolean;
 }
 
 export const withFields: StepKind<WithFieldsStep> = {

@@ -1,5 +1,5 @@
 /** Turns server and connection errors into messages that say what to do. */
-import { FanfoldError, isInScript } from "@fanfold/job";
+import { FanfoldError, isErrorObject, isInScript } from "@fanfold/job";
 import type { Client } from "pg";
 import { PostgresError } from "./server-options.js";
 
@@ -36,7 +36,11 @@ export function notConnected(error: unknown, { host, port }: Client): PostgresEr
       `the certificate of ${place} is not from a trusted authority (${message}): set the authority's certificate file in sslrootcert or PGSSLROOTCERT`,
       code,
     );
-  return new PostgresError(`${place} refused the connection: ${withDetails(error).message}`, code);
+  // A proxy whose server is down accepts the connection, and then closes it.
+  return new PostgresError(
+    `${place} refused the connection: ${withDetails(error).message}`,
+    code ?? (isLost(error) ? "ECONNRESET" : undefined),
+  );
 }
 
 export function codeOf(error: unknown): string | undefined {
@@ -68,7 +72,7 @@ export function translated(error: unknown, { host, port }: Client): Error {
 function withDetails(error: unknown): Error {
   const { message, code, detail, hint, where } = error as ErrorFields;
   if (error instanceof PostgresError || error instanceof FanfoldError || typeof code !== "string")
-    return error instanceof Error ? error : new PostgresError(String(message));
+    return isErrorObject(error) ? error : new PostgresError(String(message));
   // For COPY, the location is the row and column. For other errors, it describes server internals.
   const place = where?.startsWith("COPY") === true ? where.split("\n")[0] : undefined;
   const parts = [String(message), detail, hint, place].filter((part) => part !== undefined && part !== "");

@@ -2,7 +2,7 @@
  * Finds, in the task that makes it, a row that the server is certain to refuse. It is then a bad record of that task. What
  * only the server can tell, such as a broken constraint, still fails the job before the commit.
  */
-import { ownField } from "@fanfold/job";
+import { isDateObject, ownField } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import { columnText } from "../values/column-texts.js";
 import type { TargetColumn, TargetTable } from "./target-table.js";
@@ -108,7 +108,7 @@ function checkText(text: string, { name, type, declared, modifier = -1 }: Checke
 }
 
 function columnShown(value: unknown): string {
-  return value instanceof Date
+  return isDateObject(value)
     ? value.toJSON()
     : JSON.stringify(String(value ?? null).slice(0, 100)).slice(1, -1);
 }

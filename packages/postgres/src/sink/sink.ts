@@ -96,6 +96,7 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
     commit: (transaction, onProgress) => sink.commitCounted(transaction, onProgress),
     ...(canFlow(usable) && { flow: (transaction, first) => sink.flowOf(transaction, first) }),
     rowCheck: rowCheckOf,
+    columns: Array.isArray(usable.columns) ? usable.columns : undefined,
     upsert: { newer: options.newer, deleteIf: options.deleteIf },
   };
   // A sink that is built from this one with a spread may change its rows or its steps, so it must not inherit the extension.

@@ -4,6 +4,7 @@
  * warning.
  */
 
+import { isByteArray, isDateObject } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import type { Warn } from "./column-warnings.js";
 
@@ -26,7 +27,7 @@ type Limit = (value: Scalar, text: string, column: LimitedColumn) => void;
 export function checkLimits(value: Scalar, text: string, column: LimitedColumn): void {
   if (typeof value === "string" && /[\0\ud800-\udfff]/.test(value) && /\p{Surrogate}|\0/u.test(value))
     refuse(column, "text with a NUL character or a lone surrogate; write it to a bytea column as bytes");
-  if (value instanceof Uint8Array && column.type !== "bytea")
+  if (isByteArray(value) && column.type !== "bytea")
     column.warn?.(
       "bytes",
       `is of type ${column.type}, and gets bytes as hexadecimal text; decode them first, or use bytea`,
@@ -113,7 +114,7 @@ function checkScale(value: Scalar, text: string, { type, modifier = -1, warn }: 
 }
 
 function checkDate(value: Scalar, text: string, column: LimitedColumn): void {
-  if (value instanceof Date) {
+  if (isDateObject(value)) {
     if (value.getTime() % dayMs === 0) return;
     refuse(
       column,
@@ -131,7 +132,7 @@ function checkDate(value: Scalar, text: string, column: LimitedColumn): void {
 function checkTime(value: Scalar, text: string, column: LimitedColumn): void {
   const { type, modifier = -1, warn } = column;
   const digits = modifier < 0 ? secondDigitsMax : modifier;
-  if (value instanceof Date && digits >= 3) return;
+  if (isDateObject(value) && digits >= 3) return;
   checkDayOrder(value, text, column);
   const [, fraction = "", zone = ""] =
     /\d:\d\d(?::\d\d)?(?:\.(\d+))?\s*(?:[AP]M\b)?(.*?)(?: BC)?$/i.exec(text) ?? [];
@@ -177,7 +178,7 @@ function checkBytes(text: string, column: LimitedColumn, bytesMax: number): void
  * passes: it is the server's hex format, which a column declared as "string" is read in.
  */
 function checkBytea(value: Scalar, text: string, { warn }: LimitedColumn): void {
-  if (value instanceof Uint8Array || text.startsWith("\\x")) return;
+  if (isByteArray(value) || text.startsWith("\\x")) return;
   if (typeof value !== "string")
     warn?.("text", `is of type bytea, and stores the characters of ${text}; write a Uint8Array`);
   else if (text.includes("\\"))

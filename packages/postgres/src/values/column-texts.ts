@@ -1,6 +1,6 @@
 /** Converts JavaScript values to the column text of COPY. */
 
-import { Decimal } from "@fanfold/job";
+import { Decimal, isByteArray, isDateObject } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import { checkLimits, type LimitedColumn } from "./column-limits.js";
 import { jsonText } from "./json-text.js";
@@ -43,7 +43,7 @@ export function columnText(value: unknown, column: TableColumn): string | null {
   }
   const what = Array.isArray(value)
     ? "an array"
-    : value instanceof Date
+    : isDateObject(value)
       ? "an invalid Date"
       : `a value of type ${typeof value}`;
   throw new PostgresError(`the column ${name} is of type ${type} and cannot take ${what}`);
@@ -52,7 +52,7 @@ export function columnText(value: unknown, column: TableColumn): string | null {
 /** A `Buffer` is always bytes, and so is a `Uint8Array` unless its column takes a list of numbers. */
 function holdsNumbers(value: unknown, type: string): value is ArrayLike<unknown> {
   if (!ArrayBuffer.isView(value) || value instanceof DataView || Buffer.isBuffer(value)) return false;
-  return !(value instanceof Uint8Array) || isVectorType(type) || numberArrayType.test(type);
+  return !isByteArray(value) || isVectorType(type) || numberArrayType.test(type);
 }
 
 function isJson(type: string): boolean {
@@ -68,9 +68,9 @@ function scalarText(value: unknown): string | undefined {
     case "boolean":
       return String(value);
     case "object":
-      if (value instanceof Uint8Array)
+      if (isByteArray(value))
         return `\\x${Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("hex")}`;
-      return value instanceof Date && !Number.isNaN(value.getTime()) ? dateText(value) : undefined;
+      return isDateObject(value) && !Number.isNaN(value.getTime()) ? dateText(value) : undefined;
     default:
       return undefined;
   }

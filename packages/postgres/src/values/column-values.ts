@@ -12,6 +12,7 @@ import {
   type ExactTimeType,
   exactTimeOf,
   type IsoSyntax,
+  isDateObject,
   isDecimalType,
   isExactTime,
   leavesOf,
@@ -268,7 +269,7 @@ function valueParser(declared: ColumnSpec, undeclared: ColumnParser): ColumnPars
     case "timestamp":
       return (text) => {
         const value = undeclared(text);
-        if (value instanceof Date) return value;
+        if (isDateObject(value)) return value;
         throw new PostgresError(
           `the column ${name} has ${text}, which is not a Date: declare it as "string" or "any"`,
         );
@@ -301,7 +302,7 @@ function valueParser(declared: ColumnSpec, undeclared: ColumnParser): ColumnPars
 function exactTimeParser(name: string, type: ExactTimeType): ColumnParser {
   return (text) => {
     const date = dateFrom(text);
-    if (date instanceof Date) return exactTimeOf(date.getTime(), /\.(\d+)/.exec(text)?.[1] ?? "", type);
+    if (isDateObject(date)) return exactTimeOf(date.getTime(), /\.(\d+)/.exec(text)?.[1] ?? "", type);
     throw new PostgresError(
       `the column ${name} has ${text}, which is not a ${type}: declare it as "string" or "any"`,
     );

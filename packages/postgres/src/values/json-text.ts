@@ -1,6 +1,17 @@
 /** JSON in both directions, without the silent changes of `JSON.parse` and `JSON.stringify`. */
 import { randomUUID } from "node:crypto";
-import { Decimal, type JsonDialect, writeJson } from "@fanfold/job";
+import {
+  Decimal,
+  isByteArray,
+  isDateObject,
+  isErrorObject,
+  isMapObject,
+  isOfBuiltIn,
+  isPromiseObject,
+  isSetObject,
+  type JsonDialect,
+  writeJson,
+} from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 
 const inPostgres: JsonDialect = {
@@ -10,7 +21,7 @@ const inPostgres: JsonDialect = {
   objectJson(value, depth) {
     if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype) {
       const text = builtInJson(value);
-      if (text !== undefined || value instanceof Set || value instanceof Map || ArrayBuffer.isView(value))
+      if (text !== undefined || isSetObject(value) || isMapObject(value) || ArrayBuffer.isView(value))
         return text;
     }
     const hasJson = "toJSON" in value && typeof value.toJSON === "function";
@@ -29,12 +40,12 @@ export function jsonText(value: unknown): string {
 }
 
 function builtInJson(value: object): string | undefined {
-  if (value instanceof Promise) throw new PostgresError("a promise cannot be written as JSON: await it");
-  if (value instanceof Uint8Array) return `"${Buffer.from(value).toString("base64")}"`;
-  if (value instanceof ArrayBuffer) return builtInJson(new Uint8Array(value));
-  if (value instanceof Decimal || value instanceof RegExp || value instanceof Error)
+  if (isPromiseObject(value)) throw new PostgresError("a promise cannot be written as JSON: await it");
+  if (isByteArray(value)) return `"${Buffer.from(value).toString("base64")}"`;
+  if (isOfBuiltIn(value, ArrayBuffer)) return builtInJson(new Uint8Array(value));
+  if (value instanceof Decimal || isOfBuiltIn(value, RegExp) || isErrorObject(value))
     return JSON.stringify(String(value));
-  return value instanceof Date && Number.isNaN(value.getTime()) ? '"Invalid Date"' : undefined;
+  return isDateObject(value) && Number.isNaN(value.getTime()) ? '"Invalid Date"' : undefined;
 }
 
 /** Matches numbers that a double may not hold: those with 16 or more digits, or a three-digit exponent. */

@@ -4,6 +4,7 @@
  * representation, which limits how often the generated loop must be recompiled.
  */
 import { isAscii } from "node:buffer";
+import { isDateObject } from "@fanfold/job";
 import type { Column } from "../columns.js";
 import { bigintZero, escapedZero, tagBigint, tagNumber, tagString } from "./key-tags.js";
 import { magnitudeAt } from "./magnitudes.js";
@@ -132,7 +133,7 @@ export class DecodedColumn {
     if (typeof value === "string") return this.#setText(row, value) || this.#setScalar(row, value);
     if (typeof value === "bigint") return this.#setInt64(row, value) || this.#setScalar(row, value);
     if (typeof value !== "object" || value === null) return this.#setScalar(row, value);
-    if (!(value instanceof Date) || (this.#form !== none && this.#form !== times)) return false;
+    if (!isDateObject(value) || (this.#form !== none && this.#form !== times)) return false;
     if (this.#form === none) this.#change(times, row);
     this.#numbers[row] = value.getTime();
     return true;

@@ -9,7 +9,7 @@
  * Strings are UTF-8 generalised to lone surrogates (WTF-8), so that order is by code point and no two strings merge.
  */
 
-import { Decimal, FanfoldError } from "@fanfold/job";
+import { Decimal, FanfoldError, isByteArray, isDateObject } from "@fanfold/job";
 import { keyBytesMax, keyDepthMax } from "../limits.js";
 import { decimalKey } from "./decimal-key.js";
 import {
@@ -139,11 +139,11 @@ export class KeyEncoder {
       this.#put(tagNull);
     } else if (Array.isArray(key)) {
       this.#writeTuple(key, depth, path);
-    } else if (key instanceof Date) {
+    } else if (isDateObject(key)) {
       const time = key.getTime();
       if (Number.isNaN(time)) throw unsupported("an invalid Date", path);
       this.#writeNumber(tagDate, time);
-    } else if (key instanceof Uint8Array) {
+    } else if (isByteArray(key)) {
       this.#put(tagBytes);
       this.#writeBytes(key, depth > 0);
     } else if (key instanceof Decimal) {
@@ -278,7 +278,7 @@ export function writePart(
     return writeString(bytes, at + 1, part, isInTuple);
   }
   if (typeof part === "bigint") return writeBigint(bytes, at, part, limit);
-  if (part instanceof Uint8Array) return isInTuple ? writeEscaped(bytes, at, part, limit) : 0;
+  if (isByteArray(part)) return isInTuple ? writeEscaped(bytes, at, part, limit) : 0;
   return at + numberBytes < limit ? writeOther(bytes, at, part) : 0;
 }
 
@@ -340,7 +340,7 @@ function writeOther(bytes: Buffer, at: number, element: unknown): number {
     bytes[at] = element === null ? tagNull : element ? tagTrue : tagFalse;
     return at + 1;
   }
-  if (!(element instanceof Date) || Number.isNaN(element.getTime())) return 0;
+  if (!isDateObject(element) || Number.isNaN(element.getTime())) return 0;
   writeNumber(bytes, at, element.getTime());
   bytes[at] = tagDate;
   return at + numberBytes;

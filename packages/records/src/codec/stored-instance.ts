@@ -5,9 +5,14 @@ import {
   hasToJson,
   instanceCopy,
   instancePartsOf,
+  isDateObject,
+  isErrorObject,
   isInScript,
   isInstanceCopy,
+  isPromiseObject,
+  type JsonNotes,
   savedForm,
+  warnJob,
 } from "@fanfold/job";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -20,6 +25,7 @@ export type StoredRest = readonly [
   /** An entry without a value has that of its field. */
   json: readonly (readonly [name: string, value?: unknown])[] | Error | undefined,
   hasHiddenState: boolean,
+  notes?: JsonNotes,
 ];
 
 /**
@@ -34,14 +40,14 @@ export function storedInstance(
   check: (fields: Fields) => void,
 ): readonly [Fields, StoredRest] | undefined {
   if (!isInstanceCopy(value) && !(isInScript() && isRecord(value, isRow))) return undefined;
-  const { fields, getters, json, hasHiddenState } = instancePartsOf(value);
+  const { fields, getters, json, notes, hasHiddenState } = instancePartsOf(value);
   if (json === undefined && hasToJson(value)) return undefined;
   const lost = new Map<string, string>();
   const ifPlain = (name: string, get: () => unknown): [string, unknown][] => {
     try {
       const part = get();
       // No function has asked for this promise.
-      if (part instanceof Promise) part.catch(() => undefined);
+      if (isPromiseObject(part)) part.catch(() => undefined);
       check({ [name]: part });
       return [[name, part]];
     } catch (thrown) {
@@ -54,15 +60,23 @@ export function storedInstance(
   );
   const gotten = [...getters].flatMap(([name, get]) => ifPlain(name, get));
   const saved =
-    json === undefined || json instanceof Error
+    json === undefined || isErrorObject(json)
       ? json
       : Object.entries(json).map(([name, part]) =>
           part === fields[name] ? ([name] as const) : ([name, savedForm(part)] as const),
         );
-  return [
-    Object.fromEntries(own),
-    [Object.fromEntries(gotten), Object.fromEntries(lost), saved, hasHiddenState],
-  ];
+  const rest = [Object.fromEntries(gotten), Object.fromEntries(lost), saved, hasHiddenState] as const;
+  return [Object.fromEntries(own), notes?.size ? [...rest, notes] : rest];
+}
+
+/** Whether this is an instance of a subclass of `Date`, which a script stores without its class. It warns if that changes its hours. */
+export function isStoredAsDate(value: object): boolean {
+  if (!isDateObject(value) || !isInScript()) return false;
+  if (value.getTimezoneOffset() - new Date(value.getTime()).getTimezoneOffset())
+    warnJob(
+      `A step has stored an instance of ${value.constructor.name} as a plain Date. Its time is the same, but getHours() and the like now use the local time zone. To confirm that, convert it first with new Date(value).`,
+    );
+  return true;
 }
 
 function isRecord(value: object, isRow: boolean): boolean {
@@ -82,7 +96,10 @@ function hasText(value: object): boolean {
   }
 }
 
-export function restoredInstance(fields: Fields, [gotten, lost, saved, hasHiddenState]: StoredRest): object {
+export function restoredInstance(
+  fields: Fields,
+  [gotten, lost, saved, hasHiddenState, notes]: StoredRest,
+): object {
   const getters = new Map(Object.entries(gotten).map(([name, value]) => [name, () => value]));
   for (const [name, reason] of Object.entries(lost))
     getters.set(name, () => {
@@ -93,24 +110,26 @@ export function restoredInstance(fields: Fields, [gotten, lost, saved, hasHidden
       );
     });
   const json =
-    saved === undefined || saved instanceof Error
+    saved === undefined || isErrorObject(saved)
       ? saved
       : Object.fromEntries(
           saved.map((entry) => [entry[0], entry.length === 1 ? fields[entry[0]] : entry[1]]),
         );
-  return instanceCopy({ fields, getters, json, hasHiddenState });
+  return instanceCopy({ fields, getters, json, notes, hasHiddenState });
 }
 
 /** Returns advice on how to make plain data of an instance. `path` leads to it from the row. */
 export function conversionOf(value: object, path: readonly (string | number)[]): string {
   const converted = (code: string): string =>
-    "toDate" in value
-      ? `${code}.toDate()`
-      : hasText(value)
-        ? `String(${code})`
-        : hasToJson(value)
-          ? `${code}.toJSON()`
-          : `({ ...${code} })`;
+    isDateObject(value)
+      ? `new Date(${code})`
+      : "toDate" in value
+        ? `${code}.toDate()`
+        : hasText(value)
+          ? `String(${code})`
+          : hasToJson(value)
+            ? `${code}.toJSON()`
+            : `({ ...${code} })`;
   const [name] = path;
   if (name === undefined) return `map((row) => ${converted("row")})`;
   return path.length === 1 && /^[A-Za-z_$][\w$]*$/.test(String(name))

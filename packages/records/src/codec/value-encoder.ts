@@ -12,13 +12,14 @@
  * instances, see `stored-instance.ts`. Anything else is rejected, with its path.
  */
 
-import { Decimal, FanfoldError, KeyMap } from "@fanfold/job";
+import { builtInNameOf, Decimal, FanfoldError, instanceOrigin, isErrorObject, KeyMap } from "@fanfold/job";
 import { valueBytesMax, valueDepthMax } from "../limits.js";
 import { copyBytes } from "./compare-bytes.js";
 import { copyMagnitude, loadMagnitude } from "./magnitudes.js";
 import { ucs2Write, utf8Write } from "./native-text.js";
 import { isPlainPrototype } from "./plain-prototypes.js";
-import { conversionOf, storedInstance } from "./stored-instance.js";
+import { conversionOf, isStoredAsDate, storedInstance } from "./stored-instance.js";
+import { classOf, unsupportedValue } from "./unsupported-value.js";
 import * as tag from "./value-tags.js";
 
 const doubleView = new Float64Array(1);
@@ -41,7 +42,7 @@ export class ValueEncoder {
   readonly #bufferClass: number;
   #takesInstances = true;
 
-  /** @param bufferClass 0 encodes a `Buffer` as a plain `Uint8Array` */
+  /** @param bufferClass 0 encodes for a hash, in which a `Buffer` is a plain `Uint8Array` */
   constructor(bufferClass: number = tag.bufferClass) {
     this.#bufferClass = bufferClass;
   }
@@ -237,16 +238,18 @@ export class ValueEncoder {
       this.#writeArray(value, depth);
       return;
     }
-    const prototype: unknown = Object.getPrototypeOf(value);
+    const prototype = Object.getPrototypeOf(value) as object | null;
     if (prototype === Object.prototype) {
-      this.#writeFields(tag.valueObject, value, depth);
+      if (instanceOrigin in value) this.#writeInstance(value, depth);
+      else this.#writeFields(tag.valueObject, value, depth);
       return;
     }
     if (prototype === null) {
       this.#writeFields(tag.valueBareObject, value, depth);
       return;
     }
-    if (isPlainPrototype(prototype)) this.#writeFields(tag.valueObject, value, depth);
+    if (prototype === Date.prototype) this.#writeDate(value as Date);
+    else if (isPlainPrototype(prototype)) this.#writeFields(tag.valueObject, value, depth);
     else this.#writeBuiltIn(value, prototype, depth);
   }
 
@@ -306,28 +309,33 @@ export class ValueEncoder {
     }
   }
 
-  #writeBuiltIn(value: object, prototype: unknown, depth: number): void {
-    if (prototype === Date.prototype) {
-      this.#reserve(numberBytesMax);
-      this.length = putDouble(this.bytes, this.length, tag.valueDate, (value as Date).getTime());
-    } else if (value instanceof Decimal) {
+  #writeDate(date: Date): void {
+    this.#reserve(numberBytesMax);
+    this.length = putDouble(this.bytes, this.length, tag.valueDate, date.getTime());
+  }
+
+  #writeBuiltIn(value: object, prototype: object, depth: number): void {
+    const kind = value instanceof Decimal || ArrayBuffer.isView(value) ? undefined : builtInNameOf(prototype);
+    if (value instanceof Decimal) {
       this.#put(tag.valueDecimal);
       this.#writeVarint(value.scale);
       this.#writeBigint(value.units);
-    } else if (prototype === Map.prototype || prototype === KeyMap.prototype) {
+    } else if (kind === "Date" || isStoredAsDate(value)) {
+      this.#writeDate(value as Date);
+    } else if (kind === "Map" || prototype === KeyMap.prototype) {
       this.#writeMap(value as ReadonlyMap<unknown, unknown>, depth);
-    } else if (prototype === Set.prototype) {
+    } else if (kind === "Set") {
       this.#writeSet(value as ReadonlySet<unknown>, depth);
-    } else if (prototype === ArrayBuffer.prototype) {
+    } else if (kind === "ArrayBuffer") {
       this.#put(tag.valueArrayBuffer);
       this.#writeBytes(new Uint8Array(value as ArrayBuffer));
     } else if (ArrayBuffer.isView(value)) {
       this.#writeView(value, prototype, depth);
-    } else if (prototype === RegExp.prototype) {
+    } else if (kind === "RegExp") {
       this.#put(tag.valueRegExp);
       this.#writeString((value as RegExp).source);
       this.#writeString((value as RegExp).flags);
-    } else if (value instanceof Error) {
+    } else if (isErrorObject(value)) {
       this.#writeError(value, prototype, depth);
     } else {
       this.#writeInstance(value, depth);
@@ -342,7 +350,8 @@ export class ValueEncoder {
       throw this.#unsupported(classOf(value), depth, conversionOf(value, this.#path.slice(0, depth)));
     this.#writeFields(tag.valueInstance, stored[0], depth);
     this.#path[depth] = "(toJSON)";
-    this.#write(stored[1], depth + 1);
+    // The keys of cached results stay those of 0.7.0, which had no notes.
+    this.#write(this.#bufferClass === 0 ? stored[1].slice(0, 4) : stored[1], depth + 1);
   }
 
   /** It refuses instances, because their getters may lead to every object of the program. */
@@ -374,10 +383,8 @@ export class ValueEncoder {
     }
   }
 
-  #writeView(view: ArrayBufferView, prototype: unknown, depth: number): void {
-    const kind = Buffer.isBuffer(view)
-      ? this.#bufferClass
-      : tag.viewClasses.findIndex((candidate) => candidate.prototype === prototype);
+  #writeView(view: ArrayBufferView, prototype: object, depth: number): void {
+    const kind = Buffer.isBuffer(view) ? this.#bufferClass : indexOfClass(tag.viewClasses, prototype);
     if (kind < 0 || view.buffer instanceof SharedArrayBuffer) throw this.#unsupported(classOf(view), depth);
     this.#put(tag.valueView);
     this.#put(kind);
@@ -391,8 +398,8 @@ export class ValueEncoder {
     this.length += data.length;
   }
 
-  #writeError(value: Error, prototype: unknown, depth: number): void {
-    const kind = tag.errorClasses.findIndex((candidate) => candidate.prototype === prototype);
+  #writeError(value: Error, prototype: object, depth: number): void {
+    const kind = indexOfClass(tag.errorClasses, prototype);
     if (kind < 0) throw this.#unsupported(classOf(value), depth);
     this.#put(tag.valueError);
     this.#put(kind);
@@ -422,14 +429,7 @@ export class ValueEncoder {
   }
 
   #unsupported(what: string, depth: number, conversion?: string): FanfoldError {
-    const steps = this.#path.slice(0, depth);
-    const where = steps.length > 20 ? `${steps.slice(0, 20).map(step).join("")}…` : steps.map(step).join("");
-    const subject =
-      where === "" ? `a value cannot be ${what}` : `a value cannot contain ${what}, found at ${where}`;
-    const advice = what.endsWith(" Promise")
-      ? "is an await missing?"
-      : `values must be plain, structured-cloneable data${conversion === undefined ? "" : `. Convert it first, as in ${conversion}`}`;
-    return new FanfoldError("VALUE_UNSUPPORTED", `${subject}: ${advice}`, { details: { what, where } });
+    return unsupportedValue(what, this.#path.slice(0, depth), conversion);
   }
 }
 
@@ -475,16 +475,10 @@ function isMinusZero(value: number): boolean {
   return value === 0 && 1 / value < 0;
 }
 
-function step(part: string | number): string {
-  if (typeof part === "number") return `[${part}]`;
-  return /^[A-Za-z_$][\w$]*$/.test(part)
-    ? `.${part}`
-    : part.startsWith("(")
-      ? part
-      : `[${JSON.stringify(part)}]`;
-}
-
-function classOf(value: object): string {
-  const name: unknown = (value as { constructor?: { name?: unknown } }).constructor?.name;
-  return typeof name === "string" && name !== "" ? `an instance of ${name}` : "an instance of a class";
+function indexOfClass(
+  classes: readonly { readonly name: string; readonly prototype: unknown }[],
+  prototype: object,
+): number {
+  const index = classes.findIndex((each) => each.prototype === prototype);
+  return index >= 0 ? index : classes.findIndex(({ name }) => name === builtInNameOf(prototype));
 }

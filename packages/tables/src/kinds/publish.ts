@@ -1,5 +1,6 @@
 /** Checks a destination and publishes to it, through the committer for its kind of table. */
 
+import { isErrorObject } from "@fanfold/job";
 import { isMissing, isReplaced } from "@fanfold/stores";
 import type { Committer, Destination } from "../output/committer.js";
 import { publicationError } from "../output/destination.js";
@@ -84,7 +85,7 @@ async function runPhase(
 }
 
 function isChangedObject(error: unknown): boolean {
-  return isMissing(error) || isReplaced(error) || (error instanceof Error && isChangedObject(error.cause));
+  return isMissing(error) || isReplaced(error) || (isErrorObject(error) && isChangedObject(error.cause));
 }
 
 /** Removes what a job has prepared. Idempotent. @throws `OUTPUT_UNWRITABLE` */

@@ -1,6 +1,6 @@
 /** Formats rows of user data as an aligned table. */
 import { jsonTextOf } from "@fanfold/formats";
-import { Decimal, visibleText } from "@fanfold/job";
+import { Decimal, isDateObject, visibleText } from "@fanfold/job";
 
 const cellWidthMax = 40;
 const gap = "   ";
@@ -37,7 +37,7 @@ export function rowTable(rows: readonly unknown[], known: readonly string[]): re
 
 function textOf(value: unknown): string {
   if (value instanceof Decimal) return String(value);
-  if (value instanceof Date) return value.toJSON()?.replace("T00:00:00.000Z", "") ?? String(value);
+  if (isDateObject(value)) return value.toJSON()?.replace("T00:00:00.000Z", "") ?? String(value);
   return typeof value === "object" && value !== null ? jsonTextOf(value) : String(value ?? "");
 }
 

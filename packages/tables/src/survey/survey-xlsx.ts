@@ -9,7 +9,7 @@ import {
   msPerDay,
   quotedStart,
 } from "@fanfold/formats";
-import { guessCall, type InputRange, type XlsxOptions } from "@fanfold/job";
+import { guessCall, type InputRange, isDateObject, type XlsxOptions } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
 import {
   type FieldGuess,
@@ -109,7 +109,7 @@ class Tally {
 
   #kindOf(value: unknown): Kind {
     if (typeof value === "number") return value === (value | 0) ? "int32" : "number";
-    if (value instanceof Date) return value.getTime() % msPerDay === 0 ? "date" : "timestamp";
+    if (isDateObject(value)) return value.getTime() % msPerDay === 0 ? "date" : "timestamp";
     if (typeof value !== "string") return "boolean";
     if (isMissingCell(value)) return "mark";
     const time = this.#pattern === undefined ? undefined : DatePattern.of(this.#pattern).read(value.trim());

@@ -1,5 +1,6 @@
 /** The program of the thread that makes a daemon's calls on its own disk. */
 import { parentPort, workerData } from "node:worker_threads";
+import { isByteArray } from "@fanfold/job";
 import { CallChannel, type CallMessage } from "../remote-calls.js";
 import { DiskCalls } from "./disk-calls.js";
 
@@ -13,7 +14,7 @@ parentPort!.on("message", (message: CallMessage) => channel.take(message));
 function chunksIn(value: unknown): ArrayBuffer[] {
   const chunks: unknown[] = Array.isArray(value) ? value.map((reply) => reply?.data) : [value];
   const large = chunks.flatMap((chunk) =>
-    chunk instanceof Uint8Array && chunk.length > Buffer.poolSize ? [chunk.buffer as ArrayBuffer] : [],
+    isByteArray(chunk) && chunk.length > Buffer.poolSize ? [chunk.buffer as ArrayBuffer] : [],
   );
   return [...new Set(large)];
 }

@@ -8,7 +8,9 @@ import {
   type AnyPipeline,
   describeThrown,
   FanfoldError,
+  isErrorObject,
   isPipeline,
+  isPromiseObject,
   missingModuleAdvice,
   type SchemaIssue,
 } from "@fanfold/job";
@@ -70,7 +72,7 @@ export async function loadExport(
     module = await import(pathToFileURL(located.path).href + query);
   } catch (cause) {
     // Format the stack while source maps are enabled. Later it would show the bundle's lines.
-    if (cause instanceof Error) void cause.stack;
+    if (isErrorObject(cause)) void cause.stack;
     if (cause instanceof FanfoldError) throw cause;
     const known = FanfoldError.from(cause, "JOB_LOAD_FAILED");
     if (isForeignFanfoldError(cause)) throw new FanfoldError(cause.code, `${jobFile}: ${known.message}`);
@@ -85,7 +87,7 @@ export async function loadExport(
     const message = `${jobFile} has no default export. A job file must end with: export default defineJob({ … }). It may also export a pipeline, or a chain of from().`;
     throw new FanfoldError("JOB_NO_DEFAULT_EXPORT", message);
   }
-  return { exported: definition instanceof Promise ? await definition : definition };
+  return { exported: isPromiseObject(definition) ? await definition : definition };
 }
 
 /** Returns the names and versions of the external packages that a loaded bundle imports. */
@@ -116,7 +118,7 @@ export function defaultExportOf(module: { readonly default?: unknown }): unknown
  * class.
  */
 export function isForeignFanfoldError(thrown: unknown): thrown is FanfoldError {
-  return thrown instanceof Error && thrown.name === "FanfoldError" && "code" in thrown;
+  return isErrorObject(thrown) && thrown.name === "FanfoldError" && "code" in thrown;
 }
 
 /**

@@ -3,7 +3,7 @@
  * rules out rows. Either may accept a key that the job lacks, but never rejects one that it has.
  */
 import type { FieldBounds } from "@fanfold/formats";
-import { compareKeys, hashOf } from "@fanfold/job";
+import { compareKeys, hashOf, isByteArray } from "@fanfold/job";
 
 type Point = string | number;
 type Range = readonly [low: Point, high: Point];
@@ -95,7 +95,7 @@ export function mayHoldKeys(ranges: KeySummary["ranges"], bounds: readonly Field
 
 /** Converting to a number may round, but it never reverses the order of two values. Bytes have no bounds, and become NaN. */
 function pointOf(value: unknown): Point {
-  return typeof value === "string" ? value : value instanceof Uint8Array ? Number.NaN : Number(value);
+  return typeof value === "string" ? value : isByteArray(value) ? Number.NaN : Number(value);
 }
 
 function hashOfKey(key: unknown): number {

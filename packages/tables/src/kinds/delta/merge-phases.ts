@@ -19,7 +19,7 @@
  * The phases run as stages of the job. After a conflict, the worker that commits runs all but the first again (`table-merge.ts`).
  */
 import type { FieldBounds } from "@fanfold/formats";
-import { type ColumnSpec, compareKeys, FanfoldError, hashOf, type Key } from "@fanfold/job";
+import { type ColumnSpec, compareKeys, FanfoldError, hashOf, isDateObject, type Key } from "@fanfold/job";
 import { type Absence, absentInBoth } from "./absent-fields.js";
 import type { AddAction } from "./actions.js";
 import { columnOfField, columnsOf } from "./delta-schema.js";
@@ -119,7 +119,7 @@ function newerOf(columns: MergeColumns, key: unknown, [one, other]: readonly [Ch
     return [rank as Key, isDeletion, hashOf(cells, 1), hashOf(cells, 2)];
   };
   if (newer === undefined) {
-    const shown = [key].flat().map((part) => (part instanceof Date ? part.toISOString() : String(part)));
+    const shown = [key].flat().map((part) => (isDateObject(part) ? part.toISOString() : String(part)));
     const message = `delta(): several rows have the key (${names.join(", ")})=(${shown.join(", ")}). Keep one row per key${columns.upsert.mode === "sync" ? "" : ", or say with newer which one wins"}`;
     throw new FanfoldError("VALUE_UNSUPPORTED", message, { details: { retry: "never" } });
   }

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { isDateObject } from "@fanfold/job";
 
 /** Shorter texts cost less to shuffle than to hash. */
 const plainLengthMax = 64;
@@ -18,7 +19,7 @@ function textOf(value: unknown): string {
   if (value === undefined || value === null) return "null";
   if (typeof value === "string") return `${value.length}:${value}`;
   if (typeof value !== "object") return Object.is(value, -0) ? "-0" : String(value);
-  if (value instanceof Date) return String(value.getTime());
+  if (isDateObject(value)) return String(value.getTime());
   if (ArrayBuffer.isView(value))
     return `<${Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64")}>`;
   if (!Array.isArray(value)) return `{${Object.entries(value).map(textOf).sort().join()}}`;

@@ -1,0 +1,155 @@
+/**
+ * A three-way merge. A stored row has no class, so its `toJSON()` cannot be called again after an edit. Instead, the difference between
+ * two snapshots of a field is applied to the value that `toJSON()` had *shown* for the first.
+ */
+import { type Fields, hasFields, hasToJson, isBuiltInValue, isObject } from "./built-in-values.js";
+import { isDateObject, isMapObject, isSetObject } from "./realms.js";
+
+/** A hidden part may lead to every object of the program, so only this many of its objects and their fields are copied. */
+const hiddenPartsMax = 1_000;
+const depthMax = 256;
+
+/** Returns a copy of a value as it would be saved. A nested instance also gives the fields that `shown` has. */
+export function snapshotOf(whole: unknown, shownWhole: unknown): unknown {
+  if (!isObject(whole)) return whole;
+  const done = new Map<object, unknown>();
+  let partsLeft = hiddenPartsMax;
+  const copy = (value: unknown, shown: unknown, depth: number): unknown => {
+    if (!isObject(value) || depth > depthMax) return value;
+    if (isDateObject(value)) return new Date(value.getTime());
+    if (!isObject(shown)) partsLeft -= 1 + sizeOf(value);
+    if (done.has(value) || (partsLeft < 0 && !isObject(shown))) return done.get(value) ?? value;
+    done.set(value, value);
+    const made = withParts(value, shown, (part, shownPart) => copy(part, shownPart, depth + 1));
+    done.set(value, made);
+    return made;
+  };
+  return copy(whole, shownWhole, 0);
+}
+
+function sizeOf(value: object): number {
+  if (Array.isArray(value)) return value.length;
+  if (isMapObject(value) || isSetObject(value)) return value.size;
+  return ArrayBuffer.isView(value) ? 0 : Object.keys(value).length;
+}
+
+function withParts(value: object, shown: unknown, copy: (part: unknown, shown: unknown) => unknown): unknown {
+  const shownAt = (key: unknown): unknown =>
+    isMapObject(shown) ? shown.get(key) : isObject(shown) ? shown[key as never] : undefined;
+  if (Array.isArray(value) || isSetObject(value)) {
+    const items = Array.from(value, (item, n) => copy(item, shownAt(n) ?? shownAt(0)));
+    return Array.isArray(value) || Array.isArray(shown) ? items : new Set(items);
+  }
+  if (isMapObject(value)) {
+    const pairs = [...value].map(([key, item]) => [key, copy(item, shownAt(key))] as const);
+    return hasFields(shown) ? Object.fromEntries(pairs) : new Map(pairs);
+  }
+  if (ArrayBuffer.isView(value) && "length" in value) return Uint8Array.prototype.slice.call(value);
+  if (isBuiltInValue(value)) return value;
+  const json = hasToJson(value) ? value.toJSON() : value;
+  if (!hasFields(json)) return copy(json, shown);
+  const more = Object.keys(hasFields(shown) ? shown : {}).filter((name) => !(name in json) && name in value);
+  const entries = [...Object.entries(json), ...more.map((name) => [name, value[name as never]] as const)];
+  return Object.fromEntries(entries.map(([name, part]) => [name, copy(part, shownAt(name))]));
+}
+
+/** Whether two snapshots have the same content. */
+export function areAlike(a: unknown, b: unknown, depth = 0): boolean {
+  if (Object.is(a, b)) return true;
+  if (!isObject(a) || !isObject(b) || depth > depthMax || hasFields(a) !== hasFields(b)) return false;
+  if (hasFields(a)) {
+    const names = Object.keys(a);
+    const isInBoth = (name: string): boolean =>
+      Object.hasOwn(b, name) && areAlike(a[name], b[name as never], depth + 1);
+    return names.length === Object.keys(b).length && names.every(isInBoth);
+  }
+  if (isDateObject(a) && isDateObject(b)) return Object.is(a.getTime(), b.getTime());
+  if (!(Symbol.iterator in a && Symbol.iterator in b))
+    return a.constructor === b.constructor && String(a) === String(b);
+  const [left, right] = [[...(a as Iterable<unknown>)], [...(b as Iterable<unknown>)]];
+  return left.length === right.length && left.every((item, n) => areAlike(item, right[n], depth + 1));
+}
+
+/** Hears of the parts of a value, by paths such as `.address.town`. */
+export interface MergeListener {
+  /** `toJSON()` had formatted or computed this part, so the result may differ from what it would give now. */
+  onUnsure(path: string): void;
+  onHidden?(path: string): void;
+}
+
+interface Versions<T = unknown> {
+  readonly shown: T;
+  readonly before: T;
+  readonly now: T;
+}
+
+/** Returns `shown` with the changes from `before` to `now`. All three are snapshots. */
+export function merged({ shown, before, now }: Versions, listener: MergeListener, path = ""): unknown {
+  if (listener.onHidden === undefined && areAlike(before, now)) return shown;
+  if (now === null || now === undefined || areAlike(shown, before)) return now;
+  if (hasFields(shown) && hasFields(before) && hasFields(now))
+    return mergedFields({ shown, before, now }, listener, path);
+  if (Array.isArray(shown) && Array.isArray(before) && Array.isArray(now) && shown.length === before.length)
+    return mergedItems({ shown, before, now }, listener, path);
+  if (isDateObject(before) && isDateObject(now) && shown === before.toJSON()) return now.toJSON();
+  if (typeof before === "bigint" && typeof now === "bigint" && shown === String(before)) return String(now);
+  if (Array.isArray(shown) && Array.isArray(now) && now.length === 0) return now;
+  listener.onUnsure(path);
+  // The new object may have the parts that were left out of the old one.
+  return isObject(before) && isObject(now) && !isDateObject(now) ? shown : now;
+}
+
+function mergedFields(
+  { shown, before, now }: Versions<Fields>,
+  listener: MergeListener,
+  path: string,
+): Fields {
+  const result = new Map(Object.entries(shown));
+  for (const name of new Set([...Object.keys(shown), ...Object.keys(now)])) {
+    const [wasThere, isThere, at] = [
+      Object.hasOwn(before, name),
+      Object.hasOwn(now, name),
+      `${path}.${name}`,
+    ];
+    if (!wasThere && isThere) result.set(name, now[name]);
+    else if (!wasThere) listener.onUnsure(at);
+    else if (!isThere) result.delete(name);
+    else if (isHidden(name, shown, before)) listener.onHidden?.(at);
+    else result.set(name, merged({ shown: shown[name], before: before[name], now: now[name] }, listener, at));
+  }
+  return Object.fromEntries(result);
+}
+
+/** `{ ...this, pin: undefined }` is a usual way to hide a field. */
+export function isHidden(name: string, shown: Fields, before: Fields): boolean {
+  return !Object.hasOwn(shown, name) || (shown[name] === undefined && before[name] !== undefined);
+}
+
+/** Items may have moved. One that is new or changed loses what was hidden in any of them. */
+function mergedItems(
+  { shown, before, now }: Versions<readonly unknown[]>,
+  listener: MergeListener,
+  path: string,
+): unknown[] {
+  const hiddenIn = (n: number, item: unknown): string[] => {
+    const paths: string[] = [];
+    merged(
+      { shown: shown[n], before: before[n], now: item },
+      { onUnsure() {}, onHidden: (at) => paths.push(at) },
+    );
+    return paths;
+  };
+  const masks = [...new Map(before.map((item, n) => [hiddenIn(n, item).join(), n])).values()];
+  return now.map((item, at) => {
+    const same = areAlike(before[at], item) ? at : before.findIndex((each) => areAlike(each, item));
+    const own = same >= 0 ? same : Math.min(at, before.length - 1);
+    let result = merged({ shown: shown[own], before: before[own], now: item }, listener, `${path}[]`);
+    for (const n of same >= 0 ? [] : masks) {
+      const [hidden] = hiddenIn(n, result);
+      if (hidden === undefined || n === own) continue;
+      listener.onUnsure(`${path}[]${hidden}`);
+      result = merged({ shown: shown[n], before: before[n], now: result }, listener, `${path}[]`);
+    }
+    return result;
+  });
+}
