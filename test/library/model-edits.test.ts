@@ -89,7 +89,7 @@ const models: [name: string, make: (data: Row) => Row, unsure?: RegExp][] = [
       home: { town: String, zip: Number, code: String, spot: {} },
       cards: [subdocument],
     }),
-    /"(home|cards)" could not be stored/,
+    /"(home|cards)" could not be stored|cannot be stored.* at \.cards.*toJSON/,
   ],
   ["a class", plainClass((row) => row)],
   ["a class that copies", plainClass((row) => JSON.parse(JSON.stringify(row)))],
@@ -128,6 +128,10 @@ const steps: Record<string, (rows: Rows<Row>, added: string) => Rows<Row>> = {
   orderBy: (rows) => rows.orderBy("-no"),
   rename: (rows) => (rows.rename({ home: "place" }) as Rows<Row>).rename({ place: "home" }),
   mapAsync: (rows, name) => rows.mapAsync(name, async (row) => row),
+  "a helper's edit in another branch": (rows) => {
+    const copied = rows.withFields({ no: ({ no }) => no });
+    return copied.filter((row) => !(edits["name"]!(row) && edits["list"]!(row))).union(copied);
+  },
   "an edit in another branch": (rows) => {
     const stored = rows.limit(5);
     return stored.filter((row) => row.tags.push("other") < 0).union(stored);
@@ -161,7 +165,7 @@ it.each(models)("saves what a plain loop does, or names the field: %s", async (_
       expect(
         warnings.filter((text) => !unsure?.test(text) && !text.includes("put the limit before it")),
       ).toEqual([]);
-      if (refusal !== undefined) return void expect(refusal.message).toContain("could not be stored");
+      if (refusal !== undefined) return void expect(refusal.message).toContain("not be stored");
       const text = readFileSync(path, "utf8");
       expect(text).not.toContain("secret");
       if (dropsName && warnings.length === 0) expect(text).not.toContain("Ida");
@@ -177,5 +181,11 @@ it.each(models)("saves what a plain loop does, or names the field: %s", async (_
       expect(saved.map(unnamed)).toEqual(expected.map(unnamed));
     },
   );
-  await fc.assert(property, { numRuns: sweep({ sample: 60, full: 1_000 }) });
+  await fc.assert(property, {
+    numRuns: sweep({ sample: 60, full: 1_000 }),
+    examples: [
+      [["+withFields", "year", "limit", "date"], false],
+      [["+withFields", "last card", "orderBy"], false],
+    ],
+  });
 });

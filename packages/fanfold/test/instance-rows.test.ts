@@ -285,3 +285,38 @@ it("warns if private state shows only in a toString()", async () => {
     expect(onWarning).toHaveBeenCalledWith(expect.stringContaining("instance of Ticket"));
   }
 });
+
+it("keeps the edits of a model with associations in their branch, or names the field", async () => {
+  const include = Boat.hasMany(Sailor, { as: "guests" });
+  const boats = () => from<AnyRow>([Boat.build({ id: 1, knots: 9, guests: [ida] }, { include })]).drop("id");
+  const edit = (rows: Rows<AnyRow>) =>
+    rows.map((row) => {
+      row["guests"][0].name += "!";
+      return Object.assign(row, { knots: 8 });
+    });
+  const [one, both] = [boats(), boats()];
+  expect(await saved(edit(one).union(one))).toEqual(
+    expect.arrayContaining([
+      { knots: 8, guests: [{ id: 7, name: "Ida!" }] },
+      { knots: 9, guests: [ida] },
+    ]),
+  );
+  const { warnings } = await edit(both)
+    .union(edit(both))
+    .save(fresh(".jsonl"), { onWarning() {} });
+  expect(warnings).toEqual([expect.stringContaining('"guests"')]);
+  expect(await saved(boats().limit(1).drop("guests"))).toEqual([{ knots: 9 }]);
+});
+
+it("applies an edit to a nested field that toJSON() spells differently", async () => {
+  class Locker {
+    lock: AnyRow = { pinCode: 1, keyNumber: 2 };
+    toJSON() {
+      return { lock: { pin_code: this.lock["pinCode"], key_number: this.lock["keyNumber"] } };
+    }
+  }
+  const rows = from([new Locker()])
+    .limit(1)
+    .filter(({ lock }) => delete lock["pinCode"] && ++lock["keyNumber"] > 0);
+  expect(await saved(rows)).toEqual([{ lock: { key_number: 3 } }]);
+});

@@ -422,7 +422,14 @@ export {
   isLiteral,
 } from "./values/instance-copy.js";
 export { warningOfRevealed } from "./values/json-edits.js";
-export { type InstanceParts, type JsonNote, type JsonNotes, noteAfter } from "./values/json-notes.js";
+export { areAlike, snapshotOf } from "./values/json-merge.js";
+export {
+  type InstanceParts,
+  type JsonNote,
+  type JsonNotes,
+  noteAfter,
+  plainAdvice,
+} from "./values/json-notes.js";
 export type { Emit, Key } from "./values/key.js";
 export { KeyMap } from "./values/key-map.js";
 export {

@@ -95,7 +95,7 @@ export class FieldCheck {
 function has(row: unknown, { field, of }: Probe): boolean {
   if (of !== undefined) return of(row) !== undefined;
   return (
-    row !== null && row !== undefined && (fieldOf(row, field) !== undefined || Object.hasOwn(row, field))
+    row !== null && row !== undefined && (Object.hasOwn(row, field) || fieldOf(row, field) !== undefined)
   );
 }
 

@@ -1,5 +1,6 @@
 /** Gives the row that a step has made the getters and the `toJSON()` of the class instances that it came from. */
 import {
+  hasFields,
   hasMoreThanFields,
   hasToJson,
   type InstanceParts,
@@ -8,6 +9,7 @@ import {
   isErrorObject,
   type JsonNote,
   noteAfter,
+  snapshotOf,
   warningOfRevealed,
   warnJob,
 } from "@fanfold/job";
@@ -80,10 +82,19 @@ function followNotes(
 ): (readonly [string, JsonNote])[] {
   const notes = new Map<string, JsonNote>();
   const isChanged = (field: string): boolean => added.includes(field) || nameOf(field) === undefined;
+  // `withFields({ _id: (row) => String(row._id) })` changes nothing that is saved.
+  const isAsShown = (field: string): boolean =>
+    typeof json.get(field) === "string" &&
+    hasFields(side.json) &&
+    json.get(field) === snapshotOf(side.json[field], undefined);
   for (const [field, note] of side.notes ?? []) {
     if (isChanged(field)) continue;
     const name = nameOf(field)!;
-    const { alias, sources, warning } = noteAfter(name, note, isChanged);
+    const { alias, sources, warning } = noteAfter(
+      name,
+      note,
+      (source) => isChanged(source) && !isAsShown(source),
+    );
     if (alias !== undefined && nameOf(alias) === undefined) json.delete(name);
     else
       notes.set(name, {

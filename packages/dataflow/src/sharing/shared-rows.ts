@@ -9,7 +9,7 @@
  * modifies the object, it keeps it, and later consumers get a copy built from the saved parts. The rows of an
  * array that a function returns are lent too.
  */
-import { copyOf, isInstanceCopy, isLiteral, isMapObject, isSetObject, warnJob } from "@fanfold/job";
+import { isLiteral, isMapObject, isSetObject, warnJob } from "@fanfold/job";
 import {
   areEqual,
   copyOfTree,
@@ -24,6 +24,7 @@ import {
   type Parts,
   partsOf,
 } from "./object-parts.js";
+import { type Consumer, passModel } from "./shared-models.js";
 
 /**
  * The limit on the total number of properties that are saved for one large object. Saving an object that many
@@ -66,17 +67,6 @@ interface Saved {
   copy: object | undefined;
 }
 
-/** A consumer of a row. */
-export interface Consumer {
-  readonly push: (row: unknown) => void;
-  /** Whether the consumer may modify the row, or keep it. */
-  readonly mayModify: boolean;
-  /**
-   * Set if the consumer looks the row up by object identity, and so must get the original instead of a copy.
-   */
-  readonly usesIdentity?: boolean;
-}
-
 export class SharedRows {
   readonly #copied: Copied;
   readonly #isPlain: boolean;
@@ -105,19 +95,14 @@ export class SharedRows {
   }
 
   passToAll(row: unknown, consumers: readonly Consumer[]): void {
+    if (passModel(row, consumers)) return;
     let isSaved = false;
     for (const { push, mayModify, usesIdentity = false } of consumers) {
       if (!isObject(row) || !(mayModify || isSaved || this.#modified !== undefined)) {
         push(row);
         continue;
       }
-      // The objects behind the getters of an instance copy are not among its parts.
-      const hasGetters = mayModify && !usesIdentity && !isSaved && isInstanceCopy(row);
-      const copy = hasGetters
-        ? copyOf(row)
-        : this.#copied === "all" && !isSaved
-          ? copyOfTree(row)
-          : undefined;
+      const copy = this.#copied === "all" && !isSaved ? copyOfTree(row) : undefined;
       if (copy !== undefined) {
         push(copy);
         continue;

@@ -8,6 +8,7 @@ import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
 import { orderAppender } from "../codegen/order-key.js";
 import { extenderOf, type FieldValues } from "../codegen/row-literal.js";
+import { isObject } from "../sharing/object-parts.js";
 import {
   checksOfGroups,
   checkUnit,
@@ -68,12 +69,15 @@ export const window: OperatorKind<StepOf<"window">> = {
     const values: unknown[] = [];
     const isReturned =
       at.pipeline.runsOnce && at.pipeline.outputs.some(({ name }) => at.task.outputs.takesObjects(name));
+    const named = fieldsOfWindow(step.computed);
+    const sharesObjects = (row: FieldValues): boolean =>
+      values.some(isObject) || named.some((name) => isObject(row[name]));
     const finish = (row: FieldValues): void => {
       for (let i = 0; i < columns.length; i++) values[i] = columns[i]!.next(row);
       const made = makers.of(row)(row, values);
       // Copy the row if a later step or the program may modify it, because the window still uses its objects for
       // neighbouring rows.
-      give(at.mayBeModified || isReturned ? copyOf(made) : made);
+      give(at.mayBeModified || (isReturned && sharesObjects(row)) ? copyOf(made) : made);
     };
     const waiting = deque<FieldValues>();
     let previous: FieldValues | undefined;

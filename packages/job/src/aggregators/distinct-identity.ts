@@ -2,8 +2,15 @@ import { FanfoldError } from "../errors/fanfold-error.js";
 import { warnJob } from "../job-warnings.js";
 import { isBuiltInValue, isObject } from "../values/built-in-values.js";
 import { hiddenStateOf } from "../values/hidden-state.js";
-import { comparedForm, hasMoreThanFields, instancePartsOf, isInstanceCopy } from "../values/instance-copy.js";
+import {
+  comparedForm,
+  hasMoreThanFields,
+  instancePartsOf,
+  isInstanceCopy,
+  isLiteral,
+} from "../values/instance-copy.js";
 import { identityOf, type OnUnreadable } from "../values/key-order.js";
+import { isDateObject } from "../values/realms.js";
 
 const report: OnUnreadable = (className, isBlank) => {
   const advice =
@@ -31,12 +38,15 @@ export function distinctIdentityOf(value: unknown): unknown {
 
 /** Warns if a hash of this row, which reads fields and what `hiddenStateOf` finds, may miss a part of it. */
 export function warnOfHiddenState(row: unknown, levels = 3): void {
-  if (!isObject(row) || levels === 0 || (isBuiltInValue(row) && !Array.isArray(row))) return;
-  const state = hiddenStateOf(row);
-  if (state?.isComplete === false) report(state.className, false);
-  else if (isInstanceCopy(row) && instancePartsOf(row).hasHiddenState)
-    report("a class with private fields", false);
-  else if (!hasMoreThanFields(row))
-    for (const part of Array.isArray(row) ? row.slice(0, 1) : Object.values(row))
-      warnOfHiddenState(part, levels - 1);
+  if (!isObject(row) || levels === 0 || isDateObject(row)) return;
+  if (Array.isArray(row)) warnOfHiddenState(row.at(0), levels - 1);
+  else if (isLiteral(row)) {
+    for (const name in row) warnOfHiddenState(row[name as never], levels - 1);
+  } else if (isInstanceCopy(row)) {
+    if (instancePartsOf(row).hasHiddenState) report("a class with private fields", false);
+  } else if (!isBuiltInValue(row)) {
+    const state = hiddenStateOf(row);
+    if (state?.isComplete === false) report(state.className, false);
+    else if (!hasMoreThanFields(row)) warnOfHiddenState({ ...row }, levels);
+  }
 }

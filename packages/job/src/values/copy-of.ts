@@ -11,7 +11,22 @@ const depthMax = 256;
 /** Returns a deep copy of plain data. Class instances and functions in it are shared with the original. */
 export function copyOf<T>(value: T, depth = 0): T {
   if (typeof value !== "object" || value === null || depth > depthMax) return value;
-  const inner = (part: unknown): unknown => copyOf(part, depth + 1);
+  return isInstanceCopy(value)
+    ? copyOfGraph(value, depth, new Map())
+    : copyWith(value, (part) => copyOf(part, depth + 1));
+}
+
+/** The hidden fields of a model have cycles, which lead back to the original. */
+function copyOfGraph<T>(value: T, depth: number, copies: Map<object, unknown>): T {
+  if (typeof value !== "object" || value === null || depth > depthMax) return value;
+  if (copies.has(value)) return copies.get(value) as T;
+  const inner = (part: unknown): unknown => copyOfGraph(part, depth + 1, copies);
+  copies.set(value, value);
+  copies.set(value, isInstanceCopy(value) ? withValuesMapped(value, inner) : copyWith(value, inner));
+  return copies.get(value) as T;
+}
+
+function copyWith<T extends object>(value: T, inner: (part: unknown) => unknown): T {
   const withFields = (copy: object): T => {
     for (const name of fieldsBesideElements(value))
       Object.defineProperty(copy, name, { ...field, value: inner(value[name as keyof T]) });
@@ -20,7 +35,6 @@ export function copyOf<T>(value: T, depth = 0): T {
   if (Array.isArray(value))
     return withFields(value.some((part) => typeof part === "object") ? value.map(inner) : value.slice());
   const prototype = Object.getPrototypeOf(value) as object | null;
-  if (isInstanceCopy(value)) return withValuesMapped(value, inner) as T;
   if (isRowPrototype(prototype)) {
     const copy: Record<string, unknown> = { ...(value as object) };
     for (const name of Object.keys(copy)) if (typeof copy[name] === "object") copy[name] = inner(copy[name]);

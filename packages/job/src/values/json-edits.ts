@@ -1,6 +1,6 @@
 /** Finds what functions have done to an instance copy, and applies it to the result of `toJSON()`. */
-import { type Fields, hasFields } from "./built-in-values.js";
-import { areAlike, isHidden, merged, snapshotOf } from "./json-merge.js";
+import { type Fields, hasFields, isObject } from "./built-in-values.js";
+import { areAlike, attempted, isHidden, merged, snapshotOf } from "./json-merge.js";
 import { columnsFieldOf, type InstanceParts, type JsonNotes, noteAfter, plainAdvice } from "./json-notes.js";
 
 export interface EditedJson {
@@ -9,15 +9,6 @@ export interface EditedJson {
 }
 
 const absent = Symbol("absent");
-
-/** A getter that fails has given no function anything to edit. */
-function attempted(read: () => unknown): unknown {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
 
 export class JsonEdits {
   readonly #parts: InstanceParts;
@@ -55,12 +46,12 @@ export class JsonEdits {
           );
         continue;
       }
-      if (change.value === absent || (field === name && !hasFields(change.now) && !Array.isArray(change.now)))
-        notes.delete(name);
+      const isOverwritten = field === name && !isObject(change.now) && note?.warning === undefined;
+      if (change.value === absent || isOverwritten) notes.delete(name);
       if (change.value === absent) json.delete(name);
       else if (old === undefined || areAlike(old.shown, old.before))
         json.set(name, this.#isShownItself(name) ? change.value : change.now);
-      else if (!isHidden(name, this.#json, { [name]: old.before })) {
+      else if (!isHidden(this.#json[name], old.before)) {
         const onUnsure = (path: string): unknown =>
           notes.set(name, { ...note, warning: unsure(name + path) });
         json.set(name, merged({ ...old, now: change.now }, { onUnsure }));

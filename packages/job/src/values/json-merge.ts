@@ -3,6 +3,7 @@
  * two snapshots of a field is applied to the value that `toJSON()` had *shown* for the first.
  */
 import { type Fields, hasFields, hasToJson, isBuiltInValue, isObject } from "./built-in-values.js";
+import { aliasAmong } from "./json-notes.js";
 import { isDateObject, isMapObject, isSetObject } from "./realms.js";
 
 /** A hidden part may lead to every object of the program, so only this many of its objects and their fields are copied. */
@@ -27,6 +28,15 @@ export function snapshotOf(whole: unknown, shownWhole: unknown): unknown {
   return copy(whole, shownWhole, 0);
 }
 
+/** A getter or a `toJSON()` that fails matters only if the program reads or saves it. */
+export function attempted(read: () => unknown): unknown {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
 function sizeOf(value: object): number {
   if (Array.isArray(value)) return value.length;
   if (isMapObject(value) || isSetObject(value)) return value.size;
@@ -46,11 +56,16 @@ function withParts(value: object, shown: unknown, copy: (part: unknown, shown: u
   }
   if (ArrayBuffer.isView(value) && "length" in value) return Uint8Array.prototype.slice.call(value);
   if (isBuiltInValue(value)) return value;
-  const json = hasToJson(value) ? value.toJSON() : value;
+  const json = hasToJson(value) ? attempted(() => value.toJSON()) : value;
+  if (json === undefined) return value;
   if (!hasFields(json)) return copy(json, shown);
   const more = Object.keys(hasFields(shown) ? shown : {}).filter((name) => !(name in json) && name in value);
+  const shownAs = (name: string, part: unknown): unknown =>
+    isObject(part) && hasFields(shown) ? shownAt(aliasAmong(Object.keys(shown), name)) : undefined;
   const entries = [...Object.entries(json), ...more.map((name) => [name, value[name as never]] as const)];
-  return Object.fromEntries(entries.map(([name, part]) => [name, copy(part, shownAt(name))]));
+  return Object.fromEntries(
+    entries.map(([name, part]) => [name, copy(part, shownAt(name) ?? shownAs(name, part))]),
+  );
 }
 
 /** Whether two snapshots have the same content. */
@@ -105,24 +120,26 @@ function mergedFields(
   path: string,
 ): Fields {
   const result = new Map(Object.entries(shown));
-  for (const name of new Set([...Object.keys(shown), ...Object.keys(now)])) {
-    const [wasThere, isThere, at] = [
-      Object.hasOwn(before, name),
-      Object.hasOwn(now, name),
-      `${path}.${name}`,
-    ];
-    if (!wasThere && isThere) result.set(name, now[name]);
-    else if (!wasThere) listener.onUnsure(at);
-    else if (!isThere) result.delete(name);
-    else if (isHidden(name, shown, before)) listener.onHidden?.(at);
-    else result.set(name, merged({ shown: shown[name], before: before[name], now: now[name] }, listener, at));
+  const unshown = Object.keys(before).filter((name) => !Object.hasOwn(shown, name));
+  const used = new Set<string>();
+  for (const [name, part] of Object.entries(shown)) {
+    const [field, at] = [Object.hasOwn(before, name) ? name : aliasAmong(unshown, name), `${path}.${name}`];
+    if (field === undefined) listener.onUnsure(at);
+    else if (!Object.hasOwn(now, field)) result.delete(name);
+    else if (!isHidden(part, before[field])) {
+      used.add(field);
+      result.set(name, merged({ shown: part, before: before[field], now: now[field] }, listener, at));
+    }
   }
+  for (const [name, part] of Object.entries(now))
+    if (!Object.hasOwn(before, name)) result.set(name, part);
+    else if (!used.has(name)) listener.onHidden?.(`${path}.${name}`);
   return Object.fromEntries(result);
 }
 
 /** `{ ...this, pin: undefined }` is a usual way to hide a field. */
-export function isHidden(name: string, shown: Fields, before: Fields): boolean {
-  return !Object.hasOwn(shown, name) || (shown[name] === undefined && before[name] !== undefined);
+export function isHidden(shown: unknown, own: unknown): boolean {
+  return shown === undefined && own !== undefined;
 }
 
 /** Items may have moved. One that is new or changed loses what was hidden in any of them. */

@@ -37,6 +37,10 @@ export function columnsFieldOf({ fields, getters }: InstanceParts, json: Fields)
 
 const spellingOf = (name: string): string => name.replaceAll(/[-_]/g, "").toLowerCase();
 
+export function aliasAmong(names: readonly string[], name: string): string | undefined {
+  return names.find((other) => spellingOf(other) === spellingOf(name));
+}
+
 /** @param row an instance that still has its class */
 export function notesOf(row: object, parts: InstanceParts, json: Fields): JsonNotes {
   const { fields, getters, hasHiddenState } = parts;
@@ -53,7 +57,7 @@ export function notesOf(row: object, parts: InstanceParts, json: Fields): JsonNo
     }
     if (columns && Object.hasOwn(columns, name)) return {};
     const others = names.filter((other) => other !== name);
-    const alias = others.find((other) => spellingOf(other) === spellingOf(name));
+    const alias = aliasAmong(others, name);
     if (alias !== undefined) return getters.has(name) ? { sources: [alias] } : { alias };
     if (!getters.has(name) || !hasHiddenState) return { sources: others };
     const words = getterTextOf(row, name).split(/[^\p{L}\d$]+/u);

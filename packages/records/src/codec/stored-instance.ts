@@ -125,7 +125,7 @@ export function conversionOf(value: object, path: readonly (string | number)[]):
       ? `new Date(${code})`
       : "toDate" in value
         ? `${code}.toDate()`
-        : hasText(value)
+        : hasText(value) && !String(value).startsWith("{")
           ? `String(${code})`
           : hasToJson(value)
             ? `${code}.toJSON()`
