@@ -1,5 +1,6 @@
 import { appendFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { setTimeout } from "node:timers/promises";
 import { definePipeline, textLines, wholeFiles } from "fanfold";
 
 /** A file's text says how it harms its decoder. Each call is noted in `params.calls`. */
@@ -16,6 +17,8 @@ export default definePipeline({
           if (text.startsWith("loop")) for (;;);
           // Nobody writes to this pipe, so opening it blocks a thread of the pool.
           if (text.startsWith("block")) await readFile(params["pipe"]!);
+          // A death loses the last 20 ms of a journal. How many instant calls those hold would depend on the machine.
+          await setTimeout(10);
           return text;
         },
         { concurrency: 8, timeout: "500ms" },
