@@ -91,7 +91,10 @@ export async function bundleLibrary(
   linkPackage(root);
 }
 
-/** Node and most bundlers never see these files. Any other tool that can `require()` an ES module gets that one. */
+/**
+ * `package.json` exports these under `node-addons`, a condition that Jest has, and compilers and bundlers lack. Node takes `module-sync`
+ * before it. Any other runtime that can `require()` an ES module gets that one.
+ */
 async function writeCommonJsEntries(root: string, outdir: string): Promise<void> {
   const entryPoints = [join(root, "scripts/dist/sandbox-loader.js")];
   await build({ entryPoints, outfile: join(outdir, "sandbox-loader.cjs"), format: "cjs", platform: "node" });
