@@ -33,6 +33,7 @@ const harmless: ReadonlySet<string> = new Set([
   "lentAccess",
   "mountedLocations",
   "noteOwnResources",
+  "openCalls",
   "openDataFolder",
   "outputError",
   "recordText",

@@ -183,6 +183,7 @@ const outsideSimulation: ReadonlySet<string> = new Set([
   "packages/worker/src/pool/executor-process.ts",
   "packages/worker/src/executor/executor.ts",
   "packages/worker/src/executor/profiler-thread.ts",
+  "packages/worker/src/hang-reports.ts",
   "packages/worker/src/executor/task-measures.ts",
   "packages/reuse/src/tasks/task-input.ts",
   "packages/reuse/src/tracking/watcher-proof.ts",

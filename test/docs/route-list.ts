@@ -7,7 +7,7 @@ const descriptions: Readonly<Record<RouteName, string>> = {
   page: "A static file of the web page.",
   health: "Status 200 while the process responds.",
   ready:
-    "Status 200 or 503. A coordinator is ready while it knows a leader that has a quorum. With `?rollout`, it is also ready while it waits for its peers to be upgraded. A worker is ready while it is registered with a leader, is not draining, has valid credentials and has space in its data folder; otherwise it gives the reason.",
+    "Status 200 or 503. A coordinator is ready while it knows a leader that has a quorum. With `?rollout`, it is also ready while it waits for its peers to be upgraded. A worker is ready while it is registered with a leader, is not draining, has valid credentials and space in its data folder, can start tasks, and has no hanging storage call; otherwise it gives the reason.",
   metrics: "This process's [metrics](metrics.md), in the Prometheus text format.",
   me: "The role, name and expiry of the caller's token, and whether it may change jobs.",
   log: "The latest 500 lines of this daemon's own log.",

@@ -47,6 +47,8 @@ coordinators:
 
 workers:
   replicas: 4
+  # Keeps the workers on the previous release while the coordinators are upgraded. Empty for image.tag.
+  imageTag: ""
   slots: 2
   executorMemory: 2G
   # Space for map outputs, temporary files, and the packages and files of jobs. It is requested as ephemeral-storage of the node.

@@ -166,7 +166,7 @@ describe("a log of an older table format", () => {
 
 describe("a folder that this build cannot read", () => {
   const present = { ...factsOf2, tableFormat, writes: 0 };
-  const foreign = encodePlain({ type: "jobMoved", jobId: "j1", atMs: 1 });
+  const foreign = encodePlain({ type: "jobCloned", jobId: "j1", atMs: 1 });
   const grown = encodePlain({ ...began, zone: "north" });
   it.each<[string, Written, string]>([
     [
@@ -197,7 +197,7 @@ describe("a folder that this build cannot read", () => {
     [
       "with a kind of command of another build",
       { records: [[vote(1, foreign)]] },
-      'entry 1, a command of the unknown kind "jobMoved"',
+      'entry 1, a command of the unknown kind "jobCloned"',
     ],
     [
       "with a command that has another shape",
@@ -236,7 +236,7 @@ describe("a folder that this build cannot read", () => {
 });
 
 describe("a command of a kind that this build does not know", () => {
-  const moved = { type: "jobMoved", jobId: "j1", atMs: 1 } as unknown as Command;
+  const moved = { type: "jobCloned", jobId: "j1", atMs: 1 } as unknown as Command;
 
   it("may be voted for", () => {
     const entry = { type: "command" as const, session: 0, sequence: 1, command: encodeCommand(moved) };
@@ -253,7 +253,7 @@ describe("a command of a kind that this build does not know", () => {
     for (let tick = 0; tick < 50; tick += 1) step();
     expect(failures).toMatchObject([{ code: "FORMAT_UNSUPPORTED" }]);
     expect(failures[0]?.message).toMatch(
-      /^Entry \d+ of the replicated log .*no command of the kind "jobMoved"/,
+      /^Entry \d+ of the replicated log .*no command of the kind "jobCloned"/,
     );
     expect(decided).toEqual(["reignBegan", "fleetChanged"]);
     expect([...log.table.fleet]).toEqual(["w1"]);

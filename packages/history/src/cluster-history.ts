@@ -307,6 +307,11 @@ export class ClusterHistory {
       case "jobPlanned":
         this.#tell("planned", "info", event.jobId, atMs, "the input is listed, the stages are planned");
         return;
+      case "jobRolledBack": {
+        const text = `rolled back to ${this.#stageText(event)}, whose lost output was recomputed with other rows`;
+        this.#tell("jobRolledBack", "warn", event.jobId, atMs, text);
+        return;
+      }
       case "stageDone":
         this.#tell("stageDone", "info", event.jobId, atMs, `${this.#stageText(event)} is done`);
         return;

@@ -52,6 +52,7 @@ export interface ReasonWorker {
   readonly running: number;
   readonly state: "active" | "draining" | "quarantined";
   readonly quarantine: Quarantine | null;
+  readonly problem?: string;
 }
 
 export interface ReasonSources {
@@ -120,6 +121,13 @@ function holdUps(job: JobSummary, sources: ReasonSources): Reason[] {
   if (cluster.workers.length === 0) {
     return [{ code: "noWorkers", text: "no worker is connected; start one: fanfold worker --help" }];
   }
+  if (job.needsNewerWorkers)
+    return [
+      {
+        code: "noWorkers",
+        text: "all workers run an older release than the client that submitted the job; start an upgraded one",
+      },
+    ];
   if (state === "pending") {
     const since = figures.duration(nowMs - job.times.submittedMs);
     return [{ code: "listingInputs", text: `a worker has been listing the input for ${since}` }];
@@ -201,6 +209,13 @@ function setbacks(job: JobSummary, { lastFailure }: ReasonSources): Reason[] {
       outputs === 1 ? "the output of 1 finished task was" : `the outputs of ${outputs} finished tasks were`;
     reasons.push({ code: "losses", text: `${what} lost, and must be computed twice` });
   }
+  if (job.rollbacks !== undefined) {
+    const times = job.rollbacks === 1 ? "once" : `${job.rollbacks} times`;
+    reasons.push({
+      code: "losses",
+      text: `the job was rolled back ${times}, because lost outputs were recomputed with other rows`,
+    });
+  }
   return reasons;
 }
 
@@ -211,13 +226,17 @@ function quarantines(job: JobSummary, { cluster, figures, nowMs }: ReasonSources
     .map((text) => ({ code: "quarantined", text }));
 }
 
-/** Describes a worker's quarantine in one line. Returns no line if the worker is not quarantined. */
+/** Describes a worker's quarantine or problem in one line. Returns no line if it has neither. */
 export function quarantineText(
-  { workerId, quarantine }: Pick<ReasonWorker, "workerId" | "quarantine">,
+  { workerId, quarantine, problem }: Pick<ReasonWorker, "workerId" | "quarantine" | "problem">,
   nowMs: number,
   { duration }: Pick<ReasonFigures, "duration">,
 ): string[] {
-  if (quarantine === null) return [];
+  if (quarantine === null) return problem === undefined ? [] : [`${workerId} has a problem: ${problem}`];
+  if (quarantine.why === "unfit")
+    return [
+      `${workerId} is quarantined: ${problem ?? quarantine.text}; it gets tasks again when that is over`,
+    ];
   const { text, untilMs, times } = quarantine;
   const again = times > 1 ? `, for the ${ordinal(times)} time` : "";
   const left = duration(Math.max(0, untilMs - nowMs));

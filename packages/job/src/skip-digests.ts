@@ -1,5 +1,5 @@
 /**
- * Identifies what a task has skipped in its split, so that it counts once if several stages read that split.
+ * Identifies what a task has skipped in its split or partition, so that it counts once if several stages read that.
  *
  * The digests travel as further lines of the task's first description, because protocol 9 and job table 7 have no field for
  * them. Results of earlier releases have none, so their logs replay with the counts that they had.

@@ -199,6 +199,7 @@ export class Monitor implements CoordinatorWatcher {
     this.#workers.observe(input, nowMs);
     if (input.type !== "decided") return;
     for (const event of input.events) {
+      if (event.type === "jobRolledBack") this.#counts.rolledBack(input.command.atMs);
       if (event.type !== "jobStateChanged") continue;
       if (isFinalState(event.state)) {
         this.#counts.jobEnded(event.state, input.command.atMs);

@@ -93,7 +93,8 @@ export class WorkerMonitor implements WorkerWatcher {
 }
 
 /** Returns whether the worker can get tasks: not while it drains, and not without a leader. */
-function readiness({ isConnected, isDraining, problem }: WorkerStatus): string {
+function readiness({ isConnected, isDraining, problem, unfitness }: WorkerStatus): string {
+  if (unfitness !== undefined) return unfitness;
   if (isDraining) return "draining";
   if (isConnected) return "ok";
   // The readiness probe needs no token, so it does not reveal the reason. That is only in the log.

@@ -142,6 +142,10 @@ export interface WorkerView {
   readonly quarantine: Quarantine | null;
   /** Set for a draining worker: the number of needed map outputs of which no remaining worker has a copy. */
   readonly outputsToHandOver?: number;
+  /** What the worker reports about itself, such as hanging storage. It is not quarantined for that if too few others would remain. */
+  readonly problem?: string;
+  /** Set for a worker of the previous release that no job needs any more, so that it can be stopped. */
+  readonly isSuperseded?: boolean;
   /** The suspicion level, at most 99. The chance that the worker is only late is 10^-phi. */
   readonly phi: number;
   readonly silenceMs: number;

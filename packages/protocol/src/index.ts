@@ -63,7 +63,13 @@ export {
 } from "./messages/executor-messages.js";
 export { ListingJoiner, listingParts } from "./messages/listing-parts.js";
 export { type NodeMessage, summarize } from "./messages/message-summary.js";
-export { forOlderClient, olderClusterRefusal, olderProtocols } from "./messages/older-protocols.js";
+export {
+  forOlderClient,
+  forOlderWorker,
+  olderClusterRefusal,
+  olderProtocols,
+  olderWorkerProtocol,
+} from "./messages/older-protocols.js";
 export {
   type PeerAddress,
   type PeerMessage,

@@ -212,3 +212,11 @@ export const quarantineBackoff: Backoff = { firstMs: 30_000, maxMs: 600_000 };
 
 /** A task is not retried after the same record has failed on this many workers. */
 export const recordFailureWorkers = 3;
+
+/** How long an attempt whose storage hangs waits for a backup before it is moved, and how often one task is moved for that. */
+export const stuckWaitMs = 10_000;
+export const stuckMovesMax = 2;
+/** How many workers may hang in the same listing or publication step. If so many do, the storage is the cause. */
+export const hangingWorkersMax = 3;
+/** How long a job waits for a worker of its release before it moves to an older one. */
+export const downgradeWaitMs = 30_000;

@@ -282,9 +282,9 @@ describe("a command of a kind that another build has", () => {
   it("is refused by code, and changes nothing", () => {
     const table = tableOf(2, 1);
     const before = table.checksum();
-    const command = { type: "jobMoved", jobId, atMs: 9 } as unknown as Command;
+    const command = { type: "jobCloned", jobId, atMs: 9 } as unknown as Command;
     expect(() => table.apply(command)).toThrow(
-      expect.objectContaining({ code: "FORMAT_UNSUPPORTED", message: expect.stringContaining("jobMoved") }),
+      expect.objectContaining({ code: "FORMAT_UNSUPPORTED", message: expect.stringContaining("jobCloned") }),
     );
     expect(table.checksum()).toBe(before);
   });

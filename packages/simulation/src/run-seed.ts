@@ -15,7 +15,9 @@ import { Operator } from "./actors/operator.js";
 import { runRival } from "./actors/rival.js";
 import { throttle } from "./actors/throttle.js";
 import { type FaultPlan, type Faults, planFaults } from "./faults.js";
+import { HangLife } from "./hang-life.js";
 import { Cluster, clusterToken } from "./machines/cluster.js";
+import type { HangKind } from "./machines/held-calls.js";
 import { ProcessEnded } from "./machines/process-global.js";
 import type { UserCode } from "./machines/user-code.js";
 import { outputDifference } from "./output-difference.js";
@@ -55,6 +57,7 @@ export interface SeedOptions {
   readonly dir: string;
   readonly keepsTrace: boolean;
   readonly isScheduled: boolean;
+  readonly hangs?: HangKind | undefined;
 }
 
 export interface SimulatedJob {
@@ -94,7 +97,12 @@ export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<
   const plan = planFaults(options.faults, options.coordinators, world.chance("plan"));
   const cluster = new Cluster(
     world,
-    { ...options, ...plan, inputs: sourcesOf(job.spec).flatMap(({ inputs }) => inputs) },
+    {
+      ...options,
+      ...plan,
+      ...(options.hangs && { taskLength: 1, leaseMs: 10_000 }),
+      inputs: sourcesOf(job.spec).flatMap(({ inputs }) => inputs),
+    },
     job.code,
   );
   const onStray = (thrown: unknown): void => {
@@ -117,7 +125,9 @@ export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<
     const scheduled = { code: job.code, spec: { ...job.spec, out: join(options.dir, "out", "result") } };
     const life = options.isScheduled
       ? new ScheduleLife(scheduled, cluster, plan)
-      : new Life(job, cluster, plan, options.dir);
+      : options.hangs
+        ? new HangLife({ ...scheduled, expectedDir: job.expected.out, kind: options.hangs }, cluster)
+        : new Life(job, cluster, plan, options.dir);
     ({ summary, failure } = await life.run());
     snapshots = life.snapshots;
     if (life instanceof Life) rollbacks = life.rollbacks;

@@ -8,6 +8,7 @@ import { makeTemporaryFolder } from "@fanfold/tables";
 import { recordText } from "@fanfold/worker";
 import { bundleJob, prepareRun, type SubmitOptions } from "fanfold";
 import { allFaults, type Faults } from "./faults.js";
+import type { HangKind } from "./machines/held-calls.js";
 import type { Impurities } from "./machines/user-code.js";
 import { UserCode } from "./machines/user-code.js";
 import { outputDifference } from "./output-difference.js";
@@ -28,6 +29,8 @@ export interface SimulationOptions extends Omit<SubmitOptions, "out" | "force" |
   readonly tempDir?: string;
   /** Runs the job by a schedule while the coordinators' clocks jump, and checks the runs instead of their output. */
   readonly isScheduled?: boolean;
+  /** Appends twice to one table while storage calls hang, in place of the other faults. The seed is the number of the call. */
+  readonly hangs?: HangKind;
 }
 
 /** The target number of splits, so that even a few kilobytes give several tasks. */
@@ -88,9 +91,20 @@ export class Simulation {
       workers = 3,
       slots = 2,
       isScheduled = false,
+      hangs,
     } = this.#options;
     const dir = join(this.#dir, "seed");
-    return runSeed(this.#job, { seed, faults, coordinators, workers, slots, dir, keepsTrace, isScheduled });
+    return runSeed(this.#job, {
+      seed,
+      faults,
+      coordinators,
+      workers,
+      slots,
+      dir,
+      keepsTrace,
+      isScheduled,
+      hangs,
+    });
   }
 
   /** Removes all files. */

@@ -34,7 +34,33 @@ const mortalWorkers: Partial<SimulationOptions> = {
   workers: 4,
 };
 
+const fewCalls: Partial<SimulationOptions> = { coordinators: 1, reducers: 1, splitBytes: 1_000 };
+
 export const plantedBugs: readonly PlantedBug[] = [
+  {
+    name: "heartbeat-is-progress",
+    mistake: "a listing or a commit stays with its worker for as long as that sends heartbeats",
+    options: { ...fewCalls, hangs: "forever", workers: 2 },
+    edits: [
+      {
+        file: "scheduler/dist/attempts/worker-pool.js",
+        find: "asked.size >= hangingWorkersMax",
+        replace: "true",
+      },
+    ],
+  },
+  {
+    name: "decided-commit-undone",
+    mistake: "a job that takes over a lock discards the commit of its holder",
+    options: { ...fewCalls, hangs: "late", workers: 1 },
+    edits: [
+      {
+        file: "tables/dist/output/updates/output-lock.js",
+        find: "await this.#finish(held.jobId)",
+        replace: "false",
+      },
+    ],
+  },
   {
     name: "superseded-result-counts",
     isRare: true,
@@ -152,7 +178,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "tables/dist/output/disk/publication.js",
-        find: "return manifestIfAny(this.#request.out)?.jobId === this.#request.jobId;",
+        find: "return includesJob(manifestIfAny(this.#request.out), this.#request.jobId);",
         replace: "return this.isRenamed === true;",
       },
       {

@@ -84,7 +84,7 @@ export {
   storeOf,
   storeVariables,
 } from "./objects/known-stores.js";
-export { whileTrue } from "./objects/leased-store.js";
+export { removeObjects, whileTrue } from "./objects/leased-store.js";
 export {
   isInStore,
   isRelativeLocation,
@@ -124,6 +124,7 @@ export {
 export { partitionEscapeAt, removeEmptyFolders } from "./objects/store-folders.js";
 export type { WebFile } from "./objects/web-store.js";
 export { bytesOf, type FolderFiles, filesIn, visibleFilesBelow, wholeFile } from "./objects/whole-files.js";
+export { OpenCalls, openCalls } from "./open-calls.js";
 export { inputError, osCodeOf, outputError } from "./os-error.js";
 export { shellWord } from "./shell-words.js";
 export { atOnce, atOnceIfFew, inTurns, paced, type Steps } from "./steps.js";

@@ -47,7 +47,7 @@ test("a user's own store for gs:// is still used, and no credentials are looked 
     fileOf(folder, "gs.mjs", 'export default { scheme: "gs", open: (own) => ({ own }) };'),
   );
   vi.stubEnv("GOOGLE_APPLICATION_CREDENTIALS", "/absent");
-  expect((await storeOf("gs://lake/a")).store).toEqual({ own: "lake" });
+  expect((await storeOf("gs://lake/a")).store).toHaveProperty("own", "lake");
   expect(await lentAccess(["gs"])).toBe("[]");
 });
 

@@ -17,8 +17,10 @@ interface Content {
 
 /** Takes uploads of one part. As on S3, equal objects have equal versions. */
 export class MemoryStore implements ObjectStore {
-  readonly #objects = new Map<string, Content>();
-  readonly #uploads = new Map<string, Content>();
+  #objects = new Map<string, Content>();
+  #uploads = new Map<string, Content>();
+  /** The time of all objects; 0 if it is unknown. */
+  modifiedMs = 0;
   #hold: (() => Promise<void>) | undefined;
 
   /** Holds back the answer to the request of this number from now, and to those that are made beside it. */
@@ -49,6 +51,19 @@ export class MemoryStore implements ObjectStore {
 
   published(): Record<string, Content> {
     return Object.fromEntries([...this.#objects].filter(([key]) => !key.includes("/.")));
+  }
+
+  /** Returns a function that brings the store back to its present state. */
+  save(): () => void {
+    const [objects, uploads] = [[...this.#objects], [...this.#uploads]];
+    return () => {
+      [this.#objects, this.#uploads] = [new Map(objects), new Map(uploads)];
+    };
+  }
+
+  /** The keys of all objects, and the ids of the unfinished uploads. */
+  entries(): string[] {
+    return [...this.#objects.keys(), ...this.#uploads.keys()];
   }
 
   async *list(prefix: string): AsyncGenerator<StoredObject[]> {
@@ -82,6 +97,7 @@ export class MemoryStore implements ObjectStore {
   }
 
   uploadPart({ id }: Upload, number: number, bytes: Uint8Array): Promise<UploadedPart> {
+    if (!this.#uploads.has(id)) return Promise.reject(new ObjectMissing(id));
     this.#uploads.set(id, { ...this.#uploads.get(id), text: Buffer.from(bytes).toString("latin1") });
     return this.#answer({ number, version: "", bytes: bytes.length });
   }
@@ -107,7 +123,7 @@ export class MemoryStore implements ObjectStore {
 
   #objectAt(key: string): StoredObject {
     const { text, ...owner } = this.#objects.get(key)!;
-    return { key, bytes: text.length, version: text, modifiedMs: 0, ...owner };
+    return { key, bytes: text.length, version: text, modifiedMs: this.modifiedMs, ...owner };
   }
 
   async #answer<T>(value: T): Promise<T> {
@@ -123,5 +139,11 @@ export class ConditionalStore extends MemoryStore {
 
   async writeIf(key: string, bytes: Uint8Array, version: string | undefined): Promise<void> {
     if (this.versionOf(key) === version) await this.write(key, bytes);
+  }
+}
+
+export class ConditionalRemovalStore extends ConditionalStore {
+  async removeIf(key: string, version: string): Promise<boolean> {
+    return this.versionOf(key) === version && this.remove(key).then(() => true);
   }
 }

@@ -1,4 +1,12 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { textLines } from "@fanfold/job";
 import { readManifest } from "@fanfold/stores";
@@ -153,6 +161,7 @@ describe("an output folder that cannot be replaced by a rename", () => {
       const killed = linkedJob(true, "killed");
       await crashAfter(killed, steps.indexOf(step) + 1);
       const { out } = killed;
+      utimesSync(join(out, ".fanfold-lock", "killed"), 1, 1);
       await expect(publish(finishedJob({ out, jobId: "careful" }))).rejects.toMatchObject({
         code: "OUTPUT_EXISTS",
       });

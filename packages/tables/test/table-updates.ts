@@ -39,10 +39,11 @@ export async function nightlyJob(
   rows: string[],
   options: Partial<PublishRequest> = {},
   writer = table as Writer,
+  hasOwner = true,
 ): Promise<PublishRequest> {
   const jobId = `night${jobs++}`;
   await checkDestination(out, { force: false, ...options });
-  await prepareDestination(out, jobId, true);
+  await prepareDestination(out, jobId, hasOwner);
   const dir = isInStore(out)
     ? mkdtempSync(join(scratch, "task-"))
     : prepareAttemptOutputDir(stagingDirOf(out, jobId), 0, 0, 1);

@@ -30,6 +30,8 @@ export interface WorkerStatus {
   /** Jobs with files on this worker. */
   readonly heldJobs: number;
   readonly executorPids: readonly number[];
+  /** Why the worker hangs or can run nothing. It names no path. */
+  readonly unfitness?: string | undefined;
   /** Why the coordinators refuse the worker, if they do. */
   readonly problem?: string | undefined;
 }

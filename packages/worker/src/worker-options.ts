@@ -5,6 +5,7 @@ import type { Resources } from "@fanfold/job";
 import type { HostLoad } from "@fanfold/protocol";
 import type { Surroundings } from "@fanfold/transport";
 import type { DiskState } from "./daemon/disk-watch.js";
+import type { FitnessSources } from "./daemon/fitness.js";
 import type { Disk } from "./disk/disk-calls.js";
 import { withoutOwnVariables } from "./executor-environment.js";
 import type { PoolDependencies, PoolOptions } from "./pool/executor-pool.js";
@@ -80,6 +81,8 @@ export interface WorkerDependencies {
   readonly hostLoad?: (executorPids: readonly number[]) => HostLoad;
   /** The state of the data folder's disk. Default: it is not watched. */
   readonly disk?: DiskState;
+  /** Lets the worker report that it hangs or can run nothing, so that others take its work. Without it, that work fails. */
+  readonly fitness?: FitnessSources;
   /** Observes the worker and serves plain HTTP requests. Without one, such requests get a 404. */
   readonly watcher?: WorkerWatcher;
 }

@@ -60,6 +60,7 @@ function poolOf(slots: number, slotsAhead = slots, options: Partial<PoolOptions>
       onBegun: ({ attempt }) => void told.push(`begun ${attempt.task}`),
       onMessage: () => undefined,
       onDeath: (attempt, how, printed) => void told.push(`dead ${attempt.task}: ${how} ${printed}`.trim()),
+      onRefused: (attempt, how, printed) => void told.push(`dead ${attempt.task}: ${how} ${printed}`.trim()),
       onStopped: () => undefined,
       onPrinted: () => undefined,
       fetchNode: () => ({ id: "n", worker: "w", bornAfter: [] }),

@@ -49,6 +49,7 @@ beforeEach(async () => {
     queueMicrotask(() => (canStart ? own.pulse() : onExit("exited with code 1")));
     return {
       send: (message) => channel.take(message),
+      isHanging: () => false,
       kill: () => void Object.assign(own, { isKilled: true }),
     };
   };

@@ -41,7 +41,7 @@ spec:
       terminationGracePeriodSeconds: {{ add (int .Values.workers.terminationGracePeriodSeconds) 30 }}
       containers:
         - name: worker
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+          image: "{{ .Values.image.repository }}:{{ default .Values.image.tag .Values.workers.imageTag }}"
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - worker

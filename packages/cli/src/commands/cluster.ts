@@ -50,13 +50,16 @@ function workersText({ workers, refusedWorkers }: ClusterSummary): string {
       `${running}/${slots}`,
       phi.toFixed(1),
       worker.has?.join(" ") ?? "",
+      `${worker.version ?? ""}${worker.isSuperseded ? " (no longer needed)" : ""}`,
     ];
   });
-  return columns(["WORKER", "STATE", "BUSY", "PHI", "HAS"], rows);
+  return columns(["WORKER", "STATE", "BUSY", "PHI", "HAS", "VERSION"], rows);
 }
 
 function stateText({ state, quarantine }: ClusterSummary["workers"][number]): string {
-  return quarantine === null ? state : `${state} for ${remainingText(quarantine)}`;
+  return quarantine === null || quarantine.why === "unfit"
+    ? state
+    : `${state} for ${remainingText(quarantine)}`;
 }
 
 function toleranceText(view: ClusterSummary): string {

@@ -152,7 +152,7 @@ function statusText(job: JobSummary): string {
   if (job.skippedRecords > 0) lines.push(`  skipped ${countText(job.skippedRecords)} bad records`);
   if (job.skippedFiles !== undefined) lines.push(`  skipped ${countText(job.skippedFiles)} bad files`);
   if (job.error !== null) lines.push(`  error ${job.error.code}: ${job.error.message}`);
-  if (job.keptUntilMs !== undefined) {
+  if (job.keptUntilMs !== undefined && !job.error?.details?.["hasWrittenRows"]) {
     const left = durationText(job.keptUntilMs - Date.now());
     lines.push(`  finished work is kept for another ${left}: continue with fanfold resume ${job.id}`);
   }

@@ -16,6 +16,7 @@ import {
   startDiskThread,
   startProfilableExecutor,
   storageStarter,
+  systemFitness,
   WorkerDaemon,
 } from "@fanfold/worker";
 import { CoordinatorClient } from "fanfold";
@@ -146,6 +147,7 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
       hostLoad: (pids) => ({ ...readHostLoad(pids), ...disk.space, versions }),
       disk,
       files,
+      fitness: await systemFitness(),
       storage: startStorage(surroundings.clock, log),
       startExecutor: startProfilableExecutor,
       watcher: new WorkerMonitor({

@@ -3,7 +3,7 @@ import { quarantineText } from "@fanfold/history";
 import type { ClusterSummary } from "fanfold";
 import { durationText } from "./figures.js";
 
-type Worker = Pick<ClusterSummary["workers"][number], "workerId" | "quarantine">;
+type Worker = Pick<ClusterSummary["workers"][number], "workerId" | "quarantine" | "problem">;
 
 /** Formats the remaining time of a quarantine. */
 export function remainingText({ untilMs }: { readonly untilMs: number }, nowMs: number = Date.now()): string {

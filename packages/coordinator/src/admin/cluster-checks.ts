@@ -102,10 +102,10 @@ export class ClusterChecks {
         const skewMs = answer.clockMs - Math.min(Math.max(answer.clockMs, sentMs), clock.nowMs());
         if (answers.set(workerId, { ...answer, skewMs }).size === workers.length) end();
       });
-      for (const [index, { workerId }] of workers.entries()) {
+      for (const [index, { workerId, release }] of workers.entries()) {
         const others = probe.step === "read" ? [...workers.slice(index + 1), ...workers.slice(0, index)] : [];
         const peers = others
-          .filter((peer) => !this.#with.isEdge(peer.workerId))
+          .filter((peer) => peer.release === release && !this.#with.isEdge(peer.workerId))
           .slice(0, peersMax)
           .map((peer) => ({ workerId: peer.workerId, url: peer.shuffleUrl }));
         this.#with.send(workerId, { ...probe, peers });

@@ -38,10 +38,13 @@ interface Peers {
   readonly log: Pick<NodeLog, "error">;
 }
 
+/** How long a read from this coordinator's disk may take before the peers are asked. */
+const ownReadMs = 5_000;
+
 interface Wait {
   readonly digest: string;
   readonly stored: Set<string>;
-  /** How often a peer has answered that its disk is still busy. */
+  /** How often the disk of a peer, or this one, was still busy. */
   delays: number;
   isEnough(stored: ReadonlySet<string>): boolean;
   settle(error?: Error): void;
@@ -101,9 +104,9 @@ export class BundleReplicas {
       claim.isUsed ||= wanted.has(digest);
       if (nowMs - claim.atMs > (claim.isUsed ? usedClaimMs : claimMs)) this.#claims.delete(digest);
     }
-    for (const digest of this.#store.digests) {
+    for (const digest of new Set([...this.#store.digests, ...this.#stored])) {
       if (wanted.has(digest) || this.#claims.has(digest)) continue;
-      this.#store.delete(digest);
+      if (this.isHere(digest)) this.#store.delete(digest);
       this.#stored.delete(digest);
     }
     return this.#claims.size === 0;
@@ -126,10 +129,17 @@ export class BundleReplicas {
       );
     await checkDigest(digest, code);
     this.#claim(digest);
-    await Promise.all([
-      this.#store.put(digest, code),
-      this.#stored.has(digest) || this.#replicate({ type: "storeBundle", digest, code }),
-    ]);
+    const own = this.#store.put(digest, code).then(() => this.#noteStored(digest));
+    // Any majority will do, so this coordinator's own disk may be full or hang.
+    let ownError: unknown;
+    own.catch((error: Error) => {
+      ownError = error;
+      this.#peers.log.error({ code: FanfoldError.from(error).code }, error.message);
+    });
+    const all = this.#stored.has(digest) || this.#replicate({ type: "storeBundle", digest, code });
+    await Promise.all([all, this.#peers.others().length < 2 && own]).catch((error: unknown) =>
+      Promise.reject(ownError ?? error),
+    );
     // On a slow disk, the first claim may have run out.
     this.#claim(digest);
   }
@@ -160,11 +170,13 @@ export class BundleReplicas {
     const { digest } = message;
     const isQuorum = (stored: ReadonlySet<string>): boolean => {
       const others = this.#peers.others();
-      return others.filter((id) => stored.has(id)).length >= Math.floor((others.length + 1) / 2);
+      return (
+        2 * (others.filter((id) => stored.has(id)).length + Number(this.isHere(digest))) > others.length + 1
+      );
     };
     // It is sent even if this coordinator is a quorum, because another one may be joining.
     if (!this.#storing.has(digest)) this.#peers.broadcast(message);
-    if (isQuorum(new Set())) return Promise.resolve();
+    if (this.#peers.others().length === 0) return Promise.resolve();
     const storing =
       this.#storing.get(digest) ??
       this.#until(digest, () => this.#peers.others(), isQuorum)
@@ -190,6 +202,7 @@ export class BundleReplicas {
       const offerAfter = (delayMs: number): Cancel =>
         clock.after(delayMs, () => {
           stopOffering = offerAfter(Math.min(2 * delayMs, offerMsMax));
+          if (!this.isHere(digest) && wait.stored.size > 0 && this.#store.isWriting(digest)) wait.delays += 1;
           for (const to of peers())
             if (!wait.stored.has(to)) this.#peers.send(to, { type: "offerBundle", digest });
         });
@@ -214,9 +227,17 @@ export class BundleReplicas {
 
   /** Returns the bundle from this coordinator or any peer that has it; `undefined` if none has. */
   async get(digest: string): Promise<Uint8Array | undefined> {
-    const stored = await this.#store.get(digest);
-    if (stored !== undefined || this.#peers.others().length === 0) return stored;
-    return await new Promise((resolve) => {
+    const own = this.#store.get(digest);
+    if (this.#peers.others().length === 0) return own;
+    let cancel: Cancel | undefined;
+    const overdue = new Promise<undefined>((resolve) => {
+      cancel = this.#peers.clock.after(ownReadMs, () => resolve(undefined));
+    });
+    return (await Promise.race([own, overdue]).finally(cancel)) ?? (await this.#fromPeers(digest)) ?? own;
+  }
+
+  #fromPeers(digest: string): Promise<Uint8Array | undefined> {
+    return new Promise((resolve) => {
       const { clock, transferredBytes } = this.#peers;
       const giveUp = (): void => this.#arrived(digest, undefined);
       const cancelTimeout = afterIdle(clock, answerTimeoutMs, transferredBytes, giveUp);
@@ -242,8 +263,7 @@ export class BundleReplicas {
         for (const wait of this.#waits) if (wait.digest === digest) wait.delays += 1;
         return;
       case "bundleStored":
-        for (const wait of this.#waits)
-          if (wait.digest === digest && wait.isEnough(wait.stored.add(from))) wait.settle();
+        this.#noteStored(digest, from);
         return;
       case "offerBundle":
         this.#answerOffer(from, digest);
@@ -253,6 +273,15 @@ export class BundleReplicas {
           if (code !== undefined) this.#peers.send(from, { type: "storeBundle", digest, code });
         });
         return;
+    }
+  }
+
+  /** @param peer undefined for this coordinator */
+  #noteStored(digest: string, peer?: string): void {
+    for (const wait of this.#waits) {
+      if (wait.digest !== digest) continue;
+      if (peer !== undefined) wait.stored.add(peer);
+      if (wait.isEnough(wait.stored)) wait.settle();
     }
   }
 

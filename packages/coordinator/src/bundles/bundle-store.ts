@@ -57,6 +57,10 @@ export class BundleStore {
     return this.#digests;
   }
 
+  isWriting(digest: string): boolean {
+    return this.#files !== undefined && this.#inMemory.has(digest);
+  }
+
   /** Deletes a bundle in the background. If that fails or the bundle is being written, it stays listed, so that it is tried again. */
   delete(digest: string): void {
     const files = this.#files;

@@ -40,6 +40,7 @@ import type { ScheduleUser } from "../schedules/schedule-service.js";
 import type { EventHistory } from "../view/event-history.js";
 import type { JobLogs } from "../view/job-logs.js";
 import type { JobVerb } from "../watcher.js";
+import { withRelease } from "./client-release.js";
 import { assertMayUse, assertOwner, type Caller, nameOf, userOf } from "./ownership.js";
 import { accessRefusal } from "./request-access.js";
 
@@ -258,7 +259,7 @@ export class ClientService {
           return;
         }
         try {
-          this.#serve(link, { requestId, request }, peer);
+          this.#serve(link, { requestId, request: withRelease(request, version) }, peer);
         } catch (error) {
           this.#refuse(link, requestId, FanfoldError.from(error).toReport());
         }

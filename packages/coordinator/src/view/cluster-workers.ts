@@ -11,7 +11,8 @@ export function clusterWorkers(
 ): ClusterWorker[] {
   const opinions = new Map(summaries.map((worker) => [worker.workerId, worker]));
   return service.workers().map(({ workerId, name, slots, has }) => {
-    const { state = "active", quarantine = null } = opinions.get(workerId) ?? {};
+    const { state = "active", quarantine = null, problem, isSuperseded } = opinions.get(workerId) ?? {};
+    const version = service.versionOf(workerId);
     return {
       workerId,
       name,
@@ -21,6 +22,9 @@ export function clusterWorkers(
       running: service.runningOn(workerId),
       state,
       quarantine,
+      ...(problem !== undefined && { problem }),
+      ...(isSuperseded && { isSuperseded }),
+      ...(version !== undefined && { version }),
       phi: Math.round(100 * service.phiOf(workerId, nowMs)) / 100,
       ...service.skewOf(workerId),
     };

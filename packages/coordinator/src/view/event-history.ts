@@ -116,6 +116,12 @@ export function eventsOf(command: Command, events: readonly TableEvent[], table:
   const told = ofCommand(command, events, table);
   for (const event of events) {
     if (event.type === "jobStateChanged") told.push(...stateEvent(event, command, table));
+    if (event.type === "jobRolledBack") {
+      const name = table.job(event.jobId)?.spec.plan.stages[event.stage]?.name;
+      const lost = `a lost output of ${name === undefined ? "the map stage" : `"${name}"`} was recomputed with other rows`;
+      const text = `rolled back, discarding ${counted(event.tasks, "finished task")}: ${lost}`;
+      told.push({ type: "jobRolledBack", atMs, jobId: event.jobId, text });
+    }
     if (event.type === "stageDone") {
       const stage = table.job(event.jobId)?.stages[event.stage];
       if (stage === undefined) continue;
@@ -168,6 +174,13 @@ function ofCommand(command: Command, events: readonly TableEvent[], table: JobTa
       const splits = command.from + command.splits.length;
       const text = `the input has ${counted(splits, "split")}, the output ${counted(command.partitions, "partition")}`;
       return [{ type: "jobPlanned", atMs, jobId: command.jobId, text }];
+    }
+    case "jobMoved": {
+      const text =
+        "moved to the workers of another release, which recompute the map outputs that it still needs";
+      return table.job(command.jobId)?.isFinished === false
+        ? [{ type: "jobMoved", atMs, jobId: command.jobId, text }]
+        : [];
     }
     case "attemptsFailed":
       return [

@@ -4,9 +4,11 @@ import {
   type ClusterMembers,
   type CoordinatorToWorker,
   coordinatorCodec,
+  forOlderWorker,
   type HostLoad,
   type JobLogEntry,
   ListingJoiner,
+  olderWorkerProtocol,
   type Probed,
   type QuestionAnswered,
   type WorkerToCoordinator,
@@ -14,7 +16,6 @@ import {
 import { PhiAccrual, type SchedulerInput, type WorkerInfo } from "@fanfold/scheduler";
 import {
   type Authenticator,
-  type Cancel,
   type Clock,
   isSealed,
   Lateness,
@@ -30,6 +31,7 @@ import { ReachChecks } from "./reach-checks.js";
 import { SegmentTokens } from "./segment-tokens.js";
 import { type Hello, helloRefusal, schedulerInputOf } from "./worker-inputs.js";
 import { WorkerPatience } from "./worker-patience.js";
+import type { Session } from "./worker-session.js";
 
 export const workerPath = "/v1/worker";
 
@@ -78,25 +80,6 @@ export interface WorkerServiceDependencies {
   readonly authenticator?: Authenticator;
 }
 
-interface Session {
-  /** When the worker got its latest token. */
-  credentialsMs: number;
-  readonly info: WorkerInfo;
-  readonly grant: string | undefined;
-  link: Link<CoordinatorToWorker> | undefined;
-  /** Updated by heartbeats only, because other messages are not regular. */
-  detector: PhiAccrual;
-  readonly lateness: Lateness;
-  readonly skew: ClockSkew;
-  heardMs: number;
-  /** Bytes received over the link until the last heartbeat, including those of incomplete messages. */
-  heardBytes: number;
-  /** Attempts in the worker's last heartbeat. */
-  running: number;
-  /** Cancels the end of the grace period. */
-  endGrace: Cancel | undefined;
-}
-
 export class WorkerService {
   readonly #options: WorkerServiceOptions;
   readonly #dependencies: WorkerServiceDependencies;
@@ -133,6 +116,7 @@ export class WorkerService {
       path: workerPath,
       token: this.#options.token,
       access: "work",
+      olderProtocols: [olderWorkerProtocol],
       accept: (upgrade, peer) =>
         upgrade<WorkerToCoordinator, CoordinatorToWorker>(coordinatorCodec, (link) =>
           this.#accept(link, peer),
@@ -145,7 +129,8 @@ export class WorkerService {
    * another worker gets its tasks.
    */
   send(workerId: string, order: CoordinatorToWorker): void {
-    this.#sessions.get(workerId)?.link?.send(order);
+    const session = this.#sessions.get(workerId);
+    session?.link?.send(session.info.release === olderWorkerProtocol ? forOlderWorker(order) : order);
   }
 
   /** Assigns a task, with the token that lets it fetch map outputs of its own job only. */
@@ -177,6 +162,10 @@ export class WorkerService {
 
   runningOn(workerId: string): number {
     return this.#sessions.get(workerId)?.running ?? 0;
+  }
+
+  versionOf(workerId: string): string | undefined {
+    return this.#sessions.get(workerId)?.version;
   }
 
   skewOf(workerId: string): ClockSkew["field"] {
@@ -311,6 +300,7 @@ export class WorkerService {
         session.heardMs = this.#dependencies.clock.elapsedMs();
         if (this.#dependencies.snapshot.heardWorker(session.info.workerId, message)) return;
         if (message.type === "heartbeat") {
+          session.version = message.load?.versions?.fanfold ?? session.version;
           session.running = message.progress.length;
           session.detector = session.detector.heard(session.heardMs);
           session.lateness.note(session.heardMs, this.#options.heartbeatIntervalMs);
@@ -385,7 +375,7 @@ export class WorkerService {
     snapshot.workerComes(workerId, hello);
     const session: Session = {
       credentialsMs: Number.NEGATIVE_INFINITY,
-      info: hello.worker,
+      info: { ...hello.worker, release: hello.protocolVersion },
       grant,
       link,
       detector: this.#detector(),
@@ -402,7 +392,7 @@ export class WorkerService {
     snapshot.workerJoined(workerId, (order) => link.send(order));
     this.#giveCredentials(session, epoch);
     this.#dependencies.log.info({ worker: workerId, slots: hello.worker.slots }, "worker joined");
-    const { worker, running, heldJobs, heldOutputs } = hello;
+    const [worker, { running, heldJobs, heldOutputs }] = [session.info, hello];
     const reach = this.reach.joined(worker);
     this.#dependencies.handle({ type: "workerJoined", worker, reach, running, heldJobs, heldOutputs });
     return session;

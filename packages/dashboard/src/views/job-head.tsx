@@ -88,19 +88,20 @@ function Controls({ job }: { readonly job: JobSummary }): JSX.Element | null {
 }
 
 function Retry({ job }: { readonly job: JobSummary }): JSX.Element {
+  const keptUntilMs = job.error?.details?.["hasWrittenRows"] ? undefined : job.keptUntilMs;
   const retry = async (): Promise<void> => {
     const { jobId } = await post<{ jobId: string }>(`/v1/jobs/${job.id}/retry`);
     location.hash = hrefOf(["jobs", jobId]);
   };
   return (
     <>
-      {job.keptUntilMs !== undefined && (
+      {keptUntilMs !== undefined && (
         <ActionButton name="Resume" act={() => post(`/v1/jobs/${job.id}/resume`)} />
       )}
       <ActionButton name="Retry" act={retry} />
       <span class="note">
-        {job.keptUntilMs !== undefined &&
-          `Resume continues from the step that failed, and is possible until ${new Date(job.keptUntilMs).toLocaleString()}. To resume with changed code, run: fanfold resume ${job.id} JOB. `}
+        {keptUntilMs !== undefined &&
+          `Resume continues from the step that failed, and is possible until ${new Date(keptUntilMs).toLocaleString()}. To resume with changed code, run: fanfold resume ${job.id} JOB. `}
         Retry runs the same code on the same input, as a new job.
       </span>
     </>

@@ -276,14 +276,20 @@ function Outputs({ job }: { readonly job: JobSummary }): JSX.Element {
         rows={job.outputs}
         keyOf={({ name }) => name}
         pageRows={20}
-        empty={noOutputTexts[job.state] ?? "The output is published when the job succeeds."}
+        empty={noOutputText(job)}
       />
     </Section>
   );
 }
 
-const noOutputTexts: Partial<Readonly<Record<JobSummary["state"], string>>> = {
-  succeeded: "The job wrote no files.",
-  failed: "The job failed, so it wrote no output.",
-  cancelled: "The job was cancelled, so it wrote no output.",
-};
+function noOutputText({ state, error }: JobSummary): string {
+  if (state === "succeeded") return "The job wrote no files.";
+  if (state === "cancelled") return "The job was cancelled, so it published no files.";
+  if (state !== "failed") return "The output is published when the job succeeds.";
+  if (error?.details?.["isPartlyPublished"])
+    return "The job failed during its commit. The error says what is published.";
+  const sent = error?.details?.["hasWrittenRows"]
+    ? " The rows that writeBatches() has sent stay where they are."
+    : "";
+  return `The job failed, so it published no files.${sent}`;
+}

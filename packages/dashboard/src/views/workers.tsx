@@ -35,11 +35,13 @@ const columns: readonly Column<WorkerView>[] = [
   },
   {
     name: "State",
-    show: ({ state, quarantine, running, outputsToHandOver = 0 }) => (
+    show: ({ state, quarantine, problem, isSuperseded, running, outputsToHandOver = 0 }) => (
       <>
         <Badge state={state} />
         {state === "draining" && <div class="note">{drainText(running, outputsToHandOver)}</div>}
-        {quarantine !== null && (
+        {isSuperseded && <div class="note">No longer needed: newer workers run all jobs</div>}
+        {problem !== undefined && <div class="note">{problem}</div>}
+        {quarantine !== null && quarantine.why !== "unfit" && (
           <div class="note">
             {quarantine.text}; no tasks until {timeText(quarantine.untilMs)}
             {quarantine.times > 1 && ` (quarantine ${quarantine.times})`}

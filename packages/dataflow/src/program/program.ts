@@ -242,6 +242,8 @@ interface ProgramParts<Chain> {
   readonly outputs: ProgramOutputs;
   /** The estimated memory of the side values and broadcast tables. */
   readonly sideBytes?: number;
+  /** The first step of a pipeline's stage. */
+  readonly head?: number;
   readonly setup?: AnyJob["setup"] | undefined;
   readonly teardown?: AnyJob["teardown"] | undefined;
   /** How errors name the user's code. Default: `map` or `reduce`. */

@@ -77,6 +77,7 @@ export function programOfStage(
       sinks: work.outputs.filter(({ sink }) => sink !== undefined).map(({ name }) => name),
       ...(head.type === "fileCount" && { measured: head.writer }),
     },
+    head: stage.head,
     sideBytes: given === undefined ? 0 : sideBytesOf(given),
     // Error messages name no particular function, because the stack shows which one failed.
     subject: "a function",

@@ -156,7 +156,15 @@ export class Attempt implements RunningTask {
     const reader = program.kind === "map" ? program.reader.kind : "source";
     const countsRows = reader !== "source" && readerFacts[reader].place === "row";
     this.skipped = new Skips(
-      { max, filesMax: options.skipBadFiles, stage, task, countsRows, listener: ports.skipListener },
+      {
+        max,
+        filesMax: options.skipBadFiles,
+        stage,
+        task,
+        head: program.head,
+        countsRows,
+        listener: ports.skipListener,
+      },
       own,
     );
     this.skips = max === 0 ? undefined : this.skipped;

@@ -44,6 +44,8 @@ export interface SkipOptions {
   readonly filesMax?: number | undefined;
   readonly stage: "sample" | "map" | "reduce";
   readonly task: number;
+  /** The first step of a pipeline's stage. Stages with the same one read the same rows. */
+  readonly head?: number | undefined;
   /** Whether offsets count rows instead of bytes, as in Parquet. */
   readonly countsRows?: boolean;
 }
@@ -106,13 +108,20 @@ export class Skips {
     this.#count += 1;
     this.hash = (this.hash + hashOf(place, 0)) | 0;
     const message = this.#messageOf(place, error).slice(0, skipMessageMax);
-    const { max, task, listener } = this.#options;
+    const { max, task, listener, head } = this.#options;
     const [told, isSkipped] = [{ error, ...(row !== undefined && { row }) }, this.#count <= max];
     if (listener !== undefined && "path" in place) this.#untold.push({ ...place, ...told, isSkipped });
     else this.#name(error.code, message);
     if (!isSkipped) throw this.#tooMany(stage, { what: "records", count: this.#count, max });
     if (!("path" in place)) listener?.take(told, "record");
     if ("path" in place) this.#addToDigest("records", error.code, `${place.path} ${place.offset} ${message}`);
+    // Two stages that read one shuffle may share only some of their steps, so each step has its own digest.
+    else if (head !== undefined)
+      this.#addToDigest(
+        "records",
+        `${error.code} ${error.details["step"]}`,
+        `${head} ${hashOf(place, 0)} ${message}`,
+      );
     const at = this.#userLine(error);
     const reason = { code: error.code, message, ...(at === undefined ? {} : { at }) };
     if ("path" in place) this.#unsaved.push({ ...place, ...reason });

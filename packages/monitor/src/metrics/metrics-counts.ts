@@ -12,6 +12,7 @@ export class MetricsCounts {
   readonly requests: Map<string, number> = new Map();
   readonly linkCuts: Map<string, number> = new Map();
   readonly durations: Histogram = new Histogram(attemptSeconds);
+  rollbacks = 0;
   recordsIn = 0;
   bytesIn = 0;
   bytesOut = 0;
@@ -38,6 +39,10 @@ export class MetricsCounts {
 
   jobEnded(outcome: string, atMs: number): void {
     if (atMs >= this.#startedMs) add(this.jobs, outcome);
+  }
+
+  rolledBack(atMs: number): void {
+    if (atMs >= this.#startedMs) this.rollbacks += 1;
   }
 
   linkCut(why: string): void {

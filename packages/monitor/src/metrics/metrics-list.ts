@@ -59,6 +59,13 @@ export const metrics: readonly Metric[] = [
   ),
   metric(
     "Jobs",
+    "counter",
+    "job_rollbacks_total",
+    "short",
+    "Rollbacks, each after a lost output was recomputed with other rows.",
+  ),
+  metric(
+    "Jobs",
     "gauge",
     "tasks_pending",
     "short",

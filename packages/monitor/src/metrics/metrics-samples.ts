@@ -59,6 +59,7 @@ function jobSamples({ jobs, counts, cluster }: MetricsSources): Sample[] {
         value: counts.jobs.get(outcome) ?? 0,
       }),
     ),
+    { name: "job_rollbacks_total", value: counts.rollbacks },
     // Only the leader reports task counts. Followers do not know which tasks run, and would count them as
     // waiting.
     ...(cluster.isLeader

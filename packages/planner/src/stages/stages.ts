@@ -1,4 +1,5 @@
 /** Converts a `Layout`, which says which steps run together, into the stages that the log stores. */
+
 import {
   type ExchangePlace,
   type Stage,
@@ -8,6 +9,7 @@ import {
   sampleTasksMax,
 } from "@fanfold/job";
 import type { Decisions } from "../decisions.js";
+import { cannot } from "../effects/effects.js";
 import { nameIn, nameOf, type Step } from "../pipeline-steps.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Wanted } from "../step-kind.js";
@@ -49,6 +51,7 @@ class StageList {
     this.#decided = decided;
     this.#layout = new Layout(graph, decided);
     this.#roundHeads = this.#headsOfRounds();
+    const drawing = new Set<number>();
     for (const [index, draft] of this.#layout.drafts.entries()) {
       const stage = this.#stageOf(draft, decided.split.has(index));
       if (draft.isSampled) this.stages.push(sampleOf(stage, graph.steps[draft.head]!));
@@ -57,6 +60,29 @@ class StageList {
       if (!this.#stageOfHead.has(draft.head)) this.#stageOfHead.set(draft.head, id);
       for (const [exchange, wanted] of draft.exchanges.entries())
         this.#places.set(this.#layout.nameOf(wanted), { stage: id, exchange });
+      if (
+        [draft.head, ...draft.within]
+          .filter((step) => !stage.makesCalls || step !== draft.head)
+          .some((step) => !cannot(graph.steps[step]!.effects, "draws"))
+      )
+        drawing.add(id);
+    }
+    this.#keepTwiceAfter(drawing);
+  }
+
+  /**
+   * Rows with a time or a random id come out differently if they are recomputed. An async step would then be paid again, or could not
+   * take back what it has written. Its inputs are dropped once it has read them, so the stages after it need second copies too.
+   */
+  #keepTwiceAfter(drawing: ReadonlySet<number>): void {
+    const feeding = new Set<number>();
+    for (const { id, after, makesCalls } of this.stages.toReversed())
+      if (makesCalls || feeding.has(id)) for (const earlier of after) feeding.add(earlier);
+    const kept = new Set([...drawing].filter((id) => feeding.has(id)));
+    for (const stage of this.stages) {
+      if (stage.after.some((id) => kept.has(id))) kept.add(stage.id);
+      if (kept.has(stage.id) && stage.output.type === "shuffle")
+        this.stages[stage.id] = { ...stage, isKeptTwice: true };
     }
   }
 

@@ -170,6 +170,12 @@ export interface ClusterWorker {
   readonly state: WorkerState;
   /** Why the worker gets no tasks, and until when; `null` if it is not quarantined. */
   readonly quarantine: Quarantine | null;
+  /** What the worker reports about itself, such as hanging storage. It is not quarantined for that if too few others would remain. */
+  readonly problem?: string;
+  /** Set for a worker of the previous release that no job needs any more, so that it can be stopped. */
+  readonly isSuperseded?: boolean;
+  /** The worker's version of Fanfold, once it has reported it. */
+  readonly version?: string;
   /**
    * The suspicion level: 0 if the worker has just been heard, and 8 if the chance that it is only late is
    * 10^-8.
@@ -366,6 +372,9 @@ const clusterSummary = s.record<ClusterSummary>({
       running: s.whole,
       state: s.oneOf(["active", "draining", "quarantined"]),
       quarantine: s.orNull(quarantine),
+      problem: s.optional(s.text),
+      isSuperseded: s.optional(s.flag),
+      version: s.optional(s.text),
       phi: s.amount,
       clockSkewMs: s.optional(s.amount),
     }),

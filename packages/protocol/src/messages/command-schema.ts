@@ -52,7 +52,9 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     partitions: s.whole,
     storage: s.optional(jobStorage),
     basis: s.outputOptions.basis,
+    release: s.optional(s.whole),
   }),
+  jobMoved: s.record<Kind<"jobMoved">>({ type: s.literal("jobMoved"), jobId, atMs, release: s.whole }),
   tasksFinished: s.record<Kind<"tasksFinished">>({
     type: s.literal("tasksFinished"),
     atMs,

@@ -1,23 +1,36 @@
 /**
  * Lets clients and coordinators of different releases talk to each other, in the protocol of the older one. Requests
- * of an older client are valid as they are, because later versions only add optional fields. Daemons must all have
- * the same version.
+ * of an older client are valid as they are, because later versions only add optional fields. Coordinators must all
+ * have the same version, and also accept the workers of the release before it.
  */
 import type { ErrorReport } from "@fanfold/job";
 import type { ClientRequest, CoordinatorToClient } from "./client-messages.js";
 import { protocol8 } from "./protocol-8.js";
 import { protocol9 } from "./protocol-9.js";
 import { protocol10 } from "./protocol-10.js";
+import { protocol11 } from "./protocol-11.js";
 import { type Projection, Projector, type ReleasedShapes } from "./released-shapes.js";
+import type { CoordinatorToWorker } from "./worker-messages.js";
 
 const released: ReadonlyMap<number, { readonly release: string; readonly shapes: ReleasedShapes }> = new Map([
   [8, { release: "0.4.0", shapes: protocol8 }],
   [9, { release: "0.5.0", shapes: protocol9 }],
   [10, { release: "0.6.0", shapes: protocol10 }],
+  [11, { release: "0.7.0", shapes: protocol11 }],
 ]);
 
 /** The earlier protocol versions that this build speaks between clients and coordinators. */
 export const olderProtocols: readonly number[] = [...released.keys()];
+
+/** The one earlier protocol version that coordinators speak with workers. */
+export const olderWorkerProtocol = 11;
+
+/** Returns an order as such a worker understands it. It gets only jobs from clients of its own release or earlier ones. */
+export function forOlderWorker(order: CoordinatorToWorker): CoordinatorToWorker {
+  if (order.type !== "publishOutput") return order;
+  const { hasSinks: _, ...known } = order;
+  return known;
+}
 
 const projectors = new Map<number, Projector>();
 
@@ -58,7 +71,9 @@ export function forOlderClient(
   message: CoordinatorToClient,
   version: number,
 ): CoordinatorToClient | undefined {
-  const { value, unknown } = project(version, message, "answers");
+  const { value, unknown: all } = project(version, message, "answers");
+  // The coordinator adds the field `release` itself.
+  const unknown = all.filter((name) => name !== "release");
   const projected = value as CoordinatorToClient | undefined;
   if (message.type !== "reply" || message.result === undefined) return projected;
   // A client submits a spec again, so with a field left out it would run a different job.

@@ -80,6 +80,8 @@ export type WorkerToCoordinator =
       /** Why the worker cannot run tasks, such as a full disk. */
       readonly problem?: string;
       readonly isDiskFull?: boolean;
+      readonly isHanging?: boolean;
+      readonly isDefective?: boolean;
       readonly lockWaits?: readonly LockWait[];
       /** The worker's clock, in milliseconds since 1970. */
       readonly clockMs?: number;
@@ -263,6 +265,8 @@ export const workerToCoordinator: s.SchemaOf<WorkerToCoordinator> = s.variant<Wo
     progress: s.list(attemptProgress),
     load: s.optional(hostLoad),
     problem: s.optional(s.text),
+    isHanging: s.optional(s.flag),
+    isDefective: s.optional(s.flag),
     isDiskFull: s.optional(s.flag),
     lockWaits: s.optional(s.list(s.record<LockWait>({ jobId: s.name, out: s.text, heldBy: s.text }))),
     clockMs: s.optional(s.amount),
@@ -438,6 +442,7 @@ export const coordinatorToWorker: s.SchemaOf<CoordinatorToWorker> = s.variant<Co
     main: s.orNull(s.path),
     others: s.list(s.path),
     ...s.outputOptions,
+    hasSinks: s.optional(s.literalTrue),
     replacesOwn: s.optional(s.literalTrue),
     cacheDir: s.optional(s.path),
     collectRecords: s.flag,

@@ -17,6 +17,8 @@ export const clusterEventTypes = [
   "attemptLost",
   "outputsLost",
   "outputsFound",
+  "jobRolledBack",
+  "jobMoved",
   "leaderChanged",
   "membersChanged",
   "accessChanged",

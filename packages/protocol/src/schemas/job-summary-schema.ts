@@ -65,6 +65,7 @@ export const jobSummary: s.SchemaOf<JobSummary> = s.record<JobSummary>({
   stages: s.list(stage),
   counters: s.numbersByName,
   slotsWanted: s.optional(s.whole),
+  needsNewerWorkers: s.optional(s.flag),
   awaitedLock: s.optional(s.record<NonNullable<JobSummary["awaitedLock"]>>({ out: s.text, heldBy: s.text })),
   skippedRecords: s.whole,
   skippedFiles: s.optional(s.whole),

@@ -350,6 +350,7 @@ export const jobChange: SchemaOf<JobChange> = record<JobChange>({
   secrets: optional(secretsRef),
   plan,
   options: specOptions,
+  release: optional(whole),
   anew: list(whole, stagesMax),
 });
 
@@ -367,6 +368,7 @@ export const jobSpec: SchemaOf<JobSpec> = record<JobSpec>({
   out: orNull(path),
   folders: optional(furtherFolders),
   sinks: optional(list(name, participantsMax)),
+  release: optional(whole),
   checksSinks: optional(literalTrue),
   warnings: optional(list(text, warningsMax)),
   options: specOptions,

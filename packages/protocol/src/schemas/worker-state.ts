@@ -5,6 +5,7 @@ import * as s from "./schemas.js";
 export const attemptProgress: s.SchemaOf<AttemptProgress> = s.record<AttemptProgress>({
   attempt: s.attemptId,
   metrics: s.numbersByName,
+  isStuck: s.optional(s.flag),
 });
 
 export const runningAttempt: s.SchemaOf<RunningAttempt> = s.record<RunningAttempt>({
@@ -20,5 +21,6 @@ export const workerInfo: s.SchemaOf<WorkerInfo> = s.record<WorkerInfo>({
   slots: s.whole,
   hostId: s.name,
   shuffleUrl: s.path,
+  release: s.optional(s.whole),
   has: s.optional(s.numbersByName),
 });

@@ -51,6 +51,8 @@ export interface AttemptRun {
    * fetch may then only mean that it asked the old worker.
    */
   hasMovedInputs: boolean;
+  /** Since when the worker has said that the attempt waits for a hanging call. */
+  stuckSinceMs?: number | undefined;
   progress: Progress;
   /** The last reported metrics. */
   metrics?: Readonly<Record<string, number>>;
@@ -79,8 +81,11 @@ export class JobRun {
    * It is used only while no worker accepts connections from other workers.
    */
   soleWorkerId: string | null | undefined = undefined;
-  /** The id of the worker that lists the job's input. */
-  listerId: string | undefined = undefined;
+  /** The workers that list the job's input, and since when. There are several if the first one hangs. */
+  readonly listers: Map<string, number> = new Map();
+  /** Since when another release could serve the job better. */
+  strandedSinceMs: number | undefined = undefined;
+  isMoveProposed = false;
   /**
    * The number of `outputsFound` commands that are proposed but not yet decided. No task starts meanwhile.
    */
@@ -253,6 +258,8 @@ export class StageRun {
   readonly needs: readonly (readonly [name: string, amount: number])[];
   /** How often each task has been preempted in favour of another job, under this leader. */
   readonly yields: Map<number, number> = new Map();
+  /** How often each task has been moved away from hanging storage. */
+  readonly stuckMoves: Map<number, number> = new Map();
   sizes: TaskSizes;
   readonly pace: StagePace = new StagePace();
   /** When the stage's attempts were last checked for stragglers. */

@@ -11,11 +11,25 @@ const tolerance = 1 + 1e-9;
 /** Returns whether the worker could run a task of the stage if it ran nothing else. */
 export function suits(run: JobRun, stage: StageRun, worker: PoolWorker): boolean {
   if (run.soleWorkerId !== undefined && run.soleWorkerId !== worker.workerId) return false;
-  return run.access.admits(worker.workerId) && stage.needs.every((need) => has(worker, need, 0));
+  return worker.serves(run.job) && run.access.admits(worker.workerId) && meetsNeeds(stage, worker);
+}
+
+export function meetsNeeds({ needs }: StageRun, worker: PoolWorker): boolean {
+  return needs.every((need) => has(worker, need, 0));
+}
+
+/** Returns whether some workers may not suit the stage, apart from those without its storage. */
+export function isChoosy(run: JobRun, stage: StageRun, pool: WorkerPool): boolean {
+  return (
+    stage.needs.length > 0 ||
+    run.soleWorkerId !== undefined ||
+    pool.releases.length > 1 ||
+    pool.hanging.size > 0
+  );
 }
 
 export function meetsAllNeeds(run: JobRun, worker: PoolWorker): boolean {
-  return run.stages.every(({ needs }) => needs.every((need) => has(worker, need, 0)));
+  return run.stages.every((stage) => meetsNeeds(stage, worker));
 }
 
 /**
@@ -37,7 +51,7 @@ export function fits(run: JobRun, stage: StageRun, worker: PoolWorker, freed?: A
  * task that has failed on this worker would otherwise wait for one of them.
  */
 export function takerOf(run: JobRun, stage: StageRun, worker: PoolWorker, pool: WorkerPool): Taker {
-  if (stage.needs.length === 0 && run.soleWorkerId === undefined) return run.access.takerOf(worker);
+  if (!isChoosy(run, stage, pool)) return run.access.takerOf(worker);
   const hasOtherThan = (avoided: ReadonlySet<string>): boolean =>
     activeIn(pool).some((other) => !avoided.has(other.workerId) && suits(run, stage, other));
   return { workerId: worker.workerId, ranges: worker.ranges, hasOtherThan };

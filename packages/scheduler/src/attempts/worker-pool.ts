@@ -2,7 +2,10 @@
 
 import { HashRing } from "@fanfold/placement";
 import { formatAttemptId } from "../attempt-id.js";
+import { hangingWorkersMax } from "../limits.js";
 import type { LockWait, Reach, WorkerInfo } from "../messages/scheduler-input.js";
+import type { JobRecord } from "../table/job-record.js";
+import { type JobSpec, unnamedRelease } from "../table/job-spec.js";
 import type { AttemptRun, StageRun } from "./job-run.js";
 import type { HashRange, Taker } from "./pending-tasks.js";
 
@@ -32,6 +35,9 @@ export class PoolWorker implements Taker {
   reach: Reach = "open";
   /** The worker gets no tasks for a while; see `WorkerHealth`. */
   isQuarantined = false;
+  /** What the worker's last heartbeat has said about it. */
+  problem: string | undefined = undefined;
+  isDefective = false;
   /** The worker has been told that it may leave. */
   isReleased = false;
   /** The publications that waited for a lock at the worker's last heartbeat. */
@@ -61,6 +67,29 @@ export class PoolWorker implements Taker {
 
   get workerId(): string {
     return this.info.workerId;
+  }
+
+  get release(): number {
+    return this.info.release ?? unnamedRelease;
+  }
+
+  get isHanging(): boolean {
+    return this.#pool.hanging.has(this);
+  }
+
+  /** Whether work that is stuck elsewhere may come here. */
+  get isSound(): boolean {
+    return !this.isDraining && !this.isQuarantined && this.problem === undefined;
+  }
+
+  /** Whether the worker is new enough for a job's plan. */
+  knows({ release = unnamedRelease }: JobSpec): boolean {
+    return this.release >= release;
+  }
+
+  /** Whether the worker has the release that runs a planned job. */
+  serves({ workerRelease, spec }: JobRecord): boolean {
+    return this.release === workerRelease && this.knows(spec);
   }
 
   get hasRoom(): boolean {
@@ -108,9 +137,24 @@ export class WorkerPool {
   /** Workers that were told to leave. */
   readonly draining: Set<PoolWorker> = new Set();
 
+  /** Workers with a storage call that does not return. */
+  readonly hanging: Set<PoolWorker> = new Set();
+  #releases: { readonly version: number; readonly list: readonly number[] } | undefined = undefined;
+
   /** Edge workers, which cannot accept connections from other workers. */
   readonly edges: Set<PoolWorker> = new Set();
   #reachable: { readonly ring: HashRing; readonly workers: readonly PoolWorker[] } | undefined = undefined;
+
+  /** The releases of the workers, the newest first. There are two during an upgrade. */
+  get releases(): readonly number[] {
+    const { version } = this;
+    if (this.#releases?.version !== version)
+      this.#releases = {
+        version,
+        list: [...new Set(Array.from(this.all(), ({ release }) => release))].sort((a, b) => b - a),
+      };
+    return this.#releases.list;
+  }
 
   setReach(worker: PoolWorker, reach: Reach): void {
     worker.reach = reach;
@@ -140,8 +184,9 @@ export class WorkerPool {
    */
   keeperFor(hash: number, worker: PoolWorker): WorkerInfo | undefined {
     if (worker.reach === "open") return undefined;
-    const open = this.reachable.filter(({ reach }) => reach === "open");
-    const keepers = open.length === 0 && worker.reach === "edge" ? this.reachable : open;
+    const peers = this.reachable.filter(({ release }) => release === worker.release);
+    const open = peers.filter(({ reach }) => reach === "open");
+    const keepers = open.length === 0 && worker.reach === "edge" ? peers : open;
     return keepers[hash % keepers.length]?.info;
   }
 
@@ -180,7 +225,10 @@ export class WorkerPool {
     fits: (worker: PoolWorker) => boolean = () => true,
   ): WorkerInfo | undefined {
     const isOther = (worker: PoolWorker): boolean =>
-      worker.workerId !== holder.workerId && worker.reach !== "edge" && fits(worker);
+      worker.workerId !== holder.workerId &&
+      worker.info.release === holder.release &&
+      worker.reach !== "edge" &&
+      fits(worker);
     const near = this.ring
       .successors(hash, replicaCandidatesMax)
       .map((id) => this.#workers.get(id)!)
@@ -220,6 +268,7 @@ export class WorkerPool {
 
   remove(worker: PoolWorker): void {
     this.#workers.delete(worker.workerId);
+    this.hanging.delete(worker);
     this.edges.delete(worker);
     this.draining.delete(worker);
     this.version += 1;
@@ -256,13 +305,29 @@ export class WorkerPool {
    * the least loaded one with a free slot, or any if none has a free slot.
    */
   forBackgroundWork(fits: (worker: PoolWorker) => boolean = () => true): PoolWorker | undefined {
-    for (const worker of this.withRoom()) if (fits(worker)) return worker;
+    for (const worker of this.withRoom()) if (!worker.isHanging && fits(worker)) return worker;
     let best: PoolWorker | undefined;
     for (const worker of this.#workers.values()) {
       const isBetter = best !== undefined && !isGoing(worker) && isGoing(best);
-      if ((best === undefined || isBetter) && fits(worker)) best = worker;
+      if ((best === undefined || isBetter) && !worker.isDefective && fits(worker)) best = worker;
     }
     return best;
+  }
+
+  /**
+   * Returns which workers may get a listing or a publication step that the workers `asked` have not answered; undefined for none.
+   * One that hangs keeps the work, because its storage may only be slow. The first answer counts.
+   */
+  successorsOf(
+    asked: ReadonlySet<string> | ReadonlyMap<string, unknown>,
+  ): ((worker: PoolWorker) => boolean) | undefined {
+    if (asked.size === 0) return () => true;
+    if (asked.size >= hangingWorkersMax || !this.allHang(asked.keys())) return undefined;
+    return ({ isSound }) => isSound;
+  }
+
+  allHang(workerIds: Iterable<string>): boolean {
+    return [...workerIds].every((workerId) => this.get(workerId)?.isHanging === true);
   }
 
   hasOtherThan(avoided: ReadonlySet<string>): boolean {
@@ -281,6 +346,6 @@ export class WorkerPool {
   }
 }
 
-function isGoing({ isDraining, isQuarantined }: PoolWorker): boolean {
-  return isDraining || isQuarantined;
+function isGoing({ isDraining, isQuarantined, isHanging }: PoolWorker): boolean {
+  return isDraining || isQuarantined || isHanging;
 }

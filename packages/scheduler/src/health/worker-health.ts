@@ -9,7 +9,7 @@
  * broken, the machines are not the cause. This state is not logged, and is lost with the leader.
  */
 import { backoffMs } from "@fanfold/job";
-import type { WorkerPool } from "../attempts/worker-pool.js";
+import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import { quarantineBackoff, quarantineFailures, quarantineWindowMs } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { Quarantine } from "../messages/quarantine.js";
@@ -138,9 +138,11 @@ export class WorkerHealth {
   }
 
   /** Quarantines a worker for as long as its heartbeats report a problem. */
-  noteProblem(workerId: string, problem: string | undefined, nowMs: number): void {
+  noteProblem({ workerId, problem, isHanging, isDefective }: PoolWorker, nowMs: number): void {
     const quarantine = this.quarantineOf(workerId);
-    if (problem === undefined) {
+    // A share that hangs on most workers must not keep the other jobs from them.
+    const isShared = isHanging && !isDefective && 2 * this.#pool.hanging.size > this.#pool.size;
+    if (problem === undefined || isShared) {
       if (quarantine?.why === "unfit") this.endQuarantine(workerId);
     } else if (quarantine === undefined)
       this.#quarantine(workerId, this.#conductOf(workerId), nowMs, {
@@ -173,7 +175,8 @@ export class WorkerHealth {
 
   #quarantine(workerId: string, conduct: Conduct, nowMs: number, reason: Reason): boolean {
     const worker = this.#pool.get(workerId);
-    if (worker === undefined || 2 * (this.#quarantined.size + 1) > this.#poolSize()) return false;
+    if (worker === undefined) return false;
+    if (!worker.isDefective && 2 * (this.#quarantined.size + 1) > this.#poolSize()) return false;
     // After a long time without a quarantine, the back-off starts over.
     if (nowMs - conduct.untilMs > quarantineBackoff.maxMs) conduct.times = 0;
     conduct.times += 1;

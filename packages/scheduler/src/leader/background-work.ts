@@ -1,6 +1,6 @@
 import { type Basis, type ErrorReport, outputOptionsOf, type Split } from "@fanfold/job";
 import type { JobRun } from "../attempts/job-run.js";
-import type { WorkerPool } from "../attempts/worker-pool.js";
+import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import { listersMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
@@ -22,7 +22,8 @@ interface Planning {
   candidates: readonly string[] | undefined;
   /** The error with which the job fails if no worker succeeds. */
   error: ErrorReport | undefined;
-  askedMs: number;
+  /** The worker whose listing is being compared or logged. */
+  lister?: PoolWorker | undefined;
   /** The number of partitions that the latest listing reported. */
   partitions?: number | undefined;
   basis?: Basis | undefined;
@@ -36,7 +37,7 @@ export class BackgroundWork {
   readonly #pool: WorkerPool;
   readonly #outbox: Outbox;
   readonly #publications: Publications;
-  /** Jobs that wait for a worker to list their input. */
+  /** Jobs that wait for the listing of their input. */
   readonly #waiting: Set<JobRun> = new Set();
 
   constructor(epoch: number, pool: WorkerPool, outbox: Outbox, checks: StorageChecks) {
@@ -61,28 +62,19 @@ export class BackgroundWork {
     this.#publications.advance(run, nowMs);
   }
 
-  /** Starts the work that was waiting for a worker. Call it when a worker has joined. */
-  workerJoined(nowMs: number): void {
-    for (const run of this.#waiting) this.#ask(run, nowMs);
-    this.#publications.resume(nowMs);
-  }
-
   workerLost(workerId: string, all: Iterable<JobRun>, nowMs: number): void {
     const runs = [...all];
     this.#checks.workerLost(workerId, runs, nowMs);
     for (const run of runs) {
-      if (run.listerId !== workerId) continue;
-      run.listerId = undefined;
+      if (!run.listers.delete(workerId)) continue;
       this.#ask(run, nowMs);
     }
     this.#publications.workerLost(workerId, nowMs);
   }
 
-  /**
-   * Assigns the publication steps whose retry delay is over, or that waited for a worker with access to the
-   * job's storage.
-   */
+  /** Assigns the work that waits for a suitable worker or for its retry, and the work whose workers hang. */
   tick(nowMs: number): void {
+    if (this.#pool.size > 0) for (const run of this.#waiting) this.#ask(run, nowMs);
     this.#publications.resume(nowMs);
   }
 
@@ -91,8 +83,16 @@ export class BackgroundWork {
     run: JobRun | undefined,
     nowMs: number,
   ): void {
-    if (run === undefined || run.listerId !== workerId || run.job.isPlanned || run.isPlanProposed) return;
+    const askedMs = run?.listers.get(workerId);
+    if (run === undefined || askedMs === undefined || run.job.isPlanned || run.isPlanProposed) return;
+    run.listers.delete(workerId);
+    // A worker that has given up a hanging call must not end the listing of the one that has taken over.
+    if ("error" in outcome && !this.#pool.allHang(run.listers.keys())) return;
+    run.listers.clear();
+    run.listers.set(workerId, askedMs);
+    this.#waiting.delete(run);
     const planning = this.#plannings.get(run)!;
+    planning.lister = this.#pool.get(workerId);
     planning.partitions = partitions;
     planning.basis = "error" in outcome ? undefined : outcome.basis;
     if ("error" in outcome) {
@@ -102,7 +102,7 @@ export class BackgroundWork {
       this.#listAgain(run, isOwn ? this.#pool.ids() : [], nowMs);
     } else if (view === undefined || mark === undefined) this.#plan(run, outcome.splits, nowMs);
     else {
-      const listing = { listerId: workerId, mark, view, tookMs: nowMs - planning.askedMs };
+      const listing = { listerId: workerId, mark, view, tookMs: nowMs - askedMs };
       const onVerdict: Listing["onVerdict"] = (verdict, atMs) => {
         if (verdict.type === "agreed") this.#plan(run, outcome.splits, atMs);
         else {
@@ -115,7 +115,7 @@ export class BackgroundWork {
   }
 
   #plan(run: JobRun, splits: readonly Split[], nowMs: number): void {
-    run.listerId = undefined;
+    run.listers.clear();
     run.isPlanProposed = true;
     run.unproposedSplits = splitBatches(splits);
     this.proposeSplits(run, 0, nowMs);
@@ -127,9 +127,9 @@ export class BackgroundWork {
    */
   #listAgain(run: JobRun, others: readonly string[], nowMs: number): void {
     const planning = this.#plannings.get(run)!;
-    planning.tried.add(run.listerId!);
+    planning.tried.add(planning.lister!.workerId);
     planning.candidates = others.filter((workerId) => !planning.tried.has(workerId));
-    run.listerId = undefined;
+    run.listers.clear();
     if (planning.candidates.length > 0 && planning.tried.size < listersMax) this.#ask(run, nowMs);
     else {
       run.isPlanProposed = true;
@@ -180,8 +180,13 @@ export class BackgroundWork {
     const partitions = partitionsFor(spec.plan, asked, this.#pool.slots);
     const isLast = run.unproposedSplits.length === 0;
     const { storage } = run.access;
-    const basis = this.#plannings.get(run)?.basis;
-    const last = isLast && { ...(storage && { storage }), ...(basis && { basis }) };
+    const { basis, lister } = this.#plannings.get(run) ?? {};
+    const release = lister?.info.release;
+    const last = isLast && {
+      ...(storage && { storage }),
+      ...(basis && { basis }),
+      ...(release && { release }),
+    };
     this.#outbox.propose({
       type: "jobPlanned",
       jobId,
@@ -194,27 +199,39 @@ export class BackgroundWork {
     });
   }
 
+  /** The lister's release will run the job, so the newest is preferred. */
+  #listerFor(run: JobRun): PoolWorker | undefined {
+    const pool = this.#pool;
+    const isNext = pool.successorsOf(run.listers);
+    if (isNext === undefined) return undefined;
+    const fits = (worker: PoolWorker): boolean => isNext(worker) && worker.knows(run.job.spec);
+    const { candidates } = this.#plannings.get(run) ?? {};
+    const isCandidate = (worker: PoolWorker): boolean =>
+      fits(worker) && (candidates?.includes(worker.workerId) ?? true);
+    return (
+      pool.forBackgroundWork(
+        (worker) => isCandidate(worker) && worker.isSound && worker.release === pool.releases[0],
+      ) ??
+      pool.forBackgroundWork(isCandidate) ??
+      pool.forBackgroundWork(fits)
+    );
+  }
+
   #ask(run: JobRun, nowMs: number): void {
-    if (run.listerId !== undefined) return;
+    if (run.listers.size > 0 && !this.#waiting.has(run)) return;
     const { job } = run;
     if (job.state !== "pending") {
-      this.#waiting.delete(run);
+      if (run.listers.size === 0) this.#waiting.delete(run);
       return;
     }
-    const planning = this.#plannings.get(run);
-    const worker =
-      this.#pool.forBackgroundWork(({ workerId }) => planning?.candidates?.includes(workerId) ?? true) ??
-      this.#pool.forBackgroundWork();
-    if (worker === undefined) {
-      this.#waiting.add(run);
-      return;
-    }
-    this.#waiting.delete(run);
-    run.listerId = worker.workerId;
+    this.#waiting.add(run);
+    const worker = this.#listerFor(run);
+    if (worker === undefined) return;
+    run.listers.set(worker.workerId, nowMs);
     this.#listings += 1;
     const mark = `${this.#epoch}-${this.#listings}`;
-    const first = { tried: new Set<string>(), candidates: undefined, error: undefined };
-    this.#plannings.set(run, { ...(planning ?? first), askedMs: nowMs });
+    if (!this.#plannings.has(run))
+      this.#plannings.set(run, { tried: new Set(), candidates: undefined, error: undefined });
     const places = placesOf(job);
     const { name: jobName, bundle, params, options, checksSinks = false } = job.spec;
     const needsCode = checksSinks || places.sources.some((source) => source.reader.kind === "source");

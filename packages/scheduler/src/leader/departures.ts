@@ -30,7 +30,7 @@ export class Departures {
       if (reader.hasReported || untilMs <= this.#leader.nowMs) formerReaders.delete(reader);
     if (formerReaders.size > 0) return true;
     for (const run of this.#leader.runs.values()) {
-      if (run.listerId === workerId) return true;
+      if (run.listers.has(workerId)) return true;
       for (const stage of run.stages) {
         if (!stage.table.feedsShuffle || !run.job.isNeeded(stage.table)) continue;
         if (this.#hasLastCopy(run, stage, workerId)) return true;

@@ -6,7 +6,7 @@
  */
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";
 import type { AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
-import { fits, takerOf } from "../attempts/task-needs.js";
+import { fits, isChoosy, takerOf } from "../attempts/task-needs.js";
 import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import { FairShares } from "./fair-shares.js";
 import type { LeaderState } from "./leader-state.js";
@@ -130,16 +130,15 @@ export class Dispatcher {
     for (const run of [...this.#registry.runnable]) {
       const starved = run.starvedStage;
       if (starved === undefined) continue;
-      const isChoosy = starved.needs.length > 0 || run.soleWorkerId !== undefined;
-      if (!isFull && !run.isCapped && !isChoosy) continue;
-      const isOfUse = (attempt: AttemptRun): boolean =>
-        !isChoosy || this.#canReplace(run, attempt, [starved]);
+      const mustFit = isChoosy(run, starved, this.#pool);
+      if (!isFull && !run.isCapped && !mustFit) continue;
+      const isOfUse = (attempt: AttemptRun): boolean => !mustFit || this.#canReplace(run, attempt, [starved]);
       const victim = newestAfter(run, starved, isOfUse);
       if (victim === undefined) continue;
       this.#registry.preempt(victim);
       hasMadeRoom = true;
       // Start the task at once. Otherwise another job might take the freed resource, again and again.
-      if (isChoosy && this.#pool.get(victim.workerId)!.hasRoom)
+      if (mustFit && this.#pool.get(victim.workerId)!.hasRoom)
         this.#startFor(run, this.#pool.get(victim.workerId)!);
     }
     return hasMadeRoom;

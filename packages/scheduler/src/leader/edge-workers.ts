@@ -37,7 +37,9 @@ export class EdgeWorkers {
       if (run.isRecovering || isCurrent) continue;
       if (!run.stages.some(({ table }) => table.feedsShuffle)) continue;
       this.#checked.set(run, reachable);
-      run.soleWorkerId = reachable.length === 0 && edges.size > 0 ? this.#soleWorkerOf(run) : undefined;
+      const serves = (worker: PoolWorker): boolean => worker.serves(run.job);
+      run.soleWorkerId =
+        !reachable.some(serves) && [...edges].some(serves) ? this.#soleWorkerOf(run) : undefined;
       for (const { workerId } of edges)
         if (workerId !== run.soleWorkerId) this.#lostOutputs.workerLost(run, workerId);
     }
@@ -52,6 +54,7 @@ export class EdgeWorkers {
       workerId === run.soleWorkerId ? 2 : Number(run.stages.some(({ holders }) => holders?.has(workerId)));
     const able = [...this.#pool.edges].filter(
       (worker) =>
+        worker.serves(run.job) &&
         !worker.isDraining &&
         !worker.isQuarantined &&
         !run.access.refused.has(worker.workerId) &&

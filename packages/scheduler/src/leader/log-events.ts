@@ -36,6 +36,7 @@ export class LogEvents {
     }
     if ("jobId" in command) {
       const run = this.#leader.runs.get(command.jobId);
+      if (command.type === "jobMoved" && run !== undefined) run.isMoveProposed = false;
       this.#leader.lostOutputs.noteDecided(command, run);
       this.#leader.copies.noteDecided(command, run);
     }
@@ -117,6 +118,7 @@ export class LogEvents {
       case "jobForgotten":
         this.#leader.keptJobs.forget(event.jobId);
         break;
+      case "jobRolledBack":
       case "jobRefused":
       case "scheduleRefused":
         break;

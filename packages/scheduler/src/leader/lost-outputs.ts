@@ -69,14 +69,14 @@ export class LostOutputs {
     }
   }
 
-  /** Marks as lost the outputs that a reader could not fetch, if their worker is gone. */
+  /** Marks as lost the outputs that a reader could not fetch, if their worker is gone or hangs. */
   noteUnfetched(run: JobRun, missing: readonly MapOutputRef[]): void {
     for (const ref of missing) {
       const table = run.job.stages[ref.stage];
       if (table === undefined || table.columns.state[ref.task] !== taskDone || !table.columns.isWinner(ref))
         continue;
       const workerId = run.job.workerOf(table, ref.task);
-      if (workerId === undefined || this.#pool.get(workerId) !== undefined) continue;
+      if (workerId === undefined || this.#pool.get(workerId)?.isHanging === false) continue;
       this.#note(run, ref.stage, workerId, ref.task);
     }
   }
@@ -119,6 +119,7 @@ export class LostOutputs {
       const run = runs.get(jobId);
       const stage = run?.stages[output.stage];
       if (run === undefined || stage === undefined || !stage.table.columns.isWinner(output)) continue;
+      if (run.isMoveProposed || this.#pool.get(workerId)?.serves(run.job) === false) continue;
       const isLost = stage.table.columns.state[output.task] === taskOutputLost || stage.lossesInFlight > 0;
       if (!isLost || run.job.workerOf(stage.table, output.task) !== workerId) continue;
       const outputs = found.get(jobId) ?? [];

@@ -82,7 +82,10 @@ export class OutputCopies {
 
   /** Returns whether the worker has yet to hand over outputs of a failed job. It need not do so if no other worker remains. */
   isHandingOverKept(worker: PoolWorker): boolean {
-    return this.#lastKeepers.has(worker) && this.#leader.pool.reachable.length > 0;
+    return (
+      this.#lastKeepers.has(worker) &&
+      this.#leader.pool.reachable.some(({ release }) => release === worker.release)
+    );
   }
 
   /** Checks whether a map output needs another copy, after it was computed or its workers have changed. */

@@ -4,7 +4,7 @@
  * This class only tracks the answers that the leader waits for, and a new leader repeats every step without
  * an answer in the log.
  *
- * Each step is assigned to one worker at a time. If that worker leaves, another one gets it. A failure before the
+ * Each step is assigned to one worker at a time. If that worker leaves or hangs, another one gets it. A failure before the
  * decision is a vote against the commit. After the decision, and for aborts, the step is repeated several times before
  * it is given up (`publication-failure.ts`).
  */
@@ -30,8 +30,8 @@ interface Asked {
   readonly run: JobRun | undefined;
   readonly step: PublicationStep;
   readonly participant: number;
-  /** The worker that runs the step; `undefined` while there is none, or before a retry. */
-  publisherId: string | undefined;
+  /** The workers that run the step. There are several if the first one hangs. */
+  readonly publishers: Set<string>;
   /** Set once the step's result has been proposed to the log. */
   isAnswered: boolean;
   tries: number;
@@ -96,11 +96,10 @@ export class Publications {
   answered(answer: OutputPublished, run: JobRun | undefined, nowMs: number): void {
     const { jobId, workerId, step, participant, round = 0, outcome } = answer;
     const asked = this.#asked.get(nameOf(jobId, step, participant));
-    if (asked === undefined || asked.publisherId !== workerId || asked.isAnswered) return;
-    if (round !== asked.job.publicationRound) return;
-    asked.publisherId = undefined;
-    if ("error" in outcome) this.#failed(asked, run, outcome.error, nowMs);
-    else this.#done(asked, outcome, nowMs);
+    if (asked === undefined || asked.isAnswered || round !== asked.job.publicationRound) return;
+    if (!asked.publishers.delete(workerId)) return;
+    if (!("error" in outcome)) this.#done(asked, outcome, nowMs);
+    else if (this.#pool.allHang(asked.publishers)) this.#failed(asked, run, outcome.error, nowMs);
   }
 
   /**
@@ -108,9 +107,7 @@ export class Publications {
    * them.
    */
   workerLost(workerId: string, nowMs: number): void {
-    for (const asked of this.#asked.values()) {
-      if (asked.publisherId === workerId) asked.publisherId = undefined;
-    }
+    for (const asked of this.#asked.values()) asked.publishers.delete(workerId);
     this.resume(nowMs);
   }
 
@@ -137,7 +134,7 @@ export class Publications {
       run,
       step,
       participant,
-      publisherId: undefined,
+      publishers: new Set(),
       isAnswered: false,
       tries: 0,
       notBeforeMs: nowMs,
@@ -147,24 +144,30 @@ export class Publications {
   }
 
   #order(asked: Asked, nowMs: number): void {
-    if (asked.publisherId !== undefined || asked.isAnswered || nowMs < asked.notBeforeMs) return;
+    if (asked.isAnswered || nowMs < asked.notBeforeMs) return;
     const worker = this.#workerFor(asked);
     if (worker === undefined) return;
-    asked.publisherId = worker.workerId;
+    asked.publishers.add(worker.workerId);
     asked.tries += 1;
     this.#outbox.add(publicationOf(asked.job, worker.workerId, asked.step, asked.participant));
   }
 
-  #workerFor({ run, step }: Asked): PoolWorker | undefined {
-    const pool = this.#pool;
-    if (run === undefined) return pool.forBackgroundWork();
-    if (step === "prepare")
-      return pool.forBackgroundWork(({ workerId }) => this.#checks.admits(run, workerId));
+  #workerFor({ job, run, step, publishers }: Asked): PoolWorker | undefined {
+    const isNext = this.#pool.successorsOf(publishers);
+    if (isNext === undefined) return undefined;
+    const choose = (fits: (workerId: string) => boolean): PoolWorker | undefined =>
+      this.#pool.forBackgroundWork((worker) => isNext(worker) && worker.serves(job) && fits(worker.workerId));
+    if (run === undefined)
+      return (
+        choose(() => true) ??
+        this.#pool.forBackgroundWork((worker) => isNext(worker) && worker.knows(job.spec))
+      );
+    if (step === "prepare") return choose((workerId) => this.#checks.admits(run, workerId));
     // Prefer a worker that has passed the storage check, but take others too: a commit removes the marker
     // file that the check needs. A worker with other storage finds nothing prepared, and fails.
     return (
-      pool.forBackgroundWork(({ workerId }) => run.access.admits(workerId)) ??
-      pool.forBackgroundWork(({ workerId }) => !run.access.refused.has(workerId))
+      choose((workerId) => run.access.admits(workerId)) ??
+      choose((workerId) => !run.access.refused.has(workerId))
     );
   }
 

@@ -26,6 +26,8 @@ import { Dispatcher } from "./dispatcher.js";
 import { EdgeWorkers } from "./edge-workers.js";
 import { LeaderState } from "./leader-state.js";
 import { LogEvents } from "./log-events.js";
+import { moveStrandedJobs, supersededWorkers } from "./releases.js";
+import { relieveStuckAttempts } from "./stuck-attempts.js";
 import { WorkerEvents } from "./worker-events.js";
 
 export interface SchedulerOptions {
@@ -79,9 +81,11 @@ export class Scheduler {
     batch.flush(this.#leader.nowMs, outbox);
     if (input.type === "tick") {
       this.#leader.health.release(this.#leader.nowMs);
+      moveStrandedJobs(this.#leader);
       this.#leader.slowWorkers.judge(this.#leader.runs.values(), this.#leader.nowMs);
     }
     this.#leader.prefetcher.tell(input.type === "tick");
+    relieveStuckAttempts(this.#leader);
     this.#dispatcher.dispatch();
     if (input.type === "tick") this.#backups.start(this.#leader.runs.values(), this.#leader.nowMs);
     this.#log.sendRemade();
@@ -109,15 +113,26 @@ export class Scheduler {
     });
     const workers = summary.state === "committing" ? [...this.#leader.pool.all()] : [];
     const wait = workers.flatMap(({ lockWaits }) => lockWaits).find((each) => each.jobId === jobId);
+    const needsNewerWorkers =
+      (job.spec.release ?? 0) > (this.#leader.pool.releases[0] ?? Number.POSITIVE_INFINITY);
     const lock = wait && { awaitedLock: { out: wait.out, heldBy: wait.heldBy } };
-    return { ...summary, stages, slotsWanted: slotsWantedBy(run, this.#leader.pool), ...lock };
+    return {
+      ...summary,
+      stages,
+      slotsWanted: slotsWantedBy(run, this.#leader.pool),
+      ...lock,
+      ...(needsNewerWorkers && { needsNewerWorkers }),
+    };
   }
 
   /** Returns the connected workers and the leader's view of them. */
   describeWorkers(): WorkerSummary[] {
     const { pool, health } = this.#leader;
+    const superseded = supersededWorkers(this.#leader);
     return [...pool.all()].map((worker) => ({
       ...describeWorker(worker, health),
+      ...(worker.problem !== undefined && { problem: worker.problem }),
+      ...(superseded.has(worker) && { isSuperseded: true }),
       ...(worker.isDraining && { outputsToHandOver: this.#departures.lastCopiesOf(worker.workerId) }),
     }));
   }
@@ -166,6 +181,8 @@ export class Scheduler {
         break;
       case "inputsListed":
         backgroundWork.inputsListed(input, runs.get(input.jobId), nowMs);
+        // A listing that has outlasted its job has made the staging again.
+        this.#workers.discardIfOver(input.workerId, input.jobId);
         break;
       case "outputsCopied":
         this.#leader.copies.answered(input);

@@ -94,7 +94,9 @@ export class ShownRows {
     const steps = stage?.stage.steps;
     if (stage === undefined || steps === undefined || !stage.hasTask(task)) throw isOver(job);
     this.#checkInputs(job, stage);
-    const worker = this.#pool.forBackgroundWork();
+    const worker = this.#pool.forBackgroundWork(
+      (each) => each.serves(job) || (job.sourcesOf(stage).length === 0 && each.knows(job.spec)),
+    );
     if (worker === undefined) throw new FanfoldError("USAGE", "No worker is connected.");
     const { workerId } = worker;
     this.#count += 1;

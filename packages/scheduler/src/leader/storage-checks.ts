@@ -50,14 +50,17 @@ export class StorageChecks {
       isRepeated: false,
       askedMs: nowMs,
     });
-    for (const { workerId, isDraining } of this.#pool.all())
-      if (workerId !== listerId && !isDraining) this.#ask(run, workerId, mark);
+    const own = this.#pool.get(listerId)?.release;
+    for (const { workerId, isDraining, isHanging, isDefective, release } of this.#pool.all())
+      if (workerId !== listerId && !isDraining && !isHanging && !isDefective && release === own)
+        this.#ask(run, workerId, mark);
     this.#conclude(run, nowMs);
   }
 
   /** Returns whether the worker may work on the job. If that is unknown, it is asked. */
   admits(run: JobRun, workerId: string): boolean {
-    const { access } = run;
+    const { access, job } = run;
+    if (this.#pool.get(workerId)?.serves(job) === false) return false;
     if (access.storage === undefined || access.admits(workerId)) return true;
     if (!access.refused.has(workerId) && !access.asked.has(workerId))
       this.#ask(run, workerId, access.storage.mark);
@@ -125,7 +128,7 @@ export class StorageChecks {
     const poll = this.#polls.get(run);
     if (poll === undefined) return;
     const isOverdue = nowMs - poll.askedMs > storageViewWaitMs + 3 * poll.tookMs;
-    if (run.access.asked.size > 0 && !isOverdue) return;
+    if (!isOverdue && !this.#pool.allHang(run.access.asked.keys())) return;
     const verdict = storageVerdict(poll.listerId, poll.views);
     if (!poll.isRepeated && (verdict.type === "disputed" || verdict.leftOut.size > 0)) {
       poll.isRepeated = true;

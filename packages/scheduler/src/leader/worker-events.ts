@@ -38,18 +38,15 @@ export class WorkerEvents {
     for (const attempt of running) this.#adoptRunning(worker, attempt);
     // Send the attempts their input locations again, because outputs may have moved while the worker had no leader.
     for (const attempt of worker.running.values()) this.#leader.registry.sendLocations(attempt, worker);
-    for (const jobId of heldJobs) {
-      const job = this.#leader.table.job(jobId);
-      if (job !== undefined && (!job.isFinished || job.isKept)) continue;
-      this.#leader.outbox.add({
-        type: "discardJob",
-        workerIds: [info.workerId],
-        jobId,
-        out: job?.spec.out ?? null,
-      });
-    }
-    this.#leader.backgroundWork.workerJoined(this.#leader.nowMs);
+    for (const jobId of heldJobs) this.discardIfOver(info.workerId, jobId);
+    this.#leader.backgroundWork.tick(this.#leader.nowMs);
     this.#leader.fleet.changed();
+  }
+
+  discardIfOver(workerId: string, jobId: string): void {
+    const job = this.#leader.table.job(jobId);
+    if (job !== undefined && (!job.isFinished || job.isKept)) return;
+    this.#leader.outbox.add({ type: "discardJob", workerIds: [workerId], jobId, out: job?.spec.out ?? null });
   }
 
   /**
@@ -152,17 +149,31 @@ export class WorkerEvents {
     }
   }
 
-  heartbeat({ workerId, progress, problem, isDiskFull, lockWaits = [] }: Input<"heartbeat">): void {
+  heartbeat(heartbeat: Input<"heartbeat">): void {
+    const {
+      workerId,
+      progress,
+      problem,
+      isDiskFull,
+      isHanging,
+      isDefective = false,
+      lockWaits = [],
+    } = heartbeat;
+    const { pool, runs, nowMs } = this.#leader;
     const worker = this.#leader.pool.get(workerId);
     if (worker === undefined) return;
-    worker.lockWaits = lockWaits;
+    Object.assign(worker, { lockWaits, problem, isDefective });
+    if (isHanging) pool.hanging.add(worker);
+    else pool.hanging.delete(worker);
     if (isDiskFull) this.#leader.keptJobs.evictFrom(workerId, this.#leader.nowMs);
-    this.#leader.health.noteProblem(workerId, problem, this.#leader.nowMs);
-    for (const { attempt: id, metrics } of progress) {
+    this.#leader.health.noteProblem(worker, nowMs);
+    if (isDefective) this.#leader.backgroundWork.workerLost(workerId, runs.values(), nowMs);
+    for (const { attempt: id, metrics, isStuck } of progress) {
       const run = this.#leader.runs.get(id.jobId);
       const attempt = this.#leader.registry.current(id, run);
       if (attempt !== undefined) {
         this.#leader.registry.noteProgress(attempt, metrics);
+        attempt.stuckSinceMs = isStuck ? (attempt.stuckSinceMs ?? nowMs) : undefined;
       } else if (!this.#leader.shownRows.has(id)) {
         this.#stopStray(run, id, workerId);
       }

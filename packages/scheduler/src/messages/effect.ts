@@ -253,6 +253,8 @@ export interface PublishOutput extends OutputOptions {
 
   /** Set for an incremental job without `force`. It may replace an output whose rows are all from one of its runs. */
   readonly replacesOwn?: true;
+  /** Set if the job also commits to a sink. */
+  readonly hasSinks?: true;
   /** Set for the main output folder of an incremental job: the cache to prune after the commit. */
   readonly cacheDir?: string;
   readonly collectRecords: boolean;

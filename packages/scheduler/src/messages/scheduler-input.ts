@@ -34,6 +34,10 @@ export type SchedulerInput =
       readonly progress: readonly AttemptProgress[];
       /** Why the worker cannot run tasks. */
       readonly problem?: string | undefined;
+      /** A storage call does not return. */
+      readonly isHanging?: boolean | undefined;
+      /** The worker can start no process. It may drop the orders that it has. */
+      readonly isDefective?: boolean | undefined;
       readonly isDiskFull?: boolean | undefined;
       readonly lockWaits?: readonly LockWait[] | undefined;
     }
@@ -160,6 +164,8 @@ export interface WorkerInfo {
    * The worker's resources and labels. A worker without this field may run any task, whatever the task needs.
    */
   readonly has?: Resources;
+  /** The worker's protocol version, which the coordinator adds. Default: that of 0.7.0. */
+  readonly release?: number;
 }
 
 /** A worker has connected or reconnected. `running` replaces the leader's view of its attempts. */
@@ -188,6 +194,8 @@ export interface AttemptProgress {
   readonly attempt: AttemptId;
   /** Absolute values so far, by the names of `TaskResult.metrics`. */
   readonly metrics: Readonly<Record<string, number>>;
+  /** Set if the attempt waits for a storage call that does not return. */
+  readonly isStuck?: boolean;
 }
 
 export type AttemptReport =

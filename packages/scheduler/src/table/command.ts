@@ -15,6 +15,7 @@ import type { FailedAttempt, FinishedAttempt, MapOutputRef, OutputCopy } from ".
 export type Command =
   | JobSubmitted
   | JobPlanned
+  | JobMoved
   | TasksFinished
   | AttemptsFailed
   | OutputsLost
@@ -79,6 +80,14 @@ export interface JobPlanned extends JobCommand {
   readonly storage?: JobStorage;
   /** Set in the last command, if the job depends on the state of its outputs. */
   readonly basis?: Basis;
+  /** Set in the last command: the release of the worker that has listed the input. */
+  readonly release?: number;
+}
+
+/** Gives a job to the workers of another release, which recompute the map outputs that are still needed. */
+export interface JobMoved extends JobCommand {
+  readonly type: "jobMoved";
+  readonly release: number;
 }
 
 /** Logs results, for any jobs. The first logged result of a task wins. */
@@ -145,7 +154,8 @@ export interface JobResumed extends JobRequest {
 }
 
 /** The changes with which a failed job is resumed. Its input, parameters and output stay the same. */
-export interface JobChange extends Pick<JobSpec, "bundle" | "parts" | "secrets" | "plan" | "options"> {
+export interface JobChange
+  extends Pick<JobSpec, "bundle" | "parts" | "secrets" | "plan" | "options" | "release"> {
   /** The stages to run again, together with all stages that depend on them. */
   readonly anew: readonly number[];
 }
@@ -297,6 +307,7 @@ const commandTypes: { readonly [K in Command["type"]]: true } = {
   attemptsFailed: true,
   outputsLost: true,
   outputsFound: true,
+  jobMoved: true,
   outputsCopied: true,
   jobPaused: true,
   jobResumed: true,

@@ -72,6 +72,8 @@ export interface JobSpec {
   readonly sinks?: readonly string[];
   /** Set if one of the job's sinks has a check to run before the first task. */
   readonly checksSinks?: true;
+  /** The protocol version of the client that planned the job, if that is later than 0.7.0. Older workers cannot run it. */
+  readonly release?: number;
   /** Warnings about the definition, which the client found. */
   readonly warnings?: readonly string[];
   readonly options: SpecOptions;
@@ -128,3 +130,6 @@ export function taskCacheOf({ incremental, cacheDir }: JobOptions): string | und
 export function isFinalState(state: JobState): boolean {
   return state === "succeeded" || state === "failed" || state === "cancelled";
 }
+
+/** A release is identified by its protocol version. This is that of 0.7.0, whose jobs do not name one. */
+export const unnamedRelease = 11;

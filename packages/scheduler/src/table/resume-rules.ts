@@ -7,7 +7,7 @@
  * Attempts from before the resume are refused by the version of their inputs (`firstVersion`).
  */
 import type { ErrorReport, Plan, Stage } from "@fanfold/job";
-import type { JobChange, JobResumed } from "./command.js";
+import type { JobChange, JobMoved, JobResumed } from "./command.js";
 import { loseOutputs } from "./failure-rules.js";
 import type { JobRecord } from "./job-record.js";
 import type { JobSpec } from "./job-spec.js";
@@ -114,6 +114,15 @@ export function startOver(job: JobRecord, atMs: number, events: TableEvent[]): v
   // Copy the plan, because the leader detects new stages by comparing plan objects by identity.
   const change = { bundle, options, plan: { ...plan }, anew: plan.stages.map(({ id }) => id) };
   changeRunning(job, change, atMs, events);
+}
+
+/** The files of finished tasks stay, but no map output is read by another release than the one that wrote it. */
+export function moveJob(job: JobRecord, { release, atMs }: JobMoved, events: TableEvent[]): void {
+  if (!job.isPlanned || job.workerRelease === release) return;
+  job.workerRelease = release;
+  for (const stage of job.stages) stage.isDropped ||= stage.feedsShuffle && stage.done > 0;
+  const { bundle, options, plan } = job.spec;
+  if (job.takesResults) changeRunning(job, { bundle, options, plan: { ...plan }, anew: [] }, atMs, events);
 }
 
 /** Applies a change to a running job. The stages in `skipped` stay skipped even if the change resets them. */

@@ -5,6 +5,7 @@
  * again on the new one. The job then ends as if the task had given the new output at once. Whole stages are discarded,
  * because a row with a random key can move to any partition. Spark does the same for an indeterminate stage (SPARK-25341).
  */
+import type { ErrorReport } from "@fanfold/job";
 import { rollbacksMax } from "../limits.js";
 import { closeUnneeded } from "./found-outputs.js";
 import type { JobRecord } from "./job-record.js";
@@ -51,6 +52,8 @@ export function rollBackFor(
     return finished;
   }
   job.rollbacks.push(attempt.stage);
+  const tasks = dependents.reduce((sum, { won }) => sum + won, 0);
+  events.push({ type: "jobRolledBack", jobId: job.id, stage: attempt.stage, tasks });
   // Copy the plan, because the leader detects new stages by comparing plan objects by identity.
   const change = { bundle, options, plan: { ...plan }, anew };
   changeRunning(job, change, atMs, events, stillSkipped(job, new Set([attempt.stage, ...anew])));
@@ -58,6 +61,15 @@ export function rollBackFor(
 }
 
 const copyAdvice = "With --shuffle-replicas 2, the loss of a worker recomputes nothing.";
+
+const cannotTakeBack = "writeBatches() cannot take them back";
+
+/** Marks the error of a job that would fail again if it were resumed. The table cannot do that: the logs of 0.7.0 must replay as they did. */
+export function withWrittenRows(error: ErrorReport): ErrorReport {
+  const isWritten =
+    error.details?.["reason"] === "notDeterministic" && error.message.includes(cannotTakeBack);
+  return isWritten ? { ...error, details: { ...error.details, hasWrittenRows: true } } : error;
+}
 
 function endsLoopOtherwise(job: JobRecord, { stage }: StageTable, result: TaskResult): boolean {
   const nextRound = job.stages.find((each) => each.stage.unless === stage.id);
@@ -76,7 +88,7 @@ function refusalOf(
   writer: StageTable | undefined,
 ): string | undefined {
   if (writer !== undefined)
-    return `from which ${stageLabel(writer.stage)} has begun to write rows. writeBatches() cannot take them back: remove them, unless it upserts by a stable key, and submit the job again.`;
+    return `from which ${stageLabel(writer.stage)} has begun to write rows. ${cannotTakeBack}: remove them, unless it upserts by a stable key, and submit the job again.`;
   if (job.rollbacks.filter((id) => id === stage.id).length >= rollbacksMax)
     return `and the job has already been rolled back to this stage ${rollbacksMax} times.`;
   const lacksCounters = ({ columns }: StageTable): boolean =>

@@ -57,6 +57,7 @@ const jobOptionalFields: { readonly [K in JobOption]: true } = {
   firstVersion: true,
   publicationRound: true,
   rollbacks: true,
+  workerRelease: true,
   storage: true,
   stoppedBy: true,
   resumedMs: true,
@@ -68,6 +69,7 @@ type JobOption =
   | "firstVersion"
   | "publicationRound"
   | "rollbacks"
+  | "workerRelease"
   | "storage"
   | "stoppedBy"
   | "resumedMs"

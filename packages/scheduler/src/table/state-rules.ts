@@ -10,6 +10,7 @@ import type { ParticipantState } from "./participants.js";
 import { listChecksum } from "./plain-checksum.js";
 import { createStages, openStages } from "./plan-rules.js";
 import { addCopies, loseCopies } from "./replica-rules.js";
+import { moveJob } from "./resume-rules.js";
 import type { TableEvent } from "./table-event.js";
 import { addTotals } from "./totals.js";
 
@@ -34,6 +35,9 @@ export function applyToJob(job: JobRecord, command: JobCommand, events: TableEve
   switch (command.type) {
     case "jobPlanned":
       plan(job, command, events);
+      break;
+    case "jobMoved":
+      moveJob(job, command, events);
       break;
     case "outputsLost":
       loseCopies(job, command, events);
@@ -74,6 +78,7 @@ type StateCommand = Exclude<
   | { type: "jobPlanned" }
   | { type: "outputsLost" }
   | { type: "outputsFound" }
+  | { type: "jobMoved" }
   | { type: "outputsCopied" }
   | { type: "jobFailed" }
   | { type: "jobOverdue" }
@@ -144,6 +149,7 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
   if (!command.isLast) return;
   job.partitions = command.partitions;
   job.storage = command.storage;
+  job.workerRelease = command.release ?? job.workerRelease;
   job.isPlanned = true;
   job.plannedMs = command.atMs;
   job.stages = createStages(job);

@@ -32,6 +32,8 @@ export type TableEvent =
    * no longer count.
    */
   | { readonly type: "jobFellBack"; readonly jobId: string }
+  /** A lost output of the stage was recomputed with other rows, so the results of `tasks` later tasks were discarded. */
+  | { readonly type: "jobRolledBack"; readonly jobId: string; readonly stage: number; readonly tasks: number }
   /** The job's input is listed, and its stages have been created. */
   | { readonly type: "jobPlanned"; readonly jobId: string }
   /**

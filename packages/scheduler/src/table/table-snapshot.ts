@@ -6,7 +6,7 @@ import type { ErrorReport, Split } from "@fanfold/job";
 import type { AccessList } from "./access-list.js";
 import type { ManifestSummary, PublishedFile } from "./command.js";
 import { JobRecord } from "./job-record.js";
-import type { JobSpec, JobState } from "./job-spec.js";
+import { type JobSpec, type JobState, unnamedRelease } from "./job-spec.js";
 import type { NoticeBox } from "./notice-box.js";
 import type { ParticipantState } from "./participants.js";
 import { PartitionSizes } from "./partition-sizes.js";
@@ -22,16 +22,17 @@ import type { OutputFile, SkippedRecords } from "./task-result.js";
  * command or snapshot changes, or the effect of a command. Otherwise, replicas with different builds would derive
  * different tables from the same log.
  */
-export const tableFormat = 9;
+export const tableFormat = 10;
 /**
  * The formats that can be read. Each adds only optional fields, whose absence keeps the old meaning. Format 4
  * adds pipeline plans, and stages that were skipped, dropped or split. Format 5 adds the roster, former
  * clusters, the access list, and a job's storage and owner. Format 6 adds the command `outputsCopied`. Format 7
  * adds `keepMs` to the command `jobFailed`, schedules, notices, deadlines, and the parts and secrets of a job.
  * Format 8 adds the counters of a sink's commit, the command `jobLogKept`, `supersedes`, the paths of skipped files,
- * the topics of notices, and schedules that are updated or follow another.
+ * the topics of notices, and schedules that are updated or follow another. Format 9 adds rollbacks. Format 10 adds the
+ * releases of a job's client and workers, and the command `jobMoved`.
  */
-export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, tableFormat];
+export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, 9, tableFormat];
 
 export interface TableSnapshot {
   /** The format version of this snapshot, one of `tableFormatsRead`. */
@@ -77,6 +78,7 @@ export interface JobSnapshot {
   readonly firstVersion?: number;
   readonly warnings?: readonly (readonly [topic: string, text: string])[];
   readonly publicationRound?: number;
+  readonly workerRelease?: number;
   readonly rollbacks?: readonly number[];
   readonly storage?: JobStorage;
   readonly stoppedBy?: string;
@@ -158,6 +160,7 @@ export function takeJob(job: JobRecord): JobSnapshot {
     ...(job.isKept ? { isKept: true as const } : {}),
     ...(job.firstVersion === 0 ? {} : { firstVersion: job.firstVersion }),
     ...(job.publicationRound === 0 ? {} : { publicationRound: job.publicationRound }),
+    ...(job.workerRelease === unnamedRelease ? {} : { workerRelease: job.workerRelease }),
     ...(job.rollbacks.length === 0 ? {} : { rollbacks: [...job.rollbacks] }),
     ...(job.storage === undefined ? {} : { storage: job.storage }),
     ...(job.stoppedBy === undefined ? {} : { stoppedBy: job.stoppedBy }),
@@ -189,6 +192,7 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.isKept = taken.isKept ?? false;
   job.firstVersion = taken.firstVersion ?? 0;
   job.publicationRound = taken.publicationRound ?? 0;
+  job.workerRelease = taken.workerRelease ?? unnamedRelease;
   job.rollbacks = [...(taken.rollbacks ?? [])];
   job.storage = taken.storage;
   job.stoppedBy = taken.stoppedBy;

@@ -23,6 +23,8 @@ export function assertRetriable(job: EndedJob): void {
 /** Says how to go on after a job has failed or was cancelled, in words that end with a command. */
 export function stepAfterFailure(job: EndedJob): string {
   const { id, keptUntilMs } = job;
+  if (job.error?.details?.["hasWrittenRows"])
+    return `check the rows that it has written, and run it again: fanfold retry ${id}`;
   if (keptUntilMs !== undefined)
     return `${job.times.committedMs === null ? "continue from that step" : "finish the commit"}: fanfold resume ${id}`;
   if (!isPartlyPublished(job)) return `run it again: fanfold retry ${id}`;

@@ -1,4 +1,5 @@
 /** Builds a job's summary from the table and, on the leader, from the running attempts. */
+
 import type { ErrorReport } from "@fanfold/job";
 import type { StageRun } from "../attempts/job-run.js";
 import { addProgress, emptyProgress, progressOf } from "../attempts/stage-rates.js";
@@ -6,6 +7,7 @@ import { slowWorkersShown } from "../limits.js";
 import type { JobRecord } from "../table/job-record.js";
 import { type JobState, keepMsOf } from "../table/job-spec.js";
 import { reuseOf } from "../table/reuse-metrics.js";
+import { withWrittenRows } from "../table/rollback-rules.js";
 import { skippedCounts } from "../table/skip-rules.js";
 import type { StageTable } from "../table/stage-table.js";
 import type { CommitStep, JobSummary, ShownJobState, SlowWorker, StageSummary } from "./job-summary.js";
@@ -29,7 +31,7 @@ export function describeJob(job: JobRecord, live: readonly StageRun[] = []): Job
     counters: Object.fromEntries(job.counters),
     outputs: job.manifest?.files ?? [],
     manifest: job.manifest ?? null,
-    error: job.error === undefined ? null : withNeed(job.error, job.stages),
+    error: job.error === undefined ? null : withNeed(withWrittenRows(job.error), job.stages),
     ...(job.isKept ? { keptUntilMs: (job.finishedMs ?? 0) + keepMsOf(job.spec) } : {}),
     ...(job.spec.options.basis?.load && { load: job.spec.options.basis.load }),
     times: timesOf(job),

@@ -31,6 +31,8 @@ export interface JobSummary {
   readonly slotsWanted?: number;
   /** Set while the job waits to publish, because the job `heldBy` has the lock on the output `out`. */
   readonly awaitedLock?: { readonly out: string; readonly heldBy: string };
+  /** Set while all workers are of an older release than the client that has submitted the job. */
+  readonly needsNewerWorkers?: boolean;
   /** The job's counters. Only the winning attempt of each task counts. */
   readonly counters: Readonly<Record<string, number>>;
   /** Bad records that winning attempts have skipped. */

@@ -9,14 +9,19 @@ const delayMs = { least: 500, most: 2_500 } as const;
 const pollMs = 200;
 
 /** Resolves when the job has ended. */
-export async function runRival(cluster: Cluster, code: UserCode, spec: JobSpec): Promise<JobSummary> {
-  const { surroundings } = cluster.process("rival");
+export async function runRival(
+  cluster: Cluster,
+  code: UserCode,
+  spec: JobSpec,
+  user = "rival",
+): Promise<JobSummary> {
+  const { surroundings } = cluster.process(user);
   const target = { coordinators: cluster.urls, token: clusterToken, surroundings };
   const follow = async (client: CoordinatorClient): Promise<JobSummary> => {
     await client.request({ type: "putBundle", digest: code.digest, code: code.token });
     const accepted = await client.request({
       type: "submit",
-      key: "rival",
+      key: user,
       spec: { ...spec, bundle: code.digest },
     });
     for (
@@ -28,7 +33,10 @@ export async function runRival(cluster: Cluster, code: UserCode, spec: JobSpec):
       if (found.type === "job" && isFinalState(found.job.state)) return found.job;
     }
   };
-  await pause(surroundings.clock, cluster.world.chance("rival's delay").between(delayMs.least, delayMs.most));
+  await pause(
+    surroundings.clock,
+    cluster.world.chance(`${user}'s delay`).between(delayMs.least, delayMs.most),
+  );
   for (;;) {
     try {
       const client = await CoordinatorClient.connect(target);

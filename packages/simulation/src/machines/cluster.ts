@@ -5,16 +5,20 @@ import type { ClusterMembers, WorkerToCoordinator } from "@fanfold/protocol";
 import type { Member } from "@fanfold/scheduler";
 import { pause } from "@fanfold/transport";
 import {
+  DiskCalls,
+  inThisThread,
   listInputs,
   type OutputService,
   outputService,
   publishOutput,
   storageInThisThread,
   WorkerDaemon,
+  type WorkerDependencies,
 } from "@fanfold/worker";
 import { CoordinatorClient } from "fanfold";
 import type { Chance } from "../world/chance.js";
 import type { World } from "../world/world.js";
+import { awaitLock, type HangKind, HeldCalls } from "./held-calls.js";
 import { SimulatedDisk } from "./simulated-disk.js";
 import { executorStarter } from "./simulated-executor.js";
 import { SimulatedNetwork } from "./simulated-network.js";
@@ -38,6 +42,7 @@ export interface ClusterOptions {
   readonly dir: string;
   /** The job's input paths. */
   readonly inputs: readonly string[];
+  readonly hangs?: HangKind | undefined;
   /** The `--election-timeout` of each coordinator that has one, by name. */
   readonly electionTimeoutsMs?: Readonly<Record<string, number>>;
 }
@@ -74,6 +79,7 @@ export class Cluster {
   /** The number of executors that are still to crash during a task. */
   executorCrashes = 0;
   readonly impurities: Impurities = new Map();
+  readonly heldCalls: HeldCalls | undefined;
   readonly #paths: SimulatedPaths;
   readonly #options: ClusterOptions;
   readonly #code: UserCode;
@@ -91,6 +97,7 @@ export class Cluster {
     this.#options = options;
     this.#paths = new SimulatedPaths({ ...options, jobFile: code.jobFile });
     this.#code = code;
+    this.heldCalls = options.hangs && new HeldCalls(world, options.hangs);
     this.#chance = world.chance("cluster");
     this.#crashChance = world.chance("executor crashes");
     this.coordinators = names("c", options.coordinators).map((name) => this.#coordinatorHost(name));
@@ -227,6 +234,7 @@ export class Cluster {
           daemon: process,
           code: this.#code,
           impurities,
+          heldCalls: this.heldCalls,
           slowness: () => host.slowness * this.taskLength,
           onAttempt: (executor, task) => {
             this.runs.set(task, (this.runs.get(task) ?? 0) + 1);
@@ -234,7 +242,7 @@ export class Cluster {
             this.#mayCrash(executor);
           },
         }),
-        storage: storageInThisThread(this.#outputsOf(process)),
+        ...this.#filesOf(host, process),
       },
     );
     daemon.start().catch((error: unknown) => this.world.fail(error as Error));
@@ -295,6 +303,17 @@ export class Cluster {
     return process;
   }
 
+  #filesOf(host: Host, process: SimulatedProcess): Pick<WorkerDependencies, "storage" | "files" | "fitness"> {
+    const [storage, held] = [storageInThisThread(this.#outputsOf(process)), this.heldCalls];
+    if (held === undefined) return { storage };
+    const threads = new Map<string, ReturnType<typeof storage.of>>();
+    const of: typeof storage.of = (owner) =>
+      threads.get(owner) ??
+      threads.set(owner, held.inThread(process, "storage", storage.of(owner))).get(owner)!;
+    const files = held.inThread(process, "disk", inThisThread(new DiskCalls(this.dataDirOf(host))));
+    return { storage: { ...storage, of }, files, fitness: held.fitnessOf(process) };
+  }
+
   #outputsOf(process: SimulatedProcess): OutputService {
     const { clock } = process.surroundings;
     const { world } = this;
@@ -315,9 +334,11 @@ export class Cluster {
       },
       publishOutput: async (order, recordsDir) => {
         await takesTime();
-        const answer = await world.work(() =>
-          publishOutput(order, recordsDir, { warn: () => undefined, afterStep: this.#crashOf(process) }),
-        );
+        if (order.step === "commit" && this.heldCalls !== undefined) await awaitLock(order, clock);
+        const publish = (afterStep: ((step: string) => unknown) | undefined): Promise<WorkerToCoordinator> =>
+          publishOutput(order, recordsDir, { warn: () => undefined, afterStep });
+        const answer = await (this.heldCalls?.inSteps(process, publish) ??
+          world.work(() => publish(this.#crashOf(process))));
         await takesTime();
         return answer;
       },

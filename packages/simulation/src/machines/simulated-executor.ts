@@ -16,6 +16,7 @@ import { pause } from "@fanfold/transport";
 import { Executor, type ExecutorMeans, type PoolDependencies } from "@fanfold/worker";
 import type { Chance } from "../world/chance.js";
 import type { World } from "../world/world.js";
+import type { HeldCalls } from "./held-calls.js";
 import type { SimulatedNetwork } from "./simulated-network.js";
 import { SimulatedProcess } from "./simulated-process.js";
 import type { Impurities, UserCode } from "./user-code.js";
@@ -31,6 +32,7 @@ export interface ExecutorHost {
   readonly daemon: SimulatedProcess;
   readonly code: UserCode;
   readonly impurities: Impurities;
+  readonly heldCalls: HeldCalls | undefined;
   /** Returns the factor by which this host is currently slowed down. */
   slowness(): number;
   /** Called as an attempt begins to run the job's code. `task` is the same for all attempts of a task. */
@@ -40,7 +42,7 @@ export interface ExecutorHost {
 export function executorStarter(host: ExecutorHost): PoolDependencies["startExecutor"] {
   let started = 0;
   return ({ handshake }, handlers) => {
-    started += 1;
+    const pid = ++started;
     const { world, network, daemon } = host;
     const name = `${daemon.name}/e${started}`;
     const process = new SimulatedProcess({ name, host: daemon.host }, world, network);
@@ -53,14 +55,15 @@ export function executorStarter(host: ExecutorHost): PoolDependencies["startExec
     };
     const chance = world.chance(`${name} attempts`);
     process.surroundings.clock.after(chance.between(startMs.least, startMs.most), () => {
-      serve(host, { process, chance, exit }, handshake);
+      serve(host, { process, chance, exit, pid }, handshake);
     });
-    return { pid: undefined, kill: () => process.end() };
+    return { pid, kill: () => process.end() };
   };
 }
 
 interface ExecutorLife {
   readonly process: SimulatedProcess;
+  readonly pid: number;
   readonly chance: Chance;
   /** Ends the process from within. `how` is a description such as "exited with code 1". */
   exit(how: string): void;
@@ -89,7 +92,7 @@ function serve(
     );
 }
 
-function meansOf(host: ExecutorHost, { process, chance, exit }: ExecutorLife): ExecutorMeans {
+function meansOf(host: ExecutorHost, { process, chance, exit, pid }: ExecutorLife): ExecutorMeans {
   const { clock, network } = process.surroundings;
   let job: AnyJob | AnyPipeline | undefined;
   const load = (bundlePath: string): AnyJob | AnyPipeline => {
@@ -106,6 +109,8 @@ function meansOf(host: ExecutorHost, { process, chance, exit }: ExecutorLife): E
   };
   const timed: typeof runTask = async (options, ports) => {
     host.onAttempt(process, basename(options.workDir).split("-").slice(0, -2).join("/"));
+    const held = host.heldCalls?.delayTask(host.daemon, process, pid);
+    if (held !== undefined) await held;
     const told: AttemptProgress[] = [];
     const onProgress = (progress: AttemptProgress): void => void told.push(progress);
     const own = { ...ports, calls: host.code.calls };

@@ -18,7 +18,7 @@ import {
   type UploadedPart,
 } from "./object-store.js";
 import { elementsOf, textOf } from "./s3-xml.js";
-import { ServiceError } from "./service-error.js";
+import { isAccepted, ServiceError } from "./service-error.js";
 import type { Answer } from "./service-requests.js";
 import type { BuiltInStore, StoreFolders } from "./store-access.js";
 
@@ -144,6 +144,12 @@ export class AzureStore implements ObjectStore, StoreFolders {
       await beforeRetry?.();
       return this.#unlessMissing({ ...request, headers: { "x-ms-delete-snapshots": "include" } });
     });
+  }
+
+  async removeIf(key: string, version: string, beforeRetry: () => Promise<void>): Promise<boolean> {
+    return isAccepted(
+      askAzure(this.#bucket, { method: "DELETE", key, headers: conditionOf(version), beforeRetry }),
+    );
   }
 
   async beginUpload(key: string, owner: string): Promise<Upload> {

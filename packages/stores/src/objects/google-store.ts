@@ -19,7 +19,7 @@ import {
   type Upload,
   type UploadedPart,
 } from "./object-store.js";
-import { ServiceError } from "./service-error.js";
+import { isAccepted, ServiceError } from "./service-error.js";
 import { type Answer, md5Of } from "./service-requests.js";
 import type { BuiltInStore } from "./store-access.js";
 
@@ -108,6 +108,11 @@ export class GoogleStore implements ObjectStore {
 
   async remove(key: string, beforeRetry?: () => Promise<void>): Promise<void> {
     await unless([missing], { method: "DELETE", path: this.#pathOf(key), beforeRetry });
+  }
+
+  async removeIf(key: string, version: string, beforeRetry: () => Promise<void>): Promise<boolean> {
+    const query = { ifGenerationMatch: version };
+    return isAccepted(askGoogle({ method: "DELETE", path: this.#pathOf(key), query, beforeRetry }));
   }
 
   async beginUpload(key: string, owner: string): Promise<Upload> {

@@ -3,9 +3,9 @@
  * transient errors.
  */
 import { type IncomingMessage, request as requestHttp } from "node:http";
-import { setTimeout } from "node:timers/promises";
-import { type Backoff, backoffMs } from "@fanfold/job";
+import type { Backoff } from "@fanfold/job";
 import { hdfsUser } from "./hdfs-location.js";
+import { askedPauseMs, retried, Transient } from "./retries.js";
 
 export interface HdfsRequest {
   readonly method: "GET" | "PUT" | "POST" | "DELETE";
@@ -19,6 +19,8 @@ export interface HdfsRequest {
 export class HdfsError extends Error {
   /** The name of the Java exception that HDFS reported, or `unreachable`. */
   readonly kind: string;
+  /** The pause that the response asks for. */
+  askedMs = 0;
 
   constructor(kind: string, message: string) {
     super(message);
@@ -43,7 +45,8 @@ const silenceMaxMs = 60_000;
  * The kinds of errors that are retried. They include a plain `IOException`, because DataNodes report a broken
  * write pipeline that way.
  */
-const transientKinds = /^(?:unreachable|HTTP 5\d\d|(?:Standby|Retriable|ObserverRetryOnActive|IO)Exception)$/;
+const transientKinds =
+  /^(?:unreachable|HTTP (?:429|5\d\d)|(?:Standby|Retriable|ObserverRetryOnActive|IO)Exception)$/;
 
 /** For each list of NameNodes, the address that answered last. */
 const answering = new Map<string, string>();
@@ -57,8 +60,8 @@ const answering = new Map<string, string>();
 export async function askHdfs(nameNodes: string, request: HdfsRequest): Promise<Buffer | undefined> {
   const all = nameNodes.split(",");
   const failedNodes = new Set<string>();
-  for (let round = 1; ; round += 1) {
-    let failure: unknown;
+  return retried(backoff, async (round) => {
+    let failure: HdfsError | undefined;
     for (const address of new Set([answering.get(nameNodes) ?? all[0]!, ...all])) {
       if (round > 1 || failure !== undefined) await request.beforeRetry?.();
       try {
@@ -68,9 +71,8 @@ export async function askHdfs(nameNodes: string, request: HdfsRequest): Promise<
         failure ??= error;
       }
     }
-    if (round >= (answering.has(nameNodes) ? roundsMax : unknownRoundsMax)) throw failure;
-    await setTimeout(backoffMs(backoff, round) * (0.5 + Math.random()));
-  }
+    throw new Transient(failure, answering.has(nameNodes) ? roundsMax : unknownRoundsMax, failure?.askedMs);
+  });
 }
 
 async function askOnce(
@@ -105,12 +107,14 @@ async function askOnce(
   if (answer.status < 300) return answer.body;
   const error = refusalOf(answer, address);
   if (error.kind === "FileNotFoundException") return undefined;
+  error.askedMs = answer.askedMs;
   throw error;
 }
 
 interface Answer {
   readonly status: number;
   readonly location: string;
+  readonly askedMs: number;
   readonly body: Buffer;
 }
 
@@ -130,7 +134,12 @@ async function send(url: string, method: string, body?: Uint8Array): Promise<Ans
       sent.on("error", reject).end(body);
     });
     const { statusCode: status = 0, headers } = response;
-    return { status, location: headers.location ?? "", body: Buffer.concat(await response.toArray()) };
+    return {
+      status,
+      location: headers.location ?? "",
+      askedMs: askedPauseMs(headers),
+      body: Buffer.concat(await response.toArray()),
+    };
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
     throw new HdfsError("unreachable", `HDFS cannot be reached at ${url.split("/")[2]} (${message || code})`);

@@ -3,7 +3,6 @@
  * is a hidden folder with a file per part, which the NameNode joins without copying them.
  */
 import { randomUUID } from "node:crypto";
-import { manifestName, pendingName } from "../manifest.js";
 import { hdfsUser } from "./hdfs-location.js";
 import { askHdfs, HdfsError, type HdfsRequest } from "./hdfs-requests.js";
 import { hiddenKeyOf, newUpload, unfinishedPrefix } from "./hidden-uploads.js";
@@ -92,9 +91,7 @@ class HdfsStore implements ObjectStore {
   }
 
   async write(key: string, bytes: Uint8Array, beforeRetry?: () => Promise<void>): Promise<void> {
-    const name = key.slice(folderOf(key).length);
-    const isManifest = name === manifestName || name === pendingName;
-    const hidden = hiddenKeyOf({ key, id: isManifest ? `${name}-${randomUUID()}` : randomUUID() });
+    const hidden = hiddenKeyOf({ key, id: randomUUID() });
     await this.#create(hidden, bytes, { createparent: "true" });
     // Check again that the write is still wanted, because creating the hidden file may have taken retries.
     await beforeRetry?.().catch(async (error: unknown) => {
@@ -105,16 +102,6 @@ class HdfsStore implements ObjectStore {
     // the target is there.
     if (!(await this.#rename(hidden, key, beforeRetry)) && (await this.#fileAt(key))?.bytes !== bytes.length)
       throw new Error(`/${key} was removed while it was written`);
-    if (isManifest) await this.#removeUnfinished(folderOf(key), name);
-  }
-
-  /**
-   * Removes the partial manifests of killed jobs. This is safe because one job at a time writes a manifest,
-   * and its workers write the same text.
-   */
-  async #removeUnfinished(folder: string, name: string): Promise<void> {
-    for (const { pathSuffix } of await this.#entriesOf(folder))
-      if (pathSuffix.startsWith(`${unfinishedPrefix}${name}-`)) await this.remove(folder + pathSuffix);
   }
 
   /**
@@ -145,6 +132,24 @@ class HdfsStore implements ObjectStore {
       throw error;
     }
     if (/(?:^|\/)\.fanfold-/.test(folderOf(key))) await this.remove(folderOf(key).slice(0, -1));
+  }
+
+  /** Names the file by its inode, which a later file of the same path does not have. */
+  async removeIf(_key: string, version: string, beforeRetry: () => Promise<void>): Promise<boolean> {
+    const key = `.reserved/.inodes/${version.split("-")[0]}`;
+    try {
+      const body = await askHdfs(this.#nameNodes, {
+        method: "DELETE",
+        key,
+        query: { op: "DELETE" },
+        beforeRetry,
+      });
+      return body !== undefined && (JSON.parse(body.toString()) as { boolean?: boolean }).boolean === true;
+    } catch (error) {
+      // A router or a gateway may not know such paths.
+      if (error instanceof HdfsError && error.kind !== "unreachable") return false;
+      throw error;
+    }
   }
 
   async beginUpload(key: string, owner: string): Promise<Upload> {

@@ -1,4 +1,5 @@
 /** Finds the store of a location. The code of a store is loaded when the first of its locations is used. */
+
 import { resolve } from "node:path";
 import { env } from "node:process";
 import { pathToFileURL } from "node:url";
@@ -15,6 +16,7 @@ import {
 } from "./object-place.js";
 import type { InputStore, ObjectStore } from "./object-store.js";
 import { accessText, type BuiltInStore } from "./store-access.js";
+import { watchedStore } from "./watched-store.js";
 
 const loadS3 = async (): Promise<BuiltInStore> => (await import("./s3-store.js")).s3;
 const loadAzure = async (): Promise<BuiltInStore> => (await import("./azure-store.js")).azure;
@@ -100,7 +102,11 @@ async function ownStore(scheme: string): Promise<StoreDefinition | undefined> {
 async function loaded(path: string): Promise<StoreDefinition> {
   try {
     const module = (await import(pathToFileURL(resolve(path)).href)) as { readonly default: StoreDefinition };
-    return defineStore(module.default ?? {});
+    const definition = defineStore(module.default ?? {});
+    return {
+      scheme: definition.scheme,
+      open: (bucket) => watchedStore(definition.open(bucket), definition.scheme),
+    };
   } catch (cause) {
     const message = `${storesVariable}: ${path} is not a store module: ${(cause as Error).message}`;
     throw new FanfoldError("USAGE", message, { cause });

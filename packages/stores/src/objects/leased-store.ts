@@ -3,9 +3,12 @@
  *
  * Stores cannot make a change to one object conditional on another, and equal files of two jobs have equal
  * versions. So each change needs a lease: a recent confirmation that its condition holds. A request that is
- * already in flight cannot be stopped.
+ * already in flight is stopped only by a condition on the version, or by dropping its upload.
  */
+import { requestsAtATime } from "../files.js";
+import { inParallel } from "../in-parallel.js";
 import type { ObjectStore } from "./object-store.js";
+import type { ProbedStore } from "./object-writes.js";
 
 /**
  * How long a confirmed condition is trusted. This is shorter than the time in which another worker could
@@ -30,8 +33,42 @@ export async function whileTrue(
   act: (leased: ObjectStore) => Promise<void>,
   write: ObjectStore["write"] = (...request) => store.write(...request),
 ): Promise<boolean> {
+  return unlessLost(act(checkedStore(store, leaseCheck(holds), write)));
+}
+
+/**
+ * Removes objects while `holds` returns true, and returns false if it was stopped. If the store can, it removes only the versions
+ * that it found before that check, so a delayed request spares a later object of the same name.
+ */
+export async function removeObjects(
+  store: ProbedStore,
+  keys: readonly string[],
+  holds: () => Promise<boolean>,
+): Promise<boolean> {
+  const versionOf = async (key: string): Promise<string | undefined> => (await store.find(key))?.version;
+  const versions = store.removeIf && (await inParallel(keys, requestsAtATime, versionOf));
+  const check = leaseCheck(holds);
+  return unlessLost(
+    inParallel([...keys.entries()], requestsAtATime, async ([index, key]) => {
+      await check();
+      const version = versions?.[index];
+      if (versions !== undefined) {
+        if (
+          version === undefined ||
+          (await store.removeIf!(key, version, check)) ||
+          (await versionOf(key)) !== version
+        )
+          return;
+        await check();
+      }
+      await store.remove(key, check);
+    }),
+  );
+}
+
+async function unlessLost(work: Promise<unknown>): Promise<boolean> {
   try {
-    await act(checkedStore(store, leaseCheck(holds), write));
+    await work;
     return true;
   } catch (error) {
     if (error instanceof LeaseLost) return false;

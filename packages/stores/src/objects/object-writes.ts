@@ -4,19 +4,27 @@ import type { ObjectStore, Upload, UploadedPart } from "./object-store.js";
 /** The size of a part, unless the upload would then have too many parts. */
 export const partBytesLeast: number = 8 * 1024 * 1024;
 
+interface PartedWrite {
+  readonly key: string;
+  readonly partBytes: number;
+  /** Makes an upload even of a small object. */
+  readonly mustUpload?: boolean;
+  begin(): Promise<Upload>;
+}
+
 /**
  * Writes an object: in one request if it is smaller than a part, and otherwise through the upload that `begin` starts. Returns
  * what `completeUpload` does, or true if there was no upload.
  */
 export async function writeInParts(
   store: ObjectStore,
-  { key, partBytes, begin }: { readonly key: string; readonly partBytes: number; begin(): Promise<Upload> },
+  { key, partBytes, mustUpload, begin }: PartedWrite,
   chunks: AsyncIterable<string | Uint8Array>,
 ): Promise<boolean> {
   let upload: Upload | undefined;
   const parts: UploadedPart[] = [];
   for await (const bytes of inParts(chunks, partBytes)) {
-    if (upload === undefined && bytes.length < partBytes) await store.write(key, bytes);
+    if (upload === undefined && !mustUpload && bytes.length < partBytes) await store.write(key, bytes);
     else {
       upload ??= await begin();
       parts.push(await store.uploadPart(upload, parts.length + 1, bytes));
@@ -51,6 +59,8 @@ export interface ProbedStore extends ObjectStore {
     version: string | undefined,
     beforeRetry?: () => Promise<void>,
   ): Promise<void>;
+  /** Removes an object if it has `version`. Returns false if it has not, or if the service refuses the condition. */
+  removeIf?(key: string, version: string, beforeRetry: () => Promise<void>): Promise<boolean>;
 }
 
 /** Whether `writeIf` works. It may write a temporary object at `scratchKey`. */

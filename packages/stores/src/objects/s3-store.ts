@@ -11,7 +11,7 @@ import {
 import { s3Access, s3Variables } from "./s3-access.js";
 import { askS3, type S3Request } from "./s3-requests.js";
 import { elementsOf, escaped, textOf } from "./s3-xml.js";
-import { ServiceError } from "./service-error.js";
+import { isAccepted, ServiceError } from "./service-error.js";
 import type { Answer } from "./service-requests.js";
 import type { BuiltInStore } from "./store-access.js";
 
@@ -142,6 +142,12 @@ export class S3Store implements ObjectStore {
 
   async remove(key: string, beforeRetry?: () => Promise<void>): Promise<void> {
     await this.#unlessMissing({ method: "DELETE", key, beforeRetry });
+  }
+
+  async removeIf(key: string, version: string, beforeRetry: () => Promise<void>): Promise<boolean> {
+    return isAccepted(
+      askS3(this.#bucket, { method: "DELETE", key, headers: { "If-Match": version }, beforeRetry }),
+    );
   }
 
   async beginUpload(key: string, owner: string): Promise<Upload> {

@@ -27,3 +27,14 @@ export class ServiceError extends Error {
 export function isUntrusted(code: string): boolean {
   return /CERT|UNABLE_TO_VERIFY/.test(code);
 }
+
+/** Returns false if the service refuses a request, or does not implement it. */
+export function isAccepted(request: Promise<unknown>): Promise<boolean> {
+  return request.then(
+    () => true,
+    (error: unknown) =>
+      error instanceof ServiceError && [400, 403, 404, 409, 412, 501].includes(error.status)
+        ? false
+        : Promise.reject(error),
+  );
+}

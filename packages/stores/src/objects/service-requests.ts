@@ -1,13 +1,13 @@
 /**
  * Sends requests to a storage service. They are retried after server errors (5xx), throttling, and broken or silent
- * connections. The backoff is exponential with jitter, so that many workers do not retry at once.
+ * connections.
  */
 import { createHash, getFips } from "node:crypto";
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
-import { setTimeout } from "node:timers/promises";
-import { type Backoff, backoffMs, FanfoldError } from "@fanfold/job";
+import { type Backoff, FanfoldError } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
 import { type Connections, openRequest } from "./http-connections.js";
+import { askedPauseMs, retried, Transient } from "./retries.js";
 import { isUntrusted, ServiceError } from "./service-error.js";
 
 export interface Answer {
@@ -39,19 +39,21 @@ const triesMax = 10;
 const unreachableTriesMax = 4;
 const expiredTriesMax = 3;
 const expiredWaitMs = 1_000;
-const backoff: Backoff = { firstMs: 50, maxMs: 10_000 };
+const backoff: Backoff = { firstMs: 25, maxMs: 5_000 };
 
 /** @throws `ServiceError` if the request still fails after all retries; the errors of `next` and `beforeRetry` */
 export async function withRetries(
   next: () => Promise<Try>,
   beforeRetry?: () => Promise<void>,
 ): Promise<Answer> {
-  for (let tries = 1; ; tries += 1) {
+  return retried(backoff, async (tries) => {
     const each = await next();
     if (tries > 1) await beforeRetry?.();
     let failure: ServiceError | undefined;
+    let askedMs = 0;
     try {
       const answer = await each.send();
+      askedMs = askedPauseMs(answer.headers);
       failure = each.refusalOf(answer);
       if (failure === undefined) return answer;
     } catch (error) {
@@ -59,14 +61,11 @@ export async function withRetries(
       failure = unreached(error, each);
     }
     // Wait and retry if the credentials may have expired, because they may be about to be renewed.
-    if (tries <= expiredTriesMax && each.mayHaveExpired(failure)) {
-      await setTimeout(expiredWaitMs);
-      continue;
-    }
-    const most = isUnreachable(failure) ? unreachableTriesMax : triesMax;
-    if (tries >= most || !isTransient(failure)) throw failure;
-    await setTimeout(Math.random() * backoffMs(backoff, tries));
-  }
+    if (tries <= expiredTriesMax && each.mayHaveExpired(failure))
+      throw new Transient(failure, triesMax, expiredWaitMs);
+    if (!isTransient(failure)) throw failure;
+    throw new Transient(failure, isUnreachable(failure) ? unreachableTriesMax : triesMax, askedMs);
+  });
 }
 
 function isTransient({ status, code }: ServiceError): boolean {

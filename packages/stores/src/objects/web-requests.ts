@@ -3,12 +3,12 @@ import { isUtf8 } from "node:buffer";
 import { once } from "node:events";
 import { type IncomingMessage, type OutgoingHttpHeaders, validateHeaderValue } from "node:http";
 import { env } from "node:process";
-import { setTimeout } from "node:timers/promises";
-import { backoffMs, FanfoldError } from "@fanfold/job";
+import { FanfoldError } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
 import { openRequest } from "./http-connections.js";
 import { headersVariable } from "./object-place.js";
 import { ObjectMissing, ObjectReplaced } from "./object-store.js";
+import { askedPauseMs, retried, Transient } from "./retries.js";
 import { proxiesOf } from "./s3-settings.js";
 import { isUntrusted } from "./service-error.js";
 
@@ -16,15 +16,14 @@ const redirectsMax = 10;
 const redirects: readonly number[] = [301, 302, 303, 307, 308];
 const transientStatuses: readonly number[] = [408, 425, 429, 500, 502, 503, 504];
 /** The retries of a request. They take about ten seconds in all, unless the server asks for longer pauses. */
-const retries = { count: 6, firstMs: 200, maxMs: 30_000 } as const;
+const retries = { count: 6, firstMs: 75, maxMs: 30_000 } as const;
 
 class TransientStatus extends Error {
   readonly waitMs: number;
 
   constructor({ statusCode, statusMessage, headers }: IncomingMessage) {
     super(`the server answered ${statusCode} ${statusMessage}`);
-    const after = headers["retry-after"] ?? "";
-    this.waitMs = (/^\d+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - Date.now()) || 0;
+    this.waitMs = askedPauseMs(headers);
   }
 }
 
@@ -39,7 +38,7 @@ export async function get<T>(
   headers: OutgoingHttpHeaders,
   take: (answer: IncomingMessage, from: URL) => Promise<T>,
 ): Promise<T> {
-  for (let tries = 0; ; tries += 1) {
+  return retried(retries, async () => {
     let answer: IncomingMessage | undefined;
     try {
       const last = await followed(url, headers);
@@ -55,15 +54,13 @@ export async function get<T>(
           url,
           `its certificate is not trusted (${message}); set NODE_EXTRA_CA_CERTS to the authority to trust`,
         );
-      if (tries === retries.count || code === "ENOTFOUND") throw new Error(message || code, { cause: error });
-      const askedMs = error instanceof TransientStatus ? error.waitMs : 0;
-      await setTimeout(
-        Math.min(retries.maxMs, Math.max(askedMs, backoffMs(retries, tries) * (0.5 + Math.random() / 2))),
-      );
+      const failure = new Error(message || code, { cause: error });
+      if (code === "ENOTFOUND") throw failure;
+      throw new Transient(failure, retries.count + 1, error instanceof TransientStatus ? error.waitMs : 0);
     } finally {
       if (answer?.readableEnded === false) answer.destroy();
     }
-  }
+  });
 }
 
 async function followed(

@@ -76,6 +76,8 @@ export class DiskFiles {
   readonly #ignore: Ignore;
   readonly #excluded: ReadonlySet<string>;
   readonly #outputs = new OutputWatch(manifests);
+  /** The folders that are read with all their files. */
+  readonly #walked = new Set<string>();
   /**
    * Caches the names of the staging folders in each folder, because many missing paths may share a large
    * parent.
@@ -124,7 +126,9 @@ export class DiskFiles {
       }
       const matched = stats ?? statInFolder(match, found);
       if (stats === undefined && this.#isSkipped(matched)) continue;
-      if (this.#note(match, matched, found)) await this.#walk(match, found);
+      if (!this.#note(match, matched, found)) continue;
+      this.#walked.add(realPathIfAny(match));
+      await this.#walk(match, found);
     }
     found.folders.clear();
     const brokenLink = found.brokenLink ?? this.#brokenMatch;
@@ -160,7 +164,16 @@ export class DiskFiles {
    * are listed. @throws the same errors as `OutputWatch.check`
    */
   async withoutUncounted(files: PlannedFile[]): Promise<PlannedFile[]> {
+    const isWalked = (path: string): boolean =>
+      this.#walked.has(path) || (dirname(path) !== path && isWalked(dirname(path)));
+    const parents = new Set([...this.#walked].map((folder) => dirname(folder)));
+    // A pipeline's table has its manifest one folder higher. Reading one partition does not pay for the manifest of all.
+    const warnings = await this.#outputs.missingFiles(
+      (folder) => isWalked(folder) || parents.has(folder),
+      (path) => isWalked(path) && this.#isChosen?.(path) !== false && !existsSync(path),
+    );
     const uncounted = await this.#outputs.check();
+    for (const warning of warnings) this.#options.warn?.(warning);
     return uncounted.size === 0 ? files : files.filter(({ path }) => !uncounted.has(realPathIfAny(path)));
   }
 

@@ -48,6 +48,7 @@ export async function findObjects(
   const objects = await objectsOf(store, key, {
     outputs,
     ignored,
+    warn: options.warn,
     locationOf: (key) => bucket + key,
     isChosen: (path) => isChosen(path) && !excludes.some((excluded) => isWithin(path, excluded)),
   }).catch((error: unknown) => Promise.reject(objectInputError(input, error)));
@@ -81,6 +82,7 @@ interface Choice {
   /** Collects the locations of the outputs that the listing finds. */
   readonly outputs: Set<string>;
   readonly ignored: IgnoredNames;
+  readonly warn: ListOptions["warn"];
   locationOf(key: string): string;
   isChosen(location: string): boolean;
 }
@@ -159,18 +161,21 @@ async function hasObjects(store: InputStore, prefix: string): Promise<boolean> {
   return false;
 }
 
+interface Wanted {
+  readonly folder: string;
+  readonly prefix: string;
+  readonly isWanted: (name: string) => boolean;
+  readonly reaches: (folder: string) => boolean;
+  readonly showsHidden?: boolean;
+}
+
 /** Like `objectsOf`, for one folder. @throws `INPUT_UNREADABLE` if a job is about to publish files there */
 async function shownBelow(
   store: InputStore,
-  wanted: {
-    readonly folder: string;
-    readonly prefix: string;
-    readonly isWanted: (name: string) => boolean;
-    readonly reaches: (folder: string) => boolean;
-    readonly showsHidden?: boolean;
-  },
-  { locationOf, isChosen, ignored, outputs: published }: Choice,
+  wanted: Wanted,
+  choice: Choice,
 ): Promise<StoredObject[] | undefined> {
+  const { locationOf, isChosen, ignored, outputs: published } = choice;
   const isVisible = (name: string): boolean => wanted.showsHidden === true || !/(^|\/)[._]/.test(name);
   const ignore = (name: string): void => ignored.add(locationOf(wanted.folder), name, isChosen);
   const isShown = ({ key }: StoredObject): boolean => {
@@ -226,7 +231,7 @@ async function shownBelow(
     }
     mustList = markHolders(rejected, chosen) || mustList;
   }
-  const uncounted = await watch.check();
+  const uncounted = await checkOutputs(watch, wanted, chosen, choice);
   // A `_PENDING` that is not a valid manifest matters only if there are files next to it. List the folder
   // again to find out, because the first listing kept only the files that the job reads.
   for (const [folder, isPending] of arePending) {
@@ -236,6 +241,28 @@ async function shownBelow(
     }
   }
   return hasShown ? chosen.filter(({ key }) => !uncounted.has(locationOf(key))) : undefined;
+}
+
+/** Like `OutputWatch.check`, and warns of the wanted files that a manifest lists but the listing has not found. */
+async function checkOutputs(
+  watch: OutputWatch,
+  { folder, isWanted }: Wanted,
+  found: readonly StoredObject[],
+  { locationOf, isChosen, warn }: Choice,
+): Promise<ReadonlySet<string>> {
+  const root = locationOf(folder);
+  let keys: ReadonlySet<string> | undefined;
+  const warnings = await watch.missingFiles(
+    (output) => warn !== undefined && (output.startsWith(root) || output === root.replace(/[^/]*\/$/, "")),
+    (path) => {
+      keys ??= new Set(found.map(({ key }) => key));
+      const name = path.slice(root.length);
+      return path.startsWith(root) && !keys.has(folder + name) && isWanted(name) && isChosen(path);
+    },
+  );
+  const uncounted = await watch.check();
+  for (const warning of warnings) warn?.(warning);
+  return uncounted;
 }
 
 /** Marks the unmarked folders that hold one of the objects. Returns whether there were any. */

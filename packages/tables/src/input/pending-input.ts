@@ -97,6 +97,36 @@ export class OutputWatch {
   }
 
   /**
+   * Returns a warning for each watched output whose manifest lists a file for which `isMissing` returns true. Call it before `check`,
+   * which fails if the output has changed instead.
+   */
+  async missingFiles(
+    isRead: (folder: string) => boolean,
+    isMissing: (path: string) => boolean,
+  ): Promise<string[]> {
+    const { parts, pathOf } = this.#manifests;
+    const warnings: string[] = [];
+    await eachInParallel(paced(this.#watched), checksAtATime, async ([folder, seen]) => {
+      if (!(typeof seen === "string" || seen?.isOwn) || !isRead(folder)) return;
+      let [count, first] = [0, ""];
+      try {
+        for await (const { files = [] } of parts(folder, manifestName))
+          for (const { name, records } of files)
+            if (records > 0 && !/(^|\/)[._]/.test(name) && isMissing(pathOf(folder, name)) && count++ === 0)
+              first = name;
+      } catch {
+        // The manifest may be another program's, or the credentials may not cover it.
+      }
+      const which = count === 1 ? `${first}, which is` : `${count} files, such as ${first}, that are`;
+      if (count > 0)
+        warnings.push(
+          `${pathOf(folder, manifestName)} lists ${which} missing, so the input lacks those rows`,
+        );
+    });
+    return warnings.sort();
+  }
+
+  /**
    * Adds to `uncounted` the files that are not part of a table because of an unfinished update: its new files
    * before the commit, or the replaced ones after it.
    */

@@ -1,15 +1,17 @@
 /** Checks a destination and publishes to it, through the committer for its kind of table. */
 
-import { isErrorObject } from "@fanfold/job";
+import { FanfoldError, isErrorObject } from "@fanfold/job";
 import { isMissing, isReplaced } from "@fanfold/stores";
 import type { Committer, Destination } from "../output/committer.js";
-import { publicationError } from "../output/destination.js";
+import { prepareDestination, publicationError, siteOf } from "../output/destination.js";
 import type { AfterStep, PublishRequest } from "../output/publish-request.js";
 import type { ShortManifest } from "../output/short-manifest.js";
+import { receiptOf } from "../output/updates/decided-commit.js";
 import { committerOf } from "./known-tables.js";
 
 /** Another worker can interrupt a phase once at each of its own steps. An object that is really lost fails every try. */
 const triesMax = 6;
+const receiptName = "result";
 
 /**
  * Runs before any task: cleans up after killed jobs, and fails if the job could not publish to `out`.
@@ -58,13 +60,50 @@ export async function commitPublication(
   request: PublishRequest,
   afterStep: AfterStep = () => {},
 ): Promise<ShortManifest> {
-  const manifest = await runPhase(request, (committer) => committer.commit(request, afterStep));
+  const manifest = await runPhase(request, (committer) =>
+    committer.commit({ ...request, commitOther }, afterStep),
+  ).catch(
+    async (error: unknown) => (await receiptFor(request).catch(() => undefined)) ?? Promise.reject(error),
+  );
   if (request.basis?.load === undefined) return manifest;
   const { recordSkippedFiles } = await import("../output/skipped-files.js");
   await recordSkippedFiles(request).catch((error: Error) =>
     request.warn?.(`The skipped files could not be recorded, so they count as loaded: ${error.message}`),
   );
   return manifest;
+}
+
+/** Finishes the commit of a job that has stopped with the lock. It leaves a receipt, because the caller may replace that output next. */
+async function commitOther(decision: PublishRequest): Promise<boolean> {
+  const { out, jobId } = decision;
+  let manifest: ShortManifest;
+  try {
+    manifest = await runPhase({ ...decision, tables: undefined }, (committer) =>
+      committer.commit({ ...decision, commitOther }, () => {}),
+    );
+  } catch (cause) {
+    const { code, message } = cause as FanfoldError;
+    if (code === "OUTPUT_EXISTS" || code === "OUTPUT_CONFLICT" || isChangedObject(cause)) return false;
+    if (!(await (await siteOf(out)).staging.exists(jobId))) return false;
+    const text = `job ${jobId} holds the lock on ${out}, and its commit cannot be finished: ${message}. Remove that cause, or cancel that job`;
+    throw new FanfoldError(code, text, { details: { path: out }, cause });
+  }
+  // The other job may wake up and remove the receipt meanwhile.
+  await leaveReceipt(decision, manifest).catch(() => undefined);
+  return true;
+}
+
+async function leaveReceipt({ out, jobId }: PublishRequest, manifest: ShortManifest): Promise<void> {
+  await prepareDestination(out, receiptOf(jobId));
+  const { staging } = await siteOf(out);
+  // Nobody renews this owner, so a later job removes the receipt if the other job never comes back.
+  await staging.setOwner(receiptOf(jobId), "nobody");
+  await staging.setNote(receiptOf(jobId), receiptName, JSON.stringify(manifest));
+}
+
+async function receiptFor({ out, jobId }: PublishRequest): Promise<ShortManifest | undefined> {
+  const note = await (await siteOf(out)).staging.note(receiptOf(jobId), receiptName);
+  return note && (JSON.parse(note.text) as ShortManifest);
 }
 
 /**

@@ -17,10 +17,11 @@ import {
 } from "@fanfold/stores";
 import { lockName } from "./disk/earlier-output.js";
 import { moveFile } from "./disk/moved-file.js";
-import { prepareStaging, stagingRemoval } from "./disk/staging.js";
+import { prepareStaging, stagingDirOf, stagingRemoval } from "./disk/staging.js";
 import type { OutputSite } from "./output-site.js";
+import { receiptOf } from "./updates/decided-commit.js";
 import { disownJob, ownJob } from "./updates/job-owner.js";
-import { OutputLock } from "./updates/output-lock.js";
+import { releaseLock } from "./updates/output-lock.js";
 import { discardAt } from "./updates/pending-update.js";
 
 /**
@@ -58,8 +59,9 @@ export async function prepareDestination(out: string, jobId: string, endsWithPro
  */
 export function discardDestination(out: string, jobId: string): Promise<void> | undefined {
   disownJob(out, jobId);
-  const mayHoldLock = isInStore(out) || existsSync(join(out, lockName));
-  return mayHoldLock ? discardAndUnlock(out, jobId) : atOnceIfFew(stagingRemoval(out, jobId));
+  const hasMore =
+    isInStore(out) || existsSync(join(out, lockName)) || existsSync(stagingDirOf(out, receiptOf(jobId)));
+  return hasMore ? discardAndUnlock(out, jobId) : atOnceIfFew(stagingRemoval(out, jobId));
 }
 
 /**
@@ -99,5 +101,6 @@ export async function placeFile(
 async function discardAndUnlock(out: string, jobId: string): Promise<void> {
   const site = await siteOf(out);
   await discardAt(site, jobId);
-  await new OutputLock(site, jobId).release();
+  await releaseLock(site, jobId);
+  if (await site.staging.exists(receiptOf(jobId))) await site.staging.remove(receiptOf(jobId));
 }

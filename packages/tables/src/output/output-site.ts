@@ -1,6 +1,12 @@
 /**
  * An output that several jobs may change. A disk and a store need different protocols to keep a job that has ended from
- * changing it. `siteOf` chooses between them.
+ * changing it, even by a call that is already under way. `siteOf` chooses between them.
+ *
+ * | change | on a disk | in a store |
+ * |---|---|---|
+ * | add a file | a rename from the job's staging | an upload, which is dropped with the job's staging |
+ * | write a manifest | the same | a write on the condition of the old version, or else an upload |
+ * | remove a file | a rename into a gate (`disk/gates.ts`) | a removal on the condition of the version, if the store has one |
  */
 
 import type { InputFiles, ManifestFile, Note } from "@fanfold/stores";
@@ -19,6 +25,9 @@ export interface SiteStaging {
   exists(jobId: string): Promise<boolean>;
   owner(jobId: string): Promise<Note | undefined>;
   setOwner(jobId: string, text: string): Promise<void>;
+  note(jobId: string, name: string): Promise<Note | undefined>;
+  /** Writes a small file atomically, or removes it. */
+  setNote(jobId: string, name: string, text: string | undefined): Promise<void>;
   /**
    * Removes a job's staging, after which no worker can publish the job. Undoes an unfinished replacement of
    * the whole output.
@@ -42,8 +51,8 @@ export interface SiteLock {
 export interface NewFiles {
   prepare(): Promise<ShortManifest>;
   list(): AsyncIterable<ManifestFile>;
-  /** @param isChosen limits the move to some of the files, by their names */
-  moveIn(holds: Condition, isChosen?: (name: string) => boolean): Promise<void>;
+  /** Returns false if `holds` has stopped it. @param isChosen limits the move to some of the files, by their names */
+  moveIn(holds: Condition, isChosen?: (name: string) => boolean): Promise<boolean>;
 }
 
 export interface OutputSite {
@@ -56,4 +65,8 @@ export interface OutputSite {
   /** Replaces a manifest atomically, unless the job's staging is gone. */
   writeManifest(jobId: string, name: string, text: AsyncIterable<string>, holds: Condition): Promise<void>;
   removeFiles(names: readonly string[], holds: Condition): Promise<void>;
+  /** Makes the delayed writes of `_SUCCESS` fail whose jobs have no staging any more. */
+  fenceManifest(): Promise<void>;
+  /** Keeps delayed removals from hitting the files that are written from now on. */
+  fenceRemovals(): Promise<void>;
 }

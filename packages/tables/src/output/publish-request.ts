@@ -43,6 +43,12 @@ export interface PublishRequest {
   readonly basis?: OutputOptions["basis"] | undefined;
   /** Set if an update stands for a whole output, because tables share the folder: there must be no earlier one, unless `force` replaces it. */
   readonly isWhole?: boolean;
+  /** The folders of those tables, which the update leaves alone. Each ends in a slash. */
+  readonly tableFolders?: readonly string[];
+  /** Whether the job also commits to a sink. */
+  readonly hasSinks?: boolean | undefined;
+  /** Runs the commit of another job, which holds the lock. Returns false if that commit can never succeed. */
+  readonly commitOther?: (decision: PublishRequest) => Promise<boolean>;
   /** Every task that wrote output, in the order of stages and indexes. */
   readonly tasks: readonly WinningTask[];
   readonly counters: Readonly<Record<string, number>>;
@@ -75,8 +81,8 @@ export interface PublishRequest {
   readonly recordsDir?: string;
 }
 
-/** Called after every step. A test throws from it to simulate a crash at that step. */
-export type AfterStep = (step: string) => void;
+/** Called after every step. A test throws from it to simulate a crash at that step. An update of a table also awaits it. */
+export type AfterStep = (step: string) => unknown;
 
 /** Returns the manifest without its files. */
 export function manifestOf(request: PublishRequest): Manifest {

@@ -3,6 +3,7 @@ import { createHash, type Hash } from "node:crypto";
 import { basename, dirname, extname } from "node:path";
 import type { Manifest, ManifestFile, ManifestPart } from "@fanfold/stores";
 import { isValueFolder } from "@fanfold/stores";
+import { manifestOf, type PublishRequest } from "./publish-request.js";
 
 /**
  * The maximum number of files in partition folders that a job's result lists individually. Their entries take
@@ -33,6 +34,19 @@ export async function shortManifest(parts: AsyncIterable<ManifestPart>): Promise
   const { replaces: _, ...manifest } = last as Manifest;
   if (tables.files <= namedFilesMax) return { ...manifest, files: named };
   return { ...manifest, files: [...named.filter(({ name }) => !isOfMany(name)), ...tables.entries()] };
+}
+
+/** Returns the manifest of a job that has published a whole output, without what later updates have added. */
+export async function wholeManifest(
+  parts: AsyncIterable<ManifestPart>,
+  request: PublishRequest,
+): Promise<ShortManifest> {
+  async function* own(): AsyncGenerator<ManifestPart> {
+    for await (const part of parts)
+      yield { ...part, files: part.files?.filter(({ jobId }) => jobId === undefined) ?? [] };
+  }
+  const manifest = await shortManifest(own());
+  return manifest.jobId === request.jobId ? manifest : { ...manifestOf(request), files: manifest.files };
 }
 
 /**

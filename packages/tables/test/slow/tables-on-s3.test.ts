@@ -21,7 +21,6 @@ import {
   uploadOutputs,
 } from "../../src/index.js";
 import { writeText } from "../../src/output/objects/object-manifest.js";
-import { stagingPrefix } from "../../src/output/objects/object-staging.js";
 import { outputInFolders } from "../finished-job.js";
 import { jobWithNotes, uploadedJob } from "../s3-jobs.js";
 
@@ -59,20 +58,22 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
   }
 
   test("gets a long manifest in parts, which are dropped with the job if its writer dies", async () => {
-    const place = { key: "long/_SUCCESS", staging: stagingPrefix("long", "j"), jobId: "j" };
+    const place = { key: "long", name: "_SUCCESS", jobId: "j" };
     const chunks = ["a", "é", "€"].map((letter) => letter.repeat(3_000_001));
     async function* text(dies: boolean): AsyncGenerator<string> {
       yield* chunks;
       if (dies) throw new Error("crashed");
     }
     await expect(writeText(store, place, text(true))).rejects.toThrow("crashed");
-    expect([await store.find(place.key), await openUploads()]).toEqual([undefined, 1]);
+    expect([await store.find("long/_SUCCESS"), await openUploads()]).toEqual([undefined, 1]);
     await writeText(store, place, text(false));
     await discardDestination(`s3://${bucket}/long`, "j");
     expect(await openUploads()).toBe(0);
-    const { bytes, version } = (await store.find(place.key))!;
+    const { bytes, version } = (await store.find("long/_SUCCESS"))!;
     expect(
-      Buffer.from(chunks.join("")).equals(await store.read(place.key, { start: 0, end: bytes, version })),
+      Buffer.from(chunks.join("")).equals(
+        await store.read("long/_SUCCESS", { start: 0, end: bytes, version }),
+      ),
     ).toBe(true);
   });
 

@@ -8,6 +8,7 @@ import { type ErrorReport, FanfoldError, type JobWarning, warningsMax } from "@f
 import type { WorkerToCoordinator } from "@fanfold/protocol";
 import {
   type AttemptId,
+  type AttemptProgress,
   type AttemptReport,
   formatAttemptId,
   type TaskAssignment,
@@ -25,6 +26,7 @@ import { poolOptionsOf, type WorkerOptions } from "../worker-options.js";
 import { AttemptFiles } from "./attempt-files.js";
 import { AttemptInputs } from "./attempt-inputs.js";
 import * as states from "./attempt-states.js";
+import type { Fitness } from "./fitness.js";
 import type { JobCode } from "./job-code.js";
 import type { JobLogBuffer } from "./job-log-buffer.js";
 import { launchMeansOf } from "./launch-means.js";
@@ -40,11 +42,17 @@ interface AttemptRunnerDependencies extends PoolDependencies {
   readonly snapshot: WorkerSnapshot;
   readonly shuffle: ShuffleService;
   readonly log: NodeLog;
+  readonly fitness: Fitness | undefined;
   notice(event: WorkerEvent): void;
   send(message: WorkerToCoordinator): void;
   /** Called when an attempt has ended or was forgotten. */
   onEnded(): void;
 }
+
+/** How long an attempt may wait for the daemon's calls on its files, even if its stall timeout is shorter. */
+const filesWaitMs = 10_000;
+/** How often a worker whose executors do not start tries again, in stall checks. */
+const startRetryChecks = 10;
 
 export class AttemptRunner {
   readonly pool: ExecutorPool;
@@ -58,6 +66,7 @@ export class AttemptRunner {
   readonly #inspected = new Set<string>();
   readonly #files: AttemptFiles;
   readonly #stalls = new StallWatch();
+  #checks = 0;
   #stopStallTimer: Cancel | undefined;
 
   constructor(
@@ -71,6 +80,10 @@ export class AttemptRunner {
         onBegun: (assignment) => this.#watchForStall(assignment),
         onMessage: (message) => this.#heard(message),
         onDeath: (attempt, how, printed, wasStopped) => void this.#died(attempt, how, printed, wasStopped),
+        onRefused: (attempt, how, printed) =>
+          dependencies.fitness === undefined
+            ? void this.#died(attempt, how, printed, false)
+            : this.#stopped(attempt),
         onOverLimit: (attempt, how) => this.#overLimit(attempt, how),
         onTempUnused: (dir) => void this.#with.folders.removeTemp(dir),
         onStopped: (attempt) => this.#stopped(attempt),
@@ -106,6 +119,24 @@ export class AttemptRunner {
     this.pool.close();
   }
 
+  /** An attempt without an executor waits for the daemon, so any hang may be what holds it up. */
+  progress(): readonly AttemptProgress[] {
+    const isHanging = this.#with.fitness?.hangingCall !== undefined;
+    const pids = new Map(
+      (isHanging ? this.pool.busy : []).map(({ attempt, process }) => [
+        formatAttemptId(attempt),
+        process.pid,
+      ]),
+    );
+    const nowMs = this.#with.clock.elapsedMs();
+    return Array.from(this.live, ([key, { assignment, metrics, heardMs }]) => {
+      const isStuck =
+        isHanging &&
+        (pids.has(key) ? this.#with.fitness!.hangsIn(pids.get(key)) : nowMs - heardMs > filesWaitMs);
+      return { attempt: assignment.attempt, metrics, ...(isStuck && { isStuck }) };
+    });
+  }
+
   assign(assignment: TaskAssignment, segmentsToken = ""): void {
     const { attempt } = assignment;
     const key = formatAttemptId(attempt);
@@ -113,6 +144,7 @@ export class AttemptRunner {
     const live = {
       assignment,
       segmentsToken,
+      heardMs: this.#with.clock.elapsedMs(),
       isStopping: false,
       metrics: {},
       inquiry: RowInquiry.of(assignment),
@@ -127,6 +159,21 @@ export class AttemptRunner {
     const { assignment, inquiry } = live;
     const { attempt, bundle } = assignment;
     const isStopped = (): boolean => this.live.get(key) !== live;
+    // The code may take long to arrive over a slow line, so the wait counts only while a call hangs.
+    const timeoutMs = Math.max(assignment.stallTimeoutMs, filesWaitMs);
+    const stopWatch = this.#with.clock.every(
+      stallCheckMs,
+      () => {
+        const call = this.#with.fitness?.hangingCall;
+        if (isStopped()) stopWatch();
+        else if (call !== undefined && this.#with.clock.elapsedMs() - live.heardMs > timeoutMs)
+          this.#failed(attempt, {
+            code: "TASK_STALLED",
+            message: `the task could not start, because the storage does not answer (${call})`,
+          });
+      },
+      true,
+    );
     try {
       if (isStopped()) return;
       const { secrets, ...means } = await launchMeansOf(
@@ -144,7 +191,12 @@ export class AttemptRunner {
         secrets && { variables: secrets },
       );
     } catch (error) {
-      if (!isStopped()) this.#failed(attempt, FanfoldError.from(error).toReport());
+      const isInstalled = (await this.#with.fitness?.checkInstallation()) !== false;
+      if (isStopped()) return;
+      if (isInstalled) this.#failed(attempt, FanfoldError.from(error).toReport());
+      else this.#stopped(attempt);
+    } finally {
+      stopWatch();
     }
   }
 
@@ -170,7 +222,8 @@ export class AttemptRunner {
     if (live === undefined) return;
     // An attempt renews its lease even while its calls hang, so a renewal does not count as progress.
     if (message.type === "callsRequested") return void this.#with.send(message);
-    this.#stalls.heard(key, this.#with.clock.elapsedMs());
+    live.heardMs = this.#with.clock.elapsedMs();
+    this.#stalls.heard(key, live.heardMs);
     switch (message.type) {
       case "snapshotSignal":
       case "snapshotPart":
@@ -234,6 +287,7 @@ export class AttemptRunner {
   /** Kills the process of user code that hangs, because it cannot be asked to stop. `#died` reports the attempt. */
   #endStalled(): void {
     const nowMs = this.#with.clock.elapsedMs();
+    if (this.#with.fitness !== undefined && ++this.#checks % startRetryChecks === 0) this.pool.retryStart();
     for (const key of this.#stalls.takeStalled(nowMs)) this.#killStalled(key);
     for (const [key, silentMs] of this.#stalls.silences(nowMs)) void this.#endIfBlocked(key, silentMs);
   }
@@ -259,8 +313,12 @@ export class AttemptRunner {
   }
 
   #traceOf(attempt: AttemptId): Promise<readonly RowNote[] | undefined> {
-    const { folders } = this.#with;
-    return folders.disk.readRecordTrace(folders.workDir(attempt));
+    const { folders, clock } = this.#with;
+    return new Promise((resolve, reject) => {
+      // The disk that has stalled the attempt must not hold up its report.
+      const cancel = clock.after(filesWaitMs, () => resolve(undefined), true);
+      folders.disk.readRecordTrace(folders.workDir(attempt)).finally(cancel).then(resolve, reject);
+    });
   }
 
   async #died(attempt: AttemptId, how: string, printed: string, wasStopped: boolean): Promise<void> {

@@ -2,7 +2,6 @@
 import type { JobWarning } from "@fanfold/job";
 import type { WorkerState } from "@fanfold/protocol";
 import {
-  type AttemptProgress,
   type AttemptReport,
   formatAttemptId,
   type RunningAttempt,
@@ -15,6 +14,8 @@ export interface LiveAttempt {
   readonly assignment: TaskAssignment;
   /** The token for fetching the job's map outputs; empty for an attempt that fetches nothing. */
   readonly segmentsToken: string;
+  /** When the attempt was assigned, or its executor was last heard. */
+  heardMs: number;
   /** Set once the attempt has been told to stop. */
   isStopping: boolean;
   /** Set if the attempt starts again when a row ends its process. */
@@ -28,10 +29,6 @@ export interface LiveAttempt {
 export interface EndedAttempt {
   readonly report: AttemptReport;
   readonly assignment: TaskAssignment;
-}
-
-export function progressOf(live: ReadonlyMap<string, LiveAttempt>): readonly AttemptProgress[] {
-  return Array.from(live.values(), ({ assignment: { attempt }, metrics }) => ({ attempt, metrics }));
 }
 
 /** Returns the attempts that a new leader may adopt. */

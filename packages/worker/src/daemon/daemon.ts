@@ -15,6 +15,7 @@ import { BundleCache, cacheSweepMs } from "./bundle-cache.js";
 import { CoordinatorLink, type Welcome } from "./coordinator-link.js";
 import { type DiskState, fullDiskProblem } from "./disk-watch.js";
 import { Drain, drainTimeoutMsDefault } from "./drain.js";
+import { Fitness } from "./fitness.js";
 import { currentHostId } from "./host-id.js";
 import { JobCode, needsTls } from "./job-code.js";
 import { JobDiscards } from "./job-discards.js";
@@ -23,6 +24,8 @@ import { JobWork } from "./job-work.js";
 import { renewStoreAccess } from "./launch-means.js";
 import { ShuffleService } from "./shuffle-service.js";
 import { WorkerListener } from "./worker-listener.js";
+
+const hangText = "its storage does not answer";
 
 export class WorkerDaemon {
   readonly #options: WorkerOptions;
@@ -46,6 +49,7 @@ export class WorkerDaemon {
   readonly #lines: JobLogBuffer;
   readonly #snapshot: WorkerSnapshot;
   readonly #disk: DiskState | undefined;
+  readonly #fitness: Fitness | undefined;
   #lock: FolderLock | undefined;
   readonly #drain = new Drain();
 
@@ -56,6 +60,7 @@ export class WorkerDaemon {
     this.#hostLoad = everyFewBeats(dependencies.hostLoad);
     const { surroundings = systemSurroundings, startExecutor = startExecutorProcess } = dependencies;
     this.#surroundings = surroundings;
+    this.#fitness = dependencies.fitness && new Fitness(dependencies.fitness, surroundings.clock, this.#log);
     this.#listener = new WorkerListener(options, surroundings, dependencies.watcher);
     this.#hostId = options.hostId ?? currentHostId();
     this.#workerId = `${options.name}-${surroundings.randomBytes(4).toString("hex")}`;
@@ -96,15 +101,7 @@ export class WorkerDaemon {
     this.#code = new JobCode(this.#bundles, surroundings.clock);
     const { storage = storageInThisThread() } = dependencies;
     this.#storage = storage;
-    this.#work = new JobWork(
-      { ...options, clock: surroundings.clock },
-      {
-        ...{ storage, folders: this.#folders, code: this.#code, lines: this.#lines, log: this.#log },
-        prober: { workerId: this.#workerId, surroundings, storage, token: this.#listener.token },
-        executors: () => this.#attempts.pool.busy,
-        track: (what, work) => this.#snapshot.trackWork(what, work),
-      },
-    );
+    this.#work = this.#newWork();
     this.#attempts = new AttemptRunner(
       { ...options, workerId: this.#workerId, hostId: this.#hostId },
       {
@@ -112,6 +109,7 @@ export class WorkerDaemon {
         ...{ shuffle: this.#shuffle, clock: surroundings.clock, startExecutor, storage, log: this.#log },
         notice: this.#listener.notice,
         send: (message) => this.#link.send(this.#drain.limitRequest(message)),
+        fitness: this.#fitness,
         onEnded: () => this.#tidyUp(),
       },
     );
@@ -124,6 +122,32 @@ export class WorkerDaemon {
       log: this.#log,
     });
     this.#link = this.#newLink();
+  }
+
+  #newWork(): JobWork {
+    const [surroundings, storage] = [this.#surroundings, this.#storage];
+    return new JobWork(
+      { ...this.#options, clock: surroundings.clock, reportsHangs: this.#fitness !== undefined },
+      {
+        ...{ storage, folders: this.#folders, code: this.#code, lines: this.#lines, log: this.#log },
+        prober: { workerId: this.#workerId, surroundings, storage, token: this.#listener.token },
+        executors: () => this.#attempts.pool.busy,
+        track: (what, work) =>
+          this.#snapshot.trackWork(what, work, (answer) => this.#unlessDefective(answer)),
+      },
+    );
+  }
+
+  /** Replaces a failure that a changed installation may have caused by a heartbeat, which makes the leader ask another worker. */
+  async #unlessDefective(answer: WorkerToCoordinator): Promise<WorkerToCoordinator> {
+    const mayHaveFailed =
+      answer.type === "storageChecked" || ("error" in answer && answer.error !== undefined);
+    return mayHaveFailed && (await this.#fitness?.checkInstallation()) === false ? this.#heartbeat() : answer;
+  }
+
+  /** Why the worker can run nothing. */
+  get #defect(): string | undefined {
+    return this.#fitness && (this.#fitness.defect ?? this.#attempts.pool.startProblem);
   }
 
   #newLink(): CoordinatorLink {
@@ -206,6 +230,7 @@ export class WorkerDaemon {
   /** Stops at once: kills the executors and closes all links. */
   async close(): Promise<void> {
     this.#lines.close();
+    this.#fitness?.close();
     this.#stopSweeping?.();
     this.#drain.close();
     if (this.#drain.hasBegun) this.#link.send({ type: "leaving" });
@@ -222,7 +247,15 @@ export class WorkerDaemon {
     const heldJobs = this.#folders.heldJobs().length;
     const counts = { running: this.#attempts.live.size, unsettled: this.#attempts.unsettled.size, heldJobs };
     const link = { url: this.#listener.url, isConnected: this.#link.isUp, problem: this.#link.problem };
-    return { ...link, ...counts, isDraining: this.#drain.hasBegun, executorPids: this.#attempts.pool.pids };
+    const trouble = this.#defect ? "it cannot start tasks" : this.#fitness?.hangingCall && hangText;
+    const unfitness = trouble && `worker ${this.#workerId}: ${trouble}`;
+    return {
+      ...link,
+      ...counts,
+      unfitness,
+      isDraining: this.#drain.hasBegun,
+      executorPids: this.#attempts.pool.pids,
+    };
   }
 
   #hello(): WorkerToCoordinator {
@@ -241,14 +274,19 @@ export class WorkerDaemon {
   #heartbeat(): WorkerToCoordinator {
     renewStoreAccess(this.#attempts.live.values(), this.#attempts.pool);
     this.#snapshot.tick();
-    const [progress, clockMs] = [states.progressOf(this.#attempts.live), this.#surroundings.clock.nowMs()];
-    const problem = this.#disk?.problem;
+    const [progress, clockMs] = [this.#attempts.progress(), this.#surroundings.clock.nowMs()];
+    const [defect, call] = [this.#defect, this.#fitness?.hangingCall];
+    const problem =
+      defect ??
+      (call === undefined ? this.#disk?.problem : this.#code.mask(undefined, `${hangText} (${call})`));
     const lockWaits = this.#storage.lockWaits();
     return {
       type: "heartbeat",
       progress,
       clockMs,
       ...(problem !== undefined && { problem, isDiskFull: problem === fullDiskProblem }),
+      ...(defect !== undefined && { isDefective: true }),
+      ...(call !== undefined && { isHanging: true }),
       ...(lockWaits.length > 0 && { lockWaits }),
       ...this.#hostLoad(this.#attempts.pool.pids),
     };

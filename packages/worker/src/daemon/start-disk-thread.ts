@@ -1,7 +1,10 @@
 import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
+import { openCalls } from "@fanfold/stores";
+import { systemSurroundings } from "@fanfold/transport";
 import type { Disk } from "../disk/disk-calls.js";
 import { executorMain } from "../executor-program.js";
+import { hangCheckMs } from "../hang-reports.js";
 import { CallChannel, type CallMessage, remoteOf } from "../remote-calls.js";
 
 /**
@@ -17,6 +20,19 @@ export function startDiskThread(dataDir: string): Disk {
     execArgv: [],
   });
   const channel = new CallChannel((message) => thread.postMessage(message));
-  thread.on("message", (message: CallMessage) => channel.take(message));
-  return remoteOf((name, args) => channel.call(name, args));
+  // A call may wait long behind others, so only the time without any answer counts. The thread goes on during a long removal.
+  let endSilence: (() => void) | undefined;
+  thread.on("message", (message: CallMessage) => {
+    endSilence?.();
+    endSilence = undefined;
+    channel.take(message);
+  });
+  const disk: Disk = remoteOf((name, args) => channel.call(name, args));
+  const ping = (): void => {
+    if (endSilence !== undefined) return;
+    endSilence = openCalls.begin(`a call in ${dataDir}`);
+    disk.isFile(dataDir).catch(() => undefined);
+  };
+  systemSurroundings.clock.every(hangCheckMs, ping, true);
+  return disk;
 }

@@ -15,7 +15,7 @@ export const patienceMs = 100;
 export const processesMax = 16;
 /** Times are counted in checks, so that a pause of the whole machine does not count. */
 export const checkMs = 10_000;
-/** A process that is blocked for five minutes is killed, so that its job ends or moves to another worker. */
+/** A process that is blocked, or has a hanging call, for five minutes is killed, so that its job ends if no other worker has taken over. */
 export const silentChecksMax = 30;
 /** All idle processes but one end after this many checks. */
 const idleChecksMax = 3;
@@ -24,16 +24,18 @@ export type StartStorage = (handlers: {
   onMessage(message: StorageMessage): void;
   /** `how` reads like "exited with code 1". */
   onExit(how: string): void;
-}) => { send(message: CallMessage): void; kill(): void };
+}) => { send(message: CallMessage): void; kill(): void; isHanging(): boolean };
 
 interface StorageProcess {
   readonly channel: CallChannel;
   kill(): void;
+  isHanging(): boolean;
   /** The number of open calls of each owner. */
   readonly owners: Map<string, number>;
   /** When it was last heard; `undefined` while it starts. */
   heardMs: number | undefined;
   silentChecks: number;
+  hangingChecks: number;
   idleChecks: number;
   lockWaits: LockWaits;
 }
@@ -140,9 +142,11 @@ export class StoragePool implements Storage {
     const process: StorageProcess = {
       channel: new CallChannel((message) => child?.send(message)),
       kill: () => child?.kill(),
+      isHanging: () => child?.isHanging() === true,
       owners: new Map(),
       heardMs: undefined,
       silentChecks: 0,
+      hangingChecks: 0,
       idleChecks: 0,
       lockWaits: [],
     };
@@ -182,9 +186,12 @@ export class StoragePool implements Storage {
     }
     for (const process of [...this.#processes]) {
       process.silentChecks += 1;
-      const message = `the storage has not answered for ${((process.silentChecks - 1) * checkMs) / 1_000} s`;
-      if (process.silentChecks > silentChecksMax) this.#lose(process, new Error(message));
-      else if (process.silentChecks === 2) this.#log.warn({ jobs: [...process.owners.keys()] }, message);
+      process.hangingChecks = process.isHanging() ? process.hangingChecks + 1 : 0;
+      if (Math.max(process.silentChecks, process.hangingChecks) > silentChecksMax)
+        this.#lose(
+          process,
+          new Error(`the storage has not answered for ${(silentChecksMax * checkMs) / 1_000} s`),
+        );
     }
   }
 }

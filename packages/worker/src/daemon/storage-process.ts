@@ -1,5 +1,6 @@
 import { fork } from "node:child_process";
 import { existingFolder } from "../executor-program.js";
+import { hangingProcesses, listenForHangs } from "../hanging-processes.js";
 import { guard } from "../pool/executor-process.js";
 import { inOwnGroup, killGroup } from "../process-group.js";
 import type { StorageMessage } from "../storage/serve-storage.js";
@@ -18,8 +19,9 @@ export function storageStarter(program: string, args: readonly string[]): StartS
       cwd: existingFolder(undefined),
       ...inherited,
       serialization: "advanced",
-      stdio: ["ignore", "ignore", "inherit", "ipc"],
+      stdio: ["ignore", "ignore", "inherit", "ipc", "pipe"],
     });
+    listenForHangs(child);
     const { pid } = child;
     if (pid !== undefined) guard.add(pid);
     child.on("message", (message) => {
@@ -35,6 +37,10 @@ export function storageStarter(program: string, args: readonly string[]): StartS
       onExit(signal === null ? `exited with code ${code}` : `was killed by ${signal}`);
     });
     // If a message cannot be sent, the process has ended, which `onExit` reports.
-    return { send: (message) => void child.send(message, () => undefined), kill: () => killGroup(child) };
+    return {
+      send: (message) => void child.send(message, () => undefined),
+      kill: () => killGroup(child),
+      isHanging: () => hangingProcesses.has(pid ?? 0),
+    };
   };
 }

@@ -3,6 +3,7 @@
  * removal never overtakes the write before it. The caller chooses the handles, so it need not wait for them.
  */
 import { lstatSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import type { RowNote } from "@fanfold/dataflow";
 import type { Split } from "@fanfold/job";
 import type { ShuffleReply, StoredSegment } from "@fanfold/protocol";
@@ -78,6 +79,8 @@ export class DiskCalls {
 
   /** Replaces a file atomically, without following a link in its place. */
   replaceFile(path: string, bytes: Uint8Array): void {
+    // A cleaner of temporary files may have removed the folder while it was empty.
+    mkdirSync(dirname(path), { recursive: true });
     rmSync(`${path}.new`, { force: true });
     writeFileSync(`${path}.new`, bytes, { flag: "wx" });
     renameSync(`${path}.new`, path);

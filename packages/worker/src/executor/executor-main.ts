@@ -17,6 +17,7 @@ import { provideInputFiles } from "@fanfold/tables";
 import { securedBy, systemSurroundings } from "@fanfold/transport";
 import type { PrintedBytes } from "../printed-lines.js";
 import { inOwnGroup } from "../process-group.js";
+import { startSideThread, watchStorageCalls } from "../watched-files.js";
 import { type InspectionOrder, performInspection } from "./code-inspection.js";
 import { tuneCompiler } from "./compiler-flags.js";
 import { reportOf } from "./error-report.js";
@@ -25,7 +26,6 @@ import type { ExecutorHandshake } from "./executor-handshake.js";
 import { HeapCollector } from "./heap-collector.js";
 import { type OpeningOrder, performOpening } from "./job-opening.js";
 import { MemoryGuard } from "./memory-guard.js";
-import type { ProfilerData } from "./profiler-thread.js";
 import { performSinkStep, type SinkStepOrder } from "./sink-step.js";
 import type { UserAnswer } from "./user-process.js";
 
@@ -47,6 +47,8 @@ const input = createInterface({ input: process.stdin });
 input.on("close", () => (inOwnGroup.detached ? process.kill(-process.pid, "SIGKILL") : process.exit(0)));
 input.once("line", (line) => {
   const handshake = JSON.parse(line) as ExecutorHandshake | SinkStepOrder | OpeningOrder | InspectionOrder;
+  if ("reportsHangs" in handshake && handshake.reportsHangs === true)
+    startSideThread({ calls: watchStorageCalls() });
   if ("sinkStep" in handshake) {
     void answer(performSinkStep(handshake, () => process.send?.({ progress: "committing" })));
     return;
@@ -126,19 +128,6 @@ function watchParent(): void {
   new Worker(source, { eval: true, workerData, resourceLimits: { maxOldGenerationSizeMb: 8 } }).unref();
 }
 
-/**
- * Starts the profiler thread, which sleeps until a profile is requested. Call it before user code runs, since
- * that may never return.
- */
-function startProfiler(fd: number): void {
-  const workerData: ProfilerData = { fd, ownRoot: new URL("../../../../", import.meta.url).href };
-  // Give the thread its own standard streams, so that it adds no listeners to those of the process.
-  const options = { workerData, execArgv: [], stdout: true, stderr: true };
-  const thread = new Worker(new URL("./profiler.cjs", import.meta.url), options);
-  // If the thread fails, its pipe closes, so the daemon notices, and the task goes on.
-  thread.on("error", () => undefined).unref();
-}
-
 let executor: Executor | undefined;
 
 process.on("unhandledRejection", (thrown) => blame(thrown));
@@ -163,7 +152,8 @@ function createTempFolder(dir: string): void {
 }
 
 async function serve(handshake: ExecutorHandshake): Promise<void> {
-  const { url, path, token, tlsCa: ca, tempDir } = handshake;
+  const { url, path, token, tlsCa: ca, tempDir, profilerFd } = handshake;
+  const calls = profilerFd === undefined ? undefined : watchStorageCalls();
   if (tempDir !== undefined) createTempFolder(tempDir);
   // User code runs in this process. So it gets the certificate authority to verify other nodes, but no
   // private key.
@@ -212,7 +202,11 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     exitsWhenTainted: true,
   });
   link.send({ type: "ready", executorId: handshake.executorId });
-  if (handshake.profilerFd !== undefined) startProfiler(handshake.profilerFd);
+  if (calls !== undefined)
+    startSideThread({
+      calls,
+      profiler: { fd: profilerFd!, ownRoot: new URL("../../../../", import.meta.url).href },
+    });
   // Start the watcher thread after asking for the first task, because starting a thread is slow.
   if (handshake.isGuarded !== true) setImmediate(watchParent);
 }

@@ -4,32 +4,29 @@
  *
  * It sleeps on a pipe to the daemon. A line with a number starts a profile of that many milliseconds, and any other
  * line ends it early. The answer is one line of JSON: `{ profile }` or `{ error }`.
+ * The same thread reports hanging storage calls, also in the processes that take no profiles.
  */
 import type { Profiler } from "node:inspector";
 import { Socket } from "node:net";
 import { setFlagsFromString } from "node:v8";
 import { workerData } from "node:worker_threads";
+import { reportHangs } from "../hang-reports.js";
+import type { SideThreadData } from "../watched-files.js";
 import { compactProfile } from "./compact-profile.js";
 import { frameResolver } from "./profile-frames.js";
-
-export interface ProfilerData {
-  /** The file descriptor of the pipe. */
-  readonly fd: number;
-  /** The URL of the folder that Fanfold is installed in. */
-  readonly ownRoot: string;
-}
 
 /** The maximum number of samples in a profile. A longer profile takes fewer samples per second. */
 const samplesMax = 5_000;
 const intervalUsMin = 1_000;
 
-const { fd, ownRoot } = workerData as ProfilerData;
-const pipe = new Socket({ fd });
+const { calls, profiler } = workerData as SideThreadData;
+reportHangs(calls);
+const pipe = profiler && new Socket({ fd: profiler.fd });
 let endEarly: (() => void) | undefined;
 let rest = "";
 
-pipe.on("error", () => pipe.destroy());
-pipe.on("data", (chunk: Buffer) => {
+pipe?.on("error", () => pipe.destroy());
+pipe?.on("data", (chunk: Buffer) => {
   const lines = `${rest}${chunk.toString("latin1")}`.split("\n");
   rest = lines.pop() ?? "";
   for (const line of lines) {
@@ -40,7 +37,7 @@ pipe.on("data", (chunk: Buffer) => {
 
 async function answer(durationMs: number): Promise<void> {
   const result = await record(durationMs).catch((error: unknown) => ({ error: String(error) }));
-  pipe.write(`${JSON.stringify(result)}\n`);
+  pipe?.write(`${JSON.stringify(result)}\n`);
 }
 
 async function record(durationMs: number): Promise<object> {
@@ -74,7 +71,7 @@ async function record(durationMs: number): Promise<object> {
     await ended;
     setFlagsFromString("--turbo-inlining");
     const { profile } = (await recompiling("Profiler.stop")) as Profiler.StopReturnType;
-    return { profile: compactProfile(profile, await frameResolver(ownRoot)) };
+    return { profile: compactProfile(profile, await frameResolver(profiler!.ownRoot)) };
   } finally {
     clearTimeout(timer);
     setFlagsFromString("--turbo-inlining");

@@ -8,6 +8,7 @@ import type { ErrorReport } from "@fanfold/job";
 import type { Clock, Secrets } from "@fanfold/transport";
 import { withoutOwnVariables } from "../executor-environment.js";
 import { executorMain, existingFolder, installationProblem } from "../executor-program.js";
+import { listenForHangs } from "../hanging-processes.js";
 import { PrintedLines } from "../printed-lines.js";
 import { inOwnGroup, killGroup, whenGroupEnded } from "../process-group.js";
 
@@ -27,6 +28,7 @@ export interface UserProcessOptions {
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
   readonly clock: Clock;
+  readonly reportsHangs?: boolean;
 }
 
 /** A job's bundle on this worker, and the variables that only its processes get. */
@@ -59,7 +61,15 @@ export interface UserAnswer {
  * rejects.
  */
 export function inUserProcess<A extends UserAnswer>(order: object, work: Work): Promise<A | UserAnswer> {
-  const { env = withoutOwnVariables(process.env), clock, what, stopped, onPrinted, onProgress } = work;
+  const {
+    env = withoutOwnVariables(process.env),
+    clock,
+    what,
+    stopped,
+    onPrinted,
+    onProgress,
+    reportsHangs,
+  } = work;
   const problem = installationProblem();
   if (problem !== undefined) return Promise.resolve({ error: { code: "USAGE", message: problem } });
   return new Promise((resolve) => {
@@ -71,8 +81,9 @@ export function inUserProcess<A extends UserAnswer>(order: object, work: Work): 
       ...inOwnGroup,
       cwd: existingFolder(work.cwd),
       env: { ...env, ...work.secrets },
-      stdio: ["pipe", "ignore", "pipe", "ipc"],
+      stdio: ["pipe", "ignore", "pipe", "ipc", reportsHangs ? "pipe" : "ignore"],
     });
+    listenForHangs(child);
     let answer: A | undefined;
     let printed = "";
     let hasTimedOut = false;
@@ -119,6 +130,6 @@ export function inUserProcess<A extends UserAnswer>(order: object, work: Work): 
     };
     const hasSucceeded = (): boolean => answer !== undefined && answer.error === undefined;
     whenGroupEnded(child, { clock, ...(work.keepsPrograms && { keepsRest: hasSucceeded }) }, ended);
-    child.stdin?.write(`${JSON.stringify(order)}\n`);
+    child.stdin?.write(`${JSON.stringify({ ...order, reportsHangs })}\n`);
   });
 }

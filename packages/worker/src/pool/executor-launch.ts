@@ -55,7 +55,7 @@ export function launch(
     ...inOwnGroup,
     cwd: existingFolder(cwd),
     env,
-    stdio: hasProfiler ? ["pipe", "pipe", "pipe", "pipe"] : ["pipe", "pipe", "pipe"],
+    stdio: hasProfiler ? ["pipe", "pipe", "pipe", "pipe", "pipe"] : ["pipe", "pipe", "pipe"],
   });
 }
 

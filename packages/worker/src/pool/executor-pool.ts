@@ -96,6 +96,8 @@ export interface PoolHandlers {
    * purpose.
    */
   onDeath(attempt: AttemptId, how: string, lastPrinted: string, wasStopped: boolean): void;
+  /** Called for a waiting attempt if no executor can be started. */
+  onRefused(attempt: AttemptId, how: string, lastPrinted: string): void;
   /** Called when an attempt that was told to stop has ended. */
   onStopped(attempt: AttemptId): void;
   /** Called with the temporary folder of an executor that has exited. */
@@ -137,6 +139,8 @@ export class ExecutorPool {
   #tlsCa: string | undefined;
   #isClosed = false;
   #isPatient = false;
+  /** Set while no executor can be started. */
+  startProblem: string | undefined;
 
   constructor(options: PoolOptions, handlers: PoolHandlers, dependencies: PoolDependencies) {
     const { slots, slotsAhead = slots } = options;
@@ -192,6 +196,10 @@ export class ExecutorPool {
     for (const earlier of this.#bound.filter(({ isIdle }) => isIdle))
       if (earlier.owner!.jobId === owner.jobId && earlier.owner!.start !== owner.start) void earlier.retire();
     this.#queue.push({ order, env, owner });
+    this.retryStart();
+  }
+
+  retryStart(): void {
     this.#startFailures = Math.min(this.#startFailures, startFailuresMax * this.#options.slots - 1);
     this.#dispatch();
   }
@@ -328,7 +336,7 @@ export class ExecutorPool {
   #ready(executor: PooledExecutor, link: Link<DaemonToExecutor>): void {
     executor.link = link;
     executor.clearLimit();
-    this.#startFailures = 0;
+    [this.#startFailures, this.startProblem] = [0, undefined];
     this.#preloadIn(executor);
     this.#dispatch();
   }
@@ -401,14 +409,14 @@ export class ExecutorPool {
     return this.#startFailures >= startFailuresMax * this.#options.slots;
   }
 
-  /** Fails the waiting attempts that no process will ever take. */
+  /** Gives up the waiting attempts that no process will ever take. */
   #refuse(how: string, lastPrinted: string): void {
     if (this.#isClosed || this.#spares.length > 0) return;
+    this.startProblem = how;
     const starts = new Set(this.#bound.map(({ owner }) => owner!.start));
     const refused = this.#queue.filter(({ owner }) => !starts.has(owner.start));
     for (const queued of refused) this.#queue.splice(this.#queue.indexOf(queued), 1);
-    for (const { order } of refused)
-      this.#handlers.onDeath(order.assignment.attempt, how, lastPrinted, false);
+    for (const { order } of refused) this.#handlers.onRefused(order.assignment.attempt, how, lastPrinted);
   }
 
   #begin(executor: PooledExecutor, { order, env, owner }: Queued): void {

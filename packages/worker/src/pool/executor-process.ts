@@ -10,6 +10,7 @@ import { once } from "node:events";
 import type { Duplex } from "node:stream";
 import { systemSurroundings } from "@fanfold/transport";
 import type { ExecutorHandshake } from "../executor/executor-handshake.js";
+import { listenForHangs } from "../hanging-processes.js";
 import { type PrintedBytes, PrintedLines } from "../printed-lines.js";
 import { killGroup, whenGroupEnded } from "../process-group.js";
 import { ExecutorGuard } from "./executor-guard.js";
@@ -162,6 +163,7 @@ class ExecutorProcess {
       // Ignore a write error. It means that the executor died before it read its handshake, which the `close`
       // event reports.
     });
+    listenForHangs(child);
     const pipe = child.stdio[profilerFd] as Duplex | undefined;
     this.profiler = pipe && new ProfilerPipe(pipe);
     const greeting: ExecutorHandshake = {

@@ -15,6 +15,7 @@ import {
   type ShuffleRequest,
 } from "@fanfold/protocol";
 import type { AssignedRead, MapOutputEntry, MapOutputRef } from "@fanfold/scheduler";
+import { outputError } from "@fanfold/stores";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
 import PQueue from "p-queue";
 import { readRange, type SegmentCache, smallPartBytesMax } from "../disk/segment-cache.js";
@@ -153,15 +154,19 @@ async function fetchAll(
     if (slice !== undefined) slices.push(slice);
     else appendTo(remote, entry.holder, entry);
   }
+  let ownError: FanfoldError | undefined;
   const queue = new PQueue({ concurrency: fetchesMax });
   for (const [index, entries] of remote) {
     const holder = request.sources.holders[index];
     const path = join(request.workDir, `${prefix}-${index}`);
     void queue.add(async () => {
       const target = { path, slices, failures, memory: request.memory };
-      const error = await fetchFrom(holder, entries, request, target).catch((thrown: unknown) =>
-        FanfoldError.from(thrown, "SEGMENT_UNAVAILABLE").toReport(),
-      );
+      const error = await fetchFrom(holder, entries, request, target).catch((thrown: unknown) => {
+        if (!isOwnFileError(thrown)) return FanfoldError.from(thrown, "SEGMENT_UNAVAILABLE").toReport();
+        ownError ??= outputError(path, thrown, "temporary files");
+        queue.clear();
+        return undefined;
+      });
       request.onProgress?.();
       if (error === undefined) return;
       // Report as unfetched the segments that had not arrived when the link broke.
@@ -173,7 +178,16 @@ async function fetchAll(
     });
   }
   await queue.onIdle();
+  if (ownError !== undefined) throw ownError;
   return failures;
+}
+
+/** Whether the reader could not store what it fetched, for which the holder is not to blame. Errors of links are `FanfoldError`s. */
+function isOwnFileError(thrown: unknown): boolean {
+  return (
+    !(thrown instanceof FanfoldError) &&
+    /^(?:open|write|close)$/.test((thrown as NodeJS.ErrnoException | undefined)?.syscall ?? "")
+  );
 }
 
 function appendTo<K, V>(map: Map<K, V[]>, key: K, value: V): void {

@@ -166,11 +166,15 @@ export class WorkerSnapshot {
   }
 
   /** Notes background work until it is done, then sends its result to the coordinator. */
-  trackWork(what: string, work: Promise<WorkerToCoordinator>): void {
+  trackWork(
+    what: string,
+    work: Promise<WorkerToCoordinator>,
+    review?: (answer: WorkerToCoordinator) => Promise<WorkerToCoordinator>,
+  ): void {
     if (this.#tracked.has(work)) return;
     this.#tracked.add(work);
     this.#backgroundWork.add(what);
-    void work.then((answer) => {
+    void work.then(review).then((answer) => {
       this.#backgroundWork.delete(what);
       this.#send(answer);
     });

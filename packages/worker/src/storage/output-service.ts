@@ -98,6 +98,7 @@ function publicationOf(order: PublishOrder, out: string, recordsDir: string): Pu
     ...(order.replacesOwn && { force: true, owner: jobName }),
     counters,
     inFolders,
+    hasSinks: order.hasSinks,
     outputNames: order.outputNames,
     ...(main === null || main === out ? {} : { main }),
     others,

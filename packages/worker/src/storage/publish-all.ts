@@ -141,6 +141,7 @@ async function perform(
     params: spec.params,
     createdMs,
     inFolders,
+    ...(spec.sinks?.length && { hasSinks: true as const }),
     hasSteps: isPipelinePlan(spec.plan),
     outputNames: isMain && inFolders ? outputNamesOf(spec) : [],
     winners,

@@ -2,17 +2,19 @@
 import { currentLockWaits } from "@fanfold/tables";
 import { systemSurroundings } from "@fanfold/transport";
 import { CallChannel, type CallMessage } from "../remote-calls.js";
+import { startSideThread, watchStorageCalls } from "../watched-files.js";
 import { type LockWaits, StorageCalls } from "./storage-calls.js";
 
 const pulseMs = 500;
 
-/** A pulse shows that the process is not blocked. The first one says that it is ready. */
+/** The first pulse says that the process is ready. */
 export type StorageMessage = CallMessage | { readonly type: "pulse"; readonly lockWaits: LockWaits };
 
 /** Answers the calls of the parent process, for as long as that lives. */
 export function serveStorage(): void {
   // Node caches the answer, and would otherwise throw if the worker's folder is removed later.
   process.cwd();
+  startSideThread({ calls: watchStorageCalls() });
   // An orderly exit would wait for the threads that hang on a share.
   const end = (): void => void process.kill(process.pid, "SIGKILL");
   const send = (message: StorageMessage): void =>

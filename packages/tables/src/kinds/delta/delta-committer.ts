@@ -189,19 +189,13 @@ class DeltaCommitter implements Committer {
 
   /** Returns the update that commits the plain files, which are already prepared. */
   #fileUpdate(all: NewFiles, request: PublishRequest, afterStep: AfterStep): TableUpdate {
-    const isPlain = (name: string): boolean => !this.#isInTable(name);
-    const files: NewFiles = {
-      prepare: () => summaryOf(request, []),
-      async *list() {
-        for await (const file of all.list()) if (isPlain(file.name)) yield file;
-      },
-      moveIn: (holds) => all.moveIn(holds, isPlain),
-    };
+    const files: NewFiles = { ...all, prepare: () => summaryOf(request, []) };
+    const tableFolders = this.#targets.map(({ prefix }) => prefix);
     const { mode = "append" } = request;
     return new TableUpdate(
       this.#site,
       files,
-      { ...request, mode, isWhole: request.mode === undefined },
+      { ...request, mode, tableFolders, isWhole: request.mode === undefined },
       afterStep,
     );
   }

@@ -46,10 +46,12 @@ import {
   fillingPhases,
   insidePrefix,
   isShown,
+  lockName,
   namedMax,
   retiredName,
   stagingInside,
 } from "./earlier-output.js";
+import { removeGates } from "./gates.js";
 import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
 import { checkReplaceable, holdsForeignFiles, type TargetOptions } from "./output-target.js";
 import { checkOwner } from "./own-output.js";
@@ -178,13 +180,15 @@ function* retireOldFiles(moving: string): Steps {
 }
 
 /**
- * Restores the files that dead jobs have moved aside in this folder. Until that is done, it is impossible to
- * tell which files Fanfold wrote.
+ * Restores the files that dead jobs have moved aside in this folder without the lock, as those of 0.7.0 and earlier did. Until that is
+ * done, it is impossible to tell which files Fanfold wrote.
  */
 function* undoOthers(out: string, jobId: string): Steps {
   for (const name of yield* stagingInside(out)) {
     const staging = join(out, name);
     if (name === `${insidePrefix}${jobId}` || !hasBegun(staging)) continue;
+    // If the lock has passed on, this worker is late, and the other job is alive.
+    if (!existsSync(join(out, lockName, jobId))) return;
     if (!name.endsWith(discardedSuffix)) yield* undoFilling(out, staging, name.slice(insidePrefix.length));
     yield* treeRemoval(staging);
   }
@@ -205,7 +209,11 @@ function hasBegun(staging: string): boolean {
  */
 export function* undoFilling(out: string, staging: string, jobId: string): Steps {
   const [undone, restoring] = [join(staging, "undone"), join(staging, "restoring")];
-  if (isComplete(out, jobId)) return yield* returnKeptFiles(retiredFolderOf(staging), out);
+  if (isComplete(out, jobId)) {
+    if (existsSync(join(staging, "moving")) && manifestHead(out, pendingName)?.jobId === jobId)
+      renameIfAny(join(out, pendingName), join(staging, pendingName));
+    return yield* returnKeptFiles(retiredFolderOf(staging), out);
+  }
   if (!hasBegun(staging)) return;
   // Rename `publish` to a name that no later phase uses, because a delayed worker that is still preparing may
   // create `publish` again next to the folder of a later phase.
@@ -219,6 +227,7 @@ export function* undoFilling(out: string, staging: string, jobId: string): Steps
       if (existsSync(undone) || renameIfAny(join(staging, phase), undone)) break;
     if (manifestHead(out, pendingName)?.jobId === jobId)
       renameIfAny(join(out, pendingName), join(undone, pendingName));
+    removeGates(out);
     // There is nothing to undo if the worker that fills the folder has finished first.
     if (isComplete(out, jobId)) return;
     yield* takeBack(out, undone);

@@ -3,7 +3,7 @@
  * folder stops all workers of the job.
  */
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
   entriesIn,
@@ -17,10 +17,11 @@ import {
 import type { OutputSite, SiteLock } from "../output-site.js";
 import { confined } from "./confined-path.js";
 import { lockName } from "./earlier-output.js";
+import { removeGates, removeThrough, throughGate } from "./gates.js";
 import { checkTarget } from "./output-target.js";
 import { writeDurably } from "./prepared-folder.js";
 import { makeIfParent, removeIfEmpty } from "./raced-files.js";
-import { stagedJobsOf, stagingDirOf, stagingRemoval } from "./staging.js";
+import { removeLock, restoreMovedOutput, stagedJobsOf, stagingDirOf, stagingRemoval } from "./staging.js";
 
 export function folderSite(out: string): OutputSite {
   return {
@@ -31,6 +32,12 @@ export function folderSite(out: string): OutputSite {
       exists: async (jobId) => existsSync(stagingDirOf(out, jobId)),
       owner: async (jobId) => filesOnDisk(stagingDirOf(out, jobId)).note("owner"),
       setOwner: async (jobId, text) => writeFileSync(join(stagingDirOf(out, jobId), "owner"), text),
+      note: async (jobId, name) => filesOnDisk(stagingDirOf(out, jobId)).note(name),
+      async setNote(jobId, name, text) {
+        const staging = stagingDirOf(out, jobId);
+        if (text === undefined) rmSync(join(staging, name), { force: true });
+        else await filesOnDisk(staging).write(name, Buffer.from(text));
+      },
       remove: (jobId) => inTurns(stagingRemoval(out, jobId)),
     },
     lock: lockIn(out),
@@ -42,18 +49,26 @@ export function folderSite(out: string): OutputSite {
       await syncFolderIfAny(out);
     },
     async removeFiles(names, holds) {
-      const changed = new Set<string>();
-      for await (const name of paced((await holds()) ? names : [])) {
-        let folder = dirname(name);
-        if (!existsSync(join(out, folder))) continue;
-        if (folder !== ".") confined(out, join(out, folder));
-        rmSync(join(out, name), { force: true });
-        while (isValueFolder(folder) && removeIfEmpty(join(out, folder))) folder = dirname(folder);
-        changed.add(folder);
-      }
-      for (const folder of changed) await syncFolderIfAny(join(out, folder));
+      if (names.length > 0) await throughGate(out, holds, (gate) => removeFiles(out, names, gate));
     },
+    fenceManifest: async () => undefined,
+    fenceRemovals: async () => removeGates(out),
   };
+}
+
+async function removeFiles(out: string, names: readonly string[], gate: string | undefined): Promise<void> {
+  const changed = new Set<string>();
+  for await (const name of paced(names)) {
+    let folder = dirname(name);
+    if (!existsSync(join(out, folder))) continue;
+    if (folder !== ".") confined(out, join(out, folder));
+    // A manifest may have been edited to name a folder, which a rename would take with all that it holds.
+    if (lstatSync(join(out, name), { throwIfNoEntry: false })?.isDirectory() === false)
+      removeThrough(gate, join(out, name));
+    while (isValueFolder(folder) && removeIfEmpty(join(out, folder))) folder = dirname(folder);
+    changed.add(folder);
+  }
+  for (const folder of changed) await syncFolderIfAny(join(out, folder));
 }
 
 /**
@@ -63,10 +78,6 @@ export function folderSite(out: string): OutputSite {
 function lockIn(out: string): SiteLock {
   const lock = join(out, lockName);
   const holder = (): string | undefined => [...entriesIn(lock)][0]?.name;
-  const remove = (jobId: string): void => {
-    rmSync(join(lock, jobId), { force: true });
-    removeIfEmpty(lock);
-  };
   return {
     async read() {
       const name = holder();
@@ -77,17 +88,18 @@ function lockIn(out: string): SiteLock {
       const own = join(stagingDirOf(out, jobId), `lock-${randomUUID()}`);
       mkdirSync(own);
       writeFileSync(join(own, jobId), text);
+      if (!existsSync(out)) await inTurns(restoreMovedOutput(out, jobId));
       makeIfParent(out);
       const [before] = present?.version.split("/") ?? [];
       if (before === jobId && holder() === jobId) renameSync(join(own, jobId), join(lock, jobId));
       else {
         if (before === undefined) removeIfEmpty(lock);
-        else remove(before);
+        else removeLock(out, before);
         renameUnlessTaken(own, lock);
       }
       rmSync(own, { recursive: true, force: true });
     },
-    remove: async (jobId) => remove(jobId),
+    remove: async (jobId) => removeLock(out, jobId),
   };
 }
 
@@ -95,8 +107,8 @@ function renameUnlessTaken(from: string, to: string): void {
   try {
     renameSync(from, to);
   } catch (error) {
-    // Ignore the failure if another job holds the lock. Windows reports that as EPERM, so check whether the
+    // Ignore the failure if another job has moved the output, or holds the lock. Windows reports that as EPERM, so check whether the
     // lock exists too.
-    if (!["ENOTEMPTY", "EEXIST"].includes(osCodeOf(error) ?? "") && !existsSync(to)) throw error;
+    if (!["ENOTEMPTY", "EEXIST", "ENOENT"].includes(osCodeOf(error) ?? "") && !existsSync(to)) throw error;
   }
 }

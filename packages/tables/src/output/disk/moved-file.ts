@@ -2,7 +2,7 @@
 import { constants, lstatSync, renameSync } from "node:fs";
 import { copyFile, open, rename } from "node:fs/promises";
 import { FanfoldError } from "@fanfold/job";
-import { osCodeOf, outputError } from "@fanfold/stores";
+import { ObjectMissing, osCodeOf, outputError } from "@fanfold/stores";
 
 interface Placement {
   readonly from: string;
@@ -33,7 +33,10 @@ export async function moveFile(
 export function missingFile({ from, bytes }: Omit<Placement, "to">, found: number | undefined): FanfoldError {
   const how = found === undefined ? "is gone" : `has ${found} bytes instead of ${bytes}`;
   const message = `the output file ${from} of a finished attempt ${how}`;
-  return new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: from } });
+  return new FanfoldError("OUTPUT_UNWRITABLE", message, {
+    details: { path: from },
+    cause: new ObjectMissing(from),
+  });
 }
 
 /** Returns the size of a file; `undefined` if the path is not a file. */

@@ -7,7 +7,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
-import { mkdir, open, rename, writeFile } from "node:fs/promises";
+import { mkdir, open, rename } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { listedFiles } from "@fanfold/formats";
 import { FanfoldError, isOutputName } from "@fanfold/job";
@@ -208,6 +208,7 @@ export function newFilesOnDisk(request: PublishRequest, afterStep: AfterStep): N
         afterStep(`move in ${name}`);
       }
       for (const folder of [...entered, "", ".."]) await syncFolderIfAny(join(out, folder));
+      return true;
     },
   };
 }
@@ -215,7 +216,7 @@ export function newFilesOnDisk(request: PublishRequest, afterStep: AfterStep): N
 export async function writeDurably(path: string, text: AsyncIterable<string>): Promise<void> {
   const handle = await open(path, "w");
   try {
-    await writeFile(handle, text);
+    for await (const chunk of text) await handle.writeFile(chunk);
     await handle.sync();
   } finally {
     await handle.close();

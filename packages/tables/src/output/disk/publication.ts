@@ -8,16 +8,17 @@
  * the participant's side of a two-phase commit (Gray and Lamport, "Consensus on Transaction Commit"). The
  * decision to commit is in the coordinators' log before `commit` runs.
  *
- * With `force`, an earlier output is moved aside first. While it is searched for users' files there is no
+ * With `force`, an earlier output is locked and moved aside first. While it is searched for users' files there is no
  * output, but there is never a mixture. With a `mode`, the output is updated in place: see `table-update.ts`.
  * A folder that a rename cannot replace is filled instead: see `filled-folder.ts`.
  */
-import { chmodSync, existsSync, renameSync } from "node:fs";
+import { chmodSync, existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import {
   entriesIn,
+  includesJob,
   inTurns,
   manifestHead,
   manifestIfAny,
@@ -34,8 +35,8 @@ import { siteOf } from "../destination.js";
 import type { NewFiles } from "../output-site.js";
 import { settlePending } from "../pending-folder.js";
 import type { AfterStep, PublishRequest } from "../publish-request.js";
-import { type ShortManifest, shortManifest } from "../short-manifest.js";
-import { OutputLock } from "../updates/output-lock.js";
+import { type ShortManifest, wholeManifest } from "../short-manifest.js";
+import { lockTriesMax, OutputLock } from "../updates/output-lock.js";
 import { discardedSuffix, holdsOutput, lockName, namedMax } from "./earlier-output.js";
 import { fillFolder, retiredFolderOf } from "./filled-folder.js";
 import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
@@ -45,7 +46,7 @@ import { newFilesOnDisk, PreparedFolder } from "./prepared-folder.js";
 import { renameIfAny, unlessGone } from "./raced-files.js";
 import { closeGates, openGate } from "./replaced-output.js";
 import { replacementWarnings } from "./replacement-warnings.js";
-import { isInside, stagingDirOf, takeAway } from "./staging.js";
+import { isInside, removeLock, stagingDirOf, takeAway } from "./staging.js";
 
 export class Publication {
   readonly #request: PublishRequest;
@@ -82,27 +83,25 @@ export class Publication {
   }
 
   async commit(): Promise<ShortManifest> {
-    const { out, force, others = [] } = this.#request;
-    if (existsSync(join(out, lockName)) && !this.#isPublished()) await this.#awaitUpdate();
-    if (this.#isInPlace) await this.#fill();
-    await this.#checkTarget();
-    if (!this.#isPublished() && !this.#isInPlace) {
-      this.#moveAside();
-      await this.#checkAside();
-      await this.#renameFolder();
-      await this.#checkTarget();
-    }
-    const published = await this.#publishedManifest();
-    for (const other of others) await settlePending(other, this.#request.jobId);
-    if (others.length > 0) this.#afterStep("settle further folders");
+    const { out, jobId, force, main, others = [] } = this.#request;
+    if (this.#isInPlace) await this.#underLock(() => this.#fill());
+    const renamed = this.#isInPlace ? undefined : await this.#replace();
+    const published = renamed ?? (await this.#publishedManifest());
     // On failure the staging folder is kept, so that an earlier output in it can be restored.
-    const isSettled = this.#request.main !== undefined || manifestHead(out, manifestName) !== undefined;
-    if (published === undefined || !isSettled) fail(out, force);
+    const isSettled =
+      renamed !== undefined || main !== undefined || manifestHead(out, manifestName) !== undefined;
+    if (published === undefined || !isSettled) {
+      await this.#checkTarget();
+      fail(out, force);
+    }
+    for (const other of others) await settlePending(other, jobId);
+    if (others.length > 0) this.#afterStep("settle further folders");
     for (const aside of this.#isInPlace ? [retiredFolderOf(this.#staging)] : closeGates(this.#staging))
       await inTurns(returnKeptFiles(aside, out));
     // Rename the staging folder before removing it. If this process is killed, the new name tells a later job
     // to remove the rest.
     takeAway(this.#staging, this.#staging + discardedSuffix);
+    this.#unlock();
     for (const folder of [this.#staging, this.#staging + discardedSuffix]) {
       await inTurns(valueFolderRemoval(folder));
       // Remove the folder asynchronously, because it may hold an earlier output with large files.
@@ -116,15 +115,54 @@ export class Publication {
     return newFilesOnDisk(this.#request, this.#afterStep);
   }
 
-  async #awaitUpdate(): Promise<void> {
-    const { out, jobId, warn } = this.#request;
-    const site = await siteOf(out);
-    const dead = await new OutputLock(site, jobId, warn).waitForTurn();
-    if (dead !== undefined) await new OutputLock(site, dead.jobId).release();
+  async #underLock(act: () => Promise<void>): Promise<void> {
+    await new OutputLock(await siteOf(this.#request.out), this.#request).during(act);
+  }
+
+  #unlock(): void {
+    const { out, jobId } = this.#request;
+    if (existsSync(join(out, lockName, jobId))) removeLock(out, jobId);
+  }
+
+  /** Returns the manifest if this worker has published it. A later job may have replaced the output since. */
+  async #replace(): Promise<ShortManifest | undefined> {
+    const { out } = this.#request;
+    const manifest = await this.#manifestIn(this.#folder);
+    try {
+      // Another job may create the output at any time while there is none.
+      for (let tries = 0; this.#isPrepared() && !this.#isPublished(); tries += 1) {
+        if (tries === lockTriesMax) throw outputExists(out);
+        await this.#makeRoom();
+        await this.#checkAside();
+        if (await this.#renameFolder()) return manifest;
+      }
+    } catch (error) {
+      // Nothing is half done, so later jobs need not wait for this one.
+      closeGates(this.#staging);
+      this.#unlock();
+      throw error;
+    }
+    return undefined;
+  }
+
+  async #makeRoom(): Promise<void> {
+    const { out } = this.#request;
+    const stats = targetStats(out);
+    if (stats === undefined) return;
+    // Keep the permissions that the user has given the existing folder.
+    unlessGone(() => chmodSync(this.#folder, stats.mode & 0o7777));
+    // An empty output folder need not be moved aside. The final rename replaces it, and fails if it is no
+    // longer empty.
+    const [first] = entriesIn(out);
+    if (first === undefined) return;
+    await this.#underLock(async () => {
+      await this.#checkTarget();
+      this.#moveAside();
+    });
   }
 
   #isPublished(): boolean {
-    return manifestIfAny(this.#request.out)?.jobId === this.#request.jobId;
+    return includesJob(manifestIfAny(this.#request.out), this.#request.jobId);
   }
 
   /**
@@ -148,10 +186,15 @@ export class Publication {
 
   /** Returns the output's manifest if this job has published it. */
   async #publishedManifest(): Promise<ShortManifest | undefined> {
-    const { out } = this.#request;
-    if (!this.#isPublished()) return undefined;
-    const name = manifestHead(out, manifestName) === undefined ? pendingName : manifestName;
-    return shortManifest(paced(manifestParts(join(out, name))));
+    return this.#isPublished() ? this.#manifestIn(this.#request.out) : undefined;
+  }
+
+  /** Returns undefined if another worker has moved the folder. */
+  #manifestIn(folder: string): Promise<ShortManifest | undefined> {
+    const name = existsSync(join(folder, manifestName)) ? manifestName : pendingName;
+    return wholeManifest(paced(manifestParts(join(folder, name))), this.#request).catch((error: unknown) =>
+      osCodeOf(error) === "ENOENT" ? undefined : Promise.reject(error),
+    );
   }
 
   async #fill(): Promise<void> {
@@ -161,20 +204,13 @@ export class Publication {
   }
 
   #moveAside(): void {
-    const { out, force } = this.#request;
-    const stats = targetStats(out);
-    const gate = stats === undefined ? undefined : openGate(this.#staging);
-    if (stats === undefined || gate === undefined) return;
-    const [first] = entriesIn(out);
+    const { out, jobId, force } = this.#request;
+    const gate = openGate(this.#staging);
+    if (gate === undefined) return;
     const isTaken = !force && holdsOutput(out);
     // If the prepared folder is gone or published, another worker has committed. The existing output is then
     // the new one or a later job's, and must not be replaced.
-    if (!this.#isPrepared() || this.#isPublished()) return;
-    // Keep the permissions that the user has given the existing folder.
-    unlessGone(() => chmodSync(this.#folder, stats.mode & 0o7777));
-    // An empty output folder need not be moved aside. The final rename replaces it, and fails if it is no
-    // longer empty.
-    if (first === undefined) return;
+    if (!this.#isPrepared() || this.#isPublished() || !existsSync(join(out, lockName, jobId))) return;
     if (isTaken) throw outputExists(out);
     renameIfAny(out, gate);
     this.#afterStep("move the old output aside");
@@ -200,19 +236,18 @@ export class Publication {
     }
   }
 
-  async #renameFolder(): Promise<void> {
+  async #renameFolder(): Promise<boolean> {
     const { out } = this.#request;
     try {
-      if (this.#isPrepared()) renameSync(this.#folder, out);
+      if (!this.#isPrepared() || !renameIfAny(this.#folder, out)) return false;
     } catch (error) {
-      const osCode = osCodeOf(error);
-      if (osCode === "ENOTEMPTY" || osCode === "EEXIST") throw outputExists(out);
-      // ENOENT means that another worker has renamed the folder first. The caller checks the output.
-      if (osCode !== "ENOENT") throw error;
+      if (osCodeOf(error) === "ENOTEMPTY" || osCodeOf(error) === "EEXIST") return false;
+      throw error;
     }
     this.#afterStep("rename");
     await syncFolderIfAny(dirname(out));
     this.#afterStep("sync parent");
+    return true;
   }
 }
 

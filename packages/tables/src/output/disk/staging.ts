@@ -11,12 +11,12 @@ import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { FanfoldError, isPortableName } from "@fanfold/job";
 import { atOnce, entriesIn, isInStore, outputError, type Steps, treeRemoval } from "@fanfold/stores";
-import { discardedSuffix, insidePrefix } from "./earlier-output.js";
+import { discardedSuffix, insidePrefix, lockName } from "./earlier-output.js";
 import { undoFilling } from "./filled-folder.js";
 import { returnKeptFiles } from "./kept-files.js";
 import { makeFolders } from "./made-folders.js";
 import { isFixedInPlace, targetStats } from "./output-target.js";
-import { renameIfAny } from "./raced-files.js";
+import { removeIfEmpty, renameIfAny } from "./raced-files.js";
 import { closeGates } from "./replaced-output.js";
 
 /**
@@ -129,7 +129,10 @@ export function* stagingRemoval(out: string, jobId: string): Steps {
   const staging = stagingDirOf(out, jobId);
   try {
     yield* restoreOutput(out, staging, jobId);
+    // An update keeps its lock until its files are removed too.
+    const isUndone = existsSync(staging) && !existsSync(join(staging, "update"));
     takeAway(staging, staging + discardedSuffix);
+    if (isUndone && existsSync(join(out, lockName))) removeLock(out, jobId);
     // Compute the path inside the output too, because `stagingDirOf` no longer finds a staging folder there
     // once it has been renamed.
     const inside = join(out, `${insidePrefix}${jobId}`);
@@ -137,6 +140,24 @@ export function* stagingRemoval(out: string, jobId: string): Steps {
       if (existsSync(folder)) yield* treeRemoval(folder);
   } catch (error) {
     throw outputError(staging, error);
+  }
+}
+
+export function removeLock(out: string, jobId: string): void {
+  rmSync(join(out, lockName, jobId), { force: true });
+  removeIfEmpty(join(out, lockName));
+}
+
+/**
+ * Puts back an output that another job has moved aside and not replaced yet, so that `jobId` does not take the table for empty. It has
+ * that job's lock in it. If that job is alive, it starts over.
+ */
+export function* restoreMovedOutput(out: string, jobId: string): Steps {
+  for (const other of yield* stagedJobsOf(out)) {
+    const staging = stagingDirOf(out, other);
+    const moved =
+      other !== jobId && existsSync(join(staging, "publish")) ? closeGates(staging).at(-1) : undefined;
+    if (moved !== undefined) takeAway(moved, out);
   }
 }
 
@@ -155,9 +176,9 @@ function* restoreOutput(out: string, staging: string, jobId: string): Steps {
   takeAway(join(staging, "publish"), join(staging, "stopped"));
   if (isInside(out, staging)) yield* undoFilling(out, staging, jobId);
   else {
-    const [replaced] = closeGates(staging);
-    if (replaced === undefined) return;
-    if (targetStats(out) === undefined) renameIfAny(replaced, out);
-    else yield* returnKeptFiles(replaced, out);
+    for (const replaced of closeGates(staging).reverse()) {
+      if (targetStats(out) === undefined) renameIfAny(replaced, out);
+      else yield* returnKeptFiles(replaced, out);
+    }
   }
 }

@@ -33,23 +33,6 @@ export interface ConditionalWrite {
   isRunning(jobId: string): Promise<boolean>;
 }
 
-/**
- * Returns a `write` for `key` that does nothing if the object has changed since this call. A custom store has
- * none, because the public `writeIf` has no `beforeRetry`, which a lease needs.
- */
-export async function writeUnlessChanged(
-  store: ProbedStore,
-  key: string,
-  scratchPrefix: string,
-): Promise<ObjectStore["write"] | undefined> {
-  if ((await store.obeysConditions?.(scratchPrefix + randomUUID())) !== true) return undefined;
-  const version = (await store.find(key))?.version;
-  return (target, bytes, beforeRetry) =>
-    target === key
-      ? store.writeIf!(key, bytes, version, beforeRetry)
-      : store.write(target, bytes, beforeRetry);
-}
-
 /** Writes an object, unless its current version differs from the expected one. */
 export async function writeConditionally(store: ProbedStore, write: ConditionalWrite): Promise<void> {
   const { key, bytes, version, scratchPrefix } = write;

@@ -17,6 +17,7 @@ import {
   eachInParallel,
   filesInStore,
   type InputFiles,
+  includesJob,
   isMissing,
   type ManifestPart,
   manifestName,
@@ -25,20 +26,21 @@ import {
   ObjectMissing,
   type ObjectStore,
   pendingName,
+  removeObjects,
   requestsAtATime,
   whileTrue,
 } from "@fanfold/stores";
 import { confined } from "../disk/confined-path.js";
 import { moveFile } from "../disk/moved-file.js";
-import type { NewFiles } from "../output-site.js";
+import type { Condition, NewFiles } from "../output-site.js";
 import { settlePending } from "../pending-folder.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "../publish-request.js";
 import { manifestFileOf, recordsFileOf, type Winner, winnersOf } from "../published-names.js";
 import { withSharedSchemas } from "../shared-schema.js";
-import { filesOf, type ShortManifest, shortManifest } from "../short-manifest.js";
-import { OutputLock } from "../updates/output-lock.js";
+import { filesOf, type ShortManifest, shortManifest, wholeManifest } from "../short-manifest.js";
+import { lockTriesMax, OutputLock, releaseLock } from "../updates/output-lock.js";
 import { checkReplaceableObjects, replacedNames } from "./earlier-objects.js";
-import { removePending, writeText } from "./object-manifest.js";
+import { removePending, replaceManifest, writeText } from "./object-manifest.js";
 import {
   below,
   listedUploads,
@@ -106,10 +108,8 @@ export class ObjectPublication {
     return {
       prepare: () => this.#writePlan(),
       list: () => filesOf(this.#plannedManifest()),
-      moveIn: async (holds, isChosen) =>
-        void (await whileTrue(this.#store, holds, (leased) =>
-          this.#completeUploads(leased, uploads(isChosen)),
-        )),
+      moveIn: (holds, isChosen) =>
+        whileTrue(this.#store, holds, (leased) => this.#completeUploads(leased, uploads(isChosen))),
     };
   }
 
@@ -119,10 +119,11 @@ export class ObjectPublication {
     const tables = await uploadedTables({ store: this.#store, key: this.#key, out, jobId });
     const request = await withSharedSchemas(this.#request, tables);
     const winners = winnersOf(request, (list) => listedUploads(this.#store, this.#staging, list));
-    await this.#write(this.#store, this.#plan, {
+    const text = this.#text({
       files: mapInParallel(winners, requestsAtATime, (each) => this.#planned(each)),
       totals: request.totals,
     });
+    await writeText(this.#store, { key: this.#key, name: this.#plan, jobId }, text);
     this.#afterStep("write plan");
     return shortManifest(this.#plannedManifest());
   }
@@ -148,43 +149,55 @@ export class ObjectPublication {
 
   async #commit(plan: PublicationPlan | undefined): Promise<ShortManifest> {
     const { out, jobId, main, others = [] } = this.#request;
-    const lock = new OutputLock(storeSite(out, this.#store, this.#key), jobId, this.#request.warn);
+    const site = storeSite(out, this.#store, this.#key);
+    const lock = new OutputLock(site, this.#request);
+    let isFilled = false;
     // If the plan is gone, nothing is left to publish, because it is removed only after all files are
     // published.
-    if (plan !== undefined && !(await this.#isOwn(manifestName))) await lock.during(() => this.#fill(plan));
+    for (let tries = 0; plan !== undefined && !isFilled && (await this.#isOpen()); tries += 1) {
+      if (tries === lockTriesMax) throw new Error("other jobs keep changing its manifest");
+      await lock.during(async () => {
+        isFilled = await this.#fill(plan, lock);
+      });
+    }
+    // A `_PENDING` beside `_SUCCESS` is either finished, or was written by a delayed request.
+    const isSettled = (await this.#files.head(manifestName)) !== undefined;
     let published = await this.#ownManifest(manifestName);
-    if (main !== undefined) published ??= await this.#ownManifest(pendingName);
+    if (main !== undefined && !isSettled) published ??= await this.#ownManifest(pendingName);
+    if (isSettled) await removePending(this.#store, this.#key, jobId).catch(leaveToDiscard);
     if (published === undefined) throw this.#lost(out, "was replaced while it was published, or removed");
-    if (main === undefined) await removePending(this.#store, this.#key, jobId).catch(leaveToDiscard);
     this.#afterStep("remove the pending manifest");
     for (const other of others) await settlePending(other, jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
-    await lock.release().catch(leaveToDiscard);
     await removeStaging(this.#store, this.#staging, plan?.uploads()).catch(leaveToDiscard);
+    await releaseLock(site, jobId).catch(leaveToDiscard);
     this.#afterStep("remove staging");
     return published;
   }
 
-  async #fill(plan: PublicationPlan): Promise<void> {
-    if (!(await this.#isOwn(pendingName)) && !(await this.#announce(plan))) return;
-    const hasWithdrawn = await this.#withdraw();
-    const isFilled =
-      (await this.#step("remove the old files", (store) => this.#removeOldFiles(store))) &&
-      (await this.#step("complete uploads", (store) => this.#completeUploads(store, plan.uploads())));
-    const writeManifest = (store: ObjectStore): Promise<void> =>
-      this.#write(store, manifestName, { files: plan.files(), totals: plan.totals });
-    if (isFilled && (this.#request.main !== undefined || (await this.#step("write manifest", writeManifest))))
-      return;
-    // If another worker finished just as this one removed `_SUCCESS`, the removed manifest may have been the
-    // new one. Write it again if only the manifest is missing.
-    if (hasWithdrawn) await whileTrue(this.#store, () => this.#lacksOnlyManifest(plan), writeManifest);
-  }
-
-  /** Runs a step under a lease. Returns false if another worker has finished or discarded the job. */
-  async #step(name: string, act: (store: ObjectStore) => Promise<void>): Promise<boolean> {
+  /** Returns true if an additional folder has all its files. Any other folder is done once it has the job's `_SUCCESS`. */
+  async #fill(plan: PublicationPlan, lock: OutputLock): Promise<boolean> {
+    if (!(await this.#isOwn(pendingName)) && !(await this.#announce(plan, lock))) return false;
     const isPending = async (): Promise<boolean> =>
       (await Promise.all([this.#isOpen(), this.#isOwn(pendingName)])).every(Boolean);
-    const isDone = await whileTrue(this.#store, isPending, act);
+    const hasEarlier = (await this.#files.head(manifestName)) !== undefined;
+    const withdraw = (): Promise<boolean> =>
+      removeObjects(this.#store, [below(this.#key, manifestName)], isPending);
+    const complete = (store: ObjectStore): Promise<void> => this.#completeUploads(store, plan.uploads());
+    const isFilled =
+      (!hasEarlier || this.#step("withdraw the old manifest", await withdraw())) &&
+      this.#step("remove the old files", await this.#removeOldFiles(isPending)) &&
+      this.#step("complete uploads", await whileTrue(this.#store, isPending, complete));
+    if (isFilled && this.#request.main !== undefined) return true;
+    if (isFilled && this.#step("write manifest", await this.#write(manifestName, plan, isPending)))
+      return false;
+    // Without conditional removals, the removed `_SUCCESS` may have been the new one, which another worker had just written.
+    if (hasEarlier) await this.#write(manifestName, plan, () => this.#lacksOnlyManifest(plan));
+    return false;
+  }
+
+  /** A step is not done if another worker has finished or discarded the job. */
+  #step(name: string, isDone: boolean): boolean {
     if (isDone) this.#afterStep(name);
     return isDone;
   }
@@ -206,20 +219,19 @@ export class ObjectPublication {
   }
 
   /**
-   * Writes `_PENDING`, which starts the replacement of the earlier output. Returns false in the same cases as
-   * `#step`.
+   * Writes `_PENDING`, which starts the replacement of the earlier output. Returns false if it is not this job's turn.
    */
-  async #announce(plan: PublicationPlan): Promise<boolean> {
+  async #announce(plan: PublicationPlan, lock: OutputLock): Promise<boolean> {
     try {
-      const hasEarlier = await checkReplaceableObjects(this.#store, this.#key, this.#request);
-      const earlier = hasEarlier ? { replaces: replacedNames(this.#store, this.#key, plan.files()) } : {};
-      const write = (store: ObjectStore): Promise<void> =>
-        this.#write(store, pendingName, {
-          files: plan.files(),
-          totals: plan.totals,
-          ...earlier,
-        });
-      if (!(await whileTrue(this.#store, () => this.#isOpen(), write))) return false;
+      // A delayed request of an earlier job can remove `_PENDING`, after which no manifest lists the files that are there.
+      if (!plan.isAnnounced || (await this.#files.head(manifestName)) !== undefined) {
+        const hasEarlier = await checkReplaceableObjects(this.#store, this.#key, this.#request);
+        await plan.setReplaced(hasEarlier ? replacedNames(this.#store, this.#key, plan.files()) : undefined);
+      }
+      const isTurn = async (): Promise<boolean> =>
+        (await Promise.all([this.#isOpen(), lock.mayAnnounce()])).every(Boolean);
+      if (!(await this.#write(pendingName, plan, isTurn, plan.replaced()))) return false;
+      plan.isAnnounced = true;
     } catch (error) {
       // Ignore the error if another worker has begun to publish this job during the check.
       if (!(await this.#isOwn(pendingName)) && !(await this.#isOwn(manifestName))) throw error;
@@ -228,20 +240,17 @@ export class ObjectPublication {
     return true;
   }
 
-  /** Removes the earlier `_SUCCESS`. Returns whether there was one to remove. */
-  async #withdraw(): Promise<boolean> {
-    if ((await this.#files.head(manifestName)) === undefined) return false;
-    await this.#step("withdraw the old manifest", (store) => store.remove(below(this.#key, manifestName)));
-    return true;
-  }
-
-  async #removeOldFiles(store: ObjectStore): Promise<void> {
+  async #removeOldFiles(holds: Condition): Promise<boolean> {
     try {
-      for await (const { replaces = [] } of this.#files.parts(pendingName))
-        await filesInStore(store, this.#key).remove(replaces);
+      for await (const { replaces = [] } of this.#files.parts(pendingName)) {
+        const keys = replaces.map((name) => below(this.#key, name));
+        if (!(await removeObjects(this.#store, keys, holds))) return false;
+      }
+      return true;
     } catch (error) {
       // A missing `_PENDING` means that another worker has finished.
-      if (!isMissing(error)) throw error;
+      if (isMissing(error)) return false;
+      throw error;
     }
   }
 
@@ -261,12 +270,12 @@ export class ObjectPublication {
   }
 
   async #isOwn(name: string): Promise<boolean> {
-    return (await this.#files.head(name))?.jobId === this.#request.jobId;
+    return includesJob(await this.#files.head(name), this.#request.jobId);
   }
 
   async #ownManifest(name: string): Promise<ShortManifest | undefined> {
     if (!(await this.#isOwn(name))) return undefined;
-    return shortManifest(this.#files.parts(name));
+    return wholeManifest(this.#files.parts(name), this.#request);
   }
 
   async #keepRecords(): Promise<void> {
@@ -287,12 +296,20 @@ export class ObjectPublication {
   }
 
   #write(
-    store: ObjectStore,
     name: string,
-    { totals, ...entries }: Parameters<typeof manifestText>[1] & Pick<PublishRequest, "totals">,
-  ): Promise<void> {
-    const place = { key: below(this.#key, name), staging: this.#staging, jobId: this.#request.jobId };
-    return writeText(store, place, manifestText({ ...manifestOf(this.#request), totals }, entries));
+    plan: PublicationPlan,
+    holds: Condition,
+    replaces?: AsyncIterable<string>,
+  ): Promise<boolean> {
+    const text = this.#text({ files: plan.files(), totals: plan.totals, ...(replaces && { replaces }) });
+    return replaceManifest(this.#store, { key: this.#key, name, jobId: this.#request.jobId }, text, holds);
+  }
+
+  #text({
+    totals,
+    ...entries
+  }: Parameters<typeof manifestText>[1] & Pick<PublishRequest, "totals">): AsyncIterable<string> {
+    return manifestText({ ...manifestOf(this.#request), totals }, entries);
   }
 
   #lost(path: string, what: string): FanfoldError {

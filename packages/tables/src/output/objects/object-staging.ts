@@ -44,6 +44,7 @@ const partsAtATime = 4;
 export const uploadsPerNote: number = 2 * requestsAtATime;
 const mebibyte = 1024 * 1024;
 const partsMax = 10_000;
+const manifestNote = /\.fanfold-[^/]+\/manifest-[\da-f-]{36}$/;
 /** The name of the marker object that exists while the job is running. */
 export const markName = "job";
 /** The name of the object that identifies the process with which the job ends, if there is one. */
@@ -293,6 +294,16 @@ export async function removeStaging(
   for (const name of [planName, markName, ownerName])
     if (last.includes(staging + name)) await store.remove(staging + name);
   await removeEmptyFolders(store, staging);
+}
+
+/** Stops the manifests that are being uploaded in the stagings whose keys begin with `prefix`, except in the staging `own`. */
+export async function dropManifestUploads(store: ObjectStore, prefix: string, own?: string): Promise<void> {
+  for await (const page of store.list(prefix, (folder) => !folder.endsWith(`/${valuesFolder}`))) {
+    for (const object of page) {
+      if (!manifestNote.test(object.key) || (own !== undefined && object.key.startsWith(own))) continue;
+      for (const upload of await notedUploads(store, object)) await store.dropUpload(upload);
+    }
+  }
 }
 
 /**

@@ -28,6 +28,9 @@ export function withoutUpload({ upload: _, ...file }: PlannedFile): ManifestFile
 export class PublicationPlan {
   /** All entries use the same sort key, so they keep their order. */
   readonly #files = new DiskSort<PlannedFile>();
+  #replaced: DiskSort<boolean> | undefined;
+  /** Whether this worker has sent `_PENDING`. */
+  isAnnounced = false;
   /**
    * The totals of the published files. They differ from the job's totals if files were rewritten with another
    * schema.
@@ -58,7 +61,23 @@ export class PublicationPlan {
     return paced(this.#each(({ upload }) => upload));
   }
 
+  /** The files of the earlier output that this worker has announced to remove; undefined if there was no such output. */
+  replaced(): AsyncIterable<string> | undefined {
+    const names = this.#replaced;
+    function* each(): Generator<string> {
+      for (const [name] of names!.entries()) yield name;
+    }
+    return names && paced(each());
+  }
+
+  async setReplaced(names: AsyncIterable<string> | undefined): Promise<void> {
+    this.#replaced?.close();
+    this.#replaced = names && new DiskSort<boolean>();
+    for await (const name of names ?? []) this.#replaced!.add(name, true);
+  }
+
   close(): void {
+    this.#replaced?.close();
     this.#files.close();
   }
 

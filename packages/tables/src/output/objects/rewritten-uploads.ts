@@ -70,7 +70,7 @@ export async function copyTable(
   }
   await checkJobOpen(target);
   const { store, key, jobId } = target;
-  await writeText(store, { key: copyKey(target, name), staging: stagingPrefix(key, jobId), jobId }, bytes());
+  await writeText(store, { key, name: copyKey({ ...target, key: "" }, name), jobId }, bytes());
   return { name, note };
 }
 

@@ -3,19 +3,28 @@ import { isPortableName } from "@fanfold/job";
 import {
   type Files,
   filesInStore,
+  includesJob,
   inParallel,
   manifestName,
   type ObjectStore,
   pendingName,
+  removeObjects,
   requestsAtATime,
-  whileTrue,
 } from "@fanfold/stores";
 import { insidePrefix, lockName } from "../disk/earlier-output.js";
 import type { OutputSite, SiteStaging } from "../output-site.js";
-import { writeConditionally, writeUnlessChanged } from "./conditional-write.js";
+import { writeConditionally } from "./conditional-write.js";
 import { checkObjects } from "./earlier-objects.js";
-import { removePending, writeText } from "./object-manifest.js";
-import { below, markName, ownerName, removeStaging, stagingPrefix, valuesFolder } from "./object-staging.js";
+import { removePending, renewVersion, replaceManifest } from "./object-manifest.js";
+import {
+  below,
+  dropManifestUploads,
+  markName,
+  ownerName,
+  removeStaging,
+  stagingPrefix,
+  valuesFolder,
+} from "./object-staging.js";
 
 export function storeSite(out: string, store: ObjectStore, key: string): OutputSite {
   const lock = below(key, lockName);
@@ -24,18 +33,16 @@ export function storeSite(out: string, store: ObjectStore, key: string): OutputS
   return {
     out,
     files,
-    async writeManifest(jobId, name, text, holds) {
-      const place = { key: below(key, name), staging: stagingPrefix(key, jobId), jobId };
-      // Another job may commit while this worker's lease lasts, and its manifest must stay.
-      const write =
-        name === manifestName
-          ? await writeUnlessChanged(store, place.key, place.staging + valuesFolder)
-          : undefined;
-      await whileTrue(store, holds, (leased) => writeText(leased, place, text), write);
-    },
-    async removeFiles(names, holds) {
-      await whileTrue(store, holds, (leased) => filesInStore(leased, key).remove(names));
-    },
+    writeManifest: async (jobId, name, text, holds) =>
+      void (await replaceManifest(store, { key, name, jobId, mayBeUndone: true }, text, holds)),
+    removeFiles: async (names, holds) =>
+      void (await removeObjects(
+        store,
+        names.map((name) => below(key, name)),
+        holds,
+      )),
+    fenceManifest: () => renewVersion(store, key),
+    fenceRemovals: async () => undefined,
     staging,
     checkTarget: (options) => checkObjects(out, options),
     lock: {
@@ -49,7 +56,7 @@ export function storeSite(out: string, store: ObjectStore, key: string): OutputS
           jobId,
           isRunning: (other) => (isPortableName(other) ? staging.exists(other) : Promise.resolve(false)),
         }),
-      remove: async (_, holds) => void (await whileTrue(store, holds, (leased) => leased.remove(lock))),
+      remove: async (_, holds) => void (await removeObjects(store, [lock], holds)),
     },
   };
 }
@@ -65,6 +72,11 @@ function stagingIn(store: ObjectStore, key: string, files: Files): SiteStaging {
     exists: async (jobId) => (await store.find(stagingPrefix(key, jobId) + markName)) !== undefined,
     owner: (jobId) => files.note(stagingPrefix("", jobId) + ownerName),
     setOwner: (jobId, text) => files.write(stagingPrefix("", jobId) + ownerName, Buffer.from(text)),
+    note: (jobId, name) => files.note(stagingPrefix("", jobId) + valuesFolder + name),
+    setNote(jobId, name, text) {
+      const note = stagingPrefix(key, jobId) + valuesFolder + name;
+      return text === undefined ? store.remove(note) : store.write(note, Buffer.from(text));
+    },
     remove: (jobId) => discardObjects(store, key, jobId),
   };
 }
@@ -77,15 +89,18 @@ async function discardObjects(store: ObjectStore, key: string, jobId: string): P
   const output = filesInStore(store, key);
   // Remove the job's marker first, so that a worker that is still publishing stops.
   await store.remove(stagingPrefix(key, jobId) + markName);
+  await dropManifestUploads(store, stagingPrefix(key, jobId));
   const announced = await output.head(pendingName);
   if (announced?.jobId === jobId && announced.mode === undefined) {
     const complete = await output.head(manifestName);
     let hasEarlier = false;
-    for await (const { files = [], replaces } of complete?.jobId === jobId ? [] : output.parts(pendingName)) {
+    for await (const { files = [], replaces } of includesJob(complete, jobId)
+      ? []
+      : output.parts(pendingName)) {
       hasEarlier ||= replaces !== undefined;
       await inParallel(files, requestsAtATime, async ({ name }) => {
         const isOwn = async (): Promise<boolean> => (await store.find(below(key, name)))?.owner === jobId;
-        await whileTrue(store, isOwn, (leased) => leased.remove(below(key, name)));
+        await removeObjects(store, [below(key, name)], isOwn);
       });
     }
     // Keep `_PENDING` if an earlier output was partly replaced, because it is then the only list of that

@@ -3,7 +3,7 @@ import { manifestName } from "@fanfold/stores";
 import type { OutputSite } from "../output-site.js";
 import { settlePending } from "../pending-folder.js";
 import { isOwnerGone } from "./job-owner.js";
-import { hasDeadOwner, lockHolder, OutputLock } from "./output-lock.js";
+import { hasDeadOwner, lockHolder, releaseLock } from "./output-lock.js";
 import { discardAt } from "./pending-update.js";
 
 /**
@@ -31,5 +31,5 @@ async function cleanUp(site: OutputSite, jobId: string): Promise<void> {
   await discardAt(site, jobId);
   // Keep the lock of a killed job that has committed an append. It tells the next append that it may be a
   // retry of that job.
-  if (!isPublished || published.mode !== "append") await new OutputLock(site, jobId).release();
+  if (!isPublished || published.mode !== "append") await releaseLock(site, jobId);
 }

@@ -1,15 +1,17 @@
 /**
  * Lets one job at a time change an output in place. The lock belongs to the job, so any of its workers may continue under it.
  *
- * The publishing worker renews the lock regularly. If another job finds it unchanged for a minute, or its
- * owner dead, it discards the holder and takes over. A wrong takeover makes the holder fail but harms no
- * data, because a discarded job cannot publish anything.
+ * The publishing worker renews the lock regularly. If another job finds it unchanged for a minute, it acts as one more worker of the
+ * holder, and finishes that commit (`decided-commit.ts`). It discards a holder that is dead, or that cannot be finished. Either way
+ * the holder's staging is gone afterwards, and its delayed calls fail (`output-site.ts`). So time decides only when a job stops waiting.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isPortableName } from "@fanfold/job";
-import type { Note } from "@fanfold/stores";
+import { manifestName, type Note, pendingName } from "@fanfold/stores";
 import type { OutputSite } from "../output-site.js";
+import type { PublishRequest } from "../publish-request.js";
+import { decisionOf, forgetDecision, isOnlyOutput, noteDecision } from "./decided-commit.js";
 import { isOwnerGone } from "./job-owner.js";
 import { discardAt } from "./pending-update.js";
 
@@ -21,6 +23,8 @@ const silenceMaxMs = 60_000;
  */
 const ageMaxMs = 20 * 60_000;
 const pollMs = 250;
+/** A delayed call of an earlier holder can stop a change, which is then repeated. */
+export const lockTriesMax = 5;
 
 export interface Holder {
   readonly jobId: string;
@@ -60,95 +64,153 @@ export function hasDeadOwner({ owner, note }: Held): boolean {
   return owner !== undefined && isOwnerGone({ text: owner, modifiedMs: note.modifiedMs });
 }
 
+export function releaseLock(site: OutputSite, jobId: string): Promise<void> {
+  return site.lock.remove(jobId, async () => (await lockHolder(site))?.jobId === jobId);
+}
+
 export class OutputLock {
   readonly #site: OutputSite;
+  readonly #request: PublishRequest;
   readonly #jobId: string;
-  readonly #warn: ((message: string) => void) | undefined;
 
-  constructor(site: OutputSite, jobId: string, warn?: (message: string) => void) {
+  constructor(site: OutputSite, request: PublishRequest) {
     this.#site = site;
-    this.#jobId = jobId;
-    this.#warn = warn;
+    this.#request = request;
+    this.#jobId = request.jobId;
   }
 
   /**
    * Runs `act` once the job has the lock, or not at all if the job ends first. The job keeps the lock until
-   * `release`.
+   * `releaseLock`, which must follow the removal of its staging.
    */
   async during(act: (holder: Holder) => Promise<void>): Promise<void> {
-    const holder = await this.#take();
-    if (holder === undefined) return;
+    const [site, jobId] = [this.#site, this.#jobId];
     let renewal = Promise.resolve();
     const timer = setInterval(() => {
       renewal = renewal.then(() => this.#renew()).catch(() => undefined);
     }, renewalMs).unref();
     try {
-      await act(holder);
+      await this.#unlessEnded(noteDecision(site, this.#request));
+      const holder = await this.#take();
+      if (holder !== undefined) await act(holder);
+    } catch (error) {
+      // The job may now report a failure, so its rows must not appear later unless another output has them.
+      if (isOnlyOutput(this.#request)) await forgetDecision(site, jobId).catch(() => undefined);
+      throw error;
     } finally {
       clearInterval(timer);
       await renewal;
-      // Release the lock if the job has already ended, since a delayed worker may have acquired it
-      // afterwards.
-      if (!(await this.#site.staging.exists(this.#jobId))) await this.release();
+      // A delayed worker may have written its note, `_PENDING` or the lock after the job had ended.
+      if (!(await site.staging.exists(jobId))) {
+        await forgetDecision(site, jobId);
+        if (this.#request.mode !== undefined) await discardAt(site, jobId);
+        await releaseLock(site, jobId);
+      }
     }
   }
 
-  async isHeld(): Promise<boolean> {
-    return (await lockHolder(this.#site))?.jobId === this.#jobId;
+  /** Whether this job may write `_PENDING`. That file decides between two jobs if a delayed request has removed the lock. */
+  async mayAnnounce(): Promise<boolean> {
+    const [held, pending] = await Promise.all([lockHolder(this.#site), this.#site.files.head(pendingName)]);
+    if (held?.jobId !== this.#jobId) return false;
+    if (pending === undefined || pending.jobId === this.#jobId) return true;
+    return pending.mode === undefined && !(await this.#isStaged(pending.jobId));
   }
 
-  async release(): Promise<void> {
-    await this.#site.lock.remove(this.#jobId, () => this.isHeld());
+  async #take(): Promise<Holder | undefined> {
+    for (let tries = 0; ; tries += 1) {
+      const held = await this.#waitForTurn().finally(() => waits.delete(this));
+      if (!(await this.#isStaged(this.#jobId))) return undefined;
+      if (held?.jobId !== this.#jobId) {
+        if (tries > 0) await sleep(pollMs);
+        await this.#giveTo(this.#jobId, held?.after ?? [], held);
+      } else if (await this.#clearWay(held)) return held;
+    }
   }
 
-  /**
-   * Waits until no other live job holds the lock. Returns the remaining holder, if any: this job, or a job
-   * that has been discarded.
-   */
-  waitForTurn(): Promise<Held | undefined> {
-    return this.#poll().finally(() => waits.delete(this));
+  /** Ends what earlier holders have left. Returns false if one of them is still at work, and has got the lock back. */
+  async #clearWay(held: Held): Promise<boolean> {
+    const site = this.#site;
+    const other = await site.files.head(pendingName);
+    if (other !== undefined && other.jobId !== this.#jobId) {
+      if (await this.#isStaged(other.jobId)) {
+        await this.#giveTo(other.jobId, [], held);
+        return false;
+      }
+      // Without `_SUCCESS`, the `_PENDING` of a whole output is the only list of its files.
+      const isSpare = async (): Promise<boolean> =>
+        (await site.files.head(pendingName))?.jobId === other.jobId &&
+        (await site.files.head(manifestName)) !== undefined;
+      await (other.mode === undefined
+        ? site.removeFiles([pendingName], isSpare)
+        : discardAt(site, other.jobId));
+    }
+    await site.fenceRemovals();
+    return true;
   }
 
-  async #poll(): Promise<Held | undefined> {
+  /** Waits until no other live job holds the lock. Returns the remaining holder, if any: this job, or one that has ended. */
+  async #waitForTurn(): Promise<Held | undefined> {
+    const { out } = this.#site;
     let seen: { readonly version: string; readonly polls: number } | undefined;
     for (;;) {
       const held = await lockHolder(this.#site);
       if (held === undefined || held.jobId === this.#jobId) return held;
-      if (!(await this.#site.staging.exists(this.#jobId))) return undefined;
+      if (!(await this.#isStaged(this.#jobId))) return undefined;
       const { version, modifiedMs } = held.note;
       // Count polls instead of time, so that a freeze of this process is not mistaken for the holder's
       // silence.
       seen = { version, polls: seen?.version === version ? seen.polls + 1 : 0 };
       const isOld = modifiedMs > 0 && Date.now() - modifiedMs > ageMaxMs;
-      if (hasDeadOwner(held) || isOld || seen.polls * pollMs >= silenceMaxMs) {
-        await discardAt(this.#site, held.jobId);
-        this.#warn?.(
-          `job ${held.jobId} stopped while it published to ${this.#site.out}; this job has cleaned up after it`,
-        );
-        return held;
+      if (hasDeadOwner(held)) return this.#discard(held);
+      if (isOld || seen.polls * pollMs >= silenceMaxMs) {
+        if (await this.#finish(held.jobId)) continue;
+        return this.#discard(held);
       }
       if (seen.polls * pollMs === 2 * renewalMs)
-        this.#warn?.(
-          `job ${held.jobId} holds the lock on ${this.#site.out}, but is not responding; this job takes over if that lasts for a minute`,
+        this.#request.warn?.(
+          `job ${held.jobId} holds the lock on ${out}, but is not responding; this job takes over if that lasts for a minute`,
         );
-      waits.set(this, { jobId: this.#jobId, out: this.#site.out, heldBy: held.jobId });
+      waits.set(this, { jobId: this.#jobId, out, heldBy: held.jobId });
       await sleep(pollMs);
     }
   }
 
-  async #take(): Promise<Holder | undefined> {
-    const { staging } = this.#site;
-    for (let tries = 0; ; tries += 1) {
-      const held = await this.waitForTurn();
-      if (held?.jobId === this.#jobId) return held;
-      if (!(await staging.exists(this.#jobId))) return undefined;
-      if (tries > 0) await sleep(pollMs);
-      const after = held === undefined ? [] : [...held.after, held.jobId].slice(-8);
-      const owner = (await staging.owner(this.#jobId))?.text;
-      await this.#write({ jobId: this.#jobId, owner, after }, held?.note).catch(async (error: unknown) => {
-        if (await staging.exists(this.#jobId)) throw error;
-      });
-    }
+  /** Returns false if the other job still has the lock, and must be discarded. */
+  async #finish(jobId: string): Promise<boolean> {
+    const { commitOther, warn } = this.#request;
+    const decision = await decisionOf(this.#site, jobId);
+    if (decision !== undefined && (await commitOther?.(decision)))
+      warn?.(
+        `job ${jobId} stopped while it published to ${this.#site.out}; this job has finished its commit`,
+      );
+    return (await lockHolder(this.#site))?.jobId !== jobId;
+  }
+
+  async #discard(held: Held): Promise<Held> {
+    const { jobId, owner, after } = held;
+    // A cluster reports the success of a job that has got as far as removing its staging, so nobody runs that job again.
+    const mayBeRepeated = owner !== undefined || (await this.#isStaged(jobId));
+    await discardAt(this.#site, jobId);
+    this.#request.warn?.(
+      `job ${jobId} stopped while it published to ${this.#site.out}; this job has cleaned up after it`,
+    );
+    return { ...held, after: mayBeRepeated ? [...after, jobId].slice(-8) : [] };
+  }
+
+  async #isStaged(jobId: string): Promise<boolean> {
+    return isPortableName(jobId) && this.#site.staging.exists(jobId);
+  }
+
+  async #unlessEnded(write: Promise<void>, jobId = this.#jobId): Promise<void> {
+    await write.catch(async (error: unknown) => {
+      if (await this.#isStaged(jobId)) throw error;
+    });
+  }
+
+  async #giveTo(jobId: string, after: readonly string[], present: Held | undefined): Promise<void> {
+    const owner = (await this.#site.staging.owner(jobId))?.text;
+    await this.#unlessEnded(this.#write({ jobId, owner, after }, present?.note), jobId);
   }
 
   async #renew(): Promise<void> {

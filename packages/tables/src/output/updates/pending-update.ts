@@ -4,8 +4,10 @@ import type { OutputSite } from "../output-site.js";
 
 /** Stops a job permanently, and removes all its leftovers except its lock. Idempotent. */
 export async function discardAt(site: OutputSite, jobId: string): Promise<void> {
-  // Remove the staging first, so that the job cannot commit after the manifest has been read.
+  // Fence the job first, so that it cannot commit after the manifest has been read.
   await site.staging.remove(jobId);
+  if (!(await isPending(site, jobId))) return;
+  if (!includesJob(await site.files.head(manifestName), jobId)) await site.fenceManifest();
   if (!(await removeUncounted(site, jobId))) return;
   await site.removeFiles([pendingName], () => isPending(site, jobId));
 }
@@ -31,6 +33,6 @@ export async function isPending({ files }: OutputSite, jobId: string): Promise<b
 }
 
 /** Rejects names that leave the output, because a manifest may have been edited. */
-function isBelow(name: string): boolean {
+export function isBelow(name: string): boolean {
   return !/(^|[/\\])\.\.([/\\]|$)/.test(name);
 }

@@ -8,6 +8,7 @@
  */
 import { FanfoldError, loadOutcome } from "@fanfold/job";
 import {
+  DiskSort,
   includesJob,
   type ManifestPart,
   manifestName,
@@ -18,11 +19,11 @@ import {
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "../publish-request.js";
 import { type ShortManifest, shortManifest } from "../short-manifest.js";
-import { type Holder, OutputLock } from "./output-lock.js";
-import { discardAt, isPending, removeUncounted } from "./pending-update.js";
+import { type Holder, lockTriesMax, OutputLock, releaseLock } from "./output-lock.js";
+import { discardAt, isBelow, isPending, removeUncounted } from "./pending-update.js";
 import { TableChange } from "./table-change.js";
 
-const lockTriesMax = 3;
+const removalsPerCall = 1_000;
 
 export class TableUpdate {
   readonly #site: OutputSite;
@@ -35,8 +36,8 @@ export class TableUpdate {
     this.#site = site;
     this.#request = request;
     this.#afterStep = afterStep;
-    this.#new = files;
-    this.#lock = new OutputLock(site, request.jobId, request.warn);
+    this.#new = plainFilesOf(files, request);
+    this.#lock = new OutputLock(site, request);
   }
 
   async prepare(): Promise<ShortManifest> {
@@ -61,7 +62,6 @@ export class TableUpdate {
 
   async commit(): Promise<ShortManifest> {
     const { out, jobId } = this.#request;
-    // A delayed worker of the previous holder may remove the lock, which stops the change. It is then repeated.
     for (let tries = 0; tries < lockTriesMax && !(await this.#isDone()); tries += 1) {
       await this.#lock
         .during((holder) => this.#change(holder))
@@ -76,12 +76,15 @@ export class TableUpdate {
       throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
     }
     await this.#reportIfAlreadyLoaded();
-    await this.#site.staging.remove(jobId);
-    this.#afterStep("remove staging");
     const manifest = await this.#ownManifest(manifestName);
-    await discardAt(this.#site, jobId);
-    this.#afterStep("remove the pending manifest");
-    await this.#lock.release();
+    await this.#site.staging.remove(jobId);
+    await this.#afterStep("remove staging");
+    // Once the staging is gone, the next job may replace what is read here, and cleans up itself.
+    await discardAt(this.#site, jobId).catch(async (error: unknown) => {
+      if (await isPending(this.#site, jobId)) throw error;
+    });
+    await this.#afterStep("remove the pending manifest");
+    await releaseLock(this.#site, jobId);
     return manifest;
   }
 
@@ -94,41 +97,61 @@ export class TableUpdate {
   }
 
   async #change({ after }: Holder): Promise<void> {
-    const { jobId } = this.#request;
+    const replaced = new DiskSort<boolean>();
     try {
-      if (!(await this.#isDone())) await this.#write(after);
-    } catch (error) {
-      if (!(await this.#isDone())) throw error;
+      try {
+        if (!(await this.#isDone())) await this.#write(after, replaced);
+      } catch (error) {
+        if (!(await this.#isDone())) throw error;
+      }
+      if (!(await this.#isCommitted())) return;
+      if (!(await removeUncounted(this.#site, this.#request.jobId)) || !(await this.#isPending()))
+        await this.#removeReplaced(replaced);
+    } finally {
+      replaced.close();
     }
-    if (!(await this.#isCommitted())) return;
-    await removeUncounted(this.#site, jobId);
-    this.#afterStep("remove the old files");
+    await this.#afterStep("remove the old files");
   }
 
-  async #write(interrupted: readonly string[]): Promise<void> {
-    const { files, staging } = this.#site;
+  /** In a store without conditional removals, a delayed request of an earlier job can remove this job's `_PENDING`. */
+  async #removeReplaced(replaced: DiskSort<boolean>): Promise<void> {
+    const { staging, removeFiles } = this.#site;
+    const isOpen = (): Promise<boolean> => staging.exists(this.#request.jobId);
+    const names: string[] = [];
+    for (const [name] of replaced.entries())
+      if (isBelow(name) && names.push(name) === removalsPerCall) await removeFiles(names.splice(0), isOpen);
+    await removeFiles(names, isOpen);
+  }
+
+  #isPending(): Promise<boolean> {
+    return isPending(this.#site, this.#request.jobId);
+  }
+
+  async #write(interrupted: readonly string[], replaced: DiskSort<boolean>): Promise<void> {
     const { jobId, warn } = this.#request;
-    const earlier = await files.head(pendingName);
-    if (earlier?.mode !== undefined && earlier.jobId !== jobId) await discardAt(this.#site, earlier.jobId);
     const change = await TableChange.of(this.#site, this.#request, this.#new, interrupted);
-    const isOpen = async (): Promise<boolean> =>
-      (await Promise.all([staging.exists(jobId), this.#lock.isHeld(), change.isCurrent()])).every(Boolean);
-    const pending = manifestText(manifestOf(this.#request), {
-      files: change.added(),
-      replaces: change.replaced(),
-    });
-    await this.#site.writeManifest(jobId, pendingName, pending, isOpen);
-    this.#afterStep("announce");
+    const holds = async (turn: Promise<boolean>): Promise<boolean> =>
+      (await Promise.all([turn, this.#site.staging.exists(jobId), change.isCurrent()])).every(Boolean);
+    const isOpen = (): Promise<boolean> => holds(this.#isPending());
+    async function* replaces(): AsyncGenerator<string> {
+      for await (const name of change.replaced()) {
+        replaced.add(name, true);
+        yield name;
+      }
+    }
+    const pending = manifestText(manifestOf(this.#request), { files: change.added(), replaces: replaces() });
+    await this.#site.writeManifest(jobId, pendingName, pending, () => holds(this.#lock.mayAnnounce()));
+    await this.#afterStep("announce");
     if (!(await isOpen())) return;
-    await this.#new.moveIn(isOpen);
-    this.#afterStep("add the files");
+    if (!(await this.#new.moveIn(isOpen))) return;
+    await this.#afterStep("add the files");
     await this.#site.writeManifest(
       jobId,
       manifestName,
       manifestText(change.manifest, { files: change.files() }),
       isOpen,
     );
-    this.#afterStep("write manifest");
+    await this.#afterStep("commit the update");
     for (const message of change.warnings) warn?.(message);
   }
 
@@ -147,7 +170,7 @@ export class TableUpdate {
   }
 
   async #begunManifest(): Promise<ShortManifest | undefined> {
-    if (await isPending(this.#site, this.#request.jobId)) return this.#ownManifest(pendingName);
+    if (await this.#isPending()) return this.#ownManifest(pendingName);
     return (await this.#isCommitted()) ? this.#ownManifest(manifestName) : undefined;
   }
 
@@ -161,4 +184,16 @@ export class TableUpdate {
     }
     return shortManifest(own());
   }
+}
+
+/** Leaves out the files of Delta tables in the same output. */
+function plainFilesOf(all: NewFiles, { tableFolders = [] }: PublishRequest): NewFiles {
+  const isPlain = (name: string): boolean => !tableFolders.some((folder) => name.startsWith(folder));
+  return {
+    prepare: all.prepare,
+    async *list() {
+      for await (const file of all.list()) if (isPlain(file.name)) yield file;
+    },
+    moveIn: (holds) => all.moveIn(holds, isPlain),
+  };
 }

@@ -1,0 +1,93 @@
+import { expect, it } from "vitest";
+import { JobTable } from "../src/index.js";
+import { Driver } from "./driver.js";
+import { spec } from "./specs.js";
+
+const [old, next] = [{ release: 11 }, { release: 12 }];
+const workersOf = (driver: Driver, jobId = "job-1") =>
+  driver
+    .effectsOf("assignTask")
+    .flatMap(({ workerId, assignment }) => (assignment.attempt.jobId === jobId ? workerId : []));
+const superseded = (driver: Driver) =>
+  driver.scheduler.describeWorkers().flatMap((each) => (each.isSuperseded ? each.workerId : []));
+
+/** The job's maps are done on "old", and "new" has joined since. */
+function halfDone(options = {}): Driver {
+  const driver = new Driver();
+  driver.join("old", 1, old);
+  driver.submit(spec(4, 2, { options: { earlyFetch: false, ...options } }));
+  driver.join("new", 2, next);
+  driver.finishAll(() => driver.job().stages[0]!.isDone);
+  driver.tick(100);
+  return driver;
+}
+
+it("a job stays with its release, with its retries and copies, while new jobs go to the newer one", () => {
+  const driver = halfDone({ shuffleReplicas: 2 });
+  driver.fail(driver.running("old")[0]!, "exited");
+  driver.changeLeader();
+  driver.join("new", 2, next);
+  driver.tick(1_000);
+  driver.join("old", 1, old);
+  driver.submit(spec(2, 1, { out: "/other" }), "job-2");
+  expect(superseded(driver)).toEqual([]);
+  expect(JobTable.fromSnapshot(driver.table.toSnapshot()).job("job-2")!.workerRelease).toBe(12);
+  driver.finishAll();
+  expect([driver.job().state, driver.job("job-2").state]).toEqual(["succeeded", "succeeded"]);
+  expect(workersOf(driver)).toEqual(Array(4 + 2 + 1).fill("old"));
+  expect(new Set(workersOf(driver, "job-2"))).toEqual(new Set(["new"]));
+  expect(driver.effectsOf("assignTask").filter(({ assignment }) => assignment.replica)).toEqual([]);
+  expect(driver.effectsOf("copyOutputs")).toEqual([]);
+  expect(new Set(driver.publications.map(({ jobId, workerId }) => `${jobId} ${workerId}`))).toEqual(
+    new Set(["job-1 old", "job-2 new"]),
+  );
+  expect(superseded(driver)).toEqual(["old"]);
+});
+
+it.each<[string, (driver: Driver) => unknown]>([
+  ["dies", (driver) => driver.kill("old")],
+  [
+    "drains",
+    (driver) => [
+      driver.send({ type: "workerDraining", workerId: "old" }),
+      driver.finish(driver.running("old")[0]!),
+    ],
+  ],
+  [
+    "hangs",
+    (driver) =>
+      driver.send({ type: "heartbeat", workerId: "old", progress: [], problem: "hangs", isHanging: true }),
+  ],
+])("a job moves if its last worker %s, and reads no output of that release", (_, end) => {
+  const driver = halfDone();
+  end(driver);
+  driver.tick(100);
+  driver.finishAll(() => driver.running("new").some(({ kind }) => kind === "reduce"));
+  const inputs = [...driver.workers.get("new")!.outputs.get("job-1/0")!.values()];
+  expect(inputs.map(({ workerId }) => workerId)).toEqual(Array(4).fill("new"));
+  driver.finishAll();
+  expect(driver.job().state).toBe("succeeded");
+});
+
+it("a job of a newer client waits for a newer worker, and never moves back", () => {
+  const driver = new Driver();
+  driver.join("old", 1, old);
+  driver.submit({ ...spec(1, 1), ...next });
+  expect(driver.scheduler.describeJob("job-1")).toMatchObject({ state: "pending", needsNewerWorkers: true });
+  driver.join("new", 1, next);
+  driver.kill("new");
+  for (const ms of [100, 60_000]) driver.tick(ms);
+  expect(workersOf(driver)).toEqual(["new"]);
+});
+
+it("a job of an older client moves back, but not during a restart", () => {
+  const driver = new Driver();
+  driver.join("old", 1, old);
+  driver.join("new", 1, next);
+  driver.submit(spec(1, 1));
+  driver.kill("new");
+  for (const ms of [100, 10_000]) driver.tick(ms);
+  expect(workersOf(driver)).toEqual(["new"]);
+  driver.tick(30_000);
+  expect(workersOf(driver)).toEqual(["new", "old"]);
+});

@@ -1,0 +1,50 @@
+/** Repeats a request after transient failures. The backoff is exponential with jitter, so that many workers do not retry at once. */
+import type { IncomingHttpHeaders } from "node:http";
+import { setTimeout } from "node:timers/promises";
+import { type Backoff, backoffMs } from "@fanfold/job";
+import { openCalls } from "../open-calls.js";
+
+/** The longest pause that a server may ask for. */
+const askedMsMax = 30_000;
+
+/** Thrown by a try that may be repeated. */
+export class Transient {
+  /** The error of the request, if this was its last try. */
+  readonly failure: unknown;
+  readonly triesMax: number;
+  readonly leastMs: number;
+
+  constructor(failure: unknown, triesMax: number, leastMs = 0) {
+    this.failure = failure;
+    this.triesMax = triesMax;
+    this.leastMs = leastMs;
+  }
+}
+
+/** @param attempt gets the number of the try, from 1 */
+export async function retried<T>(backoff: Backoff, attempt: (tries: number) => Promise<T>): Promise<T> {
+  const since = openCalls.checks;
+  let end: (() => void) | undefined;
+  try {
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return await attempt(tries);
+      } catch (error) {
+        if (!(error instanceof Transient)) throw error;
+        if (tries >= error.triesMax) throw error.failure;
+        // The first try may take any time, because its connection fails unless bytes move.
+        end ??= openCalls.begin("a request that is being retried", since);
+        await setTimeout(Math.max(error.leastMs, backoffMs(backoff, tries) * (0.5 + Math.random())));
+      }
+    }
+  } finally {
+    end?.();
+  }
+}
+
+/** Returns the pause that a response asks for with `Retry-After`, or 0. */
+export function askedPauseMs({ "retry-after": after = "" }: IncomingHttpHeaders): number {
+  return (
+    Math.min(askedMsMax, /^\d+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - Date.now()) || 0
+  );
+}

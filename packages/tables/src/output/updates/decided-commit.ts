@@ -1,0 +1,50 @@
+/**
+ * Lets another job finish a commit whose worker has stopped. A job takes an output's lock only after its commit is decided, and
+ * its other outputs may be published by then. So it first stores its request in its staging.
+ */
+import type { OutputSite } from "../output-site.js";
+import type { PublishRequest } from "../publish-request.js";
+
+const noteName = "decision";
+
+/** Whether the job publishes nothing else, so that undoing this commit undoes the whole job. */
+export function isOnlyOutput({ main, others = [], hasSinks, tableFolders }: PublishRequest): boolean {
+  return main === undefined && others.length === 0 && !hasSinks && tableFolders === undefined;
+}
+
+export async function noteDecision({ staging }: OutputSite, request: PublishRequest): Promise<void> {
+  const { jobId, mode, basis } = request;
+  // A process that falls silent has usually been killed, and is started again. Finishing its append would add the rows twice.
+  if (mode === "append" && isOnlyOutput(request) && (await staging.owner(jobId)) !== undefined) return;
+  // The prepared files stand for the tasks and their writers.
+  const text = JSON.stringify({
+    ...request,
+    tasks: [],
+    tables: request.tables?.map(({ name }) => ({ name, writer: {} })),
+    basis: basis && { ...basis, tables: [] },
+    recordsDir: undefined,
+  });
+  await staging.setNote(jobId, noteName, text);
+}
+
+export function forgetDecision({ staging }: OutputSite, jobId: string): Promise<void> {
+  return staging.setNote(jobId, noteName, undefined);
+}
+
+/** Returns undefined if the job's commit is to be undone instead, or has no staging any more. */
+export async function decisionOf(site: OutputSite, jobId: string): Promise<PublishRequest | undefined> {
+  const note = await site.staging.note(jobId, noteName);
+  if (note === undefined || !(await site.staging.exists(jobId))) return undefined;
+  try {
+    // The other job may know the output by another path.
+    return { ...(JSON.parse(note.text) as PublishRequest), out: site.out, jobId };
+  } catch {
+    // A crash of the machine may leave the note empty.
+    return undefined;
+  }
+}
+
+/** Returns the name of the staging in which a job finds the result of a commit that another job has finished for it. */
+export function receiptOf(jobId: string): string {
+  return `${jobId}-receipt`;
+}
