@@ -95,3 +95,29 @@ describe("a job with bad records", () => {
     expect(stderr).toBe(`skipped 4 bad records: see ${out}/_skipped\n`);
   });
 });
+
+it("counts a bad row after a shuffle once, although two stages compute it, and others beside it", async () => {
+  writeFileSync(
+    join(dir, "job.ts"),
+    `import { definePipeline, jsonLines, max } from "fanfold";
+    export default definePipeline({ name: "scaled", inputs: { rows: jsonLines({ fields: { id: "int32", a: "string", b: "string" } }) },
+      plan({ rows }) {
+        const parsed = rows.distinctOn("id", { order: "id" }).map(({ a, b }) => ({ a: Number(JSON.parse(a)), b }));
+        const top = parsed.total("top", max("a"));
+        return { scaled: parsed.map(({ a, b }, { top }) => ({ n: (a * JSON.parse(b)) / top }), { top }) };
+      } });`,
+  );
+  const cells = [
+    ["8", "1"],
+    ["{", "1"],
+    ["2", "{"],
+    ["4", "3"],
+    ["{", "1"],
+  ];
+  writeFileSync(input, cells.map(([a, b], id) => `${JSON.stringify({ id, a, b })}\n`).join(""));
+  const runWith = (most: string) =>
+    fanfold(["run", join(dir, "job.ts"), input, "--out", out, "--reducers", "1", "--skip-bad-records", most]);
+  expect((await runWith("2")).stderr).toContain("SKIP_LIMIT_EXCEEDED");
+  expect(await runWith("3")).toMatchObject({ exitCode: 0 });
+  expect(outputLines(join(out, "scaled"))).toEqual(['{"n":1}', '{"n":1.5}']);
+});

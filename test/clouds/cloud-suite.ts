@@ -1,4 +1,5 @@
 /** The tests that Azure and Google Cloud Storage share. The client of each cloud's maker says what the store holds. */
+
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -11,6 +12,7 @@ import { delta } from "fanfold";
 import { storeContract } from "fanfold/testing";
 import { afterEach, describe, expect, it } from "vitest";
 import type { ObjectStore, StoreDefinition } from "../../packages/stores/dist/index.js";
+import { type ProbedStore, removeObjects } from "../../packages/stores/src/index.js";
 import { type Fault, startProxy } from "../../packages/stores/test/s3-server.js";
 import { publish } from "../../packages/tables/dist/index.js";
 import { storeSite } from "../../packages/tables/dist/output/objects/store-site.js";
@@ -87,6 +89,21 @@ function testStore(cloud: Cloud): void {
     await write("second", version);
     await write("outdated", version);
     expect(await cloud.objects("if/")).toEqual({ "if/a": "second" });
+  });
+
+  it("removes an object by its version", async () => {
+    await store.write("gone/a", Buffer.from("first"));
+    const { version } = (await store.find("gone/a"))!;
+    expect(await (store as ProbedStore).removeIf!("gone/a", version, async () => undefined)).toBe(true);
+    expect(await cloud.objects("gone/")).toEqual({});
+  });
+
+  it("spares an object that was replaced after the check for its removal", async () => {
+    await store.write("spared/a", Buffer.from("first"));
+    await removeObjects(store, ["spared/a"], () =>
+      store.write("spared/a", Buffer.from("later")).then(() => true),
+    );
+    expect(await cloud.objects("spared/")).toEqual({ "spared/a": "later" });
   });
 
   it("keeps the manifest that a later job has written while a worker's lease lasted", async () => {

@@ -136,21 +136,41 @@ it("does not send a bundle again that a quorum has", async () => {
   expect(bench.sent).toEqual(["storeBundle"]);
 });
 
+async function benchWith(sync: () => Promise<void>): Promise<Bench> {
+  const done = (): Promise<void> => Promise.resolve();
+  const create = async () => ({ write: done, truncate: done, close: done, sync });
+  const read = () => Promise.reject(new Error("absent"));
+  const files = {
+    list: async () => [],
+    read,
+    create,
+    open: create,
+    rename: done,
+    remove: done,
+    syncDirectory: done,
+  };
+  return new Bench(await BundleStore.open("data", async () => files));
+}
+
+it.each<[string, () => Promise<void>]>([
+  ["is full", () => Promise.reject(Object.assign(new Error("full"), { code: "ENOSPC" }))],
+  ["hangs", () => new Promise(() => undefined)],
+])("a leader whose disk %s needs both followers, and no more", async (_, sync) => {
+  bench = await benchWith(sync);
+  const fate = fateOf(bench.bundles.put(digest, code));
+  const fates = [];
+  for (const from of ["b", "c"]) {
+    await nextTurn();
+    bench.bundles.receive(from, { type: "bundleStored", digest });
+    await bench.pass(stepMs, false);
+    fates.push(fate.value);
+  }
+  expect(fates).toEqual(["open", undefined]);
+});
+
 describe("the only follower that answers", () => {
   async function followerWith(sync: () => Promise<void>): Promise<Bench> {
-    const done = (): Promise<void> => Promise.resolve();
-    const create = async () => ({ write: done, truncate: done, close: done, sync });
-    const read = () => Promise.reject(new Error("absent"));
-    const files = {
-      list: async () => [],
-      read,
-      create,
-      open: create,
-      rename: done,
-      remove: done,
-      syncDirectory: done,
-    };
-    const follower = new Bench(await BundleStore.open("data", async () => files));
+    const follower = await benchWith(sync);
     [bench.peer, follower.peer] = [follower, bench];
     return follower;
   }

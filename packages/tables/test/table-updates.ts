@@ -226,6 +226,27 @@ export function testUpdates({ newOut, entriesOf }: Place, isThorough = true): vo
     await expectTable(out, before);
   });
 
+  test("a reader warns of a listed file that is missing, if it would have read that file", async () => {
+    const out = await oldTable();
+    const warningsOf = async (input: string) => {
+      const warnings: string[] = [];
+      await planSplits({
+        inputs: [input],
+        reader: table.reader,
+        splitBytes: undefined,
+        warn: (text) => warnings.push(text),
+      });
+      return warnings;
+    };
+    expect(await warningsOf(out)).toEqual([]);
+    await (await siteOf(out)).removeFiles(["sales/day=tue/part-00000.csv"], async () => true);
+    for (const input of [out, `${out}/sales`])
+      expect(await warningsOf(input)).toEqual([
+        expect.stringContaining("lists sales/day=tue/part-00000.csv, which is missing"),
+      ]);
+    expect(await warningsOf(`${out}/sales/day=mon`)).toEqual([]);
+  });
+
   test("a run without rows replaces nothing, also in a table without partitions", async () => {
     const out = newOut();
     const options = { mode: "replace-partitions" } as const;

@@ -1,5 +1,5 @@
 /** What a reader makes of what holders send, and of errors that come from it. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
@@ -78,6 +78,18 @@ describe("segments that one holder sends", () => {
       known: new KnownSegments(1, { holders, entries: [entry] }),
     });
     await expect(fetching).rejects.toMatchObject({ missing: [{ task: 3 }] });
+    await holder.close();
+  });
+
+  test.runIf(existsSync("/dev/full"))("are not blamed for the reader's full disk", async () => {
+    const holder = await playedHolder([segment(2), chunk("ab"), { type: "done" }]);
+    const holders = [{ shuffleUrl: holder.url, isLocal: false, token }];
+    symlinkSync("/dev/full", join(workDir, "fetched-1-0"));
+    const fetching = fetchSegments({
+      ...request,
+      known: new KnownSegments(1, { holders, entries: [entry] }),
+    });
+    await expect(fetching).rejects.toMatchObject({ code: "DISK_FULL" });
     await holder.close();
   });
 

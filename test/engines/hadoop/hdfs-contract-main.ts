@@ -3,6 +3,7 @@ import { deepEqual, rejects } from "node:assert/strict";
 import { storeContract } from "../../../packages/fanfold/src/testing/store-contract.js";
 import { webhdfs } from "../../../packages/stores/src/objects/hdfs-store.js";
 import type { ObjectStore } from "../../../packages/stores/src/objects/object-store.js";
+import type { ProbedStore } from "../../../packages/stores/src/objects/object-writes.js";
 
 const bucket = process.argv[2]!;
 const store = webhdfs.open(bucket) as ObjectStore;
@@ -25,6 +26,14 @@ deepEqual(await store.read(upload.key, { start: 0, end: bytes.length, version })
 // Of two that create an object, the first wins.
 for (const text of ["1", "22"]) await store.writeIf!("lock", Buffer.from(text), undefined);
 deepEqual((await store.find("lock"))?.bytes, 1);
+
+// A late removal spares a later file of the same name.
+const removeIf = (seen: string) => (store as ProbedStore).removeIf!("lock", seen, async () => undefined);
+const first = (await store.find("lock"))!.version;
+await store.write("lock", Buffer.from("1"));
+deepEqual(await removeIf(first), false);
+deepEqual(await removeIf((await store.find("lock"))!.version), true);
+deepEqual(await store.find("lock"), undefined);
 
 await rejects(store.uploadPart(upload, 1, bytes), /was removed/);
 await rejects(store.uploadPart(await store.beginUpload("a,b/c", "job"), 2, bytes), /without a comma/);
