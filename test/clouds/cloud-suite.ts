@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { delta } from "fanfold";
 import { storeContract } from "fanfold/testing";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import type { ObjectStore, StoreDefinition } from "../../packages/stores/dist/index.js";
 import { type ProbedStore, removeObjects } from "../../packages/stores/src/index.js";
 import { type Fault, startProxy } from "../../packages/stores/test/s3-server.js";
@@ -100,6 +100,15 @@ function testStore(cloud: Cloud): void {
 
   it("spares an object that was replaced after the check for its removal", async () => {
     await store.write("spared/a", Buffer.from("first"));
+    const { version } = (await store.find("spared/a"))!;
+    // fake-gcs-server ignores the conditions of a delete (its issue 1282), so the proxy refuses the outdated one.
+    const proxy = await startProxy(cloud.url(), ({ method, url }) =>
+      method === "DELETE" && url!.includes(`ifGenerationMatch=${version}`)
+        ? { status: 412, code: "conditionNotMet" }
+        : undefined,
+    );
+    onTestFinished(() => proxy.stop());
+    cloud.reachAt(proxy.url);
     await removeObjects(store, ["spared/a"], () =>
       store.write("spared/a", Buffer.from("later")).then(() => true),
     );

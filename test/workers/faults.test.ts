@@ -223,6 +223,7 @@ describe("a job that draws keys, and whose only worker dies", () => {
     const { exitCode, stderr } = await (await losingItsWorker()).finished;
     expect(exitCode, stderr).toBe(0);
     expect((await jobNamed("fickle")).rollbacks).toBe(1);
+    expect((await fanfold(["events", ...cluster()])).stdout).toContain("rolled back");
     const rowsOf = (name: string) => outputLines(join(out, name)).map((line) => JSON.parse(line));
     expect(rowsOf("called").sort()).toEqual(lines);
     expect(
@@ -242,7 +243,10 @@ describe("a job that draws keys, and whose only worker dies", () => {
 
   it("fails if writeBatches has sent rows", async () => {
     const error = await failureOf(await losingItsWorker("--set", "writes=yes"));
-    expect(error).toMatchObject({ code: "JOB_FAILED", details: { reason: "notDeterministic" } });
+    expect(error).toMatchObject({
+      code: "JOB_FAILED",
+      details: { reason: "notDeterministic", hasWrittenRows: true },
+    });
     expect(String(error["message"])).toContain('"save" has begun to write rows');
     expect(readdirSync(dir)).not.toContain("out");
   });

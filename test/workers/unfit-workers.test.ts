@@ -64,6 +64,7 @@ it("names a worker on which a listing, a task, a commit or the disk hangs, and f
   const hangs = [
     preloadFor("statSync", "in.txt$", "serve-storage"),
     preloadFor("openSync", "in.txt$", "executor"),
+    preloadFor("readFile", "bundles", "executor"),
     preloadFor("rename", "partial-", "serve-storage"),
     preloadFor("mkdirSync", "sick.jobs", "^(?!.*executor)"),
   ];
@@ -77,7 +78,9 @@ it("names a worker on which a listing, a task, a commit or the disk hangs, and f
       const readiness = await startSick({ env: { NODE_OPTIONS: `--require ${join(cwd, "preload.cjs")}` } });
       const id = await submit("out");
       await expect.poll(() => existsSync(join(cwd, "hangs")), { ...patience, message: preload }).toBe(true);
-      await expect.poll(readiness, patience).toMatch(/^503 .*worker sick-\w+: its storage does not answer/s);
+      await expect
+        .poll(readiness, { ...patience, message: preload })
+        .toMatch(/^503 .*worker sick-\w+: its storage does not answer/s);
       await expect
         .poll(() => ask("why", id), patience)
         .toMatch(/sick-\w+ has a problem: its storage does not answer \(.*fanfold-test/);

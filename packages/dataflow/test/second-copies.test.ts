@@ -8,7 +8,7 @@ function keptTwice(before: (row: { id: number }) => { id: number }, isAsync: boo
     inputs: { rows: jsonLines({ fields: { id: "int32" } }) },
     plan({ rows }) {
       const mapped = rows.map(before);
-      return { out: (isAsync ? mapped.mapAsync(async ({ id }) => ({ id })) : mapped).distinct() };
+      return { out: (isAsync ? mapped.mapAsync("call", async ({ id }) => ({ id })) : mapped).distinct() };
     },
   });
   const shuffles = compile(pipeline, {})

@@ -16,13 +16,13 @@ const folder = temporaryFolder();
 let cases = 0;
 
 /** A job that has written one line for its own folder, and one for another. */
-function twoFolders(): { readonly own: PublishRequest; readonly other: PublishRequest } {
-  cases += 1;
+function twoFolders(jobId = "job-1"): { readonly own: PublishRequest; readonly other: PublishRequest } {
+  if (jobId === "job-1") cases += 1;
   const dir = join(folder, `case-${cases}`);
-  mkdirSync(dir);
+  mkdirSync(dir, { recursive: true });
   const [out, errors] = [join(dir, "out"), join(dir, "errors")];
-  const attempt = join(prepareStaging(out, "job-1"), "attempts", "a");
-  prepareStaging(errors, "job-1");
+  const attempt = join(prepareStaging(out, jobId), "attempts", "a");
+  prepareStaging(errors, jobId);
   mkdirSync(attempt);
   const request = (target: string, name: string): PublishRequest => {
     const path = join(attempt, `${name}.txt`);
@@ -30,7 +30,7 @@ function twoFolders(): { readonly own: PublishRequest; readonly other: PublishRe
     const file = { name, path, bytes: 5, records: 1, sha256: "00" };
     return {
       out: target,
-      jobId: "job-1",
+      jobId,
       jobName: "two",
       force: false,
       tasks: [{ stage: "reduce", index: 0, attempt: 1, outputs: [file] }],
@@ -102,6 +102,17 @@ describe("two folders of one job", () => {
     writeFileSync(join(other.out, "_PENDING"), JSON.stringify(later));
     await commitPublication(own);
     expect(readdirSync(other.out)).toEqual(["_PENDING"]);
+  });
+
+  test("stay those of a job that has replaced both between the two renames", async () => {
+    const [slow, fast] = ["job-1", "job-2"].map((id) => {
+      const { other, own } = twoFolders(id);
+      return [other, own].map((request) => ({ ...request, force: true }));
+    }) as [PublishRequest[], PublishRequest[]];
+    for (const request of [...slow, ...fast]) await preparePublication(request);
+    for (const request of [slow[0]!, ...fast]) await commitPublication(request);
+    await expect(commitPublication(slow[1]!)).rejects.toMatchObject({ code: "OUTPUT_CONFLICT" });
+    expect(slow.map(({ out }) => readManifest(out).jobId)).toEqual(["job-2", "job-2"]);
   });
 
   test("that are read between the two renames count as soon as the job's own is there", async () => {

@@ -3,7 +3,7 @@
  * answers, and user code that computes, are silent too.
  */
 import fs from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
+import { createRequire, syncBuiltinESMExports } from "node:module";
 import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { openCalls } from "@fanfold/stores";
@@ -19,6 +19,12 @@ const watched =
   readFile readdir readlink readv realpath rename rmdir stat statfs symlink sync truncate unlink utimes write writeFile writev`.split(
     /\s+/,
   );
+
+/** Returns Node's module, which user code calls, and the copy of it in the executor's bundle (`scripts/unwatched-files.ts`). */
+function fileModules(): readonly object[] {
+  const shared = createRequire(executorMain)("node:fs") as object;
+  return shared === fs ? [shared] : [shared, Object.getPrototypeOf(fs)];
+}
 
 function wrap(owner: object, suffix: string, around: (act: Call, name: string) => Call): void {
   for (const name of watched) {
@@ -51,20 +57,23 @@ export function watchAsyncFileCalls(): void {
     if (name === "open") wrap(result as object, "", (own, method) => ofHandle(own, nameOf(method, args[0])));
     return result;
   });
-  wrap(fs, "", (act, name) => (...args) => {
-    const done = args.at(-1);
-    if (typeof done !== "function") return act(...args);
-    const end = openCalls.begin(nameOf(name, args[0]));
-    try {
-      return act(...args.slice(0, -1), (...results: unknown[]) => {
+  const withCallback =
+    (act: Call, name: string): Call =>
+    (...args) => {
+      const done = args.at(-1);
+      if (typeof done !== "function") return act(...args);
+      const end = openCalls.begin(nameOf(name, args[0]));
+      try {
+        return act(...args.slice(0, -1), (...results: unknown[]) => {
+          end();
+          done(...results);
+        });
+      } catch (error) {
         end();
-        done(...results);
-      });
-    } catch (error) {
-      end();
-      throw error;
-    }
-  });
+        throw error;
+      }
+    };
+  for (const owner of fileModules()) wrap(owner, "", withCallback);
   syncBuiltinESMExports();
 }
 
@@ -85,7 +94,7 @@ export function watchStorageCalls(): SharedArrayBuffer {
       }
     };
   Object.assign(fs.realpathSync, { native: blocking(fs.realpathSync.native as Call, "realpath") });
-  for (const owner of [fs, fs.Dir.prototype]) wrap(owner, "Sync", blocking);
+  for (const owner of [...fileModules(), fs.Dir.prototype]) wrap(owner, "Sync", blocking);
   watchAsyncFileCalls();
   systemSurroundings.clock.every(
     hangCheckMs,

@@ -114,15 +114,11 @@ export class Skips {
     else this.#name(error.code, message);
     if (!isSkipped) throw this.#tooMany(stage, { what: "records", count: this.#count, max });
     if (!("path" in place)) listener?.take(told, "record");
-    if ("path" in place) this.#addToDigest("records", error.code, `${place.path} ${place.offset} ${message}`);
-    // Two stages that read one shuffle may share only some of their steps, so each step has its own digest.
-    else if (head !== undefined)
-      this.#addToDigest(
-        "records",
-        `${error.code} ${error.details["step"]}`,
-        `${head} ${hashOf(place, 0)} ${message}`,
-      );
     const at = this.#userLine(error);
+    if ("path" in place) this.#addToDigest("records", error.code, `${place.path} ${place.offset} ${message}`);
+    // Two stages that read one shuffle may share only some of their steps, so each line of code has its own digest.
+    else if (head !== undefined)
+      this.#addToDigest("records", `${error.code} ${at}`, `${head} ${hashOf(place, 0)} ${message}`);
     const reason = { code: error.code, message, ...(at === undefined ? {} : { at }) };
     if ("path" in place) this.#unsaved.push({ ...place, ...reason });
     else this.#outputs.writeSkipped({ stage, task, ...place, ...reason });

@@ -52,16 +52,19 @@ function isBetter(other: number, run: JobRun, workers: readonly PoolWorker[]): b
   return others.length > 0 && (own.length === 0 || (!canFinish(own) && canFinish(others)));
 }
 
-/** Returns the workers of an older release that no unfinished job needs. New jobs go to the newer ones. */
-export function supersededWorkers({ runs, pool }: LeaderState): ReadonlySet<PoolWorker> {
+/** Returns the workers of an older release that no unfinished or resumable job needs. New jobs go to the newer ones. */
+export function supersededWorkers({ runs, pool, table }: LeaderState): ReadonlySet<PoolWorker> {
   const [newest, older] = pool.releases;
   const workers = older === undefined ? [] : [...pool.all()];
   const isUsed = [...runs.values()].some(({ job }) => job.isPlanned && job.workerRelease === older);
   if (isUsed || !workers.some(({ release, isSound }) => release === newest && isSound)) return new Set();
+  const keepers = new Set(table.keptJobs().flatMap((job) => job.workers));
   return new Set(
     workers.filter(
       ({ release, workerId }) =>
-        release === older && ![...runs.values()].some(({ listers }) => listers.has(workerId)),
+        release === older &&
+        !keepers.has(workerId) &&
+        ![...runs.values()].some(({ listers }) => listers.has(workerId)),
     ),
   );
 }

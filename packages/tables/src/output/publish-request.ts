@@ -74,6 +74,8 @@ export interface PublishRequest {
   readonly main?: string;
   /** Set only for the main folder: the job's additional folders, which appear together with it. */
   readonly others?: readonly string[];
+  /** Set only for an additional folder: those that the job is known to have committed before it. */
+  readonly foldersBefore?: readonly string[];
   /**
    * The folder in which the typed copies for `collect` are kept, named by `recordsFileOf`. Without it, they
    * are removed with the staging folder.

@@ -100,8 +100,7 @@ function publicationOf(order: PublishOrder, out: string, recordsDir: string): Pu
     inFolders,
     hasSinks: order.hasSinks,
     outputNames: order.outputNames,
-    ...(main === null || main === out ? {} : { main }),
-    others,
+    ...(main === null || main === out ? { others } : { main, foldersBefore: others }),
     tasks: winners.map(({ attempt, kind, outputs, partition }) => ({
       stage: kind,
       ...(inFolders || order.hasSteps ? { stageId: attempt.stage } : {}),

@@ -124,6 +124,7 @@ async function perform(
     return [];
   }
   const isMain = participant.out === spec.out;
+  const further = foldersOf(spec).filter((folder) => folder !== spec.out);
   // The only output of a chain is written like the main output of a job.
   const inFolders = isPipelinePlan(spec.plan) && !outputNamesOf(spec).includes("part");
   const order = {
@@ -134,7 +135,7 @@ async function perform(
     participant: participantsOf(spec).findIndex(({ name }) => name === participant.name),
     ...participant,
     main: spec.out,
-    others: isMain ? foldersOf(spec).filter((folder) => folder !== spec.out) : [],
+    others: isMain ? further : further.slice(0, further.indexOf(participant.out!)),
     ...outputOptionsOf(spec.options),
     collectRecords: false,
     bundle: spec.bundle,

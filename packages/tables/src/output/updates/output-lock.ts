@@ -11,7 +11,13 @@ import { isPortableName } from "@fanfold/job";
 import { manifestName, type Note, pendingName } from "@fanfold/stores";
 import type { OutputSite } from "../output-site.js";
 import type { PublishRequest } from "../publish-request.js";
-import { decisionOf, forgetDecision, isOnlyOutput, noteDecision } from "./decided-commit.js";
+import {
+  checkNotOvertaken,
+  decisionOf,
+  forgetDecision,
+  isOnlyOutput,
+  noteDecision,
+} from "./decided-commit.js";
 import { isOwnerGone } from "./job-owner.js";
 import { discardAt } from "./pending-update.js";
 
@@ -92,7 +98,9 @@ export class OutputLock {
     try {
       await this.#unlessEnded(noteDecision(site, this.#request));
       const holder = await this.#take();
-      if (holder !== undefined) await act(holder);
+      if (holder === undefined) return;
+      await checkNotOvertaken(site, this.#request);
+      await act(holder);
     } catch (error) {
       // The job may now report a failure, so its rows must not appear later unless another output has them.
       if (isOnlyOutput(this.#request)) await forgetDecision(site, jobId).catch(() => undefined);

@@ -73,7 +73,10 @@ export class TableUpdate {
     }
     if (!(await this.#isDone())) {
       const message = `the job was discarded while it updated ${out}, or another job replaced that output; nothing was added`;
-      throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
+      const isAbsent = this.#request.tableFolders === undefined;
+      throw new FanfoldError("OUTPUT_UNWRITABLE", message, {
+        details: { path: out, ...(isAbsent && { published: "" }) },
+      });
     }
     await this.#reportIfAlreadyLoaded();
     const manifest = await this.#ownManifest(manifestName);
