@@ -38,7 +38,7 @@ function wrap(owner: object, suffix: string, around: (act: Call, name: string) =
 }
 
 function nameOf(call: string, first: unknown): string {
-  return typeof first === "string" ? `${call} ${first}` : call;
+  return typeof first === "string" || first instanceof URL ? `${call} ${first}` : call;
 }
 
 function isStream(value: unknown): boolean {
