@@ -66,7 +66,7 @@ it("names a worker on which a listing, a task, a commit or the disk hangs, and f
     preloadFor("openSync", "in.txt$", "executor"),
     preloadFor("readFile", "bundles", "executor"),
     preloadFor("rename", "partial-", "serve-storage"),
-    preloadFor("mkdirSync", "sick.jobs", "^(?!.*executor)"),
+    preloadFor("mkdirSync", "sick.jobs.j", "^(?!.*executor)"),
   ];
   // Each mostly waits.
   await Promise.all(

@@ -94,7 +94,7 @@ it("a job of an older client moves back, but not during a restart", () => {
 
 it("an old worker is needed while it keeps the results of a failed job", () => {
   const driver = halfDone({ keepMs: 5_000, maxAttempts: 1 });
-  driver.fail(driver.running("old")[0]!, "threw");
+  driver.fail(driver.running("old")[0]!, "failed");
   expect([driver.job().isKept, superseded(driver)]).toEqual([true, []]);
   for (let n = 0; n < 14; n++) driver.tick(500);
   expect(superseded(driver)).toEqual(["old"]);

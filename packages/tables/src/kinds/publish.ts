@@ -7,6 +7,7 @@ import { prepareDestination, publicationError, siteOf } from "../output/destinat
 import type { AfterStep, PublishRequest } from "../output/publish-request.js";
 import type { ShortManifest } from "../output/short-manifest.js";
 import { receiptOf } from "../output/updates/decided-commit.js";
+import { checkNotOvertaken } from "../output/updates/overtaken-job.js";
 import { committerOf } from "./known-tables.js";
 
 /** Another worker can interrupt a phase once at each of its own steps. An object that is really lost fails every try. */
@@ -61,7 +62,7 @@ export async function commitPublication(
   afterStep: AfterStep = () => {},
 ): Promise<ShortManifest> {
   const manifest = await runPhase(request, (committer) =>
-    committer.commit({ ...request, commitOther }, afterStep),
+    committer.commit({ ...request, commitOther, checkUnderLock: checkNotOvertaken }, afterStep),
   ).catch(
     async (error: unknown) => (await receiptFor(request).catch(() => undefined)) ?? Promise.reject(error),
   );
@@ -79,7 +80,7 @@ async function commitOther(decision: PublishRequest): Promise<boolean> {
   let manifest: ShortManifest;
   try {
     manifest = await runPhase({ ...decision, tables: undefined }, (committer) =>
-      committer.commit({ ...decision, commitOther }, () => {}),
+      committer.commit({ ...decision, commitOther, checkUnderLock: checkNotOvertaken }, () => {}),
     );
   } catch (cause) {
     const { code, message } = cause as FanfoldError;

@@ -49,6 +49,7 @@ export interface PublishRequest {
   readonly hasSinks?: boolean | undefined;
   /** Runs the commit of another job, which holds the lock. Returns false if that commit can never succeed. */
   readonly commitOther?: (decision: PublishRequest) => Promise<boolean>;
+  readonly checkUnderLock?: (request: PublishRequest) => Promise<void>;
   /** Every task that wrote output, in the order of stages and indexes. */
   readonly tasks: readonly WinningTask[];
   readonly counters: Readonly<Record<string, number>>;

@@ -1,10 +1,3 @@
-/**
- * Lets another job finish a commit whose worker has stopped. A job takes an output's lock only after its commit is decided, and
- * its other outputs may be published by then. So it first stores its request in its staging.
- */
-import { FanfoldError } from "@fanfold/job";
-import { manifestName, pendingName } from "@fanfold/stores";
-import { siteOf } from "../destination.js";
 import type { OutputSite } from "../output-site.js";
 import type { PublishRequest } from "../publish-request.js";
 
@@ -13,20 +6,6 @@ const noteName = "decision";
 /** Whether the job publishes nothing else, so that undoing this commit undoes the whole job. */
 export function isOnlyOutput({ main, others = [], hasSinks, tableFolders }: PublishRequest): boolean {
   return main === undefined && others.length === 0 && !hasSinks && tableFolders === undefined;
-}
-
-/** Fails if one job has replaced both this folder and one that is already committed. Going on would leave folders of two jobs. */
-export async function checkNotOvertaken(site: OutputSite, request: PublishRequest): Promise<void> {
-  const committed = request.foldersBefore ?? request.others ?? [];
-  const publisherOf = async ({ files }: OutputSite): Promise<string | undefined> =>
-    ((await files.head(pendingName)) ?? (await files.head(manifestName)))?.jobId;
-  const later = committed.length > 0 && request.force ? await publisherOf(site) : undefined;
-  if (later === undefined || later === request.jobId) return;
-  for (const folder of committed) {
-    if ((await publisherOf(await siteOf(folder))) !== later) continue;
-    const message = `job ${later} has replaced ${folder} and ${site.out} while this job published; they keep the rows of that job`;
-    throw new FanfoldError("OUTPUT_CONFLICT", message, { details: { path: site.out, published: "" } });
-  }
 }
 
 export async function noteDecision({ staging }: OutputSite, request: PublishRequest): Promise<void> {

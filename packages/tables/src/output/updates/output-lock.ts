@@ -5,19 +5,14 @@
  * holder, and finishes that commit (`decided-commit.ts`). It discards a holder that is dead, or that cannot be finished. Either way
  * the holder's staging is gone afterwards, and its delayed calls fail (`output-site.ts`). So time decides only when a job stops waiting.
  */
+
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isPortableName } from "@fanfold/job";
 import { manifestName, type Note, pendingName } from "@fanfold/stores";
 import type { OutputSite } from "../output-site.js";
 import type { PublishRequest } from "../publish-request.js";
-import {
-  checkNotOvertaken,
-  decisionOf,
-  forgetDecision,
-  isOnlyOutput,
-  noteDecision,
-} from "./decided-commit.js";
+import { decisionOf, forgetDecision, isOnlyOutput, noteDecision } from "./decided-commit.js";
 import { isOwnerGone } from "./job-owner.js";
 import { discardAt } from "./pending-update.js";
 
@@ -99,7 +94,7 @@ export class OutputLock {
       await this.#unlessEnded(noteDecision(site, this.#request));
       const holder = await this.#take();
       if (holder === undefined) return;
-      await checkNotOvertaken(site, this.#request);
+      await this.#request.checkUnderLock?.(this.#request);
       await act(holder);
     } catch (error) {
       // The job may now report a failure, so its rows must not appear later unless another output has them.
