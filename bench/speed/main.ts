@@ -65,6 +65,7 @@ async function bench(options: BenchOptions): Promise<number> {
       return report(await measureRounds(options, progress), options, roundsTable);
     case "tpch":
       return tpch(options, progress);
+    case "etl":
     case "h2o":
     case "windows":
     case "clicks":

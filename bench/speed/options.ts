@@ -47,6 +47,7 @@ export type Verb =
   | "against"
   | "pagerank"
   | "tpch"
+  | "etl"
   | "h2o"
   | "windows"
   | "incremental"
@@ -89,6 +90,7 @@ export const verbs: readonly Verb[] = [
   "engines",
   "pagerank",
   "tpch",
+  "etl",
   "h2o",
   "windows",
   "incremental",
@@ -125,6 +127,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   logs              an access log parsed by the user's function: fanfold, a plain Node program, PySpark, Dask and Daft
   pagerank          a round of PageRank, with fanfold, a plain Node program and Spark
   tpch              the 22 queries of examples/tpch, with DuckDB, Polars and Spark; needs tpchgen-cli
+  etl               12 jobs that read, shuffle and write whole rows, with DuckDB and Spark SQL; needs duckdb
   h2o               the 15 questions of db-benchmark, Parquet to Parquet, with DuckDB, Polars and Spark; needs duckdb
   windows           a running total with lag, and an as-of join, in the same way
   incremental       runs with --incremental after changes to 100 log files of 1 GB in all, against a plain run
@@ -157,11 +160,11 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
                     such jobs, such as words-kernel; of kernels and switches only such; may be given several times
   --scale N         tpch: the scale factor (1)
   --form FORM       tpch: flat (the examples), csv (the same from CSV) or keyed (keyBy, join and Dates; with --checkout, by that too)
-  --rows N          h2o, clicks, windows, events, documents, bound: rows of the large tables (10000000, 10000000, 2000000, 400000, 100000, 1000000);
+  --rows N          h2o, clicks, windows, events, documents, bound, etl: rows of the large tables (10000000, 10000000, 2000000, 400000, 100000, 1000000, 1000000);
                     loading: rows of the table (20000000), with one loaded file for each 200
                     small-loads: the number of loads (2000)
-  --checkout DIR    against, tpch, h2o, clicks, windows, events, documents, bound: another built checkout to compare with
-  --query NAME      tpch, h2o, clicks, windows, events, documents, bound: only this query, such as q09; may be given several times
+  --checkout DIR    against, tpch, h2o, clicks, windows, events, documents, bound, etl: another built checkout to compare with
+  --query NAME      tpch, h2o, clicks, windows, events, documents, bound, etl: only this query, such as q09; may be given several times
   --remote          timeline: segments over the network, from one worker daemon a slot
   --split-size N    timeline: of the input's splits
   --no-early-fetch  timeline: reduces begin when all maps are done

@@ -1,7 +1,7 @@
-/** Suites of queries whose results DuckDB compares: the 15 questions of db-benchmark (github.com/duckdblabs/db-benchmark), windows, page views, nested events, documents, and jobs that strain the memory. */
+/** Suites of queries whose results DuckDB compares: whole rows, the 15 questions of db-benchmark (github.com/duckdblabs/db-benchmark), windows, page views, nested events, documents, and jobs that strain the memory. */
 
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { repositoryRoot } from "./contender.js";
@@ -16,6 +16,7 @@ export interface Digest {
 }
 
 const suites = {
+  etl: { queries: 12, rows: 1_000_000, generator: "etl_tables.py", tables: [] },
   h2o: {
     queries: 15,
     rows: 10_000_000,
@@ -61,13 +62,20 @@ export async function parquetSuite(
     folder,
     data,
     tables: suites[name].tables,
-    peers: name === "events" ? ["DuckDB"] : name === "clicks" ? ["DuckDB", "Spark"] : undefined,
+    peers:
+      name === "events" ? ["DuckDB"] : name === "clicks" || name === "etl" ? ["DuckDB", "Spark"] : undefined,
     resultFormat: "parquet",
-    answerIn: (path) => JSON.parse(execFileSync(python, [digester, path], { encoding: "utf8" })) as Digest,
+    answerIn: (path) =>
+      JSON.parse(
+        execFileSync(python, [digester, path, ...(name === "etl" ? ["unordered"] : [])], {
+          encoding: "utf8",
+        }),
+      ) as Digest,
     isSame,
   };
   try {
     cpSync(jobs, folder, { recursive: true });
+    if (name === "etl") symlinkSync(data, join(folder, "data"));
     if (name === "documents")
       cpSync(join(repositoryRoot, "bench/speed/plain/text-functions.ts"), join(folder, "text-functions.ts"));
     return await runSuite(suite, options, onRun);

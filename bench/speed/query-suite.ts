@@ -19,6 +19,7 @@ export interface QuerySuite<Answer> {
   readonly folder: string;
   /** Has a file for each of `tables`, as Parquet, CSV or JSON lines. */
   readonly data: string;
+  /** Empty if the queries are chains, which name their own files and have one output. */
   readonly tables: readonly string[];
   /** The engines that understand the SQL. Default: all. */
   readonly peers?: readonly string[] | undefined;
@@ -134,7 +135,10 @@ function fanfold<Answer>(
       folder,
     );
     if (complaint !== "") console.error(complaint);
-    const answer = exitCode === 0 ? suite.answerIn(join(out, "answer"), query) : undefined;
+    const answer =
+      exitCode === 0
+        ? suite.answerIn(suite.tables.length === 0 ? out : join(out, "answer"), query)
+        : undefined;
     rmSync(out, { recursive: true, force: true });
     return { seconds: wallSeconds, cpuSeconds: use?.cpuSeconds, use, answer };
   };

@@ -1,8 +1,8 @@
-"""Prints a digest of a result in Parquet or JSON lines: parquet_digest.py FILE_OR_FOLDER
+"""Prints a digest of a result in Parquet or JSON lines: parquet_digest.py FILE_OR_FOLDER [unordered]
 
 The digest does not depend on the order of rows or columns, or on the width of numbers. Columns with "id" in their name,
 texts, times and nested ones are keys, and are hashed exactly. The others are measures, which engines round differently. Each is summed with a weight
-that depends on the row's keys, so a value in the wrong row changes the sum.
+that depends on the row's keys, so a value in the wrong row changes the sum. With "unordered", the order in lists does not count.
 """
 import json
 import pathlib
@@ -11,9 +11,9 @@ import sys
 import duckdb
 
 path = pathlib.Path(sys.argv[1])
-files = [str(file) for file in path.iterdir() if file.suffix in (".parquet", ".jsonl")] if path.is_dir() else [str(path)]
+files = [str(file) for file in path.rglob("[!_.]*") if file.suffix in (".parquet", ".jsonl", ".json")] if path.is_dir() else [str(path)]
 db = duckdb.connect(config={"autoinstall_known_extensions": False})
-table = db.read_json(files, sample_size=-1) if files[0].endswith(".jsonl") else db.read_parquet(files)
+table = db.read_json(files, sample_size=-1) if files[0].endswith((".jsonl", ".json")) else db.read_parquet(files, hive_partitioning=True)
 types = dict(sorted(zip(table.columns, table.types)))
 
 
@@ -23,15 +23,18 @@ def hash_of(value, kind, depth=0):
         parts = [f"coalesce(hash('{name}', {hash_of(f'struct_extract({value}, {name!r})', inner, depth)}) % 1000003 * (struct_extract({value}, '{name}') IS NOT NULL)::INTEGER, 0)" for name, inner in kind.children]
         return f"({' + '.join(parts)})::BIGINT"
     if kind.id == "list":
-        return f"list_transform({value}, lambda item{depth}: {hash_of(f'item{depth}', kind.children[0][1], depth + 1)})"
+        items = f"list_transform({value}, lambda item{depth}: {hash_of(f'item{depth}', kind.children[0][1], depth + 1)})"
+        return f"list_sort({items})" if "unordered" in sys.argv[2:] else items
     if kind.id.startswith("timestamp"):
         return f"epoch_ms({value})"
+    if kind.id == "uuid":
+        return f"{value}::VARCHAR"
     # A double alone would lose the last digits of a 64-bit id.
     return value if kind.id in ("varchar", "boolean") else f"hash({value}::DOUBLE, ({value} % 4096)::DOUBLE)"
 
 
 def is_key(name, kind):
-    return "id" in name.lower() or kind.id.startswith(("struct", "list", "varchar", "timestamp"))
+    return "id" in name.lower() or kind.id.startswith(("struct", "list", "varchar", "uuid", "timestamp"))
 
 
 keys = [hash_of(name, kind) for name, kind in types.items() if is_key(name, kind)]

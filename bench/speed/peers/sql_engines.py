@@ -2,6 +2,7 @@
 
 DATA has one file per table. Query q07 is the seventh statement of the file SQL. Its rows go to OUT/q07.RESULT,
 where RESULT is jsonl or parquet. OUT/q07.seconds gets its wall time without the engine's start, and for Spark its CPU time.
+A comment in a statement makes the result a folder: /* format: jsonl */ or /* folders: COLUMN */.
 """
 import decimal
 import json
@@ -22,6 +23,11 @@ def tables_of(sql):
     return {name: path for name, path in files.items() if re.search(rf"\b{name}\b", sql)}
 
 
+def hint_of(sql, name):
+    found = re.search(rf"/\* {name}: (\w+) \*/", sql)
+    return found and found[1]
+
+
 def start_duckdb():
     import duckdb
 
@@ -30,6 +36,10 @@ def start_duckdb():
     def run(sql, target):
         for name, path in tables_of(sql).items():
             {".parquet": db.read_parquet, ".csv": db.read_csv, ".jsonl": db.read_json}[pathlib.Path(path).suffix](path).create_view(name)
+        if hint_of(sql, "format"):
+            return db.execute(f"COPY ({sql}) TO '{target}' (FORMAT json, PER_THREAD_OUTPUT)")
+        if hint_of(sql, "folders"):
+            return db.sql(sql).write_parquet(target, partition_by=[hint_of(sql, "folders")])
         if target is not None:
             return db.sql(sql).write_parquet(target)
         result = db.execute(sql)
@@ -65,13 +75,17 @@ def start_spark():
     builder = builder.config("spark.sql.session.timeZone", "UTC")
     spark = builder.config("spark.driver.bindAddress", "127.0.0.1").config("spark.driver.host", "127.0.0.1").getOrCreate()
     engine_pid = spark.sparkContext._gateway.proc.pid
-    for name, path in files.items():
-        table = spark.read.parquet(path) if path.endswith(".parquet") else spark.read.csv(path, header=True, inferSchema=True)
-        table.createOrReplaceTempView(name)
+    for name, path in tables_of(" ".join(statements[int(query[1:]) - 1] for query in queries)).items():
+        kind = {".parquet": "parquet", ".csv": "csv", ".jsonl": "json"}[pathlib.Path(path).suffix]
+        # Inferring the times of all JSON texts would take minutes.
+        options = {"inferTimestamp": True, "samplingRatio": 0.002} if kind == "json" else {"header": True, "inferSchema": True}
+        spark.read.load(path, kind, **options).createOrReplaceTempView(name)
 
     def run(sql, target):
-        result = spark.sql(sql)
-        return [row.asDict() for row in result.collect()] if target is None else result.write.parquet(target)
+        result = spark.sql(sql.replace("* EXCLUDE", "* EXCEPT").replace("struct_pack", "struct"))
+        if target is None:
+            return [row.asDict() for row in result.collect()]
+        return result.write.save(target, "json" if hint_of(sql, "format") else "parquet", partitionBy=hint_of(sql, "folders"))
 
     return run
 
