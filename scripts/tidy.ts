@@ -109,7 +109,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
     "files",
   ],
   planner: ["chain", "builder", "rules", "stages", "steps", "effects"],
-  records: ["scan", "hash", "kernel", "codec"],
+  records: ["rows", "scan", "hash", "kernel", "codec"],
   stores: ["objects", "bytes", "disk"],
   tables: ["survey", "kinds", "output", "input"],
   dataflow: [

@@ -2,12 +2,15 @@
  * For each path that few questions take, the kind of question that may. Tables, fields and constants are still
  * drawn, so some runs meet the path's conditions, and others just miss them.
  */
+
 import type { Switch } from "@fanfold/job";
 import { need } from "./draft.js";
 import { counting, pairJobs, sorting } from "./pair-jobs.js";
 import type { Wishes } from "./settings.js";
 import {
   countAndSum,
+  distinct,
+  distinctOn,
   extendTwice,
   filter,
   flatMap,
@@ -25,6 +28,7 @@ import {
   regroup,
   type Step,
   select,
+  window,
   withSomeLists,
 } from "./steps.js";
 import type { Shape } from "./tables.js";
@@ -74,7 +78,17 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "kernel-map": { steps: [countAndSum, inTurn(modify, countAndSum), ...pairJobs], formats: ["jsonl", "csv"] },
   "undecoded-pairs": { steps: [sorting("string")], writer: "textLines" },
   "dictionary-memo": { steps: [countAndSum, groupBy(2, "count"), ...joins], formats: ["parquet"] },
-  "decoded-columns": { steps: [orderBy, inTurn(flatMap, orderBy), joinOn("inner", "full")] },
+  "decoded-columns": {
+    steps: [
+      orderBy,
+      inTurn(flatMap, orderBy),
+      joinOn("inner", "full"),
+      distinct,
+      distinctOn,
+      window,
+      inTurn(orderBy, modify),
+    ],
+  },
   "column-output": { steps: [select, modify, ...filters], formats: ["parquet", "csv"], writer: "parquet" },
   "nested-columns": {
     steps: [select, nest, nest],
@@ -95,7 +109,7 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
   "json-paths": { steps: [mapNested, select, countAndSum], formats: ["jsonl"], isNested: true },
   "parquet-paths": { steps: [mapNested], formats: ["parquet"], isNested: true, isUndeclared: true },
   "recalled-texts": { steps: [select, modify, ...filters], formats: ["jsonl", "csv"] },
-  "text-bytes": { steps: [select, orderBy, countAndSum], formats: ["parquet"] },
+  "text-bytes": { steps: [select, orderBy, countAndSum, distinct], formats: ["parquet", "csv", "jsonl"] },
 };
 
 /** Changes the aim at another path so that its questions may take this one too. */

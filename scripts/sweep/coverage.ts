@@ -18,7 +18,7 @@ const readersOf: Readonly<Partial<Record<Switch, readonly string[]>>> = {
   "parse-late": ["nested JSON"],
   "loop-inputs": ["nested JSON", "Parquet"],
   "parquet-paths": ["Parquet"],
-  "text-bytes": ["Parquet"],
+  "text-bytes": ["Parquet", "flat text"],
   "skip-data": ["Parquet"],
   "numbered-words": ["words"],
   "recalled-texts": ["flat text"],

@@ -193,7 +193,7 @@ export const groupBy =
   (draft) =>
     group(draft, draft.fields(keys), names);
 
-const distinct: Step = (draft) => {
+export const distinct: Step = (draft) => {
   const fields = draft.fields(2);
   select(draft, fields);
   draft.isLax ||= !draft.isOrdered;
@@ -239,7 +239,7 @@ function sortedGroups(draft: Draft, by: string): [order: string, groups: Row[][]
   return [code, groupsBy(sorted, [by])];
 }
 
-function distinctOn(draft: Draft, by: string = draft.field()): void {
+export function distinctOn(draft: Draft, by: string = draft.field()): void {
   const [[code, groups], count] = [sortedGroups(draft, by), draft.draws.one([1, 2])];
   draft.regroup(
     `.distinctOn(${literal(by)}, { order: ${code}, rows: ${count} })`,
@@ -247,7 +247,7 @@ function distinctOn(draft: Draft, by: string = draft.field()): void {
   );
 }
 
-function window(draft: Draft, by: string = draft.field()): void {
+export function window(draft: Draft, by: string = draft.field()): void {
   const [[code, groups], name] = [sortedGroups(draft, by), draft.newName()];
   const isSmall = draft.rows.length <= runningRowsMax;
   const running =

@@ -1,4 +1,5 @@
 import type { AnyJob } from "@fanfold/job";
+import type { FirstRecords } from "./aggregate/first-records.js";
 
 /**
  * How the pairs of one shuffle are combined, partitioned, grouped and reduced. The tasks that write the
@@ -9,6 +10,8 @@ export type Shuffle = {
 } & {
   /** Set if the shuffle carries the saved states of the aggregator `reduce` instead of its input values. */
   readonly merges?: boolean;
+  /** Set if only the first records of each key count. */
+  readonly firsts?: FirstRecords;
   /**
    * If set, each writing task keeps only this many pairs: its first ones, or with `isTop` those with the
    * smallest keys.

@@ -1,12 +1,13 @@
 /** The writers of CSV and JSON lines give the same file for objects and for column batches, and other parsers read the rows back. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { csv, jsonLines } from "@fanfold/job";
-import { type ColumnBatch, rowsOf } from "@fanfold/records";
+import { type ColumnBatch, putNumberText, rowsOf } from "@fanfold/records";
 import { parse } from "csv-parse/sync";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { isoText, putNumber } from "../src/columns/number-bytes.js";
+import { isoText } from "../src/columns/time-bytes.js";
 import { temporaryFolder } from "./files.js";
 import { kinds, openedSink, randomTable, seeded, ways, writtenEachWay } from "./random-tables.js";
 
@@ -176,7 +177,7 @@ test("a number is written as String() writes it, or left to String()", () => {
   let written = 0;
   fc.assert(
     fc.property(fc.oneof(decimals, fc.double(), fc.integer()), (value) => {
-      const end = putNumber(bytes, 0, value);
+      const end = putNumberText(bytes, 0, value);
       if (end >= 0) written += 1;
       return end < 0 || bytes.toString("latin1", 0, end) === String(value);
     }),

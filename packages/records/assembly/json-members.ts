@@ -29,9 +29,12 @@ let layoutAt: usize = 0;
 const memberBytes: usize = 80;
 const memberTextMax: u32 = 32;
 let membersMax: u32 = 0;
+/** Whether a line with an undeclared member is left to the caller. */
+let stopsAtOthers: bool = false;
 
 /** Sets the memory for the prediction: 16 bytes, initially zero, followed by `most` members of 80 bytes. */
-export function useJson(layout: usize, most: u32): void {
+export function useJson(layout: usize, most: u32, stops: bool): void {
+  stopsAtOthers = stops;
   layoutAt = layout;
   membersMax = most;
 }
@@ -284,7 +287,7 @@ function fieldNamed(at: usize): i32 {
     const spec = fieldsAt + ((field as usize) << 4);
     if (load<u32>(spec, 4) == length && isSame(load<u32>(spec) as usize, name, length)) return field as i32;
   }
-  return -1;
+  return stopsAtOthers ? unreadable : -1;
 }
 
 // @ts-ignore: decorator

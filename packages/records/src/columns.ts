@@ -110,11 +110,16 @@ export function rowsOf(batch: ColumnBatch, isTuple = false): unknown[] {
 /** Returns what a column stores for a row: `undefined` if it is missing, and a time as a number. */
 export function storedAt({ values, indices }: Column, row: number): unknown {
   const index = indices === undefined ? row : indices[row]!;
-  return values instanceof Utf8Texts ? values.at(index) : values[index];
+  // One read for all kinds of arrays would take V8's slowest way.
+  if (Array.isArray(values)) return index < values.length ? values[index] : undefined;
+  return ArrayBuffer.isView(values) || !(values instanceof Utf8Texts)
+    ? (values as ArrayLike<unknown>)[index]
+    : values.at(index);
 }
 
-function valueAt(column: Column, row: number): unknown {
-  const [value, { holds, hasNulls }] = [storedAt(column, row), column];
+export function valueAt(column: Column, row: number): unknown {
+  const value = storedAt(column, row);
+  const { holds, hasNulls } = column;
   if (value === undefined) return hasNulls === true ? null : undefined;
   return holds === "times" ? new Date(value as number) : value;
 }

@@ -21,9 +21,11 @@ export {
   tagTuple,
 } from "./codec/key-tags.js";
 export { latin1Slice, textAt, ucs2Write, utf8Slice } from "./codec/native-text.js";
+export { numberTextMax, putDigits, putNumberText } from "./codec/number-text.js";
+export { putInteger } from "./codec/number-values.js";
 export { addPlainPrototype, isPlainPrototype } from "./codec/plain-prototypes.js";
 export { partBytesMax, putKeyPart, putKeyText, putText, putValue } from "./codec/short-parts.js";
-export { copyWords, isAsciiText, textSlackBytes, Utf8Texts } from "./codec/utf8-texts.js";
+export { copyWords, isAsciiText, textSlackBytes, Utf8Texts, viewOf } from "./codec/utf8-texts.js";
 export {
   decodeNumberAt,
   decodeValueAt,
@@ -36,7 +38,7 @@ export {
   skipValue,
   valuePosition,
 } from "./codec/value-decoder.js";
-export { putInteger, ValueEncoder } from "./codec/value-encoder.js";
+export { ValueEncoder } from "./codec/value-encoder.js";
 export {
   bufferClass,
   isPlainScalar,
@@ -62,6 +64,7 @@ export {
   rowReader,
   rowsOf,
   storedAt,
+  valueAt,
   valueCode,
 } from "./columns.js";
 export { type DiskUse, diskFullError, isDiskFull } from "./full-disk.js";
@@ -131,6 +134,10 @@ export type {
   SinkFactory,
   SinkSummary,
 } from "./ports.js";
+export { BatchEncoder } from "./rows/batch-encoder.js";
+export { rowFieldsMax } from "./rows/field-heads.js";
+export { RowColumns } from "./rows/row-columns.js";
+export { RowEncoder } from "./rows/row-encoder.js";
 export { ColumnReader } from "./scan/column-reader.js";
 export { FallbackLines } from "./scan/fallback-lines.js";
 export type { CellWatch } from "./scan/field-scanner.js";

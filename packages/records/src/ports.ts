@@ -25,7 +25,7 @@ export interface RecordBatch {
    * Errors for the records that could not be read and are missing from `records`. Set only if the source
    * skips bad records.
    */
-  readonly malformed?: readonly FanfoldError[];
+  readonly malformed?: readonly FanfoldError[] | undefined;
   /** Set in an empty batch that stands for a file that cannot be read, if the source skips bad files. */
   readonly badFile?: FanfoldError;
   /** Bytes read from the disk for this batch, for progress. */

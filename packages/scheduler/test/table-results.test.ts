@@ -350,7 +350,7 @@ describe("a map that gives other data when it is run again", () => {
   });
 
   it.each([
-    ["layout3:other", "running"],
+    ["layout4:other", "running"],
     ["layout2:other", "failed"],
   ])("tells a later layout from other data of the same one: %s", (digest, state) => {
     const table = tableOf(1, 2);

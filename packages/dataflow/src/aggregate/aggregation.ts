@@ -6,6 +6,7 @@
  * sort and write. Every other aggregator that can merge has *states*, which a key table numbers. Each kind has
  * its own format in segments, so the choice depends on the shuffle alone, and never on a switch.
  */
+
 import { type Aggregator, aggregatorName, fieldCode, generated, takenOf } from "@fanfold/job";
 import { isPlainScalar, type MemoryBudget, type NumericFold, ValueEncoder } from "@fanfold/records";
 import { checkOfShuffle } from "../checks/field-check.js";
@@ -14,6 +15,7 @@ import type { EmitTarget, Shuffle } from "../shuffle-spec.js";
 import { Accumulators } from "./accumulators.js";
 import type { Combine, RunCombiner } from "./combine-groups.js";
 import { compiledAggregator } from "./compiled-aggregator.js";
+import { FirstRecords } from "./first-records.js";
 import { foldGroup, foldOfStates, type GroupFold } from "./fold-group.js";
 import { foldOf } from "./hash-aggregation.js";
 import { isPartial, partialAggregatorOf } from "./partial-aggregation.js";
@@ -95,7 +97,7 @@ function ofStates(shuffle: Shuffle): Aggregation {
 function ofValues(shuffle: Shuffle): Aggregation {
   const { combine: own, reduce } = shuffle as { readonly combine?: Combine; readonly reduce?: Combine };
   const begun = partialAggregatorOf(shuffle);
-  const combine = own ?? (kindOf(reduce) === "first" ? reduce : begun);
+  const combine = shuffle.firsts ?? (kindOf(own ?? reduce) === "first" ? new FirstRecords() : (own ?? begun));
   const fold = numericFoldOf(combine);
   const sum = kindOf(own) === "sum" && kindOf(reduce) !== "sum" ? (own as AnyAggregator) : undefined;
   const reducer = (): AnyAggregator => begun ?? compiledAggregator(reduce as AnyAggregator);
@@ -131,7 +133,7 @@ function ofValues(shuffle: Shuffle): Aggregation {
 }
 
 function kindOf(fold: Combine | undefined): AnyAggregator["kind"] | undefined {
-  return typeof fold === "object" ? fold.kind : undefined;
+  return typeof fold === "object" && "kind" in fold ? fold.kind : undefined;
 }
 
 function numericFoldOf(combine: Combine | undefined): NumericFold | undefined {

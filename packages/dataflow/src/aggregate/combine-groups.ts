@@ -2,20 +2,22 @@
  * Applies the job's combiner, or the partial aggregation of its reducer, whenever a sorted stream is written to disk:
  * for a buffer and for merged runs.
  */
+
 import type { Aggregator } from "@fanfold/job";
 import { ValueEncoder } from "@fanfold/records";
 import { GroupStream } from "../group/group-stream.js";
 import { GroupValues } from "../group/group-values.js";
 import { PlacesStream } from "../segment/places-stream.js";
-import type { RecordStream } from "../segment/record-view.js";
+import type { RecordStream, RecordView } from "../segment/record-view.js";
 import type { SegmentWriter } from "../segment/segment-writer.js";
 import { thrownByUser } from "../user-error.js";
 import { Accumulators } from "./accumulators.js";
+import { FirstRecords } from "./first-records.js";
 import { addUp, foldGroup, mergeStates } from "./fold-group.js";
 import { aggregatePartially, CountedSum, isPartial, type PartialAggregator } from "./partial-aggregation.js";
 
 export type CombineFunction = (key: unknown, values: Iterable<unknown>) => unknown;
-export type Combine = Aggregator<unknown, unknown> | CombineFunction;
+export type Combine = Aggregator<unknown, unknown> | CombineFunction | FirstRecords;
 /** Combines the values of a key when sorted runs are merged. Accumulators do so for the states of their aggregator. */
 export type RunCombiner = Combine | Accumulators;
 
@@ -87,6 +89,8 @@ export class StreamWriter {
   #writeCombined(groups: GroupStream, encoder: ValueEncoder): boolean {
     const { partition, writer } = this.#options;
     const combine = this.#options.combine!;
+    const keep = ({ bytes, valueStart, valueEnd }: RecordView): void =>
+      writer.append(partition, groups.keyBytes, 0, groups.keyLength, bytes, valueStart, valueEnd);
     const until = groups.records + stepRecords;
     while (groups.records < until) {
       if (!groups.nextGroup()) return true;
@@ -94,9 +98,8 @@ export class StreamWriter {
         this.#writeAhead(groups, encoder, combine);
         continue;
       }
-      if ("kind" in combine && combine.kind === "first") {
-        const { bytes, keyStart, keyEnd, valueStart, valueEnd } = groups.view;
-        writer.append(partition, bytes, keyStart, keyEnd, bytes, valueStart, valueEnd);
+      if (combine instanceof FirstRecords) {
+        combine.choose(groups, "values", keep);
         continue;
       }
       try {

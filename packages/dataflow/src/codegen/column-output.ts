@@ -3,10 +3,12 @@
  * comes unchanged from a reader's column or a broadcast table is passed as an index into that column, so the
  * writer processes each dictionary entry only once.
  */
+
 import { notePath } from "@fanfold/job";
 import { type Column, type ColumnBatch, rowsOf } from "@fanfold/records";
 import type { RowOutput } from "../program/program.js";
 import type { Cell, Operator } from "./row-code.js";
+import { isBareDate } from "./row-code.js";
 
 const batchRowsMax = 4096;
 
@@ -23,12 +25,14 @@ export function columnOutput({ write, writeColumns }: RowOutput): Operator {
       const sources = cells.map(([, { source }]) => source?.values ?? "undefined");
       const flush = `${name}.flush([${sources.join()}], position);`;
       const values = cells.map(([, { code: value, source }]) => source?.index ?? code.compute(value));
-      // Write the row by itself if it holds an object, which could be modified before the batch is written.
-      const obstacles = cells.map(([, { source }], n) =>
-        source === undefined
-          ? `(typeof ${values[n]} === "object" && ${values[n]} !== null)`
-          : (source.unless ?? "false"),
-      );
+      // Write the row by itself if it holds an object that user code has, and could modify before the batch is written.
+      const obstacles = cells.map(([, { source }], n) => {
+        const value = values[n]!;
+        const copyDate = `${code.bind(isBareDate)}(${value}) && (${value} = new Date(${value}.getTime()))`;
+        return source === undefined
+          ? `(typeof ${value} === "object" && ${value} !== null && !(${copyDate}))`
+          : (source.unless ?? "false");
+      });
       code.block(`if (${obstacles.join(" || ")})`, () => code.line(`${flush} ${writeRow}`));
       code.block("else", () => {
         const at = code.compute(`${name}.count++`);
@@ -64,7 +68,7 @@ class PendingColumns {
     this.count = 0;
     const columns = this.#cells.map(([name, { source }], n): Column => {
       const list = this.lists[n]!;
-      if (source === undefined) return { name, values: list, holds: "scalars" };
+      if (source === undefined) return { name, values: list, holds: "any" };
       return { ...source.kind, name, values: sources[n]!, indices: (list as Int32Array).subarray(0, count) };
     });
     const batch: ColumnBatch = { count, columns };

@@ -2,7 +2,7 @@
  * Buffers the rows that a task reads from a shuffle as columns, for a generated loop. No row objects are
  * created, and text is not decoded.
  *
- * Columns cannot hold objects. At the first row that contains one, the task goes back to passing single rows.
+ * The columns of joins and groups cannot hold objects. At the first row that contains one, the task goes back to passing single rows.
  */
 import { notePath } from "@fanfold/job";
 import { type Column, type ColumnBatch, copyBytes, decodeKeyAt, rowsOf } from "@fanfold/records";

@@ -2,22 +2,22 @@
  * Generates the code that encodes keys and values from the fields of a row, without creating a tuple, an array or a
  * string. Numbers are encoded inline, because V8 would allocate a double on the heap to pass it to a call.
  */
+
 import { notePath } from "@fanfold/job";
 import {
-  encodeValue,
   partBytesMax,
   putInteger,
   putKeyPart,
   putKeyText,
   putText,
   putValue,
+  type RowEncoder,
   tagEnd,
   tagNumber,
   tagTuple,
   valueArray,
   valueDouble,
   valueNull,
-  valueObject,
   valueUndefined,
 } from "@fanfold/records";
 import { type Cell, type Code, textsOf } from "./row-code.js";
@@ -27,7 +27,6 @@ import { type Cell, type Code, textsOf } from "./row-code.js";
  * not optimize very long functions.
  */
 export const encodedCellsMax = 64;
-export const nameCharsMax = 64;
 
 /** Memory that generated code writes to. */
 export interface EncodedTarget {
@@ -50,11 +49,16 @@ export class EncodingCode {
 
   /**
    * Generates code that encodes a row into `target`. `encode` generates the main path, which writes `cells`
-   * values. `fallback` is the code to run for a row that the main path cannot encode.
+   * values, and perhaps a `row`. `fallback` is the code to run for a row that the main path cannot encode.
    */
   static write(
     code: Code,
-    { target, cells, fallback }: { target: EncodedTarget; cells: number; fallback: string },
+    {
+      target,
+      cells,
+      row,
+      fallback,
+    }: { target: EncodedTarget; cells: number; row?: RowEncoder; fallback: string },
     encode: (encoding: EncodingCode) => void,
   ): void {
     if (cells > encodedCellsMax) {
@@ -65,7 +69,14 @@ export class EncodingCode {
     const [done, unusual] = [code.label(), code.label()];
     code.block(`${done}:`, () => {
       code.block(`${unusual}:`, () => {
-        encode(new EncodingCode(code, code.bind(target), (cells + 1) * partBytesMax, unusual));
+        encode(
+          new EncodingCode(
+            code,
+            code.bind(target),
+            (cells + 1) * partBytesMax + (row?.bytesMax ?? 0),
+            unusual,
+          ),
+        );
         code.line(`break ${done};`);
       });
       code.line(fallback);
@@ -113,21 +124,11 @@ export class EncodingCode {
     for (const cell of cells) this.#value(cell);
   }
 
-  /**
-   * Generates code that encodes an object with these fields. Each field name must have at most `nameCharsMax`
-   * characters, and counts as one more value in the `cells` that is passed to `write`.
-   */
-  fields(cells: ReadonlyMap<string, Cell>): void {
-    this.#put(valueObject, cells.size);
-    // Go through an object, so that fields with numeric names come first, as they do in any JavaScript
-    // object.
-    for (const [name, cell] of Object.entries(Object.fromEntries(cells))) {
-      const encoded = Buffer.concat([encodeValue(name), Buffer.alloc(3)]);
-      for (let i = 0; i + 3 < encoded.length; i += 4)
-        this.#code.line(`${this.#view}.setInt32(${this.at} + ${i}, ${encoded.readInt32LE(i)}, true);`);
-      this.#code.line(`${this.at} += ${encoded.length - 3};`);
-      this.#value(cell);
-    }
+  /** Generates code that encodes the encoder's current row. With `before`, that is the last item of an array that begins with those values. */
+  row(encoder: RowEncoder, before?: readonly Cell[]): void {
+    if (before !== undefined) this.#put(valueArray, before.length + 1);
+    for (const cell of before ?? []) this.#value(cell);
+    this.advance(`${this.#code.bind(encoder)}.put(${this.#bytes}, ${this.#view}, ${this.at})`);
   }
 
   /**

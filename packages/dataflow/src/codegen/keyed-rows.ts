@@ -1,14 +1,14 @@
 /** Sends whole rows to a shuffle, each with a key that is computed from some of its fields. */
 
 import { isSwitchedOff, type StepExchange } from "@fanfold/job";
-import { partBytesMax } from "@fanfold/records";
+import { type Column, partBytesMax, RowEncoder, rowFieldsMax } from "@fanfold/records";
 import type { EmitFunction } from "../program/emitter.js";
 import { LimitedTarget } from "../shuffle/limited-target.js";
 import { RecordBuffer } from "../shuffle/record-buffer.js";
-import { EncodingCode, nameCharsMax } from "./encoding-code.js";
+import { EncodingCode } from "./encoding-code.js";
 import type { RunningPlace } from "./operator.js";
 import type { RowOrder } from "./order-key.js";
-import type { Code, Operator, RowCode } from "./row-code.js";
+import type { Cell, Code, Operator, RowCode } from "./row-code.js";
 import { type FieldValues, flatRow } from "./row-literal.js";
 import { topRows } from "./top-rows.js";
 
@@ -66,25 +66,62 @@ export function unkeyedRows(emit: EmitFunction, at: RunningPlace, exchange: Step
   };
 }
 
-/** Returns a function that generates the code to shuffle a row. That code encodes it from its fields where it can. */
-function rowWriter(
+/**
+ * Returns a function that generates the code to shuffle a row. That code encodes it from its fields where it can.
+ * With `before`, the value is an array of those fields and the row.
+ */
+export function rowWriter(
   emit: EmitFunction,
   { task, stage }: RunningPlace,
   exchange: StepExchange,
+  before?: readonly string[],
 ): (key: string, row: RowCode, code: Code, encodedKey?: (place: string) => string) => void {
   const target = task.direct[stage.exchanges.indexOf(exchange)];
   return (key, row, code, encodedKey) => {
-    const [fallback, { cells }] = [`${code.bind(emit)}(${key}, ${row.code});`, row];
-    const hasShortNames =
-      cells !== undefined && [...cells.keys()].every(({ length }) => length <= nameCharsMax);
-    if (!hasShortNames || !(target instanceof RecordBuffer)) return code.line(fallback);
-    EncodingCode.write(code, { target, cells: 2 * cells.size + 1, fallback }, (encoding) => {
-      const general = `${code.bind(target)}.putKey(${key}, ${partBytesMax})`;
-      const end = encodedKey && code.compute(encodedKey(`${code.bind(target)}.bytes, ${encoding.at}`));
-      encoding.advance(end === undefined ? general : `${end} >= 0 ? ${end} : ${general}`);
-      const keyEnd = code.compute(encoding.at);
-      encoding.fields(cells);
-      code.line(`${code.bind(target)}.commit(${keyEnd}, ${encoding.at});`);
-    });
+    const firsts = before?.map((field) => row.cell(field));
+    const emitCode = (whole: string): string =>
+      `${code.bind(emit)}(${key}, ${firsts ? `[${[...firsts.map((each) => each.code), whole]}]` : whole});`;
+    const { cells } = row;
+    if (!cells?.size || cells.size > rowFieldsMax || !(target instanceof RecordBuffer))
+      return code.line(emitCode(row.code));
+    const encoder = loadedEncoder(cells, code);
+    const fallback = emitCode(`${code.bind(encoder)}.row()`);
+    EncodingCode.write(
+      code,
+      { target, cells: 1 + (firsts?.length ?? 0), row: encoder, fallback },
+      (encoding) => {
+        const general = `${code.bind(target)}.putKey(${key}, ${partBytesMax})`;
+        const end = encodedKey && code.compute(encodedKey(`${code.bind(target)}.bytes, ${encoding.at}`));
+        encoding.advance(end === undefined ? general : `${end} >= 0 ? ${end} : ${general}`);
+        const keyEnd = code.compute(encoding.at);
+        encoding.row(encoder, firsts);
+        code.line(`${code.bind(target)}.commit(${keyEnd}, ${encoding.at});`);
+      },
+    );
   };
+}
+
+/** Generates the code that makes these fields the current row of an encoder. */
+function loadedEncoder(cells: ReadonlyMap<string, Cell>, code: Code): RowEncoder {
+  const encoder = new RowEncoder([...cells.keys()]);
+  const [indices, values] = [encoder.indices, encoder.values].map((list) => code.compute(code.bind(list)));
+  const sources = encoder.names.map((name) => cells.get(name)!.source);
+  // The loop is called several times for one batch.
+  const used: { batch: unknown } = { batch: undefined };
+  const use = (batch: unknown, columns: readonly Column["values"][]): void => {
+    used.batch = batch;
+    for (const [n, source] of sources.entries())
+      if (source !== undefined) encoder.use(n, source.kind, columns[n]!);
+  };
+  if (sources.some(Boolean))
+    code.beforeLoop(
+      `columns === ${code.bind(used)}.batch || ${code.bind(use)}(columns, [${sources.map((source) => source?.values)}])`,
+    );
+  for (const [n, source] of sources.entries()) {
+    const setValue = `${values}[${n}] = ${cells.get(encoder.names[n]!)!.code};`;
+    code.line(source === undefined ? setValue : `${indices}[${n}] = ${source.index};`);
+    if (source?.unless !== undefined)
+      code.line(`if (${source.unless}) { ${indices}[${n}] = -1; ${setValue} }`);
+  }
+  return encoder;
 }

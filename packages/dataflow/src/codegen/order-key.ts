@@ -45,6 +45,7 @@ export function orderAppender(
       );
       if (typeof value === "number" && Math.abs(value) <= Number.MAX_SAFE_INTEGER)
         key.push(reversers[i]?.(value) ?? value);
+      else if (!descending[i] && (typeof value === "string" || isDateObject(value))) key.push(value);
       // In descending order, encode `NaN` as an empty tuple. That sorts after the bytes of all other values,
       // so `NaN` comes last, as it does in ascending order.
       else if (descending[i]) key.push(Number.isNaN(value) ? [] : descendingKey(partsOf(value)));

@@ -249,14 +249,33 @@ export function cellOf(
 ): Cell {
   const kind = { holds, hasNulls, isDictionary };
   const [value, source] = [valueCode(kind, place), code.batchEnd && { ...place, kind }];
-  if (holds === "any") return { code: value };
+  if (holds === "any" && source === undefined) return { code: value };
   if (holds === "scalars") return { code: value, isScalar: true, ...(source && { source }) };
   // Cache the value in a variable, so that a string is created only once, and all steps get the same `Date`
   // in case one modifies it.
   const made = code.compute("undefined");
   const cell = { code: `(${made} ??= ${value})` };
   if (holds === "texts") return { ...cell, isScalar: true, ...(source && { source }) };
-  return { ...cell, ...(source && { source: { ...source, unless: `${made} !== undefined` } }) };
+  const isIntact =
+    holds === "any"
+      ? `typeof ${made} !== "object"`
+      : `${code.bind(isBareDate)}(${made}) && ${made}.getTime() === ${place.values}[${place.index}]`;
+  return {
+    ...cell,
+    ...(source && {
+      source: { ...source, unless: `(${made} !== undefined && ${made} !== null && !(${isIntact}))` },
+    }),
+  };
+}
+
+/** Whether an object is a `Date` of which only the time counts. */
+export function isBareDate(value: object): value is Date {
+  const [date, { prototype }] = [value as Date, Date];
+  return (
+    date.constructor === Date &&
+    date.toJSON === prototype.toJSON &&
+    date.toISOString === prototype.toISOString
+  );
 }
 
 /**

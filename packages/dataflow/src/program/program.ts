@@ -250,6 +250,8 @@ interface ProgramParts<Chain> {
   readonly subject?: string;
   /** Whether user code may hold `emit` or the context, and so could call them after it has returned. */
   mayCallLate(): boolean;
+  /** Whether a record stays unmodified, and has at most one effect, which comes last. A bad one then leaves nothing to undo. */
+  isStraight?(): boolean;
   /** Connects the user's code to an attempt. */
   open(task: RunningTask): Chain;
 }

@@ -147,7 +147,7 @@ export class NumberPairs {
     // If the first value is not a number, turn partial aggregation off, because it only applies to numbers.
     if (isFirst && isPartial(combine) && !isMissing(value)) single.combine = undefined;
     else {
-      if (typeof combine === "object") combine.add(combine.initial() as never, value);
+      if (typeof combine === "object" && "add" in combine) combine.add(combine.initial() as never, value);
       this.#numbered?.stop();
       this.#flushShortKeys();
       this.#emptyTable();

@@ -113,7 +113,7 @@ export class SinglePairs {
   /** Writes the buffer, and empties it. */
   writeTo(writer: SegmentWriter): void {
     const streamOf = this.buffer.sorted();
-    const combine = this.hasRepeats ? this.combine : undefined;
+    const combine = this.hasRepeats || this.buffer.directPairs > 0 ? this.combine : undefined;
     for (let p = 0; p < this.options.partitions; p++) writeStream(streamOf(p), p, writer, combine);
     this.buffer.clear();
   }

@@ -1,4 +1,5 @@
 /** Applies `toJSON()` to the rows of an output, before any format or sink sees them. */
+
 import {
   type ColumnSpec,
   Decimal,
@@ -19,6 +20,7 @@ import {
   warnJob,
 } from "@fanfold/job";
 import type { PipelineSteps } from "@fanfold/planner";
+import { valueCode } from "@fanfold/records";
 import { type Cell, type Operator, RowCode } from "../codegen/row-code.js";
 import { isObject } from "../sharing/object-parts.js";
 
@@ -43,7 +45,16 @@ export function savingRows(
       if (row.cells === undefined || row.cells.has("toJSON"))
         return code.line(`${code.bind(push)}(${row.code});`);
       const cells = [...row.cells].map(([name, cell]): [string, Cell] => {
-        if (cell.isScalar || cell.source !== undefined || columns?.has(name) === false) return [name, cell];
+        const { source } = cell;
+        if (cell.isScalar || source?.kind.holds === "times" || columns?.has(name) === false)
+          return [name, cell];
+        if (source !== undefined) {
+          // Reading the cell itself would count as a use by user code.
+          const stored = code.compute(valueCode(source.kind, source));
+          const saved = code.compute(`${code.bind(savedForm)}(${stored})`);
+          const unless = `(${source.unless} || !Object.is(${saved}, ${stored}))`;
+          return [name, { code: saved, source: { ...source, unless } }];
+        }
         const value = code.compute(cell.code);
         code.line(`if (typeof ${value} === "object") ${value} = ${code.bind(savedForm)}(${value});`);
         return [name, { code: value }];

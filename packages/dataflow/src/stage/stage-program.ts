@@ -81,6 +81,7 @@ export function programOfStage(
     sideBytes: given === undefined ? 0 : sideBytesOf(given),
     // Error messages name no particular function, because the stack shows which one failed.
     subject: "a function",
+    isStraight: () => isStraight(work, place),
     mayCallLate: () =>
       isSwitchedOff("analysis") ||
       pipeline.steps.some((step) => functionsOf(step).some((f) => usesParameter(f, 2))),
@@ -125,6 +126,26 @@ export function programOfStage(
     readsGroups: kindOf(head).aggregators !== undefined,
     open: (task) => new StageChain(place, work, values, task).ofShuffle(),
   };
+}
+
+/** The steps that give their rows one by one, and those that make at most one row of each. */
+const straightHeads: readonly string[] = ["input", "orderBy", "sortBy", "distinct", "distinctOn", "window"];
+const straightSteps: readonly string[] = ["map", "filter", "select", "withFields", "rename"];
+
+function isStraight({ heads, parents, outputs }: StageWork, { pipeline: { steps }, stage }: Place): boolean {
+  const own = [...parents.keys()].map((id) => steps[id]!);
+  const served = stage.exchanges.flatMap(({ by }) => (by === undefined ? [] : steps[by]!));
+  return (
+    !isSwitchedOff("analysis") &&
+    heads.length === 1 &&
+    outputs.length + stage.exchanges.length === 1 &&
+    stage.compares === undefined &&
+    straightHeads.includes(steps[stage.head]!.type) &&
+    own.every(
+      (step) => straightSteps.includes(step.type) && !functionsOf(step).some((f) => usesParameter(f, 2)),
+    ) &&
+    [...own, ...served].every(({ mayModify }) => mayModify === undefined)
+  );
 }
 
 const nestedFormats: readonly string[] = ["jsonLines", "parquet", "arrow"];

@@ -1,46 +1,27 @@
-import { createHash } from "node:crypto";
-import { distinctIdentityOf, first, isMissing, partsOf, takenOf } from "@fanfold/job";
+import { distinctIdentityOf, identity, isMissing, partsOf, takenOf } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { encodeValue, type Utf8Texts } from "@fanfold/records";
+import { FirstRecords } from "../aggregate/first-records.js";
 import { checkOfShuffle } from "../checks/field-check.js";
+import { digestOf, distinctKeyCode, distinctKeyOf, isLong, keyCharsMax } from "../codegen/distinct-key.js";
+import { rowWriter } from "../codegen/keyed-rows.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
 import { type Cell, RowCode, textsOf } from "../codegen/row-code.js";
 import { flatRow } from "../codegen/row-literal.js";
-import { thrownByUser } from "../user-error.js";
-
-/**
- * Rows up to this length are used directly as shuffle keys. Longer rows use their SHA-256 instead, because
- * keys have a size limit and would double the shuffled data.
- */
-const keyCharsMax = 200;
-
-function isLong(key: unknown): key is string {
-  return typeof key === "string" && key.length > keyCharsMax;
-}
-
-function digestOf(text: string): Buffer {
-  return createHash("sha256").update(text, "utf16le").digest();
-}
+import { wholeRows } from "./sort.js";
+import { namingRow } from "./sorted-groups.js";
 
 export const distinct: OperatorKind<StepOf<"distinct">> = {
-  shuffle: () => ({ reduce: first(), combine: first() as never }),
-  write: (_step, emit) => ({
-    push(row) {
-      const key = distinctIdentityOf(row) ?? null;
-      emit(isLong(key) ? digestOf(key) : key, row);
-    },
-  }),
-  read: (_step, { push }) => ({
-    take(_key, row) {
-      try {
-        push(row);
-      } catch (thrown) {
-        // Name the row in the error, because the key is internal and means nothing to the user.
-        throw thrownByUser(thrown, { function: "reduce", subject: "a function", row });
-      }
-    },
-  }),
+  shuffle: () => ({ reduce: identity(), firsts: new FirstRecords() }),
+  write(_step, emit, at, exchange) {
+    const write = rowWriter(emit, at, exchange);
+    return {
+      push: (row) => emit(distinctKeyOf(row), row),
+      generate: (row, code) => write(distinctKeyCode(row, code), row, code),
+    };
+  },
+  read: (_step, next, at) => ({ ...wholeRows(next, at.task.path), push: namingRow(next.push) }),
 };
 
 export const identities: OperatorKind<StepOf<"identities">> = {

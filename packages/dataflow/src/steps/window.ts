@@ -1,14 +1,22 @@
 import { copyOf, FanfoldError, fieldOf, isMissing, withFlags } from "@fanfold/job";
-import { fieldsOfWindow, isInInputOrder, pathToSameGroups, type StepOf } from "@fanfold/planner";
+import {
+  fieldsOfAggregators,
+  fieldsOfWindow,
+  isInInputOrder,
+  pathToSameGroups,
+  type StepOf,
+} from "@fanfold/planner";
 import type { MemoryBudget } from "@fanfold/records";
 import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
 import { SpillingDeque } from "../aggregate/spilling-deque.js";
 import { keyedRows } from "../codegen/keyed-rows.js";
 import { checkOfFields } from "../codegen/named-fields.js";
-import type { OperatorKind } from "../codegen/operator.js";
+import type { OperatorKind, RunningPlace } from "../codegen/operator.js";
 import { orderAppender } from "../codegen/order-key.js";
+import { type Operator, RowCode } from "../codegen/row-code.js";
 import { extenderOf, type FieldValues } from "../codegen/row-literal.js";
 import { isObject } from "../sharing/object-parts.js";
+import { wholeRows } from "./sort.js";
 import {
   checksOfGroups,
   checkUnit,
@@ -24,12 +32,18 @@ export const window: OperatorKind<StepOf<"window">> = {
   shuffle: ({ by }) => shuffleOfGroups(by),
   run(step, next, at) {
     const check = checkOfFields(at, `"${step.name}"`, step.of, fieldsOfWindow(step.computed));
-    const { push, end } = window.read!(step, next, at);
+    const { push, generate, end } = windowed(step, next, at);
     return {
       push(row) {
         if (check.isOpen) check.see(row);
-        push!(row);
+        push(row);
       },
+      generate:
+        generate &&
+        ((row, code) => {
+          code.check(row, check);
+          generate(row, code);
+        }),
       end,
     };
   },
@@ -54,60 +68,96 @@ export const window: OperatorKind<StepOf<"window">> = {
     const fields = breaksTies ? undefined : [...by, ...order];
     return keyedRows({ step, check, fields, keyOf: sortKeyOf }, emit, at, exchange);
   },
-  read(planned, next, at) {
-    const step = withCompiledAggregators(planned, at.pipeline.steps[at.id]!.isHarmless === true);
-    const deque = <T>(): SpillingDeque<T> => {
-      const made = new SpillingDeque<T>(at.task.workDir);
-      at.task.atClose(() => made.close());
-      return made;
-    };
-    const columns = step.computed.map((field) => windowColumn(field, step, deque));
-    const aheads = columns.flatMap(({ ahead }) => ahead ?? []);
-    const [isSameGroup, give, check] = [sameIn(step.by), eachAsRecord(next, at), checkerOf(step)];
-    const checkMemory = memoryCheckOf(step, columns, at.task.memory);
-    const makers = extenderOf(`"${step.name}"`, step.fields);
-    const values: unknown[] = [];
-    const isReturned =
-      at.pipeline.runsOnce && at.pipeline.outputs.some(({ name }) => at.task.outputs.takesObjects(name));
-    const named = fieldsOfWindow(step.computed);
-    const sharesObjects = (row: FieldValues): boolean =>
-      values.some(isObject) || named.some((name) => isObject(row[name]));
-    const finish = (row: FieldValues): void => {
-      for (let i = 0; i < columns.length; i++) values[i] = columns[i]!.next(row);
-      const made = makers.of(row)(row, values);
-      // Copy the row if a later step or the program may modify it, because the window still uses its objects for
-      // neighbouring rows.
-      give(at.mayBeModified || (isReturned && sharesObjects(row)) ? copyOf(made) : made);
-    };
-    const waiting = deque<FieldValues>();
-    let previous: FieldValues | undefined;
-    const endGroup = (): void => {
-      if (previous !== undefined) for (const ahead of aheads) ahead.end?.();
-      while (waiting.length > 0) finish(waiting.shift());
-    };
+  read(step, next, at) {
+    const operator = windowed(step, next, at);
     return {
-      push(given) {
-        const row = given as FieldValues;
-        check(row, at.task.tried !== undefined);
-        if (previous === undefined || !isSameGroup(previous, row)) {
-          endGroup();
-          for (const column of columns) column.start();
-        }
-        previous = row;
-        checkMemory();
-        if (aheads.length === 0) return finish(row);
-        waiting.push(row);
-        for (const ahead of aheads) ahead.see(row);
-        while (aheads.every((ahead) => ahead.isReady())) finish(waiting.shift());
-      },
+      ...wholeRows(operator, at.task.path),
       end() {
-        endGroup();
+        operator.end!();
         return false;
       },
-      hidesKeys: true,
     };
   },
 };
+
+/** Returns the operator that gets the rows of each group in order. */
+function windowed(planned: StepOf<"window">, next: Operator, at: RunningPlace): Operator {
+  const step = withCompiledAggregators(planned, at.pipeline.steps[at.id]!.isHarmless === true);
+  const deque = <T>(): SpillingDeque<T> => {
+    const made = new SpillingDeque<T>(at.task.workDir);
+    at.task.atClose(() => made.close());
+    return made;
+  };
+  const columns = step.computed.map((field) => windowColumn(field, step, deque));
+  const aheads = columns.flatMap(({ ahead }) => ahead ?? []);
+  const [isSameGroup, give, check] = [sameIn(step.by), eachAsRecord(next, at), checkerOf(step)];
+  const checkMemory = memoryCheckOf(step, columns, at.task.memory);
+  const makers = extenderOf(`"${step.name}"`, step.fields);
+  const values: unknown[] = [];
+  const isReturned =
+    at.pipeline.runsOnce && at.pipeline.outputs.some(({ name }) => at.task.outputs.takesObjects(name));
+  const named = fieldsOfWindow(step.computed);
+  const sharesObjects = (row: FieldValues): boolean =>
+    values.some(isObject) || named.some((name) => isObject(row[name]));
+  const compute = (row: FieldValues): readonly unknown[] => {
+    for (let i = 0; i < columns.length; i++) values[i] = columns[i]!.next(row);
+    return values;
+  };
+  const finish = (row: FieldValues): void => {
+    const made = makers.of(row)(row, compute(row));
+    // Copy the row if a later step or the program may modify it, because the window still uses its objects for
+    // neighbouring rows.
+    give(at.mayBeModified || (isReturned && sharesObjects(row)) ? copyOf(made) : made);
+  };
+  const waiting = deque<FieldValues>();
+  let previous: FieldValues | undefined;
+  const endGroup = (): void => {
+    if (previous !== undefined) for (const ahead of aheads) ahead.end?.();
+    while (waiting.length > 0) finish(waiting.shift());
+  };
+  const enter = (row: FieldValues): FieldValues => {
+    check(row, at.task.tried !== undefined);
+    if (previous === undefined || !isSameGroup(previous, row)) {
+      endGroup();
+      for (const column of columns) column.start();
+    }
+    previous = row;
+    checkMemory();
+    return row;
+  };
+  const push = (given: unknown): void => {
+    const row = enter(given as FieldValues);
+    if (aheads.length === 0) finish(row);
+    else waiting.push(row);
+    for (const ahead of aheads) ahead.see(row);
+    while (aheads.length > 0 && aheads.every((ahead) => ahead.isReady())) finish(waiting.shift());
+  };
+  // Otherwise rows have to wait, be copied or be tried, each as an object.
+  const passesAtOnce = aheads.length === 0 && !at.mayBeModified && !isReturned && at.task.trial === undefined;
+  const generate = passesAtOnce ? addingCells(planned, next, push, (row) => compute(enter(row))) : undefined;
+  return { push, generate, end: endGroup };
+}
+
+/** The generated code shows the window only the fields that it reads, and passes the others on as they are. */
+function addingCells(
+  { by, order, fields, computed }: StepOf<"window">,
+  next: Operator,
+  push: Operator["push"],
+  valuesOf: (row: FieldValues) => readonly unknown[],
+): Operator["generate"] {
+  const taken = fieldsOfAggregators(computed.flatMap((each) => ("by" in each ? each.by : [])));
+  if (taken === undefined || next.generate === undefined) return undefined;
+  const read = new Set([...by, ...order, ...fieldsOfWindow(computed), ...taken]);
+  return (row, code) => {
+    if (row.cells === undefined) return code.line(`${code.bind(push)}(${row.code});`);
+    const [cells, values] = [
+      new Map(row.cells),
+      code.compute(`${code.bind(valuesOf)}(${code.part(row, read)})`),
+    ];
+    for (const [n, field] of fields.entries()) cells.set(field, { code: code.compute(`${values}[${n}]`) });
+    code.pass(next, new RowCode({ cells }));
+  };
+}
 
 /**
  * Returns the step with its aggregators compiled. An aggregator that may modify a row gets a copy of each

@@ -25,6 +25,7 @@ import { createEmitter, type EmitFunction, type Emitter } from "../program/emitt
 import type { RowOutput, RunningTask } from "../program/program.js";
 import type { TaskPath } from "../program/task-path.js";
 import { onDisk } from "../segment/work-area.js";
+import { RecordBuffer } from "../shuffle/record-buffer.js";
 import { nameAttempt, thrownByUser, type UserPlace } from "../user-error.js";
 import type {
   AttemptMetrics,
@@ -152,7 +153,12 @@ export class Attempt implements RunningTask {
       this.sample = new KeySample({ shuffle: program.exchanges[0] ?? {}, sampleRecordsMax, ranges });
     }
     const own = this.sample === undefined ? this.outputs : undefined;
-    const parts = { outputs: own ?? discarded, counters: this.#counters, guard };
+    const parts = {
+      outputs: own ?? discarded,
+      counters: this.#counters,
+      guard,
+      writesLast: this.path.hasColumnLoops,
+    };
     const reader = program.kind === "map" ? program.reader.kind : "source";
     const countsRows = reader !== "source" && readerFacts[reader].place === "row";
     this.skipped = new Skips(
@@ -176,7 +182,11 @@ export class Attempt implements RunningTask {
       ({ emit }, index) => trial?.emitterTo(emit, (key, value) => targets[index]!.check(key, value)) ?? emit,
     );
     this.finalEmits = this.#emitters.map(({ emit }) => emit);
-    this.direct = this.exchanges?.direct ?? [];
+    // A table keeps a part of a row that fails while it is added.
+    this.direct =
+      this.exchanges?.direct.map((each) =>
+        trial === undefined || each instanceof RecordBuffer ? each : undefined,
+      ) ?? [];
     const unchecked = trial === undefined ? parts : { ...trial, guard };
     const vectors = options.skipBadRecords ? vectorChecks(options.program.outputs) : [];
     const checks = vectors.length === 0 ? ports.rowChecks : new Map([...vectors, ...(ports.rowChecks ?? [])]);

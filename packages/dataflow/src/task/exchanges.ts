@@ -123,6 +123,6 @@ function openExchange(
     return { collector, takesPairs: false, target, flush: () => target.flush() };
   }
   const open = aggregation.open(collector, { observer, tableBytes });
-  const direct = open.groups ?? (aggregation.combine === undefined ? collector.buffer : undefined);
+  const direct = open.groups ?? (aggregation.combine === shuffle.firsts ? collector.buffer : undefined);
   return { ...open, collector, takesPairs: !hasTable, direct };
 }

@@ -82,7 +82,7 @@ export class Mapper {
     this.#next = 0;
     this.#count = count;
     for (const error of batch.malformed ?? []) this.#skip(placeOf(batch, error), error);
-    if (trial !== undefined) await this.#tryAll(batch, stride, trial);
+    if (trial !== undefined) await this.#tryAll(batch, stride, trial, loop);
     let read: RowReader | undefined;
     while (this.#next < count) {
       if (loop === undefined && numbered === undefined) read ??= readerOf(batch);
@@ -123,9 +123,14 @@ export class Mapper {
   }
 
   /** Maps the records of a batch, and skips those that are bad. */
-  async #tryAll(batch: RecordBatch, stride: number, trial: Trial): Promise<void> {
+  async #tryAll(
+    batch: RecordBatch,
+    stride: number,
+    trial: Trial,
+    loop: ColumnLoop | undefined,
+  ): Promise<void> {
     const { chain, context, position, guard, watch } = this.#parts;
-    const count = batch.records.length;
+    const count = this.#count;
     let unchanged: unknown;
     for (let i = 0; i < count; i += stride) {
       position.index = i;
@@ -135,12 +140,14 @@ export class Mapper {
         continue;
       }
       // Retry with a copy, because the failed call may have modified the record.
-      const record = this.#retries.count === 0 ? batch.records[i] : unchanged;
+      const record = loop === undefined && this.#retries.count === 0 ? batch.records[i] : unchanged;
       if (this.#parts.mayRetry) unchanged = copyOf(record);
       try {
         trial.begin();
         try {
-          const returned: unknown = chain.map.call(chain.receiver, record, this.#emit as never, context);
+          const returned: unknown = loop
+            ? loop(batch.columns!, i, i + 1, position)
+            : chain.map.call(chain.receiver, record, this.#emit as never, context);
           if (isThenable(returned)) this.#look(await returned, true);
           else this.#look(returned, false);
         } finally {
@@ -151,7 +158,7 @@ export class Mapper {
         guard.check();
         this.#retries.succeeded();
       } catch (thrown) {
-        const place = { path: batch.path, offset: batch.offsetOf(i) };
+        const place = { path: batch.path, offset: batch.offsetOf(position.index) };
         const error = this.#parts.blame(thrown, { function: "map", ...place });
         // Do not skip the record if its effects cannot be undone, or if the attempt was aborted, which may be
         // what caused the error.
@@ -161,10 +168,20 @@ export class Mapper {
           i -= stride;
           continue;
         }
-        this.#skip({ ...place, row: record }, error);
+        this.#skip({ ...place, row: loop ? readerOf(batch)(i) : record }, error);
       }
       this.#next = Math.min(i + stride, count);
-      await this.#pace.restWhenDue();
+      if (this.#pace.isDue()) await this.#pace.rest();
+    }
+    try {
+      // The last row ends the batch only if it succeeds.
+      loop?.(batch.columns!, count, count, position);
+    } catch (thrown) {
+      throw this.#parts.blame(thrown, {
+        function: "map",
+        path: batch.path,
+        offset: batch.offsetOf(position.index),
+      });
     }
   }
 

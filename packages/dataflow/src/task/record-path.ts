@@ -20,6 +20,7 @@ export function taskPathOf(program: Program, options: PathOptions = {}): TaskPat
   const isOn = (...names: readonly Switch[]): boolean => !names.some((name) => off.includes(name));
   // A task that may skip a record must be able to undo it, so it takes them one at a time.
   const inBulk = (options.skipBadRecords ?? 0) === 0;
+  const undoesEffects = !inBulk && program.isStraight?.() !== true;
   const found = program.kind === "map" ? kernelPathOf(program) : undefined;
   const [kernel, obstacle] = typeof found === "object" ? [found] : [undefined, found];
   const fastest = program.kind === "reduce" ? reducePathOf(program) : "nothing";
@@ -34,11 +35,11 @@ export function taskPathOf(program: Program, options: PathOptions = {}): TaskPat
     inBulk && !leavesOutRows(program, options) && isOn("generated-code", "column-loops", "decoded-columns");
   return {
     map: (mayMap ? kernel : undefined) ?? { kind: "records", isNumbered: isOn("numbered-words") },
-    hasColumnLoops: inBulk && isOn("generated-code", "column-loops"),
+    hasColumnLoops: !undoesEffects && isOn("generated-code", "column-loops"),
     reduce: fastest === "nothing" || (inBulk && mayReduce) ? fastest : "groups",
     hashesSums: isOn("hash-reduce"),
     decode: inColumns ? "columns" : "objects",
-    encodesDirectly: inBulk && isOn("direct-encoding"),
+    encodesDirectly: !undoesEffects && isOn("direct-encoding"),
     hasNumberTable,
     writesColumns: isOn("column-output"),
     obstacle: isSlowed ? "skipping" : obstacle,

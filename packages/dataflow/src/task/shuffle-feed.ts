@@ -6,6 +6,7 @@
 import { type Aggregator, notePath } from "@fanfold/job";
 import { decodeKeyAt, decodeValueAt } from "@fanfold/records";
 import { aggregationOf } from "../aggregate/aggregation.js";
+import type { FirstRecords } from "../aggregate/first-records.js";
 import { HashAggregation } from "../aggregate/hash-aggregation.js";
 import { SummedStream } from "../aggregate/summed-stream.js";
 import { type GroupBy, GroupStream } from "../group/group-stream.js";
@@ -13,7 +14,7 @@ import { GroupValues } from "../group/group-values.js";
 import { isThenable } from "../pace.js";
 import type { ReduceChain } from "../program/program.js";
 import { PlacesStream } from "../segment/places-stream.js";
-import type { RecordStream } from "../segment/record-view.js";
+import type { RecordStream, RecordView } from "../segment/record-view.js";
 import type { Feed } from "./attempt.js";
 import { GatheredOutput } from "./gathered-output.js";
 import { clockInterval, PartitionFeed } from "./partition-feed.js";
@@ -42,7 +43,8 @@ export class ShuffleFeed extends PartitionFeed {
     const groups = new GroupStream(stream, shuffle.groupBy as GroupBy | undefined);
     this.use(groups);
     const { push, reduce } = this.chain;
-    if (push !== undefined) await this.#pushAll(groups, push);
+    if (shuffle.firsts !== undefined) await this.eachGroup(groups, this.#firstsStep(groups, shuffle.firsts));
+    else if (push !== undefined) await this.#pushAll(groups, push);
     else if (isPassedOn) await this.eachGroup(groups, this.#passStep(groups));
     else
       await this.eachGroup(
@@ -229,6 +231,17 @@ export class ShuffleFeed extends PartitionFeed {
     } finally {
       values.end();
     }
+  }
+
+  #firstsStep(groups: GroupStream, firsts: FirstRecords): () => undefined {
+    const { push, pendingObjects: waiting } = this.chain;
+    this.waiting = waiting;
+    const give = (row: RecordView): void => {
+      if (waiting?.add(row) !== true) push!(decodeValueAt(row.bytes, row.valueStart, row.valueEnd));
+    };
+    return () => {
+      if (!this.attempt.sample?.skipsNext()) firsts.choose(groups, "rows", give);
+    };
   }
 
   #foldStep(groups: GroupStream): () => undefined {

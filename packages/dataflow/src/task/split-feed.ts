@@ -142,7 +142,10 @@ export class SplitFeed implements Feed {
     const options = this.#options as SampleAttemptOptions;
     const { sample, trial } = this.#attempt;
     if (batch.fixed === undefined || trial !== undefined || !emitsFixed(options.program))
-      return this.#mapper.mapBatch(batch, strideOf(batch, batch.records.length, options));
+      return this.#mapper.mapBatch(
+        batch,
+        strideOf(batch, batch.columns?.count ?? batch.records.length, options),
+      );
     sample!.emitFixed(batch.fixed, strideOf(batch, batch.fixed.count, options));
     this.#mapper.pass(batch.fixed.count, batch.inputBytes);
     return undefined;

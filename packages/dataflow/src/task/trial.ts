@@ -12,15 +12,18 @@ import { decodeValueAt, isPlainScalar, trialBytesMax, ValueEncoder } from "@fanf
 import { Counters } from "../counters.js";
 import type { Guard } from "../guard.js";
 import type { EmitFunction } from "../program/emitter.js";
+import type { RowOutput } from "../program/program.js";
 import { isObject } from "../sharing/object-parts.js";
 
 export interface TrialParts {
   readonly outputs: {
-    named(name: string): { write(value: unknown): void };
+    named(name: string): RowOutput;
     takesObjects?(name: string): boolean;
   };
   readonly counters: Counters;
   readonly guard: Guard;
+  /** Set if no user code runs for a record once it has reached an output, which then needs no buffer. */
+  readonly writesLast?: boolean;
   /** The maximum size of the buffered effects, in bytes. Tests set a lower one. */
   readonly bytesMax?: number;
 }
@@ -103,6 +106,8 @@ export class Trial {
     named: (name) => {
       const output = this.#parts.outputs.named(name);
       const takesObjects = this.#parts.outputs.takesObjects?.(name);
+      if (this.#parts.writesLast && !takesObjects && output.writeColumns !== undefined)
+        return { write: this.#committing(output.write), writeColumns: this.#committing(output.writeColumns) };
       return {
         write: (value) => {
           if (!this.#isOpen || this.#isSpent) {
@@ -116,6 +121,14 @@ export class Trial {
     },
   };
 
+  /** An error of a writer must fail the task, as it does in `commit`. */
+  #committing<T, R>(write: (given: T) => R): (given: T) => R {
+    return (given) => {
+      this.commit();
+      return write(given);
+    };
+  }
+
   #hold(action: () => void, bytes: number): void {
     this.#actions.push(action);
     this.#buffered += 1;
@@ -127,6 +140,7 @@ export class Trial {
 
   #letThrough(): void {
     const actions = this.#actions;
+    if (this.#bytes === 0 && this.#scratch.isEmpty) return;
     const counted = this.#scratch.toRecord();
     this.#forget();
     for (const action of actions) action();

@@ -2,7 +2,7 @@
  * Collects the strings or bytes of one column of a row group. It builds a dictionary as long as enough values
  * repeat.
  */
-import { type Column, copyWords, textSlackBytes, Utf8Texts } from "@fanfold/records";
+import { type Column, copyWords, textSlackBytes, Utf8Texts, viewOf } from "@fanfold/records";
 import { type BufferContent, ColumnBuffer } from "./column-buffers.js";
 import { entriesMax, isWorthGrowing } from "./dictionary-limits.js";
 
@@ -316,8 +316,4 @@ function doubled(values: Int32Array): Int32Array {
   const more = new Int32Array(2 * values.length);
   more.set(values);
   return more;
-}
-
-function viewOf({ buffer, byteOffset, length }: Uint8Array): DataView {
-  return new DataView(buffer, byteOffset, length);
 }

@@ -14,7 +14,7 @@ import {
 import { quotedStart } from "../quoted-start.js";
 import { DatePattern } from "./date-pattern.js";
 import { decimalValue, exactTimeText } from "./exact-values.js";
-import { isoText } from "./number-bytes.js";
+import { isoText } from "./time-bytes.js";
 import { isWholeDay } from "./whole-days.js";
 
 /** How a column is written: as without declarations, with whole days as `2024-01-31`, or in a way that only `DateWriter` knows. */

@@ -35,7 +35,7 @@ import {
 } from "@fanfold/job";
 import { isPlainPrototype } from "@fanfold/records";
 import { isFirstWarning } from "../reader-warning.js";
-import { isoText } from "./number-bytes.js";
+import { isoText } from "./time-bytes.js";
 import { isHeldByDouble } from "./whole-numbers.js";
 
 const depthMax = 256;

@@ -2,10 +2,18 @@
  * Writes rows as CSV or JSON lines directly into a byte buffer. Ordinary numbers, dates and strings need no
  * intermediate string; the format supplies the text of all other values.
  */
-import { type Column, isPlainPrototype, storedAt } from "@fanfold/records";
+import {
+  type Column,
+  copyWords,
+  isPlainPrototype,
+  numberTextMax,
+  putNumberText,
+  Utf8Texts,
+  viewOf,
+} from "@fanfold/records";
 import type { OutputFile } from "@fanfold/stores";
 import type { CellForm } from "./date-writer.js";
-import { isPlainDate, numberBytesMax, putNumber, putTime } from "./number-bytes.js";
+import { isPlainDate, putTime } from "./time-bytes.js";
 import { msPerDay } from "./whole-days.js";
 
 export interface LineFormat {
@@ -13,7 +21,7 @@ export interface LineFormat {
   readonly names: readonly string[];
   /** The text before each cell, followed by the text after the last one. */
   readonly frame: readonly string[];
-  /** The ASCII characters that need an escape or quotes, beside the control characters. */
+  /** The ASCII characters, at most three, that need an escape or quotes, beside the control characters. */
   readonly special: string;
   /** Whether ordinary strings are written between double quotes. */
   readonly quotesStrings: boolean;
@@ -21,7 +29,7 @@ export interface LineFormat {
   readonly refusesEmpty: boolean;
   /** The form of each field. Default: "usual". */
   readonly forms?: readonly CellForm[] | undefined;
-  /** Whether a string without special characters can be written as it is. */
+  /** Whether a string without special characters can be written as it is. It must hold for one that begins and ends with a visible ASCII character after `#`. */
   isOrdinary(text: string): boolean;
   /**
    * Returns the text of a value that is not an ordinary number, date or string. An error leaves the whole row to
@@ -48,12 +56,17 @@ export class LineWriter {
    * have them in this order.
    */
   readonly #keys: readonly string[] | undefined;
-  readonly #frame: Uint8Array;
+  readonly #frame: DataView;
   readonly #frameStarts: Int32Array;
   readonly #isSpecial = new Uint8Array(0x80).fill(1, 0, 0x20);
   readonly #hasPlainTimes: boolean;
   readonly #forms: readonly CellForm[];
   #bytes: Buffer = Buffer.allocUnsafe(1024);
+  #view: DataView = viewOf(this.#bytes);
+  /** Each of the special characters, in all four bytes of a word. */
+  readonly #specialWords: Int32Array;
+  /** For each field, the texts of `undefined`, `null`, `false` and `true`, once they were needed. */
+  readonly #constants: (string | undefined)[];
   #end = 0;
   #rows = 0;
 
@@ -65,10 +78,15 @@ export class LineWriter {
     this.#keys = names.every((name, n) => name === keys[n]) ? keys : undefined;
     this.#hasPlainTimes = !/[\d.:TZ-]/.test(special);
     this.#forms = format.forms ?? names.map(() => "usual");
-    this.#frame = Buffer.from(frame.join(""));
+    this.#frame = viewOf(Buffer.from(`${frame.join("")}    `));
     this.#frameStarts = new Int32Array(frame.length + 1);
     for (const [n, text] of frame.entries())
       this.#frameStarts[n + 1] = this.#frameStarts[n]! + Buffer.byteLength(text);
+    this.#constants = new Array(4 * names.length).fill(undefined);
+    this.#specialWords = Int32Array.from(
+      Buffer.from(special.padEnd(3, special)),
+      (code) => code * 0x01010101,
+    );
     for (const code of Buffer.from(special)) this.#isSpecial[code] = 1;
   }
 
@@ -94,16 +112,30 @@ export class LineWriter {
   }
 
   /** Writes a batch, given as one column for each of the format's fields. */
-  writeColumns(columns: readonly Column[], count: number): boolean {
+  writeColumns(given: readonly Column[], count: number): boolean {
+    // With one shape, the reads of their properties stay fast.
+    const columns = given.map(({ values, indices, holds }) => ({
+      values,
+      indices,
+      texts: values instanceof Utf8Texts ? values : undefined,
+      doubles: values instanceof Float64Array ? values : undefined,
+      length: values.length,
+      isTime: holds === "times",
+    }));
     let at = this.#end;
     for (let row = 0; row < count; row++) {
       const start = at;
       for (let n = 0; n < columns.length && at >= 0; n++) {
-        const value = storedAt(columns[n]!, row);
-        at =
-          columns[n]!.holds === "times" && value !== undefined
-            ? this.#putTime(value as number, n, this.#putFrame(n, at))
-            : this.#putCell(value, n, at);
+        const { values, texts, doubles, length, indices, isTime } = columns[n]!;
+        const index = indices === undefined ? row : indices[row]!;
+        const end = texts === undefined ? -1 : this.#putText(texts, index, n, at);
+        if (end >= 0 || index >= length) {
+          at = end >= 0 ? end : this.#putCell(undefined, n, at);
+          continue;
+        }
+        const value = texts?.at(index) ?? doubles?.[index] ?? (values as ArrayLike<unknown>)[index];
+        if (isTime && value !== undefined) at = this.#putTime(value as number, n, this.#putFrame(n, at));
+        else at = this.#putCell(value, n, at);
       }
       at = this.#endLine(start, at);
       if (at < 0 || at > batchBytesMax) return false;
@@ -130,24 +162,54 @@ export class LineWriter {
   #endLine(start: number, at: number): number {
     if (at < 0) return -1;
     const end = this.#putFrame(this.#format.names.length, at);
-    return this.#format.refusesEmpty && end - start === this.#frame.length ? -1 : end;
+    return this.#format.refusesEmpty && end - start === this.#frameStarts.at(-1) ? -1 : end;
   }
 
   /** Writes the text before cell `n`, and reserves room for a number or a short string after it. */
   #putFrame(n: number, start: number): number {
     const from = this.#frameStarts[n]!;
     const length = this.#frameStarts[n + 1]! - from;
-    const bytes = this.#reserve(start + length + Math.max(numberBytesMax, 3 * loopedCharsMax + 2));
-    const frame = this.#frame;
-    for (let i = 0; i < length; i++) bytes[start + i] = frame[from + i]!;
-    return start + length;
+    this.#reserve(start + length + Math.max(numberTextMax, 3 * loopedCharsMax + 2));
+    return copyWords(this.#view, start, this.#frame, from, from + length);
+  }
+
+  /** Copies the bytes of an ordinary string, with the text before it. */
+  #putText({ view, bounds, length }: Utf8Texts, index: number, n: number, start: number): number {
+    if (index >= length || this.#forms[n] === "own") return -1;
+    const from = bounds[2 * index]!;
+    const to = bounds[2 * index + 1]!;
+    const { quotesStrings } = this.#format;
+    if (to === from || to - from > flushedBytes) return -1;
+    if (!quotesStrings && !(isPlainEnd(view.getUint8(from)) && isPlainEnd(view.getUint8(to - 1)))) return -1;
+    let at = this.#putFrame(n, start);
+    const bytes = this.#reserve(at + to - from + 8);
+    if (quotesStrings) bytes[at++] = 0x22;
+    const own = this.#view;
+    const a = this.#specialWords[0]!;
+    const b = this.#specialWords[1]!;
+    const c = this.#specialWords[2]!;
+    let found = 0;
+    for (let i = from; i < to; i = (i + 4) | 0) {
+      const word = view.getInt32(i, true);
+      own.setInt32((at + i - from) | 0, word, true);
+      // A subtraction sets the high bit of an ASCII byte that is a control character, or that the XOR has made zero.
+      const low =
+        (word - 0x20202020) |
+        ((word ^ a) - 0x01010101) |
+        ((word ^ b) - 0x01010101) |
+        ((word ^ c) - 0x01010101);
+      found |= low & ~word & (to - i >= 4 ? -1 : (1 << ((to - i) << 3)) - 1);
+    }
+    at += to - from;
+    if (quotesStrings) bytes[at++] = 0x22;
+    return (found & 0x80808080) === 0 ? at : -1;
   }
 
   #putCell(value: unknown, n: number, start: number): number {
     const at = this.#putFrame(n, start);
     if (this.#forms[n] === "own") return this.#putOther(value, n, at);
     let end = -1;
-    if (typeof value === "number") end = putNumber(this.#bytes, at, value);
+    if (typeof value === "number") end = putNumberText(this.#bytes, at, value);
     else if (typeof value === "string" && value.length <= loopedCharsMax && this.#format.isOrdinary(value))
       end = this.#putString(value, at);
     else if (isPlainDate(value)) return this.#putTime((value as Date).getTime(), n, at);
@@ -196,7 +258,10 @@ export class LineWriter {
     if (typeof value === "string" && value.length > flushedBytes) return -1;
     let text: string;
     try {
-      text = this.#format.textOf(value, n);
+      const constant =
+        value === undefined ? 0 : value === null ? 1 : typeof value === "boolean" ? 2 + Number(value) : -1;
+      if (constant >= 0) this.#constants[4 * n + constant] ??= this.#format.textOf(value, n);
+      text = constant >= 0 ? this.#constants[4 * n + constant]! : this.#format.textOf(value, n);
     } catch {
       return -1;
     }
@@ -211,8 +276,13 @@ export class LineWriter {
   }
 
   #reserve(end: number): Buffer {
-    if (end > this.#bytes.length)
-      this.#bytes = Buffer.concat([this.#bytes], Math.max(end, 2 * this.#bytes.length));
+    if (end <= this.#bytes.length) return this.#bytes;
+    this.#bytes = Buffer.concat([this.#bytes], Math.max(end, 2 * this.#bytes.length));
+    this.#view = viewOf(this.#bytes);
     return this.#bytes;
   }
+}
+
+function isPlainEnd(byte: number): boolean {
+  return byte > 0x23 && byte < 0x7f;
 }

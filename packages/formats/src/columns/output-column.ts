@@ -205,7 +205,9 @@ export class OutputColumn {
     const { values, indices, holds } = column;
     const isNumeric = values instanceof Float64Array || values instanceof Int32Array;
     const { testName, spec } = this;
-    if (holds === "times") return sizeOfEach(column, { from, to }, timeTestOf(testName), spec.isOptional);
+    if (holds === "times") return sizeOfTimes(column, { from, to }, testName, spec.isOptional);
+    if (holds === "any" && this.buffer instanceof NestedBuffer)
+      return this.#sizeOfNestedRows(column, { from, to });
     if (testName === "string" && values instanceof Utf8Texts)
       return sizeOfTexts(values, indices, { from, to }, spec.isOptional);
     if (column.isDictionary === true && indices !== undefined && !isNumeric)
@@ -220,6 +222,24 @@ export class OutputColumn {
         ? to <= values.length
         : spec.isOptional || areBelow(indices, from, to, values.length);
     return isComplete ? scalarBytes * (to - from) : Number.NaN;
+  }
+
+  /** Returns the size of a list or an object; NaN unless the buffer takes it as it is. */
+  sizeOfNested(value: unknown): number {
+    const { buffer, spec } = this;
+    if (
+      !(buffer instanceof NestedBuffer && this.#takesNested) ||
+      (spec.nested ?? spec.elements) !== undefined
+    )
+      return Number.NaN;
+    if (value === null || value === undefined) return spec.isOptional ? scalarBytes : Number.NaN;
+    return buffer.fit(value, this.type !== undefined);
+  }
+
+  #sizeOfNestedRows(column: Column, { from, to }: Rows): number {
+    let bytes = 0;
+    for (let row = from; row < to && bytes >= 0; row++) bytes += this.sizeOfNested(storedAt(column, row));
+    return bytes;
   }
 
   /** Like `sizeOfRows`, for a column that is dictionary-encoded. Each dictionary entry is checked only once. */
@@ -286,27 +306,37 @@ function copyOf(value: unknown, name: string): unknown {
   }
 }
 
-/** Returns the test for the milliseconds of a column that holds times. */
-function timeTestOf(name: TestName): Test {
-  if (name !== "date" && name !== "timestamp") return tests.none;
-  const unit = name === "date" ? msPerDay : 1;
-  return (ms) =>
-    typeof ms === "number" &&
-    Math.abs(ms) <= timeMsMax &&
-    Number.isInteger(ms) &&
-    (unit === 1 || ms % unit === 0);
+function sizeOfTimes(
+  { values, indices }: Column,
+  { from, to }: Rows,
+  name: TestName,
+  isOptional: boolean,
+): number {
+  const times = values as ArrayLike<number | undefined>;
+  let bytes = 0;
+  for (let row = from; row < to; row++) {
+    const index = indices === undefined ? row : indices[row]!;
+    const ms = index < times.length ? times[index] : undefined;
+    const fits =
+      ms === undefined
+        ? isOptional
+        : Math.abs(ms) <= timeMsMax &&
+          Number.isInteger(ms) &&
+          (name === "timestamp" || (name === "date" && ms % msPerDay === 0));
+    if (!fits) return Number.NaN;
+    bytes += ms === undefined ? scalarBytes : objectBytes;
+  }
+  return bytes;
 }
 
 type Rows = { readonly from: number; readonly to: number };
 
 function sizeOfEach(column: Column, { from, to }: Rows, takes: Test, isOptional: boolean): number {
-  const { holds } = column;
   let bytes = 0;
   for (let row = from; row < to; row++) {
     const value = storedAt(column, row);
-    if (takes(value)) bytes += holds === "times" ? objectBytes : sizeOf(value);
-    else if (isOptional && (value === undefined || (value === null && holds !== "times")))
-      bytes += scalarBytes;
+    if (takes(value)) bytes += sizeOf(value);
+    else if (isOptional && (value === undefined || value === null)) bytes += scalarBytes;
     else return Number.NaN;
   }
   return bytes;

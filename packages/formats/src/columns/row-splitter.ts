@@ -3,6 +3,7 @@
 import { fieldCode, generated } from "@fanfold/job";
 import { isPlainPrototype } from "@fanfold/records";
 import { objectBytes, scalarBytes } from "./buffer-kinds.js";
+import { NestedBuffer } from "./nested-buffers.js";
 import type { OutputColumn } from "./output-column.js";
 
 /**
@@ -37,13 +38,16 @@ export function rowSplitter(
     const { name, isOptional } = column.spec;
     values[`buffer${n}`] = column.buffer;
     values[`takes${n}`] = column.takes;
+    values[`column${n}`] = column;
     if (!fields.includes(name)) {
       additions.push(`buffer${n}.addMissing();`);
       continue;
     }
     const { test, add, size } = codeOf(column, n);
     const isMissing = isOptional ? `(v${n} === undefined || v${n} === null)` : "false";
-    checks.push(`const v${n} = ${fieldCode("row", name)}; if (!(${test}) && !${isMissing}) return -1;`);
+    checks.push(
+      `let size${n}; const v${n} = ${fieldCode("row", name)}; if (!(${test}) && !${isMissing}) return -1;`,
+    );
     additions.push(
       `if (${isMissing}) { buffer${n}.addMissing(); bytes += ${scalarBytes}; } else { buffer${n}.${add}; bytes += ${size}; }`,
     );
@@ -52,8 +56,17 @@ export function rowSplitter(
   return generated<RowSplitter>(`return (row) => { ${body.join("\n")} return bytes; };`, values);
 }
 
-function codeOf({ testName }: OutputColumn, n: number): { test: string; add: string; size: string | number } {
+function codeOf(
+  { testName, buffer }: OutputColumn,
+  n: number,
+): { test: string; add: string; size: string | number } {
   const value = `v${n}`;
+  if (buffer instanceof NestedBuffer)
+    return {
+      test: `(size${n} = column${n}.sizeOfNested(${value})) >= 0`,
+      add: `add(${value})`,
+      size: `size${n}`,
+    };
   // The name in the comment makes the source unique, so that V8 does not share call feedback between
   // different tests.
   const test = `takes${n}(${value}) /* ${testName} */`;

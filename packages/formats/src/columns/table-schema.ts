@@ -4,9 +4,12 @@
  * Each task infers the types of its own rows, and records them in a note file beside its output. Publication
  * compares the notes.
  */
+
 import { writeFileSync } from "node:fs";
 import { type ColumnSpec, isInferred, isMapObject, ownField } from "@fanfold/job";
+import { type ColumnBatch, rowReader, valueAt } from "@fanfold/records";
 import { outputError } from "@fanfold/stores";
+import { testNameOf, tests } from "./buffer-kinds.js";
 import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
 import { isExactInteger } from "./whole-numbers.js";
 import { typeForParquet, typeHolding, widerType } from "./wider-types.js";
@@ -118,6 +121,10 @@ export class SchemaUnion {
     this.#types.set(name, known === type ? type : common(known, type, name));
   }
 
+  typeOf(name: string): ColumnType | undefined {
+    return this.#types.get(name);
+  }
+
   get columns(): TypedColumn[] {
     return [...this.#types].map(([name, type]) => ({ name, type }));
   }
@@ -141,15 +148,42 @@ export class RowSchema {
   }
 
   see(row: Readonly<Record<string, unknown>>): void {
+    for (const name of this.#inferred ?? Object.keys(row)) this.#seeValue(name, ownField(row, name));
+  }
+
+  seeBatch(batch: ColumnBatch): void {
+    // The first row gives the columns their order.
+    this.see(rowReader(batch)(0) as Record<string, unknown>);
+    for (const column of batch.columns) {
+      const { name, holds, values } = column;
+      const type = this.#union.typeOf(name);
+      if (this.#inferred?.has(name) === false || type === undefined) continue;
+      const test = type.minimum === "empty" ? "none" : testNameOf(type);
+      const fitting =
+        holds === "texts"
+          ? ["string"]
+          : holds === "times"
+            ? ["timestamp"]
+            : values instanceof Int32Array
+              ? ["int32", "number"]
+              : values instanceof BigInt64Array
+                ? ["bigint", "integer"]
+                : [];
+      for (let row = fitting.includes(test) ? batch.count : 1; row < batch.count; row++) {
+        const value = valueAt(column, row);
+        if (!tests[test](value) && value !== undefined) this.#seeValue(name, value);
+        else if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
+      }
+    }
+  }
+
+  #seeValue(name: string, value: unknown): void {
     if (this.#hasFailed) return;
     try {
-      for (const name of this.#inferred ?? Object.keys(row)) {
-        const value = ownField(row, name);
-        const planned = this.#planned.get(name);
-        if (planned?.minimum) this.#planned.set(name, typeHolding(planned, value, name));
-        this.#union.add(name, this.#planned.get(name) ?? typeOfAll([value], name));
-        if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
-      }
+      const planned = this.#planned.get(name);
+      if (planned?.minimum) this.#planned.set(name, typeHolding(planned, value, name));
+      this.#union.add(name, this.#planned.get(name) ?? typeOfAll([value], name));
+      if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
     } catch {
       this.#hasFailed = true;
     }

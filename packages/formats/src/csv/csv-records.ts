@@ -213,6 +213,7 @@ export class CsvRecords {
     return {
       layout,
       fallback: (block, context) => this.#rows(block, context),
+      skipping: (block, context) => this.#rows(block, context),
       make: (block, numberer) => made.read(block, numberer),
       parts: (block, numberer, path) => made.parts(block, numberer, path),
     };

@@ -14,10 +14,22 @@ import {
   isDecimalType,
   isExactTime,
   isExactType,
+  isSwitchedOff,
+  setField,
   type WriterSpec,
   warnJob,
 } from "@fanfold/job";
-import { MemoryBudget, type RecordSink, type SinkSummary } from "@fanfold/records";
+import {
+  BatchEncoder,
+  type Column,
+  type ColumnBatch,
+  decodeValueAt,
+  MemoryBudget,
+  type RecordSink,
+  type SinkSummary,
+  storedAt,
+  valueAt,
+} from "@fanfold/records";
 import { atOnce, DiskSort, ExactFolders, osCodeOf, outputError, valueFolderRemoval } from "@fanfold/stores";
 import { checkDeclared, formatNameOf } from "../columns/column-types.js";
 import { decimalValue, exactTimeText } from "../columns/exact-values.js";
@@ -34,6 +46,7 @@ import {
 import { declaredPairCells, endsInList } from "../columns/table-sink.js";
 import { warnOnce } from "../reader-warning.js";
 import { WriterMemory } from "../writer-memory.js";
+import { BatchedRows } from "./batched-rows.js";
 import { FileList } from "./file-list.js";
 import { fileWriter } from "./folder-columns.js";
 import { folderName, nullName } from "./folder-names.js";
@@ -81,6 +94,7 @@ export class FolderSink implements RecordSink {
     () => dirname(this.#stemIn("")),
     (bytes) => bytes < runBytesLeast || this.#memory.keeps(bytes),
   );
+  readonly #encoder = new BatchEncoder();
   readonly #folders = new ExactFolders();
   /** The folder of the most recent file, with a final slash. Its parent folders need not be created again. */
   #latest = "";
@@ -137,13 +151,52 @@ export class FolderSink implements RecordSink {
     }
     for (const column of this.#declared) this.#check(value[column.name], column);
     for (const name of this.#unseen) if (name in value) this.#unseen.delete(name);
-    const rest: Record<string, unknown> = { ...value };
-    for (const name of this.#names) delete rest[name];
-    const folders = this.#names.map((name) =>
-      folderName(name, this.#folderValue(name, value[name]), this.#timestamps.has(name)),
-    );
-    this.#rows.add(folders.join("/"), rest);
+    const rest: Record<string, unknown> = {};
+    for (const name of Object.keys(value)) if (!this.#names.includes(name)) setField(rest, name, value[name]);
+    this.#rows.add(this.#names.map((name) => this.#folderOf(name, value[name])).join("/"), rest);
     this.#schema?.see(rest);
+  }
+
+  writeColumns({ count, columns }: ColumnBatch): boolean {
+    const own = this.#names.flatMap((name) => columns.find((column) => column.name === name) ?? []);
+    if (own.length < Math.max(1, this.#names.length) || count === 0) return false;
+    const rest = { count, columns: columns.filter((column) => !own.includes(column)) };
+    let [folders, starts]: [readonly string[], Int32Array | undefined] = [[], undefined];
+    try {
+      folders = own
+        .map((column) => this.#foldersOf(column, count))
+        .reduce((outer, inner) => outer.map((folder, row) => `${folder}/${inner[row]}`));
+      starts = this.#encoder.encode(rest);
+    } catch {
+      // `writeValue` reports the row.
+    }
+    if (starts === undefined) return false;
+    this.#unseen.clear();
+    for (let row = 0; row < count; row++)
+      this.#rows.addEncoded(folders[row]!, this.#encoder.bytes, starts[row]!, starts[row + 1]!);
+    this.#schema?.seeBatch(rest);
+    return true;
+  }
+
+  #foldersOf(column: Column, count: number): string[] {
+    const declared = this.#declared.find(({ name }) => name === column.name);
+    const known = new Map<unknown, string>();
+    const folders: string[] = [];
+    for (let row = 0; row < count; row++) {
+      const stored = storedAt(column, row);
+      // A map takes -0 for 0.
+      const key = Object.is(stored, -0) ? known : stored;
+      if (!known.has(key)) {
+        if (declared !== undefined) this.#check(valueAt(column, row), declared);
+        known.set(key, this.#folderOf(column.name, valueAt(column, row)));
+      }
+      folders.push(known.get(key)!);
+    }
+    return folders;
+  }
+
+  #folderOf(name: string, value: unknown): string {
+    return folderName(name, this.#folderValue(name, value), this.#timestamps.has(name));
   }
 
   /**
@@ -178,18 +231,22 @@ export class FolderSink implements RecordSink {
     const columnTypes = this.#schema?.columns;
     const isInferred = this.#schema !== undefined || infersHeader(this.#writer);
     const writer = isInferred ? { ...this.#writer, columnTypes, notesSchema: false } : this.#writer;
+    const batched = isSwitchedOff("column-output") ? undefined : new BatchedRows();
     for (const [name, groups] of this.#rows.groups()) {
       this.#list ??= new FileList(this.#stem);
       const sink = this.#open(writer, this.#stemIn(name));
       this.#current = sink;
       let first: object | undefined;
       for (const group of groups) {
-        for (const row of group.values()) {
+        for (const [bytes, start, end] of group.encoded()) {
+          if (first !== blankRow && batched?.add(sink, bytes, start, end)) continue;
+          const row = decodeValueAt(bytes, start, end) as object;
           first ??= this.#checkedFirst(row, columnTypes);
           sink.writeValue(first === blankRow ? { ...blankRow, ...row } : row);
         }
         await rest?.();
       }
+      batched?.end(sink);
       if (infersHeader(this.#writer)) this.#seeHeader(Object.keys(first!));
       await sink.settled?.();
       const file = sink.close();

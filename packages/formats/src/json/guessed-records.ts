@@ -60,12 +60,13 @@ export function guessedParser(
     return row;
   };
   const bigints = bigintsFor(all);
-  if (isWhole) return (block, context) => jsonLineBatch(block, context, project, bigints);
+  if (isWhole && (guessed.copied ?? reads) !== undefined)
+    return (block, context) => jsonLineBatch(block, context, project, bigints);
   // A field without a value in the sample has no type that a kernel could read.
   const typed = fields.map(
     (field): FieldSpec => (guessed.empty?.includes(field.name) ? { ...field, type: "any" } : field),
   );
-  return projectingParser({ fields: typed, project, bigints }, session);
+  return projectingParser({ fields: typed, project, bigints, isWhole }, session);
 }
 
 function reportRewrite(record: object, row: object, copied: NonNullable<GuessedSpec["copied"]>): void {

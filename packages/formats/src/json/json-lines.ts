@@ -22,6 +22,7 @@ import {
 import { objectMaker } from "../columns/record-makers.js";
 import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
 import { ColumnRecords } from "../text/column-records.js";
+import { skippingMalformed } from "../text/malformed.js";
 import type { BatchParser } from "../text/text-batches.js";
 import { type BlockContext, linesOf } from "../text/text-lines.js";
 import { absentJsonFields } from "./absent-fields.js";
@@ -101,23 +102,26 @@ interface Projecting {
   /** Makes the records that no kernel makes. It may get objects that have only `fields`. */
   readonly project: Projection;
   readonly bigints: Bigints;
+  /** Set if `project` must see all members. */
+  readonly isWhole?: boolean;
 }
 
 /** Returns a parser that reads some fields, with a kernel where it can. */
 export function projectingParser(
-  { fields, project, bigints }: Projecting,
+  { fields, project, bigints, isWhole }: Projecting,
   session: ReadSession,
 ): BatchParser {
-  const layout = { kind: "json", fields } as const;
+  const layout = { kind: "json", fields, ...(isWhole && { stopsAtOthers: true }) } as const;
   const columns = new ColumnRecords(layout, "object", session.reads);
   const format: BlockFormat = {
     layout,
     fallback: (block, context) => jsonLineBatch(block, context, project, bigints),
+    skipping: skippingMalformed((block, context) => format.fallback(block, context)),
     make: (block, numberer) => columns.read(block, numberer),
     parts: (block, numberer, path) => columns.parts(block, numberer, path),
   };
   // A decimal may need the text of its line.
-  return fitsScanner(layout) || hasDecimals(fields)
+  return isWhole || fitsScanner(layout) || hasDecimals(fields)
     ? (block, context) => blockBatch(format, block, context, session)
     : pickingParser(format.fallback, declaredPicking(fields, project, bigints), session);
 }

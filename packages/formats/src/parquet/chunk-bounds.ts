@@ -45,22 +45,24 @@ function int64Bounds(values: BigInt64Array): Bounds {
 
 /** Strings are ordered by their UTF-8 bytes. */
 export function binaryBounds(entries: BinaryEntries): Bounds {
-  const { bytes, starts, count } = entries;
+  const { view, starts, count } = entries;
   if (count === 0) return {};
   let [min, max] = [0, 0];
   for (let i = 1; i < count; i++) {
-    if (isBefore(bytes, starts, i, min)) min = i;
-    else if (isBefore(bytes, starts, max, i)) max = i;
+    if (isBefore(view, starts, i, min)) min = i;
+    else if (isBefore(view, starts, max, i)) max = i;
   }
   return { min: entries.at(min), max: entries.at(max) };
 }
 
-function isBefore(bytes: Buffer, starts: Int32Array, a: number, b: number): boolean {
+function isBefore(view: DataView, starts: Int32Array, a: number, b: number): boolean {
   const endA = starts[a + 1]!;
   const endB = starts[b + 1]!;
   let atA = starts[a]! + 4;
   let atB = starts[b]! + 4;
+  for (; atA + 4 <= endA && atB + 4 <= endB; atA += 4, atB += 4)
+    if (view.getInt32(atA) !== view.getInt32(atB)) return view.getUint32(atA) < view.getUint32(atB);
   for (; atA < endA && atB < endB; atA++, atB++)
-    if (bytes[atA] !== bytes[atB]) return bytes[atA]! < bytes[atB]!;
+    if (view.getUint8(atA) !== view.getUint8(atB)) return view.getUint8(atA) < view.getUint8(atB);
   return atB < endB;
 }

@@ -234,14 +234,23 @@ export class ParquetEncoder implements TableEncoder {
 function cutsOf(leaf: Leaf, { bytesUpTo }: ChunkValues, rows: number): readonly Cut[] {
   const { entries, definitions, definitionMax, repetitions, buffer } = leaf;
   const cuts = [{ entry: 0, value: 0, row: 0 }];
-  const total = bytesUpTo(buffer.count);
   const isDense = definitions === undefined || buffer.count === entries;
-  let limit = pageBytesMax;
-  for (let entry = 0, value = 0, row = 0; entry < entries && limit < total; entry++) {
+  const [{ count }, total] = [buffer, bytesUpTo(buffer.count)];
+  const pageEndAfter = (first: number): number => {
+    const limit = bytesUpTo(first) + pageBytesMax;
+    let [low, high] = [limit < total ? first : count, count];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (bytesUpTo(middle) < limit) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  };
+  for (let entry = 0, value = 0, row = 0, end = pageEndAfter(0); entry < entries && end < count; entry++) {
     if (repetitions === undefined || repetitions[entry] === 0) {
-      if (bytesUpTo(value) >= limit && value < buffer.count) {
+      if (value >= end && value < count) {
         cuts.push({ entry, value, row });
-        limit = bytesUpTo(value) + pageBytesMax;
+        end = pageEndAfter(value);
       }
       row += 1;
     }

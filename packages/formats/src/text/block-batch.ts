@@ -1,9 +1,3 @@
-/**
- * A batch that parses its block of lines only when records are requested. WebAssembly functions (*kernels*)
- * parse several lines at a time, and a JavaScript parser (the *fallback*) handles the lines that they skip. A
- * mapper that works on blocks never requests records.
- */
-
 import { isAscii, isUtf8 } from "node:buffer";
 import { type FieldPath, notePath } from "@fanfold/job";
 import {
@@ -34,6 +28,8 @@ export interface BlockFormat {
   readonly layout: BlockLayout;
   /** Parses all records of a block in JavaScript. */
   fallback(block: LineBlock, context: BlockContext): RecordBatch;
+  /** Like `fallback`, but lists malformed records and goes on. */
+  readonly skipping?: BlockFormat["fallback"];
   /** Parses all records of a block with the WebAssembly kernels. */
   make(block: RecordBlock, numberer: TextNumberer): MadeRecords;
   /** Parses the same records into batches of columns, if they are objects. */
@@ -93,11 +89,18 @@ export function blockBatch(
   context: BlockContext,
   session: ReadSession,
 ): RecordBatch {
-  return !session.skipsMalformed &&
+  const { skipsMalformed, reads } = session;
+  // The records that are skipped must not depend on the fields that are read.
+  return (!skipsMalformed || (format.skipping !== undefined && reads === undefined)) &&
     session.areKernelsOn &&
-    (!("fields" in format.layout) || fitsScanner(format.layout, session.reads)) &&
+    (!("fields" in format.layout) || fitsScanner(format.layout, reads)) &&
     canBeRead(block, context)
-    ? new BlockBatch(format, block, context, session)
+    ? new BlockBatch(
+        skipsMalformed ? { ...format, fallback: format.skipping! } : format,
+        block,
+        context,
+        session,
+      )
     : format.fallback(block, context);
 }
 
@@ -115,7 +118,7 @@ const mappedBlocksFactor = 4;
 
 /** Returns the best size for the next block, based on how this batch was consumed. */
 export function nextBlockBytes(batch: RecordBatch, usualBytes: number): number {
-  if (!(batch instanceof BlockBatch) || batch.isMade) return usualBytes;
+  if (!(batch instanceof BlockBatch) || batch.keepsSize) return usualBytes;
   const larger = usualBytes * mappedBlocksFactor;
   return batch.wasInColumns ? Math.min(larger, Math.max(usualBytes, numberedBytesMax)) : larger;
 }
@@ -149,7 +152,8 @@ class BlockBatch implements RecordBatch {
       start,
       end: length,
       offset,
-      linesAt: (at, count) => this.#linesAt(at, count),
+      // Where a malformed record ends may depend on the rest of the block.
+      linesAt: (at, count) => this.#linesAt(at, session.skipsMalformed ? length : count),
     };
   }
 
@@ -179,14 +183,14 @@ class BlockBatch implements RecordBatch {
     }
   }
 
-  /** Whether the records have been requested. */
-  get isMade(): boolean {
-    return this.#made !== undefined || this.#fallback !== undefined;
+  /** Whether the records have been requested, or may be malformed. */
+  get keepsSize(): boolean {
+    return this.#session.skipsMalformed || this.#made !== undefined || this.#fallback !== undefined;
   }
 
   get inColumns(): RecordBatch["inColumns"] {
     const { parts } = this.#format;
-    if (parts === undefined || this.#isLong) return undefined;
+    if (parts === undefined || this.#isLong || this.#fallback !== undefined) return undefined;
     return () => {
       this.wasInColumns = true;
       return parts(this.block, this.#session.get(), this.path);
@@ -194,19 +198,27 @@ class BlockBatch implements RecordBatch {
   }
 
   get records(): readonly unknown[] {
-    if (this.#isLong) return this.#makeFallback().records;
+    if (this.#needsFallback) return this.#makeFallback().records;
     const { records, numbered } = this.#make();
     return records ?? Array.from(numbered!.numbers, (number) => numbered!.texts[number]);
   }
 
   get numbered(): Numbers | undefined {
-    return this.#isLong ? undefined : this.#make().numbered;
+    return this.#needsFallback ? undefined : this.#make().numbered;
   }
 
   offsetOf(index: number): number {
-    if (this.#isLong) return this.#makeFallback().offsetOf(index);
+    if (this.#needsFallback) return this.#makeFallback().offsetOf(index);
     const { starts } = this.#make();
     return this.#lines.offset + (typeof starts === "function" ? starts(index) : starts[index]!);
+  }
+
+  get malformed(): RecordBatch["malformed"] {
+    return this.#session.skipsMalformed ? this.#makeFallback().malformed : undefined;
+  }
+
+  get #needsFallback(): boolean {
+    return this.#isLong || this.#session.skipsMalformed;
   }
 
   get #isLong(): boolean {

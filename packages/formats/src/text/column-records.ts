@@ -3,7 +3,8 @@
  * JavaScript parser.
  */
 
-import { isDateType, isExactTime } from "@fanfold/job";
+import { isAscii } from "node:buffer";
+import { isDateType, isExactTime, isSwitchedOff, notePath } from "@fanfold/job";
 import {
   type Column,
   type ColumnReader,
@@ -17,6 +18,7 @@ import {
 import { dateValue } from "../columns/date-values.js";
 import { exactTime } from "../columns/exact-values.js";
 import { ColumnsBatch } from "../columns/table-columns.js";
+import { isoTimeAt } from "../columns/time-bytes.js";
 import type { MadeRecords } from "./block-batch.js";
 
 const lineFeed = 10;
@@ -28,6 +30,7 @@ export class ColumnRecords {
   /** Whether records are arrays instead of objects. */
   readonly #isTuple: boolean;
   readonly #reads: ReadonlySet<string> | undefined;
+  readonly #keepsBytes: boolean = !isSwitchedOff("text-bytes");
   readonly #fallbackLines: FallbackLines = new FallbackLines();
   /** For each field, a cache of recently parsed times. */
   readonly #times: Map<string, number>[] = [];
@@ -43,7 +46,7 @@ export class ColumnRecords {
   read(block: RecordBlock, numberer: TextNumberer): MadeRecords {
     let records: readonly unknown[] = [];
     const parts: { readonly first: number; readonly batch: RecordBatch }[] = [];
-    for (const batch of this.parts(block, numberer, "")) {
+    for (const batch of this.parts(block, numberer, "", false)) {
       parts.push({ first: records.length, batch });
       const more = batch.columns === undefined ? batch.records : rowsOf(batch.columns, this.#isTuple);
       if (records.length === 0) records = batch.columns === undefined ? [...more] : more;
@@ -60,13 +63,21 @@ export class ColumnRecords {
    * Yields the block's records as batches of columns. The columns of a batch are valid until the next one is
    * requested.
    */
-  *parts(block: RecordBlock, numberer: TextNumberer, path: string): Generator<RecordBatch, void, undefined> {
+  *parts(
+    block: RecordBlock,
+    numberer: TextNumberer,
+    path: string,
+    keepsBytes: boolean = this.#keepsBytes,
+  ): Generator<RecordBatch, void, undefined> {
     const reader = this.#readerOf(numberer);
     const from = numberer.load(block.bytes, block.start, block.end, lineFeed);
     const to = from + block.end - block.start;
     for (let at = from; at < to; ) {
       const scan = reader.scan(at, to, block.layout);
-      const columns = this.#columns(reader, scan.records);
+      // Escapes have been replaced by now.
+      const text = numberer.kernel.bytes.subarray(at, scan.end);
+      const form = keepsBytes && !text.includes(0) ? { isAscii: isAscii(text) } : undefined;
+      const columns = this.#columns(reader, scan.records, form);
       if (columns !== undefined) {
         const starts = reader.starts(scan.records).slice();
         const offsetOf = (index: number): number => block.offset + block.start + starts[index]! - from;
@@ -92,38 +103,60 @@ export class ColumnRecords {
    * Returns the columns that were read; undefined if a text is not a date. The JavaScript parser then reads
    * these lines again, and reports the record.
    */
-  #columns(reader: ColumnReader, count: number): Column[] | undefined {
+  #columns(
+    reader: ColumnReader,
+    count: number,
+    bytes: { readonly isAscii: boolean } | undefined,
+  ): Column[] | undefined {
     const columns: Column[] = [];
     for (const [index, field] of this.#layout.fields.entries()) {
       const { name, type } = field;
       const isRead = this.#reads?.has(name) ?? true;
       if (isDateType(type)) {
-        const values = this.#timesOf(reader.texts(index, count), index);
-        if (values === undefined) return undefined;
-        if (isRead) columns.push({ name, values, holds: "times" });
+        const column = this.#timesOf(reader, index, count);
+        if (column === undefined) return undefined;
+        if (isRead) columns.push(column);
       } else if (isExactTime(type)) {
         const texts = reader.texts(index, count);
         const values = texts.map((text) => (text === undefined ? text : exactTime(text, field, type)));
         if (values.some((value, row) => value === undefined && texts[row] !== undefined)) return undefined;
         if (isRead) columns.push({ name, values, holds: "scalars" });
+      } else if (isRead && type === "string" && bytes !== undefined) {
+        notePath("text-bytes");
+        columns.push(reader.textBytes(index, count, bytes.isAscii));
       } else if (isRead) columns.push(reader.column(index, count));
     }
     return columns;
   }
 
-  #timesOf(texts: readonly (string | undefined)[], index: number): (number | undefined)[] | undefined {
+  #timesOf(reader: ColumnReader, index: number, count: number): Column | undefined {
+    const field = this.#layout.fields[index]!;
+    const [bytes, places] = reader.places(index, count);
+    const [values, indices] = [new Float64Array(count), new Int32Array(count)];
+    let texts: readonly (string | undefined)[] | undefined;
+    for (let row = 0; row < count; row++) {
+      const start = places[2 * row]!;
+      indices[row] = start === 0 ? count : row;
+      if (start === 0) continue;
+      values[row] =
+        field.dateFormat === undefined
+          ? isoTimeAt(bytes, start, places[2 * row + 1]!, field.type !== "date")
+          : Number.NaN;
+      if (!Number.isNaN(values[row])) continue;
+      texts ??= reader.texts(index, count);
+      values[row] = this.#timeOf(texts[row]!, index);
+      if (Number.isNaN(values[row])) return undefined;
+    }
+    return { name: field.name, values, indices, holds: "times" };
+  }
+
+  #timeOf(text: string, index: number): number {
     this.#times[index] ??= new Map();
     const known = this.#times[index];
-    const times: (number | undefined)[] = [];
-    for (const text of texts) {
-      let time = text === undefined ? undefined : known.get(text);
-      if (text !== undefined && time === undefined) {
-        time = dateValue(text, this.#layout.fields[index]!)?.getTime();
-        if (time === undefined) return undefined;
-        if (known.size < timesMax) known.set(text, time);
-      }
-      times.push(time);
-    }
-    return times;
+    let time = known.get(text);
+    if (time !== undefined) return time;
+    time = dateValue(text, this.#layout.fields[index]!)?.getTime() ?? Number.NaN;
+    if (known.size < timesMax) known.set(text, time);
+    return time;
   }
 }

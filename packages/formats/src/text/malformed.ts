@@ -39,6 +39,7 @@ function byLine(parse: LineParser, block: LineBlock, context: BlockContext): Rec
   for (const line of linesIn(block)) {
     try {
       const batch = parse(line, context);
+      malformed.push(...(batch.malformed ?? []));
       for (const [index, record] of batch.records.entries()) {
         records.push(record);
         offsets.push(batch.offsetOf(index));

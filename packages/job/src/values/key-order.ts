@@ -41,6 +41,7 @@ export function isMissing(value: unknown): value is null | undefined {
 export function compareKeys(a: Key, b: Key): number {
   if (typeof a === "string" && typeof b === "string") return compareTexts(a, b);
   if (isNumeric(a) && isNumeric(b)) return compareNumbers(a, b);
+  if (isDateObject(a) && isDateObject(b)) return compareNumbers(a.getTime(), b.getTime());
   const [left, right] = [keyTypeOf(a), keyTypeOf(b)];
   if (left === "Decimal" && right === "Decimal")
     return (a as unknown as Decimal).compare(b as unknown as Decimal);
@@ -49,7 +50,7 @@ export function compareKeys(a: Key, b: Key): number {
     return compareNumbers(Number(a), Number(b)) || (left === "number" ? -1 : 1);
   if (left !== right) return keyTypes.indexOf(left!) - keyTypes.indexOf(right!);
   if (left === "null" || left === undefined) return 0;
-  if (left === "boolean" || left === "Date") return compareNumbers(Number(a), Number(b));
+  if (left === "boolean") return compareNumbers(Number(a), Number(b));
   const [x, y] = [a as ArrayLike<Key>, b as ArrayLike<Key>];
   for (let i = 0; i < x.length && i < y.length; i++) {
     const order = compareKeys(x[i]!, y[i]!);

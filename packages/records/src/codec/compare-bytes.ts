@@ -3,7 +3,7 @@
 /** From this length on, Node's native comparison is faster than a loop. */
 const nativeFrom = 64;
 const loopedCopyMax = 24;
-const wordCopyMax = 512;
+const wordCopyMax = 256;
 /** Node's `fill` calls `memcpy`, while `set` and `copy` move a kernel's shared memory by words at best. */
 const hasNativeFill = !("deno" in process.versions || "bun" in process.versions);
 

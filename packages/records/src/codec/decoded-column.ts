@@ -3,6 +3,7 @@
  * and text as bytes, as long as all values have one type. It only ever changes to a more general
  * representation, which limits how often the generated loop must be recompiled.
  */
+
 import { isAscii } from "node:buffer";
 import { isDateObject } from "@fanfold/job";
 import type { Column } from "../columns.js";
@@ -13,7 +14,7 @@ import { copyWords, isAsciiText, isPlainText, textSlackBytes, Utf8Texts } from "
 import { nextValue, seekValue, valuePosition } from "./value-decoder.js";
 import * as tag from "./value-tags.js";
 
-const [none, integers, numbers, times, texts, scalars, int64s] = [0, 1, 2, 3, 4, 5, 6];
+const [none, integers, numbers, times, texts, scalars, int64s, objects] = [0, 1, 2, 3, 4, 5, 6, 7];
 const double = new Float64Array(1);
 const halves = new Int32Array(double.buffer);
 
@@ -34,7 +35,13 @@ export class DecodedColumn {
   #isMissing: Uint8Array | undefined;
   #indices: Int32Array | undefined;
 
-  constructor(capacity: number) {
+  readonly #isReadOnce: boolean;
+  /** Whether the missing values are `null`. */
+  #hasNulls = false;
+
+  /** @param isReadOnce whether each value goes to exactly one row, unlike in a join. The column can then hold objects. */
+  constructor(capacity: number, isReadOnce = false) {
+    this.#isReadOnce = isReadOnce;
     this.#capacity = capacity;
   }
 
@@ -50,12 +57,22 @@ export class DecodedColumn {
   #readUsual(row: number, bytes: Buffer, view: DataView, at: number): number {
     const head = bytes[at]!;
     const form = this.#form;
+    if (head <= tag.valueTrue) {
+      if (head >= tag.valueFalse && form === scalars) this.#scalars[row] = head === tag.valueTrue;
+      else if (
+        this.#isMissing !== undefined &&
+        head === (this.#hasNulls ? tag.valueNull : tag.valueUndefined)
+      )
+        this.#isMissing[row] = 1;
+      else return -1;
+      return at + 1;
+    }
     if (form === texts) {
       if (head === tag.valueAscii || head === tag.valueUtf8)
-        return this.#readText(row, view, at + 5, at + 5 + view.getInt32(at + 1, true), bytes);
+        return this.#readText(row, view, at + 5, at + 5 + view.getInt32(at + 1, true), false);
       const length = head - tag.valueShortString;
       return length >= 0 && length <= tag.shortStringMax
-        ? this.#readText(row, view, at + 1, at + 1 + length)
+        ? this.#readText(row, view, at + 1, at + 1 + length, true)
         : -1;
     }
     if (head === (form === numbers ? tag.valueDouble : form === times ? tag.valueDate : -1)) {
@@ -85,10 +102,10 @@ export class DecodedColumn {
   readKeyPart(row: number, bytes: Buffer, view: DataView, at: number, end: number): number {
     const form = this.#form;
     if (form === texts && bytes[at] === tagString) {
-      if (end > 0) return this.#readText(row, view, at + 1, end, bytes);
+      if (end > 0) return this.#readKeyText(row, view, at + 1, end, bytes);
       let stop = at + 1;
       while (bytes[stop] !== 0) stop += 1;
-      return bytes[stop + 1] === escapedZero || this.#readText(row, view, at + 1, stop, bytes) < 0
+      return bytes[stop + 1] === escapedZero || this.#readKeyText(row, view, at + 1, stop, bytes) < 0
         ? -1
         : stop + 1;
     }
@@ -112,7 +129,7 @@ export class DecodedColumn {
   }
 
   /**
-   * Stores a value, and returns whether it could. Objects are refused, except for a `Date` in a column of dates,
+   * Stores a value, and returns whether it could. Unless it is read once, objects are refused, except for a `Date` in a column of dates,
    * from which each reader gets a new `Date`.
    */
   set(row: number, value: unknown): boolean {
@@ -125,7 +142,9 @@ export class DecodedColumn {
       else return this.#setScalar(row, value);
       return true;
     }
-    if (value === undefined) {
+    if (value === null && this.#isReadOnce && this.#isMissing === undefined && !this.#isGeneral)
+      this.#hasNulls = true;
+    if (value === (this.#hasNulls ? null : undefined)) {
       this.#isMissing ??= new Uint8Array(this.#capacity + 1);
       this.#isMissing[row] = 1;
       return true;
@@ -133,14 +152,15 @@ export class DecodedColumn {
     if (typeof value === "string") return this.#setText(row, value) || this.#setScalar(row, value);
     if (typeof value === "bigint") return this.#setInt64(row, value) || this.#setScalar(row, value);
     if (typeof value !== "object" || value === null) return this.#setScalar(row, value);
-    if (!isDateObject(value) || (this.#form !== none && this.#form !== times)) return false;
+    if (!isDateObject(value) || (this.#form !== none && this.#form !== times))
+      return this.#setObject(row, value);
     if (this.#form === none) this.#change(times, row);
     this.#numbers[row] = value.getTime();
     return true;
   }
 
   get(row: number): unknown {
-    if (this.#isMissing?.[row] === 1) return undefined;
+    if (this.#isMissing?.[row] === 1) return this.#hasNulls ? null : undefined;
     const [form, bounds] = [this.#form, this.#integers];
     if (form === texts) return textAt(this.#bytes, bounds[2 * row]!, bounds[2 * row + 1]!);
     if (form === integers) return this.#integers[row];
@@ -158,6 +178,9 @@ export class DecodedColumn {
 
   /** Returns the column of `count` rows: the first ones, or those that `rows` lists. It is valid until the next change. */
   column(name: string, count: number, rows: Int32Array | undefined): Column {
+    // One search for a zero is much faster than one in each text.
+    if (this.#form === texts && this.#bytes.subarray(0, this.#used).includes(0))
+      this.#change(scalars, this.#capacity);
     const [form, isMissing] = [this.#form, this.#isMissing];
     let indices = rows;
     if (isMissing !== undefined) {
@@ -168,11 +191,12 @@ export class DecodedColumn {
         indices[i] = isMissing[row] === 1 ? this.#capacity : row;
       }
     }
-    if (form === texts) return { name, indices, holds: "texts", values: this.#texts(false) };
-    if (form === int64s) return { name, indices, holds: "scalars", values: this.#int64s };
-    if (form === times) return { name, indices, holds: "times", values: this.#numbers };
+    const hasNulls = this.#hasNulls;
+    if (form === texts) return { name, indices, hasNulls, holds: "texts", values: this.#texts(false) };
+    if (form === int64s) return { name, indices, hasNulls, holds: "scalars", values: this.#int64s };
+    if (form === times) return { name, indices, hasNulls, holds: "times", values: this.#numbers };
     const values = form === integers ? this.#integers : form === numbers ? this.#numbers : this.#scalars;
-    return { name, indices, holds: "scalars", values };
+    return { name, indices, hasNulls, holds: form === objects ? "any" : "scalars", values };
   }
 
   /**
@@ -194,17 +218,27 @@ export class DecodedColumn {
   }
 
   clear(): void {
+    if (this.#form === texts) this.#integers.fill(0);
     this.#used = 0;
     this.#isMissing?.fill(0);
     this.#scalars.fill(undefined);
   }
 
-  /** @param utf8 the bytes of `view`, unless the text is Latin-1 */
-  #readText(row: number, view: DataView, start: number, end: number, utf8?: Buffer): number {
+  /** A key may have lone surrogates, unlike the UTF-8 of a value. */
+  #readKeyText(row: number, view: DataView, start: number, end: number, bytes: Buffer): number {
     if (end + textSlackBytes > view.byteLength) return -1;
-    if (!isAsciiText(view, start, end) && !(utf8 !== undefined && isPlainText(utf8, start, end))) return -1;
-    const at = this.#reserve(end - start);
-    this.#used = copyWords(this.#view, at, view, start, end);
+    return isAsciiText(view, start, end) || isPlainText(bytes, start, end)
+      ? this.#readText(row, view, start, end, false)
+      : -1;
+  }
+
+  #readText(row: number, view: DataView, start: number, end: number, isLatin1: boolean): number {
+    if (end + textSlackBytes > view.byteLength) return -1;
+    const at = this.#reserve(end - start + tag.shortStringMax);
+    this.#used =
+      isLatin1 && !isAsciiText(view, start, end)
+        ? utf8OfLatin1(this.#bytes, at, view, start, end)
+        : copyWords(this.#view, at, view, start, end);
     this.#integers[2 * row] = at;
     this.#integers[2 * row + 1] = this.#used;
     return end;
@@ -229,15 +263,26 @@ export class DecodedColumn {
   }
 
   #setScalar(row: number, value: unknown): boolean {
-    if (this.#form === times) return false;
+    if (this.#form === times || this.#form === objects) return this.#setObject(row, value);
     if (this.#form !== scalars) this.#change(scalars, row);
     this.#scalars[row] = value;
     return true;
   }
 
+  #setObject(row: number, value: unknown): boolean {
+    if (!this.#isReadOnce) return false;
+    if (this.#form !== objects) this.#change(objects, row);
+    this.#scalars[row] = value;
+    return true;
+  }
+
+  get #isGeneral(): boolean {
+    return this.#form === scalars || this.#form === objects;
+  }
+
   /** Changes the column's representation, and converts the first `count` rows to it. */
   #change(form: number, count: number): void {
-    if (form === scalars)
+    if (form === scalars || form === objects)
       this.#scalars = Array.from({ length: this.#capacity }, (_, row) =>
         row < count ? this.get(row) : undefined,
       );
@@ -249,6 +294,7 @@ export class DecodedColumn {
       this.#int64s = new BigInt64Array(this.#numbers.buffer);
     }
     this.#form = form;
+    if (this.#isGeneral && this.#hasNulls) [this.#hasNulls, this.#isMissing] = [false, undefined];
   }
 
   #reserve(length: number): number {
@@ -275,4 +321,14 @@ export function readRow(
   let at = start + 2;
   for (let n = 0; n < columns.length && at >= 0; n++) at = columns[n]!.read(row, bytes, view, at);
   return at >= 0;
+}
+
+function utf8OfLatin1(target: Buffer, first: number, source: DataView, start: number, end: number): number {
+  let at = first;
+  for (let i = start; i < end; i++) {
+    const code = source.getUint8(i);
+    if (code >= 0x80) target[at++] = 0xc0 | (code >> 6);
+    target[at++] = code < 0x80 ? code : code & 0xbf;
+  }
+  return at;
 }

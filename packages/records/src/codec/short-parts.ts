@@ -3,12 +3,13 @@
  * functions. Each returns the end of what it wrote, or -1 for a value that it leaves to those encoders.
  */
 
+import { copyBytes } from "./compare-bytes.js";
 import { writePart } from "./key-encoder.js";
 import { tagEnd, tagNull, tagString } from "./key-tags.js";
 import { copyMagnitude, loadMagnitude } from "./magnitudes.js";
 import { utf8Write } from "./native-text.js";
 import { copyWords, isAsciiText, type Utf8Texts } from "./utf8-texts.js";
-import { loopedStringMax } from "./value-encoder.js";
+import { loopedStringMax, ValueEncoder } from "./value-encoder.js";
 import * as tag from "./value-tags.js";
 
 /** Longer strings are encoded faster by Node's own code. */
@@ -55,7 +56,11 @@ export function putValue(bytes: Buffer, view: DataView, at: number, value: unkno
   if (value === undefined) bytes[at] = tag.valueUndefined;
   else if (value === null) bytes[at] = tag.valueNull;
   else if (typeof value === "boolean") bytes[at] = value ? tag.valueTrue : tag.valueFalse;
-  else return typeof value === "bigint" ? putBigint(bytes, at, value) : putDate(view, at, value);
+  else if (typeof value === "bigint") return putBigint(bytes, at, value);
+  else
+    return Object.getPrototypeOf(value) === Date.prototype
+      ? putDate(view, at, value as Date)
+      : putNested(bytes, at, value);
   return at + 1;
 }
 
@@ -68,8 +73,25 @@ function putBigint(bytes: Buffer, at: number, value: bigint): number {
   return at + 2 + count;
 }
 
-function putDate(view: DataView, at: number, value: unknown): number {
-  const time = Object.getPrototypeOf(value) === Date.prototype ? (value as Date).getTime() : Number.NaN;
+let nested: ValueEncoder | undefined;
+/** After a value that does not fit, this many more are not tried, because each would be encoded twice. */
+const nestedPause = 16;
+let pausedFor = 0;
+
+function putNested(bytes: Buffer, at: number, value: unknown): number {
+  if (pausedFor > 0 && pausedFor-- > 0) return -1;
+  nested ??= new ValueEncoder();
+  const length = nested.tryField(value);
+  if (length >= 0 && length <= textBytesMax) {
+    copyBytes(bytes, at, nested.bytes, 0, length);
+    return at + length;
+  }
+  [nested, pausedFor] = [undefined, nestedPause];
+  return -1;
+}
+
+function putDate(view: DataView, at: number, value: Date): number {
+  const time = value.getTime();
   if (Number.isNaN(time)) return -1;
   view.setUint8(at, tag.valueDate);
   view.setFloat64(at + 1, time, true);
@@ -127,7 +149,7 @@ export function putText(
     return copyWords(view, putTextHead(view, at, end - start), texts.view, start, end);
   // Short strings are not stored as UTF-8. No UTF-16 unit takes more than three bytes.
   if (end - start <= 3 * loopedStringMax && texts.lengthAt(index) <= loopedStringMax)
-    return putString(bytes, view, at, texts.at(index)!);
+    return putLatin1(bytes, at, texts.bytes, start, end) || putString(bytes, view, at, texts.at(index)!);
   view.setUint8(at, tag.valueUtf8);
   view.setUint32(at + 1, end - start, true);
   return copyWords(view, at + 5, texts.view, start, end);
@@ -141,4 +163,16 @@ function putTextHead(view: DataView, at: number, length: number): number {
   view.setUint8(at, tag.valueAscii);
   view.setUint32(at + 1, length, true);
   return at + 5;
+}
+
+/** Writes a short text, given as UTF-8. Returns 0 if it has a character beyond Latin-1. */
+function putLatin1(bytes: Buffer, head: number, source: Buffer, start: number, end: number): number {
+  let at = head + 1;
+  for (let i = start; i < end; i++) {
+    const byte = source[i]!;
+    if (byte > 0xc3) return 0;
+    bytes[at++] = byte < 0x80 ? byte : (byte << 6) | (source[++i]! & 0x3f);
+  }
+  bytes[head] = tag.valueShortString + at - head - 1;
+  return at;
 }

@@ -16,6 +16,8 @@ export const textSlackBytes = 4;
 /** The UTF-16 units that a byte begins, by its high four bits. */
 const unitsByNibble = Uint8Array.of(1, 1, 1, 1, 1, 1, 1, 1, 0, 0, 0, 0, 1, 1, 1, 2);
 
+const singleStringsMax = 16;
+
 export class Utf8Texts {
   readonly bytes: Buffer;
   readonly view: DataView;
@@ -27,6 +29,9 @@ export class Utf8Texts {
   /** Whether many rows share each text. If so, the strings are cached in `strings`. */
   readonly isShared: boolean;
   strings: (string | undefined)[] | undefined;
+  /** Makes all strings at once, if the reader has a cheaper way. It is used when a function turns out to read the column. */
+  makeAll: (() => (string | undefined)[]) | undefined;
+  #made = 0;
 
   constructor(
     bytes: Buffer,
@@ -45,6 +50,7 @@ export class Utf8Texts {
     if (index >= this.length) return undefined;
     const known = this.strings?.[index];
     if (known !== undefined) return known;
+    if (this.makeAll !== undefined && ++this.#made === singleStringsMax) this.strings = this.makeAll();
     const [start, end] = [this.bounds[2 * index]!, this.bounds[2 * index + 1]!];
     const text = this.isAscii ? latin1Slice(this.bytes, start, end) : textAt(this.bytes, start, end);
     if (!this.isShared) return text;
@@ -55,10 +61,20 @@ export class Utf8Texts {
 
   /** Returns the `length` of a string without making it. */
   lengthAt(index: number): number {
-    const [start, end, { bytes }] = [this.bounds[2 * index]!, this.bounds[2 * index + 1]!, this];
+    const { bytes, view, bounds } = this;
+    const start = bounds[2 * index]!;
+    const end = bounds[2 * index + 1]!;
     if (this.isAscii) return end - start;
     let units = 0;
-    for (let at = start; at < end; at++) units += unitsByNibble[bytes[at]! >> 4]!;
+    let at = start;
+    for (; at + 4 <= end; at += 4) {
+      const word = view.getInt32(at, true);
+      // A continuation byte begins no unit, and a byte from 0xf0 on begins two.
+      const none = ((word & ~(word << 1)) >>> 7) & 0x01010101;
+      const two = ((word & (word << 1) & (word << 2) & (word << 3)) >>> 7) & 0x01010101;
+      units += Math.imul(0x01010101 + two - none, 0x01010101) >>> 24;
+    }
+    for (; at < end; at++) units += unitsByNibble[bytes[at]! >> 4]!;
     return units;
   }
 
@@ -95,4 +111,8 @@ export function copyWords(to: DataView, at: number, from: DataView, start: numbe
   const shift = (at - start) | 0;
   for (let i = start; i < end; i = (i + 4) | 0) to.setInt32((i + shift) | 0, from.getInt32(i, true), true);
   return (end + shift) | 0;
+}
+
+export function viewOf({ buffer, byteOffset, length }: Uint8Array): DataView {
+  return new DataView(buffer, byteOffset, length);
 }

@@ -17,16 +17,22 @@ import { valueBytesMax, valueDepthMax } from "../limits.js";
 import { copyBytes } from "./compare-bytes.js";
 import { copyMagnitude, loadMagnitude } from "./magnitudes.js";
 import { ucs2Write, utf8Write } from "./native-text.js";
+import {
+  doubleView,
+  isMinusZero,
+  numberBytesMax,
+  putDouble,
+  putDoubleBytes,
+  putInteger,
+  putNumber,
+} from "./number-values.js";
 import { isPlainPrototype } from "./plain-prototypes.js";
 import { conversionOf, isStoredAsDate, storedInstance } from "./stored-instance.js";
 import { classOf, unsupportedValue } from "./unsupported-value.js";
 import * as tag from "./value-tags.js";
 
-const doubleView = new Float64Array(1);
-const doubleWords = new Int32Array(doubleView.buffer);
 /** Strings up to this length are encoded with a loop, which is faster for them than a native call. */
 export const loopedStringMax = 24;
-const numberBytesMax = 9;
 let checker: ValueEncoder | undefined;
 
 /** Encodes one value at a time into `bytes`, which it reuses. Not re-entrant. */
@@ -100,6 +106,19 @@ export class ValueEncoder {
    */
   append(value: unknown): void {
     this.#write(value, 0);
+  }
+
+  /** Encodes a field of a row, and returns its length; -1 unless it is plain data. */
+  tryField(value: unknown): number {
+    [this.length, this.#takesInstances] = [0, false];
+    try {
+      this.#write(value, 1);
+      return this.length;
+    } catch {
+      return -1;
+    } finally {
+      this.#takesInstances = true;
+    }
   }
 
   /** Appends `count` numbers, with `undefined` in place of `NaN`. */
@@ -431,48 +450,6 @@ export class ValueEncoder {
   #unsupported(what: string, depth: number, conversion?: string): FanfoldError {
     return unsupportedValue(what, this.#path.slice(0, depth), conversion);
   }
-}
-
-/** Writes a number, and returns the position after it. */
-function putNumber(bytes: Buffer, start: number, value: number): number {
-  if ((value | 0) !== value || isMinusZero(value)) return putDouble(bytes, start, tag.valueDouble, value);
-  return putInteger(bytes, start, value | 0);
-}
-
-/** Writes a 32-bit integer, and returns its end. */
-export function putInteger(bytes: Buffer, start: number, value: number): number {
-  let at = start;
-  let rest = value < 0 ? ~value : value;
-  if (value >= 0 && value < 128) rest |= tag.valueSmallInt;
-  else {
-    bytes[at++] = value < 0 ? tag.valueNegativeInt : tag.valueInt;
-    for (; rest > 0x7f; rest >>= 7) bytes[at++] = (rest & 0x7f) | 0x80;
-  }
-  bytes[at] = rest;
-  return at + 1;
-}
-
-function putDouble(bytes: Buffer, at: number, head: number, value: number): number {
-  doubleView[0] = Number.isNaN(value) ? Number.NaN : value;
-  return putDoubleBytes(bytes, at, head);
-}
-
-function putDoubleBytes(bytes: Buffer, at: number, head: number): number {
-  const [low, high] = [doubleWords[0]!, doubleWords[1]!];
-  bytes[at] = head;
-  bytes[at + 1] = low;
-  bytes[at + 2] = low >> 8;
-  bytes[at + 3] = low >> 16;
-  bytes[at + 4] = low >> 24;
-  bytes[at + 5] = high;
-  bytes[at + 6] = high >> 8;
-  bytes[at + 7] = high >> 16;
-  bytes[at + 8] = high >> 24;
-  return at + numberBytesMax;
-}
-
-function isMinusZero(value: number): boolean {
-  return value === 0 && 1 / value < 0;
 }
 
 function indexOfClass(

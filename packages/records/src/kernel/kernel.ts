@@ -102,7 +102,7 @@ export interface KernelCalls {
   appendColumns(from: number, to: number, index: number, used: number, most: number): number;
   pairsEnd(): number;
   pairsNeedFallback(): number;
-  useJson(layout: number, membersMax: number): void;
+  useJson(layout: number, membersMax: number, stopsAtOthers: number): void;
   scanJson(from: number, to: number, starts: number, most: number): number;
   jsonStop(): number;
   scanPaths(from: number, to: number, root: number, cells: number, most: number): number;

@@ -1,4 +1,5 @@
 /** Reads declared fields into columns of JavaScript values. */
+import { isAsciiText, Utf8Texts, viewOf } from "../codec/utf8-texts.js";
 import type { Column } from "../columns.js";
 import type { Kernel } from "../kernel/kernel.js";
 import { type FieldLayout, FieldScanner, scanRecordsMax } from "./field-scanner.js";
@@ -10,6 +11,7 @@ export class ColumnReader extends FieldScanner {
   readonly #kernel: Kernel;
   readonly #fields: FieldLayout["fields"];
   readonly #texts: RecalledTexts;
+  readonly #rooms: Int32Array[] = [];
 
   constructor(
     kernel: Kernel,
@@ -39,6 +41,34 @@ export class ColumnReader extends FieldScanner {
   /** Returns a column of strings. `undefined` marks a missing value. */
   texts(field: number, records: number): (string | undefined)[] {
     return this.#texts.column(field, this.columnAt(field), records);
+  }
+
+  /** Returns the kernel's memory, and the address and the length of each text in it. The address of a missing one is 0. */
+  places(field: number, records: number): readonly [Buffer, Uint32Array] {
+    return [this.#kernel.bytes, this.#kernel.words(this.columnAt(field), 2 * records)];
+  }
+
+  /** Returns a column of strings that stay bytes, valid until the next scan. The scanned text must have no zero byte. */
+  textBytes(field: number, records: number, isAscii: boolean): Column {
+    const [bytes, places] = this.places(field, records);
+    const { name, isOptional } = this.#fields[field]!;
+    this.#rooms[field] ??= new Int32Array(3 * scanRecordsMax);
+    const bounds = this.#rooms[field].subarray(0, 2 * records);
+    const indices = this.#rooms[field].subarray(2 * records, 3 * records);
+    const view = viewOf(bytes);
+    let [areAscii, hasMissing] = [true, isOptional];
+    for (let row = 0; row < records; row++) {
+      const start = places[2 * row]!;
+      const end = start === 0 ? 0 : start + places[2 * row + 1]!;
+      bounds[2 * row] = start;
+      bounds[2 * row + 1] = end;
+      indices[row] = start === 0 ? records : row;
+      hasMissing ||= start === 0;
+      areAscii &&= isAscii || isAsciiText(view, start, end);
+    }
+    const values = new Utf8Texts(bytes, bounds, { isAscii: areAscii });
+    values.makeAll = () => this.texts(field, records);
+    return { name, holds: "texts", values, indices: hasMissing ? indices : undefined };
   }
 
   /** Returns the column of a field that is not a date, valid until the next scan. */

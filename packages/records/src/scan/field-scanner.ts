@@ -29,7 +29,12 @@ const typeNumbers: Readonly<Partial<Record<FieldSpec["type"], number>>> = {
 };
 
 export type FieldLayout =
-  | { readonly kind: "json"; readonly fields: readonly FieldSpec[] }
+  | {
+      readonly kind: "json";
+      readonly fields: readonly FieldSpec[];
+      /** Whether a line with any other member is left to the JavaScript parser. */
+      readonly stopsAtOthers?: boolean | undefined;
+    }
   | {
       readonly kind: "delimited";
       readonly fields: readonly FieldSpec[];
@@ -174,7 +179,7 @@ export class FieldScanner {
     const layout = this.#layout;
     calls.useColumns(this.#fieldsAt, layout.fields.length, this.#columnsAt, this.#recordsMax);
     if (layout.kind === "json") {
-      calls.useJson(this.#membersAt, membersMax);
+      calls.useJson(this.#membersAt, membersMax, layout.stopsAtOthers ? 1 : 0);
       const records = calls.scanJson(from, to, this.#startsAt, this.#recordsMax);
       return { records, end: calls.jsonStop() >>> 0, needsFallback: calls.jsonNeedsFallback() !== 0 };
     }

@@ -4,23 +4,45 @@
  * A full buffer is appended to a temporary file as a sorted run of groups, each a name and its values. Merging holds one name
  * per run.
  */
+
 import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { decodeValue, encodeValue } from "@fanfold/records";
+import { copyBytes, decodeValueAt, ValueEncoder } from "@fanfold/records";
 import { outputError } from "../os-error.js";
 import { type SpilledPart, SpillFile } from "./spill-file.js";
 
 const bufferedBytesMax = 16 * 1024 * 1024;
-/** The memory that a value or a name takes in addition to its bytes. */
+/** The memory that a name takes in addition to its bytes. */
 const overheadBytes = 200;
+/** The same for a value. */
+const placeBytes = 20;
+const writtenBytes = 64 * 1024;
 const lengthBytes = 4;
+const noBytes: Buffer = Buffer.alloc(0);
 /** The total read-ahead buffer size, which is divided among the sorted runs of a merge. */
 const readAheadBytes = 1024 * 1024;
 
 /** A batch of values that have the same name. One name may have several batches. */
-interface Group<T> {
+class Group<T> {
   readonly name: string;
-  values(): Iterable<T>;
+  readonly #read: () => Buffer;
+
+  constructor(name: string, read: () => Buffer) {
+    this.name = name;
+    this.#read = read;
+  }
+
+  *values(): Generator<T> {
+    for (const place of this.encoded()) yield decodeValueAt(...place) as T;
+  }
+
+  *encoded(): Generator<readonly [bytes: Buffer, start: number, end: number]> {
+    for (let at = 0, bytes = this.#read(); at < bytes.length; ) {
+      const start = at + lengthBytes;
+      at = start + bytes.readUInt32LE(at);
+      yield [bytes, start, at];
+    }
+  }
 }
 
 interface Head<T> {
@@ -31,7 +53,12 @@ interface Head<T> {
 export class DiskSort<T> {
   readonly #spill: SpillFile;
   readonly #keeps: (bytes: number) => boolean;
-  readonly #buffered = new Map<string, Uint8Array[]>();
+  /** The buffered values, each after its length. All runs use this memory, because new memory makes V8 collect its whole heap. */
+  #values: Buffer = noBytes;
+  #valuesEnd = 0;
+  /** Where the values of each name begin. */
+  readonly #buffered = new Map<string, number[]>();
+  readonly #encoder = new ValueEncoder();
   #bufferedBytes = 0;
   readonly #runs: SpilledPart[] = [];
 
@@ -46,13 +73,26 @@ export class DiskSort<T> {
 
   /** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`, `VALUE_UNSUPPORTED` */
   add(name: string, value: T): void {
-    const bytes = encodeValue(value);
-    const values = this.#buffered.get(name);
-    if (values === undefined) {
-      this.#buffered.set(name, [bytes]);
+    const length = this.#encoder.encode(value);
+    this.addEncoded(name, this.#encoder.bytes, 0, length);
+  }
+
+  addEncoded(name: string, bytes: Buffer, start: number, end: number): void {
+    const at = this.#valuesEnd;
+    const starts = this.#buffered.get(name);
+    if (starts === undefined) {
+      this.#buffered.set(name, [at]);
       this.#bufferedBytes += name.length + overheadBytes;
-    } else values.push(bytes);
-    this.#bufferedBytes += bytes.length + overheadBytes;
+    } else starts.push(at);
+    this.#valuesEnd += lengthBytes + end - start;
+    if (this.#valuesEnd > this.#values.length) {
+      const grown = Buffer.allocUnsafe(Math.min(16 * this.#valuesEnd, this.#valuesEnd + bufferedBytesMax));
+      this.#values.copy(grown, 0, 0, at);
+      this.#values = grown;
+    }
+    this.#values.writeUInt32LE(end - start, at);
+    copyBytes(this.#values, at + lengthBytes, bytes, start, end);
+    this.#bufferedBytes += end - start + placeBytes;
     if (this.#bufferedBytes >= bufferedBytesMax || !this.#keeps(this.#bufferedBytes)) this.#spillRun();
   }
 
@@ -85,20 +125,44 @@ export class DiskSort<T> {
   /** Releases the buffer and the temporary file. */
   close(): void {
     this.#buffered.clear();
+    [this.#values, this.#valuesEnd] = [noBytes, 0];
     this.#spill.close();
   }
 
+  #bytesOf(name: string): Buffer {
+    const [values, starts] = [this.#values, this.#buffered.get(name)!];
+    const bytes = Buffer.allocUnsafe(
+      starts.reduce((sum, start) => sum + lengthBytes + values.readUInt32LE(start), 0),
+    );
+    let at = 0;
+    for (const start of starts) {
+      const length = lengthBytes + values.readUInt32LE(start);
+      copyBytes(bytes, at, values, start, start + length);
+      at += length;
+    }
+    return bytes;
+  }
+
   #spillRun(): void {
-    const names = [...this.#buffered.keys()].sort();
-    const bytes = framed(names.flatMap((name) => [Buffer.from(name), framed(this.#buffered.get(name)!)]));
-    this.#runs.push(this.#spill.append(bytes));
+    const { start } = this.#spill.append(noBytes);
+    const parts: Uint8Array[] = [];
+    let bytes = 0;
+    for (const name of [...this.#buffered.keys()].sort()) {
+      parts.push(Buffer.from(name), this.#bytesOf(name));
+      bytes += parts.at(-1)!.length;
+      if (bytes < writtenBytes) continue;
+      this.#spill.append(framed(parts.splice(0)));
+      bytes = 0;
+    }
+    const last = this.#spill.append(framed(parts));
+    this.#runs.push({ start, length: last.start + last.length - start });
+    this.#valuesEnd = 0;
     this.#buffered.clear();
     this.#bufferedBytes = 0;
   }
 
   *#bufferedRun(): Generator<Group<T>, undefined> {
-    for (const name of [...this.#buffered.keys()].sort())
-      yield { name, values: () => valuesIn(framed(this.#buffered.get(name)!)) };
+    for (const name of [...this.#buffered.keys()].sort()) yield new Group(name, () => this.#bytesOf(name));
   }
 
   *#spilledRun({ start, length: runBytes }: SpilledPart): Generator<Group<T>, undefined> {
@@ -115,7 +179,7 @@ export class DiskSort<T> {
       const nameBytes = read(at, lengthBytes).readUInt32LE();
       const head = read(at + lengthBytes, nameBytes + lengthBytes);
       const [valuesAt, bytes] = [at + lengthBytes + head.length, head.readUInt32LE(nameBytes)];
-      yield { name: head.toString("utf8", 0, nameBytes), values: () => valuesIn(read(valuesAt, bytes)) };
+      yield new Group(head.toString("utf8", 0, nameBytes), () => read(valuesAt, bytes));
       at = valuesAt + bytes;
     }
   }
@@ -152,12 +216,4 @@ function framed(parts: readonly Uint8Array[]): Buffer {
     at += lengthBytes + part.length;
   }
   return bytes;
-}
-
-function* valuesIn<T>(bytes: Buffer): Generator<T> {
-  for (let at = 0; at < bytes.length; ) {
-    const start = at + lengthBytes;
-    at = start + bytes.readUInt32LE(at);
-    yield decodeValue(bytes.subarray(start, at)) as T;
-  }
 }
