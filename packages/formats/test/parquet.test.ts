@@ -72,6 +72,21 @@ describe("a Parquet file of our own", () => {
     expect(fetchedBytes).toBeLessThan(2_100_000);
   });
 
+  test("counts the bytes of a split by its rows, whether or not the footer is cached", async () => {
+    const path = await written(
+      parquet(),
+      Array.from({ length: 2 ** 17 }, (_, n) => ({ n })),
+      "long",
+    );
+    const split = { ranges: [{ ...rangeOf(path), end: 1600 }] };
+    for (const _ of ["read", "cached"]) {
+      const counted = [];
+      for await (const { inputBytes } of createRecordSource(parquet().reader).batches(split))
+        counted.push(inputBytes);
+      expect(counted.filter(Boolean)).toEqual(Array(16).fill(100));
+    }
+  });
+
   test("gives none of its columns where only those of its folder are declared", async () => {
     mkdirSync(join(folder, "k=3"));
     const path = await written(parquet(), rows, "k=3/part");

@@ -124,13 +124,17 @@ let lastFooter: { readonly file: string; readonly metadata: FileMetaData } | und
  */
 const sharedFooterBytesMin = 256 * 1024 * 1024;
 
+export function sharesFooter({ start, end, fileBytes }: InputFile["range"]): boolean {
+  return start > 0 || end !== fileBytes || end >= sharedFooterBytesMin;
+}
+
 /**
  * Returns a file's footer, and caches the last one. Every split of a large file needs it, and parsing it
  * takes as long as reading several row groups.
  */
 async function footerOf({ range }: InputFile, read: () => Promise<FileMetaData>): Promise<FileMetaData> {
-  const { start, end, ...identity } = range;
-  if (start === 0 && end === range.fileBytes && end < sharedFooterBytesMin) return await read();
+  const { start: _start, end: _end, ...identity } = range;
+  if (!sharesFooter(range)) return await read();
   const file = JSON.stringify(identity);
   if (lastFooter?.file !== file) lastFooter = { file, metadata: await read() };
   return lastFooter.metadata;

@@ -35,6 +35,7 @@ import {
   type ParquetFile,
   type RowGroup,
   rowGroupsOf,
+  sharesFooter,
 } from "./parquet-file.js";
 import { calendarOf, noteOf } from "./parquet-footer.js";
 import { groupColumnsOf } from "./parquet-group.js";
@@ -83,6 +84,7 @@ export async function* parquetBatches(
   // Reading in windows jumps between the columns, which would discard prefetched bytes.
   file.willRead?.(Number.isFinite(readBytes) ? [] : groups.flatMap((group) => group.spansOf(wanted)));
   let bytesLeft = end - start;
+  const rowBytes = bytesLeft / groups.reduce((rows, { rowStart, rowEnd }) => rows + rowEnd - rowStart, 0);
   for (const group of groups) {
     for await (const { data, from, to } of batchesOf(opened, group, {
       wanted,
@@ -97,7 +99,11 @@ export async function* parquetBatches(
         const all = tree === undefined ? cells!(from, to) : data.get(tree.element.name)!;
         return numbers === undefined ? all : cellsOfRows(all, numbers, from);
       };
-      const inputBytes = Math.min(bytesLeft, file.takeBytesRead());
+      // A sort samples by these bytes, so they must not depend on whether an earlier task has read the footer.
+      const inputBytes = Math.min(
+        bytesLeft,
+        sharesFooter(file.range) ? Math.floor((to - from) * rowBytes) : file.takeBytesRead(),
+      );
       bytesLeft -= inputBytes;
       yield table.rows(cellsOf, { from, to, numbers, inputBytes }, input.skipsMalformed);
     }
