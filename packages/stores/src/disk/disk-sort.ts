@@ -86,7 +86,8 @@ export class DiskSort<T> {
     } else starts.push(at);
     this.#valuesEnd += lengthBytes + end - start;
     if (this.#valuesEnd > this.#values.length) {
-      const grown = Buffer.allocUnsafe(Math.min(16 * this.#valuesEnd, this.#valuesEnd + bufferedBytesMax));
+      // It grows in small steps, because `keeps` is told only of the used part.
+      const grown = Buffer.allocUnsafe(Math.ceil(1.25 * this.#valuesEnd));
       this.#values.copy(grown, 0, 0, at);
       this.#values = grown;
     }
