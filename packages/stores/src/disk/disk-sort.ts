@@ -12,8 +12,8 @@ import { outputError } from "../os-error.js";
 import { type SpilledPart, SpillFile } from "./spill-file.js";
 
 const bufferedBytesMax = 16 * 1024 * 1024;
-/** The memory that a name takes in addition to its bytes. */
-const overheadBytes = 200;
+/** The memory that a name takes in addition to its bytes, with its list and its place in a run. */
+const overheadBytes = 380;
 /** The same for a value. */
 const placeBytes = 20;
 const writtenBytes = 64 * 1024;
