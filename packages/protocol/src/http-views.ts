@@ -142,7 +142,7 @@ export interface WorkerView {
   readonly quarantine: Quarantine | null;
   /** Set for a draining worker: the number of needed map outputs of which no remaining worker has a copy. */
   readonly outputsToHandOver?: number;
-  /** What the worker reports about itself, such as hanging storage. It is not quarantined for that if too few others would remain. */
+  /** A problem that the worker reports, such as hanging storage. It is not quarantined if too few others would remain. */
   readonly problem?: string;
   /** Set for a worker of the previous release that no job needs any more, so that it can be stopped. */
   readonly isSuperseded?: boolean;

@@ -170,7 +170,7 @@ export interface ClusterWorker {
   readonly state: WorkerState;
   /** Why the worker gets no tasks, and until when; `null` if it is not quarantined. */
   readonly quarantine: Quarantine | null;
-  /** What the worker reports about itself, such as hanging storage. It is not quarantined for that if too few others would remain. */
+  /** A problem that the worker reports, such as hanging storage. It is not quarantined if too few others would remain. */
   readonly problem?: string;
   /** Set for a worker of the previous release that no job needs any more, so that it can be stopped. */
   readonly isSuperseded?: boolean;

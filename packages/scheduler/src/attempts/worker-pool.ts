@@ -35,7 +35,7 @@ export class PoolWorker implements Taker {
   reach: Reach = "open";
   /** The worker gets no tasks for a while; see `WorkerHealth`. */
   isQuarantined = false;
-  /** What the worker's last heartbeat has said about it. */
+  /** The health that the worker reported in its last heartbeat. */
   problem: string | undefined = undefined;
   isDefective = false;
   /** The worker has been told that it may leave. */

@@ -86,7 +86,7 @@ export class DiskSort<T> {
     } else starts.push(at);
     this.#valuesEnd += lengthBytes + end - start;
     if (this.#valuesEnd > this.#values.length) {
-      // It grows in small steps, because `keeps` is told only of the used part.
+      // It grows in small steps, because `keeps` counts only the used bytes.
       const grown = Buffer.allocUnsafe(Math.ceil(1.25 * this.#valuesEnd));
       this.#values.copy(grown, 0, 0, at);
       this.#values = grown;
