@@ -62,9 +62,11 @@ describe("the plan of faults", () => {
 describe("what a fleet has left", () => {
   it("is found by its mark until it has ended", async () => {
     const dir = `/nowhere/${process.pid}`;
-    const child = spawn("sleep", ["60"], { env: { ...process.env, [fleetMark]: dir }, stdio: "ignore" });
-    await once(child, "spawn");
-    expect(fleetProcesses(dir)).toMatchObject([{ pid: child.pid, parent: process.pid, command: "sleep 60" }]);
+    const child = spawn("cat", ["-u"], { env: { ...process.env, [fleetMark]: dir } });
+    // "spawn" comes during exec, before /proc shows the new environment. An answer shows that the program runs.
+    child.stdin.write("\n");
+    await once(child.stdout, "data");
+    expect(fleetProcesses(dir)).toMatchObject([{ pid: child.pid, parent: process.pid, command: "cat -u" }]);
     child.kill("SIGKILL");
     await once(child, "close");
     expect(fleetProcesses(dir)).toEqual([]);
