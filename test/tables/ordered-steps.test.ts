@@ -77,6 +77,24 @@ describe("rows that tie", () => {
   });
 });
 
+describe("a row of distinctOn() that cannot be shuffled", () => {
+  const marking = (id: number) => (row: Row) => ({ ...row, mark: row["id"] === id ? () => id : "plain" });
+  const cheapest =
+    (id: number, start: Plan = (rows) => rows): Plan =>
+    (rows) =>
+      (start(rows).map(marking(id)) as Rows).distinctOn("shop", { order: "price" });
+
+  it.each([0, 2, 4])("does no harm if it is row %i, which another one beats", async (id) => {
+    expect(await answerOf(cheapest(id), sales)).toEqual([{ ...sales[1], mark: "plain" }]);
+    const afterShuffle = cheapest(id, (rows) => rows.filter(({ id }: Row) => id !== 4).orderBy("-price"));
+    expect(await answerOf(afterShuffle, sales)).toMatchObject([{ price: 1, mark: "plain" }]);
+  });
+
+  it("fails the job if it wins, and is named", async () => {
+    await expect(answerOf(cheapest(1), sales)).rejects.toThrow(/a function, found at \.mark.*id: 1,/);
+  });
+});
+
 it("gives each row results of its own, which later steps and finish() may modify", async () => {
   const emptying = defineAggregator({
     initial: (): unknown[] => [],

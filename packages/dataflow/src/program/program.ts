@@ -108,6 +108,8 @@ export interface RunningTask {
   isFull(): boolean;
   /** Wraps `emit` for user code, so that an error in it fails the attempt even if user code catches it. */
   guarded(emit: EmitFunction): EmitFunction;
+  /** Keeps an error of `emit` from failing the attempt, because a step has handled it. */
+  handled(thrown: unknown): void;
 }
 
 interface ChainParts {

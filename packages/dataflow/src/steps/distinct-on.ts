@@ -1,5 +1,6 @@
-import { identity } from "@fanfold/job";
+import { FanfoldError, identity } from "@fanfold/job";
 import { isInInputOrder, type StepOf } from "@fanfold/planner";
+import { encodeValue } from "@fanfold/records";
 import { FirstRecords, type RecordOrder } from "../aggregate/first-records.js";
 import { GroupBounds } from "../aggregate/group-bounds.js";
 import { rowWriter } from "../codegen/keyed-rows.js";
@@ -7,12 +8,16 @@ import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind, Place } from "../codegen/operator.js";
 import { orderAppender, rowComparer } from "../codegen/order-key.js";
 import { type FieldValues, flatRow, getterOf } from "../codegen/row-literal.js";
+import type { EmitFunction } from "../program/emitter.js";
+import type { RunningTask } from "../program/program.js";
+import { thrownByUser } from "../user-error.js";
 import { wholeRows } from "./sort.js";
 import { checksOfGroups, eachAsRecord, groupKeyOf, tieBreakOf } from "./sorted-groups.js";
 
 export const distinctOn: OperatorKind<StepOf<"distinctOn">> = {
   shuffle: (step, at) => ({ reduce: identity(), firsts: new FirstRecords(orderOf(step, at)) }),
-  write(planned, emit, at, exchange) {
+  write(planned, plainEmit, at, exchange) {
+    const emit = deferringRefusals(plainEmit, at.task);
     const { name, of, by, order } = planned;
     const step = `"${name}"`;
     const check = checkOfFields(at, step, of, [...by, ...order]);
@@ -51,13 +56,59 @@ export const distinctOn: OperatorKind<StepOf<"distinctOn">> = {
       },
     };
   },
-  read: (_step, next, at) => ({ ...wholeRows(next, at.task.path), push: eachAsRecord(next, at) }),
+  read(_step, next, at) {
+    const push = (row: unknown): void => next.push(unlessRefused(row));
+    return { ...wholeRows(next, at.task.path), push: eachAsRecord({ push }, at) };
+  },
 };
+
+/** Takes the place of a row that cannot be shuffled. It travels as JSON text, because no row of this step is a string. */
+interface Refusal extends Pick<FanfoldError, "code" | "message" | "details"> {
+  readonly tieBreak: number;
+}
+
+const refusalIn = (row: unknown): Refusal | undefined =>
+  typeof row === "string" ? (JSON.parse(row) as Refusal) : undefined;
+
+/** A row that cannot be shuffled fails the job only if it is among the first of its group. */
+function deferringRefusals(emit: EmitFunction, task: RunningTask): EmitFunction {
+  // Such a row is a bad record, and is skipped at once.
+  if (task.trial !== undefined) return emit;
+  return (key, value) => {
+    try {
+      emit(key, value);
+    } catch (thrown) {
+      const [ranks, row] = [(value as unknown[]).slice(0, -1), (value as unknown[]).at(-1)];
+      const refusal = refusalOf(row);
+      if (refusal === undefined) throw thrown;
+      task.handled(thrown);
+      emit(key, [...ranks, JSON.stringify(refusal)]);
+    }
+  };
+}
+
+function refusalOf(row: unknown): Refusal | undefined {
+  try {
+    encodeValue(row);
+    return undefined;
+  } catch (thrown) {
+    const { code, message, details } = thrownByUser(thrown, { function: "map", subject: "a function", row });
+    return { code, message, details, tieBreak: tieBreakOf(row) };
+  }
+}
+
+function unlessRefused(row: unknown): unknown {
+  const refusal = refusalIn(row);
+  if (refusal === undefined) return row;
+  throw new FanfoldError(refusal.code, refusal.message, { details: refusal.details });
+}
 
 function orderOf({ of, order, descending, rows }: StepOf<"distinctOn">, { pipeline }: Place): RecordOrder {
   return {
     rows,
     compare: rowComparer({ fields: order.map((_, n) => String(n)), descending }) as never,
-    tieBreakOf: isInInputOrder(pipeline, of) ? undefined : tieBreakOf,
+    tieBreakOf: isInInputOrder(pipeline, of)
+      ? undefined
+      : (row) => refusalIn(row)?.tieBreak ?? tieBreakOf(row),
   };
 }

@@ -230,6 +230,10 @@ export class Attempt implements RunningTask {
     return emitter.emit;
   }
 
+  handled(thrown: unknown): void {
+    if (this.guard.failure === thrown) this.guard.forgive();
+  }
+
   /**
    * Wraps an error of user code with the function and record that caused it. If the framework has thrown an
    * error to user code (recorded in `guard`), that error is used instead, because user code may have caught
