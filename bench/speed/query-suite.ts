@@ -1,7 +1,7 @@
 /** Times a suite of queries with Fanfold and with SQL engines, and compares their answers. */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { join, parse, resolve } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, parse, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { commandIn, repositoryRoot } from "./contender.js";
 import { type BenchOptions, isChosen } from "./options.js";
@@ -98,6 +98,7 @@ function enginesOf<Answer>(
   return [
     fanfold("Fanfold", repositoryRoot, suite, options),
     ...others,
+    ...(only.includes(onSpark) ? [fanfoldOnSpark(suite, options)] : []),
     ...peers.map(([name]) => peer(name, suite, options)),
     ...(suite.plain !== undefined && isChosen(plainName, only) ? [plainScript(suite, suite.plain)] : []),
   ];
@@ -108,6 +109,7 @@ function fanfold<Answer>(
   checkout: string,
   suite: QuerySuite<Answer>,
   options: BenchOptions,
+  { before = [], where = [`--workers=${options.workers}`] }: { before?: string[]; where?: string[] } = {},
 ): Engine<Answer> {
   const { folder, data } = suite;
   const fileOf = (table: string): string => readdirSync(data).find((file) => parse(file).name === table)!;
@@ -120,18 +122,9 @@ function fanfold<Answer>(
       )
       .map((table) => `--input=${table}=${join(data, fileOf(table))}`);
     const memory = options.memory === undefined ? [] : ["--memory", options.memory];
-    const words = [
-      "run",
-      file,
-      ...inputs,
-      "--out",
-      out,
-      `--workers=${options.workers}`,
-      ...memory,
-      "--quiet",
-    ];
+    const words = ["run", file, ...inputs, "--out", out, ...memory, "--quiet", ...where];
     const { wallSeconds, use, exitCode, complaint } = await runCommand(
-      [process.execPath, commandIn(checkout), ...words],
+      [...before, process.execPath, commandIn(checkout), ...words] as [string, ...string[]],
       folder,
     );
     if (complaint !== "") console.error(complaint);
@@ -143,6 +136,46 @@ function fanfold<Answer>(
     return { seconds: wallSeconds, cpuSeconds: use?.cpuSeconds, use, answer };
   };
   return { name, hasSession: false, run: async ([query]) => [await run(query!)] };
+}
+
+/** It takes long, so it runs only if `--only` has exactly this name. */
+const onSpark = "Fanfold on Spark";
+
+/** Leaves out the start of Java, which is the cost of a job with one row. */
+function fanfoldOnSpark<Answer>(suite: QuerySuite<Answer>, options: BenchOptions): Engine<Answer> {
+  const { workers } = options;
+  const conf = ["ui.enabled=false", "driver.host=127.0.0.1"].map((setting) => `--conf=spark.${setting}`);
+  const how = {
+    before: ["env", "SPARK_LOCAL_IP=127.0.0.1", `PATH=${dirname(pythonOf(options))}:${process.env["PATH"]}`],
+    // Fanfold's own workers have two partitions for each slot.
+    where: [`--reducers=${2 * workers}`, "--runner=spark", "--", `--master=local[${workers}]`, ...conf],
+  };
+  const { run } = fanfold(onSpark, repositoryRoot, suite, options, how);
+  const empty = fanfold(
+    onSpark,
+    repositoryRoot,
+    { ...suite, tables: [], answerIn: () => 0, isSame: () => true },
+    options,
+    how,
+  );
+  let start: Promise<readonly QueryRun<number>[]> | undefined;
+  return {
+    name: onSpark,
+    hasSession: false,
+    async run(queries) {
+      writeFileSync(
+        join(suite.folder, "start.ts"),
+        'import { from } from "fanfold";\nexport default from([{ n: 1 }]);\n',
+      );
+      start ??= empty.run(["start"]);
+      const [{ seconds, cpuSeconds = 0 }] = (await start) as [QueryRun<number>];
+      return (await run(queries)).map((each) => ({
+        ...each,
+        seconds: each.seconds - seconds,
+        cpuSeconds: each.cpuSeconds && each.cpuSeconds - cpuSeconds,
+      }));
+    },
+  };
 }
 
 const plainName = "plain Node";

@@ -38,6 +38,7 @@ it("has a test for each guide", () => {
     "faster-pipelines.md",
     "join-and-aggregate.md",
     "nightly-job.md",
+    "run-on-spark.md", // in test/engines/packed/spark.test.ts
     "search-index.md", // in search-guide.test.ts
     "set-up-a-cluster.md",
   ]);

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { s3Problem } from "../../packages/stores/test/s3-server.js";
-import { fanfold, jobs, parentOf, processesWith } from "../harness/fanfold-process.js";
+import { FanfoldProcess, fanfold, jobs, parentOf, processesWith } from "../harness/fanfold-process.js";
 import { notTested } from "../oracles.js";
 import { expectDeltaUpdate } from "../tables/delta-runs.js";
 import { drawnKeys, longLoop, shares } from "./engine-jobs.js";
@@ -24,53 +24,27 @@ import {
   resultOf,
 } from "./engine-runs.js";
 import { S3Runs } from "./s3-runs.js";
-import { type Daemon, startDaemon } from "./start-daemon.js";
+import { sparkEnv as env, type SparkCluster, startSparkCluster } from "./spark-cluster.js";
 
 const hasSpark = spawnSync("which", ["spark-submit"]).status === 0;
 if (!hasSpark) notTested("jobs on Spark, as there is no spark-submit. Install pyspark and Java.");
 
-const local = "127.0.0.1";
-const env = {
-  SPARK_LOCAL_IP: local,
-  // Spark finds itself through Python. `PATH` may lead to another one, because npx puts the folder of a global pnpm first.
-  PYSPARK_PYTHON: process.env["FANFOLD_PYTHON"] ?? "python3",
-  SPARK_MASTER_OPTS: "-Dspark.master.rest.enabled=false",
-  // These short jobs would spend most of their time in Java's optimizing compiler.
-  JAVA_TOOL_OPTIONS: "-XX:TieredStopAtLevel=1",
-};
-const settings = [
-  "spark.ui.enabled=false",
-  `spark.driver.host=${local}`,
-  "spark.executor.cores=1",
-  "spark.scheduler.minRegisteredResourcesRatio=1",
-  "spark.cores.max=2",
-];
-
-function startSpark(name: string, args: readonly string[], ready: RegExp): Promise<Daemon> {
-  const address = ["--host", local, "--port", "0", "--webui-port", "0"];
-  return startDaemon(["spark-class", `org.apache.spark.deploy.${name}`, ...address, ...args], ready, env);
-}
-
 describe.skipIf(!hasSpark)("a job on Spark", { timeout: 600_000 }, () => {
   let dir: string;
-  let master: Daemon;
-  let worker: Daemon;
+  let cluster: SparkCluster;
 
-  const spark = (...more: readonly string[]): EngineCommand => {
-    const conf = [...settings, ...more].flatMap((setting) => ["--conf", setting]);
-    return { args: ["--runner", "spark", "--", "--master", master.printed, ...conf], env };
-  };
+  const spark = (...more: readonly string[]): EngineCommand => ({
+    args: ["--runner", "spark", "--", ...cluster.options(...more)],
+    env,
+  });
 
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), "fanfold-spark-"));
-    master = await startSpark("master.Master", [], /spark:\/\/[\d.]+:\d+/);
-    const resources = ["--cores", "2", "--memory", "2g", "--work-dir", dir];
-    worker = await startSpark("worker.Worker", [...resources, master.printed], /Successfully registered/);
+    cluster = await startSparkCluster(dir);
   });
 
   afterAll(async () => {
-    await worker?.stop();
-    await master?.stop();
+    await cluster?.stop();
     rmSync(dir, { recursive: true, force: true });
   });
 
@@ -143,6 +117,23 @@ describe.skipIf(!hasSpark)("a job on Spark", { timeout: 600_000 }, () => {
     const { exitCode, stderr } = await new JobPlace(shares).start(["in", "--out", "out"], engine).finished;
     expect(stderr).toContain("has no /nowhere/node. Install Node 20");
     expect(exitCode).toBe(2);
+  });
+
+  it("names the setting that leaves Node too little address space", async () => {
+    const engine = spark("spark.executor.pyspark.memory=600m");
+    const { stderr } = await new JobPlace(shares).start(["in", "--out", "out"], engine).finished;
+    expect(stderr).toContain("Unset spark.executor.pyspark.memory");
+    expect(stderr).not.toContain("Does each machine");
+  });
+
+  it("names its application, and says when it waits for an executor", async () => {
+    const { args, ...how } = spark("spark.executor.memory=8g");
+    const cwd = new JobPlace(shares).dir;
+    const run = new FanfoldProcess(["run", "job.ts", "in", "--out", "out", ...args], { ...how, cwd });
+    const [, id] = await run.printed(/Spark's application is (app-\d+-\d+)/);
+    await run.printed(new RegExp(`warning: ${id} has waited 30 s for an executor`));
+    run.child.kill("SIGINT");
+    expect((await run.finished).exitCode).toBe(130);
   });
 
   it("ends when the command is killed", () => expectEndWithCommand(spark(), "SIGKILL"));

@@ -64,6 +64,10 @@ export {
 export * from "./definitions.js";
 export { isMain } from "./is-main.js";
 export { from, repeat, saveAll, value } from "./library/from.js";
+/** @internal */
+export { withBoundChains } from "./submission/bind-chains.js";
+/** @internal */
+export { secretsOf } from "./submission/brought.js";
 export {
   type Bundle,
   type BundleOptions,
@@ -71,6 +75,8 @@ export {
   bundleJob,
   sourcesOf,
 } from "./submission/bundle-job.js";
+/** @internal */
+export { broughtToPack, usesLocalTime } from "./submission/engine-bundle.js";
 export {
   prepareRun,
   prepareSubmission,

@@ -57,6 +57,8 @@ export interface CallCounts {
   readonly retried: number;
 }
 
+type CallTurn = (earliestMs: number, call: { readonly intervalMs: number; readonly cost: number }) => number;
+
 interface Share {
   held: number;
   wanted: number;
@@ -66,11 +68,14 @@ interface Share {
 export class CallLedger<Holder> {
   readonly #shares = new Map<Holder, Share>();
   readonly #isRunning: (holder: Holder) => boolean;
+  readonly #turnOf: CallTurn;
   #closedUntilMs = 0;
   #pausedUntilMs = 0;
   #nextStartMs = 0;
 
-  constructor(isRunning: (holder: Holder) => boolean) {
+  /** @param turnOf returns the time at which a call may start, given the earliest one that this ledger allows */
+  constructor(isRunning: (holder: Holder) => boolean, turnOf: CallTurn = (earliestMs) => earliestMs) {
+    this.#turnOf = turnOf;
     this.#isRunning = isRunning;
   }
 
@@ -132,7 +137,7 @@ export class CallLedger<Holder> {
   ): readonly number[] {
     const startsMs: number[] = [];
     for (const cost of costs) {
-      const startMs = Math.max(nowMs, this.#nextStartMs);
+      const startMs = this.#turnOf(Math.max(nowMs, this.#nextStartMs), { intervalMs, cost });
       if (startMs - nowMs > aheadMs) break;
       startsMs.push(startMs - nowMs);
       this.#nextStartMs = startMs + cost * intervalMs;

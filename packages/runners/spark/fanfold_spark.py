@@ -1,135 +1,127 @@
-"""Runs the tasks of a Fanfold job on Spark: spark-submit fanfold_spark.py FOLDER
-
-Spark decides where tasks run, moves the blocks between them, and runs again what is lost. Each task is a process of Node, which reads
-blocks from standard input and writes blocks to descriptor 3. A block is bytes that begin with its route.
-"""
+"""Runs the tasks of a Fanfold job in a Spark context, which decides where they run, moves the blocks between them, and runs again what is lost."""
 
 import json
 import os
-import shutil
-import signal
-import socket
-import struct
-import subprocess
 import sys
 import threading
-import urllib.parse
+import time
+import uuid
 
-from pyspark import SparkConf, SparkContext, SparkFiles, StorageLevel, TaskContext
+from pyspark import StorageLevel, cloudpickle
 
-KEY_BYTES = 24
+from fanfold_settings import CHECKPOINT_WARNING, is_on, warnings_of
+from fanfold_task import Runtime, line_of
+
 LOOP_END_ROUTE = 0xFFFFFFFF
 # Spark walks the lineage of an RDD recursively, so a loop's lineage is cut after this many stages.
 LINEAGE_MAX = 30
-# Moves the pipe for blocks to descriptor 3, so that whatever a task or its child processes print goes to the executor's log.
-REDIRECT = ["/bin/sh", "-c", 'export FANFOLD_BLOCKS_FD=3; exec "$@" 3>&1 1>&2', "sh"]
+WAIT_FIRST_S = 30
+WAIT_AGAIN_S = 300
+STOP_GRACE_S = 15
+GROUP_PROPERTIES = ("spark.jobGroup.id", "spark.job.description", "spark.job.interruptOnCancel")
+# The folders of the latest jobs that have ended in this process.
+ENDED = []
+ENDED_MAX = 100
+
+# Executors cannot import this file.
+if __name__ != "__main__" and __name__ in sys.modules:
+    cloudpickle.register_pickle_by_value(sys.modules[__name__])
 
 
-def read_exactly(stream, count):
-    data = stream.read(count)
-    if len(data) != count:
-        raise EOFError("a block is truncated")
-    return data
-
-
-def blocks_of(stream):
-    """The blocks that a task writes, as (route, key and value as they are)."""
-    while True:
-        head = stream.read(4)
-        if not head:
-            return
-        key = read_exactly(stream, struct.unpack(">I", head)[0])
-        size = read_exactly(stream, 4)
-        value = read_exactly(stream, struct.unpack(">I", size)[0])
-        yield struct.unpack(">I", key[:4])[0], (key, value)
-
-
-def frame(read, block):
-    key, value = block
-    return b"".join((struct.pack(">I", KEY_BYTES + 1), key, bytes([read]), struct.pack(">I", len(value)), value))
-
-
-class NodeMissing(Exception):
-    pass
-
-
-def command_of(program, *arguments):
-    name = os.environ.get("FANFOLD_NODE") or "node"
-    node = shutil.which(name)
-    if node is None:
-        remedy = "Install Node 20 there, or pass --conf spark.executorEnv.FANFOLD_NODE=/path/to/node."
-        raise NodeMissing("The host %s has no %s. %s" % (socket.gethostname(), name, remedy))
-    folder = SparkFiles.getRootDirectory()
-    return [node, "--disable-wasm-trap-handler", os.path.join(folder, program), folder] + [str(each) for each in arguments]
-
-
-def probe(program):
-    """Returns a line that refuses the job (see refusal.ts), or an empty text if this machine can run it."""
-    try:
-        command = command_of(program, "probe")
-        check_version(command[0])
-        return subprocess.check_output(command, stdin=subprocess.DEVNULL, encoding="utf-8")
-    except NodeMissing as error:
-        return "fanfold-refusal %s\n" % urllib.parse.quote(str(error))
-
-
-def check_version(node):
-    """An older Node refuses the option of `command_of` before any program of ours could say why."""
-    version = subprocess.check_output([node, "--version"], encoding="utf-8").strip()
-    major, minor = (int(part) for part in version.lstrip("v").split(".")[:2])
-    if (major, minor) < (22, 2) and not (major == 20 and minor >= 15):
-        remedy = "Install Node 20.19, or 22.12 and newer, or pass --conf spark.executorEnv.FANFOLD_NODE=/path/to/node."
-        raise NodeMissing("The host %s has Node %s. %s" % (socket.gethostname(), version, remedy))
-
-
-def end_of(code):
-    """Describes the end of a process, which leaves no report of its own if it crashes."""
-    names = {each.value: each.name for each in signal.Signals}
-    how = "exited with code %d" % code if code > 0 else "was killed by %s" % names.get(-code, "signal %d" % -code)
-    return how + ". If a row ends the process, --skip-bad-records finds it."
-
-
-def run_task(program, stage, task, blocks):
-    """Yields what the task writes for others. `blocks`: (read, (key, value))."""
-    context = TaskContext.get()
-    process = subprocess.Popen(
-        REDIRECT + command_of(program, stage, task, context.attemptNumber() + 1, context.taskAttemptId()),
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-    )
-
-    def feed():
-        try:
-            for read, block in blocks:
-                process.stdin.write(frame(read, block))
-            process.stdin.close()
-        except BrokenPipeError:
-            pass  # It has failed, which its exit code tells.
-
-    try:
-        feed()
-        try:
-            yield from blocks_of(process.stdout)
-        except EOFError:
-            if process.wait() == 0:
-                raise
-        if process.wait() != 0:
-            raise RuntimeError("task %d of stage %d failed: its process %s" % (task, stage, end_of(process.returncode)))
-    finally:
-        if process.poll() is None:
-            process.kill()
-            process.wait()
+def order_in(folder):
+    with open(os.path.join(folder, "plan.json"), encoding="utf-8") as file:
+        return json.load(file)
 
 
 class Job:
-    def __init__(self, context, folder):
+    """`tell` takes the lines for the command, and `env` has the values of the job's secrets."""
+
+    def __init__(self, context, folder, tell, env, pack=None):
         self.context = context
-        for name in os.listdir(folder):
-            if name != os.path.basename(__file__):
-                context.addFile(os.path.join(folder, name))
-        with open(os.path.join(folder, "plan.json"), encoding="utf-8") as file:
-            self.order = json.load(file)
+        self.tell = tell
+        self.order = order_in(folder)
+        self.name = "fanfold-job-" + uuid.uuid4().hex
         self.stages = {}
+        self.broadcasts = []
+        self.is_stopped = False
+        self.ended = threading.Event()
+        files = {}
+        for name in os.listdir(folder):
+            if not name.endswith(".py"):
+                with open(os.path.join(folder, name), "rb") as file:
+                    files[name] = self.broadcast(file.read())
+        secrets = {name: env[name] for name in self.order["secrets"]}
+        self.runtime = Runtime(self.name, files, self.order["program"], pack, secrets, ENDED[-ENDED_MAX:])
+
+    def run(self):
+        """Leaves the context as it was, because other jobs may share it."""
+        context = self.context
+        before = {name: context.getLocalProperty(name) for name in GROUP_PROPERTIES}
+        context.setJobGroup(self.name, self.order["name"])
+        address = ", at %s" % context.uiWebUrl if context.uiWebUrl else ""
+        self.tell(line_of("note", "Spark's application is %s%s" % (context.applicationId, address)))
+        for text in warnings_of(context.getConf(), self.order):
+            self.tell(line_of("warning", text))
+        threading.Thread(target=self.watch, daemon=True).start()
+        try:
+            refusals = self.refusals()
+            if refusals:
+                self.tell(refusals[0])
+            elif any("unless" in stage for stage in self.order["stages"]) or self.depth() > LINEAGE_MAX:
+                self.run_in_steps()
+            else:
+                self.run_lazily()
+        except BaseException:
+            self.cancel()
+            raise
+        finally:
+            self.ended.set()
+            ENDED.append(self.name)
+            for name, value in before.items():
+                context.setLocalProperty(name, value)
+            for output in self.stages.values():
+                if output.is_cached:
+                    output.unpersist()
+            for each in self.broadcasts:
+                each.destroy()
+
+    def stop(self):
+        """Any thread may call it."""
+        self.is_stopped = True
+
+    def watch(self):
+        waited = 0
+        while not self.ended.wait(1):
+            if self.is_stopped:
+                self.context.cancelJobGroup(self.name)
+            waited = 0 if self.has_tasks(self.context.statusTracker().getActiveJobsIds()) else waited + 1
+            if waited % WAIT_AGAIN_S == WAIT_FIRST_S:
+                text = "%s has waited %d s for an executor. Check that Spark's queue has free resources, and that an executor fits on a machine."
+                self.tell(line_of("warning", text % (self.context.applicationId, waited)))
+
+    def has_tasks(self, jobs):
+        """Returns whether one of Spark's jobs with these ids runs a task of this job."""
+        tracker = self.context.statusTracker()
+        infos = (tracker.getJobInfo(each) for each in set(jobs) & set(tracker.getJobIdsForGroup(self.name)))
+        stages = (tracker.getStageInfo(each) for info in infos if info for each in info.stageIds)
+        return any(stage and stage.numActiveTasks > 0 for stage in stages)
+
+    def cancel(self):
+        """Waits for the running tasks to end, because they write into folders that are removed next."""
+        self.context.cancelJobGroup(self.name)
+        latest = sorted(self.context.statusTracker().getJobIdsForGroup(self.name))[-1:]
+        deadline = time.monotonic() + STOP_GRACE_S
+        while self.has_tasks(latest) and time.monotonic() < deadline:
+            time.sleep(0.2)
+
+    def begin(self, name):
+        if self.is_stopped:
+            raise RuntimeError("the job was stopped")
+        self.context.setJobDescription("%s: %s" % (self.order["name"], name))
+
+    def broadcast(self, value):
+        self.broadcasts.append(self.context.broadcast(value))
+        return self.broadcasts[-1]
 
     def place_of(self, read):
         """Returns the last round of a loop that a read names and that has run."""
@@ -146,7 +138,7 @@ class Job:
         return blocks.map(lambda block: (block[0] - first, (index, block[1])))
 
     def define(self, stage):
-        program, number, tasks = self.order["program"], stage["id"], stage["tasks"]
+        runtime, number, tasks = self.runtime, stage["id"], stage["tasks"]
         shared = []
         parts = []
         for index, read in enumerate(stage["reads"]):
@@ -155,34 +147,26 @@ class Job:
                 shared += blocks.values().collect()
             else:
                 parts.append(blocks)
-        given = self.context.broadcast(shared) if shared else None
+        given = self.broadcast(shared) if shared else None
 
         def run(task, blocks):
             before = given.value if given is not None else []
             own = (block for _, block in blocks)
-            return run_task(program, number, task, (each for some in (before, own) for each in some))
+            return runtime.run(number, task, (each for some in (before, own) for each in some))
 
         if parts:
-            moved = self.context.union(parts).partitionBy(tasks, lambda task: task)
+            # A union would send all blocks through Java and Python once more.
+            moved = (parts[0] if len(parts) == 1 else self.context.union(parts)).partitionBy(tasks, lambda task: task)
         else:
             moved = self.context.parallelize([], tasks)
         return moved.mapPartitionsWithIndex(run)
 
     def refusals(self):
         """One probe per core reaches the executors that have registered so far."""
-        program = self.order["program"]
-        self.context.setJobDescription("probe")
-        lines = self.context.parallelize([], self.context.defaultParallelism).mapPartitions(lambda _: [probe(program)])
+        runtime = self.runtime
+        self.begin("probe")
+        lines = self.context.parallelize([], self.context.defaultParallelism).mapPartitions(lambda _: [runtime.probe()])
         return [line for line in lines.collect() if line.startswith("fanfold-refusal ")]
-
-    def run(self):
-        refusals = self.refusals()
-        if refusals:
-            print(refusals[0], flush=True)
-        elif any("unless" in stage for stage in self.order["stages"]) or self.depth() > LINEAGE_MAX:
-            self.run_in_steps()
-        else:
-            self.run_lazily()
 
     def depth(self):
         """Returns the length of the longest chain of stages."""
@@ -198,7 +182,7 @@ class Job:
         stored = set()
         # For each stage: the length of its lineage, and the checkpoints at which that ends.
         lineages = {}
-        for stage in stages:
+        for position, stage in enumerate(stages):
             number = stage["id"]
             if stage.get("unless") in ended:
                 ended.add(number)
@@ -206,7 +190,7 @@ class Job:
             if stage["tasks"] == 0:
                 self.stages[number] = self.context.emptyRDD()
                 continue
-            self.context.setJobDescription(stage["name"])
+            self.begin(stage["name"])
             sources = [lineages.get(self.place_of(read)["stage"], (0, set())) for read in stage["reads"]]
             length = 1 + max((each for each, _ in sources), default=0)
             if length < LINEAGE_MAX:
@@ -219,7 +203,7 @@ class Job:
             stored.add(number)
             if output.filter(lambda block: block[0] == LOOP_END_ROUTE).count() > 0:
                 ended.add(number)
-            needed = {self.place_of(read)["stage"] for later in stages[number + 1 :] for read in later["reads"]}
+            needed = {self.place_of(read)["stage"] for later in stages[position + 1 :] for read in later["reads"]}
             # Lost blocks are computed again from the checkpoints, so those must stay too.
             needed = needed.union(*(lineages[each][1] for each in needed if each in lineages))
             for old in stored - needed:
@@ -228,7 +212,13 @@ class Job:
 
     def checkpointed(self, output):
         """Without a folder for checkpoints, two executors keep the blocks, which can no longer be computed again."""
+        folder = self.context.getConf().get("spark.checkpoint.dir")
+        # Spark 3 does not read this setting.
+        if folder and self.context.getCheckpointDir() is None:
+            self.context.setCheckpointDir(folder)
         if self.context.getCheckpointDir() is None:
+            if is_on(self.context.getConf(), "spark.dynamicAllocation.enabled"):
+                self.tell(line_of("warning", CHECKPOINT_WARNING))
             output.persist(StorageLevel.DISK_ONLY_2).localCheckpoint()
         else:
             output.persist(StorageLevel.DISK_ONLY).checkpoint()
@@ -245,26 +235,10 @@ class Job:
             if stage["tasks"] == 0:
                 self.stages[stage["id"]] = self.context.emptyRDD()
                 continue
-            self.context.setJobDescription(stage["name"])
+            self.begin(stage["name"])
             output = self.define(stage)
-            if readers.get(stage["id"], 0) > 1:
+            if readers.get(stage["id"], 0) + stage["isAwaited"] > 1:
                 output = output.persist(StorageLevel.DISK_ONLY)
             self.stages[stage["id"]] = output
             if stage["isAwaited"] or stage["id"] not in readers:
                 output.foreach(lambda block: None)
-
-
-def end_with_submit():
-    """spark-submit holds standard input open, and does not end this program when it is stopped."""
-    # Not by sys.stdin, whose lock the end of this program would wait for.
-    while os.read(0, 4096):
-        pass
-    os._exit(1)
-
-
-if __name__ == "__main__":
-    spark = SparkContext(conf=SparkConf())
-    spark.setLogLevel("ERROR")
-    threading.Thread(target=end_with_submit, daemon=True).start()
-    Job(spark, sys.argv[1]).run()
-    spark.stop()

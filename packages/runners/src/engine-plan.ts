@@ -43,7 +43,7 @@ export interface EngineStage {
   readonly reads: readonly EngineRead[];
   /**
    * Whether all tasks of this stage must end before the next stage begins, because that stage needs their
-   * reports.
+   * reports, or has effects that cannot be undone.
    */
   readonly isAwaited: boolean;
   /**
@@ -91,4 +91,17 @@ export function skippedStages(stages: readonly EngineStage[], loopEnds: Readonly
 function routesOf({ output }: Stage, exchange: number, partitions: number): number {
   const written = output.type === "shuffle" ? output.exchanges?.[exchange] : undefined;
   return written === undefined ? partitions : partitionsOf(written, partitions);
+}
+
+/** Returns the stages in an order in which `senders`, and those that read them, run only after all others have ended. */
+export function withSendersLast(
+  stages: readonly EngineStage[],
+  senders: readonly Pick<Stage, "id">[],
+): readonly EngineStage[] {
+  const ids = new Set(senders.map(({ id }) => id));
+  for (const { id, reads } of stages) if (reads.some(({ stage }) => ids.has(stage))) ids.add(id);
+  const late = stages.filter(({ id }) => ids.has(id));
+  const feeding = new Set(late.flatMap(({ reads }) => reads.map(({ stage }) => stage)));
+  const early = stages.filter(({ id }) => !ids.has(id));
+  return [...early.map((stage) => (feeding.has(stage.id) ? { ...stage, isAwaited: true } : stage)), ...late];
 }

@@ -1,16 +1,35 @@
+import type { EngineLine } from "./engine-lines.js";
+
 /** An engine, such as Spark, that runs a job's tasks instead of Fanfold's own workers. */
 export interface Engine {
   /** The engine's name, as shown in messages. */
   readonly name: string;
   /** Whether the engine can skip stages while the job runs, which a loop needs. */
   readonly runsLoops?: boolean;
+  /** Whether it can pass the variables in `EngineOrder.secrets` to its tasks without recording them. */
+  readonly takesSecrets?: boolean;
+  /** Set if the engine starts this process again after a failure. */
+  readonly attempt?: DriverAttempt;
   /** Checks that the engine can be used, before any work starts. @throws `USAGE` */
   check(): void;
   /**
    * Checks that the engine's machines can access the input and output, then runs all stages of the job in
    * `folder`. The run ends when the engine does; tasks report their results separately.
    */
-  start(folder: string): EngineRun;
+  start(folder: string, job: EngineStart): EngineRun;
+}
+
+export interface DriverAttempt {
+  /** The same for all attempts of one run, and for no other run. */
+  readonly key: string;
+  /** From 1. */
+  readonly number: number;
+}
+
+export interface EngineStart {
+  readonly name: string;
+  /** Gets the engine's notes and warnings. */
+  onLine(line: EngineLine): void;
 }
 
 export interface EngineRun {

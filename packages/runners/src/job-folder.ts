@@ -13,8 +13,14 @@ import { decodeValue, encodeValue } from "@fanfold/records";
 import type { JobSpec } from "@fanfold/scheduler";
 import { archiveDirOf, archivesNeeded, linkFiles, sentListOf, unpackArchive } from "@fanfold/worker";
 import type { EngineStage } from "./engine-plan.js";
+import type { TimeZone } from "./time-zone.js";
 
-export interface EngineJob {
+/** The file name of the task program in the job's folder. */
+export const taskProgram = "task.mjs";
+/** The memory that Node needs besides a task's buffers. */
+export const nodeMegabytes = 200;
+
+export interface EngineJob extends Pick<JobSpec, "reader" | "sources"> {
   readonly jobId: string;
   readonly name: string;
   /** The bundle's file name in the job folder. */
@@ -28,6 +34,10 @@ export interface EngineJob {
   readonly partitions: number;
   readonly options: JobSpec["options"];
   readonly params: unknown;
+  /** The names of the variables that hold secrets. */
+  readonly secrets: readonly string[];
+  /** The client's time zone, if the job's code may depend on it. */
+  readonly timeZone?: TimeZone | undefined;
 }
 
 /** The content of `plan.json`, which programs in other languages read. */
@@ -35,7 +45,14 @@ export interface EngineOrder {
   readonly name: string;
   /** A JavaScript program in the job folder: `node PROGRAM FOLDER STAGE TASK ATTEMPT ID`. */
   readonly program: string;
+  /** In the order in which they may run. */
   readonly stages: readonly EngineStage[];
+  /** The variables of the client that tasks get. */
+  readonly secrets: readonly string[];
+  /** Whether a task that runs twice may repeat the calls of an async step. */
+  readonly makesCalls: boolean;
+  /** The memory that one task may need; 0 for a small job. */
+  readonly taskMebibytes: number;
 }
 
 export class JobFolder {
@@ -45,9 +62,8 @@ export class JobFolder {
     this.path = path;
   }
 
-  create(job: EngineJob, order: EngineOrder, files: Readonly<Record<string, string | Uint8Array>>): void {
+  create(job: EngineJob, order: EngineOrder): void {
     mkdirSync(this.path);
-    for (const [name, content] of Object.entries(files)) writeFileSync(join(this.path, name), content);
     writeFileSync(join(this.path, "job"), encodeValue(job));
     writeFileSync(join(this.path, "plan.json"), JSON.stringify(order));
   }
@@ -62,14 +78,19 @@ export class JobFolder {
    */
   async unpacked({ bundle }: EngineJob, workDir: string): Promise<string> {
     const code = readFileSync(join(this.path, bundle));
-    const archives = archivesNeeded(code, process.cwd());
-    if (archives.length === 0) return join(this.path, bundle);
+    if (archivesNeeded(code, process.cwd()).length === 0) return join(this.path, bundle);
     const isShared = await access(this.path, constants.W_OK).then(
       () => true,
       () => false,
     );
-    const path = join(isShared ? this.path : workDir, bundle);
-    if (!isShared) writeFileSync(path, code);
+    return await this.placed(code, join(isShared ? this.path : workDir, bundle));
+  }
+
+  /** Writes a bundle to `path`, unless it is there, and unpacks its packages and files beside it. Returns the path. */
+  async placed(code: Uint8Array, path: string): Promise<string> {
+    if (!existsSync(path)) writeFileSync(path, code);
+    const archives = archivesNeeded(code, process.cwd());
+    if (archives.length === 0) return path;
     for (const archive of archives.filter((each) => !existsSync(archiveDirOf(path, each))))
       await unpackArchive(archive, archiveDirOf(path, archive), {
         fetch: (digest) => readFile(this.partPath(digest)),

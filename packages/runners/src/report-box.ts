@@ -16,6 +16,7 @@ import {
   unfinishedEnding,
 } from "@fanfold/stores";
 import { sharedStagingOf } from "@fanfold/tables";
+import type { EngineJob } from "./job-folder.js";
 
 /** How an attempt ended. */
 export interface AttemptReport {
@@ -38,11 +39,13 @@ export class ReportBox {
   readonly #seen = new Set<string>();
   #wasReached = false;
 
-  static async open({ out, jobId }: { readonly out: string; readonly jobId: string }): Promise<ReportBox> {
+  static async open({ out, jobId, plan }: Pick<EngineJob, "out" | "jobId" | "plan">): Promise<ReportBox> {
+    // The stages of a fallback have the same numbers as those of the first plan.
+    const name = plan.hasFallenBack ? "fallback-reports" : "reports";
     const staging = sharedStagingOf(out, jobId);
     // Publication ignores names that begin with `.fanfold-`.
-    const hidden = `${out.replace(/\/$/, "")}/.fanfold-${jobId}-reports`;
-    const files = await filesAt(staging === undefined ? hidden : `${staging}/reports`);
+    const hidden = `${out.replace(/\/$/, "")}/.fanfold-${jobId}-${name}`;
+    const files = await filesAt(staging === undefined ? hidden : `${staging}/${name}`);
     // Do not create parent folders: a task that cannot see the staging folder must fail before it does any work.
     files.makeFolder("", false);
     return new ReportBox(out, files, staging !== undefined);

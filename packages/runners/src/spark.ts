@@ -14,7 +14,7 @@ export interface SparkOptions {
 }
 
 /** The script that `spark-submit` runs, in the job's folder. */
-export const sparkProgram = "fanfold_spark.py";
+export const sparkProgram = "fanfold_runner.py";
 
 export function spark({ args, env = process.env }: SparkOptions): Engine {
   const submit = (): string => {
@@ -25,12 +25,18 @@ export function spark({ args, env = process.env }: SparkOptions): Engine {
   return {
     name: "Spark",
     runsLoops: true,
+    takesSecrets: true,
     check: () => {
       const defaults = defaultsOf(submit(), args, env);
+      if (args.some((arg) => /^(?:--remote(?:=|$)|spark\.remote=)/.test(arg)))
+        throw new FanfoldError("USAGE", "Spark Connect has no RDDs, so it cannot run a job: use --master.");
       const [, mode = defaults.get("spark.submit.deployMode")] =
         /(?:--deploy-mode[ =]|spark\.submit\.deployMode=)(\w+)/.exec(args.join(" ")) ?? [];
       if (mode === "cluster")
-        throw new FanfoldError("USAGE", "Spark's driver must run on this machine: use --deploy-mode client.");
+        throw new FanfoldError(
+          "USAGE",
+          "With --runner, Spark's driver must run on this machine: use --deploy-mode client, or fanfold pack.",
+        );
       const hasMaster = args.some((arg) => /^(?:--master(?:=|$)|spark\.master=)/.test(arg));
       if (hasMaster || defaults.has("spark.master") || env["MASTER"] !== undefined) return;
       const example = "--runner spark -- --master spark://HOST:7077";
@@ -39,7 +45,13 @@ export function spark({ args, env = process.env }: SparkOptions): Engine {
         `No Spark master is set. Add ${example}, or --master "local[*]" for this machine.`,
       );
     },
-    start: (folder) => supervise({ commands: [[submit(), ...args, join(folder, sparkProgram), folder]] }),
+    start(folder, { name, onLine }) {
+      const isNamed =
+        args.some((arg) => /^(?:--name(?:=|$)|(?:--conf=)?spark\.app\.name=)/.test(arg)) ||
+        defaultsOf(submit(), args, env).has("spark.app.name");
+      const named = isNamed ? args : [`--name=${name}`, ...args];
+      return supervise({ commands: [[submit(), ...named, join(folder, sparkProgram), folder]] }, onLine);
+    },
   };
 }
 

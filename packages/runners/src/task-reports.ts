@@ -18,7 +18,8 @@ export class TaskReports {
   readonly #job: EngineJob;
   readonly #stages: readonly EngineStage[];
   readonly #submittedMs: number;
-  readonly #done = new Map<string, DoneTask>();
+  /** By stage and task. */
+  readonly #done: readonly Map<number, DoneTask>[];
   readonly #errors = new Map<string, ErrorReport[]>();
   readonly #startedMs = new Map<number, number>();
   readonly #finishedMs = new Map<number, number>();
@@ -34,8 +35,13 @@ export class TaskReports {
 
   constructor(job: EngineJob, stages: readonly EngineStage[], submittedMs: number) {
     this.#job = job;
-    this.#stages = stages;
+    this.#stages = stages.toSorted((a, b) => a.id - b.id);
+    this.#done = stages.map(() => new Map());
     this.#submittedMs = submittedMs;
+  }
+
+  get plan(): EngineJob["plan"] {
+    return this.#job.plan;
   }
 
   add(report: AttemptReport, nowMs: number): void {
@@ -46,17 +52,17 @@ export class TaskReports {
       this.#startedMs.set(stage, Math.max(this.#submittedMs, ...this.#finishedMs.values()));
     if (error !== undefined) this.#addError(name, error);
     if (outcome === undefined) return;
-    const earlier = this.#done.get(name);
-    if (earlier === undefined) this.#done.set(name, { report, outcome });
+    const earlier = this.#done[stage]!.get(task);
+    if (earlier === undefined) this.#done[stage]!.set(task, { report, outcome });
     else if (fingerprintOf(earlier.outcome) !== fingerprintOf(outcome))
       this.error ??= differs(this.#nameOf(report));
     if (outcome.endsLoop === true) this.#skipped = skippedStages(this.#stages, this.#loopEnds.add(stage));
     noteSkipped(this.skips, report, outcome.skipped);
     // Each task checks the limit only for itself, but it applies to the whole job.
-    this.error ??= skipError(this.skips, this.#job.options);
+    if (outcome.skipped?.count) this.error ??= skipError(this.skips, this.#job.options);
     for (const { topic, text } of outcome.warnings ?? [])
       this.warnings.set(topic, this.warnings.get(topic) ?? text);
-    if (this.#doneOf(stage).length < this.#tasksOf(stage)) return;
+    if (this.#done[stage]!.size < this.#tasksOf(stage)) return;
     if (!this.#finishedMs.has(stage)) this.#judge(stage);
     this.#finishedMs.set(stage, nowMs);
   }
@@ -73,12 +79,16 @@ export class TaskReports {
 
   /** Whether all tasks have succeeded. */
   get areAllDone(): boolean {
-    return this.#stages.every(({ id }) => this.#doneOf(id).length === this.#tasksOf(id));
+    return this.#stages.every(({ id }) => this.#done[id]!.size === this.#tasksOf(id));
   }
 
   /** The latest error of the first task that has failed and not succeeded since. */
   get lastError(): ErrorReport | undefined {
-    return [...this.#errors].find(([name]) => !this.#done.has(name))?.[1].at(-1);
+    const isDone = (name: string): boolean => {
+      const [stage, task] = name.split(".").map(Number);
+      return this.#done[stage!]!.has(task!);
+    };
+    return [...this.#errors].find(([name]) => !isDone(name))?.[1].at(-1);
   }
 
   /** The tasks that have succeeded, sorted by stage and task. */
@@ -153,13 +163,14 @@ export class TaskReports {
     this.#errors.set(name, [...errors, error]);
     const retry = error.details?.["retry"];
     const isTold = errors.some(({ code, message }) => code === error.code && message === error.message);
-    const isPermanent = retry === "never" || (isTold && retry !== undefined);
+    const isPermanent =
+      retry === "never" || error.details?.["fallsBack"] === true || (isTold && retry !== undefined);
     if (isPermanent || errors.length + 1 >= (this.#job.options.maxAttempts ?? Number.POSITIVE_INFINITY))
       this.error ??= error;
   }
 
   #doneOf(stage: number): readonly DoneTask[] {
-    return [...this.#done.values()].filter(({ report }) => report.stage === stage);
+    return [...this.#done[stage]!.values()];
   }
 
   #tasksOf(stage: number): number {

@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -42,8 +42,33 @@ describe("Spark", () => {
     expect(spark({ args: ["--deploy-mode", "client"], env }).check).not.toThrow();
   });
 
+  it("refuses Spark Connect by name", () => {
+    expect(spark({ args: ["--remote", "sc://127.0.0.1"], env: { PATH: dir } }).check).toThrow(
+      "Spark Connect",
+    );
+  });
+
+  it("names the application after the job, unless the user has named it, and passes its notes on", async () => {
+    const home = join(dir, "echo");
+    mkdirSync(join(home, "bin"), { recursive: true });
+    writeFileSync(join(home, "bin/spark-submit"), '#!/bin/sh\necho "fanfold-note $1%20first"\n', {
+      mode: 0o755,
+    });
+    const firstWordOf = async (...args: string[]) => {
+      const lines: unknown[] = [];
+      const onLine = ({ text }: { text: string }) => lines.push(text);
+      await spark({ args, env: { SPARK_HOME: home } }).start("/nowhere", { name: "sales", onLine }).ended;
+      return lines;
+    };
+    expect(await firstWordOf("--master", "x")).toEqual(["--name=sales first"]);
+    expect(await firstWordOf("--conf", "spark.app.name=own")).toEqual(["--conf first"]);
+  });
+
   it("tells what its command says, without what is no error", async () => {
-    const run = spark({ args: ["--master", "x"], env: { PATH: dir } }).start("/nowhere");
+    const run = spark({ args: ["--master", "x"], env: { PATH: dir } }).start("/nowhere", {
+      name: "n",
+      onLine: () => undefined,
+    });
     const { isDone, how } = await run.ended;
     expect(isDone).toBe(false);
     expect(how).toBe(`${join(dir, "spark-submit")} ended with exit code 3\nno such master`);

@@ -29,6 +29,17 @@ describe("the reports of an engine's tasks", () => {
     });
   });
 
+  it("take constant time each, however many tasks a stage has", () => {
+    const all = new TaskReports(job, [{ ...stages[0]!, tasks: 2_000 }], 0);
+    let looks = 0;
+    for (let task = 0; task < 2_000; task++) {
+      const report = { task, attempt: 1, outcome };
+      all.add(Object.defineProperty(report, "stage", { get: () => 0 * looks++ }) as never, 5);
+    }
+    expect(all.areAllDone).toBe(true);
+    expect(looks).toBeLessThan(10 * 2_000);
+  });
+
   it("end the job when its tasks have together skipped more than it may", () => {
     const all = new TaskReports({ ...job, options: { ...job.options, skipBadRecords: 3 } }, stages, 0);
     const skipped = { count: 2, first: ["a record"] };

@@ -5,6 +5,7 @@ export { mergePortOf, tableRowChecks } from "./kinds/delta/merge-port.js";
 export { givenRecordsReader, writeGivenRecords } from "./kinds/given-records.js";
 export { type JobBasis, openBasis } from "./kinds/job-basis.js";
 export { excludesFor, listSplits, splitsByInput, wholeSplitOf } from "./kinds/job-splits.js";
+export { endKilledJob } from "./kinds/killed-job.js";
 export { createRecordSource, tableOf } from "./kinds/known-tables.js";
 export {
   abortPublication,

@@ -160,7 +160,7 @@ async function checkNeedsNoFolder(jobFile: string, options: SubmitOptions, toStd
 
 /** Rejects options and inputs that work only on this machine, and so cannot be used with `--runner`. */
 function checkRunner(
-  { runner, inline, workers, out, incremental, secret }: RunCommandOptions,
+  { runner, inline, workers, out, incremental }: RunCommandOptions,
   inputs: GivenInputs,
 ): void {
   if (readsStandardInput(inputs))
@@ -177,11 +177,6 @@ function checkRunner(
     throw new FanfoldError(
       "USAGE",
       `--incremental cannot be used with --runner ${runner}: add --no-incremental.`,
-    );
-  if (secret?.length)
-    throw new FanfoldError(
-      "USAGE",
-      `--secret cannot be used with --runner ${runner}: set the variable in that engine's own configuration.`,
     );
   if (inline || workers !== undefined)
     throw new FanfoldError("USAGE", `--inline and --workers cannot be used with --runner ${runner}.`);
@@ -223,7 +218,7 @@ async function runToEnd(
       return await runThere(
         options.runner,
         jobFile,
-        { ...submitOptions(options), inputs, out, signal },
+        { ...submitOptions(options), inputs, out, signal, isQuiet: options.quiet || options.json },
         display,
       );
     const started = await start(jobFile, {

@@ -6,6 +6,7 @@
 import { dirname, resolve } from "node:path";
 import { FanfoldError, nearestName } from "@fanfold/job";
 import type { Command, Option } from "commander";
+import { sparkDriverVariable } from "../running/engine-run.js";
 import { allSettings, environmentName, type Setting, settingOf } from "./settable.js";
 import {
   findProjectFile,
@@ -70,6 +71,8 @@ export async function readSources(
   cwd: string = process.cwd(),
 ): Promise<SettingSources> {
   const names = allSettings().map(({ name }) => name);
+  // A packed job runs in the same way wherever its driver is, and has no compiler for such a file.
+  if (env[sparkDriverVariable] !== undefined) return { env, files: [] };
   const paths = [findProjectFile(cwd), findUserFile(env)].filter((path) => path !== undefined);
   return { env, files: await Promise.all(paths.map((path) => readSettingFile(path, names))) };
 }

@@ -95,6 +95,8 @@ export const fileOption = (): Option =>
     collectWord,
   );
 
+export const files: Option = settable(fileOption(), { isPath: true, list: "files" });
+
 export const secretOption = (): Option =>
   new Option("--secret <name>", "give an environment variable to this job only; may be repeated").argParser(
     collectWord,
@@ -169,7 +171,7 @@ export const runOptions: readonly Option[] = [
   folder,
   set,
   external,
-  settable(fileOption(), { isPath: true, list: "files" }),
+  files,
   settable(secretOption(), { list: "secrets" }),
   flag("--force", "replace an existing output folder, once the job has succeeded"),
   option("--mode <mode>", "update an existing output instead of replacing it").choices(outputModes),

@@ -6,6 +6,7 @@ import { projectTemplates } from "../scaffold/project-templates.js";
 import {
   cacheDir,
   external,
+  files,
   flag,
   howToRun,
   input,
@@ -19,7 +20,7 @@ import {
   tempDir,
   workers,
 } from "./options.js";
-import type { Verb } from "./verb.js";
+import { needed, type Verb } from "./verb.js";
 
 const group = "On this machine:";
 const corrections = option("--guess <options>", "correct the guess, with the options of guess()", parseGuess);
@@ -109,6 +110,24 @@ export const runningVerbs: readonly Verb[] = [
       "fanfold run word-count.ts /shared/books --out /shared/counts --runner spark -- --master spark://host:7077",
     ],
     load: async () => (await import("../commands/run.js")).run,
+  },
+  {
+    name: "pack",
+    summary: "make a job a Spark application, for hosts without Node",
+    group,
+    args: [jobArguments[0]],
+    options: [
+      needed(option("--out <dir>", "folder for main.py and fanfold.tar.gz")),
+      option("--node <path>", "archive of Node for the cluster's hosts, or its folder (default: this Node)"),
+      external,
+      files,
+      json,
+    ],
+    examples: [
+      "fanfold pack report.ts --out app",
+      "fanfold pack report.ts --out app --node node-v22.12.0-linux-arm64.tar.xz",
+    ],
+    load: async () => (await import("../commands/pack.js")).pack,
   },
   {
     name: "dev",

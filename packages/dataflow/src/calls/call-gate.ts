@@ -200,18 +200,35 @@ export class CallGate<Call extends { readonly cost: number }> {
   }
 }
 
+/** A call may start this much after its turn, so that rounding does not cost it a whole period. */
+const turnSlackMs = 1;
+
 /**
  * Returns a link to a rate and concurrency limiter in this process. It is for tasks that cannot share a
- * limiter: each of the `tasks` tasks gets an equal part of the limits.
+ * limiter: each of the `tasks` tasks gets an equal part of the limits. They take turns by the wall clock, so
+ * their calls are evenly spaced without any message.
  */
-export function ownLedger(tasks = 1): CallLink {
-  const ledger = new CallLedger<0>(() => true);
+export function ownLedger(tasks = 1, task = 0): CallLink {
+  let [hasCalled, offsetMs] = [false, 0];
+  const ledger = new CallLedger<0>(
+    () => true,
+    (earliestMs, { intervalMs, cost }) => {
+      // Later calls follow at the distance of their cost, so only the first one needs a turn of its full length.
+      const periodMs = intervalMs * (hasCalled ? Math.min(1, cost) : cost);
+      if (tasks === 1 || periodMs === 0) return earliestMs;
+      if (!hasCalled) offsetMs = (periodMs * task) / tasks - performance.timeOrigin;
+      const periods = Math.ceil((earliestMs - turnSlackMs - offsetMs) / periodMs);
+      return Math.max(earliestMs, offsetMs + periods * periodMs);
+    },
+  );
   return (request, onLease) => {
     const { concurrency, intervalMs } = request;
     const part = {
       concurrency: concurrency && Math.max(1, Math.floor(concurrency / tasks)),
       intervalMs: intervalMs && intervalMs * tasks,
     };
-    onLease(ledger.answer(0, { ...request, ...part }, performance.now()));
+    const lease = ledger.answer(0, { ...request, ...part }, performance.now());
+    hasCalled ||= lease.startsMs.length > 0;
+    onLease(lease);
   };
 }

@@ -33,9 +33,11 @@ export interface BindingOptions {
   readonly params?: unknown;
   /** The binding of a job that is resumed with changed code. */
   readonly earlierBinding?: ChainBinding | undefined;
+  /** Writes a bundle that brings its packages and files, and returns the path from which it can be loaded. */
+  readonly place?: ((bundle: Code) => Promise<string>) | undefined;
 }
 
-/** Returns the bundle with its binding, or unchanged if it exports no chains. @throws the errors of loading it, and of its inputs */
+/** Returns the bundle with its binding, or unchanged if it exports no chains. @throws the errors of loading it, and of its inputs. @internal */
 export async function withBoundChains(bundle: Code, options: BindingOptions): Promise<Code> {
   const binding = options.earlierBinding ?? (await bindingOf(bundle, options));
   if (binding === undefined) return bundle;
@@ -45,13 +47,13 @@ export async function withBoundChains(bundle: Code, options: BindingOptions): Pr
 
 async function bindingOf(
   bundle: Code,
-  { inputs = [], params = {}, ...limits }: BindingOptions,
+  { inputs = [], params = {}, place, ...limits }: BindingOptions,
 ): Promise<ChainBinding | undefined> {
   const text = new TextDecoder().decode(bundle.code);
   // Other jobs are not loaded here, because their top level would run once more. A CommonJS job has all of Fanfold's exports.
   if (!text.includes("fanfold.chains") || !/(?<![A-Z]\w*\.)\bfrom\d*\s*[(),:}]/.test(bundleParts(text).users))
     return undefined;
-  const chains = await withMappedStacks(() => chainsOf(bundle, params));
+  const chains = await withMappedStacks(() => chainsOf(bundle, params, place));
   if (chains === undefined) return undefined;
   // This warning explains why a path from the command line is not found.
   scriptWarnings(text, true).forEach(warnOnce);
@@ -73,13 +75,15 @@ async function bindingOf(
 }
 
 async function chainsOf(
-  { code, digest, jobFile }: Code,
+  bundle: Code,
   params: unknown,
+  place: BindingOptions["place"],
 ): Promise<ChainPipeline | undefined> {
+  const { code, digest, jobFile } = bundle;
   const dir = makeTemporaryFolder("fanfold-job-");
   try {
-    const path = join(dir, `${digest}.mjs`);
-    writeFileSync(path, code);
+    const path = (await place?.(bundle)) ?? join(dir, `${digest}.mjs`);
+    if (place === undefined) writeFileSync(path, code);
     return exportedChains((await loadExport(path, jobFile)).exported, params);
   } catch (cause) {
     if (cause instanceof FanfoldError) throw cause;

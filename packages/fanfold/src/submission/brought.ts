@@ -143,7 +143,8 @@ export function sealedSecretsOf(options: SecretOptions): {
   return { uploads: [{ digest, code }], fields: { secrets: { digest, key } } };
 }
 
-function secretsOf({ secrets = [] }: SecretOptions): Secrets {
+/** Returns the values of the option `secrets`, by name. @throws `USAGE`. @internal */
+export function secretsOf({ secrets = [] }: SecretOptions): Secrets {
   const isNamed = Array.isArray(secrets) || typeof secrets === "string";
   const entries = isNamed
     ? ([secrets].flat() as string[]).map((name) => [name, process.env[name]] as const)

@@ -7,13 +7,12 @@ interface Circumstances {
   /** The plan of a job that is resumed, which should keep its stages. */
   readonly earlier: Plan | undefined;
   readonly shufflesAll: boolean;
-  readonly cannotFallBack: boolean | undefined;
 }
 
 export function planWithFallback(
   code: Compiled,
   given: PlanHints,
-  { earlier, shufflesAll, cannotFallBack }: Circumstances,
+  { earlier, shufflesAll }: Circumstances,
 ): Plan {
   const hasFallenBack =
     earlier === undefined ? shufflesAll : earlier.hasFallenBack === true && !broadcasts(earlier);
@@ -24,7 +23,7 @@ export function planWithFallback(
     recomputesAll: hasFallenBack && earlier !== undefined && unmarkedStores(earlier, code).length === 0,
   };
   const plan: Plan = hasFallenBack ? { ...code.plan(hints), hasFallenBack } : withFallback(code, hints);
-  const fuller = cannotFallBack ? undefined : storingAll(code, plan, hints);
+  const fuller = storingAll(code, plan, hints);
   if (earlier === undefined) return fuller ?? plan;
   const stores = (each: Plan): number => unmarkedStores(each, code).length;
   return stores(plan) === stores(earlier) ? plan : (fuller ?? plan);

@@ -32,24 +32,13 @@ interface PipelineGiven {
   readonly skipsRecords: boolean;
   readonly isIncremental: boolean;
   readonly isRepeated?: boolean | undefined;
-  readonly cannotFallBack?: boolean | undefined;
 }
 
 /** @throws `JOB_INVALID` for an invalid plan, `PLAN_DIFFERS` for one that is not deterministic, `USAGE` */
 export async function pipelinePart(
   pipeline: AnyPipeline,
   code: Compiled,
-  {
-    inputs = [],
-    records,
-    params,
-    bundle,
-    earlier,
-    skipsRecords,
-    isIncremental,
-    isRepeated,
-    cannotFallBack,
-  }: PipelineGiven,
+  { inputs = [], records, params, bundle, earlier, skipsRecords, isIncremental, isRepeated }: PipelineGiven,
 ): Promise<Pick<JobSpec, "name" | "plan" | "inputs" | "reader" | "sources">> {
   const sources = sourcesOf(pipeline, inputs, records);
   const sourceBytes = earlier === undefined ? await sourceBytesOf(code, sources) : earlier.sourceBytes;
@@ -64,7 +53,6 @@ export async function pipelinePart(
   const plan = planWithFallback(code, hints, {
     earlier,
     shufflesAll: skipsRecords && hasJoin(code),
-    cannotFallBack,
   });
   compile(pipeline, params, earlier && plan.digest).check(plan.digest);
   const listed = skipsRecords ? sources : sources.map((source, index) => withConditions(source, index, plan));

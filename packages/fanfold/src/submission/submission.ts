@@ -122,8 +122,6 @@ interface Place {
   readonly accepted?: string | undefined;
   /** The plan serves all runs of a schedule. */
   readonly isRepeated?: boolean;
-  /** Set for a runner that cannot switch to `Plan.fallback`. */
-  readonly cannotFallBack?: boolean;
   /** Records in place of input files. They are written to `dir`. */
   readonly records?: GivenRecords | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -193,7 +191,6 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       bundle: bundle.code,
       earlier: place.earlier,
       isRepeated: place.isRepeated,
-      cannotFallBack: place.cannotFallBack,
       skipsRecords: (common.options.skipBadRecords ?? 0) > 0,
       isIncremental: options.incremental === true,
     }),

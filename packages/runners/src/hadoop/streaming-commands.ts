@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { memoryBytesDefault } from "@fanfold/records";
-import type { EngineJob, JobFolder } from "../job-folder.js";
+import { type EngineJob, type JobFolder, nodeMegabytes } from "../job-folder.js";
 import { type StreamingJob, streamingJobs } from "./streaming-jobs.js";
 
 export interface StreamingSetup {
@@ -20,8 +20,6 @@ export interface StreamingSetup {
 }
 
 const lib = "org.apache.hadoop.mapred";
-/** The memory that Node needs besides a task's buffers. */
-const nodeMegabytes = 200;
 /** The heap of Hadoop's own task process. `javaMegabytes` is what Java needs besides it. */
 const heapMegabytes = 256;
 const javaMegabytes = 256;

@@ -23,7 +23,7 @@ export function streamingJobs(stages: readonly EngineStage[]): readonly Streamin
   const readersOf = ({ id }: EngineStage): readonly EngineStage[] =>
     running.filter(({ reads }) => reads.some(({ stage }) => stage === id));
   const isOnlyFor = (reader: EngineStage, source: EngineStage): boolean =>
-    source.reads.length === 0 && readersOf(source).every(({ id }) => id === reader.id);
+    source.reads.length === 0 && !source.isAwaited && readersOf(source).every(({ id }) => id === reader.id);
   const runsSources = (reader: EngineStage): boolean =>
     sourcesOf(reader).every((source) => isOnlyFor(reader, source));
 

@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { EngineEnd, EngineRun } from "../engine.js";
+import { type EngineLine, parseLine } from "../engine-lines.js";
 
 /** The number of characters kept from the program's output. */
 const printedCharsMax = 16_000;
@@ -12,13 +13,24 @@ const isChatter =
 /** How long the command may take to cancel its job before it is killed. */
 const stopGraceMs = 10_000;
 
-/**
- * Starts a command.
- * @param onPrinted gets the end of all output so far, since a chunk may stop in the middle of a word
- */
+/** Returns the last lines of an engine's output that report an error. */
+export function errorLines(text: string): string {
+  return text.split("\n").flatMap(errorIn).slice(-linesMax).join("\n");
+}
+
+function errorIn(line: string): string[] {
+  return line === "" || isChatter.test(line) ? [] : [line.slice(0, printedCharsMax / linesMax)];
+}
+
+interface Listeners {
+  /** Gets the end of all output so far, since a chunk may stop in the middle of a word. */
+  readonly onPrinted?: (printed: string) => void;
+  readonly onLine?: (line: EngineLine) => void;
+}
+
 export function startProcess(
   [program = "", ...args]: readonly string[],
-  onPrinted?: (printed: string) => void,
+  { onPrinted, onLine }: Listeners = {},
 ): EngineRun {
   // Start the command in a process group of its own, since it may be a script that starts the real one.
   const child = spawn(program, args, { detached: true, stdio: ["ignore", "pipe", "pipe"] });
@@ -28,7 +40,9 @@ export function startProcess(
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding("utf8");
     createInterface({ input: stream }).on("line", (line) => {
-      if (line !== "" && !isChatter.test(line)) told.push(line.slice(0, printedCharsMax / linesMax));
+      const own = parseLine(line);
+      if (own === undefined) told.push(...errorIn(line));
+      else onLine?.(own);
       if (told.length > linesMax) told.shift();
     });
     stream.on("data", (text: string) => {

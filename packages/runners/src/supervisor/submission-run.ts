@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import type { EngineEnd, EngineRun } from "../engine.js";
-import { refusalIn } from "../refusal.js";
+import type { EngineLine } from "../engine-lines.js";
 import { startProcess } from "./start-process.js";
 
 /** A program and its arguments. */
@@ -23,10 +23,12 @@ const cancelGraceMs = 30_000;
 export class SubmissionRun implements EngineRun {
   readonly ended: Promise<EngineEnd>;
   readonly #submission: Submission;
+  readonly #onLine: (line: EngineLine) => void;
   readonly #abort = new AbortController();
   readonly #stopped = once(this.#abort.signal, "abort").then(() => undefined);
 
-  constructor(submission: Submission) {
+  constructor(submission: Submission, onLine: (line: EngineLine) => void) {
+    this.#onLine = onLine;
     this.#submission = submission;
     this.ended = this.#runAll();
   }
@@ -51,9 +53,14 @@ export class SubmissionRun implements EngineRun {
     const { cancel } = this.#submission;
     let id: string | undefined;
     let refusal: string | undefined;
-    const run = startProcess(command, (printed) => {
-      refusal ??= refusalIn(printed);
-      if (cancel !== undefined) id ??= printed.match(cancel.idPattern)?.[0];
+    const run = startProcess(command, {
+      onPrinted(printed) {
+        if (cancel !== undefined) id ??= printed.match(cancel.idPattern)?.[0];
+      },
+      onLine: (line) => {
+        if (line.kind === "refusal") refusal ??= line.text;
+        else this.#onLine(line);
+      },
     });
     const end = await Promise.race([run.ended, this.#stopped]);
     if (end?.isDone) return refusal === undefined ? end : { ...end, isDone: false, refusal };

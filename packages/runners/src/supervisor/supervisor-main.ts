@@ -9,7 +9,7 @@ process.on("disconnect", stop);
 process.on("message", (message: SupervisorMessage) => {
   if (message === "stop") stop();
   else if (process.connected) {
-    run = new SubmissionRun(message);
+    run = new SubmissionRun(message, (line) => process.send?.(line, () => undefined));
     process.on("SIGTERM", stop);
     void run.ended.then((end) => process.send?.(end, () => process.exit(0)));
   }

@@ -12,11 +12,19 @@ import {
   type SegmentSlice,
   type TaskOutcome,
 } from "@fanfold/dataflow";
-import type { JobLog } from "@fanfold/job";
+import type { JobLog, OutputOptions } from "@fanfold/job";
 import { decodeValue } from "@fanfold/records";
 import { journalsAt } from "@fanfold/reuse";
 import { prepareAttemptOutputDir, sharedStagingOf, taskPorts, withEarlierForms } from "@fanfold/tables";
-import { loadDefinition, type RowInquiry, resolveParams, strayError, watchedTask } from "@fanfold/worker";
+import {
+  loadDefinition,
+  outputPorts,
+  type RowInquiry,
+  resolveParams,
+  strayError,
+  tuneCompiler,
+  watchedTask,
+} from "@fanfold/worker";
 import { type EngineJob, JobFolder } from "../job-folder.js";
 
 export interface TaskOrder {
@@ -33,6 +41,7 @@ export interface SpooledTask {
   readonly order: TaskOrder;
   readonly segments: readonly (readonly SegmentSlice[])[];
   readonly boundaries: readonly Uint8Array[] | undefined;
+  readonly skipped?: OutputOptions["skipped"];
   /** The folder of all processes that run the attempt, and that of this one. */
   readonly taskDir: string;
   readonly workDir: string;
@@ -93,14 +102,17 @@ async function compute(job: EngineJob, task: SpooledTask, links: ComputeLinks): 
   const stage = job.plan.stages[order.stage]!;
   const definition = await loadDefinition(await new JobFolder(order.folder).unpacked(job, taskDir), job.name);
   const params = await resolveParams(definition, decodeValue(job.params as Uint8Array));
-  const planned = { ...job, code: compile(definition, params, job.plan.digest) };
+  const code = compile(definition, params, job.plan.digest);
+  const planned = { ...job, code, canFallBack: job.plan.fallback !== undefined };
+  tuneCompiler(code.pipeline === undefined ? "job" : "pipeline");
   const settings = { ...attemptOptions(job, task, links), params };
   const { jobId, out } = job;
   const attempt = `${order.stage}-${order.task}-${order.id}`;
   const names = { jobId, attempt, series: `${jobId} ${attempt}` };
   const journals = journalsAt({ ...names, out, cacheDir: job.options.cacheDir, localDir: taskDir });
   // No leader divides the limits of an async step here, so each task has a fixed part.
-  const calls = { journals, link: ownLedger(job.partitions) };
+  const calls = { journals, link: ownLedger(job.partitions, order.task) };
+  const told = { ...job.options, ...(task.skipped && { skipped: task.skipped }) };
   // Segments are not compressed, because the engine compresses the data that it moves.
   const inputs = { segments, boundaries, compression: "none" } as const;
   const watch = { workDir, findings, tracesRecords, isAsync: stage.makesCalls === true };
@@ -109,6 +121,7 @@ async function compute(job: EngineJob, task: SpooledTask, links: ComputeLinks): 
     const options = job.options.mode === undefined ? own : await withEarlierForms(own, job);
     const { segment, ...outcome } = await runTask(wrap?.(options) ?? options, {
       ...taskPorts(options),
+      ...outputPorts({ attempt: { ...order, jobId, epoch: 0 }, out, options: told }, code),
       calls: { ...calls, isRealRun: true },
     });
     const { sinks } = own.program.outputs;

@@ -7,13 +7,23 @@ import { closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readSegmentIndex, type TaskOutcome } from "@fanfold/dataflow";
-import { FanfoldError, isPipelinePlan, isUpdate, readsOf, type Stage, segmentPartitions } from "@fanfold/job";
+import {
+  FanfoldError,
+  isPipelinePlan,
+  isUpdate,
+  type OutputOptions,
+  readsOf,
+  type Stage,
+  segmentPartitions,
+} from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
+import { noteSkipped, type Skips, skippedUpTo } from "@fanfold/scheduler";
 import { deliverOutputs } from "@fanfold/tables";
-import { RowInquiry, reportOf } from "@fanfold/worker";
+import { RowInquiry, reportOf, SecretMask } from "@fanfold/worker";
 import { type Block, blockBytesMax, loopEndRoute, type WrittenBlock } from "../blocks.js";
 import { type EngineJob, JobFolder } from "../job-folder.js";
-import { ReportBox } from "../report-box.js";
+import { type AttemptReport, ReportBox } from "../report-box.js";
+import { timeZoneWarning } from "../time-zone.js";
 import { computeInChild } from "./child-task.js";
 import { type Computed, type ComputeLinks, computeTask, type TaskOrder } from "./compute-task.js";
 import { spoolBlocks } from "./spooled-blocks.js";
@@ -38,27 +48,33 @@ interface TaskSetting extends TaskLinks, ComputeLinks {
 const silentAttemptsMax = 2;
 
 /** Runs the task, and reports how it went. Returns its counters. @throws what the task has failed with, which is reported too */
-export async function runProgram(order: TaskOrder, links: TaskLinks): Promise<TaskOutcome["counters"]> {
-  const folder = new JobFolder(order.folder);
+export async function runProgram(given: TaskOrder, links: TaskLinks): Promise<TaskOutcome["counters"]> {
+  const folder = new JobFolder(given.folder);
   const { job } = folder;
   useStoresOf(job);
   const box = await ReportBox.open(job);
+  // The engine counts from 0 again for a fallback, and the files of the first plan are still there.
+  const order = { ...given, id: 2 * given.id + Number(job.plan.hasFallenBack === true) };
   const { stage, task, attempt, id } = order;
-  const workDir = mkdtempSync(join(tmpdir(), "fanfold-task-"));
+  const workDir = mkdtempSync(join(process.env["FANFOLD_TASK_DIR"] ?? tmpdir(), "fanfold-task-"));
+  const mask = new SecretMask(job.secrets.flatMap((name) => process.env[name] ?? []));
   const warnings: string[] = [];
-  const onWarning = (text: string): void => void warnings.push(text);
+  const onWarning = (text: string): void => void warnings.push(mask.text(text));
   try {
     const { segment, ...outcome } = await run(job, order, { ...links, onWarning, folder, box, workDir });
+    const zone = job.timeZone && timeZoneWarning(job.timeZone);
+    const ofJob = [...(outcome.warnings ?? []), ...(zone ? [{ topic: "time zone", text: zone }] : [])];
+    const texts = mask.data({ warnings: ofJob, ...(outcome.skipped && { skipped: outcome.skipped }) });
     await box.add(id, {
       stage,
       task,
       attempt,
       warnings,
-      outcome: { ...outcome, digest: segment?.digest ?? "" },
+      outcome: { ...outcome, ...texts, digest: segment?.digest ?? "" },
     });
     return outcome.counters;
   } catch (thrown) {
-    await box.add(id, { stage, task, attempt, warnings, error: reportOf(thrown) });
+    await box.add(id, { stage, task, attempt, warnings, error: mask.data(reportOf(thrown)) });
     throw thrown;
   } finally {
     rmSync(workDir, { recursive: true, force: true });
@@ -81,6 +97,7 @@ async function run(job: EngineJob, order: TaskOrder, links: TaskSetting): Promis
     order,
     segments,
     boundaries: await boundariesFor(stage, job, links),
+    ...(await skippedBefore(stage, job, links)),
     taskDir: workDir,
     workDir,
   };
@@ -124,23 +141,53 @@ async function uploaded(
 async function boundariesFor(
   stage: Stage,
   { plan, partitions, out }: EngineJob,
-  { folder, box }: TaskSetting,
+  setting: TaskSetting,
 ): Promise<readonly Uint8Array[] | undefined> {
   const sample = plan.stages.find(({ output }) => output.type === "boundaries" && output.to === stage.id);
   if (sample === undefined) return undefined;
-  const samples = new Map<number, Uint8Array | undefined>();
-  for (const { task, outcome } of await box.unread(sample.id)) {
-    if (outcome !== undefined) samples.set(task, outcome.keySample);
+  const samples = await outcomesOf(sample, out, setting);
+  return boundariesOf(
+    samples.flatMap(({ keySample }) => keySample ?? []),
+    partitions,
+  );
+}
+
+/** Returns what the earlier stages have skipped, if this may be a stage of a sync, which then deletes nothing. */
+async function skippedBefore(
+  stage: Stage,
+  job: EngineJob,
+  setting: TaskSetting,
+): Promise<Pick<OutputOptions, "skipped">> {
+  const { plan, out, options } = job;
+  const syncs = options.tables?.some(({ writer }) => writer.table?.upsert?.mode === "sync");
+  if (!syncs || !(options.skipBadRecords || options.skipBadFiles)) return {};
+  const [earlier, skips]: [Set<number>, Skips] = [new Set(stage.after), new Map()];
+  for (const id of earlier) {
+    for (const each of plan.stages[id]!.after) earlier.add(each);
+    if (plan.stages[id]!.kind === "sample") continue;
+    for (const [task, { skipped }] of (await outcomesOf(plan.stages[id]!, out, setting)).entries())
+      noteSkipped(skips, { stage: id, task }, skipped);
   }
-  const { tasks = 0 } = folder.order.stages.find(({ id }) => id === sample.id) ?? {};
-  // Require all samples: a shared folder may show reports late, and tasks with different samples would
-  // compute different ranges.
-  if (samples.size < tasks) {
-    const message = `only ${samples.size} of ${tasks} reports of a sample can be seen at ${out}`;
-    throw new FanfoldError("JOB_FAILED", message);
-  }
-  const inOrder = [...samples].sort(([a], [b]) => a - b).flatMap(([, keys]) => keys ?? []);
-  return boundariesOf(inOrder, partitions);
+  return skippedUpTo(skips, job, stage.after);
+}
+
+/** Returns the outcome of each task of a stage that has ended; none for a round of a loop that was skipped. */
+async function outcomesOf(
+  { id, kind, unless }: Stage,
+  out: string,
+  { folder, box }: TaskSetting,
+): Promise<readonly NonNullable<AttemptReport["outcome"]>[]> {
+  const outcomes = new Map(
+    (await box.unread(id)).flatMap(({ task, outcome }) => (outcome ? [[task, outcome] as const] : [])),
+  );
+  const { tasks } = folder.order.stages.find((each) => each.id === id)!;
+  // Require all: a shared folder may show reports late, and tasks that saw different ones would not agree.
+  if (outcomes.size < tasks && (outcomes.size > 0 || unless === undefined || kind === "sample"))
+    throw new FanfoldError(
+      "JOB_FAILED",
+      `only ${outcomes.size} of ${tasks} reports of a stage can be seen at ${out}`,
+    );
+  return [...outcomes].sort(([a], [b]) => a - b).map(([, outcome]) => outcome);
 }
 
 async function sendSegment(

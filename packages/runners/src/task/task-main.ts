@@ -9,8 +9,8 @@ import { text } from "node:stream/consumers";
 import { Worker } from "node:worker_threads";
 import type { JobLog } from "@fanfold/job";
 import { type Address, encodeBlock, readBlocks, type WrittenBlock } from "../blocks.js";
+import { formatLine } from "../engine-lines.js";
 import { JobFolder } from "../job-folder.js";
-import { refusalLine } from "../refusal.js";
 import { childPart, serveParent } from "./child-task.js";
 import { probe } from "./probe.js";
 import { runProgram } from "./run-program.js";
@@ -63,7 +63,7 @@ async function run(): Promise<void> {
     // Hadoop fails a task that ends before it has taken its input.
     await text(process.stdin);
     const problem = await probe(new JobFolder(folder).job);
-    return problem === undefined ? undefined : print(refusalLine(problem));
+    return problem === undefined ? undefined : print(formatLine({ kind: "refusal", text: problem }));
   }
   if (isStreamingPart(first)) {
     const tell = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -101,11 +101,17 @@ function watchParent(): void {
   const source = `
     const { workerData } = require("node:worker_threads");
     setInterval(() => {
-      if (process.ppid !== workerData.parent) process.kill(workerData.target, "SIGKILL");
+      if (process.ppid === workerData.parent) return;
+      try {
+        if (workerData.dir) require("node:fs").rmSync(workerData.dir, { recursive: true, force: true });
+      } finally {
+        process.kill(workerData.target, "SIGKILL");
+      }
     }, workerData.intervalMs);
   `;
   // A child leads a process group, which ends with it.
   const target = first === childPart ? -process.pid : process.pid;
-  const workerData = { parent: process.ppid, target, intervalMs: parentCheckMs };
+  const dir = first === childPart ? undefined : process.env["FANFOLD_TASK_DIR"];
+  const workerData = { parent: process.ppid, target, dir, intervalMs: parentCheckMs };
   new Worker(source, { eval: true, workerData }).unref();
 }

@@ -50,7 +50,7 @@ export function skippedCounts(skips: Skips): {
 /** Returns what these stages, and all that they depend on, have skipped. */
 export function skippedUpTo(
   skips: Skips,
-  { plan: { stages }, sources, reader }: JobSpec,
+  { plan: { stages }, sources, reader }: Pick<JobSpec, "plan" | "sources" | "reader">,
   last: readonly number[],
 ): Pick<OutputOptions, "skipped"> {
   if (skips.size === 0) return {};

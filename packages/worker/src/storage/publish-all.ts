@@ -29,6 +29,8 @@ import { publishOutput } from "./output-service.js";
 export interface Publication {
   readonly spec: JobSpec;
   readonly jobId: string;
+  /** The job's id for its sinks, if that differs. */
+  readonly transactionId?: string;
   readonly code: SinkCode;
   readonly skips: Skips;
   readonly params: unknown;
@@ -105,7 +107,7 @@ async function perform(
     const paths = step === "prepare" ? await valuePaths(winners, publication) : [];
     const [output, load] = [participant.name, spec.options.basis?.load];
     const transaction = {
-      jobId,
+      jobId: publication.transactionId ?? jobId,
       jobName: spec.name,
       output,
       params,

@@ -24,7 +24,8 @@ export async function removeAbandoned(site: OutputSite, warn?: (message: string)
   }
 }
 
-async function cleanUp(site: OutputSite, jobId: string): Promise<void> {
+/** Stops a killed job permanently, and completes or removes what it has left. */
+export async function cleanUp(site: OutputSite, jobId: string): Promise<void> {
   const published = await site.files.head(manifestName);
   const isPublished = published?.jobId === jobId;
   for (const folder of isPublished ? (published.folders ?? []) : []) await settlePending(folder, jobId);
