@@ -17,8 +17,8 @@ def is_connect():
     return "SPARK_LOCAL_REMOTE" not in os.environ and any(os.environ.get(name) for name in ("SPARK_REMOTE", "SPARK_CONNECT_MODE_ENABLED"))
 
 
-def is_on(conf, name):
-    return conf.get(name, "false").strip().lower() == "true"
+def is_on(conf, name, default="false"):
+    return conf.get(name, default).strip().lower() == "true"
 
 
 def mebibytes(text):

@@ -58,7 +58,8 @@ class Job:
         context = self.context
         before = {name: context.getLocalProperty(name) for name in GROUP_PROPERTIES}
         context.setJobGroup(self.name, self.order["name"])
-        address = ", at %s" % context.uiWebUrl if context.uiWebUrl else ""
+        # Before Spark 3.4, asking for the address fails if there is none.
+        address = ", at %s" % context.uiWebUrl if is_on(context.getConf(), "spark.ui.enabled", "true") else ""
         self.tell(line_of("note", "Spark's application is %s%s" % (context.applicationId, address)))
         for text in warnings_of(context.getConf(), self.order):
             self.tell(line_of("warning", text))

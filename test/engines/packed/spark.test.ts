@@ -176,7 +176,7 @@ describe.each(Object.entries(pythons))("a packed job on %s", { timeout: 900_000 
           Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${leaseMs + 1_000});
           return { hash: createHash("sha256").update(process.env.DATABASE_URL).digest("hex") };
         });`;
-      const own = packed({ "job.mjs": job }, "", "@aws-sdk/credential-providers@3.900.0");
+      const own = packed({ "job.mjs": job }, "", "@aws-sdk/credential-providers@3.901.0");
       const secret = "postgres://ada:correct-horse-battery@127.0.0.1/shop";
       const cwd = write(tempFolder(), { DATABASE_URL: `${secret}\n`, "events/README": "" });
       const settings = [

@@ -13,7 +13,7 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { FanfoldError } from "@fanfold/job";
-import { isInStore, outputError } from "@fanfold/stores";
+import { builtInSchemes, outputError } from "@fanfold/stores";
 import { makeTemporaryFolder } from "@fanfold/tables";
 import { abiMark, unpackArchive } from "@fanfold/worker";
 import { type BundleOptions, broughtToPack } from "fanfold";
@@ -49,7 +49,7 @@ export async function packJob(jobFile: string, options: PackOptions): Promise<Pa
   // Windows has no permission to execute, which the archive must record.
   if (process.platform === "win32")
     throw new FanfoldError("USAGE", "Jobs cannot be packed on Windows itself: run fanfold in WSL.");
-  if (isInStore(options.out))
+  if (builtInSchemes([options.out]).length > 0)
     throw new FanfoldError(
       "USAGE",
       "--out must be a folder on this machine. Upload its two files afterwards.",
