@@ -7,6 +7,7 @@ import os
 import queue
 import re
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -23,6 +24,11 @@ from fanfold_task import Refusal, check_node, end_of, home_of, line_of, node_of,
 PACK = None
 ARCHIVE = "fanfold.tar.gz"
 ERROR_LINES_MAX = 30
+HELP = """Usage: spark-submit [Spark's options] main.py [input...] [options]
+
+A packed job runs on Spark. It takes the options of fanfold run, which follow, except --file, --external, --incremental, --inline, --runner and --workers.
+It always needs --out with a folder.
+"""
 # How often this process has run the job with the same arguments.
 RUNS = collections.Counter()
 LOCK = threading.Lock()
@@ -48,9 +54,12 @@ def run(arguments):
             RUNS[tuple(arguments)] += 1
             key = [context.applicationId, PACK["id"], arguments, RUNS[tuple(arguments)]]
         check_node(node_of(home), PACK)
+        secrets = secrets_of(arguments)
     except Refusal as error:
         raise FanfoldError("error USAGE: %s" % error) from None
-    Command(context, home, arguments, key).run()
+    if "--help" in arguments or "-h" in arguments:
+        print(HELP, flush=True)
+    Command(context, home, arguments, key, secrets).run()
 
 
 def unpacked(context):
@@ -70,7 +79,7 @@ def unpacked(context):
         # Spark serves one file per name, and a context may run several packed jobs.
         folder = tempfile.mkdtemp(prefix="fanfold-archive-")
         atexit.register(shutil.rmtree, folder, ignore_errors=True)
-        source = shutil.copy(source, os.path.join(folder, PACK["id"] + ".tar.gz"))
+        source = urllib.parse.quote(shutil.copy(source, os.path.join(folder, PACK["id"] + ".tar.gz")))
     context.addArchive("%s#%s.d" % (source, PACK["id"]))
     home = home_of(PACK)
     if home:
@@ -90,6 +99,8 @@ def secrets_of(arguments):
         elif files:
             with open(files[0], encoding="utf-8") as file:
                 secrets[name] = file.read().rstrip("\r\n")
+        else:
+            raise Refusal("The secret %s is not set on the driver. Pass a file of that name with Spark's --files." % name)
     return secrets
 
 
@@ -102,7 +113,7 @@ def attempt_of(context):
 class Command:
     """Fanfold's command, and the socket on which it asks for runs (see spark-application.ts)."""
 
-    def __init__(self, context, home, arguments, key):
+    def __init__(self, context, home, arguments, key, secrets):
         self.context = context
         self.link, other = socket.socketpair()
         self.folders = queue.Queue()
@@ -110,7 +121,6 @@ class Command:
         self.stops = 0
         self.error = []
         self.sending = threading.Lock()
-        secrets = secrets_of(arguments)
         driver = {"fd": other.fileno(), "key": json.dumps(key), "attempt": attempt_of(context)}
         self.env = {**os.environ, **secrets, "FANFOLD_SPARK_DRIVER": json.dumps(driver)}
         command = [node_of(home), os.path.join(home, PACK["command"]), "run", os.path.join(home, "job"), "--runner", "spark"]
@@ -181,8 +191,7 @@ class Command:
         try:
             self.serve()
         except BaseException:
-            # After an interrupt, the command removes what the job has written.
-            self.process.terminate()
+            # The command then removes what the job has written. A signal could be its second one, after which it would not.
             self.link.shutdown(socket.SHUT_WR)
             raise
         finally:
@@ -224,6 +233,10 @@ def main(arguments):
         if context:
             fail_on_yarn(context, error)
         sys.exit(error.exit_code)
+    except KeyboardInterrupt:
+        if not is_own:
+            raise
+        sys.exit(128 + signal.SIGINT)
     if is_own:
         SparkContext.getOrCreate().stop()
 

@@ -1,5 +1,6 @@
 """Runs the tasks of a Fanfold job in a Spark context, which decides where they run, moves the blocks between them, and runs again what is lost."""
 
+import contextlib
 import json
 import os
 import sys
@@ -73,18 +74,24 @@ class Job:
             else:
                 self.run_lazily()
         except BaseException:
-            self.cancel()
+            # Ctrl-C may have ended Java too, and those errors would hide the first one.
+            with contextlib.suppress(Exception):
+                self.cancel()
             raise
         finally:
             self.ended.set()
             ENDED.append(self.name)
-            for name, value in before.items():
-                context.setLocalProperty(name, value)
-            for output in self.stages.values():
-                if output.is_cached:
-                    output.unpersist()
-            for each in self.broadcasts:
-                each.destroy()
+            with contextlib.suppress(Exception):
+                self.release(before)
+
+    def release(self, properties):
+        for name, value in properties.items():
+            self.context.setLocalProperty(name, value)
+        for output in self.stages.values():
+            if output.is_cached:
+                output.unpersist()
+        for each in self.broadcasts:
+            each.destroy()
 
     def stop(self):
         """Any thread may call it."""

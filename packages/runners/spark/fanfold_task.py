@@ -25,6 +25,8 @@ KEY_BYTES = 24
 PIPE_BYTES = 1 << 20
 F_SETPIPE_SZ = 1031
 SECRET_RUN = 12
+# The exit codes of a task that has not crashed (see task-main.ts).
+REPORTED_ENDS = {65: "failed, and has logged its error", 66: "has stopped, because the job starts over with another plan. This is no failure"}
 # Moves the pipe for blocks to descriptor 3, so that whatever a task or its child processes print goes to the executor's log.
 REDIRECT = ["/bin/sh", "-c", 'export FANFOLD_BLOCKS_FD=3; exec "$@" 3>&1 1>&2', "sh"]
 
@@ -234,8 +236,8 @@ class Runtime:
                 if process.wait() == 0:
                     raise
             if process.wait() != 0:
-                advice = "If a row ends the process, --skip-bad-records finds it."
-                raise RuntimeError("task %d of stage %d failed: its process %s %s" % (task, stage, end_of(process.returncode), advice))
+                crash = "failed: its process %s If a row ends the process, --skip-bad-records finds it." % end_of(process.returncode)
+                raise RuntimeError("task %d of stage %d %s" % (task, stage, REPORTED_ENDS.get(process.returncode, crash)))
         finally:
             if process.poll() is None:
                 process.kill()

@@ -49,7 +49,7 @@ export async function runOnEngine(
       `Jobs cannot be started on ${engine.name} from Windows itself: run fanfold in WSL.`,
     );
   engine.check();
-  if (engine.takesSecrets !== true && Object.keys(secretsOf(options)).length > 0)
+  if (Object.keys(secretsOf(options)).length > 0 && engine.takesSecrets !== true)
     throw new FanfoldError(
       "USAGE",
       `--secret cannot be used on ${engine.name}, which records a job's variables in its history. Let the job read the secret from a file on the machines.`,

@@ -60,11 +60,17 @@ beforeAll(() => {
 
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
+const archiveOf = (app: string): string => `${encodeURI(app)}/fanfold.tar.gz#fanfold`;
+
 /** Packs `job.mjs` in a new project, and removes that project. Returns the folder of the application. */
 function packed(files: Readonly<Record<string, string>>, options = "", packages = ""): string {
-  const [project, app] = [mkdtempSync(join(dir, "project-")), mkdtempSync(join(dir, "app-"))];
+  const [project, app] = [mkdtempSync(join(dir, "project-")), mkdtempSync(join(dir, "an app-"))];
   install(`npm install --prefix . --omit=peer ${tarball} ${packages}`, project);
-  type(`node_modules/.bin/fanfold pack job.mjs --out ${app} ${options}`, write(project, files));
+  const printed = type(
+    `node_modules/.bin/fanfold pack job.mjs --out '${app}' ${options}`,
+    write(project, files),
+  );
+  expect(printed).toContain(`--archives '${archiveOf(app)}' '${app}/main.py'`);
   rmSync(project, { recursive: true });
   return app;
 }
@@ -101,7 +107,7 @@ describe.each(Object.entries(pythons))("a packed job on %s", { timeout: 900_000 
       skip();
     });
   const start = (folder: string, cwd: string, args: readonly string[], ...settings: string[]) => {
-    const files = ["--archives", `${folder}/fanfold.tar.gz#fanfold`, `${folder}/main.py`];
+    const files = ["--archives", archiveOf(folder), `${folder}/main.py`];
     return submit([...cluster.options(...settings), ...files, ...args], { cwd, env });
   };
 
@@ -131,6 +137,36 @@ describe.each(Object.entries(pythons))("a packed job on %s", { timeout: 900_000 
   });
 
   if (version !== "Spark 4") return;
+
+  onSpark(
+    "removes what it has written after Ctrl-C, and refuses a secret that the driver lacks",
+    async () => {
+      const cwd = write(tempFolder(), {
+        "script.py": `import os, signal, sys, threading, time
+sys.path.insert(0, ${JSON.stringify(app)})
+import main
+try:
+    main.run(["--out", "out", "--secret", "API_KEY"])
+except main.FanfoldError as error:
+    print(error)
+def interrupt():
+    while not any(name.startswith(".out") for name in os.listdir()):
+        time.sleep(0.05)
+    os.kill(os.getpid(), signal.SIGINT)
+signal.signal(signal.SIGINT, signal.default_int_handler)
+threading.Thread(target=interrupt).start()
+try:
+    main.run(["--out", "out"])
+except KeyboardInterrupt:
+    print("left:", sorted(os.listdir()))
+`,
+        ...sales,
+      });
+      const { printed } = await submit([...cluster.options(), "script.py"], { cwd, env });
+      expect(printed).toContain("The secret API_KEY is not set on the driver");
+      expect(printed).toContain("left: ['sales.csv', 'script.py']");
+    },
+  );
 
   onSpark("works as its guide says", async () => {
     const guide = new GuideReader("run-on-spark.md", { env: { ...sparkEnv } });

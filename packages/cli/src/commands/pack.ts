@@ -20,7 +20,9 @@ export async function pack(jobFile: string, { json, file, ...options }: PackComm
   );
   if (json) return printJson(packed);
   const { main, archive, platform, libraries } = packed;
-  const words = ["--name", parse(jobFile).name, "--archives", `${archive}#fanfold`, main].map(shellWord);
+  // Spark reads the archive as a URI, in a list that commas separate.
+  const uri = archive.split("/").map(encodeURIComponent).join("/");
+  const words = ["--name", parse(jobFile).name, "--archives", `${uri}#fanfold`, main].map(shellWord);
   const roles =
     libraries.length > 0
       ? `Identity libraries: ${libraries.join(", ")}.`

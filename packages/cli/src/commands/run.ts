@@ -171,7 +171,7 @@ function checkRunner(
   if (out === "-" || out === undefined)
     throw new FanfoldError(
       "USAGE",
-      `--runner ${runner} needs --out with a folder that all its machines share, or an s3:// path.`,
+      `A job on ${runner} needs --out with a folder that all its machines share, or an s3:// path. Its tasks report there, even if all rows go to sinks.`,
     );
   if (incremental === true)
     throw new FanfoldError(

@@ -7,7 +7,7 @@
 import { Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { Worker } from "node:worker_threads";
-import type { JobLog } from "@fanfold/job";
+import { FanfoldError, type JobLog } from "@fanfold/job";
 import { type Address, encodeBlock, readBlocks, type WrittenBlock } from "../blocks.js";
 import { formatLine } from "../engine-lines.js";
 import { JobFolder } from "../job-folder.js";
@@ -17,6 +17,8 @@ import { runProgram } from "./run-program.js";
 import { isStreamingPart, runStreaming } from "./streaming.js";
 
 const parentCheckMs = 1_000;
+/** They let `fanfold_task.py` tell an error from a crash. */
+const exitCodes = { failed: 65, fallsBack: 66 } as const;
 
 const [folder = "", first = "", ...rest] = process.argv.slice(2);
 
@@ -44,8 +46,9 @@ process.on("exit", failIfUnfinished);
 run().then(
   () => process.off("exit", failIfUnfinished).exit(0),
   (thrown: unknown) => {
-    console.error(thrown);
-    process.exit(1);
+    const fallsBack = thrown instanceof FanfoldError && thrown.details["fallsBack"] === true;
+    if (!fallsBack) console.error(thrown);
+    process.exit(fallsBack ? exitCodes.fallsBack : exitCodes.failed);
   },
 );
 

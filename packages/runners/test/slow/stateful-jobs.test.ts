@@ -149,6 +149,16 @@ describe("a second attempt of the driver", () => {
     expect(await tableOf()).toEqual(["1:10", "1:10"]);
   });
 
+  it("gives a sink the id that it has already committed", async () => {
+    const code = `const note = (step) => ({ jobId }) => appendFileSync(dir + "/" + step, jobId + " ");
+      export default from(dir + "/in.csv").write({ prepare: note("prepare"), commit: note("commit"), abort: note("abort") });`;
+    const first = await run(code, {}, attempt(1));
+    // The job's own folder is committed last.
+    rmSync(join(dir, "out"), { recursive: true });
+    expect((await run(code, {}, attempt(2))).jobId).not.toBe(first.jobId);
+    expect(readFileSync(join(dir, "commit"), "utf8")).toBe(`${first.jobId} ${first.jobId} `);
+  });
+
   it("refuses to go on if only one of two tables has the rows", async () => {
     const both = `const rows = from(dir + "/in.csv", csv({ fields }));
       export default { a: rows.write(delta({ fields })), b: rows.write(delta({ fields })) };`;
