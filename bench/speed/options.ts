@@ -157,7 +157,8 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   --workers N       of fanfold (2)
   --memory BYTES    as fanfold's --memory; sort's -S gets the same
   --only TEXT       only contenders with this in their names, such as countEach or DuckDB; of scale and memory only
-                    such jobs, such as words-kernel; of kernels and switches only such; may be given several times
+                    such jobs, such as words-kernel; of kernels and switches only such; may be given several times;
+                    "Fanfold on Spark" adds --runner spark to etl
   --scale N         tpch: the scale factor (1)
   --form FORM       tpch: flat (the examples), csv (the same from CSV) or keyed (keyBy, join and Dates; with --checkout, by that too)
   --rows N          h2o, clicks, windows, events, documents, bound, etl: rows of the large tables (10000000, 10000000, 2000000, 400000, 100000, 1000000, 1000000);

@@ -22,7 +22,7 @@ export async function pack(jobFile: string, { json, file, ...options }: PackComm
   const { main, archive, platform, libraries } = packed;
   // Spark reads the archive as a URI, in a list that commas separate.
   const uri = archive.split("/").map(encodeURIComponent).join("/");
-  const words = ["--name", parse(jobFile).name, "--archives", `${uri}#fanfold`, main].map(shellWord);
+  const [name, archives, program] = [parse(jobFile).name, `${uri}#fanfold`, main].map(shellWord);
   const roles =
     libraries.length > 0
       ? `Identity libraries: ${libraries.join(", ")}.`
@@ -32,7 +32,7 @@ export async function pack(jobFile: string, { json, file, ...options }: PackComm
     roles,
     "Submit it like this, with the inputs and options of fanfold run at the end:",
     "",
-    `  spark-submit --master yarn --deploy-mode cluster ${words.join(" ")} --out OUTPUT`,
+    `  spark-submit --master yarn --deploy-mode cluster --name ${name} --archives ${archives} ${program} --out OUTPUT`,
   ];
   process.stdout.write(`${terminalSafe(lines.join("\n"))}\n`);
 }
