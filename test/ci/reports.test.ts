@@ -83,6 +83,8 @@ if (process.env["FANFOLD_TEST_INNER"] === "error") {
     expect(filesOf(/external/).filter((path) => !path.startsWith("test/hosts/"))).toEqual([
       "test/delta/spark.test.ts",
       "test/engines/hadoop.test.ts",
+      "test/engines/packed/hadoop.test.ts",
+      "test/engines/packed/spark.test.ts",
       "test/engines/spark.test.ts",
     ]);
     const tested = filesOf(/unit|quick/).map((path) => path.split("/")[1]);
