@@ -133,12 +133,19 @@ async function runOnce(run: Run, loaded: Loaded): Promise<{ result: JobResult; l
 /** Lists the job's splits and the state of its outputs. It also runs the job's own code, to list sources and to check sinks. */
 async function listed(
   spec: JobSpec,
-  { jobId, code, params, warn }: Loaded,
+  { jobId, transactionId = jobId, code, params, warn }: Loaded,
 ): Promise<{ readonly spec: JobSpec; readonly splits: readonly Split[] }> {
   const { out, options, inputs, reader, sources = [{ inputs, reader }] } = spec;
   const hasCode = spec.checksSinks === true || sources.some((source) => source.reader.kind === "source");
   const loadsFiles = options.loading !== undefined;
-  const opening = { jobId, jobName: spec.name, params, splitBytes: options.splitBytes, loadsFiles };
+  // A sink finds what its check has noted by this id.
+  const opening = {
+    jobId: transactionId,
+    jobName: spec.name,
+    params,
+    splitBytes: options.splitBytes,
+    loadsFiles,
+  };
   const splits: (readonly Split[])[] = [];
   const basis = await listJob(
     { ...options, jobId, sources, out, folders: foldersOf(spec).slice(1), isAlone: true },

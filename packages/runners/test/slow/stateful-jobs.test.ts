@@ -151,12 +151,13 @@ describe("a second attempt of the driver", () => {
 
   it("gives a sink the id that it has already committed", async () => {
     const code = `const note = (step) => ({ jobId }) => appendFileSync(dir + "/" + step, jobId + " ");
-      export default from(dir + "/in.csv").write({ prepare: note("prepare"), commit: note("commit"), abort: note("abort") });`;
+      export default from(dir + "/in.csv").write({ check: note("check"), prepare: note("prepare"), commit: note("commit"), abort: note("abort") });`;
     const first = await run(code, {}, attempt(1));
     // The job's own folder is committed last.
     rmSync(join(dir, "out"), { recursive: true });
     expect((await run(code, {}, attempt(2))).jobId).not.toBe(first.jobId);
-    expect(readFileSync(join(dir, "commit"), "utf8")).toBe(`${first.jobId} ${first.jobId} `);
+    for (const step of ["check", "prepare", "commit"])
+      expect(readFileSync(join(dir, step), "utf8"), step).toBe(`${first.jobId} ${first.jobId} `);
   });
 
   it("refuses to go on if only one of two tables has the rows", async () => {
