@@ -12,6 +12,7 @@ import {
   frameBytesMax,
 } from "@fanfold/protocol";
 import { encodePartitionSizes } from "@fanfold/scheduler";
+import { withEarlierForms } from "@fanfold/tables";
 import { pause } from "@fanfold/transport";
 import { Executor, type ExecutorMeans, type PoolDependencies } from "@fanfold/worker";
 import type { Chance } from "../world/chance.js";
@@ -129,6 +130,7 @@ function meansOf(host: ExecutorHost, { process, chance, exit, pid }: ExecutorLif
     clock,
     loadJob: async (bundlePath) => load(bundlePath),
     runTask: timed,
+    withEarlierForms: (task, update) => host.world.work(() => withEarlierForms(task, update), process),
     endOfTurn: () => pause(clock, 0),
     partitionSizes: ({ partitions }) =>
       job !== undefined && isPipeline(job) ? skewedSizes(partitions) : undefined,

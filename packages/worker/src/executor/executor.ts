@@ -73,6 +73,8 @@ export interface ExecutorMeans {
   /** Loads the code for incremental runs. If it is absent, an incremental job runs all its tasks. */
   loadIncremental?(): Promise<typeof import("./incremental-code.js")>;
   readonly runTask: typeof runTask;
+  /** It lists a table, which takes real time. */
+  readonly withEarlierForms: typeof withEarlierForms;
   /**
    * Resolves after the current turn of the event loop, when its promises have settled and their unhandled
    * rejections have been reported.
@@ -97,6 +99,7 @@ export const ownMeans: ExecutorMeans = {
   loadJob: loadForJob,
   loadIncremental: () => import("./incremental-code.js"),
   runTask,
+  withEarlierForms,
   endOfTurn: () => new Promise((resolve) => setImmediate(resolve)),
   startWatch,
   partitionSizes: partitionSizesOf,
@@ -295,7 +298,7 @@ export class Executor {
           const task =
             update === null
               ? planned
-              : await withEarlierForms(planned, { out: update, jobId: attempt.jobId, options });
+              : await this.#means.withEarlierForms(planned, { out: update, jobId: attempt.jobId, options });
           const calls = this.#calls.portsOf(run);
           const ports = { ...taskPorts(task, sampleBytes), ...outputPorts(assignment, code), calls };
           return this.#means.runTask(wrap?.(task) ?? task, watch?.begin(ports) ?? ports);
