@@ -34,7 +34,10 @@ it("frees the rows of runs that never let the event loop run", async () => {
   expect(await project.run("node --max-old-space-size=96 loop.mjs")).toMatchObject({ stdout: "60\n" });
 });
 
-it("takes 2,000 uploads in the example server, with a heap of 160 MB and level memory", async () => {
+// The uploads take a minute on an idle machine, and four beside other tests.
+const long = { timeout: 900_000 };
+
+it("takes 2,000 uploads in the example server, with a heap of 160 MB and level memory", long, async () => {
   project.write(
     "uploads.mjs",
     `import { once } from "node:events";

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
+import { lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { Finished } from "../harness/fanfold-process.js";
@@ -30,7 +30,8 @@ export class UserProject {
     for (const [name, target] of Object.entries(links)) {
       const link = join(this.home, name);
       mkdirSync(dirname(link), { recursive: true });
-      if (existsSync(link)) unlinkSync(link);
+      // A kept project may link to a checkout that is gone, which `existsSync` would not see.
+      if (lstatSync(link, { throwIfNoEntry: false })) unlinkSync(link);
       symlinkSync(target, link);
     }
     this.write("package.json", '{"type":"module"}');
