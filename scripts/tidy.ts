@@ -205,6 +205,7 @@ for (const file of trackedFiles()) {
   const [, packageName, folder] = file.split("/");
   if (!file.startsWith("packages/") || folder !== "src" || packageName === undefined) continue;
   checkArrows(file, text, packageName);
+  checkWarnings(file, text);
   const imported = importsOf(file, withoutComments(text));
   imports.set(file.replace(/\.tsx?$/, ""), imported);
   checkFloors(file, imported, packageName);
@@ -241,6 +242,13 @@ function checkSurroundings(file: string, text: string): void {
     if (pattern.test(code))
       breaches.push(`${file}: has ${what} from its \`Surroundings\`, not from the system`);
   }
+}
+
+/** A warning needs a code, so only the files that print one with its code may use the usual ways. */
+function checkWarnings(file: string, text: string): void {
+  const printers = /\/(?:job-warnings|warning-list|process-warnings|compute-task|access-watch)\.ts$/;
+  if (!printers.test(file) && /console\.warn\b|emitWarning\(|[`"']warning: /.test(withoutComments(text)))
+    breaches.push(`${file}: prints a warning without a code; use warnJob or a \`warn\` function`);
 }
 
 function checkNames(file: string): void {

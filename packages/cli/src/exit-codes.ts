@@ -54,7 +54,7 @@ const refusedCodes: ReadonlySet<ErrorCode> = new Set([
 /** Gives an error from before any work the exit code for wrong usage, whatever its error code. */
 export function earlyError(error: unknown): unknown {
   if (!(error instanceof FanfoldError) || exitCodeOf(error) !== 1) return error;
-  if (error.code === "INTERNAL" || error.code === "DEADLINE_EXCEEDED") return error;
+  if (["INTERNAL", "DEADLINE_EXCEEDED", "DOUBTFUL_RESULT"].includes(error.code)) return error;
   return new ExitError(2, error.message, { cause: error });
 }
 

@@ -3,7 +3,8 @@
  * process.
  */
 
-import { terminalSafe } from "./display/terminal-safe.js";
+import { warningOf } from "@fanfold/job";
+import { printWarning } from "./display/print-warning.js";
 import { errorText } from "./error-text.js";
 import { ExitError, exitCodeOf } from "./exit-codes.js";
 import { createProgram } from "./program.js";
@@ -30,7 +31,8 @@ process.on("uncaughtException", (error) => {
 const [tellAny] = process.listeners("warning");
 process.removeAllListeners("warning");
 process.on("warning", (warning) => {
-  if (warning.name === "FanfoldWarning") process.stderr.write(`warning: ${terminalSafe(warning.message)}\n`);
+  const { name, code, message: text } = warning as NodeJS.ErrnoException;
+  if (name === "FanfoldWarning") printWarning(warningOf({ code, text }));
   else tellAny?.(warning);
 });
 

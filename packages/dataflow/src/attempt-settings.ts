@@ -1,9 +1,9 @@
 /** The identity of an attempt, the resources that it may use, and its reports of progress. */
-import { type JobLog, memoryBytesMin } from "@fanfold/job";
+import { type JobLog, memoryBytesMin, type Warn, type Warning, type WarningOptions } from "@fanfold/job";
 import { MemoryBudget, type MemoryLimits } from "@fanfold/records";
 import type { RowWatch } from "./row-watch.js";
 
-export interface AttemptSettings {
+export interface AttemptSettings extends WarningOptions {
   readonly jobId: string;
   readonly stage: "sample" | "map" | "reduce";
   readonly taskIndex: number;
@@ -36,6 +36,12 @@ export interface AttemptSettings {
   readonly signal: AbortSignal;
   /** Receives progress reports, at most about every 100 ms. */
   readonly onProgress: (progress: AttemptProgress) => void;
+  /** Receives each warning as it arises. The attempt's result lists it too. */
+  readonly onWarning?: Warn | undefined;
+  /** The environment variables that the job reads, and that its client had but did not send. */
+  readonly unsentVariables?: readonly string[] | undefined;
+  /** The warnings that the attempt gives before its first row. */
+  readonly startWarnings?: readonly Warning[];
   readonly limits?: AttemptLimits | undefined;
   /** Called when user code reads a field of its context that differs between runs of the same task. */
   readonly onContextRead?: ((field: ContextField) => void) | undefined;

@@ -83,6 +83,8 @@ export {
   type Submission,
   type SubmitOptions,
 } from "./submission/submission.js";
+/** @internal */
+export { withUnsentVariables } from "./submission/unsent-variables.js";
 export type {
   ExplainedStage,
   ExplainOptions,

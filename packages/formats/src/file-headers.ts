@@ -2,7 +2,7 @@
  * Compares the headers of an input's files. Differing headers suggest that the files have none, and that
  * their first data rows were mistaken for one.
  */
-import type { ReaderSpec } from "@fanfold/job";
+import type { ReaderSpec, Warn } from "@fanfold/job";
 import type { ColumnNames } from "./columns/column-names.js";
 
 interface FileHeader {
@@ -12,11 +12,11 @@ interface FileHeader {
 
 export class FileHeaders {
   readonly #reader: ReaderSpec;
-  readonly #warn: (message: string) => void;
+  readonly #warn: Warn;
   #hasWarned = false;
   #first: FileHeader | undefined;
 
-  constructor(reader: ReaderSpec, warn: (message: string) => void) {
+  constructor(reader: ReaderSpec, warn: Warn) {
     this.#warn = warn;
     this.#reader = reader;
   }
@@ -32,7 +32,7 @@ export class FileHeaders {
     if (!haveOthers(first.columns, columns) || !haveOthers(columns, first.columns)) return;
     const reason = `${path} begins with ${columns}, but ${first.path} with ${first.columns}; if these are data, name the columns: csv({ header: ["…"] }); if they are headers, use csv({ skip: 0 })`;
     this.#hasWarned = true;
-    this.#warn(`${this.#reader.kind}: ${reason}`);
+    this.#warn({ code: "COLUMN_MISSING", text: `${this.#reader.kind}: ${reason}` });
   }
 
   /**

@@ -3,12 +3,11 @@
  * `format-facts.ts` in `@fanfold/job` lists their properties.
  */
 
-import type { InputRange, ReaderSpec, ScanRequest, WriterSpec } from "@fanfold/job";
+import type { InputRange, ReaderSpec, ScanRequest, Warn, WriterSpec } from "@fanfold/job";
 import type { MemoryBudget, RecordBatch, RecordSink } from "@fanfold/records";
 import type { ColumnNames } from "./columns/column-names.js";
 import type { StoredType } from "./columns/table-rows.js";
 import type { OpenInput } from "./open-input.js";
-import type { Warn } from "./reader-warning.js";
 import type { ReadSession } from "./text/block-batch.js";
 
 export type ReaderOf<Kind> = Extract<ReaderSpec, { readonly kind: Kind }>;
@@ -50,6 +49,8 @@ export interface FileLook {
     readonly name: string;
     /** The other visible sheets that have data, unless the job has chosen one. */
     readonly others: readonly string[];
+    /** Whether one of them has the same columns. */
+    readonly isContinued: boolean;
     /** Names for the columns, if the header seems to be data. */
     readonly unnamed: readonly string[] | undefined;
     /** Whether the reader warns that another row may be the header. */

@@ -135,9 +135,10 @@ export class NumberedSink implements RecordSink {
     const notes = [...this.#notes.keys()].map(schemaNoteIn);
     if (notes.length < 2) return notes[0];
     const warn = (reason: string): void =>
-      warnJob(
-        `the files of the output "${basename(this.#stem)}" have different schemas, and other programs may refuse or misread them: ${reason}`,
-      );
+      warnJob({
+        code: "SCHEMAS_DIFFER",
+        text: `the files of the output "${basename(this.#stem)}" have different schemas, and other programs may refuse or misread them: ${reason}`,
+      });
     if (infersHeader(this.#writer)) {
       warn(differingHeaders(...notes.map(({ columns }) => columns.map(({ name }) => name))));
       return notes[0];

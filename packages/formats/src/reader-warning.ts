@@ -1,9 +1,6 @@
 /** Warnings about files that can be read or written, but probably not as the job intends. */
 
-import { warnJob } from "@fanfold/job";
-
-/** Reports a warning about a file, once per kind. */
-export type Warn = (kind: string, message: string) => void;
+import { type Warning, warnJob } from "@fanfold/job";
 
 /** The kinds that have been reported in the present attempt, by reader or writer. */
 let warned = new WeakMap<object, Set<string>>();
@@ -17,11 +14,12 @@ export function beginWarnings(): void {
 }
 
 /**
- * Reports each kind of warning only for the first file, since a job's other files are usually written the
+ * Reports each topic only for the first file, since a job's other files are usually written the
  * same way.
  */
-export function warnOnce(format: { readonly kind: string }, kind: string, message: string): void {
-  if (isFirstWarning(format, kind)) warnJob(`${format.kind}: ${message}`, `${format.kind} ${kind}`);
+export function warnOnce(format: { readonly kind: string }, { code, text, topic = code }: Warning): void {
+  if (isFirstWarning(format, `${code} ${topic}`))
+    warnJob({ code, text: `${format.kind}: ${text}`, topic: `${format.kind} ${topic}` });
 }
 
 /** Returns true the first time in an attempt that it is asked about this owner and kind. */

@@ -126,10 +126,13 @@ class FileRecordSource implements RecordSource {
       where: this.#where,
       blockBytes: this.#blockBytes,
       recordBytesMax: this.#recordBytesMax,
-      warn: (kind, message) => {
+      warn: (warning) => {
         const { guessed } = this.#given;
         if (!this.#isQuiet)
-          warnOnce(this.#given, kind, guessed ? withGuessCalls(message, guessed.given) : message);
+          warnOnce(
+            this.#given,
+            guessed ? { ...warning, text: withGuessCalls(warning.text, guessed.given) } : warning,
+          );
       },
     };
     try {

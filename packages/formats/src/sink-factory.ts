@@ -53,7 +53,7 @@ const noFile: RecordSink = {
 
 function openSink(writer: InternalWriterSpec, fileStem: string, memory?: MemoryBudget): RecordSink {
   if (isMerged(writer)) return noFile;
-  if ("warning" in writer) warnJob(String(writer.warning));
+  if ("warning" in writer) warnJob({ code: "OUTPUT_FORM", text: String(writer.warning) });
   if ("folders" in writer && writer.folders !== undefined)
     return new FolderSink(fileStem, writer, { open: openSink, memory });
   if ("isNumbered" in writer)

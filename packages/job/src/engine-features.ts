@@ -47,6 +47,12 @@ const features: readonly Feature[] = [
     part: "reader",
     isUsedBy: ({ reader }) => reader?.kind === "jsonLines" && "at" in reader,
   },
+  {
+    name: "jsonLines({ bigints })",
+    since: "0.8.0",
+    part: "writer",
+    isUsedBy: ({ writer }) => writer?.kind === "jsonLines" && "bigints" in writer,
+  },
   { name: "xlsx()", since: "0.7.0", part: "reader", isUsedBy: ({ reader }) => reader?.kind === "xlsx" },
   { name: "delta({ compact })", since: "0.6.0", isUsedBy: ({ writer }) => writer?.table?.compacts === true },
   {

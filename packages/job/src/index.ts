@@ -263,15 +263,7 @@ export {
   memoryBytesMin,
   settingName,
 } from "./job-options.js";
-export {
-  collectWarnings,
-  isInScript,
-  type JobWarning,
-  separateWarnings,
-  warningCharsMax,
-  warningsMax,
-  warnJob,
-} from "./job-warnings.js";
+export { collectWarnings, isInScript, separateWarnings, warnJob } from "./job-warnings.js";
 export { type JsonDialect, writeJson } from "./json-writer.js";
 export {
   type AnyBuiltInMapper,
@@ -408,6 +400,7 @@ export {
   type SinkFlow,
   type SinkState,
   sinkExtension,
+  sinkWarner,
 } from "./transactional-sink.js";
 export { hasFields, hasToJson, isBuiltInValue } from "./values/built-in-values.js";
 export { copyOf, fieldsBesideElements } from "./values/copy-of.js";
@@ -454,3 +447,25 @@ export {
 } from "./values/realms.js";
 export { hashOf, hashOfText, mixBits, wholeHasher } from "./values/value-hash.js";
 export { visibleText } from "./values/visible-text.js";
+export { adviceCodes, doubtCodes, type WarningCode } from "./warning-codes.js";
+export {
+  type StoredWarning,
+  textsOf,
+  type Warn,
+  type Warning,
+  WarningList,
+  type WarningTexts,
+  warningLine,
+  warningOf,
+  warningsIn,
+  withCode,
+  withPrefix,
+} from "./warning-list.js";
+export {
+  checkedCodes,
+  checkWarnings,
+  isDoubt,
+  isIgnored,
+  refusalOf,
+  type WarningOptions,
+} from "./warning-policy.js";

@@ -6,9 +6,10 @@ import { reducersMax } from "./definition.js";
 import { FanfoldError } from "./errors/fanfold-error.js";
 import { shownOption } from "./errors/option-names.js";
 import { type ResourceNeeds, resourcesOf } from "./resources.js";
+import { checkedCodes, type WarningOptions } from "./warning-policy.js";
 
 /** Options that apply to a job both locally and on a cluster. */
-export interface JobOptions {
+export interface JobOptions extends WarningOptions {
   /** The number of shuffle partitions. Overrides the job's own `reducers`. */
   readonly reducers?: number;
   /** Target size of a split in bytes. The default depends on the size of the input. */
@@ -88,7 +89,7 @@ export type JobSettings = {
 
 export interface JobOption {
   /** The type of the flag's value. A switch is on by default, unless it `isOff`. */
-  readonly kind: "n" | "bytes" | "time" | "dir" | "resources" | "switch";
+  readonly kind: "n" | "bytes" | "time" | "dir" | "resources" | "codes" | "switch";
   readonly isOff?: true;
   /** The smallest allowed value. Default 1. */
   readonly least?: number;
@@ -139,6 +140,15 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
     most: 1_000_000,
     help: "number of damaged input files that may be skipped and listed (default: 0)",
   },
+  failOnWarnings: {
+    kind: "switch",
+    isOff: true,
+    help: "fail before the commit if a warning says that the result may be wrong",
+  },
+  ignoreWarnings: {
+    kind: "codes",
+    help: "neither show nor fail on the warnings with this code; may be repeated",
+  },
   shuffleReplicas: {
     kind: "n",
     most: 2,
@@ -186,6 +196,7 @@ export function checkedJobOptions(given: { readonly [N in keyof JobOptions]?: un
 function check(name: keyof JobOptions, value: unknown): void {
   const { kind, least = 1, most = Number.MAX_SAFE_INTEGER } = jobOptions[name];
   if (kind === "resources") return;
+  if (kind === "codes") return void checkedCodes(value);
   if (kind === "dir") {
     if (typeof value === "string" && value !== "") return;
     throw new FanfoldError("USAGE", `${name} must be the name of a folder.`);

@@ -1,24 +1,21 @@
 /**
- * Collects warnings from code that has no task context: aggregators, readers and writers. The attempt that is running takes them when it
- * ends. The list is global, because a job's bundle has its own copy of this module.
+ * Collects warnings from code that has no task context: aggregators, readers and writers. The state is global, because a
+ * job's bundle has its own copy of this module, which may be of another release.
  */
-
-/** A warning that a job's result may be wrong. A job keeps the first text of each topic. */
-export interface JobWarning {
-  readonly topic: string;
-  readonly text: string;
-}
-
-/** The maximum number of warnings per job, which keeps the list readable. */
-export const warningsMax = 50;
-export const warningCharsMax = 2_000;
+import { type Warn, type Warning, WarningList, warningLine } from "./warning-list.js";
 
 interface Pending {
+  /** Releases before 0.8.0 have only these two fields: the texts by topic, and the number of collectors. */
   readonly texts: Map<string, string>;
   attempts: number;
-  /** Returns the list of the current run, if runs overlap in this process. */
+  /** The last one gets the warnings. */
+  collectors?: Warn[];
+  /** Returns the state of the current run, if runs overlap in this process. */
   ofRun?: () => Pending | undefined;
 }
+
+/** The limits of those releases. */
+const earlierMax = { texts: 50, chars: 2_000 } as const;
 
 const holder = globalThis as { [name: symbol]: Pending | undefined; console?: { warn(text: string): void } };
 const name = Symbol.for("fanfold.warnings");
@@ -48,27 +45,35 @@ export function isInScript(): boolean {
   return ofProcess().ofRun?.() !== undefined;
 }
 
-/** Adds a warning to the running attempt, or prints it if there is none. Give a `topic` if the text differs between tasks. */
-export function warnJob(text: string, topic: string = text): void {
-  const { texts, attempts } = pending();
-  if (attempts === 0) holder["console"]?.warn(text);
-  else if (texts.size < warningsMax && !texts.has(topic)) texts.set(topic, text);
+/** Adds a warning to the running attempt, or prints it if there is none. */
+export function warnJob(warning: Warning): void {
+  const [{ texts, attempts, collectors = [] }, { text, topic = text }] = [pending(), warning];
+  if (collectors.length > 0) collectors.at(-1)!(warning);
+  else if (attempts === 0) holder["console"]?.warn(warningLine(warning));
+  else if (texts.size < earlierMax.texts && !texts.has(topic))
+    texts.set(topic, text.slice(0, earlierMax.chars));
 }
 
-/** Collects warnings until the returned function is called, which returns them. */
-export function collectWarnings(): () => readonly JobWarning[] {
-  const own = pending();
-  let isOpen = true;
+/**
+ * Collects warnings until the returned function is called, which returns them.
+ * @param onWarning gets each new one at once
+ */
+export function collectWarnings(onWarning?: Warn): () => readonly Warning[] {
+  const [own, list] = [pending(), new WarningList()];
+  let last: string | undefined;
+  const collect: Warn = (warning) => {
+    // Some code warns for each row, and the list would hash the text each time.
+    if (warning.text !== last && list.add(warning)) onWarning?.(warning);
+    last = warning.text;
+  };
+  own.collectors = [...(own.collectors ?? []), collect];
   own.attempts += 1;
   return () => {
-    if (!isOpen) return [];
-    isOpen = false;
+    if (!own.collectors!.includes(collect)) return [];
+    own.collectors = own.collectors!.filter((each) => each !== collect);
     own.attempts -= 1;
-    const texts = [...own.texts];
+    for (const [topic, text] of own.texts) collect({ code: "UNCLASSIFIED", text, topic });
     own.texts.clear();
-    return texts.map(([topic, text]) => ({
-      topic: topic.slice(0, warningCharsMax),
-      text: text.slice(0, warningCharsMax),
-    }));
+    return list.stored;
   };
 }

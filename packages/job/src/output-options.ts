@@ -1,6 +1,7 @@
 import type { Basis } from "./basis.js";
 import type { WriterSpec } from "./formats/format.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
+import type { Warning } from "./warning-list.js";
 
 /** How a job changes an existing output: it adds its files, or replaces the partitions that it writes and keeps the others. */
 export type OutputMode = "append" | "replace-partitions";
@@ -51,8 +52,9 @@ export function isUpdate({ mode, tables }: OutputOptions): boolean {
 }
 
 /** Returns the warnings of a load without new files. It runs no task, so its checks cannot notice a feed that has stopped. */
-export function idleLoadWarnings({ loading }: OutputOptions): readonly string[] {
-  return (loading?.checks ?? []).map(
-    (label) => `The check "${label}" demands some rows, but there are no new files.`,
-  );
+export function idleLoadWarnings({ loading }: OutputOptions): readonly Warning[] {
+  return (loading?.checks ?? []).map((label) => ({
+    code: "INPUT_EMPTY",
+    text: `The check "${label}" demands some rows, but there are no new files.`,
+  }));
 }

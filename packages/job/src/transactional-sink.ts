@@ -1,8 +1,11 @@
 /** The interface of custom sinks, which take part in a job's atomic commit. */
+
 import type { Load } from "./basis.js";
 import type { SourceContext, SourceSpec } from "./formats/format.js";
 import type { MergeCounts } from "./formats/merge-options.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
+import type { WarningCode } from "./warning-codes.js";
+import { type Warn, warningOf } from "./warning-list.js";
 
 /** Identifies the commit that a step belongs to. It is the same when a step is repeated, and unique to the job. */
 export interface SinkTransaction {
@@ -39,6 +42,13 @@ export interface TransactionalSink<V = unknown> {
 /** The key of a built-in sink's `SinkExtension`. It is registered, because a job's bundle has its own copy of this module. */
 export const sinkExtension: unique symbol = Symbol.for("fanfold.sink");
 
+/** The sink and the engine may be of different releases, and 0.7.0 passes only the text. */
+export type SinkWarn = (text: string, code?: WarningCode) => void;
+
+export function sinkWarner(warn: Warn): SinkWarn {
+  return (text, code) => warn(warningOf({ code, text }));
+}
+
 /** The transaction as built-in sinks get it. */
 export interface LoadingTransaction extends SinkTransaction {
   readonly load?: Load | undefined;
@@ -48,7 +58,7 @@ export interface LoadingTransaction extends SinkTransaction {
   /** The job's inputs other than files. */
   readonly sources?: readonly SourceSpec[];
   /** Adds a warning to the job. Commands and workers before 0.7.0 do not provide it. */
-  readonly warn?: (text: string) => void;
+  readonly warn?: SinkWarn;
 }
 
 /** The state of a sink before the first task. */
@@ -67,7 +77,7 @@ export interface FlowingContext extends SourceContext {
 
 export interface FlowingTransaction extends SinkTransaction, Required<Pick<FlowingContext, "pagedReads">> {
   readonly signal: { throwIfAborted(): void };
-  readonly warn: (text: string) => void;
+  readonly warn: SinkWarn;
 }
 
 /** Commits an output batch by batch while its rows are made. Calls must not overlap. */

@@ -41,7 +41,9 @@ export function typesOfAll(pipeline: PipelineSteps, certainty: Certainty): reado
       .map((input) => (trustsFunctions ? all[input]! : unchangedBy(step, all[input]!, pipeline)));
     const inputs = kind.inputs(step).map((input) => pipeline.steps[input]!);
     const place = { schema: step.schema, inputs, sources: pipeline.sources };
-    const entries = [...new Map(assumedTypes(step, given, certainty) ?? kind.types?.(step, given, place))];
+    const entries = [
+      ...new Map(assumedTypes(step, given, certainty, pipeline) ?? kind.types?.(step, given, place)),
+    ];
     all.push(new Map(entries.flatMap(([name, type]) => (type === undefined ? [] : [[name, type] as const]))));
   }
   return all;
@@ -51,6 +53,7 @@ function assumedTypes(
   step: Step,
   given: readonly ColumnTypes[],
   certainty: Certainty,
+  { code }: PipelineSteps,
 ): TypeEntries | undefined {
   if (certainty === "written") return undefined;
   const returned = step.type === "map" ? objectReturnedBy(step.run) : undefined;
@@ -62,10 +65,15 @@ function assumedTypes(
   const { fields, hasOthers, spreadsRow } = returned;
   if (hasOthers && certainty === "certain") return [];
   const others = spreadsRow || (hasOthers && certainty === "named") ? all : [];
+  const traced =
+    certainty === "named" && all.length > 0 ? code.usesOf(functionsOf(step)[0]!)?.result : undefined;
   return [
     ...others,
     ...[...fields].map(
-      ([name, field]): TypeEntry => [name, field === undefined ? undefined : given[0]!.get(field)],
+      ([name, field = traced?.fields.get(name)]): TypeEntry => [
+        name,
+        field === undefined ? undefined : given[0]!.get(field),
+      ],
     ),
   ];
 }

@@ -3,7 +3,7 @@
  * numbers on every machine, and the log can name steps by them.
  */
 
-import type { TransactionalSink, WriterSpec } from "@fanfold/job";
+import type { TransactionalSink, Warning, WriterSpec } from "@fanfold/job";
 import type { Effects } from "./effects/effects.js";
 import type { JobCode } from "./effects/job-code.js";
 import type { RecordedStep, Round, Sources } from "./step-kind.js";
@@ -33,6 +33,12 @@ export interface LostField {
   readonly warning: string;
 }
 
+export interface PlanWarning extends Warning {
+  /** Set for a guess about one field of an input. It does not matter if the plan never reads that field. */
+  readonly source?: number;
+  readonly field?: string | undefined;
+}
+
 export interface PipelineSteps {
   readonly name: string;
   readonly sources: Sources;
@@ -50,7 +56,7 @@ export interface PipelineSteps {
   readonly runsOnce?: boolean;
   readonly lostFields?: readonly LostField[];
   /** Warnings about the plan, which are shown when it is submitted. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly PlanWarning[];
   /**
    * The `plan` function and its parameters; undefined if `plan` has modified the parameters. Optimizer rules
    * look up constants there.

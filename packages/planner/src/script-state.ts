@@ -1,6 +1,6 @@
 /**
- * Finds state that a job uses, but that only the submitting process has: its command line, and the variables that the
- * `isMain` block of a script changes. Tasks load the file again without both. The result is only used for warnings.
+ * Finds state that a job uses, but that only the submitting process has: its command line, its environment, and the variables that the
+ * `isMain` block of a script changes. Tasks load the file again without those. The result is only used for warnings.
  *
  * The bundler gives each top-level variable a name that nothing shadows, so a path such as `config.limit` identifies a value.
  */
@@ -29,12 +29,7 @@ const advice = "Pass the value in params.";
 
 /** Returns the warnings for a job's bundle. @param hasArguments whether this process has command-line arguments */
 export function scriptWarnings(bundle: string, hasArguments: boolean): readonly string[] {
-  const statements = statementsOf(bundle);
-  const script = new Script(statements);
-  const exported = statements
-    .flatMap((node) => (node.type === "ExportNamedDeclaration" ? node.specifiers : []))
-    .filter((each) => nameOf(each.exported, false) === "default");
-  const job = script.reachedFrom(exported.map(({ local }) => local));
+  const { script, job } = jobIn(bundle, mentions);
   const used = [...job].flatMap(pathsIn);
   // Code that the job reaches too, such as a function that fills a cache, also runs in the tasks.
   const changed = [...script.reachedFrom(script.mainBlocks, job)]
@@ -52,10 +47,37 @@ export function scriptWarnings(bundle: string, hasArguments: boolean): readonly 
   return warnings;
 }
 
-/** Returns the top-level statements of the user's own modules; none if there is nothing to look for. */
-function statementsOf(bundle: string): readonly AnyNode[] {
+/** Returns the environment variables that the job's own code reads by name, outside the `isMain` block. */
+export function variablesReadIn(bundle: string): readonly string[] {
+  const isEnv = (node: AnyNode | null | undefined): boolean =>
+    /^(?:process\d*\.)?env\d*$/.test((node && pathOf(node)) ?? "");
+  const names = [...jobIn(bundle, /\benv\b/).job].flatMap(nodesOf).flatMap((node) => {
+    if (node.type === "MemberExpression")
+      return isEnv(node.object) ? [nameOf(node.property, node.computed)] : [];
+    const isPattern =
+      node.type === "VariableDeclarator" && node.id.type === "ObjectPattern" && isEnv(node.init);
+    return isPattern
+      ? nodesOf(node.id).map((each) =>
+          each.type === "Property" ? nameOf(each.key, each.computed) : undefined,
+        )
+      : [];
+  });
+  return [...new Set(names)].filter((name) => name !== undefined);
+}
+
+/** Returns the user's own modules, and the part that the default export uses. Both are empty unless the source has what is `sought`. */
+function jobIn(
+  bundle: string,
+  sought: RegExp,
+): { readonly script: Script; readonly job: ReadonlySet<AnyNode> } {
   const { own } = ownModules(bundle);
-  return own.length <= sourceCharsMax && mentions.test(own) ? moduleOf(own).body : [];
+  const statements: readonly AnyNode[] =
+    own.length <= sourceCharsMax && sought.test(own) ? moduleOf(own).body : [];
+  const script = new Script(statements);
+  const exported = statements
+    .flatMap((node) => (node.type === "ExportNamedDeclaration" ? node.specifiers : []))
+    .filter((each) => nameOf(each.exported, false) === "default");
+  return { script, job: script.reachedFrom(exported.map(({ local }) => local)) };
 }
 
 class Script {

@@ -11,6 +11,7 @@ import {
   prepareRun,
   type SubmitOptions,
   withBoundChains,
+  withUnsentVariables,
 } from "fanfold";
 import { JobFolder, taskProgram } from "./job-folder.js";
 import { sparkProgram } from "./spark.js";
@@ -30,7 +31,10 @@ export const bundleNameOf = ({ digest }: Pick<Bundle, "digest">): string => `${d
 /** @param dir a local folder for the job's code, which is loaded here for planning */
 export async function codeOfFile(jobFile: string, options: SubmitOptions, dir: string): Promise<EngineCode> {
   const bundle = await bundleJob(jobFile, options);
-  const prepared = await prepareRun(bundle, options, { dir, collectRecords: false });
+  const prepared = withUnsentVariables(
+    await prepareRun(bundle, options, { dir, collectRecords: false }),
+    options,
+  );
   const brought = await broughtToEngine(bundle, options, dir);
   return {
     prepared,
@@ -55,7 +59,10 @@ export async function codeOfPack(path: string, options: SubmitOptions, dir: stri
   const bundle = await withBoundChains({ ...packed, code }, { ...options, place });
   const definition = await loadDefinition(await place(bundle), bundle.jobFile);
   return {
-    prepared: await prepareRun(bundle, options, { dir, collectRecords: false, definition }),
+    prepared: withUnsentVariables(
+      await prepareRun(bundle, options, { dir, collectRecords: false, definition }),
+      options,
+    ),
     addTo: async (folder) => writeFileSync(join(folder.path, bundleNameOf(bundle)), bundle.code),
   };
 }

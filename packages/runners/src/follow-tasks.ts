@@ -1,6 +1,6 @@
 /** Starts an engine on a job's folder, and follows the reports of its tasks. */
 import { setTimeout } from "node:timers/promises";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isIgnored, type Warn, type WarningOptions } from "@fanfold/job";
 import type { JobSummary } from "@fanfold/scheduler";
 import { builtInSchemes } from "@fanfold/stores";
 import type { Engine, EngineEnd } from "./engine.js";
@@ -8,18 +8,20 @@ import type { EngineJob, JobFolder } from "./job-folder.js";
 import { ReportBox } from "./report-box.js";
 import type { TaskReports } from "./task-reports.js";
 
-export interface Following {
+export interface Following extends WarningOptions {
   readonly signal?: AbortSignal;
   /** First called when the job is planned and goes to the engine. */
   readonly onProgress?: (job: JobSummary) => void;
-  /** Called once with each different warning of the engine and the tasks, up to `warningsMax`. */
-  readonly onWarning?: (text: string) => void;
+  /** Called once with each different warning. */
+  readonly onWarning?: Warn;
+  /** Called once with each different line that the job's code passes to `console.warn`, up to `linesMax`. */
+  readonly onPrinted?: (line: string) => void;
   /** Called with what the engine says about the run, such as its id. */
   readonly onNote?: (text: string) => void;
 }
 
-/** The maximum number of warnings shown, because each task may have different ones. */
-const warningsMax = 100;
+/** The maximum number of lines shown, because each task may have different ones. */
+const linesMax = 100;
 /** How long a report that was written on another machine may take to become visible. */
 const lateReportsMs = 10_000;
 
@@ -28,20 +30,23 @@ export async function followTasks(
   engine: Engine,
   folder: JobFolder,
   reports: TaskReports,
-  { signal, onProgress, onWarning, onNote }: Following,
+  following: Following & { readonly warn: Warn },
 ): Promise<void> {
+  const { signal, onProgress, onWarning, onPrinted, onNote, warn } = following;
   const { job } = folder;
   const told = new Set<string>();
   const box = await ReportBox.open(job);
   const { pollMs } = box;
-  const warn = (text: string): void => {
-    if (told.size < warningsMax && told.size < told.add(text).size) onWarning?.(text);
+  const isNew = (text: string): boolean => told.size < linesMax && told.size < told.add(text).size;
+  // The advice of the engine is not part of the job's result.
+  const advise = (text: string): void => {
+    if (!isIgnored("SETUP_PROBLEM", following) && isNew(text)) onWarning?.({ code: "SETUP_PROBLEM", text });
   };
   const poll = async (): Promise<void> => {
     const found = await box.unread();
     for (const report of found) reports.add(report, Date.now());
-    for (const text of [...found.flatMap(({ warnings = [] }) => warnings), ...reports.warnings.values()])
-      warn(text);
+    for (const line of found.flatMap(({ warnings = [] }) => warnings)) if (isNew(line)) onPrinted?.(line);
+    reports.warnings.splice(0).forEach(warn);
     if (found.length > 0) onProgress?.(reports.summary("running", null));
     signal?.throwIfAborted();
     if (reports.error !== undefined) throw FanfoldError.fromReport(reports.error);
@@ -49,7 +54,7 @@ export async function followTasks(
   onProgress?.(reports.summary("running", null));
   const run = engine.start(folder.path, {
     name: job.name,
-    onLine: ({ kind, text }) => (kind === "warning" ? warn(text) : onNote?.(text)),
+    onLine: ({ kind, text }) => (kind === "warning" ? advise(text) : onNote?.(text)),
   });
   try {
     let end: EngineEnd | undefined;

@@ -25,7 +25,7 @@ export interface AttemptReport {
   readonly attempt: number;
   readonly outcome?: Omit<TaskOutcome, "segment"> & { readonly digest: string };
   readonly error?: ErrorReport;
-  /** Warnings from readers and from the job's code. */
+  /** The lines that the job's code has passed to `console.warn`. */
   readonly warnings?: readonly string[];
 }
 

@@ -2,7 +2,19 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Compiled, compileAccepted } from "@fanfold/dataflow";
-import { FanfoldError, idleLoadWarnings, type Load, needsAnotherRun, type Split } from "@fanfold/job";
+import {
+  FanfoldError,
+  idleLoadWarnings,
+  isIgnored,
+  type Load,
+  needsAnotherRun,
+  refusalOf,
+  type Split,
+  textsOf,
+  type Warn,
+  WarningList,
+  warnJob,
+} from "@fanfold/job";
 import { foldersOf, type JobSpec } from "@fanfold/scheduler";
 import { discardDestination, makeTemporaryFolder, prepareDestination } from "@fanfold/tables";
 import { listJob, openJob, type Publication, publishAll, resolveParams } from "@fanfold/worker";
@@ -32,7 +44,8 @@ interface Run {
 
 type Loaded = Pick<Publication, "jobId" | "params" | "dir" | "createdMs" | "transactionId"> & {
   readonly code: Compiled;
-  warn(text: string): void;
+  readonly warn: Warn;
+  readonly signal: AbortSignal;
 };
 
 /** @throws the errors of `runJob`; `USAGE`, before any work, if the engine cannot run the job */
@@ -80,27 +93,40 @@ async function runFrom(run: Run): Promise<JobResult> {
       "USAGE",
       `${engine.name} cannot run a pipeline with repeat(). Use Spark, or Fanfold's own workers.`,
     );
-  const warnings = new Set<string>();
-  const warn = (text: string): void => {
-    if (!warnings.has(text)) (options.onWarning ?? console.warn)(text);
-    warnings.add(text);
+  const [warnings, refused] = [new WarningList(), new AbortController()];
+  const warn: Warn = (warning) => {
+    if (isIgnored(warning.code, options)) return;
+    if (warnings.add(warning)) (options.onWarning ?? warnJob)(warning);
+    const refusal = refusalOf([warning], options);
+    if (refusal !== undefined) refused.abort(FanfoldError.fromReport(refusal));
   };
   const publisher = attempt && (await endEarlierAttempts(spec, attempt));
   if (publisher !== undefined) {
-    warn("An earlier attempt of the driver has published the job's output, so this one does nothing.");
-    return { ...emptyResult(spec, publisher, submittedMs), warnings: [...warnings] };
+    warn({
+      code: "COMMIT_REPORT",
+      text: "An earlier attempt of the driver has published the job's output, so this one does nothing.",
+    });
+    return { ...emptyResult(spec, publisher, submittedMs), ...textsOf(warnings.shown) };
   }
   const definition = prepared.steps === undefined ? prepared.job : prepared.pipeline;
   const params = await resolveParams(definition, options.params ?? {});
-  const loaded = { code: compileAccepted(definition, params), params, dir, warn, createdMs: submittedMs };
+  const loaded = {
+    code: compileAccepted(definition, params),
+    params,
+    dir,
+    warn,
+    signal: refused.signal,
+    createdMs: submittedMs,
+  };
   // A sink recognizes the commit of an earlier attempt by this id. That of a load goes by its files instead.
   const ofSinks = attempt && !spec.options.loading && { transactionId: jobIdOf({ ...attempt, number: 1 }) };
   let { result, load } = await runOnce(run, { ...loaded, ...ofSinks, jobId: jobIdOf(attempt) });
   while (needsAnotherRun(load, options.reload))
     ({ result, load } = await runOnce(run, { ...loaded, jobId: jobIdOf(undefined) }));
+  warnings.rest.forEach(options.onWarning ?? warnJob);
   return {
     ...result,
-    warnings: [...result.warnings, ...warnings],
+    ...textsOf(warnings.shown),
     ...(load && { newFiles: { loaded: load.files, waiting: load.waiting } }),
   };
 }
@@ -110,15 +136,15 @@ async function runOnce(run: Run, loaded: Loaded): Promise<{ result: JobResult; l
   try {
     const { spec, splits } = await listed(prepared.spec, loaded);
     const load = spec.options.basis?.load;
-    if (load !== undefined && load.from === load.to) {
-      idleLoadWarnings(spec.options).forEach(warn);
-      return { result: emptyResult(spec, jobId, run.submittedMs), load };
-    }
+    const isIdle = load !== undefined && load.from === load.to;
+    if (isIdle) idleLoadWarnings(spec.options).forEach(warn);
+    loaded.signal.throwIfAborted();
+    if (isIdle) return { result: emptyResult(spec, jobId, run.submittedMs), load };
     for (const folder of foldersOf(spec)) await prepareDestination(folder, jobId, true);
     const secrets = Object.keys(secretsOf(run.options));
     const job = await engineJobOf({ ...prepared, spec }, { jobId, splits, secrets });
-    const reports = await runTasks(run, job).catch((error: unknown) =>
-      runTasks(run, fallenBack(job, error, warn)),
+    const reports = await runTasks(run, job, loaded).catch((error: unknown) =>
+      runTasks(run, fallenBack(job, error, warn), loaded),
     );
     return { result: await published(reports, { ...spec, plan: reports.plan }, loaded), load };
   } catch (error) {
@@ -161,13 +187,18 @@ async function listed(
 async function runTasks(
   { engine, code, dir, options, submittedMs }: Run,
   job: EngineJob,
+  { warn, signal }: Loaded,
 ): Promise<TaskReports> {
   const order = engineOrderOf(job, code.prepared);
   const folder = new JobFolder(join(mkdtempSync(join(dir, "run-")), "engine"));
   folder.create(job, order);
   await code.addTo(folder);
   const reports = new TaskReports(job, order.stages, submittedMs);
-  await followTasks(engine, folder, reports, options);
+  await followTasks(engine, folder, reports, {
+    ...options,
+    warn,
+    signal: AbortSignal.any([options.signal ?? signal, signal]),
+  });
   return reports;
 }
 
@@ -178,13 +209,13 @@ function fallenBack(job: EngineJob, error: unknown, warn: Loaded["warn"]): Engin
     throw error;
   // If the fallback broadcasts too, its tasks warn of a large side themselves.
   const broadcasts = stages.some(({ steps }) => steps?.broadcasts?.length);
-  if (error.details["isExpected"] !== true && !broadcasts) warn(error.message);
+  if (error.details["isExpected"] !== true && !broadcasts) warn({ code: "WORK_WASTED", text: error.message });
   return { ...job, plan: { ...plan, stages, hasFallenBack: true } };
 }
 
 function emptyResult({ name, out }: JobSpec, jobId: string, submittedMs: number): JobResult {
   const times = { submittedMs, plannedMs: submittedMs, committedMs: null, finishedMs: Date.now() };
-  return { jobId, name, out, files: [], counters: {}, skippedRecords: 0, warnings: [], stages: [], times };
+  return { jobId, name, out, files: [], counters: {}, skippedRecords: 0, stages: [], times };
 }
 
 async function published(reports: TaskReports, spec: JobSpec, publication: Loaded): Promise<JobResult> {
@@ -208,7 +239,6 @@ async function published(reports: TaskReports, spec: JobSpec, publication: Loade
     counters,
     skippedRecords: summary.skippedRecords,
     ...(summary.skippedFiles !== undefined && { skippedFiles: summary.skippedFiles }),
-    warnings: summary.warnings ?? [],
     stages: summary.stages,
     times: { ...summary.times, submittedMs: createdMs, finishedMs: Date.now() },
   };

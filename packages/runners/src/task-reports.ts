@@ -1,6 +1,13 @@
 /** Tracks a job on another engine through the reports of its tasks. */
 import type { OutputFile } from "@fanfold/dataflow";
-import { type ErrorReport, errorOfStage, type ObservedStage, warningsOfStage } from "@fanfold/job";
+import {
+  type ErrorReport,
+  errorOfStage,
+  type ObservedStage,
+  type Warning,
+  warningOf,
+  warningsOfStage,
+} from "@fanfold/job";
 import { type JobSummary, noteSkipped, type Skips, skipError, skippedCounts } from "@fanfold/scheduler";
 import { type EngineStage, skippedStages } from "./engine-plan.js";
 import type { EngineJob } from "./job-folder.js";
@@ -28,8 +35,8 @@ export class TaskReports {
   /** The stages that have ended their loop, and those that are skipped because of that. */
   readonly #loopEnds = new Set<number>();
   #skipped: ReadonlySet<number> = new Set();
-  /** The text of each warning, by its topic. */
-  readonly warnings: Map<string, string> = new Map();
+  /** The warnings that the client has not taken yet. */
+  readonly warnings: Warning[] = [];
   /** Why the job cannot succeed any more. */
   error: ErrorReport | undefined;
 
@@ -60,8 +67,7 @@ export class TaskReports {
     noteSkipped(this.skips, report, outcome.skipped);
     // Each task checks the limit only for itself, but it applies to the whole job.
     if (outcome.skipped?.count) this.error ??= skipError(this.skips, this.#job.options);
-    for (const { topic, text } of outcome.warnings ?? [])
-      this.warnings.set(topic, this.warnings.get(topic) ?? text);
+    this.warnings.push(...(outcome.warnings ?? []).map(warningOf));
     if (this.#done[stage]!.size < this.#tasksOf(stage)) return;
     if (!this.#finishedMs.has(stage)) this.#judge(stage);
     this.#finishedMs.set(stage, nowMs);
@@ -73,7 +79,7 @@ export class TaskReports {
     };
     const others = (): ObservedStage[] => this.#observed;
     this.error ??= errorOfStage(stage, others, this.skips.size > 0);
-    for (const text of warningsOfStage(stage, others, this.skips.size > 0)) this.warnings.set(text, text);
+    this.warnings.push(...warningsOfStage(stage, others, this.skips.size > 0));
     this.#observed.push(stage);
   }
 
@@ -108,7 +114,6 @@ export class TaskReports {
       stages: this.#stages.map((stage) => this.#stageSummary(stage)),
       counters: summed(this.done.map(({ outcome }) => outcome.counters)),
       ...skippedCounts(this.skips),
-      warnings: [...this.warnings.values()],
       outputs: [],
       manifest: null,
       error: this.error ?? null,

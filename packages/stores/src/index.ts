@@ -1,3 +1,4 @@
+export { legacyOf } from "./bytes/auto-encoding.js";
 export { ConvertedBlock, converted, utf8Of } from "./bytes/converted-lines.js";
 export { DecompressingReader } from "./bytes/decompressing-reader.js";
 export { featherOne, insideCompressed, notText, signatureOf } from "./bytes/file-signature.js";

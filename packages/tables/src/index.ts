@@ -42,6 +42,7 @@ export { currentLockWaits } from "./output/updates/output-lock.js";
 export { firstRows } from "./survey/first-rows.js";
 export { guessReader, type SkipLimits } from "./survey/guess-reader.js";
 export { guessStream } from "./survey/guess-stream.js";
+export { commentOf, reworded } from "./survey/notes.js";
 export { nestingCalls, readerLines } from "./survey/reader-code.js";
 export { rowTable } from "./survey/row-table.js";
 export { expanded, type FieldGuess, optionsOf, type Survey } from "./survey/survey.js";

@@ -16,6 +16,7 @@ export { Executor, type ExecutorMeans, strayError } from "./executor/executor.js
 export { openJob } from "./executor/job-opening.js";
 export { defaultExportOf, loadDefinition, loadExport, loadJob, resolveParams } from "./executor/load-job.js";
 export { outputPorts } from "./executor/output-ports.js";
+export { withFileAdvice } from "./executor/retry-advice.js";
 export { watchedTask } from "./executor/watched-task.js";
 export { scrubbedEnvironment } from "./executor-environment.js";
 export { installationProblem } from "./executor-program.js";

@@ -1,9 +1,11 @@
 /** `fanfold cluster backup`: saves the job table and the code of its jobs while the cluster runs. */
+
 import { resolve } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import type { CoordinatorClient } from "fanfold";
 import { ask } from "../connection/ask-leader.js";
 import { printJson } from "../display/json-answer.js";
+import { printWarning } from "../display/print-warning.js";
 import { writeBackup } from "../files/backup-file.js";
 import type { JobCommandOptions } from "./jobs.js";
 
@@ -33,9 +35,10 @@ async function* partsOf(
       if (result.type === "bundle") yield result.code;
     } catch (error) {
       if (!(error instanceof FanfoldError) || error.code !== "JOB_LOAD_FAILED") throw error;
-      process.stderr.write(
-        `warning: no coordinator has the code ${digest.slice(0, 12)}; its jobs cannot run after a restore\n`,
-      );
+      printWarning({
+        code: "SETUP_PROBLEM",
+        text: `no coordinator has the code ${digest.slice(0, 12)}; its jobs cannot run after a restore`,
+      });
     }
   }
 }

@@ -1,10 +1,12 @@
 /** `fanfold cluster check`: tests that all workers share a path, agree on the time and reach each other. */
+
 import { FanfoldError } from "@fanfold/job";
 import type { CheckedWorker } from "@fanfold/protocol";
 import { resolveLocation } from "@fanfold/stores";
 import { ask } from "../connection/ask-leader.js";
 import { columns } from "../display/columns.js";
 import { printJson } from "../display/json-answer.js";
+import { printWarning } from "../display/print-warning.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { ExitError } from "../exit-codes.js";
 import type { JobCommandOptions } from "./jobs.js";
@@ -28,9 +30,10 @@ export async function checkCluster(given: string, options: JobCommandOptions): P
     process.stdout.write(`${terminalSafe([...table, ...verdict].join("\n"))}\n`);
   }
   if (workers.length > 0 && workers.every(({ files }) => files === 0))
-    process.stderr.write(
-      `${terminalSafe(`warning: no worker sees a file at ${path}. That is fine for an output; for an input, check the path and the mounts.`)}\n`,
-    );
+    printWarning({
+      code: "SETUP_PROBLEM",
+      text: `no worker sees a file at ${path}. That is fine for an output; for an input, check the path and the mounts.`,
+    });
   if (problems.length > 0) throw new ExitError(1, "The check found problems.", { isTold: true });
 }
 

@@ -1,4 +1,5 @@
 /** `fanfold coordinator`: runs a coordinator until it is stopped. */
+
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,6 +14,7 @@ import { Credentials } from "../connection/credentials.js";
 import { recordHealthAddress } from "../connection/health-address.js";
 import { schemed, type TlsOptions, tlsIdentityOf } from "../connection/tls-options.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
+import { printWarning } from "../display/print-warning.js";
 import { hasChosenToken, readToken } from "../files/token-file.js";
 import { currentLogin, logInOnCoordinator } from "../joining/current-login.js";
 import { issuerIn } from "../joining/issuer.js";
@@ -62,7 +64,7 @@ async function optionsOfJoined(
   }
   await keepRenewed(folder, {
     urls: () => [],
-    onFailure: ({ message }) => process.emitWarning(message, "FanfoldWarning"),
+    onFailure: ({ message }) => printWarning({ code: "SETUP_PROBLEM", text: message }),
   });
   // Log in again if there is no valid login. After a restore, the old one may name a folder that no longer exists.
   if (currentLogin() === undefined) logInOnCoordinator(folder);

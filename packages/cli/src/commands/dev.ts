@@ -83,7 +83,7 @@ async function runOnce(
     inline,
     tempDir: dir,
     sampleBytes: sample,
-    warn: (message) => print(terminalSafe(`[planning warning] ${message}`)),
+    warn: ({ code, text }) => print(terminalSafe(`[planning warning] ${text} [${code}]`)),
   });
   try {
     const { counters, stages, skippedRecords } = await followRun(run, { ...noDisplay, print });

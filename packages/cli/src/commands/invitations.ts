@@ -1,4 +1,5 @@
 /** `fanfold cluster invite`, `invitations` and `revoke`. */
+
 import { createHash, randomBytes } from "node:crypto";
 import { FanfoldError } from "@fanfold/job";
 import type { ClientRequest } from "@fanfold/protocol";
@@ -9,6 +10,7 @@ import { ask, clusterOf } from "../connection/ask-leader.js";
 import { tlsIdentityOf } from "../connection/tls-options.js";
 import { columns } from "../display/columns.js";
 import { printJson } from "../display/json-answer.js";
+import { printWarning } from "../display/print-warning.js";
 import { fingerprintOf, formatInvitation } from "../joining/invitation-text.js";
 import type { JobCommandOptions } from "./jobs.js";
 
@@ -120,13 +122,15 @@ export async function revoke(
       named.some(({ invitation }) => invitation === each.id),
   );
   for (const { id } of usable)
-    process.stderr.write(
-      `warning: its invitation is still valid. To revoke that too: fanfold cluster revoke ${id}\n`,
-    );
+    printWarning({
+      code: "SETUP_PROBLEM",
+      text: `its invitation is still valid. To revoke that too: fanfold cluster revoke ${id}`,
+    });
   if (roles[0] === "coordinator")
-    process.stderr.write(
-      'warning: a coordinator keeps the cluster\'s secret and signing key. See docs/security.md, "If something is stolen".\n',
-    );
+    printWarning({
+      code: "SETUP_PROBLEM",
+      text: 'a coordinator keeps the cluster\'s secret and signing key. See docs/security.md, "If something is stolen".',
+    });
 }
 
 async function accessAfter(options: JobCommandOptions, request: ClientRequest): Promise<AccessList> {

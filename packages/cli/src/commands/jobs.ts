@@ -1,5 +1,7 @@
 /** `fanfold jobs`, `status`, `logs`, `cancel`, `pause`. */
+
 import { stepName } from "@fanfold/history";
+import { warningLine, warningsIn } from "@fanfold/job";
 import { CoordinatorClient, type JobLogEntry, JobRun, type JobSummary, type StageSummary } from "fanfold";
 import { ask, clusterOf, jobOf } from "../connection/ask-leader.js";
 import { type ClusterOptions, targetOf } from "../connection/target.js";
@@ -148,7 +150,7 @@ function statusText(job: JobSummary): string {
   if (job.rollbacks !== undefined)
     lines.push(`  rollbacks: ${job.rollbacks} (lost outputs were recomputed with other rows)`);
   if (job.stoppedBy !== undefined) lines.push(`  stopped by: ${job.stoppedBy}`);
-  for (const warning of job.warnings ?? []) lines.push(`  warning: ${warning}`);
+  for (const warning of warningsIn(job)) lines.push(`  ${warningLine(warning)}`);
   if (job.skippedRecords > 0) lines.push(`  skipped ${countText(job.skippedRecords)} bad records`);
   if (job.skippedFiles !== undefined) lines.push(`  skipped ${countText(job.skippedFiles)} bad files`);
   if (job.error !== null) lines.push(`  error ${job.error.code}: ${job.error.message}`);

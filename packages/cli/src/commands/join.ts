@@ -1,4 +1,5 @@
 /** `fanfold cluster init`, `join`, `login` and `logout`: gets this machine's or this user's credentials, and runs the daemon. */
+
 import { createPublicKey } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { hostname, userInfo } from "node:os";
@@ -11,6 +12,7 @@ import { createToken, isWildcardUrl, webSocketUrl } from "@fanfold/transport";
 import { createAuthority, createKey } from "../connection/certificates.js";
 import { schemed } from "../connection/tls-options.js";
 import { printJson } from "../display/json-answer.js";
+import { printWarning } from "../display/print-warning.js";
 import { stateFolder, userFolder } from "../files/user-folders.js";
 import { currentLogin, logInOnCoordinator, logInWith, loginFile } from "../joining/current-login.js";
 import { askCoordinators, fetchAuthority } from "../joining/enrolment-client.js";
@@ -249,7 +251,10 @@ function assertNoWorkerOptions(options: DaemonOptions): void {
   );
   const flag = name?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   if (flag !== undefined)
-    process.stderr.write(`warning: --${flag} is for workers, and this invitation is for a coordinator\n`);
+    printWarning({
+      code: "SETUP_PROBLEM",
+      text: `--${flag} is for workers, and this invitation is for a coordinator`,
+    });
 }
 
 async function readInvitation(file: string | undefined): Promise<InvitationText> {

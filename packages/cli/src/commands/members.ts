@@ -1,4 +1,5 @@
 /** `fanfold cluster add`, `remove` and `replace`: changes the coordinators of a running cluster. */
+
 import { FanfoldError } from "@fanfold/job";
 import type { MembersChange } from "@fanfold/protocol";
 import type { Member } from "@fanfold/scheduler";
@@ -6,6 +7,7 @@ import { InvalidArgumentError } from "commander";
 import { ask, clusterOf } from "../connection/ask-leader.js";
 import { schemed } from "../connection/tls-options.js";
 import { printJson } from "../display/json-answer.js";
+import { printWarning } from "../display/print-warning.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { parsePeers } from "../option-values.js";
 import type { JobCommandOptions } from "./jobs.js";
@@ -48,9 +50,10 @@ async function changeMembers({ add, remove }: MembersChange, options: JobCommand
       `${terminalSafe(`coordinators: ${members.map(({ id, url }) => `${id} (${url})`).join(", ")}`)}\n`,
     );
   if (members.length % 2 === 0)
-    process.stderr.write(
-      `warning: ${members.length} coordinators tolerate no more failures than ${members.length - 1}. Add or remove one more.\n`,
-    );
+    printWarning({
+      code: "SETUP_PROBLEM",
+      text: `${members.length} coordinators tolerate no more failures than ${members.length - 1}. Add or remove one more.`,
+    });
 }
 
 function memberOf(text: string): Member {

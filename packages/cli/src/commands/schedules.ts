@@ -1,4 +1,5 @@
 /** `fanfold schedules` and its subcommands. */
+
 import { runNotes, runResult } from "@fanfold/history";
 import type { ScheduleAction } from "@fanfold/protocol";
 import {
@@ -14,6 +15,7 @@ import { targetOf } from "../connection/target.js";
 import { columns } from "../display/columns.js";
 import { countText, durationText } from "../display/figures.js";
 import { printJson } from "../display/json-answer.js";
+import { printWarning } from "../display/print-warning.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import type { JobCommandOptions } from "./jobs.js";
 
@@ -97,9 +99,10 @@ export async function actOnSchedule(
   if (options.json || action === "pause" || action === "resume") printSchedule(schedule, options.json);
   else process.stdout.write(action === "run" ? `${schedule.lastRun?.jobId}\n` : `${name} deleted\n`);
   for (const follower of action === "delete" ? (schedule.followers ?? []) : [])
-    process.stderr.write(
-      `warning: ${follower} follows ${name}, so it no longer runs. See: fanfold schedules set --help\n`,
-    );
+    printWarning({
+      code: "SETUP_PROBLEM",
+      text: `${follower} follows ${name}, so it no longer runs. See: fanfold schedules set --help`,
+    });
 }
 
 export function printSchedule(schedule: ScheduleSummary, isJson: boolean): void {

@@ -9,6 +9,7 @@ import {
 import { isIP } from "node:net";
 import { domainToASCII } from "node:url";
 import type { Extension, X509CertificateCreateParams } from "@peculiar/x509";
+import { printWarning } from "../display/print-warning.js";
 
 /** A certificate that may sign others, and its key, as PEM. */
 export interface Authority {
@@ -95,7 +96,7 @@ export function checkHost(host: string): void {
     ? "leave out the scheme, the port and the path"
     : "repeat --host for each name";
   const text = `--host ${JSON.stringify(host)} is not a host name or an IP address, so no client will match it; ${advice}`;
-  process.emitWarning(text, "FanfoldWarning");
+  printWarning({ code: "SETUP_PROBLEM", text });
 }
 
 interface Content extends Pick<Holder, "publicKey" | "ttlMs"> {

@@ -24,6 +24,7 @@ export function resultJson(result: JobResult): object {
     skippedRecords: result.skippedRecords,
     ...(result.skippedFiles !== undefined && { skippedFiles: result.skippedFiles }),
     warnings: result.warnings,
+    warningCodes: result.warningCodes,
     wallMs: wallMs(result),
     stages: result.stages
       .filter(({ isSkipped }) => isSkipped !== true)

@@ -1,9 +1,11 @@
 /** The cluster that this user is logged in to. The file `login` names the folder with its credentials. */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { AddressBook, webSocketUrl } from "@fanfold/transport";
 import { memberMemoryIn } from "../connection/member-memory.js";
 import type { ClusterOptions } from "../connection/target.js";
+import { printWarning } from "../display/print-warning.js";
 import { hasChosenToken } from "../files/token-file.js";
 import { stateFolder, userFolder } from "../files/user-folders.js";
 import { isLocalClusterUp } from "../local-cluster/local-cluster-place.js";
@@ -27,7 +29,7 @@ export function logInOnCoordinator(folder: IdentityFolder): void {
   try {
     logInWith(folder);
   } catch (error) {
-    process.stderr.write(`warning: this user was not logged in: ${(error as Error).message}\n`);
+    printWarning({ code: "SETUP_PROBLEM", text: `this user was not logged in: ${(error as Error).message}` });
   }
 }
 

@@ -1,4 +1,5 @@
 /** `--runner`: runs the job's tasks on an existing Spark or Hadoop cluster. */
+import { type Warn, warningLine } from "@fanfold/job";
 import { FanfoldError, type JobResult, type JobSummary, type SubmitOptions } from "fanfold";
 import type { ProgressDisplay } from "../display/progress-display.js";
 import { terminalSafe } from "../display/terminal-safe.js";
@@ -45,7 +46,8 @@ export async function runThere(
     hasBegun = true;
     display.show(job);
   };
-  const onWarning = (text: string): void => display.print(`warning: ${terminalSafe(text)}`);
+  const onWarning: Warn = (warning) => display.print(terminalSafe(warningLine(warning)));
+  const onPrinted = (line: string): void => display.print(terminalSafe(`[task stderr] ${line}`));
   const onNote = (text: string): void => void (isQuiet || display.print(terminalSafe(text)));
   // Sinks run in this process, and their errors name the user's file.
   process.setSourceMapsEnabled(true);
@@ -55,6 +57,7 @@ export async function runThere(
       isPacked,
       onProgress,
       onWarning,
+      onPrinted,
       onNote,
     });
   } catch (error) {

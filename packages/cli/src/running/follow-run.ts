@@ -1,5 +1,7 @@
 /** Shows a job on the screen until it ends. */
+
 import { taskName } from "@fanfold/history";
+import { warningLine, warningOf } from "@fanfold/job";
 import type { JobLogEntry, JobResult, JobRun, JobSummary } from "fanfold";
 import type { ProgressDisplay } from "../display/progress-display.js";
 import { terminalSafe } from "../display/terminal-safe.js";
@@ -73,10 +75,11 @@ function tells(error: unknown, { message }: JobLogEntry): boolean {
  */
 export function logText(entry: JobLogEntry, job: JobSummary | undefined): string {
   if (entry.leftOut !== undefined) return entry.message;
-  if (entry.source === "warning") return terminalSafe(`warning: ${entry.message}`);
+  if (entry.source === "warning")
+    return terminalSafe(warningLine(warningOf({ code: entry.code, text: entry.message })));
   if (entry.source === "planning" || entry.source === "publishing")
     return terminalSafe(
-      `[${entry.source} ${entry.level === "warn" ? "warning" : entry.level}] ${entry.message}`,
+      `[${entry.source} ${entry.level === "warn" ? "warning" : entry.level}] ${entry.message}${entry.code === undefined ? "" : ` [${entry.code}]`}`,
     );
   const { stage, task, attempt } = entry.attempt;
   const name = taskName(job?.stages ?? [], stage, task);

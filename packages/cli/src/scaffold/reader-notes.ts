@@ -1,5 +1,5 @@
 import { visibleText } from "@fanfold/job";
-import type { Survey } from "@fanfold/tables";
+import { commentOf, type Survey } from "@fanfold/tables";
 import { counted } from "../display/figures.js";
 
 /** Returns the comments above a reader, without their slashes. */
@@ -15,5 +15,5 @@ export function readerNotes({ files, filesSeen, sample, notes, fields }: Survey)
       : `the first ${counted(sample.count, "row")}`);
   const source =
     rows === undefined ? "the types are stored in the data" : `the types are guessed from ${rows}`;
-  return [fields.length === 0 ? `${seen}.` : `${seen}; ${source}.`, ...notes].map(visibleText);
+  return [fields.length === 0 ? `${seen}.` : `${seen}; ${source}.`, ...notes.map(commentOf)].map(visibleText);
 }

@@ -3,9 +3,11 @@
  * file, then the option's default. Every source goes through the option's own parser, so values have the same
  * syntax everywhere.
  */
+
 import { dirname, resolve } from "node:path";
 import { FanfoldError, nearestName } from "@fanfold/job";
 import type { Command, Option } from "commander";
+import { printWarning } from "../display/print-warning.js";
 import { sparkDriverVariable } from "../running/engine-run.js";
 import { allSettings, environmentName, type Setting, settingOf } from "./settable.js";
 import {
@@ -37,7 +39,7 @@ export async function applySettings(command: Command): Promise<void> {
   });
   if (open.length === 0) return;
   const sources = await readSources();
-  for (const text of misspelledVariables(open, sources.env)) process.emitWarning(text, "FanfoldWarning");
+  for (const text of misspelledVariables(open, sources.env)) printWarning({ code: "SETUP_PROBLEM", text });
   for (const option of open) {
     const setting = settingOf(option);
     const found = setting === undefined ? undefined : findSetting(setting, sources);

@@ -1,6 +1,6 @@
 /** Options that several subcommands take. */
-import { jobOptions, outputModes, type Resources, settingName } from "@fanfold/job";
-import { Option } from "commander";
+import { checkedCodes, jobOptions, outputModes, type Resources, settingName } from "@fanfold/job";
+import { InvalidArgumentError, Option } from "commander";
 import {
   collectFiles,
   collectNames,
@@ -122,12 +122,27 @@ const parsers: Readonly<Record<string, (text: string, least?: number) => number>
   time: parseDuration,
 };
 
+/** The flag has the singular, and the setting the plural. */
+function codesOption(name: string, help: string): Option {
+  const own = new Option("--ignore-warning <code>", help).argParser(
+    (text, before: readonly string[] = []) => {
+      try {
+        return checkedCodes([...before, ...text.split(",").filter((code) => code !== "")]);
+      } catch (error) {
+        throw new InvalidArgumentError((error as Error).message);
+      }
+    },
+  );
+  return Object.assign(own, { attributeName: () => name });
+}
+
 /** The options of the job itself, as flags and as settings. */
 export const howToRun: readonly Option[] = Object.entries(jobOptions).flatMap(
   ([name, { kind, least, help, isOff }]) => {
     const flag = settingName(name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     if (kind === "dir") return settable(option(`--${flag} <dir>`, help), { isPath: true });
     if (kind === "resources") return settable(resourceOption(`--${flag}`, help, 1));
+    if (kind === "codes") return settable(codesOption(name, help));
     const parse = parsers[kind];
     if (isOff)
       return [

@@ -1,4 +1,5 @@
 /** Holds the log lines of jobs in memory, and copies the last lines of failed jobs to the job table, where they last as long as the job. */
+import { isIgnored } from "@fanfold/job";
 import { decodePlain, encodePlain, type JobLogEntry, JobLogRing } from "@fanfold/protocol";
 import type { CommandLog } from "../ports.js";
 
@@ -16,9 +17,11 @@ export class JobLogs {
     this.#log = log;
   }
 
-  /** Stores the entries, and returns the new ones by job. */
+  /** Stores the entries, except ignored warnings, and returns the new ones by job. */
   add(entries: readonly JobLogEntry[]): ReadonlyMap<string, readonly JobLogEntry[]> {
-    const news = this.#ring.add(entries);
+    const isShown = ({ code, attempt }: JobLogEntry): boolean =>
+      code === undefined || !isIgnored(code, this.#log.table.job(attempt.jobId)?.spec.options ?? {});
+    const news = this.#ring.add(entries.filter(isShown));
     for (const jobId of news.keys()) this.#kept.delete(jobId);
     return news;
   }

@@ -41,9 +41,9 @@ export function schedulerInputOf(
     case "storageChecked":
       return { ...message, workerId };
     case "inputsListed": {
-      const { jobId, splits = [], error, view, mark, partitions, basis } = message;
+      const { jobId, splits = [], error, view, mark, partitions, basis, warnings } = message;
       const outcome = error ? { error } : { splits, ...(basis && { basis }) };
-      return { type: "inputsListed", workerId, jobId, outcome, view, mark, partitions };
+      return { type: "inputsListed", workerId, jobId, outcome, view, mark, partitions, warnings };
     }
     case "outputsCopied":
       // Drop answers from other terms, because each term numbers its orders from 1.

@@ -46,14 +46,14 @@ export function Job({ jobId }: { readonly jobId: string }): JSX.Element {
   );
 }
 
-function Warnings({ job: { warnings } }: { readonly job: JobSummary }): JSX.Element | null {
+function Warnings({ job: { warnings, warningCodes } }: { readonly job: JobSummary }): JSX.Element | null {
   if (warnings === undefined) return null;
   return (
     <Section title="Warnings">
       <ul class="reasons">
-        {warnings.map((text) => (
+        {warnings.map((text, n) => (
           <li key={text} class="warn">
-            {text}
+            {text} {warningCodes && <code>{warningCodes[n]}</code>}
           </li>
         ))}
       </ul>

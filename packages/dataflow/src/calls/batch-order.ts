@@ -24,6 +24,6 @@ export function inOrderOfRows(
   const hasAllRows = rows.every((row) => places.has(row));
   const isSorted = sortsFirst(f);
   if (hasAllRows && isSorted) return rows.map((row) => returned[places.get(row)!]);
-  if (hasAllRows || isSorted) warnJob(unsureOrder);
+  if (hasAllRows || isSorted) warnJob({ code: "OBJECT_SHARED", text: unsureOrder });
   return returned;
 }

@@ -20,7 +20,8 @@ export function errorOfCall(report: ErrorReport, cause: unknown): FanfoldError {
 }
 
 export function warnOfOtherCode({ name, policy }: StepOf<"mapAsync">): void {
-  warnJob(
-    `The function of "${name}", or a parameter that it uses, has changed, but its cache version is still ${JSON.stringify(policy.version)}. Results of the earlier function were used. Change the version to compute them again.`,
-  );
+  warnJob({
+    code: "RESULT_STALE",
+    text: `The function of "${name}", or a parameter that it uses, has changed, but its cache version is still ${JSON.stringify(policy.version)}. Results of the earlier function were used. Change the version to compute them again.`,
+  });
 }

@@ -19,7 +19,7 @@ import { type StepFacts, TryContext } from "./call-context.js";
 import { CallGate } from "./call-gate.js";
 import type { CallLink } from "./call-ports.js";
 import type { Entry } from "./journal-format.js";
-import { backoffAfter, pauseAskedBy, pauseInOutage } from "./retry-delay.js";
+import { backoffAfter, longPauseMs, pauseAskedBy, pauseInOutage, tellPause } from "./retry-delay.js";
 
 export interface CallRow {
   readonly key: string;
@@ -316,6 +316,8 @@ export class Caller<Row extends CallRow> {
     call.tries += 1;
     if (pauseMs !== undefined) this.gate.pause(performance.now() + pauseMs);
     if (this.#isStopped) return;
+    if (pauseMs !== undefined && pauseMs >= longPauseMs)
+      tellPause(this.#step.name, pauseMs, thrown, this.#parts.facts.log);
     const isTransient = pauseMs !== undefined || isTransientError(thrown);
     if (isTransient && this.#waitsOut(call, thrown)) return;
     if (call.retriesLeft > 0 && this.#deservesRetry(call, thrown, isTransient)) {
@@ -366,9 +368,10 @@ export class Caller<Row extends CallRow> {
   /** Only a call that has timed out, and has ignored its signal, can succeed after a later one has begun. */
   #checkOrder(call: Call<Row>): void {
     if (this.#parts.keepsOrder && this.#latest !== call)
-      warnJob(
-        `A batch of "${this.#step.name}" was written after its timeout, and may have overwritten later rows. Pass the context's signal to the client, or raise the timeout.`,
-      );
+      warnJob({
+        code: "STORED_ROWS_LOST",
+        text: `A batch of "${this.#step.name}" was written after its timeout, and may have overwritten later rows. Pass the context's signal to the client, or raise the timeout.`,
+      });
   }
 
   /** Ends a row whose calls have failed for good. `onError` may give it a result. */

@@ -2,7 +2,7 @@
  * Holds the resources, such as models or connections, that the `open` functions of one job have created in
  * this process.
  */
-import { describeThrown, type JobLog } from "@fanfold/job";
+import { describeThrown, type JobLog, warnJob } from "@fanfold/job";
 import type { Step, StepOf } from "@fanfold/planner";
 
 interface Opened {
@@ -69,6 +69,9 @@ async function dispose(resource: unknown): Promise<void> {
     const name = disposers.find((each) => typeof methods[each] === "function");
     if (name !== undefined) await (methods[name] as () => unknown)();
   } catch (thrown) {
-    console.warn(`The result of open could not be disposed of: ${describeThrown(thrown)}`);
+    warnJob({
+      code: "UPKEEP_INCOMPLETE",
+      text: `The result of open could not be disposed of: ${describeThrown(thrown)}`,
+    });
   }
 }

@@ -1,5 +1,14 @@
 /** Computes the delay before a failed call is retried. */
-import { type Backoff, backoffMs, chainOf, responseHeaderOf } from "@fanfold/job";
+import {
+  type Backoff,
+  backoffMs,
+  chainOf,
+  describeThrown,
+  isInScript,
+  type JobLog,
+  responseHeaderOf,
+  warnJob,
+} from "@fanfold/job";
 
 const backoff: Backoff = { firstMs: 250, maxMs: 30_000 };
 /** The longest pause that a service can request. A longer one is more likely a wrong header. */
@@ -48,4 +57,16 @@ function pauseOf(error: Fields): number {
 function timeOf(date: string): number {
   if (/[\dT ](?:Z|GMT|UTC?|[ECMP][SD]T)\b|:\d\d(?:\.\d+)? ?[+-]\d\d/i.test(date)) return Date.parse(date);
   return Date.parse(/\dT\d/.test(date) ? `${date}Z` : `${date} GMT`);
+}
+
+/** A run that is silent for this long looks hung. */
+export const longPauseMs = 10_000;
+
+export function tellPause(step: string, pauseMs: number, thrown: unknown, log: JobLog): void {
+  const time =
+    pauseMs < 120_000 ? `${Math.round(pauseMs / 1_000)} s` : `${Math.round(pauseMs / 60_000)} minutes`;
+  const text = `"${step}" waits for ${time}, as the service has asked with Retry-After: ${describeThrown(thrown)}`;
+  // A task reports its warnings only when it ends.
+  if (isInScript()) warnJob({ code: "WAITING", topic: `pause of ${step} ${time}`, text });
+  else log.warn(`${text} [WAITING]`);
 }

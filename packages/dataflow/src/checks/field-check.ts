@@ -57,9 +57,10 @@ export class FieldCheck {
         if (isOptional?.(field)) continue;
         const similar = isError && this.#rows >= rowsToWarn ? nearestField(field, this.#others) : undefined;
         if (similar !== undefined)
-          warnJob(
-            `${step}: a part of the input has the field ${JSON.stringify(similar)}, but not ${JSON.stringify(field)}. If the name is right, declare the field as optional.`,
-          );
+          warnJob({
+            code: "FIELD_MISSING",
+            text: `${step}: a part of the input has the field ${JSON.stringify(similar)}, but not ${JSON.stringify(field)}. If the name is right, declare the field as optional.`,
+          });
         observer.add({
           type: "lacks",
           step,

@@ -114,8 +114,9 @@ function followNotes(
 function partsOf(row: object): InstanceParts {
   const parts = instancePartsOf(row);
   if (parts.json === undefined && hasMoreThanFields(row) && hasToJson(row))
-    warnJob(
-      `The toJSON() of ${row.constructor?.name} returns no fields, so a step has copied all own fields of such a row. Use map() to choose them.`,
-    );
+    warnJob({
+      code: "INSTANCE_AMBIGUOUS",
+      text: `The toJSON() of ${row.constructor?.name} returns no fields, so a step has copied all own fields of such a row. Use map() to choose them.`,
+    });
   return parts;
 }

@@ -44,7 +44,7 @@ export function broadcastTableAt(at: RunningPlace, step: string, keys: KeyCheck)
       details,
     });
   }
-  warnJob(message("each task keeps it on disk, which is slow"));
+  warnJob({ code: "WORK_WASTED", text: message("each task keeps it on disk, which is slow") });
   const stored = new FileTable(join(onDisk(at.task.workDir), `table-${at.id}`), bytesMax);
   at.task.atClose(() => stored.close());
   fill(stored);

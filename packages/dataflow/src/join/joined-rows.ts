@@ -65,7 +65,7 @@ export function merger(step: Omit<Step, "type">, { pipeline }: Place): RowMaker 
       const shown = clashOf(step, shownFields(a), shownFields(b));
       if (shown === undefined) return;
       if (clash !== undefined) throw refusal(shown);
-      warnJob(`${label} keeps only one of two values, because ${shown}.`);
+      warnJob({ code: "JOIN_AMBIGUOUS", text: `${label} keeps only one of two values, because ${shown}.` });
     };
     const lefts = left.map((name) => copied([name], isLeftAbsent && right.includes(name) ? 1 : 0)[0]!);
     const make = reshaper(

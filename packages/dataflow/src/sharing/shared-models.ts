@@ -41,9 +41,10 @@ export function passModel(row: unknown, consumers: readonly Consumer[]): boolean
     else {
       const shared = mayBeEdited ? editedIn(spare) : undefined;
       if (shared !== undefined)
-        warnJob(
-          `A function has modified an instance in the field "${shared}". It cannot be copied, so other branches see the change. ${plainAdvice}`,
-        );
+        warnJob({
+          code: "OBJECT_SHARED",
+          text: `A function has modified an instance in the field "${shared}". It cannot be copied, so other branches see the change. ${plainAdvice}`,
+        });
       push(copyOf(spare));
     }
     mayBeEdited ||= mayModify;

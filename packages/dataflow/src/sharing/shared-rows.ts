@@ -116,7 +116,8 @@ export class SharedRows {
         push(this.#rowFor(mayModify && !isLent));
       } finally {
         if (mayModify) this.#findChanges(this.#saved);
-        if (isLent && isNeededAgain(consumers) && this.#resetRow()) warnJob(lookedUp);
+        if (isLent && isNeededAgain(consumers) && this.#resetRow())
+          warnJob({ code: "OBJECT_SHARED", text: lookedUp });
       }
     }
   }
@@ -236,7 +237,7 @@ export class SharedRows {
   }
 
   #warn(): void {
-    if (!this.#hasWarned) warnJob(this.#warning);
+    if (!this.#hasWarned) warnJob({ code: "OBJECT_SHARED", text: this.#warning });
     this.#hasWarned = true;
   }
 
@@ -281,7 +282,7 @@ export class SharedRows {
    */
   #emptyFor({ target, isModified }: Saved, kept: object | undefined): object {
     if (target !== kept && !(isModified && hasPrivateMembers(target))) return emptyLike(target);
-    if (target !== kept) warnJob(uncopyable);
+    if (target !== kept) warnJob({ code: "OBJECT_SHARED", text: uncopyable });
     this.#modified?.delete(target);
     for (const name of Object.keys(target)) Reflect.deleteProperty(target, name);
     return target;
@@ -299,7 +300,7 @@ export class SharedRows {
           ? partsOf(target, true)
           : undefined;
       if (now ? areEqual(now, parts) : hasParts(target, this.#isPlain, parts)) continue;
-      if (isPartial) warnJob(tooLarge);
+      if (isPartial) warnJob({ code: "OBJECT_SHARED", text: tooLarge });
       else {
         if (isHeld) this.#warn();
         this.#modified ??= new WeakMap();

@@ -67,10 +67,11 @@ function onlyFilter({ sources }: PipelineSteps, steps: readonly Step[]): boolean
 }
 
 function warnOfRewrite(difference: string): void {
-  warnJob(
-    `The output has the field ${difference}, because the types were guessed. To keep JSON values as they are, give from() the reader jsonLines().`,
-    "rewritten JSON",
-  );
+  warnJob({
+    code: "VALUE_CHANGED",
+    topic: "rewritten JSON",
+    text: `The output has the field ${difference}, because the types were guessed. To keep JSON values as they are, give from() the reader jsonLines().`,
+  });
 }
 
 /** Returns the reader of an input step. It reports the values that a JSON output would rewrite. */

@@ -13,7 +13,7 @@ export function watchingLostFields(
   const see = (row: unknown): void => {
     for (const lost of watched) {
       if (typeOf(takenOf(row, lost.field)) !== lost.valueType) continue;
-      warnJob(lost.warning);
+      warnJob({ code: "TYPE_LOST", text: lost.warning });
       watched = watched.filter((each) => each !== lost);
     }
   };

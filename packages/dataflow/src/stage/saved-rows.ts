@@ -90,9 +90,10 @@ function savedColumns(row: unknown, columns: Columns): unknown {
       Object.hasOwn(json, name) && (fieldOf(json, name) !== undefined || fieldOf(row, name) === undefined);
     if (!isShown && !(name in row)) continue;
     if (!isShown && json !== row)
-      warnJob(
-        `The column "${name}" is written because the writer declares it, although the toJSON() of a row leaves it out.`,
-      );
+      warnJob({
+        code: "INSTANCE_AMBIGUOUS",
+        text: `The column "${name}" is written because the writer declares it, although the toJSON() of a row leaves it out.`,
+      });
     const cell = isShown
       ? cellOf(row, name, savedForm(fieldOf(json, name)), column)
       : savedForm(fieldOf(row, name));
@@ -143,8 +144,9 @@ function savedForSink(row: unknown): unknown {
   const names = Object.keys(row as object);
   const hidden = names.filter((name) => !Object.hasOwn(saved as object, name));
   if (hidden.length > 0 && Object.keys(saved as object).every((name) => names.includes(name)))
-    warnJob(
-      `A sink does not get the fields that toJSON() leaves out: ${hidden.join(", ")}. Use select() to name the fields to write.`,
-    );
+    warnJob({
+      code: "INSTANCE_AMBIGUOUS",
+      text: `A sink does not get the fields that toJSON() leaves out: ${hidden.join(", ")}. Use select() to name the fields to write.`,
+    });
   return saved;
 }

@@ -168,7 +168,7 @@ export const verdict: OperatorKind<StepOf<"verdict">> = {
           throw new FanfoldError("CHECK_FAILED", message, {
             details: { check: label, rows, retry: "never" },
           });
-        if (problems.length > 0) warnJob(message);
+        if (problems.length > 0) warnJob({ code: "CHECK_WARNED", text: message });
         context.counters.add(`check ${label}: broken rules`, problems.length);
         push(true);
         return false;

@@ -10,9 +10,10 @@ export const kept: OperatorKind<StepOf<"kept">> = {
       const isDone = done !== undefined && Boolean(at.value(done));
       const { round } = at.pipeline.steps[at.id]!;
       if (isLast && !isDone)
-        warnJob(
-          `repeat("${round!.loop.replace(/#\d+/g, "")}") ended after ${round!.number} rounds, without any round returning done: the result may not be final`,
-        );
+        warnJob({
+          code: "LOOP_UNFINISHED",
+          text: `repeat("${round!.loop.replace(/#\d+/g, "")}") ended after ${round!.number} rounds, without any round returning done: the result may not be final`,
+        });
       return isDone;
     },
   }),

@@ -1,6 +1,6 @@
 import { FanfoldError, isPromiseObject } from "@fanfold/job";
-import { comparedDates, fieldsCopiedBy, fieldsReadBy, promiseRefused, type StepOf } from "@fanfold/planner";
-import { DateCheck } from "../checks/date-check.js";
+import { fieldsCopiedBy, fieldsReadBy, promiseRefused, type StepOf, trapsOf } from "@fanfold/planner";
+import { TypeProbe } from "../checks/type-probe.js";
 import { type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "../codegen/operator.js";
 import { staysOwn } from "../codegen/own-rows.js";
 import { type Operator, RowCode } from "../codegen/row-code.js";
@@ -36,8 +36,8 @@ export const mapValues: OperatorKind<StepOf<"mapValues">> = {
 export const filter: OperatorKind<StepOf<"filter">> = {
   run({ run, side }, next, at) {
     const [sides, { context }, { push }] = [at.sides(side), at, next];
-    const dates = comparedDates(at.pipeline).filter(({ step, isText }) => step === at.id && !isText);
-    const check = dates.length === 0 ? undefined : new DateCheck(dates, (row) => run(row, sides, context));
+    const traps = trapsOf(at.pipeline).filter(({ step, when }) => step === at.id && when === "probed");
+    const check = traps.length === 0 ? undefined : new TypeProbe(traps, (row) => run(row, sides, context));
     const keepingFor =
       (take: Operator["push"]): Operator["push"] =>
       (row) => {

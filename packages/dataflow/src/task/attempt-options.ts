@@ -1,6 +1,6 @@
 /** The options and results of an attempt, which are this package's interface to the worker. */
 
-import type { JobWarning, Observed, PartitionPiece, Split } from "@fanfold/job";
+import type { Observed, PartitionPiece, Split, StoredWarning } from "@fanfold/job";
 import type { RecordSource, SinkFactory } from "@fanfold/records";
 import type { AttemptSettings } from "../attempt-settings.js";
 import type { CallPorts } from "../calls/call-ports.js";
@@ -99,7 +99,7 @@ export interface AttemptResult {
    * `job`.
    */
   readonly observed?: Observed | undefined;
-  readonly warnings?: readonly JobWarning[] | undefined;
+  readonly warnings?: readonly StoredWarning[] | undefined;
   readonly metrics: AttemptMetrics;
 }
 

@@ -5,13 +5,16 @@
  */
 
 import {
+  checkWarnings,
   collectWarnings,
   type FanfoldError,
-  type JobWarning,
+  isIgnored,
   type MapContext,
   readerFacts,
   type Split,
+  type Warning,
   type WriterSpec,
+  warnJob,
   withoutQuery,
 } from "@fanfold/job";
 import type { MemoryBudget, RecordPosition } from "@fanfold/records";
@@ -129,7 +132,7 @@ export class Attempt implements RunningTask {
   readonly #counters: Counters = new Counters();
   readonly #emitters: Emitter[];
   readonly #written: Pick<AttemptOutputs, "named">;
-  #takeWarnings: () => readonly JobWarning[] = () => [];
+  #takeWarnings: () => readonly Warning[] = () => [];
   #feed: Feed | undefined;
 
   constructor(options: Options, ports: AttemptPorts, late: LateCalls) {
@@ -246,9 +249,14 @@ export class Attempt implements RunningTask {
     });
 
   async run(feedOf: () => Feed): Promise<ReduceAttemptResult> {
-    const { signal, collectRecords } = this.#options;
+    const { signal, collectRecords, onWarning, startWarnings = [] } = this.#options;
     signal.throwIfAborted();
-    this.#takeWarnings = collectWarnings();
+    const take = collectWarnings(
+      onWarning && ((warning) => onWarning(withoutQueries(warning, this.#options))),
+    );
+    this.#takeWarnings = () => take().map((warning) => withoutQueries(warning, this.#options));
+    for (const warning of startWarnings) warnJob(warning);
+    checkWarnings(startWarnings, this.#options);
     await this.outputs.load();
     if (this.sample === undefined) this.outputs.openAll(collectRecords, this.exchanges === undefined);
     // Creating the feed computes a pipeline's side values, which runs user code, so it goes through `#call`.
@@ -284,7 +292,7 @@ export class Attempt implements RunningTask {
       ),
     );
     const observed = this.sample === undefined ? this.observer.end() : undefined;
-    const warnings = this.#takeWarnings().map((warning) => withoutQueries(warning, this.#options));
+    const warnings = this.#takeWarnings();
     const all = { outputs, metrics, ...(warnings.length === 0 ? {} : { warnings }) };
     if (this.sample !== undefined) return { ...all, counters: {}, keySample: this.sample.packed() };
     const counters = this.#counters.toRecord();
@@ -304,7 +312,8 @@ export class Attempt implements RunningTask {
     this.outputs.abort();
     // Take the pending warnings, so that they do not reach the next job of this process. Log them, in case
     // they explain the failure.
-    for (const { text } of this.#takeWarnings()) this.#options.log.warn(text);
+    for (const { code, text } of this.#takeWarnings())
+      if (text !== "" && !isIgnored(code, this.#options)) this.#options.log.warn(text);
   }
 
   close(): void {
@@ -357,11 +366,8 @@ export class Attempt implements RunningTask {
 }
 
 /** Warnings are shown and cached, and the query of an input's URL may be a credential. */
-function withoutQueries(
-  warning: JobWarning,
-  { split }: AttemptOptions & { readonly split?: Split },
-): JobWarning {
+function withoutQueries(warning: Warning, { split }: AttemptOptions & { readonly split?: Split }): Warning {
   const cleaned = (text: string): string =>
     (split?.ranges ?? []).reduce((rest, { path }) => withoutQuery(path, rest), text);
-  return { topic: cleaned(warning.topic), text: cleaned(warning.text) };
+  return { ...warning, text: cleaned(warning.text), ...(warning.topic && { topic: cleaned(warning.topic) }) };
 }

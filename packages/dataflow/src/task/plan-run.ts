@@ -18,7 +18,12 @@ import {
   splitsPerSource,
   taskCount,
   taskPlace,
+  type Warn,
+  type Warning,
+  WarningList,
+  warningOf,
   warningsOfStage,
+  warnJob,
 } from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
 import type { AttemptSettings } from "../attempt-settings.js";
@@ -65,8 +70,8 @@ export interface PlanHost {
   onOutcome?(stage: Stage, task: number, outcome: TaskOutcome): unknown;
   /** Changes a task before it runs. */
   adjust?(task: TaskOptions): Promise<TaskOptions>;
-  /** Called once with each warning of the job. Default: it is printed. */
-  readonly onWarning?: (text: string) => void;
+  /** Called with the warnings of each task and stage, which may repeat each other. Default: they are printed. */
+  readonly onWarning?: Warn;
 }
 
 export class PlanRun {
@@ -86,7 +91,7 @@ export class PlanRun {
   readonly #ended = new Set<number>();
   readonly #skipped = new Set<number>();
   readonly #observed: ObservedStage[] = [];
-  readonly #topics = new Set<string>();
+  readonly #printed = new WarningList();
   readonly #resources = new Resources();
   /** The rate and concurrency limiter of each async step, by stage id. */
   readonly #ledgers = new Map<number, CallLink>();
@@ -151,13 +156,13 @@ export class PlanRun {
     const others = (): ObservedStage[] => this.#observed;
     const error = errorOfStage(stage, others, this.#hasSkips);
     if (error !== undefined) throw FanfoldError.fromReport(error);
-    for (const text of warningsOfStage(stage, others, this.#hasSkips)) this.#warn(text, text);
+    for (const warning of warningsOfStage(stage, others, this.#hasSkips)) this.#warn(warning);
     this.#observed.push(stage);
   }
 
-  #warn(topic: string, text: string): void {
-    if (!this.#topics.has(topic)) (this.#host.onWarning ?? console.warn)(text);
-    this.#topics.add(topic);
+  #warn(warning: Warning): void {
+    if (this.#host.onWarning !== undefined) this.#host.onWarning(warning);
+    else if (this.#printed.add(warning)) warnJob(warning);
   }
 
   async #run(stage: Stage, task: number): Promise<TaskOutcome> {
@@ -168,7 +173,7 @@ export class PlanRun {
     if (stage.makesCalls && !this.#ledgers.has(stage.id)) this.#ledgers.set(stage.id, ownLedger());
     const calls = { resources: this.#resources, link: this.#ledgers.get(stage.id), ...ports.calls };
     const outcome = await runTask(options, { ...ports, calls });
-    for (const { topic, text } of outcome.warnings ?? []) this.#warn(topic, text);
+    for (const warning of outcome.warnings ?? []) this.#warn(warningOf(warning));
     for (const [name, n] of Object.entries(outcome.counters))
       this.counters.set(name, (this.counters.get(name) ?? 0) + n);
     await this.#host.onOutcome?.(stage, task, outcome);

@@ -8,6 +8,7 @@ import type { Compiled, StageOfTask } from "../stage/compile.js";
 import type { Partitioning } from "./attempt-options.js";
 import { LoopInputs } from "./loop-inputs.js";
 import type { TaskOptions } from "./run-task.js";
+import { startWarnings } from "./start-warnings.js";
 
 /** A task's inputs from the plan and from earlier stages. */
 export interface TaskInputs extends Partitioning {
@@ -64,6 +65,7 @@ export function taskOptionsOf(
     boundaries,
     compression,
     loopInputs: job.loopInputs,
+    startWarnings: startWarnings(compiled, settings),
   };
   if (program.kind === "map") return { ...options, program, split };
   const sides = inputs.segments.slice(values.length);

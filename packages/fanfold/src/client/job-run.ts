@@ -7,16 +7,23 @@ import {
   type AnyJob,
   type AnyPipeline,
   FanfoldError,
+  isIgnored,
   isMergeOutput,
   type OutputOf,
   type OutputPair,
+  textsOf,
+  type Warning,
+  type WarningCode,
+  type WarningOptions,
+  warningOf,
+  warningsIn,
 } from "@fanfold/job";
 import { JobLogRing } from "@fanfold/protocol";
 import { isFinalState, type JobSpec, type JobSummary, type PublishedFile } from "@fanfold/scheduler";
 import { mountedLocations } from "@fanfold/stores";
 import { heldPrefix, makeTemporaryFolder } from "@fanfold/tables";
 import { systemSurroundings } from "@fanfold/transport";
-import { warnOnce, wasWarned } from "../call-options.js";
+import { warnOnce, wasWarned } from "../process-warnings.js";
 import { type ClientOptions, isPassing, whileLeadersChange } from "./coordinator-client.js";
 import { HeldOutput } from "./held-output.js";
 import { type JobEvent, JobEvents } from "./job-events.js";
@@ -32,13 +39,15 @@ type OrUndefined<T> = { [N in keyof T]: T[N] | undefined };
 
 type Warnings = AlwaysPresent<{
   /**
-   * Warnings that the result may be wrong, each with its cause and fix. If `events()` was not called, they are also
-   * printed as process warnings.
+   * The warnings, each with its cause and fix. If `events()` was not called, they are also printed as process
+   * warnings.
    */
   readonly warnings?: readonly string[];
+  /** The code of each warning. */
+  readonly warningCodes?: readonly WarningCode[];
 }>;
 
-/** The result of a successful job. Fanfold's results always have `warnings`; one that you build for a test may leave them out. */
+/** The result of a successful job. Fanfold's results always have `warnings` and `warningCodes`; one that you build for a test may leave them out. */
 export interface JobResult extends Warnings {
   readonly jobId: string;
   readonly name: string;
@@ -61,7 +70,7 @@ export interface JobResult extends Warnings {
 const reconnectPauseMs = 500;
 const reconnectTimeoutMs = 60_000;
 
-export interface JobRunOptions extends ClientOptions {
+export interface JobRunOptions extends ClientOptions, Pick<WarningOptions, "ignoreWarnings"> {
   readonly jobId: string;
   /** The output folder is temporary, so the result does not report it. */
   readonly hidesOutput?: boolean;
@@ -79,11 +88,15 @@ export interface JobRunOptions extends ClientOptions {
   readonly onClose?: () => void;
 }
 
-export function outputFactsOf({ plan, options }: JobSpec): Pick<JobRunOptions, "outputNames" | "hasRecords"> {
+export function outputFactsOf({
+  plan,
+  options,
+}: JobSpec): Pick<JobRunOptions, "outputNames" | "hasRecords" | "ignoreWarnings"> {
   const names = plan.stages.flatMap(({ steps }) => steps?.outputs ?? []);
   return {
     outputNames: [...new Set(names)].filter((name) => !isMergeOutput(name)),
     hasRecords: options.collectRecords,
+    ignoreWarnings: options.ignoreWarnings ?? [],
   };
 }
 
@@ -99,7 +112,8 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   #job: JobSummary | undefined;
   #clusterId: string | null = null;
   readonly #lines = new JobLogRing();
-  readonly #warnings = new Set<string>();
+  /** By their texts. */
+  readonly #warnings = new Map<string, Warning>();
   #hasEventReader = false;
   #isOver = false;
 
@@ -131,7 +145,11 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
         const news = this.#lines.add(entries).get(this.id) ?? [];
         for (const entry of news) {
           const isOfJob = entry.source === "planning" || entry.source === "publishing";
-          if (isOfJob && entry.level !== "info") this.#warnings.add(entry.message);
+          if (isOfJob && entry.level !== "info")
+            this.#warnings.set(
+              entry.message,
+              warningOf({ code: entry.code ?? "COMMIT_REPORT", text: entry.message }),
+            );
           this.#push({ type: "logged", entry });
         }
       },
@@ -183,14 +201,25 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
       const { id, name, counters, skippedRecords, stages, times, outputs, load } = job;
       const out = this.#options.hidesOutput ? null : job.out;
       const files = outputs.filter((file) => !isRecordsFile(file) && !isHeldFile(file));
-      const warnings = [...this.#warnings];
+      const warnings = [...this.#warnings.values()];
       if (!this.#hasEventReader) warnings.forEach(warnOnce);
       const loaded = load && { newFiles: { loaded: load.files, waiting: load.waiting } };
       const skipped = {
         skippedRecords,
         ...(job.skippedFiles !== undefined && { skippedFiles: job.skippedFiles }),
       };
-      return { jobId: id, name, out, counters, ...skipped, warnings, stages, times, files, ...loaded };
+      return {
+        jobId: id,
+        name,
+        out,
+        counters,
+        ...skipped,
+        ...textsOf(warnings),
+        stages,
+        times,
+        files,
+        ...loaded,
+      };
     }
     if (job.error !== null) throw FanfoldError.fromReport(job.error);
     if (job.state === "cancelled") throw new FanfoldError("JOB_CANCELLED", `Job ${job.id} was cancelled.`);
@@ -313,7 +342,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     if (this.#isOver) return;
     const before = this.#job?.state;
     this.#job = job;
-    for (const text of job.warnings ?? []) this.#warned(text);
+    for (const warning of warningsIn(job)) this.#warned(warning);
     const { out, state } = job;
     if (
       this.#options.checksOutput &&
@@ -321,21 +350,29 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
       out !== null &&
       !mountedLocations([out]).every(existsSync)
     )
-      this.#warned(
-        `The output is at ${out} on the workers, but this machine cannot access it. To get it here, use a shared folder, an s3:// path, --out - or run.output().`,
-      );
+      this.#warned({
+        code: "SETUP_PROBLEM",
+        text: `The output is at ${out} on the workers, but this machine cannot access it. To get it here, use a shared folder, an s3:// path, --out - or run.output().`,
+      });
     if (job.state !== before) this.#push({ type: "stateChanged", state: job.state, job });
     this.#wake();
     if (isFinalState(job.state)) void this.#end(() => this.#settle?.resolve(job));
   }
 
   /** Adds a warning to the events once, unless this process has printed it. */
-  #warned(message: string): void {
-    if (this.#warnings.has(message)) return;
-    this.#warnings.add(message);
+  #warned({ code, text: message }: Warning): void {
+    if (this.#warnings.has(message) || isIgnored(code, this.#options)) return;
+    this.#warnings.set(message, { code, text: message });
     if (wasWarned(message)) return;
     const attempt = { jobId: this.id, stage: 0, task: 0, attempt: 0, epoch: 0 };
-    const entry = { attempt, workerId: "job", sequence: this.#warnings.size, atMs: Date.now(), message };
+    const entry = {
+      attempt,
+      workerId: "job",
+      sequence: this.#warnings.size,
+      atMs: Date.now(),
+      message,
+      code,
+    };
     this.#push({ type: "logged", entry: { ...entry, level: "warn", source: "warning" } });
   }
 

@@ -16,7 +16,8 @@ import { type JobChange, stepAfterFailure } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
 import { makeTemporaryFolder } from "@fanfold/tables";
 import { sentListOf } from "@fanfold/worker";
-import { checkCall, printWarning } from "../call-options.js";
+import { checkCall } from "../call-options.js";
+import { printWarning } from "../process-warnings.js";
 import { type Brought, sealedSecretsOf, type Upload } from "../submission/brought.js";
 import { type BundleOptions, bundleJob, bundleOptions, pathOf } from "../submission/bundle-job.js";
 import { changeOf, submittedAgain } from "../submission/job-change.js";
@@ -89,9 +90,10 @@ function warnOfIgnored({ summary, spec }: ReplayedJob, { options, secrets }: Job
     .filter(([name, value]) => !isDeepStrictEqual(value, before.get(name)))
     .map(([name]) => name);
   if (ignored.length === 0) return;
-  printWarning(
-    `Job ${summary.id} keeps its ${ignored.join(", ")}: only a failed job can be resumed with other options. To change them, cancel the job and submit it again.`,
-  );
+  printWarning({
+    code: "OPTION_IGNORED",
+    text: `Job ${summary.id} keeps its ${ignored.join(", ")}: only a failed job can be resumed with other options. To change them, cancel the job and submit it again.`,
+  });
 }
 
 const abortPollMs = 250;

@@ -10,7 +10,8 @@ import { encodeValue } from "@fanfold/records";
 import type { JobSpec } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
 import { makeTemporaryFolder } from "@fanfold/tables";
-import { checkCall, warnOnce } from "../call-options.js";
+import { checkCall } from "../call-options.js";
+import { warnCaller } from "../process-warnings.js";
 import { sealedSecretsOf, type Upload, withFilesInPlace } from "../submission/brought.js";
 import { type Bundle, bundleJob, pathOf } from "../submission/bundle-job.js";
 import type { GivenRecords } from "../submission/given-records.js";
@@ -323,8 +324,14 @@ function submit(
       throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
     // If the request was repeated, the existing job may be the one that the first request started.
     if (!result.isNew && requests === 1)
-      warnOnce(
-        `Job ${result.jobId} already has the key ${JSON.stringify(key)}, so no new job was started. To run again, use another key.`,
+      warnCaller(
+        [
+          {
+            code: "COMMIT_REPORT",
+            text: `Job ${result.jobId} already has the key ${JSON.stringify(key)}, so no new job was started. To run again, use another key.`,
+          },
+        ],
+        spec.options,
       );
     return result.jobId;
   });

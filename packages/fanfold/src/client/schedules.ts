@@ -3,12 +3,20 @@ import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { DueTimes, dueTimeParam } from "@fanfold/coordinator";
 import { compile } from "@fanfold/dataflow";
-import { type AnyJob, type AnyPipeline, FanfoldError, type OptionNames, shownOption } from "@fanfold/job";
+import {
+  type AnyJob,
+  type AnyPipeline,
+  FanfoldError,
+  type OptionNames,
+  shownOption,
+  type WarningOptions,
+} from "@fanfold/job";
 import { type ScheduleAction, type ScheduleRequest, scheduleActions } from "@fanfold/protocol";
 import type { ScheduleSummary } from "@fanfold/scheduler";
 import { makeTemporaryFolder } from "@fanfold/tables";
 import { resolveParams } from "@fanfold/worker";
-import { checkCall, warnOnce } from "../call-options.js";
+import { checkCall } from "../call-options.js";
+import { warnCaller } from "../process-warnings.js";
 import { sealedSecretsOf, type Upload } from "../submission/brought.js";
 import { type Bundle, bundleJob, pathOf } from "../submission/bundle-job.js";
 import {
@@ -104,8 +112,14 @@ export async function scheduleJob(
       target,
     );
     if (prepared.bundle !== bundle)
-      warnOnce(
-        "The workers cannot access an input, so it is stored with the schedule. Every run reads it as it is now.",
+      warnCaller(
+        [
+          {
+            code: "SETUP_PROBLEM",
+            text: "The workers cannot access an input, so it is stored with the schedule. Every run reads it as it is now.",
+          },
+        ],
+        options,
       );
     const uploads = [...brought.uploads, prepared.bundle, ...secrets.uploads];
     const schedule = (
@@ -113,8 +127,14 @@ export async function scheduleJob(
     )[0]!;
     const lost = before?.secrets?.filter((each) => !schedule.secrets?.includes(each)) ?? [];
     if (lost.length > 0)
-      warnOnce(
-        `The schedule ${name} no longer has ${lost.join(", ")}. To add a secret again: fanfold schedules set ${name} --secret ${lost.join(" --secret ")}`,
+      warnCaller(
+        [
+          {
+            code: "SETUP_PROBLEM",
+            text: `The schedule ${name} no longer has ${lost.join(", ")}. To add a secret again: fanfold schedules set ${name} --secret ${lost.join(" --secret ")}`,
+          },
+        ],
+        options,
       );
     return schedule;
   } finally {
@@ -223,7 +243,7 @@ function accepts(definition: AnyJob | AnyPipeline, params: unknown): Promise<boo
 const cronText = 'cron must be an expression such as "30 2 * * *".';
 
 /** Returns the options that are given. @throws `USAGE` */
-function checkedTiming({ cron, timeZone, after }: GivenTiming): GivenTiming {
+function checkedTiming({ cron, timeZone, after, ...options }: GivenTiming & WarningOptions): GivenTiming {
   if (after !== undefined) {
     checkName(after);
     if ((cron ?? timeZone) === undefined) return { after };
@@ -232,7 +252,7 @@ function checkedTiming({ cron, timeZone, after }: GivenTiming): GivenTiming {
   if (cron !== undefined && (typeof cron !== "string" || cron.length > 1_000))
     throw new FanfoldError("USAGE", cronText);
   const { warning } = new DueTimes({ cron: cron ?? "* * * * *", timeZone: timeZone ?? "UTC" });
-  if (warning !== undefined) warnOnce(warning);
+  if (warning !== undefined) warnCaller([{ code: "SETUP_PROBLEM", text: warning }], options);
   return { ...(cron !== undefined && { cron }), ...(timeZone !== undefined && { timeZone }) };
 }
 

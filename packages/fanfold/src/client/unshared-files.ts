@@ -1,4 +1,5 @@
 /** Prepares a job for a cluster that does not see this machine's files: small inputs are attached, and local outputs are refused. */
+
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, opendirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -7,6 +8,7 @@ import type { JobSource } from "@fanfold/scheduler";
 import { attachedReader, isRelativeLocation, mountedLocations, withAttachedFiles } from "@fanfold/stores";
 import { tableOf } from "@fanfold/tables";
 import type { Prepared, SubmitOptions } from "../submission/submission.js";
+import { withUnsentVariables } from "../submission/unsent-variables.js";
 import { WorkerAsker } from "./ask-workers.js";
 import type { ClientOptions } from "./coordinator-client.js";
 import { SharedLink } from "./shared-link.js";
@@ -19,10 +21,11 @@ const attachedMax = { bytes: 8 * 1024 * 1024, files: 1_000 } as const;
 
 /** @throws `LIMIT_EXCEEDED` for a larger input, `STORAGE_MISMATCH` for an output or a cache that would be lost on a worker's disk */
 export async function forCluster(
-  prepared: Prepared,
+  local: Prepared,
   given: SubmitOptions,
   target: ClientOptions,
 ): Promise<Prepared> {
+  const prepared = withUnsentVariables(local, given);
   const asker = new WorkerAsker(target, SharedLink.open);
   // Submit the job unchanged, unless every worker reports that it cannot see the path.
   const isUnseen = async (path: string): Promise<boolean> => {

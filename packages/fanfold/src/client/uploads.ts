@@ -1,8 +1,8 @@
 /** Decides which packages a cluster needs for a job, and stores what the job brings on the coordinators. */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, type WarningOptions } from "@fanfold/job";
 import type { WorkerQuestion } from "@fanfold/protocol";
 import { type ArchivePart, abiMark, ownPlatform, packagesListedIn } from "@fanfold/worker";
-import { warnOnce } from "../call-options.js";
+import { warnCaller } from "../process-warnings.js";
 import { Brought, type Upload } from "../submission/brought.js";
 import type { Bundle, BundleOptions } from "../submission/bundle-job.js";
 import { WorkerAsker } from "./ask-workers.js";
@@ -27,7 +27,7 @@ const uploadTurnMs = 5_000;
 export async function broughtFor(
   target: ClientOptions,
   bundle: Bundle,
-  options: BundleOptions,
+  options: BundleOptions & WarningOptions,
   { dir, isForLater = false }: { readonly dir: string; readonly isForLater?: boolean },
 ): Promise<Brought> {
   const brought = new Brought(bundle, options);
@@ -43,7 +43,7 @@ export async function broughtFor(
     await brought.addPackages(packages, { platforms, dir }).catch(async (error: unknown) => {
       // The job can still run on workers that were prepared by hand.
       if ((await platformsOf(asker, { ...question, state: "usable" }))?.length === 0) throw error;
-      warnOfPackages(error);
+      warnOfPackages(error, options);
     });
     return brought;
   } finally {
@@ -54,20 +54,25 @@ export async function broughtFor(
 /** Like `broughtFor`, for Spark and Hadoop, whose machines cannot be asked first. @internal */
 export async function broughtToEngine(
   bundle: Bundle,
-  options: BundleOptions,
+  options: BundleOptions & WarningOptions,
   dir: string,
 ): Promise<{ readonly bundle: Bundle; readonly parts: readonly ArchivePart[] }> {
   const brought = new Brought(bundle, options);
   await brought.addFiles();
   const packages = packagesListedIn(bundle.code);
   if (packages.length > 0)
-    await brought.addPackages(packages, { platforms: likelyPlatforms(), dir }).catch(warnOfPackages);
+    await brought
+      .addPackages(packages, { platforms: likelyPlatforms(), dir })
+      .catch((error: unknown) => warnOfPackages(error, options));
   return { bundle: brought.finish().bundle, parts: brought.uploads };
 }
 
-function warnOfPackages(error: unknown): void {
+function warnOfPackages(error: unknown, options: WarningOptions): void {
   if (!(error instanceof FanfoldError)) throw error;
-  warnOnce(`${error.message} The job is submitted without its packages.`);
+  warnCaller(
+    [{ code: "SETUP_PROBLEM", text: `${error.message} The job is submitted without its packages.` }],
+    options,
+  );
 }
 
 /** Returns the platforms of the workers that answer yes; `undefined` if no worker answers at all. */

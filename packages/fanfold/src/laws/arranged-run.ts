@@ -2,6 +2,7 @@
  * Runs a job's tasks in this process with the real task code. An `Arrangement` sets the splits, the order of
  * records and the use of the combiner.
  */
+
 import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type AttemptPorts, type Compiled, compile, localAttempts, PlanRun } from "@fanfold/dataflow";
@@ -13,7 +14,9 @@ import {
   hasDecimal,
   isMergeOutput,
   type Split,
+  type Warning,
 } from "@fanfold/job";
+import { planWarnings } from "@fanfold/planner";
 import type { RecordBatch, RecordSink } from "@fanfold/records";
 import { makeTemporaryFolder } from "@fanfold/tables";
 import { type Answer, AnswerBuilder } from "./answer.js";
@@ -46,7 +49,7 @@ export interface Receiver {
   addNamed(output: string, value: unknown): void;
   /** Called first, for each output of a pipeline. */
   addOutput?(name: string): void;
-  addWarning?(text: string): void;
+  addWarning?(warning: Warning): void;
 }
 
 /** @throws what the job's code throws. */
@@ -101,7 +104,8 @@ class ArrangedRun {
     const plan = code.plan();
     for (const { name } of code.pipeline?.outputs ?? [])
       if (!isMergeOutput(name)) this.#receiver.addOutput?.(name);
-    for (const text of new Set(code.pipeline?.warnings)) this.#receiver.addWarning?.(text);
+    for (const warning of code.pipeline ? planWarnings(code.pipeline) : [])
+      this.#receiver.addWarning?.(warning);
     const hasShuffle = plan.stages.some(({ output }) => output.type === "shuffle");
     const job = {
       plan,
@@ -124,7 +128,7 @@ class ArrangedRun {
         this.#ports(split === undefined ? [] : (this.#parts[split]?.part ?? [])),
       // The second attempt runs the tasks in reverse order, which reveals state that leaks between them.
       order: (tasks) => (this.#arrangement.attempt === 1 ? tasks : tasks.toReversed()),
-      onWarning: (text) => this.#receiver.addWarning?.(text),
+      onWarning: (warning) => this.#receiver.addWarning?.(warning),
     });
     await run.all();
     return run.counters;

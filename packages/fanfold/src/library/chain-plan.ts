@@ -11,13 +11,13 @@ import {
   type Split,
   shownOption,
 } from "@fanfold/job";
-import { Chain, type ChainInput, ChainPipeline, WritingChain } from "@fanfold/planner";
+import { Chain, type ChainInput, ChainPipeline, planWarnings, WritingChain } from "@fanfold/planner";
 import { memoryBytesDefault } from "@fanfold/records";
 import type { JobSpec } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
 import { guessReader, type SkipLimits } from "@fanfold/tables";
 import { checkBatchWrites } from "../submission/batch-writes.js";
-import { sourceBytesOf, withConditions } from "../submission/pipeline-spec.js";
+import { scanOfInput, sourceBytesOf, withConditions } from "../submission/pipeline-spec.js";
 import { outputPart, withInputMarks } from "../submission/submission.js";
 import { ByteInput } from "./byte-input.js";
 import { namesFile } from "./file-formats.js";
@@ -49,9 +49,10 @@ export async function planChains(
     throw new FanfoldError("USAGE", 'name must be 1 to 100 letters, digits, ".", "_" or "-".');
   const inputs = [...chains.inputs.values()];
   if (inputs.some(isListOfFiles))
-    warn(
-      "from() takes an array as rows, so these rows are names of files. To read the files, pass a glob, or a reader as in from(paths, csv()). If the names are meant, pass paths.values().",
-    );
+    warn({
+      code: "ARGUMENT_MISREAD",
+      text: "from() takes an array as rows, so these rows are names of files. To read the files, pass a glob, or a reader as in from(paths, csv()). If the names are meant, pass paths.values().",
+    });
   const bytes = inputs.map((input) => (input.type === "bytes" ? new ByteInput(input, scope) : undefined));
   const paths = inputs.map((input, n) =>
     input.type === "files" ? input.paths.map(resolveLocation) : (bytes[n]?.paths ?? []),
@@ -62,7 +63,6 @@ export async function planChains(
     readers[own] = isSaved ? format : unsaved(format);
   }
   const code = compileOnce({ name, inputs: readers, plan: chains.plan }, params);
-  for (const text of code.pipeline!.warnings) warn(text);
   const given = code.sources.map(({ reader }, n) => ({ inputs: paths[n]!, reader }));
   const skipsRecords = Boolean(options.skipBadRecords || options.skipBadFiles);
   const measured = given.map((source, n) => (bytes[n]?.splits ? { ...source, ...ownRows } : source));
@@ -71,6 +71,7 @@ export async function planChains(
   );
   // A broadcast join runs while one record is processed, so one bad match would skip all its matches.
   const plan = code.plan({ sourceBytes, skipsRecords, shufflesAll: Boolean(options.skipBadRecords) });
+  planWarnings(code.pipeline!, (source) => scanOfInput(plan, source).columns).forEach(warn);
   for (const [n, each] of bytes.entries())
     if (each !== undefined && isReadTwice(plan, n)) await untilAborted(each.store(), signal);
   const sources = options.skipBadRecords ? given : given.map((source, n) => withConditions(source, n, plan));

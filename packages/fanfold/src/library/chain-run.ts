@@ -106,7 +106,8 @@ export class ChainRun {
     const splits = await this.#listInputs();
     for (const path of files) await warnIfOwnInput(path, { sources: this.#spec.sources ?? [], splits, warn });
     if (this.load !== undefined && this.load.from === this.load.to) {
-      for (const text of idleLoadWarnings(this.#spec.options)) warn(text);
+      idleLoadWarnings(this.#spec.options).forEach(warn);
+      this.#scope.warnings.check();
       return { rows: 0, counters: {}, skippedRecords: 0 };
     }
     try {
@@ -131,7 +132,9 @@ export class ChainRun {
       });
       return { ...this.#saved.result(counters), skippedRecords: this.#skipped.records };
     } finally {
-      await discardDestination(out, jobId)?.catch((error: Error) => warn(error.message));
+      await discardDestination(out, jobId)?.catch((error: Error) =>
+        warn({ code: "UPKEEP_INCOMPLETE", text: error.message }),
+      );
     }
   }
 
@@ -177,16 +180,12 @@ export class ChainRun {
 
   /** Returns the counters. */
   async #runTasks(splits: readonly (readonly Split[])[], taker?: RowTaker): Promise<Record<string, number>> {
-    const [
-      { code, params, inputs, streams },
-      {
-        dir,
-        area,
-        warn,
-        options: { log, progress },
-      },
-      jobId,
-    ] = [this.#planned, this.#scope, this.#jobId];
+    const [{ code, params, inputs, streams }, { dir, area, warn }, jobId] = [
+      this.#planned,
+      this.#scope,
+      this.#jobId,
+    ];
+    const { log, progress } = this.#scope.options;
     const scope = { ...this.#scope, signal: (this.#flowing ?? this.#scope).signal };
     const flow = { pagedReads: this.#pagedReads, output: this.#flowing?.output };
     const { plan, out, options } = this.#spec;
@@ -214,7 +213,7 @@ export class ChainRun {
         // Writers and sinks expect their folders.
         if (out !== null) for (const own of [settings.workDir, settings.outputDir]) area.makeFolder(own);
         workDirs[stage.id] = settings.workDir;
-        return { ...settings, onProgress: (done) => bar?.show(stage, done) };
+        return { ...settings, onWarning: warn, onProgress: (done) => bar?.show(stage, done) };
       },
       adjust: async (task) =>
         options.mode === undefined ? task : withEarlierForms(task, { out: out!, jobId, options }),
@@ -258,6 +257,7 @@ export class ChainRun {
       // A loop may have used the rows of a run that fails or is left.
       this.#skipped.warn();
     });
+    this.#scope.warnings.check();
     return Object.fromEntries(run.counters);
   }
 

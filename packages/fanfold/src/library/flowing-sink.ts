@@ -6,6 +6,7 @@ import {
   FanfoldError,
   type FlowingTransaction,
   type SinkFlow,
+  sinkWarner,
 } from "@fanfold/job";
 import { decodeValue, encodeValue, type SinkFactory } from "@fanfold/records";
 import type { PlannedChains } from "./chain-plan.js";
@@ -33,7 +34,7 @@ export function flowingSinkOf(
   if (spec.plan.stages.filter((stage) => stage.steps?.outputs.includes(output)).length > 1) return undefined;
   const { signal, warn } = scope;
   return new FlowingSink(output, scope, (first) =>
-    flow({ ...run, jobName: spec.name, output, params, signal, warn }, first),
+    flow({ ...run, jobName: spec.name, output, params, signal, warn: sinkWarner(warn) }, first),
   );
 }
 
@@ -168,7 +169,8 @@ export class FlowingSink {
     if (rows === 0) return error;
     const written = `earlier batches have changed ${rows} ${rows === 1 ? "row" : "rows"}`;
     // The reason of a signal belongs to the caller.
-    if (this.#scope.signal.aborted) this.#scope.warnAlways(`The run was aborted; ${written}.`);
+    if (this.#scope.signal.aborted)
+      this.#scope.warn({ code: "COMMIT_REPORT", text: `The run was aborted; ${written}.` });
     const { code, message, details, cause } = FanfoldError.from(error);
     return new FanfoldError(code, `${message.replace(/\.$/, "")}; ${written}`, {
       cause,

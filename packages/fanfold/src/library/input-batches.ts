@@ -51,9 +51,10 @@ function batchesOf(
   return inputs.get(input)!.read(
     (row) => {
       if (count === 0 && isUnparsed(rows, row))
-        warn(
-          "from() has no reader, so its rows are bytes, or chunks that end anywhere. To parse them, pass one, as in from(stream, csv()) or from(stream, guess()). If they are meant, pass their iterator.",
-        );
+        warn({
+          code: "ARGUMENT_MISREAD",
+          text: "from() has no reader, so its rows are bytes, or chunks that end anywhere. To parse them, pass one, as in from(stream, csv()) or from(stream, guess()). If they are meant, pass their iterator.",
+        });
       return batchOf([row], count++);
     },
     (thrown) => sourceFailed("the iterable of from()", thrown),

@@ -1,11 +1,11 @@
 import { realpath, stat } from "node:fs/promises";
-import type { Split } from "@fanfold/job";
+import type { Split, Warn } from "@fanfold/job";
 import type { JobSource } from "@fanfold/scheduler";
 
 interface Listed {
   readonly sources: readonly JobSource[];
   readonly splits: readonly (readonly Split[])[];
-  warn(text: string): void;
+  readonly warn: Warn;
 }
 
 /**
@@ -20,9 +20,10 @@ export async function warnIfOwnInput(saved: string, { sources, splits, warn }: L
       const isSaved =
         path === saved || (fileBytes === found?.size && (await real(path)) === (await real(saved)));
       if (isSaved && !inputs.includes(path))
-        warn(
-          `The input includes ${saved}, which this run replaces, so the rows of the last run are read again. Save it elsewhere, or name it in from() if that is meant.`,
-        );
+        warn({
+          code: "INPUT_REPEATED",
+          text: `The input includes ${saved}, which this run replaces, so the rows of the last run are read again. Save it elsewhere, or name it in from() if that is meant.`,
+        });
     }
   }
 }

@@ -10,12 +10,12 @@ import {
   type OptionNames,
   type SaveOptions,
   separateWarnings,
-  warningsMax,
+  type Warn,
 } from "@fanfold/job";
 import type { ChainInput } from "@fanfold/planner";
 import { forgetDownloads } from "@fanfold/stores";
 import { RunFolder } from "@fanfold/tables";
-import { printWarning, warnOnce } from "../call-options.js";
+import { RunWarnings } from "./run-warnings.js";
 import { type TakenInput, takeInputs } from "./taken-input.js";
 
 export const chainOptions: OptionNames<ChainOptions> = {
@@ -26,6 +26,8 @@ export const chainOptions: OptionNames<ChainOptions> = {
   cacheDir: [],
   progress: [],
   onWarning: [],
+  failOnWarnings: [],
+  ignoreWarnings: [],
   onSkipped: [],
   log: [],
   params: ["parameters"],
@@ -42,10 +44,8 @@ export interface RunScope {
   readonly signal: AbortSignal;
   /** Ends the run with this error, wherever it waits. */
   readonly fail: (error: unknown) => void;
-  readonly warnings: ReadonlySet<string>;
-  readonly warn: (text: string) => void;
-  /** Warns even if the run has too many warnings, or an earlier run gave the same. */
-  readonly warnAlways: (text: string) => void;
+  readonly warnings: RunWarnings;
+  readonly warn: Warn;
 }
 
 interface Call {
@@ -103,21 +103,12 @@ async function inFolder<T>(
       "USAGE",
       `${unknown.replace(", and is ignored", "")} The options are: ${Object.keys(names).join(", ")}.`,
     );
+  const warnings = new RunWarnings(options, (error) => stop.abort(error));
   const given = options.signal as AbortSignal | undefined;
   given?.throwIfAborted();
   stop.signal.throwIfAborted();
   const abort = (): void => stop.abort(given!.reason);
   given?.addEventListener("abort", abort);
-  const warnings = new Set<string>();
-  const warn = (text: string): void => {
-    if (warnings.has(text) || warnings.size >= warningsMax) return;
-    warnings.add(text);
-    (options.onWarning ?? warnOnce)(text);
-  };
-  const warnAlways = (text: string): void => {
-    warnings.add(text);
-    (options.onWarning ?? printWarning)(text);
-  };
   const folder = new RunFolder();
   const heldBytes = Math.min(heldBytesMax, Number(options.memoryBytes ?? Infinity) / 4);
   const area = new WorkArea(folder.path, heldBytes, () => folder.make());
@@ -129,8 +120,7 @@ async function inFolder<T>(
     signal: stop.signal,
     fail: (error: unknown) => stop.abort(error),
     warnings,
-    warn,
-    warnAlways,
+    warn: warnings.add,
   };
   if (running.add(folder).size === 1) process.on("exit", removeFolders);
   separateWarnings(currentRun);
@@ -153,11 +143,12 @@ async function inFolder<T>(
 }
 
 async function withWarnings<T>(scope: RunScope, run: (scope: RunScope) => Promise<T>): Promise<T> {
-  const take = collectWarnings();
+  const take = collectWarnings(scope.warn);
   try {
     return await run(scope);
   } finally {
-    for (const { text } of take()) scope.warn(text);
+    take().forEach(scope.warn);
+    scope.warnings.end();
   }
 }
 

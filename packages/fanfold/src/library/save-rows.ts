@@ -19,6 +19,7 @@ import { checkedChains, checkHasRows, planChains } from "./chain-plan.js";
 import { ChainRun } from "./chain-run.js";
 import { finishedFile, namesFile, notOneFile, writerOfFile } from "./file-formats.js";
 import { chainOptions, inRunScope, type RunScope } from "./run-scope.js";
+import type { SavedWarnings } from "./run-warnings.js";
 import { saveStream } from "./save-stream.js";
 import { isOutputStream } from "./taken-output.js";
 
@@ -61,7 +62,10 @@ export async function saveFolder(folder: string, outputs: object, options: SaveO
   if ("part" in checkedChains(outputs)) throw new FanfoldError("USAGE", '"part" is not a valid output name.');
   return await saving(outputs, options, (scope) => {
     if (folder === "-")
-      scope.warn('saveAll() writes a folder named "-". For standard output, use save("-", writer).');
+      scope.warn({
+        code: "OUTPUT_FORM",
+        text: 'saveAll() writes a folder named "-". For standard output, use save("-", writer).',
+      });
     return runInto(pathOf(folder), outputs, scope);
   });
 }
@@ -105,7 +109,7 @@ export function saveFiles(outputs: object, options: SaveOptions): Promise<SaveRe
   });
 }
 
-type Saved = Omit<SaveResult, "warnings">;
+type Saved = Omit<SaveResult, keyof SavedWarnings>;
 
 async function saving(
   outputs: object,
@@ -116,7 +120,7 @@ async function saving(
     { method: "save", outputs, options, names: saveOptions },
     async (scope) => ({ ...(await run(scope)), warnings: scope.warnings }),
   );
-  return { ...saved, warnings: [...warnings] };
+  return { ...saved, ...warnings.saved };
 }
 
 async function runInto(

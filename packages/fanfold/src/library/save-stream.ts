@@ -44,7 +44,7 @@ export async function saveStream(
       { method: "save", outputs, options, names: chainOptions, stop: output.stop },
       async (scope) => ({ ...(await write(scope)), warnings: scope.warnings }),
     );
-    return { ...saved, warnings: [...warnings] };
+    return { ...saved, ...warnings.saved };
   } catch (error) {
     output.destroy(error);
     throw error;

@@ -55,9 +55,10 @@ export class SkipReport {
 
   warn(): void {
     if (this.records + this.#files === 0) return;
-    this.#scope.warnAlways(
-      `Bad records skipped: ${this.records}. Bad files skipped: ${this.#files}. The first was ${this.#first}`,
-    );
+    this.#scope.warn({
+      code: "RECORDS_SKIPPED",
+      text: `Bad records skipped: ${this.records}. Bad files skipped: ${this.#files}. The first was ${this.#first}`,
+    });
   }
 
   #call(skipped: Skipped): void {

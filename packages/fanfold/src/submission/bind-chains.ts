@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { withChainBinding } from "@fanfold/dataflow";
-import { describeThrown, FanfoldError } from "@fanfold/job";
+import { describeThrown, FanfoldError, type WarningOptions, withCode } from "@fanfold/job";
 import {
   type BoundInput,
   bundleParts,
@@ -16,7 +16,7 @@ import {
 import { resolveLocation } from "@fanfold/stores";
 import { guessReader, makeTemporaryFolder, type SkipLimits } from "@fanfold/tables";
 import { loadExport } from "@fanfold/worker";
-import { warnOnce } from "../call-options.js";
+import { warnCaller } from "../process-warnings.js";
 import { fileList, type GivenInputs } from "./given-inputs.js";
 import { withMappedStacks } from "./mapped-stacks.js";
 
@@ -26,7 +26,7 @@ interface Code {
   readonly digest: string;
 }
 
-export interface BindingOptions {
+export interface BindingOptions extends WarningOptions {
   readonly skipBadRecords?: number | undefined;
   readonly skipBadFiles?: number | undefined;
   readonly inputs?: GivenInputs | undefined;
@@ -56,7 +56,7 @@ async function bindingOf(
   const chains = await withMappedStacks(() => chainsOf(bundle, params, place));
   if (chains === undefined) return undefined;
   // This warning explains why a path from the command line is not found.
-  scriptWarnings(text, true).forEach(warnOnce);
+  warnCaller(withCode("OUTER_STATE", scriptWarnings(text, true)), limits);
   const ofFiles = [...chains.inputs].flatMap(([name, { type }]) => (type === "files" ? name : []));
   const isNamed = typeof inputs === "object" && !Array.isArray(inputs);
   const given = new Map(
@@ -107,6 +107,6 @@ async function boundInput(
   // Paths that are given stay out of the bundle, because a URL may hold a credential.
   const own = given.length > 0 ? {} : { paths };
   if (input.format !== undefined) return own;
-  const { reader: guessed, warnings } = await guessReader(paths, limits, input.corrected);
+  const { reader: guessed, guesses: warnings } = await guessReader(paths, limits, input.corrected);
   return { ...own, guessed, warnings };
 }

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { FanfoldError, shownOption } from "@fanfold/job";
+import { FanfoldError, shownOption, type WarningOptions, withCode } from "@fanfold/job";
 import type { OutsidePackage } from "@fanfold/protocol";
 import type { JobSpec } from "@fanfold/scheduler";
 import { type Secrets, sealSecrets } from "@fanfold/transport";
@@ -15,7 +15,7 @@ import {
   type SentTotals,
   withSentList,
 } from "@fanfold/worker";
-import { warnOnce } from "../call-options.js";
+import { warnCaller } from "../process-warnings.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
 import { isNamed, packageNames } from "./outside-packages.js";
 import { manifestAt, nearest, PackageTree, type TreeOptions } from "./package-tree.js";
@@ -30,13 +30,13 @@ const pathsMax = 100;
 /** The archives of one job. */
 export class Brought {
   readonly #bundle: Bundle;
-  readonly #options: BundleOptions;
+  readonly #options: BundleOptions & WarningOptions;
   readonly #totals: SentTotals = { bytes: 0, files: 0 };
   readonly uploads: ArchivePart[] = [];
   files: readonly SentFile[] = [];
   #packages: SentPackages | undefined;
 
-  constructor(bundle: Bundle, options: BundleOptions) {
+  constructor(bundle: Bundle, options: BundleOptions & WarningOptions) {
     this.#bundle = bundle;
     this.#options = options;
   }
@@ -68,7 +68,7 @@ export class Brought {
       const path = await tree.add(name, folder, !isNamed(name, wanted));
       if (path !== undefined) folders.push([folder, path]);
     }
-    tree.warnings.forEach(warnOnce);
+    warnCaller(withCode("SETUP_PROBLEM", tree.warnings), this.#options);
     this.#packages = { folders, parts: await this.#pack(archive) };
   }
 
@@ -101,7 +101,7 @@ export class Brought {
  */
 export async function withFilesInPlace(
   bundle: Bundle,
-  options: BundleOptions & { readonly incremental?: boolean },
+  options: BundleOptions & WarningOptions & { readonly incremental?: boolean },
 ): Promise<Bundle> {
   if (pathsOf(options, bundle.jobFile).length === 0 || options.incremental !== true) return bundle;
   const brought = new Brought(bundle, options);

@@ -15,7 +15,7 @@ import { type PipelineSteps, plainText, sameStages, stagesWithOtherShuffles } fr
 import { decodeValue } from "@fanfold/records";
 import { type JobChange, type JobSpec, type JobSummary, stageLabel } from "@fanfold/scheduler";
 import { resolveParams, stageHashesOf } from "@fanfold/worker";
-import { warnOnce } from "../call-options.js";
+import { warnCaller } from "../process-warnings.js";
 import { scanOfInput } from "./pipeline-spec.js";
 import type { SubmitOptions } from "./submission.js";
 
@@ -155,23 +155,33 @@ async function stagesWithOtherCode(
   for (const { id, after } of plan.stages) if (after.some((source) => reset.has(source))) reset.add(id);
   const kept = differing.filter(({ id }) => !reset.has(id));
   warnOfKept(
-    summary.id,
+    failed,
     kept.filter((stage) => known.includes(stage)),
     "has changed, because async calls would be repeated",
   );
   warnOfKept(
-    summary.id,
+    failed,
     kept.filter((stage) => !known.includes(stage)),
     "may have changed",
   );
   return rerun;
 }
 
-function warnOfKept(jobId: string, stages: readonly Stage[], though: string): void {
+function warnOfKept(
+  { summary: { id: jobId }, spec: { options } }: FailedJob,
+  stages: readonly Stage[],
+  though: string,
+): void {
   if (stages.length === 0) return;
   const names = [...new Set(stages.map(quoted))].slice(0, stepsShown).join(", ");
-  warnOnce(
-    `Job ${jobId} keeps the results of ${names} although the code ${though}. Only --from ${quoted(stages[0]!)} runs the new code there.`,
+  warnCaller(
+    [
+      {
+        code: "RESULT_STALE",
+        text: `Job ${jobId} keeps the results of ${names} although the code ${though}. Only --from ${quoted(stages[0]!)} runs the new code there.`,
+      },
+    ],
+    options,
   );
 }
 

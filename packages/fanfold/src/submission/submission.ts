@@ -12,6 +12,7 @@ import {
   checkedJobOptions,
   compilePlan,
   FanfoldError,
+  isMergeOutput,
   isOutputName,
   type JobOptions,
   jobOptions,
@@ -26,20 +27,22 @@ import {
   settingName,
   shownOption,
   type TextDecoding,
+  textsOf,
   type Warned,
+  type Warning,
+  WarningList,
   type Writer,
-  warningCharsMax,
-  warningsMax,
   warningsOfPart,
+  withCode,
   withFlags,
 } from "@fanfold/job";
-import { type PipelineSteps, scriptWarnings } from "@fanfold/planner";
+import { type PipelineSteps, planWarnings, scriptWarnings } from "@fanfold/planner";
 import { encodeValue, memoryBytesDefault } from "@fanfold/records";
 import { cacheDirOf } from "@fanfold/reuse";
 import type { JobSpec } from "@fanfold/scheduler";
 import { builtInSchemes, isWithin, outputError, resolveLocation } from "@fanfold/stores";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
-import { warnOnce } from "../call-options.js";
+import { warnCaller } from "../process-warnings.js";
 import { checkBatchWrites } from "./batch-writes.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
 import { bundleOptions } from "./bundle-job.js";
@@ -49,7 +52,7 @@ import { fileList, type GivenInputs, refuseFiles } from "./given-inputs.js";
 import { type GivenRecords, onlyRecords, type RecordInputs, recordInputsOf } from "./given-records.js";
 import { withMappedStacks } from "./mapped-stacks.js";
 import { loadingOf, outputTablesOf } from "./output-tables.js";
-import { pipelinePart } from "./pipeline-spec.js";
+import { pipelinePart, scanOfInput } from "./pipeline-spec.js";
 import type { SecretOptions } from "./secret-options.js";
 
 export interface SubmitOptions extends BundleOptions, JobOptions, SecretOptions {
@@ -173,7 +176,11 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
     const spec = {
       ...common,
       ...jobPart(job, options, records),
-      ...toldPart(bundle, [...warningsOf(job), ...jobEffectWarnings(job)]),
+      ...toldPart(
+        bundle,
+        [...withCode("OPTION_IGNORED", warningsOf(job)), ...jobEffectWarnings(job)],
+        options,
+      ),
     };
     return { bundle, job, spec: withCombinedInputs(withInputMarks(spec), code) };
   }
@@ -201,10 +208,15 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
     ...common,
     ...spec,
     ...sinks,
-    ...toldPart(bundle, [
-      ...steps.warnings,
-      ...pipelineEffectWarnings(steps, resolved, chainBindingOf(bundle.code) !== undefined),
-    ]),
+    ...toldPart(
+      bundle,
+      [
+        ...planWarnings(steps, (source) => scanOfInput(spec.plan, source).columns),
+        ...folderNameWarnings(steps, options),
+        ...pipelineEffectWarnings(steps, resolved, chainBindingOf(bundle.code) !== undefined),
+      ],
+      options,
+    ),
   };
   checkBatchWrites(steps, whole);
   return { bundle, pipeline, steps, spec: withCombinedInputs(withInputMarks(whole), code) };
@@ -282,13 +294,31 @@ function cachePart(
 
 /**
  * Prints the warnings, and returns them for the job's spec. They are printed now because the job may have to wait,
- * or nobody may watch it.
+ * or nobody may watch it. @throws `DOUBTFUL_RESULT`
  */
-function toldPart({ code }: Bundle, ofPlan: readonly string[]): Pick<JobSpec, "warnings"> {
-  const all = [...scriptWarnings(new TextDecoder().decode(code), process.argv.length > 2), ...ofPlan];
-  all.forEach(warnOnce);
-  const warnings = [...new Set(all)].slice(0, warningsMax).map((text) => text.slice(0, warningCharsMax));
-  return warnings.length === 0 ? {} : { warnings };
+function toldPart(
+  { code }: Bundle,
+  ofPlan: readonly Warning[],
+  options: SubmitOptions,
+): Pick<JobSpec, "warnings" | "warningCodes"> {
+  const ofScript = scriptWarnings(new TextDecoder().decode(code), process.argv.length > 2);
+  const { shown } = new WarningList([...withCode("OUTER_STATE", ofScript), ...ofPlan]);
+  warnCaller(shown, options);
+  return shown.length === 0 ? {} : textsOf(shown);
+}
+
+/** In a script, `save("a.parquet")` writes one file in that format. In a job, such a name is only that of a folder. */
+function folderNameWarnings({ outputs }: PipelineSteps, { out = "" }: SubmitOptions): readonly Warning[] {
+  return outputs.flatMap(({ name, writer, sink }) => {
+    const named = [name, out].find((each) => /\.(?:parquet|arrow|csv|tsv)$/i.test(each));
+    if (named === undefined || sink !== undefined || writer.kind !== "jsonLines" || isMergeOutput(name))
+      return [];
+    const format = named.slice(named.lastIndexOf(".") + 1).toLowerCase();
+    return {
+      code: "OUTPUT_FORM",
+      text: `The output ${named} is a folder of JSON lines, whatever its name. For that format, end the chain with write(${format}()).`,
+    };
+  });
 }
 
 /** Returns the fields of the spec that come from the job's definition. */

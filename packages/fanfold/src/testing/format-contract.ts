@@ -6,7 +6,7 @@ import { gzipSync } from "node:zlib";
 import { createSinkFactory } from "@fanfold/formats";
 import { loggedReader, type Reader, readerFacts, type Split, type Writer } from "@fanfold/job";
 import { createRecordSource, makeTemporaryFolder, planSplits } from "@fanfold/tables";
-import { printWarning } from "../call-options.js";
+import { printWarning } from "../process-warnings.js";
 import { broken, type ContractCase, expectEqual } from "./contract.js";
 
 export interface FormatContractOptions<T> {
@@ -32,9 +32,10 @@ export interface FormatContractOptions<T> {
 export function formatContract<T>(options: FormatContractOptions<T>): readonly ContractCase[] {
   const { format, file } = options;
   if (format.writer === undefined && file === undefined)
-    printWarning(
-      "formatContract() has nothing to test, because the format cannot write. Give it a `file` with the records.",
-    );
+    printWarning({
+      code: "SETUP_PROBLEM",
+      text: "formatContract() has nothing to test, because the format cannot write. Give it a `file` with the records.",
+    });
   const canRun = ({ needs }: FormatCase): boolean => {
     // Skip the compression test for formats with row groups, which compress their data themselves.
     if (needs === "compression" && readerFacts[format.reader.kind].unit === "group") return false;

@@ -1,10 +1,19 @@
 /** `testJob`: runs a job on a few records in this process, for unit tests. */
-import type { AnyJob, AnyPipeline, OptionNames, OutputOf, OutputPair } from "@fanfold/job";
+import {
+  type AnyJob,
+  type AnyPipeline,
+  type OptionNames,
+  type OutputOf,
+  type OutputPair,
+  textsOf,
+  WarningList,
+} from "@fanfold/job";
 import { resolveParams } from "@fanfold/worker";
-import { checkCall, warnOnce } from "../call-options.js";
+import { checkCall } from "../call-options.js";
 import { runTasks } from "../laws/arranged-run.js";
 import type { Arrangement } from "../laws/arrangement.js";
 import { givenRecords, type RecordOf, type RecordsOf, refuseChain } from "../laws/check-laws.js";
+import { warnOnce } from "../process-warnings.js";
 
 export interface TestOptions<J> {
   /** The input records for `map`. */
@@ -72,7 +81,7 @@ export async function testJob(
   const params = await resolveParams(job, options.params ?? {});
   const output: OutputPair<AnyJob>[] = [];
   const outputs: Record<string, unknown[]> = {};
-  const warnings: string[] = [];
+  const warnings = new WarningList();
   const counters = await runTasks({ job, records: givenRecords(job, options.records), params }, inOrder, {
     addPair: (key, value) => output.push([key, value] as OutputPair<AnyJob>),
     addOutput: (name) => {
@@ -82,15 +91,14 @@ export async function testJob(
       outputs[name] ??= [];
       outputs[name].push(value);
     },
-    addWarning: (text) => {
-      warnings.push(text);
-      warnOnce(text);
+    addWarning: (warning) => {
+      if (warnings.add(warning)) warnOnce(warning);
     },
   });
   return {
     output,
     outputs,
     counters: Object.fromEntries(counters),
-    ...(warnings.length === 0 ? {} : { warnings }),
+    ...(warnings.shown.length === 0 ? {} : { warnings: textsOf(warnings.shown).warnings }),
   };
 }

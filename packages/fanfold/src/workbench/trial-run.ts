@@ -1,7 +1,7 @@
 /** Runs a job on the beginning of its inputs for `fanfold dev`, without any effect on its outputs. */
 import { basename, join, resolve } from "node:path";
 import { readRecords } from "@fanfold/formats";
-import { isInProgram } from "@fanfold/job";
+import { isInProgram, type Warn } from "@fanfold/job";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
 import { tableOf } from "@fanfold/tables";
 import type { JobRun } from "../client/job-run.js";
@@ -13,7 +13,7 @@ export interface TrialOptions
   readonly tempDir: string;
   /** Each input gets an equal share of this. */
   readonly sampleBytes: number;
-  readonly warn: (message: string) => void;
+  readonly warn: Warn;
 }
 
 export interface Trial {

@@ -1,9 +1,9 @@
 /** Reads the members of archives as input files, and divides large archives among tasks. */
 import { setImmediate as endOfTurn } from "node:timers/promises";
-import { type ArchiveSpec, type InputRange, type ReaderSpec, readerFacts } from "@fanfold/job";
+import { type ArchiveSpec, type InputRange, type ReaderSpec, readerFacts, type Warn } from "@fanfold/job";
 import { inputName, recordBytesMax } from "@fanfold/stores";
 import { inputOf, type OpenInput, openRange } from "../open-input.js";
-import { isFirstWarning, type Warn } from "../reader-warning.js";
+import { isFirstWarning } from "../reader-warning.js";
 import { fill, type Member, memberPath } from "./archive-member.js";
 import { memberChoice, plainName } from "./member-choice.js";
 import { MemberFile } from "./member-file.js";
@@ -53,12 +53,14 @@ export async function* archivedFiles(
     yield { path, use: (read) => using({ archive, member, path, reader }, read) };
   }
   if (chosen > 0 || !isWhole) return;
-  if (example === undefined) warn("no members", `${inputName(range.path)} has no files`);
+  if (example === undefined)
+    warn({ code: "INPUT_EMPTY", topic: "no members", text: `${inputName(range.path)} has no files` });
   else
-    warn(
-      "no members",
-      `inArchives reads no member of ${inputName(range.path)}, which has paths such as ${example}; a glob for any depth looks like "**/*.html"`,
-    );
+    warn({
+      code: "INPUT_EMPTY",
+      topic: "no members",
+      text: `inArchives reads no member of ${inputName(range.path)}, which has paths such as ${example}; a glob for any depth looks like "**/*.html"`,
+    });
 }
 
 interface Opening {
@@ -101,7 +103,7 @@ export async function archiveCuts(
     wanted,
     mayWalk,
   }: { readonly file: InputRange; readonly wanted: readonly number[]; readonly mayWalk: boolean },
-  warn: (message: string) => void,
+  warn: Warn,
 ): Promise<readonly number[]> {
   const archive = await openRange(file);
   try {
@@ -109,8 +111,8 @@ export async function archiveCuts(
     if (isZip(archive.head)) return wanted.filter((_, index) => (index + 1) % stride === 0);
     if (!mayWalk) return [];
     const cuts: number[] = [];
-    const choice = await memberChoice(file.path, spec, (kind, message) => {
-      if (isFirstWarning(file, kind)) warn(message);
+    const choice = await memberChoice(file.path, spec, (warning) => {
+      if (isFirstWarning(file, warning.topic!)) warn(warning);
     });
     let [next, count] = [0, 0];
     for await (const member of tarMembers(archive, spec)) {

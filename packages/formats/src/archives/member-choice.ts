@@ -2,10 +2,9 @@
  * Chooses the members of one archive by their names. As in a folder, markers and names that start with "." are read only if a glob
  * spells out their first character. Other names that start with "_" are read, because web sites and source code are full of them.
  */
-import type { ArchiveSpec } from "@fanfold/job";
+import type { ArchiveSpec, Warn } from "@fanfold/job";
 import { inputName } from "@fanfold/stores";
 import { isMarker } from "../marker-names.js";
-import type { Warn } from "../reader-warning.js";
 
 /** The memory for the names that are kept to find repetitions. Later names are only compared with those. */
 const keptBytesMax = 32 * 1024 * 1024;
@@ -33,16 +32,18 @@ export async function memberChoice(path: string, spec: ArchiveSpec, warn: Warn):
       const name = plainName(given);
       const verdict = verdictOf(name);
       if (verdict === "hidden" && mayBeData(name))
-        warn(
-          "hidden members",
-          `${inputName(path)} has hidden members, such as ${name}, which are not read; to read them, spell out the "." or "_" in the option only of inArchives`,
-        );
+        warn({
+          code: "DATA_LEFT_OUT",
+          topic: "hidden members",
+          text: `${inputName(path)} has hidden members, such as ${name}, which are not read; to read them, spell out the "." or "_" in the option only of inArchives`,
+        });
       if (verdict !== "read") return;
       if (names.has(name))
-        warn(
-          "repeated members",
-          `${inputName(path)} has ${name} more than once, and every version is read; to read only the last, extract the archive`,
-        );
+        warn({
+          code: "INPUT_REPEATED",
+          topic: "repeated members",
+          text: `${inputName(path)} has ${name} more than once, and every version is read; to read only the last, extract the archive`,
+        });
       keptBytes += name.length + bytesPerEntry;
       if (keptBytes <= keptBytesMax) names.add(name);
     },

@@ -2,12 +2,11 @@
  * Reads a tar archive as a stream: the ustar, pax and GNU variants. The `tar` package decodes the headers. Its
  * streams are not used, because they cannot seek past a member or begin in the middle of a file.
  */
-import type { ArchiveSpec } from "@fanfold/job";
+import type { ArchiveSpec, Warn } from "@fanfold/job";
 import { type ByteReader, inputName } from "@fanfold/stores";
 import type { Header } from "tar/header";
 import { unsupported } from "../file-errors.js";
 import type { OpenInput } from "../open-input.js";
-import type { Warn } from "../reader-warning.js";
 import { ArchiveLimits, damaged, fill, type Member } from "./archive-member.js";
 
 export const tarBlockBytes = 512;
@@ -65,10 +64,11 @@ export async function* tarMembers(
     if (header.type === "SparseFile" || header.type === "ContinuationFile" || extension.isSparse)
       throw unsupported(path, `has a sparse or divided member, ${name}, which cannot be read`);
     if (header.type === "Link")
-      warn?.(
-        "hard link",
-        `${inputName(path)} has hard links, such as ${name}, which are left out; tar --hard-dereference stores them as files`,
-      );
+      warn?.({
+        code: "DATA_LEFT_OUT",
+        topic: "hard link",
+        text: `${inputName(path)} has hard links, such as ${name}, which are left out; tar --hard-dereference stores them as files`,
+      });
     const isFile = ["File", "OldFile", "ContiguousFile", "Unsupported"].includes(header.type);
     yield isFile ? { name, bytes, start, open: () => Promise.resolve(tape.reader(bytes)) } : undefined;
     yield* tape.passTo(next);

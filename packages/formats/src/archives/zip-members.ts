@@ -155,12 +155,15 @@ export async function zipContent(
     checkContent(entry, bytes.length, crc32(bytes));
     return new HeldBytes(bytes);
   } catch (error) {
-    throw damaged(path, (error as Error).message);
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw damaged(path, code === "ERR_BUFFER_TOO_LARGE" ? wrongSize : message);
   }
 }
 
+const wrongSize = "it does not have its stated size";
+
 function checkContent(entry: ZipEntry, bytes: number, crc: number): void {
-  if (bytes !== entry.uncompressedSize) throw new Error("it does not have its stated size");
+  if (bytes !== entry.uncompressedSize) throw new Error(wrongSize);
   if (crc !== entry.crc32) throw new Error("its checksum is wrong");
 }
 

@@ -3,7 +3,7 @@
  * byte, so files can be split anywhere without opening them.
  */
 
-import type { ArrowSpec } from "@fanfold/job";
+import { type ArrowSpec, type Warn, withPrefix } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
 import type { Table } from "@uwdata/flechette";
@@ -15,7 +15,6 @@ import { batchRows, TableRows } from "../columns/table-rows.js";
 import { corrupt, unsupported } from "../file-errors.js";
 import type { FileLook, ReadContext } from "../format.js";
 import type { OpenInput } from "../open-input.js";
-import type { Warn } from "../reader-warning.js";
 import { type ArrowInput, type Message, openArrow } from "./arrow-input.js";
 import { arrowLibrary, loadZstdReader } from "./arrow-library.js";
 import { type ArrowSchema, schemaOf } from "./arrow-schema.js";
@@ -34,7 +33,7 @@ export async function* arrowBatches(
 ): AsyncGenerator<RecordBatch, void, undefined> {
   const { file } = input;
   const { path } = file.range;
-  const warn: Warn = (kind, reason) => context.warn(kind, `${inputName(path)}: ${reason}`);
+  const warn = withPrefix(`${inputName(path)}: `, context.warn);
   const reservation = context.memory?.open();
   try {
     const { rows, ...source } = await openTable(spec, input, { warn, reads: context.session.reads });

@@ -2,7 +2,7 @@
  * Warns about times that lose digits in a Date. Times that differ by less than a millisecond become equal, which
  * affects sorting, "latest" rows and joins.
  */
-import type { Warn } from "../reader-warning.js";
+import type { Warn } from "@fanfold/job";
 
 export function cutTimesMessage(column: string): string {
   return `${JSON.stringify(column)} has times with microseconds or nanoseconds, which a Date cuts to milliseconds, so different times may compare as equal; to keep all digits, declare it as "timestamp_us", "timestamp_ns" or "string"`;
@@ -14,6 +14,10 @@ export function cutTimesWarning(column: string, warn: Warn, reads?: readonly str
   return () => {
     if (!isDue) return;
     isDue = false;
-    warn(`cut times of ${column}`, `the column ${cutTimesMessage(column)}`);
+    warn({
+      code: "PRECISION_LOST",
+      topic: `cut times of ${column}`,
+      text: `the column ${cutTimesMessage(column)}`,
+    });
   };
 }

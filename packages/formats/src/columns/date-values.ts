@@ -14,7 +14,11 @@ const monthsPerYear = 12;
 export function dateValue(text: string, field: FieldSpec): Date | undefined {
   const time = timeIn(text, field, () => {
     if (isFirstWarning(field, "cut"))
-      warnJob(`the field ${cutTimesMessage(field.name)}`, `cut times of ${field.name}`);
+      warnJob({
+        code: "PRECISION_LOST",
+        topic: `cut times of ${field.name}`,
+        text: `the field ${cutTimesMessage(field.name)}`,
+      });
   });
   if (time === undefined || Number.isNaN(time)) return undefined;
   return field.type === "date" && time % msPerDay !== 0 ? undefined : new Date(time);
@@ -42,10 +46,11 @@ export function timeIn(
   if (isAmbiguous && !field.sharesDateFormat && separator === pattern.yearDaySeparator) return undefined;
   const iso = readIso(text, onCut);
   if (iso !== undefined && isFirstWarning(field, "order"))
-    warnJob(
-      `the field "${field.name}" has ${text}, which does not match dateFormat ${JSON.stringify(field.dateFormat)}, and is read as ISO 8601, with the month before the day`,
-      `order of dates in ${field.name}`,
-    );
+    warnJob({
+      code: "DATE_AMBIGUOUS",
+      topic: `order of dates in ${field.name}`,
+      text: `the field "${field.name}" has ${text}, which does not match dateFormat ${JSON.stringify(field.dateFormat)}, and is read as ISO 8601, with the month before the day`,
+    });
   return iso;
 }
 

@@ -138,14 +138,16 @@ function checkInstance(value: object): void {
   if (isMapObject(value) || isSetObject(value) || ArrayBuffer.isView(value)) return;
   // The rows of pipelines and chains are already converted.
   if (hasToJson(value) && isFirstWarning(prototype, "toJSON"))
-    warnJob(
-      `an instance of ${value.constructor?.name} is written with all its own fields; call its toJSON() first to write only that result`,
-    );
+    warnJob({
+      code: "INSTANCE_AMBIGUOUS",
+      text: `an instance of ${value.constructor?.name} is written with all its own fields; call its toJSON() first to write only that result`,
+    });
   if (Object.keys(value).length > 0 || !isFirstWarning(prototype, "no fields")) return;
   const name = value.constructor?.name || Object.prototype.toString.call(value).slice("[object ".length, -1);
-  warnJob(
-    `an instance of ${name} has no fields of its own, so it is written as an empty object; convert it to a plain object, an array or a string first`,
-  );
+  warnJob({
+    code: "INSTANCE_AMBIGUOUS",
+    text: `an instance of ${name} has no fields of its own, so it is written as an empty object; convert it to a plain object, an array or a string first`,
+  });
 }
 
 /**

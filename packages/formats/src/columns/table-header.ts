@@ -12,6 +12,8 @@ export interface FoundHeader {
   readonly isSure: boolean;
   /** The index of another row that could be the header. It is set if the ambiguity deserves a warning but not an error. */
   readonly rival?: number;
+  /** Set if the rows above the header seem to be another table, and not a title. */
+  readonly skipsTable?: true;
 }
 
 /** Finds the header among the first rows of a file. It is the first row, unless that lacks cells or names. */
@@ -39,7 +41,19 @@ export function findHeader(rows: readonly (readonly string[])[]): FoundHeader {
   const isSure = rows[index]!.some(isNumeric) || hasNumbersBelow(rows.slice(index), width);
   return above.some((row) => isLikeRow(row, width))
     ? { index, width, isSure, rival: 0 }
-    : { index, width, isSure };
+    : { index, width, isSure, ...(hasTable(above) && { skipsTable: true }) };
+}
+
+/** Notes such as the date and the author of a report come as pairs of cells too, but few in a row have a number. */
+const tableRowsMin = 5;
+
+/** Whether many consecutive rows have several cells, and a number in the same column. */
+function hasTable(rows: readonly (readonly string[])[]): boolean {
+  return rows.some((first, at) => {
+    const run = rows.slice(at, at + tableRowsMin);
+    const isRun = run.length === tableRowsMin && run.every((row) => filledCells(row) > 1);
+    return isRun && first.some((_, column) => run.every((row) => isNumeric(row[column] ?? "")));
+  });
 }
 
 function filledCells(row: readonly string[]): number {

@@ -1,9 +1,15 @@
 /** Makes the records of typed tables (Parquet, Arrow): finds the declared columns in a file, and converts and checks their values. */
 
-import { type ColumnSpec, FanfoldError, type FieldPath, isErrorObject, isExactTime } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  FanfoldError,
+  type FieldPath,
+  isErrorObject,
+  isExactTime,
+  type Warn,
+} from "@fanfold/job";
 import { type RecordBatch, rowsOf } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
-import type { Warn } from "../reader-warning.js";
 import { AbsentParts } from "./absent-parts.js";
 import { ColumnNames } from "./column-names.js";
 import type { StoredPart } from "./stored-parts.js";
@@ -156,10 +162,11 @@ export class TableRows {
     const decimals = columns.filter(({ hasDecimals }) => hasDecimals).map(({ name }) => name);
     if (decimals.length > 0) {
       const advice = `declare them, as in ${kind}({ fields: { ${JSON.stringify(decimals[0])}: "number" } }), or as "string" to keep all digits`;
-      warn(
-        "decimals",
-        `the decimals of ${new ColumnNames(decimals)} are read as strings, so + joins them and "10" sorts before "9"; ${advice}`,
-      );
+      warn({
+        code: "READ_AS_TEXT",
+        topic: "decimals",
+        text: `the decimals of ${new ColumnNames(decimals)} are read as strings, so + joins them and "10" sorts before "9"; ${advice}`,
+      });
     }
     return columns.map((column, index) => {
       const { name, isInt64 } = column;
@@ -171,7 +178,7 @@ export class TableRows {
 
   #declared(
     fields: readonly ColumnSpec[],
-    { path, columns, hasRows }: StoredTable,
+    { path, columns, hasRows, reads }: StoredTable,
     warn: Warn,
   ): readonly TableColumn[] {
     const { names } = this;
@@ -181,16 +188,26 @@ export class TableRows {
       const message = `${inputName(path)} has no column "${needed.name}", but ${names}; declare it with "?" if files may lack it`;
       throw new FanfoldError("RECORD_MALFORMED", message, { details: { path, retry: "never" } });
     }
-    if (absent.length > 0 && hasRows) {
-      const which = absent.map(({ name }) => `"${name}"`).join(" or ");
-      warn("fields", `undefined in all rows: there is no column ${which}; the columns are ${names}`);
+    const missed = absent.filter(({ name }) => !("guessed" in this.#spec) || reads?.includes(name) !== false);
+    if (missed.length > 0 && hasRows) {
+      const which = missed.map(({ name }) => `"${name}"`).join(" or ");
+      warn({
+        code: "COLUMN_MISSING",
+        topic: `fields ${which}`,
+        text: `undefined in all rows: there is no column ${which}; the columns are ${names}`,
+      });
     }
     const parts = new AbsentParts(hasRows ? fields : []);
     for (const field of fields)
       if (parts.isOpen && field.nested !== undefined)
         parts.seeType(field, columns[names.indexOf(field.name)]?.type().nested);
     const { problems } = parts;
-    if (problems.length > 0) warn("parts", `undefined in all rows: there is ${problems.join("; and ")}`);
+    if (problems.length > 0)
+      warn({
+        code: "COLUMN_MISSING",
+        topic: "parts",
+        text: `undefined in all rows: there is ${problems.join("; and ")}`,
+      });
     return fields.map((field) => {
       const index = names.indexOf(field.name);
       const stored = columns[index];
@@ -228,10 +245,11 @@ function withMixWarning(
     const value = conversion(raw);
     if (hasWarned || typeof value !== "bigint") return value;
     hasWarned = true;
-    warn(
-      "bigints",
-      `the column ${column} gives bigints from 2^53 on and numbers below, which cannot be added or sorted together; declare it: ${kind}({ fields: { ${column}: "bigint" } })`,
-    );
+    warn({
+      code: "TYPES_MIXED",
+      topic: "bigints",
+      text: `the column ${column} gives bigints from 2^53 on and numbers below, which cannot be added or sorted together; declare it: ${kind}({ fields: { ${column}: "bigint" } })`,
+    });
     return value;
   };
 }

@@ -228,12 +228,12 @@ export class TableSink implements RecordSink {
 
 function warnOfNulls(spec: TableSpec, name: string): void {
   const message = `the column "${name}" has no value in a file, and so no type; pandas and DuckDB may refuse to read it with other files: declare it with ${spec.kind}({ fields })`;
-  if (!spec.notesSchema) warnOnce(spec, `nulls ${name}`, message);
+  if (!spec.notesSchema) warnOnce(spec, { code: "OUTPUT_FORM", topic: `nulls ${name}`, text: message });
 }
 
 function warnOfMix(spec: TableSpec, name: string): void {
   const message = `the column "${name}" has numbers and bigints and is written as 64-bit integers, but a file with only numbers in it gets doubles; declare it as "bigint" with ${spec.kind}({ fields })`;
-  if (!spec.notesSchema) warnOnce(spec, `mix ${name}`, message);
+  if (!spec.notesSchema) warnOnce(spec, { code: "TYPES_MIXED", topic: `mix ${name}`, text: message });
 }
 
 const nothing: Buffer = Buffer.alloc(0);

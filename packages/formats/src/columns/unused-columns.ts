@@ -44,7 +44,7 @@ export class UnusedColumns {
     for (const index of this.#hasRows ? this.#unused : []) {
       const name = JSON.stringify(this.#names[index]);
       const message = `the column ${name} is empty in a whole file, because no row has a field of that name; check its spelling, or name it "key" if it is for the key of a pair`;
-      warnOnce(this.#writer, `unused ${name}`, message);
+      warnOnce(this.#writer, { code: "FIELD_MISSING", topic: `unused ${name}`, text: message });
     }
   }
 }

@@ -59,10 +59,11 @@ export function unsafeDigits(text: string): string | undefined {
 /** Warns once if a field that is declared as `"number"` gets an integer that a double can only approximate. */
 export function warnIfRounded(text: string, field: { readonly name: string }): void {
   if (isHeldByDouble(text) || !isFirstWarning(field, "rounded")) return;
-  warnJob(
-    `the field "${field.name}" has ${text}, which a number holds only as ${BigInt(Number(text))}; if it is an id, declare it as "bigint", or it will miss its matches in joins`,
-    `rounded integers of ${field.name}`,
-  );
+  warnJob({
+    code: "PRECISION_LOST",
+    topic: `rounded integers of ${field.name}`,
+    text: `the field "${field.name}" has ${text}, which a number holds only as ${BigInt(Number(text))}; if it is an id, declare it as "bigint", or it will miss its matches in joins`,
+  });
 }
 
 /**

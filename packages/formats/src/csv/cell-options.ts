@@ -3,10 +3,9 @@
  * rows.
  */
 
-import type { CsvReaderSpec, GuessedSpec } from "@fanfold/job";
+import type { CsvReaderSpec, GuessedSpec, Warn } from "@fanfold/job";
 import type { CellOptions } from "../columns/cell-values.js";
 import { openNumber, openShape } from "../columns/open-numbers.js";
-import type { Warn } from "../reader-warning.js";
 import type { DialectProblem } from "./csv-dialect.js";
 import type { CsvDialect } from "./csv-rows.js";
 import { type CsvSample, tryStyle } from "./csv-separator.js";
@@ -47,10 +46,11 @@ function checkGuessedDecimal(
   const cells = tryStyle(data, style).rows.flatMap((row) => numeric.map((column) => row[column] ?? ""));
   const openText = cells.find((cell) => openShape.exec(cell)?.[1] === other);
   if (openText !== undefined && !cells.some((cell) => cell.includes(decimal)))
-    warn(
-      "numbers",
-      `${JSON.stringify(openText)} is read as ${openText.replace(other, "")}; if it is a fraction, read this file alone, with csv({ decimal: "${other}" })`,
-    );
+    warn({
+      code: "NUMBER_AMBIGUOUS",
+      topic: "numbers",
+      text: `${JSON.stringify(openText)} is read as ${openText.replace(other, "")}; if it is a fraction, read this file alone, with csv({ decimal: "${other}" })`,
+    });
 }
 
 function decimalOptionsOf(
@@ -66,7 +66,8 @@ function decimalOptionsOf(
   const { separator, openText, isMixed, unsettled = [] } = findDecimal(data, style, fieldsOfColumns);
   // Earlier releases read such files with decimal points, and their jobs must keep working.
   const prefersPoints = delimiter !== undefined || style.delimiter === ",";
-  const warnOfPoint = (text: string): void => warn("numbers", readWithPoint(text));
+  const warnOfPoint = (text: string): void =>
+    warn({ code: "NUMBER_AMBIGUOUS", topic: "numbers", text: readWithPoint(text) });
   // Earlier releases rejected a table whose declared numbers have decimal commas, so no existing job relies
   // on decimal points in such a table.
   const hasOwnCommas = unsettled.length < fieldsOfColumns.filter(isNumeric).length;

@@ -66,8 +66,10 @@ export function studiedDialect(
     const isEnough = trial.rows.length > (isAll ? 0 : 1) || sample.isWhole;
     if (isEnough) {
       const dialect = withColumns(trial, text, start.at, spec, problem);
-      const warning = isTold ? undefined : (lookalikeOf(text) ?? hiddenTable(sample, dialect, spec));
-      return warning === undefined ? dialect : { ...dialect, warning };
+      return withOtherFormat(
+        dialect,
+        isTold ? undefined : (lookalikeOf(text) ?? hiddenTable(sample, dialect, spec)),
+      );
     }
     if (isAll && sample.text.split("\n", headerLinesMax + 1).length > headerLinesMax) {
       throw problem(start.at, "a quote is never closed");
@@ -260,9 +262,13 @@ function withColumns(
   if (unused !== undefined && spec.skip === undefined) {
     const shown = JSON.stringify(unused);
     const warning = `it is read as one column, although rows contain ${shown}; if that is the delimiter, use csv({ delimiter: ${shown} }), with skip for a title; ${oneColumn(text)}`;
-    return { ...dialect, warning };
+    return withOtherFormat(dialect, warning);
   }
-  return rival === undefined ? dialect : { ...dialect, warning: openDelimiter(style.delimiter, rival) };
+  return withOtherFormat(dialect, rival && openDelimiter(style.delimiter, rival));
+}
+
+function withOtherFormat(dialect: CsvDialect, text: string | undefined): CsvDialect {
+  return text ? { ...dialect, warning: { code: "FORMAT_AMBIGUOUS", text } } : dialect;
 }
 
 /**
@@ -303,7 +309,7 @@ function withHeader(
   { rows, starts, edges }: Trial,
   text: string,
   start: number,
-  { skip, fields = [] }: CsvReaderSpec,
+  { skip, strict, fields = [] }: CsvReaderSpec,
   problem: DialectProblem,
 ): Omit<CsvDialect, "style" | "fills"> {
   const found = findHeader(rows);
@@ -328,7 +334,7 @@ function withHeader(
   const firstRow = isNamed ? "header" : firstRowOf(rows);
   if (firstRow === "data") throw problem(0, `the first row seems to be data; ${headerAdvice}`);
   if (header.some((name) => /\r(?!\n)/.test(name))) throw problem(0, "lines end in \\r alone, not in \\n");
-  const rival = isDeclared || skip !== undefined ? undefined : found.rival;
+  const rival = isDeclared || skip !== undefined ? undefined : found.skipsTable && !strict ? 0 : found.rival;
   const warning =
     rival !== undefined
       ? otherHeader(headerLine, 1 + countOf("\n", text.slice(0, start + starts[rival]!))) +
@@ -336,7 +342,7 @@ function withHeader(
       : firstRow === "open" && `the first row is read as the header, but may be data; ${headerAdvice}`;
   return {
     columns,
-    ...(warning === false ? {} : { warning }),
+    ...(warning !== false && { warning: { code: "HEADER_AMBIGUOUS", text: warning } }),
     dataAt: start + (rows.length === 0 ? 0 : edges.find((at) => at > headerAt)!),
     headerLine,
     headerText: rowText(text.slice(start + headerAt), header),
@@ -393,5 +399,5 @@ export function descriptionOf({ style, columns, fills, headerLine, warning }: Cs
     ...(comment === null ? [] : [`comments after ${comment}`]),
     ...(fills ? ["short rows filled"] : []),
   ];
-  return `${parts.join("; ")}; columns ${columns}${warning === undefined ? "" : `; ${warning}`}`;
+  return `${parts.join("; ")}; columns ${columns}${warning === undefined ? "" : `; ${warning.text}`}`;
 }

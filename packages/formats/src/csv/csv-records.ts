@@ -3,7 +3,14 @@
  */
 
 import { isUtf8 } from "node:buffer";
-import { type CsvReaderSpec, FanfoldError, type FieldSpec, type GuessedSpec } from "@fanfold/job";
+import {
+  type CsvReaderSpec,
+  FanfoldError,
+  type FieldSpec,
+  type GuessedSpec,
+  type Warn,
+  withPrefix,
+} from "@fanfold/job";
 import type { FieldLayout, RecordBatch } from "@fanfold/records";
 import { type LineBlock, recordTooLarge } from "@fanfold/stores";
 import type { CellOptions } from "../columns/cell-values.js";
@@ -13,7 +20,6 @@ import type { RecordMaker } from "../columns/record-makers.js";
 import { objectMaker } from "../columns/record-makers.js";
 import { commentMark, hasLetters, isBlank } from "../columns/table-header.js";
 import { quotedStart } from "../quoted-start.js";
-import type { Warn } from "../reader-warning.js";
 import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
 import { ColumnRecords } from "../text/column-records.js";
 import { invalidText } from "../text/encoding-error.js";
@@ -47,6 +53,9 @@ interface Table {
   /** Set if the fields are guessed. */
   readonly late: LateCells | undefined;
 }
+
+const lastRows = { count: 5, bytes: 16 * 1024 } as const;
+const notARow = new FanfoldError("RECORD_MALFORMED", "the line is not a whole row");
 
 /** Reads the rows of one file. */
 export class CsvRecords {
@@ -92,9 +101,9 @@ export class CsvRecords {
     // error.
     if (!head.isValid) new TextBlock(path, { bytes, length: dataAt, offset: 0 }, context.decoding);
     const data = { text: head.text.slice(dialect.dataAt), isWhole };
-    const warn = (kind: string, reason: string): void => context.warn?.(kind, `${path}: ${reason}`);
-    if (dialect.warning !== undefined && this.#spec.strict === true) throw problem(0, dialect.warning);
-    if (dialect.warning !== undefined) warn("dialect", dialect.warning);
+    const warn = withPrefix(`${path}: `, context.warn);
+    if (dialect.warning !== undefined && this.#spec.strict === true) throw problem(0, dialect.warning.text);
+    if (dialect.warning !== undefined) warn({ ...dialect.warning, topic: "dialect" });
     this.#table = this.#tableOf(head.named(dialect), data, { problem, warn });
     this.#quick = this.#quickFormat(this.#table);
     return dataAt;
@@ -117,12 +126,38 @@ export class CsvRecords {
   batch(block: LineBlock, context: BlockContext): RecordBatch {
     const { dialect, ids, warn } = this.#table!;
     const shortened = ids.inBlock(block);
-    if (shortened !== undefined) warn("ids", shortened);
-    const totals = block.isLast ? totalsRow(block, dialect.style.comment) : undefined;
-    if (totals !== undefined) warn("totals", totals);
+    if (shortened !== undefined) warn({ code: "PRECISION_LOST", topic: "ids", text: shortened });
+    const totals = block.isLast
+      ? (totalsRow(block, dialect.style.comment) ?? this.#oddLastRow(block))
+      : undefined;
+    if (totals !== undefined) warn({ code: "ROW_NOT_DATA", topic: "totals", text: totals });
     const quick = this.#quick;
     if (quick === undefined) return this.#rows(block, context);
     return blockBatch(quick, block, context, this.#session);
+  }
+
+  /** Returns a warning if one of the last rows does not fit a field that no step reads. Summaries stand there, under any label. */
+  #oddLastRow({ bytes, length }: LineBlock): string | undefined {
+    const { late, scanner, columnsOfFields, dialect } = this.#table!;
+    if (late === undefined || this.#session.reads === undefined || this.#skipsMalformed) return undefined;
+    const tail = bytes
+      .toString("utf8", Math.max(0, length - lastRows.bytes), length)
+      .trimEnd()
+      .split(/\r?\n/);
+    for (const line of tail.slice(length > lastRows.bytes ? 1 : 0).slice(-lastRows.count)) {
+      // The line may be the end of a cell with line breaks.
+      const [row] = scanner.scan(
+        line,
+        true,
+        () => notARow,
+        () => undefined,
+      ).rows;
+      if (row?.length !== dialect.columns.names.length || this.#table!.header.match(row)) continue;
+      const field = late.unreadMisfit((index) => row[columnsOfFields[index]!] ?? "");
+      if (field !== undefined)
+        return `the row ${quotedStart(line)} is read as a record, although its ${JSON.stringify(field)} is unlike that of the first rows; if it is a summary, remove it or skip it with skipBadRecords`;
+    }
+    return undefined;
   }
 
   #tableOf(dialect: CsvDialect, data: CsvSample, { problem, warn }: TableReports): Table {
@@ -136,16 +171,22 @@ export class CsvRecords {
       );
     const missing = fields.find(({ isOptional }, index) => !isOptional && columnsOfFields[index] === -1);
     if (missing !== undefined && hasData) throw problem(0, missingColumn([missing], columns));
-    const absent = fields.filter((_, index) => columnsOfFields[index] === -1);
+    const isRead = (name: string): boolean =>
+      guessed === undefined || this.#session.reads?.includes(name) !== false;
+    const absent = fields.filter(({ name }, index) => columnsOfFields[index] === -1 && isRead(name));
     if (absent.length > 0 && hasData)
-      warn("fields", `undefined in all rows: ${missingColumn(absent, columns, guessed === undefined)}`);
+      warn({
+        code: "COLUMN_MISSING",
+        topic: `fields ${absent.map(({ name }) => name)}`,
+        text: `undefined in all rows: ${missingColumn(absent, columns, guessed === undefined)}`,
+      });
     const cells = cellOptionsOf(this.#spec, dialect, data, { problem, warn });
     const ids = new ShortenedIds(data, dialect, this.#spec.fields);
     const shortened = ids.inHead();
-    if (shortened !== undefined) warn("ids", shortened);
+    if (shortened !== undefined) warn({ code: "PRECISION_LOST", topic: "ids", text: shortened });
     // A row of units needs a warning only if all fields are strings. Other types reject it as malformed.
     const units = fields.every(({ type }) => type === "string") ? unitsRow(data, dialect) : undefined;
-    if (units !== undefined) warn("units", units);
+    if (units !== undefined) warn({ code: "ROW_NOT_DATA", topic: "units", text: units });
     const header = new RepeatedHeader(this.#spec, dialect, data);
     return {
       dialect,
@@ -325,10 +366,11 @@ export class CsvRecords {
       return { error: problem(at, `${reason}; ${furtherCellsAdvice(row, dialect, this.#spec)}`) };
     if (made === undefined || made.error !== undefined) return { error: problem(at, reason) };
     const shown = quotedStart(row.join(dialect.style.delimiter));
-    warn(
-      "short",
-      `the row ${shown} is read with empty cells at its end: it has ${reason}; to reject such rows, use csv({ fill: false })`,
-    );
+    warn({
+      code: "ROW_INCOMPLETE",
+      topic: "short",
+      text: `the row ${shown} is read with empty cells at its end: it has ${reason}; to reject such rows, use csv({ fill: false })`,
+    });
     return made;
   }
 

@@ -4,7 +4,7 @@
  * Beyond the RFC: an empty line is not a row, a quote inside an unquoted field is data, spaces after a
  * closing quote are ignored, and both `\n` and `\r\n` end a row.
  */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, type Warning } from "@fanfold/job";
 import type { ColumnNames } from "../columns/column-names.js";
 
 /** Returned when a quoted field or a row continues past the end of the text. */
@@ -30,7 +30,7 @@ export interface CsvDialect {
   /** The header's text without its line end. If there is no header, the given names formatted as a row. */
   readonly headerText: string;
   /** A warning, with advice, if the file could also be read another way. */
-  readonly warning?: string;
+  readonly warning?: Warning;
   /** Whether the sample contains any data rows. */
   readonly hasData: boolean;
 }

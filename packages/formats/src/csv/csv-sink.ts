@@ -151,10 +151,11 @@ export class CsvSink implements RecordSink {
       line.replace(/["\r\uFEFF]/g, ""),
     );
     if (before !== now)
-      warnJob(
-        `the output "${output}" has the header ${JSON.stringify(before)} in earlier files, but ${JSON.stringify(now)} in those of this job; use the same delimiter and columns, or write the whole table again`,
-        `header of ${output}`,
-      );
+      warnJob({
+        code: "SCHEMAS_DIFFER",
+        topic: `header of ${output}`,
+        text: `the output "${output}" has the header ${JSON.stringify(before)} in earlier files, but ${JSON.stringify(now)} in those of this job; use the same delimiter and columns, or write the whole table again`,
+      });
   }
 
   #writeRow(cells: readonly unknown[], columns: readonly string[]): void {

@@ -13,6 +13,8 @@ import {
   guessCall,
   isDateType,
   literal,
+  type Warn,
+  type WarningCode,
 } from "@fanfold/job";
 import type { CellWatch } from "@fanfold/records";
 import {
@@ -28,7 +30,6 @@ import { readIso } from "../columns/date-pattern.js";
 import { patternsFitting } from "../columns/date-values.js";
 import { isOpenNumber } from "../columns/open-numbers.js";
 import { quotedStart } from "../quoted-start.js";
-import type { Warn } from "../reader-warning.js";
 import type { ReadSession } from "../text/block-batch.js";
 import type { CsvDialect } from "./csv-rows.js";
 
@@ -106,10 +107,11 @@ export class LateCells {
     if (field.type === "string") {
       if (this.watches[index] !== undefined) this.#seeText(given, index);
       if (!sampled.isOptional && this.#guessedNulls.includes(given))
-        this.#style.warn(
-          `marks ${field.name}`,
-          `the field ${JSON.stringify(field.name)} has ${quotedStart(given)}, which is read as missing, as in other columns; to keep it as text in all columns, use ${guessCall({ nulls: [] })}`,
-        );
+        this.#style.warn({
+          code: "NULL_AMBIGUOUS",
+          topic: `marks ${field.name}`,
+          text: `the field ${JSON.stringify(field.name)} has ${quotedStart(given)}, which is read as missing, as in other columns; to keep it as text in all columns, use ${guessCall({ nulls: [] })}`,
+        });
       return given === "" && !sampled.isOptional ? given : cellValue(given, field, cells, problem);
     }
     if (field.type === "number" && isUsualNumber(given, cells)) return Number(given);
@@ -124,19 +126,41 @@ export class LateCells {
     )
       this.#endWatch(
         index,
+        "NUMBER_AMBIGUOUS",
         `has ${quotedStart(text)}, which is read as ${value}; if it is a code, use ${declaring(field, "string?")}`,
       );
     return value;
   }
 
-  #missing(text: string, { name, type }: ColumnSpec): number | undefined {
+  /** Returns a field of numbers or dates that no step reads, and whose cell is a word. */
+  unreadMisfit(cellOf: (index: number) => string): string | undefined {
+    return this.#fields.find((field, index) => {
+      const text = cellOf(index).trim();
+      const isUnread = this.#sampled[index] !== undefined && !this.#areRead[index] && field.type !== "string";
+      return (
+        isUnread &&
+        /\p{L}{3}/u.test(text) &&
+        !nullText.test(text) &&
+        tried(text, field, this.#style.cells) === refused
+      );
+    })?.name;
+  }
+
+  #missing(text: string, { name, type, isOptional }: ColumnSpec): number | undefined {
     const { cells, warn } = this.#style;
-    if (type !== "number" || !/^nan$/i.test(text) || cells.nulls?.includes(text)) return undefined;
+    const isNan = type === "number" && /^nan$/i.test(text);
+    if (cells.nulls?.includes(text) || !(isNan || (isNumberType(type) && !isOptional))) return undefined;
     const call = guessCall({ nulls: [...(cells.nulls ?? []), text] });
-    warn(
-      "NaN",
-      `the field ${JSON.stringify(name)} has ${quotedStart(text)}, which is read as a number; if it stands for a missing value, use ${call}`,
-    );
+    if (!isNan) {
+      const found = `the field ${JSON.stringify(name)} has ${quotedStart(text)}, which is read as missing, although its first rows have only numbers; + then gives NaN. To confirm that, use ${call}`;
+      warn({ code: "NULL_AMBIGUOUS", topic: `marks ${name}`, text: found });
+      return undefined;
+    }
+    warn({
+      code: "NULL_AMBIGUOUS",
+      topic: "NaN",
+      text: `the field ${JSON.stringify(name)} has ${quotedStart(text)}, which is read as a number; if it stands for a missing value, use ${call}`,
+    });
     return Number.NaN;
   }
 
@@ -146,6 +170,7 @@ export class LateCells {
       if (given === "")
         this.#endWatch(
           index,
+          "NULL_AMBIGUOUS",
           `has an empty cell, which is read as "" because its first rows have none; to read it as missing, use ${declaring(field, "string?")}`,
         );
       return;
@@ -155,15 +180,16 @@ export class LateCells {
     const call = typedCall(text, field.name, this.#style);
     this.#endWatch(
       index,
+      "TYPES_MIXED",
       call &&
         `is empty in its first rows, so ${quotedStart(text)} is read as text; to convert it, use ${call}`,
     );
   }
 
-  #endWatch(index: number, warning: string | undefined): void {
+  #endWatch(index: number, code: WarningCode, warning: string | undefined): void {
     const { name } = this.#fields[index]!;
     if (warning !== undefined)
-      this.#style.warn(`late ${name}`, `the field ${JSON.stringify(name)} ${warning}`);
+      this.#style.warn({ code, topic: `late ${name}`, text: `the field ${JSON.stringify(name)} ${warning}` });
     this.watches[index] = undefined;
   }
 

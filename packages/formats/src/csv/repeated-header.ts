@@ -1,8 +1,7 @@
 /** Recognises a header that is repeated among the rows, as after `cat a.csv b.csv`. */
-import type { CsvReaderSpec } from "@fanfold/job";
+import type { CsvReaderSpec, Warn } from "@fanfold/job";
 import { hasLetters, hasNameAboveNumbers } from "../columns/table-header.js";
 import { quotedStart } from "../quoted-start.js";
-import type { Warn } from "../reader-warning.js";
 import type { CsvDialect } from "./csv-rows.js";
 import { type CsvSample, tryStyle } from "./csv-separator.js";
 
@@ -60,7 +59,11 @@ export class RepeatedHeader {
     const advice =
       columns.names.length > 1 ? `use csv({ skip: ${Math.max(0, headerLine - 1)} })` : "skip it in map";
     const found = `a row repeats the header ${quotedStart(this.#text)} and is read as a record`;
-    warn("header", `${found}; if it is the header of an appended file, ${advice}`);
+    warn({
+      code: "ROW_NOT_DATA",
+      topic: "header",
+      text: `${found}; if it is the header of an appended file, ${advice}`,
+    });
     return false;
   }
 

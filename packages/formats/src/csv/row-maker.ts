@@ -73,8 +73,9 @@ function addLookUp(prototype: object, columns: ColumnNames): void {
 }
 
 function warn(name: string, columns: ColumnNames): void {
-  warnJob(
-    `csv: a row has no column "${name}", so it is undefined; the columns are ${columns}${columns.advice}`,
-    `csv column ${name}`,
-  );
+  warnJob({
+    code: "FIELD_MISSING",
+    topic: `csv column ${name}`,
+    text: `csv: a row has no column "${name}", so it is undefined; the columns are ${columns}${columns.advice}`,
+  });
 }

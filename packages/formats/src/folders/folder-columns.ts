@@ -147,11 +147,11 @@ export class FolderColumns {
           this.#warnOfNull(column);
         const value = valueOfText(isNull ? null : text, column, problem);
         if (isDateObject(value) && /\.\d{3}0*[1-9]/.test(text!))
-          warnOnce(
-            this.#reader,
-            `cut times of ${column.name}`,
-            `the partition column ${cutTimesMessage(column.name)}`,
-          );
+          warnOnce(this.#reader, {
+            code: "PRECISION_LOST",
+            topic: `cut times of ${column.name}`,
+            text: `the partition column ${cutTimesMessage(column.name)}`,
+          });
         return [column.name, value];
       }),
     );
@@ -159,7 +159,7 @@ export class FolderColumns {
 
   #warnOfNull({ name }: Column): void {
     const message = `the folder ${name}=NULL is read as the text "NULL", but DuckDB uses that name for null values; give inFolders the option nulls: ["NULL"] if it means null, or nulls: [] if it is text`;
-    warnOnce(this.#reader, `null ${name}`, message);
+    warnOnce(this.#reader, { code: "NULL_AMBIGUOUS", topic: `null ${name}`, text: message });
   }
 }
 

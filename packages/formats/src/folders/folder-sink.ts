@@ -256,17 +256,19 @@ export class FolderSink implements RecordSink {
     this.#rows.close();
     this.#memory.close();
     for (const name of this.hasNothing ? [] : this.#unseen)
-      warnJob(
-        `inFolders: no row of this task has a field "${name}", so all are in the folder ${folderName(name, null)}`,
-      );
+      warnJob({
+        code: "FIELD_MISSING",
+        text: `inFolders: no row of this task has a field "${name}", so all are in the folder ${folderName(name, null)}`,
+      });
     this.#summary = await this.#list?.close();
     if (this.#header !== undefined) noteHeader(this.#summary!.path, this.#writer, this.#header);
     if (this.#summary === undefined || this.#schema === undefined) return;
     const { kind, notesSchema } = this.#writer as TableSpec;
     if (columnTypes === undefined)
-      warnJob(
-        `inFolders: a column has values of different types, so the files have different schemas, and other programs may refuse them; declare the columns with ${kind}({ fields })`,
-      );
+      warnJob({
+        code: "SCHEMAS_DIFFER",
+        text: `inFolders: a column has values of different types, so the files have different schemas, and other programs may refuse them; declare the columns with ${kind}({ fields })`,
+      });
     else if (notesSchema) noteSchema(this.#summary.path, this.#writer as TableSpec, columnTypes);
   }
 
@@ -305,7 +307,7 @@ export class FolderSink implements RecordSink {
       throw new FanfoldError("VALUE_UNSUPPORTED", message("would have none"), {
         details: { retry: "never" },
       });
-    warnJob(message('get an empty column "column0"'));
+    warnJob({ code: "OUTPUT_FORM", text: message('get an empty column "column0"') });
     return blankRow;
   }
 
@@ -313,7 +315,7 @@ export class FolderSink implements RecordSink {
     this.#header ??= names;
     if (isDeepStrictEqual(names, this.#header)) return;
     const message = `the files of inFolders have different columns, and other programs may refuse or misread them: ${differingHeaders(this.#header, names)}`;
-    warnOnce(this.#writer, "headers", message);
+    warnOnce(this.#writer, { code: "SCHEMAS_DIFFER", topic: "headers", text: message });
   }
 
   /**

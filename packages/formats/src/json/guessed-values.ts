@@ -112,6 +112,11 @@ export class GuessedValues {
       const call = callFor(field, type === "int32" && name === field ? "bigint?" : "json?");
       throw problem(misfit(value, name, "numbers, which cannot hold it", call));
     }
+    if (typeof value === "string" && (type === "int32" || (type === "number" && !nonFinite.has(value))))
+      this.#warn(
+        name,
+        `has the text ${shown(value)}, unlike the numbers in its first rows, so + joins them. Convert the values with Number(), and declare the field with ${callFor(field, "json?")}`,
+      );
     if (type !== "bigint" && !(type === "number" && nonFinite.has(value))) return value;
     if (typeof value === "string")
       this.#warn(
@@ -150,10 +155,11 @@ export class GuessedValues {
 
   #warn(name: string, text: string): void {
     if (isFirstWarning(this.#guessed, name))
-      warnJob(
-        withGuessCalls(`the field ${JSON.stringify(name)} ${text}`, this.#guessed.given),
-        `late values of ${name}`,
-      );
+      warnJob({
+        code: "TYPES_MIXED",
+        topic: `late values of ${name}`,
+        text: withGuessCalls(`the field ${JSON.stringify(name)} ${text}`, this.#guessed.given),
+      });
   }
 }
 

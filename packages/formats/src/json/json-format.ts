@@ -46,7 +46,7 @@ export const jsonReader: FormatReader<JsonSpec> = {
 export const jsonWriter: FormatWriter<WriterOf<"jsonLines">> = {
   open: (spec, fileStem) => {
     const [path, compress] = textOutput(`${fileStem}.jsonl`, spec);
-    return new JsonLinesSink(path, spec.dates, compress);
+    return new JsonLinesSink(path, spec.dates, compress, spec.bigints);
   },
 };
 

@@ -59,7 +59,8 @@ export function jsonFieldParser(
   const parse = projectingParser({ fields, project, bigints }, session);
   return (block, context) => {
     const absent = block.offset === 0 ? absentJsonFields(block, fields) : undefined;
-    if (absent !== undefined) context.warn?.("fields", `${context.path}: ${absent}`);
+    if (absent !== undefined)
+      context.warn?.({ code: "COLUMN_MISSING", topic: "fields", text: `${context.path}: ${absent}` });
     return findOther === undefined ? parse(block, context) : jsonLineBatch(block, context, project, bigints);
   };
 }

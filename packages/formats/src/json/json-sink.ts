@@ -4,7 +4,7 @@ import { type DateColumns, isByteArray, isDateObject, isSwitchedOff } from "@fan
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/records";
 import { type Compress, type Outlet, OutputFile } from "@fanfold/stores";
 import { DateWriter } from "../columns/date-writer.js";
-import { isFields, isPlainJson, jsonFieldText, jsonTextOf } from "../columns/json-text.js";
+import { isFields, isPlainJson, jsonColumnText, jsonFieldText, jsonTextOf } from "../columns/json-text.js";
 import { type LineFormat, LineWriter } from "../columns/line-writer.js";
 
 /** Once per this many rows on the slow path, the current row's shape is used to set up the fast path. */
@@ -21,10 +21,13 @@ export class JsonLinesSink implements RecordSink {
   /** The fast writer for objects, with the field names that it was created for. */
   #lines: { readonly names: readonly string[]; readonly writer: LineWriter } | undefined;
   #slowRows = 0;
+  readonly #jsonOf: (value: unknown) => string;
 
-  constructor(to: string | Outlet, dates?: DateColumns, compress?: Compress) {
-    if (dates === undefined) this.kernelLines = "jsonLines";
-    else this.#dates = new DateWriter("jsonLines", dates);
+  /** @param bigints with `"number"`, the fast writers are not used, because they quote bigints */
+  constructor(to: string | Outlet, dates?: DateColumns, compress?: Compress, bigints?: "number") {
+    this.#jsonOf = bigints === "number" ? jsonColumnText : jsonTextOf;
+    if ((dates ?? bigints) === undefined) this.kernelLines = "jsonLines";
+    if (dates !== undefined) this.#dates = new DateWriter("jsonLines", dates);
     this.#file = new OutputFile(to, compress);
   }
 
@@ -57,7 +60,8 @@ export class JsonLinesSink implements RecordSink {
   }
 
   #writerFor(names: readonly string[]): LineWriter | undefined {
-    if (names.length === 0 || isSwitchedOff("generated-code")) return undefined;
+    if (names.length === 0 || this.#jsonOf !== jsonTextOf || isSwitchedOff("generated-code"))
+      return undefined;
     if (!isDeepStrictEqual(this.#lines?.names, names)) {
       this.#lines?.writer.flush();
       this.#lines = { names, writer: new LineWriter(this.#file, lineFormat(names, this.#dates)) };
@@ -70,14 +74,14 @@ export class JsonLinesSink implements RecordSink {
    */
   #textOf(value: unknown, name: string): string {
     const dates = this.#dates;
-    if (dates === undefined) return jsonTextOf(value);
-    if (!isFields(value)) return jsonTextOf(dates.jsonOf(value, name));
+    if (dates === undefined) return this.#jsonOf(value);
+    if (!isFields(value)) return this.#jsonOf(dates.jsonOf(value, name));
     const fields = { ...value };
     for (const field of Object.keys(fields)) {
       const stored = dates.jsonOf(fields[field], field);
       if (stored !== fields[field]) fields[field] = stored;
     }
-    return jsonTextOf(fields);
+    return this.#jsonOf(fields);
   }
 
   flush(): void {

@@ -53,10 +53,11 @@ function lookForEscapes(
   const at = bytes.subarray(0, length).indexOf(backslash);
   if (at < 0 || !/\\[tnr\\]/.test(bytes.toString("latin1", at, length))) return;
   const advice = "use splitFields({ …, escapes: true }) to get the values that were written";
-  warn?.(
-    "escapes",
-    `${path} seems to be an output of tsv(), and its escapes such as \\\\ and \\t are read literally; ${advice}`,
-  );
+  warn?.({
+    code: "FORMAT_AMBIGUOUS",
+    topic: "escapes",
+    text: `${path} seems to be an output of tsv(), and its escapes such as \\\\ and \\t are read literally; ${advice}`,
+  });
 }
 
 /** Warns of a file whose first line has all its fields in quotes, as spreadsheets write them. */
@@ -73,10 +74,11 @@ function lookForQuotes(
     .split(delimiter);
   if (fields.length < 2 || !fields.every((field) => /^".*"$/.test(field))) return;
   const advice = `csv({ delimiter: ${JSON.stringify(delimiter)} }) removes the quotes`;
-  context.warn?.(
-    "quotes",
-    `${context.path} has its fields in quotes, which are kept in the values; ${advice}`,
-  );
+  context.warn?.({
+    code: "FORMAT_AMBIGUOUS",
+    topic: "quotes",
+    text: `${context.path} has its fields in quotes, which are kept in the values; ${advice}`,
+  });
 }
 
 /**
@@ -90,7 +92,7 @@ function lookForOtherRows(
 ): void {
   const { bytes, length, isLast } = block;
   const totals = isLast ? totalsRow(block, null) : undefined;
-  if (totals !== undefined) warn?.("totals", `${path}: ${totals}`);
+  if (totals !== undefined) warn?.({ code: "ROW_NOT_DATA", topic: "totals", text: `${path}: ${totals}` });
   const hasEmptyRow = (start: number): boolean => {
     const text = bytes.toString("utf8", start, Math.min(length, start + edgeBytes));
     const [, ...rests] = text.split(`\n${delimiter}${delimiter}`);
@@ -98,7 +100,11 @@ function lookForOtherRows(
   };
   if (!hasEmptyRow(0) && !(length > edgeBytes && hasEmptyRow(length - edgeBytes))) return;
   const advice = "for a spreadsheet's table use csv(), which skips empty rows and a title above the header";
-  warn?.("empty", `${path} has lines that contain only delimiters, which are read as records; ${advice}`);
+  warn?.({
+    code: "ROW_NOT_DATA",
+    topic: "empty",
+    text: `${path} has lines that contain only delimiters, which are read as records; ${advice}`,
+  });
 }
 
 /** How many bytes are searched at each end of a block. This covers a title or an empty row. */

@@ -69,7 +69,8 @@ function checkNotArchive(
   // Without zero bytes, a file such as Rich Text is text too.
   if (signature === undefined || !bytes.includes(0)) return;
   const error = notText(path, signature);
-  if (decoding.encoding !== "UTF-8" || decoding.invalid === "replace") warn?.("not text", error.message);
+  if (decoding.encoding !== "UTF-8" || decoding.invalid === "replace")
+    warn?.({ code: "FORMAT_AMBIGUOUS", topic: "not text", text: error.message });
   else if (isUtf8(bytes)) throw error;
 }
 
@@ -79,7 +80,7 @@ function asUtf8(
 ): Pick<LineBlock, "bytes" | "length"> {
   const encoding = textEncodingOf(bytes, decoding);
   const warning = encodingWarning(path, bytes.subarray(0, textHeadBytes), encoding, decoding.told);
-  if (warning !== undefined) warn?.("encoding", warning);
+  if (warning !== undefined) warn?.({ code: "ENCODING_AMBIGUOUS", topic: "encoding", text: warning });
   if (warn !== undefined) guessWarner(path, { encoding, endsInReturns: false }, warn)?.(bytes);
   const converted = encoding === undefined ? bytes : utf8Of(encoding.textOf(bytes), encoding);
   return { bytes: converted, length: converted.length };

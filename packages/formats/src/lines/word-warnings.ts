@@ -35,7 +35,8 @@ export function wordCheck(pattern: RegExp | undefined): (block: LineBlock, conte
   return (block, { path, warn }) => {
     const text = block.bytes.subarray(0, block.length);
     const found = warnings.find(({ bytes }) => text.includes(bytes));
-    if (found !== undefined) warn?.("words", `${path} ${found.message}`);
+    if (found !== undefined)
+      warn?.({ code: "VALUE_CHANGED", topic: "words", text: `${path} ${found.message}` });
     warnings = found === undefined ? warnings.filter(({ isSampled }) => !isSampled) : [];
   };
 }

@@ -10,6 +10,8 @@ import {
   isSwitchedOff,
   notePath,
   type ScanRequest,
+  type Warn,
+  withPrefix,
 } from "@fanfold/job";
 import { MemoryBudget, type RecordBatch, type Reservation } from "@fanfold/records";
 import type { InputFile } from "@fanfold/stores";
@@ -23,7 +25,6 @@ import { TableRows } from "../columns/table-rows.js";
 import type { TableSpec } from "../columns/table-schema.js";
 import { corrupt } from "../file-errors.js";
 import type { FileLook } from "../format.js";
-import type { Warn } from "../reader-warning.js";
 import { chosenLeaves, declaredPaths, leafKey, leavesIn } from "./chosen-leaves.js";
 import { cellsOfRows, type FileView, keptRows, type SourcedColumn, viewedColumns } from "./file-view.js";
 import { groupChoice } from "./group-choice.js";
@@ -77,7 +78,7 @@ export async function* parquetBatches(
   const { file, memory = new MemoryBudget(memoryBytesUsual) } = input;
   const { path, start, end } = file.range;
   const opened = await openParquet(file, input.head);
-  const warn: Warn = (kind, reason) => input.warn?.(kind, `${inputName(path)}: ${reason}`);
+  const warn = withPrefix(`${inputName(path)}: `, input.warn);
   const { table, columns, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn, input);
   const groups = rowGroups.filter((group) => group.start >= start && group.start < end);
   const readBytes = readBytesOf(groups, wanted, { file, memory });
@@ -246,7 +247,9 @@ function storedColumnsOf(
   reads: readonly string[] | undefined,
   view: FileView | undefined,
 ): readonly SourcedColumn[] {
-  const calendar = calendarOf(metadata, (message) => warn("calendar", message));
+  const calendar = calendarOf(metadata, (message) =>
+    warn({ code: "DATE_AMBIGUOUS", topic: "calendar", text: message }),
+  );
   const isPlain = (tree: SchemaTree, field: ColumnSpec | undefined): boolean =>
     isFlat(tree) &&
     field?.elements === undefined &&

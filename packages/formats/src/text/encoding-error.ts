@@ -1,8 +1,7 @@
 /** Builds the messages about bytes that are invalid in a file's encoding, with the option that would read them. */
 import { isUtf8 } from "node:buffer";
-import { FanfoldError, guessCall } from "@fanfold/job";
+import { FanfoldError, guessCall, type Warn } from "@fanfold/job";
 import { encodingOf, inputName, notText, signatureOf, type TextForm } from "@fanfold/stores";
-import type { Warn } from "../reader-warning.js";
 
 /** The decoding options of a text, whose bytes have already been converted to UTF-8. */
 export interface TextRules {
@@ -67,13 +66,19 @@ export function guessWarner(
     const text = lines.toString();
     const isMostlyUtf8 =
       text.replace(/[\0-\x7f\uFFFD]+/g, "").length >= text.replace(/[^\uFFFD]+/g, "").length;
+    // Western languages have single letters among ASCII ones. Other alphabets have whole words.
+    const isPlain =
+      !isMostlyUtf8 &&
+      !mayBeMac &&
+      !/[\x80-\xff]{3}|[a-z][\xa3\xb1\xb3\xb6\xb9\xbc\xbf\xf0\xfd\xfe]/i.test(lines.toString("latin1"));
     const advice = isMostlyUtf8
       ? `The rest is read as UTF-8. To replace such bytes with U+FFFD, use ${guessCall({ invalid: "replace" })}`
       : `To confirm that, read this file with ${guessCall({ encoding: name })}${others.join("")}`;
-    warn(
-      "guessed encoding",
-      `${inputName(path)} has text that is not UTF-8, which is read as ${name}: ${JSON.stringify(encoding.textOf(near))}. ${advice}`,
-    );
+    warn({
+      code: isPlain ? "ENCODING_GUESSED" : "ENCODING_AMBIGUOUS",
+      topic: "guessed encoding",
+      text: `${inputName(path)} has text that is not UTF-8, which is read as ${name}: ${JSON.stringify(encoding.textOf(near))}. ${advice}`,
+    });
   };
 }
 

@@ -68,7 +68,7 @@ async function* textBatches<Spec extends ReaderSpec>(
   const text = await (parsing.open ?? plainInputOf)(input, spec);
   const { form, isDocument = false } = text;
   const context = { path, decoding: rulesOf(spec, form), recordBytesMax, warn };
-  if (form.warning !== undefined) warn("encoding", form.warning);
+  if (form.warning !== undefined) warn({ code: "ENCODING_AMBIGUOUS", topic: "encoding", text: form.warning });
   const records = parsing.records(spec, session);
   const first = await showBeginning(text, records, context);
   const warnOfGuess = guessWarner(path, form, warn);

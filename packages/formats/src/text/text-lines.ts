@@ -1,4 +1,5 @@
 /** Splits a text block into lines. A line ends in `\n` or `\r\n`; a `\r` anywhere else is data. */
+import type { Warn } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
 import { type LineBlock, recordTooLarge } from "@fanfold/stores";
 import type { TextRules } from "./encoding-error.js";
@@ -9,8 +10,8 @@ export interface BlockContext {
   readonly path: string;
   readonly decoding: TextRules;
   readonly recordBytesMax: number;
-  /** Warns about something that may be misread, once per kind. */
-  readonly warn?: (kind: string, message: string) => void;
+  /** Warns about something that may be misread, once per topic. */
+  readonly warn?: Warn;
   readonly inputBytes: number;
 }
 

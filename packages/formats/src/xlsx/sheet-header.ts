@@ -62,11 +62,15 @@ function usedColumns(rows: readonly SheetRow[]): readonly number[] {
   return [...new Set(places)].sort((a, b) => a - b);
 }
 
+/** More single cells than this above a header may be a list of their own. */
+const titlesMax = 10;
+
 function headerAmong(
   rows: readonly SheetRow[],
   texts: readonly (readonly string[])[],
 ): { readonly index: number; readonly rival?: number | undefined } {
-  const { index, isSure, rival } = findHeader(texts);
+  const { index, isSure, rival, skipsTable } = findHeader(texts);
+  if (skipsTable) return { index, rival: 0 };
   const counts = rows.map(({ cells }) => cells.filter(isFilled).length);
   const isBelowTitles = (at: number): boolean => counts.slice(0, at).every((count) => count === 1);
   if (index > 0 && !isSure && rival === 0) return { index: 0, rival: index };
@@ -75,5 +79,10 @@ function headerAmong(
   const most = Math.max(...counts);
   const full = counts.findIndex((count) => count * 2 > most);
   if (full === 0 || rows[full]!.cells.some((cell) => typeof cell !== "string")) return { index, rival };
-  return isBelowTitles(full) ? { index: full } : { index, rival: full };
+  // A remark beside a list fills its row too, but the rows below it are as narrow as those above.
+  const below = counts.slice(full + 1);
+  if (below.filter((count) => count * 2 > most).length * 2 < below.length) return { index, rival };
+  return isBelowTitles(full)
+    ? { index: full, rival: full > titlesMax ? 0 : undefined }
+    : { index, rival: full };
 }

@@ -1,9 +1,8 @@
 /** Converts the rows of a sheet to records. */
-import { FanfoldError, type FieldSpec, isDateObject } from "@fanfold/job";
+import { FanfoldError, type FieldSpec, isDateObject, type Warn } from "@fanfold/job";
 import { cellValue, nullText, typeNamed } from "../columns/cell-values.js";
 import type { ReaderOf } from "../format.js";
 import { quotedStart } from "../quoted-start.js";
-import type { Warn } from "../reader-warning.js";
 import { type SheetHeader, unnamedColumn } from "./sheet-header.js";
 import { type Cell, cellName, isFilled, type SheetRow, textOfCell } from "./sheet-rows.js";
 
@@ -12,6 +11,8 @@ export interface SheetContext {
   /** Names the sheet and its file in messages. */
   readonly title: string;
   readonly warn: Warn;
+  /** The fields that the job reads; undefined for all. */
+  readonly reads: readonly string[] | undefined;
 }
 
 const errorText = /^#(?:N\/A|[A-Z][A-Z/0_]*[!?])$/;
@@ -54,7 +55,8 @@ export class SheetRecords {
       const message = `${context.title} has no column ${JSON.stringify(name)}; its columns are ${columns}`;
       if (!isOptional)
         throw new FanfoldError("RECORD_MALFORMED", message, { details: { path: context.path } });
-      if (spec.guessed === undefined) context.warn(`column ${name}`, message);
+      if (spec.guessed === undefined || context.reads?.includes(name) !== false)
+        context.warn({ code: "COLUMN_MISSING", topic: `column ${name}`, text: message });
     }
   }
 
@@ -73,10 +75,11 @@ export class SheetRecords {
       const name = unnamedColumn(place);
       if (fields === undefined) record[name in record ? `${name}_2` : name] = this.#cellAt(row, place);
       else
-        this.#context.warn(
-          name,
-          `${this.#nameOf(row, place)} has no header, and is left out; to read it, use ${asText(name)}`,
-        );
+        this.#context.warn({
+          code: "DATA_LEFT_OUT",
+          topic: name,
+          text: `${this.#nameOf(row, place)} has no header, and is left out; to read it, use ${asText(name)}`,
+        });
     });
     return record;
   }
@@ -96,6 +99,7 @@ export class SheetRecords {
     // Spreadsheets show 15 digits, which hides the error in a result such as 0.1 + 0.2.
     const isRounded = type !== "string" && typeof cell === "number" && !Number.isInteger(cell);
     const text = textOfCell(isRounded ? Number(cell.toPrecision(15)) : cell);
+    if (type === "string" && typeof cell !== "string" && isGuessed) this.#checkLate(row, place, field, text);
     if (type === "string") return text;
     const problem = (reason: string): FanfoldError =>
       new FanfoldError("RECORD_MALFORMED", `${this.#nameOf(row, place)}: ${reason}`, {
@@ -105,10 +109,11 @@ export class SheetRecords {
     if (isMissingCell(text)) {
       if (!isOptional) throw problem(`${shown()}; if values may be missing, declare it as "${type}?"`);
       if (errorText.test(text))
-        this.#context.warn(
-          "error cells",
-          `${this.#nameOf(row, place)} has the error ${text}, which is read as a missing "${name}"; to confirm that, use xlsx({ nulls: ${JSON.stringify([...(this.#spec.nulls ?? []), text])} })`,
-        );
+        this.#context.warn({
+          code: "NULL_AMBIGUOUS",
+          topic: "error cells",
+          text: `${this.#nameOf(row, place)} has the error ${text}, which is read as a missing "${name}"; to confirm that, use xlsx({ nulls: ${JSON.stringify([...(this.#spec.nulls ?? []), text])} })`,
+        });
       return undefined;
     }
     const misfit = (): FanfoldError => problem(`${shown()}; to read the column as text, use ${asText(name)}`);
@@ -120,6 +125,18 @@ export class SheetRecords {
         ? misfit()
         : problem(reason.replaceAll("csv({", "xlsx({")),
     );
+  }
+
+  /** Warns of a number or a date in a column that is text only because the sampled workbooks have no value in it. */
+  #checkLate(row: SheetRow, place: number, { name }: FieldSpec, text: string): void {
+    if (!this.#spec.guessed!.empty?.includes(name) || this.#context.reads?.includes(name) === false) return;
+    const cell = row.cells[place];
+    const type = isDateObject(cell) ? "timestamp" : typeof cell;
+    this.#context.warn({
+      code: "TYPES_MIXED",
+      topic: `late ${name}`,
+      text: `the field ${JSON.stringify(name)} is empty in the first workbooks, so ${text} in ${this.#nameOf(row, place)} is read as text; to convert it, use xlsx({ fields: { ${JSON.stringify(name)}: "${type}?" } })`,
+    });
   }
 
   #nameOf(row: SheetRow, place: number): string {

@@ -5,7 +5,7 @@ import { type InputFile, inputName } from "@fanfold/stores";
 import { isZip, type ZipEntry, zipEntries } from "../archives/zip-members.js";
 import { corrupt, unsupported } from "../file-errors.js";
 import type { OpenInput } from "../open-input.js";
-import { type NumberKind, numberKindOf } from "./serial-dates.js";
+import { type NumberKind, numberKindOf } from "./number-kinds.js";
 import { CellText, localName, parsePart, unescaped, type XmlListener } from "./xml-part.js";
 
 export interface Sheet {
@@ -40,6 +40,11 @@ export async function openWorkbook(
   if (compression !== undefined)
     throw unsupported(path, `is compressed with ${compression}; decompress the workbook first`);
   const other = "is not an .xlsx workbook; save it in that format, without a password";
+  if (head.toString("hex", 0, 4) === "d0cf11e0")
+    throw unsupported(
+      path,
+      "has a password, or is in the old format .xls; save it as .xlsx, without a password",
+    );
   if (!isZip(head)) throw unsupported(path, other);
   const parts = new Map<string | undefined, ZipEntry>();
   // Only the parts that are read count towards the limit.
@@ -141,9 +146,10 @@ async function kindsOf(name: string | undefined, read: ReadPart): Promise<readon
   const parents: string[] = [];
   await read(name, {
     open(element, attributes) {
-      const parent = parents.at(-1);
+      // Of the variants of an element (ECMA-376, part 3), a reader that knows no extensions takes the fallback.
+      const parent = parents.findLast((each) => each !== "AlternateContent" && each !== "Fallback");
       parents.push(element);
-      if (parent !== "numFmts" && parent !== "cellXfs") return;
+      if (element !== (parent === "numFmts" ? "numFmt" : parent === "cellXfs" && "xf")) return;
       const { numFmtId = "0", formatCode = "" } = attributes();
       if (parent === "numFmts") codes.set(Number(numFmtId), unescaped(formatCode));
       else ids.push(Number(numFmtId));

@@ -1,11 +1,13 @@
 /** The reader of `xlsx()`. */
-import { FanfoldError, type XlsxSpec } from "@fanfold/job";
+
+import { FanfoldError, type Warn, type XlsxSpec } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
+import { ColumnNames } from "../columns/column-names.js";
 import type { FileLook, FormatReader, ReadContext, ReaderOf } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { isMalformed } from "../text/malformed.js";
-import { sheetHeader } from "./sheet-header.js";
+import { type SheetHeader, sheetHeader } from "./sheet-header.js";
 import { SheetRecords } from "./sheet-records.js";
 import { hasData, type SheetRow, sheetRows } from "./sheet-rows.js";
 import { openWorkbook, type Sheet, type Workbook } from "./workbook.js";
@@ -26,15 +28,17 @@ async function* read(
   const sheet = await chosenSheet(book, spec);
   const title = `sheet ${JSON.stringify(sheet.name)} of ${inputName(path)}`;
   const onUnsaved = (cell: string): void =>
-    warn(
-      "formulas",
-      `the formula in cell ${cell} of ${title} has no saved result, and is read as missing; to calculate it, save the workbook in Excel or LibreOffice`,
-    );
+    warn({
+      code: "NULL_AMBIGUOUS",
+      topic: "formulas",
+      text: `the formula in cell ${cell} of ${title} has no saved result, and is read as missing; to calculate it, save the workbook in Excel or LibreOffice`,
+    });
   let table: SheetRecords | undefined;
   for await (let rows of tableRows(sheetRows(book, sheet, onUnsaved), spec)) {
     if (table === undefined) {
       const header = sheetHeader(rows.slice(0, firstRowsMax), spec);
-      table = new SheetRecords(spec, header, { path, title, warn });
+      table = new SheetRecords(spec, header, { path, title, warn, reads: session.reads });
+      if (spec.guessed !== undefined) await checkOtherSheets(book, sheet, spec, header, warn);
       rows = rows.slice(header.start);
       const warning =
         header.unnamed === undefined
@@ -42,7 +46,7 @@ async function* read(
           : `the header seems to be data; if so, use xlsx({ header: ${JSON.stringify(header.unnamed)} })`;
       // Declared fields confirm the header.
       if (warning !== undefined && (spec.fields === undefined || spec.guessed !== undefined))
-        warn("header", `in ${title}, ${warning}`);
+        warn({ code: "HEADER_AMBIGUOUS", topic: "header", text: `in ${title}, ${warning}` });
     }
     yield { path, inputBytes: input.file.takeBytesRead(), ...recordsOf(rows, table, session.skipsMalformed) };
   }
@@ -69,13 +73,58 @@ function recordsOf(
 async function look(spec: XlsxSpec, input: OpenInput): Promise<FileLook> {
   const book = await openWorkbook(input, spec);
   const sheet = await chosenSheet(book, spec);
-  const others: string[] = [];
-  for (const other of spec.sheet === undefined ? book.sheets : [])
-    if (other !== sheet && !other.isHidden && (await hasData(book, other))) others.push(other.name);
+  const { columns, unnamed, warning } = await headerOf(book, sheet, spec);
+  const others = await otherSheets(book, sheet, spec, columns);
+  const isContinued = others.some(({ hasSameColumns }) => hasSameColumns);
+  const names = others.map(({ name }) => name);
+  return {
+    columns,
+    sheet: { name: sheet.name, others: names, isContinued, unnamed, hasRival: warning !== undefined },
+  };
+}
+
+async function headerOf(book: Workbook, sheet: Sheet, spec: XlsxSpec): Promise<SheetHeader> {
   let first: readonly SheetRow[] = [];
   for await (first of tableRows(sheetRows(book, sheet), spec)) break;
-  const { columns, unnamed, warning } = sheetHeader(first.slice(0, firstRowsMax), spec);
-  return { columns, sheet: { name: sheet.name, others, unnamed, hasRival: warning !== undefined } };
+  return sheetHeader(first.slice(0, firstRowsMax), spec);
+}
+
+/** Returns the visible sheets with data that are not read, unless the job has chosen one. A sheet that is too large to be read counts as having data. */
+async function otherSheets(
+  book: Workbook,
+  chosen: Sheet,
+  spec: XlsxSpec,
+  { names }: ColumnNames,
+): Promise<readonly { readonly name: string; readonly hasSameColumns: boolean }[]> {
+  const others = [];
+  for (const sheet of spec.sheet === undefined ? book.sheets : []) {
+    if (sheet === chosen || sheet.isHidden || !(await hasData(book, sheet))) continue;
+    const { header: _, ...unnamed } = spec;
+    const header = await headerOf(book, sheet, unnamed).catch(() => undefined);
+    const hasSameColumns = header === undefined || names.every((name) => header.columns.indexOf(name) >= 0);
+    others.push({ name: sheet.name, hasSameColumns });
+  }
+  return others;
+}
+
+/** Warns of a sheet that is left out although it continues the table, or is the one that is read of the other workbooks. */
+async function checkOtherSheets(
+  book: Workbook,
+  sheet: Sheet,
+  spec: ReaderOf<"xlsx">,
+  { columns }: SheetHeader,
+  warn: Warn,
+): Promise<void> {
+  const others = await otherSheets(book, sheet, spec, columns);
+  const usual = others.find(({ name }) => spec.guessed?.sheets?.includes(name));
+  const likely = usual ?? others.find(({ hasSameColumns }) => hasSameColumns);
+  if (likely === undefined) return;
+  const [path, names] = [inputName(book.file.range.path), new ColumnNames(others.map(({ name }) => name))];
+  warn({
+    code: "DATA_LEFT_OUT",
+    topic: `sheets ${sheet.name} ${likely.name}`,
+    text: `only the sheet ${JSON.stringify(sheet.name)} is read, and there is also data in ${names} of ${path}. To choose a sheet, use xlsx({ sheet: ${JSON.stringify(likely.name)} })`,
+  });
 }
 
 /** Drops the skipped rows. The first batch has all rows that decide the header. */

@@ -87,10 +87,13 @@ export class CellText {
   #text = "";
   #isInValue = false;
   #isInGuide = false;
+  #isInline = false;
 
   /** Call it where an element opens or closes. */
   pass(name: string, isOpen: boolean): void {
-    if (name === "v" || name === "t") this.#isInValue = isOpen;
+    // An inline string replaces a value in the same cell.
+    if (name === "is" && isOpen) [this.#text, this.#isInline] = ["", true];
+    else if (name === "t" || (name === "v" && !this.#isInline)) this.#isInValue = isOpen;
     else if (name === "rPh") this.#isInGuide = isOpen;
   }
 
@@ -98,14 +101,12 @@ export class CellText {
     if (this.#isInValue && !this.#isInGuide) this.#text += text;
   }
 
-  /** Control characters are stored as `_x000D_`, and the `_` of such a text as `_x005F_`. */
+  /** A character may be stored as `_x000D_` (ECMA-376, 22.9.2.19), and the `_` of such a text as `_x005F_`. */
   take(): string {
     const text = this.#text;
-    this.#text = "";
+    [this.#text, this.#isInline] = ["", false];
     return text.includes("_x")
-      ? text.replace(/_x(00[01][\dA-Fa-f]|005[Ff])_/g, (_, code: string) =>
-          String.fromCharCode(Number(`0x${code}`)),
-        )
+      ? text.replace(/_x([\dA-Fa-f]{4})_/g, (_, code: string) => String.fromCharCode(Number(`0x${code}`)))
       : text;
   }
 }

@@ -22,9 +22,10 @@ const report: OnUnreadable = (className, isBlank) => {
       "VALUE_UNSUPPORTED",
       `Cannot compare an instance of ${className}, because its state is hidden. ${advice}`,
     );
-  warnJob(
-    `Values that differ only in the hidden state of an instance of ${className} count as equal. ${advice}.`,
-  );
+  warnJob({
+    code: "INSTANCE_AMBIGUOUS",
+    text: `Values that differ only in the hidden state of an instance of ${className} count as equal. ${advice}.`,
+  });
 };
 
 /**

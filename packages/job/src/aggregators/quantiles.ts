@@ -4,6 +4,7 @@
  */
 
 import { FanfoldError } from "../errors/fanfold-error.js";
+import { warnJob } from "../job-warnings.js";
 import { isMissing, isNumeric } from "../values/key-order.js";
 import type { Aggregator, FieldOf, Missing, WithField } from "./aggregator.js";
 import { notNumeric } from "./aggregators.js";
@@ -17,6 +18,8 @@ const logGrowth = Math.log(growth);
  * order of the values.
  */
 const bucketOffset = 40_000;
+/** An estimate gets a warning if its error may exceed this share of the spread. Small groups often have little spread by chance. */
+const coarse = { share: 0.1, valuesMin: 20 } as const;
 
 interface Sketch {
   readonly counts: Map<number, number>;
@@ -117,6 +120,13 @@ function quantileOf(
     left -= values;
     if (left > 0) continue;
     const middle = Math.sign(bucket) * growth ** (Math.abs(bucket) - bucketOffset - 1) * (1 + relativeError);
+    const spread = greatest - least;
+    if (total >= coarse.valuesMin && spread > 0 && relativeError * Math.abs(middle) > coarse.share * spread)
+      warnJob({
+        code: "ESTIMATE_COARSE",
+        topic: "quantiles",
+        text: `quantiles() is exact only to 1 % of a value, which cannot tell apart values from ${least} to ${greatest}. Use percentile(), or subtract an offset.`,
+      });
     return Math.max(least, Math.min(greatest, middle));
   }
   return greatest;

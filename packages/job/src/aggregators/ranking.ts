@@ -93,7 +93,7 @@ function beats(value: Key, best: Key, kind: string, sign: number): boolean {
   if (keyTypeOf(value) !== keyTypeOf(best) && !areNumbers(value, best)) {
     const types = [keyTypeOf(value), keyTypeOf(best)].sort().join(" and ");
     const text = `${kind}() compares values of types ${types}, which are ordered by type and not by value. Convert them to one type.`;
-    warnJob(text, `types of ${kind}`);
+    warnJob({ code: "TYPES_MIXED", topic: `types of ${kind}`, text });
   }
   return sign * compareKeys(value, best) > 0;
 }

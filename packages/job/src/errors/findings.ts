@@ -7,6 +7,7 @@
  */
 
 import type { KeyType } from "../values/key-order.js";
+import { type Warning, withCode } from "../warning-list.js";
 import type { ErrorReport } from "./fanfold-error.js";
 import { nearestName } from "./option-names.js";
 
@@ -73,7 +74,7 @@ export function warningsOfStage(
   stage: ObservedStage,
   others: () => readonly ObservedStage[],
   hasSkips: boolean,
-): readonly string[] {
+): readonly Warning[] {
   // The rows may differ only in a field that one of the stages ignores, so the result can be right.
   const differing =
     differingStep(stage, others, "digest") ?? (hasSkips ? undefined : differingStep(stage, others, "hashes"));
@@ -83,9 +84,12 @@ export function warningsOfStage(
       `${step} pairs rows whose key is or contains null; in SQL such keys match nothing. Drop them with filter(), or use joinOn().`,
   );
   const lacking = lackingFields(stage).filter(({ isError }) => !isError);
-  return [...mixedKeys(stage), ...nulls, ...changed, ...lacking.map(lackText)].map((text) =>
-    text.replace(/#\d+(?=["/])/g, ""),
-  );
+  return [
+    ...withCode("TYPES_MIXED", mixedKeys(stage)),
+    ...withCode("JOIN_AMBIGUOUS", nulls),
+    ...withCode("NOT_DETERMINISTIC", changed),
+    ...withCode("FIELD_MISSING", lacking.map(lackText)),
+  ].map(({ code, text }) => ({ code, text: text.replace(/#\d+(?=["/])/g, "") }));
 }
 
 /** Returns the error that a finished stage reveals, alone or in comparison with other finished stages. */

@@ -4,6 +4,7 @@ import { isInScript } from "../job-warnings.js";
 const inScripts: Readonly<Record<string, string>> = {
   "--cache-dir": "cacheDir",
   "--force": "force: true",
+  "--ignore-warning": "ignoreWarnings",
   "--memory": "memoryBytes",
   "--mode": "mode",
   "--mode append": 'mode: "append"',

@@ -40,6 +40,8 @@ export interface TextDecoding {
   readonly invalid: "error" | "replace";
   /** Set if a lone `\r` never ends a line. */
   readonly lineEnd?: "\n";
+  /** Set by a guess with the encoding `auto`: the likely encoding of a file whose first bytes are ASCII. */
+  readonly legacy?: "windows-1252" | "macintosh" | undefined;
 }
 
 /**
@@ -226,7 +228,7 @@ export type WriterSpec = InFolders & {
     | ArrowSpec
     | { readonly kind: "fixedRecords"; readonly bytes: number }
     | { readonly kind: "textLines" }
-    | { readonly kind: "jsonLines"; readonly dates?: DateColumns }
+    | { readonly kind: "jsonLines"; readonly dates?: DateColumns; readonly bigints?: "number" }
     | CsvWriterSpec
   );
 
@@ -257,6 +259,8 @@ export interface GuessedSpec {
   readonly sampled?: readonly ColumnSpec[];
   /** The fields that have no value in the sample. */
   readonly empty?: readonly string[];
+  /** The sheets that are read of the sampled workbooks, unless the user has chosen one. */
+  readonly sheets?: readonly string[];
   /** Set if the rows go to the program, so that no writer changes them. */
   readonly isUnsaved?: true;
   /** Set by a task if these fields go from JSON to JSON. The reader reports the rows that will differ from their input. */

@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../errors/option-names.js";
+import { namesKnownTo, type OptionNames, warned } from "../errors/option-names.js";
 import { type CompressionOption, compressionPart, compressionWarnings } from "./compression.js";
 import { type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
@@ -23,9 +23,11 @@ export interface JsonLinesOptions extends TextOptions, DateOptions, CompressionO
    * `JSON.parse`.
    */
   readonly longNumbers?: "exact" | "round";
+  /** Writing: with `"number"`, a bigint is a JSON number. Default: `"string"`, because many programs round long numbers. */
+  readonly bigints?: "string" | "number";
 }
 
-export const jsonOptions: OptionNames<JsonLinesOptions> = {
+export const jsonOptions: OptionNames<Omit<JsonLinesOptions, "bigints">> = {
   ...textOptions,
   lines: [],
   at: [],
@@ -54,10 +56,18 @@ export function jsonLines(
 ): Reader<unknown> & Writer {
   const declared = options.fields === undefined ? undefined : jsonFieldSpecs("jsonLines", options.fields);
   const { fields, dates, warnings: odd } = datedFields("jsonLines", declared, options);
-  const warnings = warned("jsonLines", options, { fields: [], ...jsonOptions }, [
-    ...odd,
-    ...compressionWarnings("jsonLines", options),
-  ]);
+  const warnings = warned(
+    "jsonLines",
+    options,
+    namesKnownTo(options, { fields: [], ...jsonOptions, bigints: [] }, ["bigints"]),
+    [
+      ...odd,
+      ...(["string", "number"].includes(options.bigints ?? "string")
+        ? []
+        : ['jsonLines: bigints must be "string" or "number", and is ignored.']),
+      ...compressionWarnings("jsonLines", options),
+    ],
+  );
   const lines = options.lines === true ? { lines: true as const } : {};
   const { longNumbers = "exact" } = options;
   if (longNumbers !== "exact" && longNumbers !== "round")
@@ -73,7 +83,12 @@ export function jsonLines(
   const reader: ReaderSpec = fields === undefined ? spec : { ...spec, fields };
   return {
     reader,
-    writer: { kind: "jsonLines", ...compressionPart(options), ...(dates === undefined ? {} : { dates }) },
+    writer: {
+      kind: "jsonLines",
+      ...compressionPart(options),
+      ...(dates === undefined ? {} : { dates }),
+      ...(options.bigints === "number" && { bigints: "number" }),
+    },
     ...warnings,
   };
 }

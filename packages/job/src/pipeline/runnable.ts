@@ -4,6 +4,8 @@ import type { FanfoldError } from "../errors/fanfold-error.js";
 import type { Writer } from "../formats/format.js";
 import type { OutputMode } from "../output-options.js";
 import type { TransactionalSink } from "../transactional-sink.js";
+import type { WarningCode } from "../warning-codes.js";
+import type { WarningOptions } from "../warning-policy.js";
 import type { FileSizes } from "./file-sizes.js";
 
 /** A record or a file that a run has skipped. */
@@ -19,7 +21,7 @@ export interface Skipped {
 }
 
 /** The options of one run in the calling process. */
-export interface ChainOptions {
+export interface ChainOptions extends WarningOptions {
   /** Ends the run, which then rejects with the signal's reason. A commit that has begun is finished. */
   readonly signal?: TaskContext<unknown>["signal"] | undefined;
   /** The memory for sorts, groups and joins, beyond which they spill to disk. Default: 256 MiB. */
@@ -61,6 +63,8 @@ export interface SaveResult {
   readonly counters: Readonly<Record<string, number>>;
   readonly skippedRecords: number;
   readonly warnings: readonly string[];
+  /** The code of each warning. Fanfold's results always have it. */
+  readonly warningCodes?: readonly WarningCode[];
 }
 
 /**

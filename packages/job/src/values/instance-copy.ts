@@ -88,7 +88,8 @@ function toJSON(this: Fields): Fields {
   const origin = originOf(this)!;
   if (origin.edits === undefined) throw origin.json;
   const { json, notes } = origin.edits.applyTo(this);
-  for (const { warning } of notes.values()) if (warning !== undefined) warnJob(warning);
+  for (const { warning } of notes.values())
+    if (warning !== undefined) warnJob({ code: "INSTANCE_AMBIGUOUS", text: warning });
   return json;
 }
 

@@ -10,10 +10,11 @@ import {
   isPromiseObject,
   jsonLines,
   mergeOutputOf,
+  type Warned,
+  withCode,
 } from "@fanfold/job";
-import { comparedDates } from "../compared-dates.js";
 import { codeOf } from "../effects/job-code.js";
-import type { PipelineSteps, StepOutput } from "../pipeline-steps.js";
+import type { PipelineSteps, PlanWarning, StepOutput } from "../pipeline-steps.js";
 import { StepMistake, shown } from "../schema.js";
 import { needsOf } from "../steps/known-steps.js";
 import { mergePhases } from "../steps/merge.js";
@@ -57,9 +58,9 @@ export function stepsOfPipeline(
   const isUnchanged = scalarsIn(params).every((value, index) => Object.is(value, before[index]));
   const origin = isUnchanged ? { plan: pipeline.plan, params } : undefined;
   list.end();
-  const warnings = [
-    ...Object.values(pipeline.inputs).flatMap((input) => input.warnings ?? []),
-    ...list.warnings,
+  const warnings: PlanWarning[] = [
+    ...Object.values(pipeline.inputs).flatMap(warningsOfInput),
+    ...list.warnings.stored,
   ];
   const { steps, rounds, verdicts } = list;
   const built = {
@@ -74,10 +75,19 @@ export function stepsOfPipeline(
     code,
     runsOnce: options.runsOnce === true,
   };
-  if (options.isAccepted !== true) warnings.push(...unusedStepWarnings(built, [...list.written.values()]));
-  warnings.push(...new Set(comparedDates(built).flatMap(({ isText, warning }) => (isText ? warning : []))));
-  warnings.push(...lateLimitWarnings(built));
+  if (options.isAccepted !== true)
+    warnings.push(...withCode("STEP_UNUSED", unusedStepWarnings(built, [...list.written.values()])));
+  warnings.push(...withCode("WORK_WASTED", lateLimitWarnings(built)));
   return withExactFields(built, list);
+}
+
+/** An input whose reader is guessed has `guesses`. */
+function warningsOfInput(
+  input: Warned & { readonly guesses?: readonly PlanWarning[] },
+  source: number,
+): PlanWarning[] {
+  const guesses = (input.guesses ?? []).map((guess) => ({ ...guess, source }));
+  return [...withCode("OPTION_IGNORED", input.warnings ?? []), ...guesses];
 }
 
 /** Returns the values of the parameters, with each Date replaced by its timestamp. */

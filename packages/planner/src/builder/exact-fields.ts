@@ -4,7 +4,7 @@
  * a step would order decimals as text, or compare values of different units.
  */
 
-import { digitsOf, isDecimalType, isExactTime, isExactType } from "@fanfold/job";
+import { digitsOf, isDecimalType, isExactTime, isExactType, type Warning } from "@fanfold/job";
 import { type Certainty, typesOfAll } from "../column-types.js";
 import { fieldsReturnedBy, mayAddFields } from "../function-fields.js";
 import { type LostField, nameOf, type PipelineSteps, type Step, type StepOutput } from "../pipeline-steps.js";
@@ -30,7 +30,7 @@ export function withExactFields(pipeline: PipelineSteps, list: StepList): Pipeli
   const [written, certain, kept, named] = (["written", "certain", "kept", "named"] as const).map(
     (certainty) => placeOf(pipeline, certainty),
   ) as [TypedPlace, TypedPlace, TypedPlace, TypedPlace];
-  const warnings = new Set(pipeline.warnings);
+  const warnings: Warning[] = [];
   const textDecimalOf = textDecimalsOf(pipeline);
   const steps = pipeline.steps.map((step) => {
     const decimals = list.options.isLegacy ? [] : decimalsInTuple(step, certain);
@@ -60,15 +60,15 @@ export function withExactFields(pipeline: PipelineSteps, list: StepList): Pipeli
         : doubtAbout(operandsIn(step.type === "union" ? kept : named), inUnits, named);
     // The steps of a loop would repeat the warning for each round.
     if (doubt !== undefined && (step.round?.number ?? 1) === 1)
-      warnings.add(`The step "${nameOf(step)}" ${doubt}.`);
+      warnings.push({ code: "TYPES_MIXED", text: `The step "${nameOf(step)}" ${doubt}.` });
     return { ...step, ...inUnits } as Step;
   });
   const lost = pipeline.outputs.flatMap((output) => lostInOutput(output, { written, kept, named }));
-  for (const { isThere, warning } of lost) if (isThere) warnings.add(warning);
+  for (const { isThere, warning } of lost) if (isThere) warnings.push({ code: "TYPE_LOST", text: warning });
   return {
     ...pipeline,
     steps,
-    warnings: [...warnings],
+    warnings: [...pipeline.warnings, ...warnings],
     lostFields: [...days, ...lost.filter(({ isThere }) => !isThere)],
   };
 }

@@ -34,9 +34,10 @@ export function rightSideOf(
     if ([of, other].every((id) => list.steps[id]!.schema !== undefined)) throw new StepMistake(clash);
     // Only warn, because earlier releases accept this plan: they fail at the first match, and there may be
     // none.
-    list.warnings.add(
-      `The join on ${left.concat(merged).join(", ")} will fail at its first match: ${clash}.`,
-    );
+    list.warnings.add({
+      code: "JOIN_AMBIGUOUS",
+      text: `The join on ${left.concat(merged).join(", ")} will fail at its first match: ${clash}.`,
+    });
     return { other, right };
   }
   if (typeof prefix !== "string" || prefix === "")

@@ -6,7 +6,7 @@ import { kindOf } from "../steps/known-steps.js";
 
 export function lateLimitWarnings(pipeline: PipelineSteps): readonly string[] {
   const { steps } = pipeline;
-  if (!pipeline.runsOnce || !steps.some(({ type }) => type === "results")) return [];
+  if (!steps.some(({ type }) => type === "results")) return [];
   const graph = new StepGraph(pipeline);
   return graph.needed.flatMap((id) => {
     const step = steps[id]!;
@@ -16,7 +16,7 @@ export function lateLimitWarnings(pipeline: PipelineSteps): readonly string[] {
     while (next !== undefined && kindOf(steps[next]!).rows?.keepsOrder) next = graph.onlyReaderOf(next);
     const limit = steps[next ?? -1];
     return limit?.type === "limit"
-      ? `"${step.name}" is called for all its rows, although limit(${limit.rows}) follows. To save calls, put the limit before it, or add pipelined() after from().`
+      ? `"${step.name}" is called for all its rows, although limit(${limit.rows}) follows. To save calls, put the limit before it${pipeline.runsOnce ? ", or add pipelined() after from()" : ""}.`
       : [];
   });
 }

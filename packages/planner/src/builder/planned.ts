@@ -81,7 +81,8 @@ export class Planned {
   }
 
   protected aggregator(name: unknown, by: unknown): Aggregator<unknown, unknown> {
-    for (const warning of warningsOfPart(by)) this.list.warnings.add(warning);
+    for (const warning of warningsOfPart(by))
+      this.list.warnings.add({ code: "OPTION_IGNORED", text: warning });
     if (typeof (by as { readonly add?: unknown } | undefined)?.add === "function")
       return by as Aggregator<unknown, unknown>;
     throw this.list.invalid(`"${String(name)}" needs an aggregator such as sum()`);
@@ -163,9 +164,10 @@ export class PlannedValue extends Planned implements MethodsOf<Value<unknown>> {
     const id = this.list.add({ type: "mapped", of: this.step, run, side: this.sides(side, "map") });
     const { draws, drawn } = this.list.steps[id]!.effects;
     if (draws === "does" && drawn.length === 0)
-      this.list.warnings.add(
-        "The map() of a value uses random numbers or the time. It runs in every task that needs the value, so tasks can see different values. Pass a seed or the time as a parameter.",
-      );
+      this.list.warnings.add({
+        code: "NOT_DETERMINISTIC",
+        text: "The map() of a value uses random numbers or the time. It runs in every task that needs the value, so tasks can see different values. Pass a seed or the time as a parameter.",
+      });
     return new PlannedValue(this.list, id);
   }
 }

@@ -24,9 +24,10 @@ export function repeat(list: StepList, { name, start, most, round }: Loop): Plan
   // The round number is passed as the second argument, so it overrides a default as in `(last, rate = 0.85)`.
   // Warn, because the job may have been written for a release that did not pass the number.
   if (typeof round === "function" && hasDefaultAt(round, 1))
-    list.warnings.add(
-      `The function of repeat("${name}") has a second parameter with a default value, which the number of the round replaces. To keep the default, pass (last) => f(last).`,
-    );
+    list.warnings.add({
+      code: "ARGUMENT_MISREAD",
+      text: `The function of repeat("${name}") has a second parameter with a default value, which the number of the round replaces. To keep the default, pass (last) => f(last).`,
+    });
   const [rounds, ends]: [number[], number[]] = [[], []];
   const guards: (number | undefined)[] = [];
   let last = start;

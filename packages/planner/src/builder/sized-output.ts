@@ -42,7 +42,10 @@ export function fileSizeOf(
 /** Earlier releases ignored the argument, so only a size with a misspelled name is refused. */
 function knownOptions(list: StepList, owner: string, given: unknown): readonly [string, unknown][] {
   if (typeof given !== "object") {
-    list.warnings.add(`${owner}: ${shown(given)} is not an object of options, and is ignored.`);
+    list.warnings.add({
+      code: "OPTION_IGNORED",
+      text: `${owner}: ${shown(given)} is not an object of options, and is ignored.`,
+    });
     return [];
   }
   const entries = Object.entries(given!).filter(([, value]) => value !== undefined);
@@ -50,7 +53,7 @@ function knownOptions(list: StepList, owner: string, given: unknown): readonly [
     const [problem, meant] = [`${owner}: ${shown(name)} is not an option`, nearestName(name, options)];
     if (meant !== undefined && /^"?\d/.test(shown(value)))
       list.refuse(`${problem}; did you mean "${meant}"?`);
-    else list.warnings.add(`${problem}, and is ignored.`);
+    else list.warnings.add({ code: "OPTION_IGNORED", text: `${problem}, and is ignored.` });
   }
   return entries.filter(([name]) => Object.hasOwn(options, name));
 }

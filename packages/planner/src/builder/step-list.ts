@@ -1,5 +1,5 @@
 /** The steps that `plan` has made so far, and their names. */
-import { FanfoldError, hasLateFields, isSwitchedOff } from "@fanfold/job";
+import { FanfoldError, hasLateFields, isSwitchedOff, WarningList } from "@fanfold/job";
 import { cannot, joinedEffects } from "../effects/effects.js";
 import { mayAddFields } from "../function-fields.js";
 import { nameIn, type PipelineSteps, type Step } from "../pipeline-steps.js";
@@ -28,7 +28,7 @@ export class StepList {
   readonly steps: Step[] = [];
   readonly rounds: number[] = [];
   readonly verdicts: number[] = [];
-  readonly warnings: Set<string> = new Set();
+  readonly warnings: WarningList = new WarningList();
   /** The loop round that is being planned, and the condition for skipping its steps (see `Step.unless`). */
   scope: { readonly round?: Round | undefined; readonly unless?: number | undefined } = {};
   readonly options: BuildOptions;

@@ -13,7 +13,8 @@ export class WrittenRows {
   readonly sizes: unknown;
 
   constructor(rows: Planned, to: unknown, sizes: unknown) {
-    for (const warning of warningsOfPart(to)) rows.list.warnings.add(warning);
+    for (const warning of warningsOfPart(to))
+      rows.list.warnings.add({ code: "OPTION_IGNORED", text: warning });
     this.rows = rows;
     if (to === byCalls) this.to = byCalls;
     else this.to = isSink(to) ? { writer: jsonLines().writer, sink: to } : { writer: writerOf(rows, to) };
@@ -48,6 +49,6 @@ export function checkUpsertFields(list: StepList, { name, of, writer, sink }: St
     const problem = `rows of the output ${name} have no field "${field}", which ${option} names`;
     // Releases accept the other cases, and a job that only inserts is right in them.
     if (option === "deleteIf" && declared !== undefined && sink === undefined) list.refuse(`the ${problem}`);
-    else list.warnings.add(`The ${problem}, so ${effects[option]}.`);
+    else list.warnings.add({ code: "OPTION_IGNORED", text: `The ${problem}, so ${effects[option]}.` });
   }
 }

@@ -9,7 +9,9 @@ import {
   type PlanTools,
   type ReaderSpec,
   type Readers,
+  type StoredWarning,
   values,
+  warningOf,
 } from "@fanfold/job";
 import { refuseRun } from "../builder/planned.js";
 import { Chain, type ChainInput, type ChainRunner, chainFrom, chainLoop, withOwnChecks } from "./chain.js";
@@ -27,7 +29,7 @@ export interface BoundInput {
   /** The files to read unless the submission names others. */
   readonly paths?: readonly string[];
   readonly guessed?: ReaderSpec;
-  readonly warnings?: readonly string[];
+  readonly warnings?: readonly StoredWarning[];
 }
 
 const refusing: ChainRunner = {
@@ -83,10 +85,7 @@ export function pipelineOfChains(exported: unknown, { name, params, inputs }: Ch
     const { name: own, paths, guessed, warnings = [] } = inputs[n]!;
     const format = formatOf(input) ?? (guessed && { reader: guessed });
     if (format === undefined) throw differs();
-    return [
-      own,
-      { ...format, warnings: [...(format.warnings ?? []), ...warnings], paths: paths ?? [] },
-    ] as const;
+    return [own, { ...format, guesses: warnings.map(warningOf), paths: paths ?? [] }] as const;
   });
   return checkPipeline({
     name,

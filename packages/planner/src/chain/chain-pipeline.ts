@@ -70,7 +70,8 @@ export class ChainPipeline {
       });
     };
     planRound(undefined, undefined);
-    for (const text of this.#warnings) (handles.values().next().value as Planned).list.warnings.add(text);
+    for (const text of this.#warnings)
+      (handles.values().next().value as Planned).list.warnings.add({ code: "STEP_UNUSED", text });
     return planned({ ...this.#outputs });
   };
 }

@@ -74,11 +74,21 @@ const reflection: readonly unknown[] = ["constructor", "prototype", "__proto__"]
 const implicit: readonly unknown[] = ["toString", "valueOf", "toJSON", "then", "next"];
 const constant = /^(Math|Number)\.[A-Z]\w*$/;
 
+/** See `use-notes.ts`. */
+interface Notes {
+  isLiteral(thing: Thing): boolean;
+  hasRow(thing: Thing): boolean;
+  addCopy(thing: Thing): boolean;
+  field(name: string): Thing;
+  operate(operator: string, a: Value, b: Value): void;
+}
+
 export class Heap {
   answers: Record<Effect, Answer> = allAnswers("cannot");
   /** Set while the value of an outer variable is evaluated. Its code has run before the call. */
   isLoading = false;
   hasGrown = false;
+  hasRowEscaped = false;
   /** Set if two objects of the arguments may be compared with each other. Their copies could give another answer. */
   comparesArguments = false;
   readonly plain: PlainArguments;
@@ -92,6 +102,8 @@ export class Heap {
   readonly result: Thing = new Thing("result");
   /** The job's parameters. */
   readonly params: Thing = new Thing("data", true);
+  /** Set for a run that follows the fields of the row. Its effects are not used. */
+  notes: Notes | undefined;
   readonly #builtIns = new Map<string, Thing>();
 
   constructor(plain: PlainArguments) {
@@ -158,10 +170,23 @@ export class Heap {
     );
     // It may have getters, or be an iterator.
     if (thing.is("foreign", "result")) this.note("unknown", "hasState", "draws");
-    if (thing.is("row", "part")) found.push(this.part);
+    if (name !== undefined && this.notes?.hasRow(thing)) found.push(this.notes.field(name));
+    else if (thing.is("row", "part")) found.push(this.part);
     if (thing.is("given", "foreign", "result", "data")) found.push(thing);
     if (thing.isOuter && thing !== this.params && !thing.is("numbers")) found.push(this.content);
     return found;
+  }
+
+  /** Gives an object all fields of others, as a spread does. */
+  spread(target: Thing, sources: Value): Value {
+    const { notes } = this;
+    if (notes === undefined) return this.filled(target, this.read(sources));
+    for (const source of sources) {
+      if (notes.hasRow(source) && notes.addCopy(target)) this.hasGrown = true;
+      if (!notes.hasRow(source) && !source.is("record")) this.filled(target, [this.result]);
+      else for (const [name, cell] of source.fields) this.add(target.fields, name, [...cell]);
+    }
+    return [target];
   }
 
   /** Returns the elements of an iterable. */
@@ -178,6 +203,8 @@ export class Heap {
     if (outer.length > 0)
       this.keep(outer.every(holdsNumbers) ? [] : value, outer.length === target.length ? "does" : "unknown");
     for (const thing of target) {
+      // One object stands for all literals of a type, and a primitive has no fields.
+      if (this.notes?.isLiteral(thing)) continue;
       if (!holdsNumbers(thing)) this.add(thing.fields, name, value);
       if (thing.isArgument) this.note("does", "modifies", thing.is("row") ? "modifies" : "modifiesParts");
       if (thing.isView) this.note("unknown", "modifies", "modifiesParts");
@@ -217,14 +244,18 @@ export class Heap {
     this.keep(value, "unknown");
     this.note("unknown", "draws");
     for (const thing of this.within(value)) {
+      this.hasRowEscaped ||= thing === this.row;
       if (thing.is("row", "part", "function") && !thing.isOuter) this.note("unknown", "comparesParts");
-      if (!thing.isOuter || this.isLoading) this.filled(thing, result);
+      // A helper may change a row, but probably does not.
+      const isTrusted = this.notes !== undefined && !thing.is("list");
+      if ((!thing.isOuter || this.isLoading) && !isTrusted) this.filled(thing, result);
     }
     return result;
   }
 
   /** Notes that the identity of `a` is compared with that of `b`. */
-  compare(a: Value, b: Value): void {
+  compare(a: Value, b: Value, operator = "==="): void {
+    this.notes?.operate(operator, a, b);
     this.comparesArguments ||= [a, b].every((value) => value.some(({ isArgument }) => isArgument));
     this.#compareWith(a, b);
     this.#compareWith(b, a);

@@ -12,8 +12,10 @@ import {
 } from "../syntax-tree.js";
 import { callMethod, callValue, globals, writingMethods } from "./built-ins.js";
 import { type Answer, allAnswers, type Effects, effectNames, type PlainArguments } from "./effects.js";
+import type { FieldUses } from "./field-uses.js";
 import { type Call, Heap, type Kind, Thing, union, type Value } from "./heap.js";
 import type { Scopes, Variable } from "./scopes.js";
+import { UseNotes } from "./use-notes.js";
 
 type NodeOf<T extends AnyNode["type"]> = Extract<AnyNode, { type: T }>;
 
@@ -46,6 +48,7 @@ export class Interpreter {
   readonly #loaded = new Map<Variable, Answer>();
   readonly #drawn = new Map<string, string>();
   readonly #thrown = new Thing("instance");
+  #notes: UseNotes | undefined;
   #steps = 0;
   #depth = 0;
 
@@ -73,16 +76,29 @@ export class Interpreter {
     return { ...heap.answers, drawn: [...this.#drawn] };
   }
 
+  /** Returns undefined for a function beyond the limits. */
+  usesOf(node: AnyNode): FieldUses | undefined {
+    const [heap, notes] = [this.#heap, new UseNotes(this.#heap.row)];
+    heap.notes = this.#notes = notes;
+    const result = this.#run(node, [[heap.row], [notes.second], [heap.given]]);
+    return this.#steps > stepsMax ? undefined : notes.end(result, !heap.hasRowEscaped);
+  }
+
   #run(node: AnyNode, args: readonly Value[]): Value {
     const [heap, f] = [this.#heap, node as FunctionNode];
     const frame: Frame = { f, outer: this.#module, isLoaded: false, cells: new Map(), made: new Map() };
     const call = { self: [heap.foreign], args, make: this.#maker(node, frame) };
-    if (args[0]!.includes(heap.row) && /^(Object|Array)Pattern$/.test(f.params[0]?.type ?? ""))
+    if (
+      !this.#notes &&
+      args[0]!.includes(heap.row) &&
+      /^(Object|Array)Pattern$/.test(f.params[0]?.type ?? "")
+    )
       for (const leaf of leavesOf(f.params[0]!)) this.#assign(leaf, [heap.named], frame);
     let result: Value;
     do {
       [heap.hasGrown, heap.answers] = [false, allAnswers("cannot")];
       this.#loaded.clear();
+      this.#notes?.restart();
       result = this.#enter(frame, this.#closure(node, this.#module), call, true);
     } while (heap.hasGrown && this.#steps <= stepsMax);
     if (this.#steps > stepsMax) heap.note("unknown", ...effectNames);
@@ -90,13 +106,14 @@ export class Interpreter {
   }
 
   #value(node: AnyNode | null | undefined, frame: Frame): Value {
-    if (!node || (node.type === "Literal" && !node.regex)) return [];
+    if (!node) return [];
+    if (node.type === "Literal" && !node.regex) return this.#notes?.literal(node.value) ?? [];
     if (this.#depth >= depthMax) this.#steps = stepsMax;
     if (++this.#steps > stepsMax) return [];
     this.#depth += 1;
     const value = this.#expression(node, frame) ?? this.#statement(node, frame) ?? [];
     this.#depth -= 1;
-    return value;
+    return this.#notes && value.length === 0 ? this.#notes.primitiveOf(node) : value;
   }
 
   #expression(node: AnyNode, frame: Frame): Value | undefined {
@@ -142,12 +159,16 @@ export class Interpreter {
       case "ConditionalExpression":
         value(node.test);
         return union(value(node.consequent), value(node.alternate));
-      case "LogicalExpression":
-        return union(value(node.left), value(node.right));
+      case "LogicalExpression": {
+        const left = value(node.left);
+        this.#notes?.operate("??", left, []);
+        return union(left, value(node.right));
+      }
       case "AssignmentExpression": {
         const [old, given] = [node.operator === "=" ? [] : value(node.left), value(node.right)];
         const isArithmetic = !["=", "||=", "&&=", "??="].includes(node.operator);
-        this.#assign(node.left, isArithmetic ? [] : given, frame);
+        if (isArithmetic) this.#notes?.operate(node.operator.slice(0, -1), old, given);
+        this.#assign(node.left, isArithmetic ? this.#computed : given, frame);
         return isArithmetic ? [] : union(old, given);
       }
       default:
@@ -160,7 +181,8 @@ export class Interpreter {
     const [heap, value] = [this.#heap, (child?: AnyNode | null): Value => this.#value(child, frame)];
     if (node.type === "BinaryExpression") {
       const [left, right] = [value(node.left), value(node.right)];
-      if (/^[=!]=/.test(node.operator)) heap.compare(left, right);
+      if (/^[=!]=/.test(node.operator)) heap.compare(left, right, node.operator);
+      else this.#notes?.operate(node.operator, left, right);
     } else if (node.type === "SwitchStatement") {
       heap.compare(
         value(node.discriminant),
@@ -168,8 +190,9 @@ export class Interpreter {
       );
       node.cases.forEach(value);
     } else if (node.type === "UpdateExpression" || node.type === "UnaryExpression") {
-      value(node.argument);
-      if (["++", "--", "delete"].includes(node.operator)) this.#assign(node.argument, [], frame);
+      const argument = value(node.argument);
+      if (node.operator === "typeof") this.#notes?.operate("typeof", argument, []);
+      if (["++", "--", "delete"].includes(node.operator)) this.#assign(node.argument, this.#computed, frame);
     } else if (node.type === "VariableDeclarator") this.#assign(node.id, value(node.init), frame);
     else if (node.type === "FunctionDeclaration") this.#assign(node.id!, this.#closure(node, frame), frame);
     else if (node.type === "ForOfStatement" || node.type === "ForInStatement") {
@@ -195,6 +218,10 @@ export class Interpreter {
       if (!inert.test(node.type)) return this.#unknown();
     }
     return undefined;
+  }
+
+  get #computed(): Value {
+    return this.#notes ? [this.#notes.computed] : [];
   }
 
   #unknown(): Value {
@@ -235,7 +262,7 @@ export class Interpreter {
     const [heap, thing] = [this.#heap, this.#maker(node, frame)("record")];
     let others: Value = [];
     for (const each of members) {
-      if (each.type === "SpreadElement") heap.filled(thing, heap.read(this.#value(each.argument, frame)));
+      if (each.type === "SpreadElement") heap.spread(thing, this.#value(each.argument, frame));
       if (!("key" in each && "computed" in each)) continue;
       const [name, value] = [this.#key(each.key, each.computed, frame), this.#value(each.value, frame)];
       heap.write([thing], name, value);
@@ -250,12 +277,16 @@ export class Interpreter {
     if (target === null) return;
     const heap = this.#heap;
     const rest = (node: NodeOf<"RestElement">, kind: Kind): void =>
-      this.#assign(node.argument, heap.filled(this.#maker(node, frame)(kind), heap.read(value)), frame);
+      this.#assign(node.argument, heap.spread(this.#maker(node, frame)(kind), value), frame);
     if (target.type === "Identifier") {
       const variable = this.#scopes.variableOf(target);
       const home = this.#frameOf(variable, frame);
       if (variable !== undefined) heap.add(home.cells, variable, value);
-      if (home.isLoaded) heap.keep(value, "does");
+      // A helper of a compiler replaces itself by the built-in, as in `__assign = Object.assign || function () {…}`.
+      const replacesItself =
+        frame.f !== undefined &&
+        variable?.definitions.some((each) => each !== variable.owner && isWithin(frame.f!, each));
+      if (home.isLoaded) heap.keep(value, replacesItself ? "unknown" : "does");
     } else if (target.type === "MemberExpression")
       heap.write(
         this.#value(target.object, frame),
@@ -350,9 +381,12 @@ export class Interpreter {
     }
     const draws = drawing.test(name) || (!heap.isLoading && likelyDrawing.test(name));
     if (draws && !target.every(({ invoke }) => invoke)) heap.note("does", "draws");
-    const make = this.#maker(node, frame);
+    const [make, modelled] = [this.#maker(node, frame), this.#notes?.resultOf(node, name, args, heap)];
+    if (modelled !== undefined) return modelled;
     if (!isMethod) return callValue(heap, target, { self: [], args, make }, node.type === "NewExpression");
-    return callMethod(heap, this.#key(callee.property, callee.computed, frame), { self: target, args, make });
+    const method = this.#key(callee.property, callee.computed, frame);
+    if (method !== undefined) this.#notes?.call(method, target);
+    return callMethod(heap, method, { self: target, args, make });
   }
 
   #closure(node: AnyNode, outer: Frame): Value {
@@ -391,6 +425,10 @@ export class Interpreter {
     if (f.async || f.params.length >= argumentsMax || (f.generator && heap.isLoading)) return this.#unknown();
     return f.generator ? heap.filled(this.#maker(f.body, frame)("list"), result) : result;
   }
+}
+
+function isWithin(inner: FunctionNode, outer: AnyNode): boolean {
+  return outer.start <= inner.start && inner.end <= outer.end;
 }
 
 /** Whether a variable is the `params` of `plan(inputs, { params })`. */

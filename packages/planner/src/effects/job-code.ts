@@ -3,6 +3,7 @@ import { ownModules } from "../bundle-parts.js";
 import { type AnyNode, moduleOf, sourceCharsMax, treeOf } from "../syntax-tree.js";
 import type { UserFunction } from "../user-function.js";
 import { allAnswers, type Effects, joinedEffects, noEffects, type PlainArguments } from "./effects.js";
+import type { FieldUses } from "./field-uses.js";
 import { Interpreter } from "./interpreter.js";
 import { Scopes } from "./scopes.js";
 
@@ -18,6 +19,7 @@ export class JobCode {
   readonly #read: () => string;
   #bundle: { readonly scopes: Scopes; readonly packages: string } | undefined;
   readonly #found = new WeakMap<object, Partial<Record<`${Question} ${PlainArguments}`, Effects>>>();
+  readonly #uses = new WeakMap<object, FieldUses | undefined>();
 
   /** @param read returns the job's bundle. It is called only for a function that uses an outer name. */
   constructor(read: () => string) {
@@ -36,28 +38,42 @@ export class JobCode {
     return this.#answer("effectsOfAdd", add, plain);
   }
 
+  /** Returns what a function does with the fields of its row; undefined if that is not known. */
+  usesOf(f: UserFunction): FieldUses | undefined {
+    const tree = treeOf(f) as AnyNode | undefined;
+    if (tree === undefined) return undefined;
+    if (!this.#uses.has(tree)) {
+      const { scopes, nodes } = this.#placesOf(tree, f);
+      // Functions with the same text may have different outer variables.
+      const [own, node] = nodes.length === 1 ? [scopes, nodes[0]!] : [new Scopes(tree), tree];
+      this.#uses.set(tree, new Interpreter(own, "all").usesOf(node));
+    }
+    return this.#uses.get(tree);
+  }
+
   #answer(question: Question, f: UserFunction, plain: PlainArguments): Effects {
     const tree = treeOf(f) as AnyNode | undefined;
     if (tree === undefined) return natives.get(f) ?? unknown;
     const found = this.#found.get(tree) ?? {};
     this.#found.set(tree, found);
     const key = `${question} ${plain}` as const;
-    found[key] ??= this.#analyzed(tree, Function.prototype.toString.call(f), (scopes, node) =>
-      new Interpreter(scopes, plain)[question](node),
-    );
+    if (found[key] === undefined) {
+      const { scopes, nodes } = this.#placesOf(tree, f);
+      found[key] = joinedEffects(nodes.map((node) => new Interpreter(scopes, plain)[question](node)));
+    }
     return found[key];
   }
 
-  #analyzed(tree: AnyNode, text: string, ask: (scopes: Scopes, node: AnyNode) => Effects): Effects {
-    const own = new Scopes(tree);
+  #placesOf(tree: AnyNode, f: UserFunction): { readonly scopes: Scopes; readonly nodes: readonly AnyNode[] } {
+    const [own, text] = [new Scopes(tree), Function.prototype.toString.call(f)];
     if (own.hasOuterNames) {
       this.#bundle ??= parsed(this.#read());
       const { scopes, packages } = this.#bundle;
       // Only its text identifies a function, so it may be any of those that have this text.
       const places = packages.includes(text) ? [] : scopes.functionsWith(text);
-      if (places.length > 0) return joinedEffects(places.map((node) => ask(scopes, node)));
+      if (places.length > 0) return { scopes, nodes: places };
     }
-    return ask(own, tree);
+    return { scopes: own, nodes: [tree] };
   }
 }
 

@@ -10,6 +10,7 @@ import {
   type MergeCounts,
   ownField,
   type SinkFlow,
+  type Warning,
 } from "@fanfold/job";
 import { close } from "../server/connection.js";
 import { connect, withServer } from "../server/server.js";
@@ -248,8 +249,8 @@ export class FlowingWrite implements SinkFlow {
     if (this.#session !== undefined) await close(this.#session.client);
   }
 
-  #warn(texts: readonly string[]): void {
-    for (const text of texts) this.#transaction.warn(`postgresSink: ${text}`);
+  #warn(warnings: readonly Warning[]): void {
+    for (const { code, text } of warnings) this.#transaction.warn(`postgresSink: ${text}`, code);
   }
 }
 

@@ -4,9 +4,11 @@
  * therefore records that process in the ledger. The outputs of a cluster's job are left to the cluster,
  * unless the ledger shows that it was aborted.
  */
+
 import { createHash } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
+import { warnJob } from "@fanfold/job";
 import { translated } from "../server/server-errors.js";
 import { type Entry, entryOf, isUnfinished, keptDays, type Note } from "./ledger.js";
 import { abortOutput, commitOutput } from "./outcomes.js";
@@ -48,13 +50,18 @@ export async function settleLeftovers(session: SinkSession, own: Entry): Promise
     const what = `the output "${output}" that job ${job} left behind`;
     try {
       await (end === "commit" ? commitOutput : abortOutput)(session, entry);
-      console.warn(
-        end === "commit"
-          ? `committed ${what}, because that job had committed another output`
-          : `rolled back ${leftover.staged?.merge?.batches || leftover.staged?.isFlowing ? "the remaining batches of " : ""}${what}`,
-      );
+      warnJob({
+        code: "COMMIT_REPORT",
+        text:
+          end === "commit"
+            ? `committed ${what}, because that job had committed another output`
+            : `rolled back ${leftover.staged?.merge?.batches || leftover.staged?.isFlowing ? "the remaining batches of " : ""}${what}`,
+      });
     } catch (error) {
-      console.warn(`could not ${end} ${what}: ${translated(error, session.client).message}`);
+      warnJob({
+        code: "UPKEEP_INCOMPLETE",
+        text: `could not ${end} ${what}: ${translated(error, session.client).message}`,
+      });
       await session.client.query("ROLLBACK");
     }
   }

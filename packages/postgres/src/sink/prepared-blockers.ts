@@ -2,7 +2,9 @@
  * Reports when a session waits for a prepared transaction. Such a transaction keeps its locks without a
  * session, even through a restart. The wait may never end, and the server does not detect it as a deadlock.
  */
+
 import { setTimeout as pause } from "node:timers/promises";
+import { warnJob } from "@fanfold/job";
 import type { Client } from "pg";
 import { close } from "../server/connection.js";
 import { quotedText } from "../server/quoting.js";
@@ -86,7 +88,7 @@ async function watch(server: ServerOptions, { job }: Entry, { pid, signal, onOwn
       }
       for (const blocker of rows.filter(({ gid }) => !told.has(gid))) {
         told.add(blocker.gid);
-        console.warn(waitingText(blocker));
+        warnJob({ code: "WAITING", text: waitingText(blocker) });
       }
       await pause(lookEveryMs, undefined, { signal });
     }

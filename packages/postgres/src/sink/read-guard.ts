@@ -32,6 +32,7 @@ export async function readGuardOf(
       await read.freeze();
       warn(
         `postgresSink: ${mergeText(table)} may write rows that the run has yet to read, so it reads the rest from one snapshot, which holds back VACUUM until the read ends.`,
+        "WORK_WASTED",
       );
     }
   };

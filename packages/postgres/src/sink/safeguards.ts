@@ -2,6 +2,7 @@
  * Runs the queries around a write by key that keep rows from it, or find what it does beyond the job's rows. They are stored
  * in the comment of the staging table, so later versions have to read them. `safeguard-rules.ts` writes them.
  */
+import type { Warning } from "@fanfold/job";
 import type { Client } from "pg";
 import { batchName } from "./statements.js";
 
@@ -31,13 +32,14 @@ interface Finding {
 /** The findings of all batches so far, by the text of their warning. */
 export type Findings = Readonly<Record<string, Finding>>;
 
-export function warningsOf(findings: Findings = {}): readonly string[] {
-  return Object.entries(findings).map(([text, { rows, example }]) =>
-    text.replace(
+export function warningsOf(findings: Findings = {}): readonly Warning[] {
+  return Object.entries(findings).map(([text, { rows, example }]) => ({
+    code: "COMMIT_REPORT",
+    text: text.replace(
       "{rows}",
       () => `${rows} ${rows === 1 ? "row" : "rows"}${example === undefined ? "" : `, such as ${example}`}`,
     ),
-  );
+  }));
 }
 
 /** The staged rows that one transaction writes. */

@@ -21,8 +21,10 @@ import {
   type SinkState,
   type SinkTransaction,
   sinkExtension,
+  sinkWarner,
   syncOfNewFilesProblem,
   type TransactionalSink,
+  type Warning,
   warned,
   warnJob,
   withoutUnusable,
@@ -288,9 +290,10 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     warnAll(transaction, await replacementWarnings(client, table));
     const foreign = table.foreignTables.find(({ rollsBack }) => !rollsBack);
     if (foreign !== undefined)
-      warnJob(
-        `postgresSink(${table.name}): the foreign table ${foreign.name} uses ${foreign.wrapper}, which may not roll back, so the write is not atomic: after a failure, its rows may be incomplete or repeated; to be sure, write to a local table and copy from there`,
-      );
+      warnJob({
+        code: "OUTPUT_INCOMPLETE",
+        text: `postgresSink(${table.name}): the foreign table ${foreign.name} uses ${foreign.wrapper}, which may not roll back, so the write is not atomic: after a failure, its rows may be incomplete or repeated; to be sure, write to a local table and copy from there`,
+      });
     const rows = rowStream(table, this.#options.columns, values);
     const checkSequences = async (written: string): Promise<void> =>
       warnAll(transaction, await sequenceWarnings(client, table, { written, given: rows.columns }));
@@ -336,8 +339,8 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
   }
 }
 
-function warnAll({ warn = warnJob }: LoadingTransaction, texts: readonly string[]): void {
-  for (const text of texts) warn(`postgresSink: ${text}`);
+function warnAll({ warn = sinkWarner(warnJob) }: LoadingTransaction, warnings: readonly Warning[]): void {
+  for (const { code, text } of warnings) warn(`postgresSink: ${text}`, code);
 }
 
 /** Whether the output is prepared or committed. @throws `PostgresError` if it was aborted */

@@ -281,7 +281,10 @@ export class StagingTables {
     // Only a warning, because a job may change the spelling of a key by deleting the old one.
     const collision = await this.#keyProblem(name, table, collatedKeysOf(table));
     if (collision !== undefined)
-      warnJob(`postgresSink: ${collision} by its collation; use newer to choose between them`);
+      warnJob({
+        code: "JOIN_AMBIGUOUS",
+        text: `postgresSink: ${collision} by its collation; use newer to choose between them`,
+      });
   }
 
   async #keyProblem(name: string, table: TargetTable, keys: string): Promise<string | undefined> {

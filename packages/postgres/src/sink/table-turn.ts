@@ -3,7 +3,9 @@
  * No lock can do that, because the batches outlast transactions, pooled connections and workers. So the first part of
  * such a commit leaves a *claim* in the ledger, which holds for as long as its staging table exists.
  */
+
 import { setTimeout as pause } from "node:timers/promises";
+import { warnJob } from "@fanfold/job";
 import { quotedIdentifier } from "../server/quoting.js";
 import { type Entry, entryOf } from "./ledger.js";
 import type { SinkSession, StagedOutput } from "./staging-tables.js";
@@ -51,9 +53,10 @@ export class TableTurn {
     for (const rival of stopped) {
       if (!(await ledger.note(rival, "aborted"))) continue;
       if ((await staging.find(rival)) !== undefined) await staging.drop(rival);
-      console.warn(
-        `rolled back the remaining batches of job ${rival.job}, which had stopped writing ${write.target}`,
-      );
+      warnJob({
+        code: "COMMIT_REPORT",
+        text: `rolled back the remaining batches of job ${rival.job}, which had stopped writing ${write.target}`,
+      });
     }
     if (isBatched) await ledger.claim(write.target, this.#entry, { hasFailed: false });
     return undefined;
@@ -82,9 +85,10 @@ export class TableTurn {
       renewedMs = claim.renewedMs;
       if (performance.now() >= warnAtMs) {
         warnAtMs = Number.POSITIVE_INFINITY;
-        console.warn(
-          `waiting for another job, ${rival.job}, which writes ${target} in batches; to stop it, drop the table ${rival.stagingTable}`,
-        );
+        warnJob({
+          code: "WAITING",
+          text: `waiting for another job, ${rival.job}, which writes ${target} in batches; to stop it, drop the table ${rival.stagingTable}`,
+        });
       }
       onProgress?.();
       await pause(pollMs);

@@ -1,26 +1,29 @@
 /** Warnings that also apply to a write without a key. */
+import type { Warning } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
 import { isWrittenSince } from "./read-mark.js";
 import { isKept } from "./statements.js";
 import type { TargetTable } from "./target-table.js";
 
-export async function replacementWarnings(client: Client, table: TargetTable): Promise<readonly string[]> {
+export async function replacementWarnings(client: Client, table: TargetTable): Promise<readonly Warning[]> {
   const { name, sqlName, isReplaced, heirs, read, hasVersions } = table;
   if (!isReplaced) return [];
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   if (heirs?.arePartitions === false)
-    warnings.push(
-      `replace also deletes the rows of the tables that inherit from ${name} (${heirs.names}). To keep them, use sync.`,
-    );
+    warnings.push({
+      code: "STORED_ROWS_LOST",
+      text: `replace also deletes the rows of the tables that inherit from ${name} (${heirs.names}). To keep them, use sync.`,
+    });
   if (
     read !== undefined &&
     hasVersions &&
     (await client.query(`SELECT FROM ${sqlName} present WHERE ${isWrittenSince(read)} LIMIT 1`)).rowCount
   )
-    warnings.push(
-      `replace deletes rows of ${name} that were changed or inserted after the job began to read the table. To keep them, use sync.`,
-    );
+    warnings.push({
+      code: "STORED_ROWS_LOST",
+      text: `replace deletes rows of ${name} that were changed or inserted after the job began to read the table. To keep them, use sync.`,
+    });
   return warnings;
 }
 
@@ -32,17 +35,18 @@ export async function sequenceWarnings(
   client: Client,
   table: TargetTable,
   { written, given }: { readonly written: string; readonly given: readonly string[] },
-): Promise<readonly string[]> {
-  const warnings: string[] = [];
+): Promise<readonly Warning[]> {
+  const warnings: Warning[] = [];
   for (const { column, sequence, last } of table.sequences.filter(({ column }) => given.includes(column))) {
     const name = quotedIdentifier(column);
     const { rowCount } = await client.query(
       `SELECT FROM ${written} staged WHERE ${isKept(table)} HAVING max(${name}) > ${last}`,
     );
     if (rowCount === 1)
-      warnings.push(
-        `the sequence ${sequence} is behind the job's values for the column ${column} of ${table.name}, so a later INSERT can repeat one. To move it: SELECT setval(${quotedText(sequence)}, max(${name})) FROM ${table.sqlName}`,
-      );
+      warnings.push({
+        code: "OUTPUT_FORM",
+        text: `the sequence ${sequence} is behind the job's values for the column ${column} of ${table.name}, so a later INSERT can repeat one. To move it: SELECT setval(${quotedText(sequence)}, max(${name})) FROM ${table.sqlName}`,
+      });
   }
   return warnings;
 }

@@ -14,6 +14,8 @@ import {
   shownOption,
   warned,
   warnJob,
+  withCode,
+  withPrefix,
 } from "@fanfold/job";
 import type { Client, QueryArrayResult } from "pg";
 import { close } from "../server/connection.js";
@@ -108,7 +110,10 @@ async function splitsOf(
     const unstable = splits.length > 1 ? await unstableRowsWarning(client, reading) : undefined;
     await client.query("COMMIT");
     const [first, ...others] = unstable === undefined ? splits : [{ by: [] }];
-    const warnings = [hidden, unstable].filter((warning) => warning !== undefined);
+    const warnings = [
+      ...withCode("DATA_LEFT_OUT", hidden === undefined ? [] : [hidden]),
+      ...withCode("NOT_DETERMINISTIC", unstable === undefined ? [] : [unstable]),
+    ];
     return warnings.length === 0 ? splits : [{ ...first!, warnings }, ...others];
   });
 }
@@ -156,7 +161,7 @@ async function* rowsOf(
   const { pagedReads } = context;
   // The first split reads all rows, because the snapshot of a later one would have the run's own writes.
   if (pagedReads !== undefined && split.from !== undefined) return;
-  for (const warning of split.warnings ?? []) warnJob(`${ownerOf(reading)}: ${warning}`);
+  split.warnings?.forEach(withPrefix(`${ownerOf(reading)}: `, warnJob));
   const client = await connect(reading);
   try {
     await beginReading(client, context);
@@ -172,9 +177,10 @@ async function* rowsOf(
       return;
     }
     if (pagedReads !== undefined)
-      warnJob(
-        `${ownerOf(reading)}: only a table with a unique key is read in pages, so this input keeps one snapshot, and holds back VACUUM, until the pipelined steps have taken its rows. To avoid that, read such a table and use filter(), or leave out pipelined().`,
-      );
+      warnJob({
+        code: "WORK_WASTED",
+        text: `${ownerOf(reading)}: only a table with a unique key is read in pages, so this input keeps one snapshot, and holds back VACUUM, until the pipelined steps have taken its rows. To avoid that, read such a table and use filter(), or leave out pipelined().`,
+      });
     const names = columns.map(({ name }) => quotedIdentifier(name)).join(", ");
     const rows = `SELECT ${names} FROM ${relationText(reading)} WHERE ${pagedReads ? "true" : conditionOf(split)}`;
     const { to } = await import("pg-copy-streams");

@@ -5,6 +5,7 @@
  * process. So each split is read in its own snapshot. Splits are ranges of the primary key, because a row
  * keeps its key when it is updated, and so stays in one split. Its `ctid` would change.
  */
+import type { Warning } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier, quotedName, quotedText } from "../server/quoting.js";
 import { PostgresError } from "../server/server-options.js";
@@ -18,7 +19,7 @@ export interface PostgresSplit {
   /** The exclusive end; undefined for the last split. */
   readonly to?: readonly string[];
   /** Warnings about the whole input, which the task of the first split prints. */
-  readonly warnings?: readonly string[];
+  readonly warnings?: readonly Warning[];
 }
 
 export interface Relation {

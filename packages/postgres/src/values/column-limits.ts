@@ -163,7 +163,7 @@ function checkLength(_value: Scalar, text: string, { modifier = -1, warn }: Limi
   const length = modifier - headerBytes;
   if (modifier >= 0 && text.length > length && text.endsWith(" ") && [...text].length > length)
     warn?.(
-      "cut",
+      "padded",
       `keeps ${length} characters, and drops the spaces after them; trim the text, or use the type text`,
     );
 }

@@ -1,10 +1,26 @@
 import { warnJob } from "@fanfold/job";
 
+const codes = {
+  rounded: "PRECISION_LOST",
+  unsafe: "PRECISION_LOST",
+  cut: "PRECISION_LOST",
+  time: "PRECISION_LOST",
+  zone: "DATE_AMBIGUOUS",
+  order: "DATE_AMBIGUOUS",
+  number: "DATE_AMBIGUOUS",
+  bytes: "VALUE_CHANGED",
+  text: "VALUE_CHANGED",
+  escapes: "VALUE_CHANGED",
+  string: "VALUE_CHANGED",
+  padded: "VALUE_CHANGED",
+  bounds: "VALUE_CHANGED",
+} as const;
+
 /**
  * Warns that a value changes when it is read or written. `kind` identifies the change, and `what` completes a
  * message that starts with "the column NAME".
  */
-export type Warn = (kind: string, what: string) => void;
+export type Warn = (kind: keyof typeof codes, what: string) => void;
 
 /** Returns a function that gives one warning for each kind of change. */
 export function columnWarnings(owner: string, column: string): Warn {
@@ -12,6 +28,10 @@ export function columnWarnings(owner: string, column: string): Warn {
   return (kind, what) => {
     if (printed.has(kind)) return;
     printed.add(kind);
-    warnJob(`${owner}: the column ${column} ${what}`, `${owner} ${column} ${kind}`);
+    warnJob({
+      code: codes[kind],
+      text: `${owner}: the column ${column} ${what}`,
+      topic: `${owner} ${column} ${kind}`,
+    });
   };
 }

@@ -44,6 +44,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
   }),
   jobPlanned: s.record<Kind<"jobPlanned">>({
     type: s.literal("jobPlanned"),
+    warnings: s.optional(s.warnings),
     jobId,
     atMs,
     from: s.whole,
@@ -118,12 +119,12 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     atMs,
     participant: s.whole,
     files: manifestFiles,
-    warnings: s.optional(s.list(s.text)),
+    warnings: s.optional(s.warnings),
   }),
   participantCommitted: s.record<Kind<"participantCommitted">>({
     type: s.literal("participantCommitted"),
     counters: s.optional(s.numbersByName),
-    warnings: s.optional(s.list(s.text)),
+    warnings: s.optional(s.warnings),
     jobId,
     atMs,
     participant: s.whole,

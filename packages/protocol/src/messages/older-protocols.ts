@@ -50,6 +50,8 @@ function withOlderCode(record: Readonly<Record<string, unknown>>): Record<string
 /** The names that users know, for the fields and requests that a release may lack. Others are named as they are. */
 const featureNames: ReadonlyMap<string, string> = new Map([
   ["deadlineMs", "--deadline"],
+  ["failOnWarnings", "--fail-on-warnings"],
+  ["ignoreWarnings", "--ignore-warning"],
   ["secrets", "--secret"],
   ["parts", "--file, or packages that are sent with a job"],
   ["findPackages", "packages that are sent with a job"],
@@ -72,8 +74,8 @@ export function forOlderClient(
   version: number,
 ): CoordinatorToClient | undefined {
   const { value, unknown: all } = project(version, message, "answers");
-  // The coordinator adds the field `release` itself.
-  const unknown = all.filter((name) => name !== "release");
+  // The coordinator adds the field `release` itself, and the others only serve warnings.
+  const unknown = all.filter((name) => !["release", "warningCodes", "unsentVariables"].includes(name));
   const projected = value as CoordinatorToClient | undefined;
   if (message.type !== "reply" || message.result === undefined) return projected;
   // A client submits a spec again, so with a field left out it would run a different job.

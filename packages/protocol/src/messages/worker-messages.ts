@@ -3,7 +3,7 @@
  *
  * Orders are the scheduler's effects with the same names; see `packages/scheduler`.
  */
-import type { Basis, ErrorReport, Split } from "@fanfold/job";
+import type { Basis, ErrorReport, Split, StoredWarning } from "@fanfold/job";
 import type {
   AttemptId,
   AttemptProgress,
@@ -101,6 +101,7 @@ export type WorkerToCoordinator =
       /** The number of partitions of the earlier runs of an incremental job. */
       readonly partitions?: number;
       readonly basis?: Basis;
+      readonly warnings?: readonly StoredWarning[];
     }
   | {
       readonly type: "storageChecked";
@@ -126,7 +127,7 @@ export type WorkerToCoordinator =
       readonly round?: number;
       readonly manifest?: ManifestSummary;
       readonly counters?: Readonly<Record<string, number>> | undefined;
-      readonly warnings?: readonly string[] | undefined;
+      readonly warnings?: readonly StoredWarning[] | undefined;
       readonly error?: ErrorReport;
     }
   /** The worker was told to leave: it finishes its tasks and takes no new ones. */
@@ -281,6 +282,7 @@ export const workerToCoordinator: s.SchemaOf<WorkerToCoordinator> = s.variant<Wo
     mark: s.optional(s.name),
     partitions: s.optional(s.whole),
     basis: s.outputOptions.basis,
+    warnings: s.optional(s.warnings),
     error: s.optional(s.errorReport),
   }),
   s.record<FromWorker<"outputPublished">>({
@@ -291,7 +293,7 @@ export const workerToCoordinator: s.SchemaOf<WorkerToCoordinator> = s.variant<Wo
     round: s.optional(s.whole),
     manifest: s.optional(manifestSummary),
     counters: s.optional(s.numbersByName),
-    warnings: s.optional(s.list(s.text)),
+    warnings: s.optional(s.warnings),
     error: s.optional(s.errorReport),
   }),
   s.record<FromWorker<"draining">>({ type: s.literal("draining") }),

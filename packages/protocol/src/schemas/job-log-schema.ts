@@ -20,6 +20,8 @@ export interface JobLogEntry {
    */
   readonly source: "log" | "stdout" | "stderr" | "failure" | "planning" | "publishing" | "warning";
   readonly message: string;
+  /** Set for a warning of the job. */
+  readonly code?: string;
   /** Fields as JSON text. */
   readonly fields?: string;
   /** Set if this entry is a placeholder for that many dropped lines. */
@@ -28,7 +30,7 @@ export interface JobLogEntry {
 
 /** Returns a placeholder for `count` dropped lines, the last of which was `last`. */
 export function linesLeftOut(last: JobLogEntry, count: number): JobLogEntry {
-  const { fields: _fields, ...rest } = last;
+  const { fields: _fields, code: _code, ...rest } = last;
   const message = `… ${count.toLocaleString("en")} ${count === 1 ? "line" : "lines"} left out …`;
   return { ...rest, message, leftOut: count };
 }
@@ -43,6 +45,7 @@ export const jobLogEntry: s.SchemaOf<JobLogEntry> = s.record<JobLogEntry>({
   level: jobLogLevel,
   source: s.oneOf(["log", "stdout", "stderr", "failure", "planning", "publishing"]),
   message: s.text,
+  code: s.optional(s.name),
   fields: s.optional(s.text),
   leftOut: s.optional(s.whole),
 });

@@ -70,6 +70,7 @@ export const jobSummary: s.SchemaOf<JobSummary> = s.record<JobSummary>({
   skippedRecords: s.whole,
   skippedFiles: s.optional(s.whole),
   warnings: s.optional(s.list(s.text)),
+  warningCodes: s.optional(s.list(s.name)),
   outputs: manifestFiles,
   manifest: s.orNull(manifestSummary),
   error: s.orNull(s.errorReport),

@@ -12,7 +12,6 @@ import {
   type FieldCondition,
   type InputSpec,
   type JobOptions,
-  type JobWarning,
   jobOptions,
   type OutputOptions,
   type OutputTable,
@@ -22,8 +21,8 @@ import {
   type Stage,
   type StageRead,
   type StageSteps,
+  type StoredWarning,
   stagesMax,
-  warningsMax,
 } from "@fanfold/job";
 import type {
   AttemptId,
@@ -129,6 +128,13 @@ export const errorReport: SchemaOf<ErrorReport> = record<ErrorReport>({
   ),
   stack: optional(text),
 });
+
+export const warnings: SchemaOf<readonly StoredWarning[]> = list(
+  either<StoredWarning>([
+    text,
+    record<Exclude<StoredWarning, string>>({ code: optional(name), text, topic: optional(text) }),
+  ]),
+);
 
 export const attemptId: SchemaOf<AttemptId> = record<AttemptId>({
   jobId: name,
@@ -311,19 +317,24 @@ export const furtherFolders: SchemaOf<NonNullable<JobSpec["folders"]>> = list(
   participantsMax,
 );
 
+const optionKinds = {
+  switch: flag,
+  dir: path,
+  resources: numbersByName,
+  codes: list(name),
+  n: whole,
+  bytes: whole,
+  time: whole,
+};
 const howToRun = Object.fromEntries(
-  Object.entries(jobOptions).map(([name, { kind }]) => [
-    name,
-    optional<unknown>(
-      kind === "switch" ? flag : kind === "dir" ? path : kind === "resources" ? numbersByName : whole,
-    ),
-  ]),
+  Object.entries(jobOptions).map(([name, { kind }]) => [name, optional<unknown>(optionKinds[kind])]),
 ) as { readonly [N in keyof JobOptions]-?: SchemaOf<Required<JobOptions>[N]> };
 
 export const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
   ...howToRun,
   memoryBytes: whole,
   keepsNumbers: optional(flag),
+  unsentVariables: optional(list(text)),
   listedFiles: optional(list(name, 16)),
   combinedInputs: optional(list(whole, readsMax)),
   ...outputOptions,
@@ -370,7 +381,8 @@ export const jobSpec: SchemaOf<JobSpec> = record<JobSpec>({
   sinks: optional(list(name, participantsMax)),
   release: optional(whole),
   checksSinks: optional(literalTrue),
-  warnings: optional(list(text, warningsMax)),
+  warnings: optional(list(text)),
+  warningCodes: optional(list(name)),
   options: specOptions,
   params: bytes as SchemaOf<unknown>,
 });
@@ -428,7 +440,7 @@ export const taskResult: SchemaOf<TaskResult> = record<TaskResult>({
   ),
   metrics: numbersByName,
   observed: optional(numbersByName),
-  warnings: optional(list(record<JobWarning>({ topic: text, text }), warningsMax)),
+  warnings: optional(warnings),
 });
 
 const outputFields = { stage: whole, task: whole, attempt: whole, epoch: whole };

@@ -73,9 +73,10 @@ export function storedInstance(
 export function isStoredAsDate(value: object): boolean {
   if (!isDateObject(value) || !isInScript()) return false;
   if (value.getTimezoneOffset() - new Date(value.getTime()).getTimezoneOffset())
-    warnJob(
-      `A step has stored an instance of ${value.constructor.name} as a plain Date. Its time is the same, but getHours() and the like now use the local time zone. To confirm that, convert it first with new Date(value).`,
-    );
+    warnJob({
+      code: "LOCAL_TIME",
+      text: `A step has stored an instance of ${value.constructor.name} as a plain Date. Its time is the same, but getHours() and the like now use the local time zone. To confirm that, convert it first with new Date(value).`,
+    });
   return true;
 }
 

@@ -8,7 +8,7 @@ import type {
   SegmentSummary,
   TaskOutcome,
 } from "@fanfold/dataflow";
-import { type JobWarning, warningsMax } from "@fanfold/job";
+import type { Warning } from "@fanfold/job";
 import type { RecordSource } from "@fanfold/records";
 import { ranMetric, reusedMetric } from "@fanfold/scheduler";
 import { TaskCache } from "../cache/task-cache.js";
@@ -76,7 +76,7 @@ export class IncrementalJob {
   readonly #cache: TaskCache;
   #earlier: Promise<EarlierRuns> | undefined;
   #started: Promise<void> | undefined;
-  #warning: JobWarning | undefined;
+  #warning: Warning | undefined;
   /**
    * The kinds of file that could not be written. They are not tried again, because a store that is down would delay
    * every task. Notes are empty, so they outlast a disk that is nearly full, and give the next run its reasons.
@@ -122,7 +122,7 @@ export class IncrementalJob {
     return {
       ...outcome,
       metrics,
-      warnings: [this.#warning, ...(outcome.warnings ?? [])].slice(0, warningsMax),
+      warnings: [this.#warning, ...(outcome.warnings ?? [])],
     };
   }
 
@@ -256,7 +256,7 @@ export class IncrementalJob {
       signal?.throwIfAborted();
       this.#failed.add(kind);
       const text = `Results cannot be stored in ${this.#identity.cacheDir}: ${(error as Error).message}. The output is not affected, but the next run repeats these tasks. Free space with fanfold cache --prune, or choose another --cache-dir.`;
-      this.#warning ??= { topic: "task cache", text };
+      this.#warning ??= { code: "UPKEEP_INCOMPLETE", topic: "task cache", text };
     }
   }
 }

@@ -8,7 +8,7 @@ import {
   type SegmentSummary,
   type TaskOutcome,
 } from "@fanfold/dataflow";
-import { FanfoldError, inputBytesOf, type JobWarning, warningsMax } from "@fanfold/job";
+import { FanfoldError, inputBytesOf, WarningList } from "@fanfold/job";
 import { partsOfSplit } from "@fanfold/tables";
 import { digestOf } from "../tracking/value-graph.js";
 import type { TaskKey } from "./miss-reasons.js";
@@ -66,9 +66,7 @@ export function outcomeOfParts(parts: readonly TaskOutcome[], segment: SegmentSu
       "A step of a pipeline cannot use context.output(). Return the rows from plan() instead.",
     );
   const observed = totalsOf(parts.map((part) => part.observed ?? {}));
-  const warnings = new Map<string, JobWarning>();
-  for (const warning of parts.flatMap((part) => part.warnings ?? []))
-    if (!warnings.has(warning.topic)) warnings.set(warning.topic, warning);
+  const warnings = new WarningList(parts.flatMap((part) => part.warnings ?? [])).stored;
   return {
     segment,
     outputs: [],
@@ -79,7 +77,7 @@ export function outcomeOfParts(parts: readonly TaskOutcome[], segment: SegmentSu
       bytesOut: segment.bytes,
     },
     ...(Object.keys(observed).length > 0 && { observed }),
-    ...(warnings.size > 0 && { warnings: [...warnings.values()].slice(0, warningsMax) }),
+    ...(warnings.length > 0 && { warnings }),
   };
 }
 

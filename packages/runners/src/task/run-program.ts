@@ -19,7 +19,7 @@ import {
 import { boundariesOf } from "@fanfold/placement";
 import { noteSkipped, type Skips, skippedUpTo } from "@fanfold/scheduler";
 import { deliverOutputs } from "@fanfold/tables";
-import { RowInquiry, reportOf, SecretMask } from "@fanfold/worker";
+import { RowInquiry, reportOf, SecretMask, withFileAdvice } from "@fanfold/worker";
 import { type Block, blockBytesMax, loopEndRoute, type WrittenBlock } from "../blocks.js";
 import { type EngineJob, JobFolder } from "../job-folder.js";
 import { type AttemptReport, ReportBox } from "../report-box.js";
@@ -63,7 +63,10 @@ export async function runProgram(given: TaskOrder, links: TaskLinks): Promise<Ta
   try {
     const { segment, ...outcome } = await run(job, order, { ...links, onWarning, folder, box, workDir });
     const zone = job.timeZone && timeZoneWarning(job.timeZone);
-    const ofJob = [...(outcome.warnings ?? []), ...(zone ? [{ topic: "time zone", text: zone }] : [])];
+    const ofJob = [
+      ...(outcome.warnings ?? []),
+      ...(zone ? [{ code: "LOCAL_TIME", topic: "time zone", text: zone }] : []),
+    ];
     const texts = mask.data({ warnings: ofJob, ...(outcome.skipped && { skipped: outcome.skipped }) });
     await box.add(id, {
       stage,
@@ -74,7 +77,7 @@ export async function runProgram(given: TaskOrder, links: TaskLinks): Promise<Ta
     });
     return outcome.counters;
   } catch (thrown) {
-    await box.add(id, { stage, task, attempt, warnings, error: mask.data(reportOf(thrown)) });
+    await box.add(id, { stage, task, attempt, warnings, error: mask.data(withFileAdvice(reportOf(thrown))) });
     throw thrown;
   } finally {
     rmSync(workDir, { recursive: true, force: true });

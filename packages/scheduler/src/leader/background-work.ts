@@ -27,6 +27,7 @@ interface Planning {
   /** The number of partitions that the latest listing reported. */
   partitions?: number | undefined;
   basis?: Basis | undefined;
+  warnings?: InputsListed["warnings"];
 }
 
 export class BackgroundWork {
@@ -79,7 +80,7 @@ export class BackgroundWork {
   }
 
   inputsListed(
-    { workerId, outcome, view, mark, partitions }: InputsListed,
+    { workerId, outcome, view, mark, partitions, warnings }: InputsListed,
     run: JobRun | undefined,
     nowMs: number,
   ): void {
@@ -94,6 +95,7 @@ export class BackgroundWork {
     const planning = this.#plannings.get(run)!;
     planning.lister = this.#pool.get(workerId);
     planning.partitions = partitions;
+    planning.warnings = warnings;
     planning.basis = "error" in outcome ? undefined : outcome.basis;
     if ("error" in outcome) {
       const isOwn = view !== undefined && this.#pool.size > 1;
@@ -180,12 +182,13 @@ export class BackgroundWork {
     const partitions = partitionsFor(spec.plan, asked, this.#pool.slots);
     const isLast = run.unproposedSplits.length === 0;
     const { storage } = run.access;
-    const { basis, lister } = this.#plannings.get(run) ?? {};
+    const { basis, lister, warnings } = this.#plannings.get(run) ?? {};
     const release = lister?.info.release;
     const last = isLast && {
       ...(storage && { storage }),
       ...(basis && { basis }),
       ...(release && { release }),
+      ...(warnings && { warnings }),
     };
     this.#outbox.propose({
       type: "jobPlanned",

@@ -1,5 +1,5 @@
 /** The inputs of the scheduler. The caller passes them in one at a time, in the order of their arrival. */
-import type { Basis, CallRequest, ErrorReport, Resources, Split } from "@fanfold/job";
+import type { Basis, CallRequest, ErrorReport, Resources, Split, StoredWarning } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { Command, JobChange, ManifestSummary } from "../table/command.js";
 import type { JobSpec } from "../table/job-spec.js";
@@ -96,6 +96,7 @@ export type SchedulerInput =
   /** Answer to `listInputs`. */
   | {
       readonly type: "inputsListed";
+      readonly warnings?: readonly StoredWarning[] | undefined;
       readonly workerId: string;
       readonly jobId: string;
       readonly outcome:
@@ -141,7 +142,7 @@ export type SchedulerInput =
         | {
             readonly manifest: ManifestSummary;
             readonly counters?: Readonly<Record<string, number>> | undefined;
-            readonly warnings?: readonly string[] | undefined;
+            readonly warnings?: readonly StoredWarning[] | undefined;
           }
         | { readonly error: ErrorReport };
     };

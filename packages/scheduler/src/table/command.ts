@@ -3,7 +3,7 @@
  * has the same effect on all replicas: it carries the time of its proposal, and nothing in it depends on a replica. A
  * command about a job that is unknown or over is legal and changes nothing.
  */
-import type { Basis, ErrorReport, Split } from "@fanfold/job";
+import type { Basis, ErrorReport, Split, StoredWarning } from "@fanfold/job";
 import type { AccessChange } from "./access-list.js";
 import type { JobSpec } from "./job-spec.js";
 import type { NoticesChanged } from "./notice-box.js";
@@ -82,6 +82,8 @@ export interface JobPlanned extends JobCommand {
   readonly basis?: Basis;
   /** Set in the last command: the release of the worker that has listed the input. */
   readonly release?: number;
+  /** The warnings of the listing, in the last command. */
+  readonly warnings?: readonly StoredWarning[];
 }
 
 /** Gives a job to the workers of another release, which recompute the map outputs that are still needed. */
@@ -182,7 +184,7 @@ export interface ParticipantPrepared extends JobCommand {
   readonly participant: number;
   /** The files that the participant will publish. */
   readonly files: readonly PublishedFile[];
-  readonly warnings?: readonly string[] | undefined;
+  readonly warnings?: readonly StoredWarning[] | undefined;
 }
 
 /** Logs that an output folder or sink has committed, so that its output is visible. */
@@ -191,7 +193,7 @@ export interface ParticipantCommitted extends JobCommand {
   readonly participant: number;
   /** They are added to the job's counters. */
   readonly counters?: Readonly<Record<string, number>> | undefined;
-  readonly warnings?: readonly string[] | undefined;
+  readonly warnings?: readonly StoredWarning[] | undefined;
 }
 
 /** Logs that an output folder or sink has removed what it prepared for a failed job, or that the removal was abandoned. */

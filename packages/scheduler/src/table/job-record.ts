@@ -7,7 +7,9 @@ import {
   type Split,
   type StageRead,
   splitsPerSource,
-  warningsMax,
+  type Warning,
+  WarningList,
+  warningsIn,
 } from "@fanfold/job";
 import { errorTextMax } from "../limits.js";
 import type { ManifestSummary } from "./command.js";
@@ -54,8 +56,8 @@ export class JobRecord {
   rollbacks: number[] = [];
   readonly counters: Totals = new Map();
   readonly skips: Skips = new Map();
-  /** The text of each warning, by topic. */
-  readonly warnings: Map<string, string> = new Map();
+  /** It has the ignored warnings too, because a job can be resumed with other options. */
+  readonly warnings: WarningList = new WarningList();
   error: ErrorReport | undefined = undefined;
   /** See `JobLogKept`. */
   lastLines: Uint8Array | undefined = undefined;
@@ -107,9 +109,9 @@ export class JobRecord {
     );
   }
 
-  /** Keeps the first warning of each topic. */
-  warn(text: string, topic: string = text): void {
-    if (this.warnings.size < warningsMax && !this.warnings.has(topic)) this.warnings.set(topic, text);
+  /** The warnings of the client and of the run, with the ignored ones. */
+  get allWarnings(): readonly Warning[] {
+    return [...warningsIn(this.spec), ...this.warnings.shown];
   }
 
   workerIndex(workerId: string): number {
@@ -205,9 +207,10 @@ export class JobRecord {
   /** Releases the results that a failed job has kept. */
   release(events: TableEvent[], evictedFrom?: string): void {
     if (evictedFrom !== undefined)
-      this.warn(
-        `The job cannot be resumed: its results were deleted because the disk of worker ${evictedFrom} was full.`,
-      );
+      this.warnings.add({
+        code: "UPKEEP_INCOMPLETE",
+        text: `The job cannot be resumed: its results were deleted because the disk of worker ${evictedFrom} was full.`,
+      });
     this.isKept = false;
     this.#forgetTasks();
     events.push({ type: "jobReleased", jobId: this.id, out: this.spec.out });

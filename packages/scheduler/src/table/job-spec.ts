@@ -76,6 +76,8 @@ export interface JobSpec {
   readonly release?: number;
   /** Warnings about the definition, which the client found. */
   readonly warnings?: readonly string[];
+  /** The code of each. Clients before 0.8.0 give none. */
+  readonly warningCodes?: readonly string[];
   readonly options: SpecOptions;
   /** Validated parameters: an opaque plain value, handed to the executors as it is. */
   readonly params: unknown;
@@ -90,6 +92,8 @@ export interface SpecOptions extends JobOptions, OutputOptions {
   readonly keepsNumbers?: boolean;
   /** Set if an input is `files()`, whose files any task may read. It lists the schemes for which all tasks need credentials. */
   readonly listedFiles?: readonly string[];
+  /** The environment variables that the job reads, and that its client had but did not send. */
+  readonly unsentVariables?: readonly string[];
   /** In an incremental job: the indexes of the inputs whose splits may be combined, because they are only aggregated. */
   readonly combinedInputs?: readonly number[];
   /**

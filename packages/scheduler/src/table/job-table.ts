@@ -31,7 +31,7 @@ import { rollBackFor } from "./rollback-rules.js";
 import type { Roster } from "./roster.js";
 import { ScheduleList, type StopReason } from "./schedule-list.js";
 import { checkSnapshot } from "./snapshot-fields.js";
-import { applyToJob, type JobCommand, noteAborted } from "./state-rules.js";
+import { applyToJob, failIfDoubtful, type JobCommand, noteAborted } from "./state-rules.js";
 import type { TableEvent } from "./table-event.js";
 import { restoreJob, type TableSnapshot, tableFormat, takeJob } from "./table-snapshot.js";
 
@@ -74,6 +74,10 @@ export class JobTable {
     const stopped =
       mayStop && this.#notices.topics?.includes("stopped") && this.#schedules.stopped(this.#access);
     this.#applyTo(command, events);
+    for (const jobId of jobsOf(command)) {
+      const job = this.#jobs.get(jobId);
+      if (job !== undefined) failIfDoubtful(job, command.atMs, events);
+    }
     if (stopped) this.#noteStopped(stopped, command.atMs);
     for (const event of events) {
       if (event.type !== "jobStateChanged") continue;
@@ -457,4 +461,10 @@ function checksumOf(job: JobRecord): string {
     columns: withColumnChecksums(job.stages[id]!.columns, stage.columns),
   }));
   return plainChecksum({ ...taken, stages, splits: listChecksum(job.splits) });
+}
+
+/** Returns the jobs whose warnings or options a command may change. A new job is judged when it is planned. */
+function jobsOf(command: Command): ReadonlySet<string> {
+  if (command.type === "tasksFinished") return new Set(command.results.map(({ attempt }) => attempt.jobId));
+  return new Set("jobId" in command && command.type !== "jobSubmitted" ? [command.jobId] : []);
 }

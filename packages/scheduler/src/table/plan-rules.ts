@@ -137,7 +137,7 @@ export function closeStage(job: JobRecord, stage: StageTable, atMs: number, even
     job.fail(error, atMs, events);
     return;
   }
-  for (const text of warningsOfStage(stage, comparable, job.skips.size > 0)) job.warn(text);
+  for (const warning of warningsOfStage(stage, comparable, job.skips.size > 0)) job.warnings.add(warning);
   stage.finishedMs = atMs;
   if (stage.stage.output.type === "boundaries") {
     const samples = [...stage.keySamples].sort(([a], [b]) => a - b).map(([, sample]) => sample);

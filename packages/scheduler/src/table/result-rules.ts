@@ -9,7 +9,7 @@
  * the whole job starts over.
  */
 
-import { type ErrorReport, warningsMax } from "@fanfold/job";
+import type { ErrorReport } from "@fanfold/job";
 import { counterNamesMax } from "../limits.js";
 import type { TasksFinished } from "./command.js";
 import type { JobRecord } from "./job-record.js";
@@ -130,10 +130,9 @@ function acceptWinner(
       addTotals(stage.metrics, { [name]: count }, 1, 2 * metricNamesMax);
   }
   addTotals(stage.observed, result.observed ?? {}, 1, observationsMax);
-  for (const { text, topic } of result.warnings ?? []) {
-    job.warn(text, topic);
-    if (mayRollBack && stage.warnings.size < warningsMax && !stage.warnings.has(topic))
-      stage.warnings.set(topic, text);
+  for (const warning of result.warnings ?? []) {
+    job.warnings.add(warning);
+    if (mayRollBack) stage.warnings.add(warning);
   }
   const replica = result.segment?.replica;
   const workers = {

@@ -45,7 +45,11 @@ export function supersede(failed: JobRecord, later: JobRecord, events: TableEven
   const effect = isObsolete
     ? "this job cannot be resumed, and a retry would replace that result"
     : "resuming this job may replace newer rows with older ones";
-  failed.warn(`The later job ${later.id} has written to ${out}, so ${effect}.`, "superseded");
+  failed.warnings.add({
+    code: "COMMIT_REPORT",
+    topic: "superseded",
+    text: `The later job ${later.id} has written to ${out}, so ${effect}.`,
+  });
   if (isObsolete) failed.release(events);
 }
 
@@ -101,16 +105,18 @@ export function fallBack(job: JobRecord, why: ErrorReport, atMs: number, events:
   if (plan.fallback === undefined) return;
   // If the fallback broadcasts too, its tasks warn of a large side themselves.
   const broadcasts = plan.fallback.some(({ steps }) => steps?.broadcasts?.length);
-  if (why.details?.["isExpected"] !== true && !broadcasts) job.warn(why.message);
+  if (why.details?.["isExpected"] !== true && !broadcasts)
+    job.warnings.add({ code: "WORK_WASTED", text: why.message });
   changeRunning(job, withoutBroadcasts(job, { bundle, options, plan, anew: [] }), atMs, events);
 }
 
 /** Runs all stages of a running job again, because its finished tasks have read segments that this version lays out differently. */
 export function startOver(job: JobRecord, atMs: number, events: TableEvent[]): void {
   const { bundle, options, plan } = job.spec;
-  job.warn(
-    "An earlier version of Fanfold began this job, and its intermediate data has another layout, so the job starts over.",
-  );
+  job.warnings.add({
+    code: "WORK_WASTED",
+    text: "An earlier version of Fanfold began this job, and its intermediate data has another layout, so the job starts over.",
+  });
   // Copy the plan, because the leader detects new stages by comparing plan objects by identity.
   const change = { bundle, options, plan: { ...plan }, anew: plan.stages.map(({ id }) => id) };
   changeRunning(job, change, atMs, events);
@@ -203,7 +209,7 @@ function changePlan(job: JobRecord, change: JobChange, events: TableEvent[]): vo
     return old;
   });
   for (const { stage, isDone, warnings } of job.stages) {
-    for (const [topic, text] of warnings) job.warn(text, topic);
+    for (const warning of warnings.stored) job.warnings.add(warning);
     if (stage.output.type === "boundaries" && isDone)
       job.stages[stage.output.to]!.boundaries = before[stage.output.to]?.boundaries;
   }
@@ -220,7 +226,7 @@ export function stagesToReset({ stages }: Plan, isFirst: (id: number) => boolean
 
 /** Subtracts the results of a stage that will run again from the job's totals and warnings. */
 function forgetResults(job: JobRecord, stage: StageTable): void {
-  for (const topic of stage.warnings.keys()) job.warnings.delete(topic);
+  for (const warning of stage.warnings.stored) job.warnings.delete(warning);
   for (let task = 0; task < stage.columns.length; task++) {
     takeOut(job, stage, task);
     job.skips.delete(`${stage.stage.id}/${task}`);

@@ -40,10 +40,11 @@ export function rollBackFor(
   if (!changesLoop && job.consumersOf(stage).every(({ won }) => won === 0)) {
     // The running readers only restart. That is right for an upsert by a stable key, so the job goes on.
     if (writer !== undefined)
-      job.warn(
-        `The output of ${taskLabel(stage.stage, attempt.task)} was lost, and is not deterministic, so ${stageLabel(writer.stage)} may have written two versions of its rows. ${copyAdvice}`,
-        `two versions ${writer.stage.id}`,
-      );
+      job.warnings.add({
+        code: "NOT_DETERMINISTIC",
+        topic: `two versions ${writer.stage.id}`,
+        text: `The output of ${taskLabel(stage.stage, attempt.task)} was lost, and is not deterministic, so ${stageLabel(writer.stage)} may have written two versions of its rows. ${copyAdvice}`,
+      });
     return finished;
   }
   const refusal = refusalOf(job, stage, dependents, writer);

@@ -1,5 +1,5 @@
 /** One stage of a job in the replicated table: its tasks, counts and failures. */
-import type { Stage } from "@fanfold/job";
+import { type Stage, WarningList } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { PartitionSizes } from "./partition-sizes.js";
 import { TaskColumns } from "./task-columns.js";
@@ -70,8 +70,8 @@ export class StageTable {
    * `findings.ts` in `job`.
    */
   readonly observed: Totals = new Map();
-  /** The warnings of the stage's tasks, by topic. The job loses them if the stage runs again. */
-  readonly warnings: Map<string, string> = new Map();
+  /** The warnings of the stage's tasks. The job loses them if the stage runs again. */
+  warnings: WarningList = new WarningList();
 
   constructor(stage: Stage, tasks: number) {
     this.stage = stage;
@@ -111,7 +111,7 @@ export class StageTable {
     this.fetchFailures.clear();
     this.keySamples.clear();
     this.observed.clear();
-    this.warnings.clear();
+    this.warnings = new WarningList();
     this.boundaries = undefined;
   }
 

@@ -1,6 +1,6 @@
 /** Applies the commands that change the state of one unfinished job. */
 
-import { idleLoadWarnings } from "@fanfold/job";
+import { idleLoadWarnings, refusalOf } from "@fanfold/job";
 import { counterNamesMax, keepMsDefault, tasksPerStageMax } from "../limits.js";
 import type { Command, JobPlanned, ParticipantCommitted, ParticipantPrepared } from "./command.js";
 import { findOutputs } from "./found-outputs.js";
@@ -123,7 +123,7 @@ function noteParticipant(
   participant.state = isVote ? "prepared" : "committed";
   if (isVote) participant.files = command.files;
   else addTotals(job.counters, command.counters ?? {}, 1, counterNamesMax);
-  for (const text of command.warnings ?? []) job.warn(text);
+  for (const warning of command.warnings ?? []) job.warnings.add(warning);
   events.push({ type: "participantChanged", jobId: job.id, participant: command.participant });
 }
 
@@ -153,11 +153,19 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
   job.isPlanned = true;
   job.plannedMs = command.atMs;
   job.stages = createStages(job);
+  for (const warning of command.warnings ?? []) job.warnings.add(warning);
   // A retried job still has the basis of its first run.
   const [{ basis: _, ...options }, { basis }] = [job.spec.options, command];
   job.spec = { ...job.spec, options: { ...options, ...(basis && { basis }) } };
   if (basis?.load !== undefined && basis.load.from === basis.load.to) {
-    for (const text of idleLoadWarnings(options)) job.warn(text);
+    for (const warning of idleLoadWarnings(options)) job.warnings.add(warning);
+    const refusal = refusalOf(job.allWarnings, options);
+    if (refusal !== undefined) {
+      // A resume would have no tasks, and so must list the input again.
+      job.isPlanned = false;
+      job.fail(refusal, command.atMs, events);
+      return;
+    }
     job.manifest = { out: job.spec.out, files: [] };
     job.changeState("succeeded", command.atMs, events);
     return;
@@ -165,6 +173,13 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
   if (job.state === "pending") job.changeState("running", command.atMs, events);
   events.push({ type: "jobPlanned", jobId: job.id });
   openStages(job, command.atMs, events);
+}
+
+/** Fails a job that its warnings forbid to publish, unless its commit is decided. It keeps its results like any failed job. */
+export function failIfDoubtful(job: JobRecord, atMs: number, events: TableEvent[]): void {
+  if (job.spec.options.failOnWarnings !== true || job.isFinished || job.state === "committing") return;
+  const refusal = refusalOf(job.allWarnings, job.spec.options);
+  if (refusal !== undefined) job.fail(refusal, atMs, events);
 }
 
 /** Fails a job at its deadline and keeps its results, unless its commit is decided. */

@@ -2,6 +2,7 @@
  * The table as plain data. A replica writes it before it truncates its log. Numeric columns become little-endian
  * bytes, so the snapshot of 200,000 tasks is a few large values instead of millions of small ones.
  */
+
 import type { ErrorReport, Split } from "@fanfold/job";
 import type { AccessList } from "./access-list.js";
 import type { ManifestSummary, PublishedFile } from "./command.js";
@@ -14,6 +15,7 @@ import type { Roster } from "./roster.js";
 import type { Schedule } from "./schedule-list.js";
 import { type FailureRecord, StageTable } from "./stage-table.js";
 import type { JobStorage } from "./storage-view.js";
+import { restoreWarnings, type TakenWarning, takenWarnings } from "./taken-warnings.js";
 import { type Contribution, TaskColumns } from "./task-columns.js";
 import type { OutputFile, SkippedRecords } from "./task-result.js";
 
@@ -76,7 +78,7 @@ export interface JobSnapshot {
   /** Present only if true, because format 3 had no resumable jobs. */
   readonly isKept?: true;
   readonly firstVersion?: number;
-  readonly warnings?: readonly (readonly [topic: string, text: string])[];
+  readonly warnings?: readonly TakenWarning[];
   readonly publicationRound?: number;
   readonly workerRelease?: number;
   readonly rollbacks?: readonly number[];
@@ -108,7 +110,7 @@ export interface StageSnapshot {
   /** Present only if the stage's partitions are or can be split. */
   readonly pieces?: readonly number[];
   readonly sizes?: readonly number[];
-  readonly warnings?: readonly (readonly [topic: string, text: string])[];
+  readonly warnings?: readonly TakenWarning[];
   readonly observed?: readonly (readonly [string, number])[];
   readonly metrics: readonly (readonly [string, number])[];
   readonly columns: ColumnsSnapshot;
@@ -156,7 +158,7 @@ export function takeJob(job: JobRecord): JobSnapshot {
     plannedMs: job.plannedMs,
     committedMs: job.committedMs,
     finishedMs: job.finishedMs,
-    ...(job.warnings.size === 0 ? {} : { warnings: [...job.warnings] }),
+    ...takenWarnings(job.warnings),
     ...(job.isKept ? { isKept: true as const } : {}),
     ...(job.firstVersion === 0 ? {} : { firstVersion: job.firstVersion }),
     ...(job.publicationRound === 0 ? {} : { publicationRound: job.publicationRound }),
@@ -188,7 +190,7 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.plannedMs = taken.plannedMs;
   job.committedMs = taken.committedMs;
   job.finishedMs = taken.finishedMs;
-  for (const [topic, text] of taken.warnings ?? []) job.warn(text, topic);
+  restoreWarnings(job.warnings, taken.warnings);
   job.isKept = taken.isKept ?? false;
   job.firstVersion = taken.firstVersion ?? 0;
   job.publicationRound = taken.publicationRound ?? 0;
@@ -222,7 +224,7 @@ function takeStage(stage: StageTable): StageSnapshot {
     ...(stage.isDropped ? { isDropped: true as const } : {}),
     ...(stage.pieces === undefined ? {} : { pieces: stage.pieces }),
     ...(stage.sizes === undefined ? {} : { sizes: stage.sizes.take() }),
-    ...(stage.warnings.size === 0 ? {} : { warnings: [...stage.warnings] }),
+    ...takenWarnings(stage.warnings),
     ...(stage.observed.size === 0 ? {} : { observed: [...stage.observed] }),
     metrics: [...stage.metrics],
     columns: takeColumns(stage.columns),
@@ -250,7 +252,7 @@ function restoreStage(job: JobSnapshot, taken: StageSnapshot, id: number): Stage
   stage.isDropped = taken.isDropped ?? false;
   stage.pieces = taken.pieces;
   stage.sizes = taken.sizes === undefined ? undefined : new PartitionSizes(taken.sizes);
-  for (const [topic, text] of taken.warnings ?? []) stage.warnings.set(topic, text);
+  restoreWarnings(stage.warnings, taken.warnings);
   for (const [name, value] of taken.observed ?? []) stage.observed.set(name, value);
   for (const [name, value] of taken.metrics) stage.metrics.set(name, value);
   return stage;

@@ -1,5 +1,5 @@
 /** The results and failures that attempts report, in the form in which they are logged. */
-import type { ErrorReport, JobWarning, Observed } from "@fanfold/job";
+import type { ErrorReport, Observed, StoredWarning } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 
 /** One staged output file of one attempt. */
@@ -72,7 +72,7 @@ export interface TaskResult {
    * stage is done.
    */
   readonly observed?: Observed;
-  readonly warnings?: readonly JobWarning[];
+  readonly warnings?: readonly StoredWarning[];
 }
 
 /** A finished attempt, as logged. */

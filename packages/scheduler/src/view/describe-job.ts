@@ -1,6 +1,6 @@
 /** Builds a job's summary from the table and, on the leader, from the running attempts. */
 
-import type { ErrorReport } from "@fanfold/job";
+import { type ErrorReport, isIgnored, textsOf } from "@fanfold/job";
 import type { StageRun } from "../attempts/job-run.js";
 import { addProgress, emptyProgress, progressOf } from "../attempts/stage-rates.js";
 import { slowWorkersShown } from "../limits.js";
@@ -14,7 +14,7 @@ import type { CommitStep, JobSummary, ShownJobState, SlowWorker, StageSummary } 
 
 /** `live` has the leader's state of each stage. It is empty on a follower. */
 export function describeJob(job: JobRecord, live: readonly StageRun[] = []): JobSummary {
-  const warnings = [...(job.spec.warnings ?? []), ...job.warnings.values()];
+  const warnings = job.allWarnings.filter(({ code }) => !isIgnored(code, job.spec.options));
   return {
     id: job.id,
     name: job.spec.name,
@@ -27,7 +27,7 @@ export function describeJob(job: JobRecord, live: readonly StageRun[] = []): Job
     stages: job.stages.map((stage, id) => describeStage(job, stage, live[id])),
     ...skippedCounts(job.skips),
     ...(job.rollbacks.length > 0 && { rollbacks: job.rollbacks.length }),
-    ...(warnings.length === 0 ? {} : { warnings }),
+    ...(warnings.length === 0 ? {} : textsOf(warnings)),
     counters: Object.fromEntries(job.counters),
     outputs: job.manifest?.files ?? [],
     manifest: job.manifest ?? null,

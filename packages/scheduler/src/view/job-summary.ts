@@ -39,8 +39,10 @@ export interface JobSummary {
   readonly skippedRecords: number;
   /** Bad input files that were skipped; absent if there are none. */
   readonly skippedFiles?: number;
-  /** Warnings that the result may be wrong, without duplicates; absent if there are none. */
+  /** The warnings, without duplicates and ignored ones; absent if there are none. */
   readonly warnings?: readonly string[];
+  /** The code of each warning. */
+  readonly warningCodes?: readonly string[];
   /** Published files; empty before the job has succeeded. */
   readonly outputs: readonly PublishedFile[];
   readonly manifest: ManifestSummary | null;

@@ -4,10 +4,12 @@
  *
  * Bytes are handled as Latin-1 strings here, so that patterns can match them.
  */
-import { isUtf8 } from "node:buffer";
+
+import { isAscii, isUtf8 } from "node:buffer";
+import type { TextDecoding } from "@fanfold/job";
 import { encodingOf, singleBytes, type TextEncoding } from "./text-encoding.js";
 
-type Legacy = "windows-1252" | "macintosh";
+type Legacy = NonNullable<TextDecoding["legacy"]>;
 
 const runs = /[\x80-\xff]+/g;
 /** Matches valid UTF-8 (RFC 3629, section 4), or else captures one byte. */
@@ -38,7 +40,7 @@ function likelier(text: string): Legacy {
 }
 
 /** Returns the encoding of a file in which most runs are not UTF-8. */
-function legacyOf(head: Buffer, endsInReturns: boolean): Legacy | undefined {
+export function legacyOf(head: Buffer, endsInReturns: boolean): Legacy | undefined {
   if (isUtf8(head)) return undefined;
   const text = head.toString("latin1");
   // The last character may be cut.
@@ -50,8 +52,8 @@ function legacyOf(head: Buffer, endsInReturns: boolean): Legacy | undefined {
 }
 
 /** @param endsInReturns whether lines end in `\r`, which suggests Mac Roman */
-export function autoEncoding(head: Buffer, endsInReturns: boolean): TextEncoding {
-  const legacy = legacyOf(head, endsInReturns);
+export function autoEncoding(head: Buffer, endsInReturns: boolean, ofSample?: Legacy): TextEncoding {
+  const legacy = isAscii(head) ? ofSample : legacyOf(head, endsInReturns);
   /** Returns undefined for UTF-8. */
   const nameOf = (run: string, at: number, text: string): Legacy | undefined => {
     if (run.length > 1 && isUtf8(bytesOf(run)) && !(legacy && accidents[legacy].test(run))) return undefined;

@@ -33,6 +33,7 @@ export function textEncodingOf(head: Buffer, decoding: Partial<TextDecoding>): T
     return autoEncoding(
       marked === undefined ? head : head.subarray(0, 0),
       hasOnlyReturns(head.subarray(0, -2), undefined),
+      marked === undefined ? decoding.legacy : undefined,
     );
   return marked === undefined ? encodingOf(decoding.encoding) : marked.encoding;
 }

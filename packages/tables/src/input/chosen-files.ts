@@ -37,8 +37,9 @@ export async function chosenFiles(
   }
   const files = await list(isInOnly);
   if (isInOnly !== undefined && files.length === 0 && options.selection === undefined)
-    options.warn?.(
-      `inFolders: the "only" option selects no files by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
-    );
+    options.warn?.({
+      code: "INPUT_EMPTY",
+      text: `inFolders: the "only" option selects no files by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
+    });
   return files;
 }

@@ -133,7 +133,7 @@ export class DiskFiles {
     found.folders.clear();
     const brokenLink = found.brokenLink ?? this.#brokenMatch;
     if (brokenLink !== undefined && found.paths.length === 0) throw leadsNowhere(brokenLink);
-    if (brokenLink !== undefined) this.#options.warn?.(leftOut(brokenLink));
+    if (brokenLink !== undefined) this.#options.warn?.({ code: "DATA_LEFT_OUT", text: leftOut(brokenLink) });
     const hasNone = found.paths.length === 0 && stats === undefined;
     if (hasNone && (matches.length === 0 || this.#isChosen === undefined)) throw nothingMatches(input);
     const unlessGone = <T>(path: string, look: () => T): T | undefined => {
@@ -173,7 +173,7 @@ export class DiskFiles {
       (path) => isWalked(path) && this.#isChosen?.(path) !== false && !existsSync(path),
     );
     const uncounted = await this.#outputs.check();
-    for (const warning of warnings) this.#options.warn?.(warning);
+    for (const warning of warnings) this.#options.warn?.({ code: "DATA_LEFT_OUT", text: warning });
     return uncounted.size === 0 ? files : files.filter(({ path }) => !uncounted.has(realPathIfAny(path)));
   }
 

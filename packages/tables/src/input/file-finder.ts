@@ -1,7 +1,7 @@
 /** The part of listing that depends on where the files are stored. `input-files.ts` does the rest. */
 import { sep } from "node:path";
 import type { Compression } from "@fanfold/formats";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, type Warn } from "@fanfold/job";
 import { isWithin } from "@fanfold/stores";
 
 /** The list of files is held in memory and in the job's log. A larger input should be compacted first. */
@@ -58,7 +58,7 @@ export interface ListOptions {
   readonly isChosen?: ((path: string) => boolean) | undefined;
   readonly selection?: FileSelection | undefined;
   /** Receives warnings about files that are left out, or that are read but may not be intended. */
-  readonly warn?: ((message: string) => void) | undefined;
+  readonly warn?: Warn | undefined;
 }
 
 /** The files that one input names, in no order. */

@@ -12,6 +12,7 @@ import {
   type ReaderSpec,
   readerFacts,
   type Split,
+  type Warn,
   withFlags,
 } from "@fanfold/job";
 import { paced } from "@fanfold/stores";
@@ -30,7 +31,7 @@ interface LoadOptions {
   /** Absolute globs of the files to read even if they are loaded. */
   readonly reload: readonly string[];
   readonly marks: readonly OutputMark[];
-  readonly warn: (message: string) => void;
+  readonly warn: Warn;
 }
 
 /** The marks of a run, with the number of the load that `from` stands for. */
@@ -132,9 +133,10 @@ export class FileLoad {
     const load = { from, ahead, files: this.#read.size, waiting: this.#waiting };
     if (this.#isCatchingUp) {
       await this.#checkRecovered();
-      this.#options.warn(
-        `${this.#behind} lacks files that the job's other outputs have, because it is new or a commit was interrupted. These are loaded first.`,
-      );
+      this.#options.warn({
+        code: "COMMIT_REPORT",
+        text: `${this.#behind} lacks files that the job's other outputs have, because it is new or a commit was interrupted. These are loaded first.`,
+      });
       return { ...load, to: ahead[0]! };
     }
     for (const glob of this.#unmatched)
@@ -204,13 +206,15 @@ export class FileLoad {
     }
     const { warn } = this.#options;
     if (changed.length > 0)
-      warn(
-        withFlags`These files have changed since they were loaded, and are not read again: ${listOf(changed)}. To read one again, use --reload.`,
-      );
+      warn({
+        code: "FILE_CHANGED",
+        text: withFlags`These files have changed since they were loaded, and are not read again: ${listOf(changed)}. To read one again, use --reload.`,
+      });
     if (moved.length > 0)
-      warn(
-        withFlags`These files were loaded under other paths, and are not read again: ${listOf(moved)}. To read one again, use --reload.`,
-      );
+      warn({
+        code: "EXTRAS_LEFT_OUT",
+        text: withFlags`These files were loaded under other paths, and are not read again: ${listOf(moved)}. To read one again, use --reload.`,
+      });
     return {
       ...result,
       fresh: this.#oneLinkEach(result.fresh, result.again),
@@ -251,9 +255,10 @@ export class FileLoad {
       seen.add(file.linkKey);
     }
     if (links.length > 0)
-      this.#options.warn(
-        `These paths are hard links to other files of the input, and a file is loaded only once: ${listOf(links)}.`,
-      );
+      this.#options.warn({
+        code: "EXTRAS_LEFT_OUT",
+        text: `These paths are hard links to other files of the input, and a file is loaded only once: ${listOf(links)}.`,
+      });
     return kept;
   }
 

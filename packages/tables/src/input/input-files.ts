@@ -47,7 +47,7 @@ export async function listInputFiles(
       } catch (error) {
         if (!options.selection?.mayBeEmpty || !isNotFound(error))
           throw withHint(error, ignored.warning(files));
-        options.warn?.(error.message);
+        options.warn?.({ code: "INPUT_EMPTY", text: error.message });
       }
     }
   }
@@ -71,12 +71,12 @@ export async function listInputFiles(
       if (file !== undefined) checkFileCount(files.push(file));
     // A share that is not mounted looks like this, and the job would replace its output with nothing.
     if (paths.length === 0 && options.selection === undefined && options.isChosen === undefined)
-      options.warn?.(`the input ${input} has no files, so it gives no rows`);
+      options.warn?.({ code: "INPUT_EMPTY", text: `the input ${input} has no files, so it gives no rows` });
     const mixed = mixedOutputWarning(input, added, found.outputs);
-    if (mixed !== undefined) options.warn?.(mixed);
+    if (mixed !== undefined) options.warn?.({ code: "INPUT_REPEATED", text: mixed });
   }
   const unread = ignored.warning(files);
-  if (unread !== undefined) options.warn?.(unread);
+  if (unread !== undefined) options.warn?.({ code: "DATA_LEFT_OUT", text: unread });
   return disk.withoutUncounted(files);
 }
 

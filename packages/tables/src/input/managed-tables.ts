@@ -3,7 +3,7 @@
  * which of them are current.
  */
 import { sep } from "node:path";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, type Warn } from "@fanfold/job";
 import { filesIn, inParallel, inTurns, isInStore, type Steps } from "@fanfold/stores";
 import type { PlannedFile } from "./file-finder.js";
 import { type FoundTable, type TableFormat, tableFormats } from "./table-logs.js";
@@ -26,7 +26,7 @@ const metadataFilesMax = 100_000;
 export async function checkManagedTables(
   files: readonly PlannedFile[],
   inputs: readonly string[],
-  warn: (message: string) => void,
+  warn: Warn,
 ): Promise<void> {
   const named = new Set(inputs);
   const paths = files.flatMap(({ path }) => (named.has(path) ? [] : path.replaceAll(sep, "/")));
@@ -47,7 +47,7 @@ async function checkTable(
   folder: string,
   { name, metadataFolder, advice: own, mismatch }: TableFormat,
   { metadata, files }: FoundTable,
-  warn: (message: string) => void,
+  warn: Warn,
 ): Promise<void> {
   const data = files.filter((path) => !path.startsWith(`${metadataFolder}/`));
   if (data.length === 0) return;
@@ -61,9 +61,10 @@ async function checkTable(
   const table = `${folder} is ${name === "Iceberg" ? "an" : "a"} ${name} table, and parquet() reads its files without regard to ${metadataFolder}/`;
   const advice = `${own}, or pass its current files as inputs one by one`;
   if (reason === undefined)
-    return warn(
-      `${table}, so deleted or replaced rows would be included, and changes of the schema are ignored; to be sure, ${advice}`,
-    );
+    return warn({
+      code: "INPUT_REPEATED",
+      text: `${table}, so deleted or replaced rows would be included, and changes of the schema are ignored; to be sure, ${advice}`,
+    });
   throw new FanfoldError("INPUT_UNSUPPORTED", `${table}, but ${reason}; ${advice}`, {
     details: { path: folder, retry: "never" },
   });

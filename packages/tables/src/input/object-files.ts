@@ -69,7 +69,8 @@ export async function findObjects(
       try {
         const head =
           end === 0 ? Buffer.alloc(0) : bufferOf(await store.read(key, { start: 0, end, version }));
-        if (warning !== undefined && /^\s*</.test(head.toString())) options.warn?.(warning);
+        if (warning !== undefined && /^\s*</.test(head.toString()))
+          options.warn?.({ code: "FORMAT_AMBIGUOUS", text: warning });
         return { path, bytes, modifiedMs, version, head };
       } catch (error) {
         throw listedObjectError(path, error);
@@ -261,7 +262,7 @@ async function checkOutputs(
     },
   );
   const uncounted = await watch.check();
-  for (const warning of warnings) warn?.(warning);
+  for (const warning of warnings) warn?.({ code: "DATA_LEFT_OUT", text: warning });
   return uncounted;
 }
 

@@ -16,6 +16,8 @@ import {
   readerFacts,
   type ScanRequest,
   type Split,
+  type Warn,
+  warnJob,
 } from "@fanfold/job";
 import { inputName, inTurns, isStandardInput, type Steps } from "@fanfold/stores";
 import { chosenFiles } from "./chosen-files.js";
@@ -43,7 +45,7 @@ export interface SplitRequest {
   readonly excludes?: readonly string[];
   readonly selection?: FileSelection | undefined;
   /** Receives warnings about the input as a whole. By default they go to standard error. */
-  readonly warn?: ((message: string) => void) | undefined;
+  readonly warn?: Warn | undefined;
 }
 
 const mebibyte = 1024 * 1024;
@@ -101,7 +103,7 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   const keepsEmpty = unit === "file" || isArchived;
   const skipsContent = request.reader.kind === "files";
   const acceptsAll = skipsContent || request.reader.skipsBadFiles === true;
-  const { excludes = [], inputs, selection, warn = console.warn } = request;
+  const { excludes = [], inputs, selection, warn = warnJob } = request;
 
   const reader = fileReader(request.reader);
   const listed = await chosenFiles(request, {
@@ -114,18 +116,22 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   });
   const files = listed.filter((file) => keepsEmpty || file.bytes > 0);
   if (files.length === 0 && listed.some(({ path }) => !isStandardInput(path)))
-    warn(`the input has no rows, because all its files are empty, such as ${inputName(listed[0]!.path)}`);
+    warn({
+      code: "INPUT_EMPTY",
+      text: `the input has no rows, because all its files are empty, such as ${inputName(listed[0]!.path)}`,
+    });
   const cut = keepsEmpty
     ? undefined
     : listed.find(({ path, bytes }) => bytes === 0 && /\.(?:gz|zst)$/i.test(path));
   if (cut !== undefined && files.length > 0)
-    warn(
-      `${inputName(cut.path)} has no bytes, and gives no rows. A compressed file is never that short, so it may be truncated.`,
-    );
+    warn({
+      code: "INPUT_EMPTY",
+      text: `${inputName(cut.path)} has no bytes, and gives no rows. A compressed file is never that short, so it may be truncated.`,
+    });
   if (reader.kind === "parquet") await checkManagedTables(files, inputs, warn);
   if (isArchived || acceptsAll) return await splitsOfFiles(files, request);
   const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));
-  if (unread !== undefined) warn(unread);
+  if (unread !== undefined) warn({ code: "DATA_LEFT_OUT", text: unread });
   const splits = await splitsOfFiles(files, request);
   // A guess has looked at all headers, and only tasks can say how to correct it.
   if (reader.guessed?.given !== undefined) return splits;
@@ -181,11 +187,7 @@ function lookedAt(files: readonly PlannedFile[]): readonly PlannedFile[] {
 async function cutsOf(
   file: PlannedFile,
   parts: number,
-  {
-    reader,
-    mayWalk,
-    warn = console.warn,
-  }: Pick<SplitRequest, "reader" | "warn"> & { readonly mayWalk: boolean },
+  { reader, mayWalk, warn = warnJob }: Pick<SplitRequest, "reader" | "warn"> & { readonly mayWalk: boolean },
 ): Promise<readonly number[]> {
   const even = Array.from({ length: parts - 1 }, (_, index) =>
     Math.floor((file.bytes / parts) * (index + 1)),

@@ -1,5 +1,5 @@
 /** Finds the state of a job's outputs (`Basis` in `job`) while its inputs are listed, and adjusts those inputs to it. */
-import { type Basis, FanfoldError, type SinkState, type Split } from "@fanfold/job";
+import { type Basis, FanfoldError, type SinkState, type Split, warnJob } from "@fanfold/job";
 import type { FileLoad } from "../input/file-load.js";
 import type { Destination, OutputState } from "../output/committer.js";
 import { publicationError } from "../output/destination.js";
@@ -85,7 +85,7 @@ async function stateOf(request: BasisRequest): Promise<OutputState> {
 }
 
 async function loadOf(
-  { out, loading, sinks = {}, warn = console.warn }: BasisRequest,
+  { out, loading, sinks = {}, warn = warnJob }: BasisRequest,
   state: OutputState,
 ): Promise<FileLoad | undefined> {
   if (out === null || loading === undefined) return undefined;

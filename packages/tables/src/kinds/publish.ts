@@ -69,7 +69,10 @@ export async function commitPublication(
   if (request.basis?.load === undefined) return manifest;
   const { recordSkippedFiles } = await import("../output/skipped-files.js");
   await recordSkippedFiles(request).catch((error: Error) =>
-    request.warn?.(`The skipped files could not be recorded, so they count as loaded: ${error.message}`),
+    request.warn?.({
+      code: "COMMIT_REPORT",
+      text: `The skipped files could not be recorded, so they count as loaded: ${error.message}`,
+    }),
   );
   return manifest;
 }

@@ -1,4 +1,4 @@
-import type { OutputMode, OutputOptions, OutputTable } from "@fanfold/job";
+import type { OutputMode, OutputOptions, OutputTable, Warn } from "@fanfold/job";
 import type { Manifest } from "@fanfold/stores";
 import { isInStore } from "@fanfold/stores";
 
@@ -59,7 +59,7 @@ export interface PublishRequest {
   /** The outputs of a pipeline, which get a folder even if they have no file. */
   readonly outputNames?: readonly string[] | undefined;
   /** Receives warnings about the files that are replaced. */
-  readonly warn?: ((message: string) => void) | undefined;
+  readonly warn?: Warn | undefined;
   /** Called, perhaps repeatedly, for each output that takes no rows because another run has loaded the same files. */
   readonly onAlreadyLoaded?: ((output: string) => void) | undefined;
   readonly fanfoldVersion: string;

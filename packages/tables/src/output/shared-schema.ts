@@ -68,7 +68,8 @@ export async function withSharedSchemas(
     if ([...notes.values()].flat().every(({ records }) => records === 0)) continue;
     const shared = sharedSchema(output, [...notes.keys()], request.warn);
     if (shared === undefined) continue;
-    const warn = (reason: string): void => request.warn?.(differing(output, reason));
+    const warn = (reason: string): void =>
+      request.warn?.({ code: "SCHEMAS_DIFFER", text: differing(output, reason) });
     let result: Awaited<ReturnType<typeof rewrittenTo>> | undefined;
     for (const schema of await schemasToTry(request, output, shared))
       if (result?.isWhole !== true) result = await rewrittenTo(schema, notes, staged, warn);
@@ -120,21 +121,26 @@ function sharedSchema(output: string, texts: readonly string[], warn: Warn): Sch
   const { writer } = notes[0]!;
   if (infersHeader(writer)) {
     const headers = notes.slice(0, 2).map(({ columns }) => columns.map(({ name }) => name));
-    if (headers.length > 1) warn?.(differing(output, differingHeaders(...headers)));
+    if (headers.length > 1)
+      warn?.({ code: "SCHEMAS_DIFFER", text: differing(output, differingHeaders(...headers)) });
     return undefined;
   }
   const union = new SchemaUnion();
   try {
     for (const { name, type } of notes.flatMap(({ columns }) => columns)) union.add(name, type);
   } catch (error) {
-    warn?.(differing(output, (namingFormat(error, writer.kind) as Error).message));
+    warn?.({
+      code: "SCHEMAS_DIFFER",
+      text: differing(output, (namingFormat(error, writer.kind) as Error).message),
+    });
     return undefined;
   }
   const { columns } = union;
   for (const { name, type } of columns.filter(({ type }) => lacksType(type)))
-    warn?.(
-      `${type.kind === "nothing" ? "" : "a part of "}the column "${name}" of the output "${output}" has no value, and so no type; pandas and DuckDB may refuse to read it with other files: declare it with ${writer.kind}({ fields })`,
-    );
+    warn?.({
+      code: "OUTPUT_FORM",
+      text: `${type.kind === "nothing" ? "" : "a part of "}the column "${name}" of the output "${output}" has no value, and so no type; pandas and DuckDB may refuse to read it with other files: declare it with ${writer.kind}({ fields })`,
+    });
   return { writer, columns };
 }
 

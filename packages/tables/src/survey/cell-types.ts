@@ -1,6 +1,6 @@
 /** Guesses the type of a column from its texts, with the rules by which readers will convert them. */
 import { type DateOrder, dateTypeOf, givenDateTypeOf } from "./date-types.js";
-import { asText } from "./notes.js";
+import { asText, noted, warning } from "./notes.js";
 import { type NumberStyle, numberTypeOf } from "./number-types.js";
 import { type FieldGuess, noValueNote, type TypeGuess } from "./survey.js";
 
@@ -28,8 +28,8 @@ function booleanTypeOf(texts: readonly string[], name?: string): TypeGuess | und
   if (texts.some(({ length }) => length > 1)) return undefined;
   const letters = [...new Set(texts)].sort().join();
   if (letters === "f,t") return { type: "boolean" };
-  const note = `CHECK: "T" is read as true; if it is a code, ${asText(name)}`;
-  return letters === "F,T" ? { type: "boolean", note } : undefined;
+  const note = warning("VALUE_CHANGED", `"T" is read as true; if it is a code, ${asText(name)}`);
+  return letters === "F,T" ? { type: "boolean", ...noted(note) } : undefined;
 }
 
 /** Returns a column's field declaration, with `?` after the type if values may be missing. */

@@ -1,4 +1,5 @@
 /** Proposes where a table's header is, and what its columns are called, from the first lines of a file. */
+
 import {
   ColumnNames,
   commentAbove,
@@ -10,13 +11,14 @@ import {
   tryStyle,
 } from "@fanfold/formats";
 import { type GuessOptions, guessCall } from "@fanfold/job";
+import { type Note, warning } from "./notes.js";
 
 type Row = readonly string[];
 
 export interface Layout {
   /** The options that are added to the user's. */
   readonly options: GuessOptions;
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
 }
 
 /** Fewer rows of a very wide table are examined. */
@@ -100,7 +102,10 @@ export class CsvLayouts {
       new Set(rows.map(([cell]) => cell)).size === rows.length;
     const [options, other] = hasRowNames ? [first, last] : [last, first];
     const [name, place] = hasRowNames ? [first.header[0], "last"] : [last.header.at(-1), "first"];
-    const note = `CHECK: rows have more cells than the header has names, so there is a column "${name}"; if the unnamed column is the ${place}, use ${guessCall(other)}`;
+    const note = warning(
+      "ROW_INCOMPLETE",
+      `rows have more cells than the header has names, so there is a column "${name}"; if the unnamed column is the ${place}, use ${guessCall(other)}`,
+    );
     return { options, notes: [note] };
   }
 
@@ -118,11 +123,14 @@ export class CsvLayouts {
   }
 
   /** Returns a note about a header such as `1,2,3,Ulm`, which the reader takes for numbered columns. */
-  numberedHeaderNote(): string | undefined {
+  numberedHeaderNote(): Note | undefined {
     const [first = [], second = []] = this.#rows;
     const isOpen = first[0] === "1" && isNumber(second[0] ?? "") && namesAboveNumbers(this.#rows) === 0;
     if (this.#isTold || !isOpen || this.#isNamed(0)) return undefined;
-    return `CHECK: the first row is read as the header; if it is data, use ${this.unnamedCall}`;
+    return warning(
+      "HEADER_AMBIGUOUS",
+      `the first row is read as the header; if it is data, use ${this.unnamedCall}`,
+    );
   }
 
   get unnamedCall(): string {
@@ -165,7 +173,10 @@ export class CsvLayouts {
   #unnamed(index: number): Layout {
     const skip = index === 0 ? 0 : this.#linesAbove(index);
     const row = index === 0 ? "the first row" : `line ${skip + 1}`;
-    const note = `CHECK: ${row} seems to be data, so the columns are named column1 and so on; if it is the header, use ${guessCall({ skip })}`;
+    const note = warning(
+      "HEADER_ABSENT",
+      `${row} seems to be data, so the columns are named column1 and so on; if it is the header, use ${guessCall({ skip })}`,
+    );
     return { options: { header: namesOf([], this.#found.width), ...(skip > 0 && { skip }) }, notes: [note] };
   }
 
@@ -179,7 +190,12 @@ export class CsvLayouts {
           : this.widened(width, atTop);
     return {
       options: { skip },
-      notes: [`CHECK: line ${skip + 1} seems to be the header; if the first row is, use ${guessCall(other)}`],
+      notes: [
+        warning(
+          "HEADER_AMBIGUOUS",
+          `line ${skip + 1} seems to be the header; if the first row is, use ${guessCall(other)}`,
+        ),
+      ],
     };
   }
 
@@ -198,7 +214,10 @@ export class CsvLayouts {
   #fromTop(full: number): Layout {
     if (this.#isData(0)) return this.#unnamed(0);
     const skip = this.#linesAbove(full);
-    const note = `CHECK: the first row is read as the header; if it is data, use ${this.unnamedCall}; if line ${skip + 1} is the header, use ${guessCall({ skip })}`;
+    const note = warning(
+      "HEADER_AMBIGUOUS",
+      `the first row is read as the header; if it is data, use ${this.unnamedCall}; if line ${skip + 1} is the header, use ${guessCall({ skip })}`,
+    );
     return { options: { skip: 0 }, notes: [note] };
   }
 
@@ -219,7 +238,10 @@ export class CsvLayouts {
     if (comment === undefined) return [];
     const areComments = this.#rows.map(([cell = ""]) => cell.startsWith(comment));
     const header = areComments.indexOf(false);
-    const note = `CHECK: rows that begin with ${comment} are skipped as comments, also below the header; to keep those, use ${guessCall({ skip: this.#linesAbove(header) })}`;
+    const note = warning(
+      "DATA_LEFT_OUT",
+      `rows that begin with ${comment} are skipped as comments, also below the header; to keep those, use ${guessCall({ skip: this.#linesAbove(header) })}`,
+    );
     return [{ options: { comment }, notes: areComments.includes(true, header) ? [note] : [] }];
   }
 }

@@ -1,4 +1,5 @@
 /** Reads the sample of a table as texts, in the first layout that fits it. */
+
 import { type ColumnNames, lookIntoFile } from "@fanfold/formats";
 import {
   collectWarnings,
@@ -6,12 +7,13 @@ import {
   type GuessOptions,
   guessCall,
   type InputRange,
-  type JobWarning,
   optionsFor,
   type ReaderSpec,
+  type Warning,
   warnJob,
 } from "@fanfold/job";
 import { CsvLayouts, type Layout } from "./csv-layouts.js";
+import { type Note, warning } from "./notes.js";
 import { readerOf, type Sample, sampleLimits, sampleOf } from "./survey.js";
 
 export interface CsvTable extends Layout {
@@ -31,12 +33,10 @@ export interface CsvInput {
 }
 
 /** A table whose warnings are held back until it is chosen. */
-type Reading = CsvTable & { readonly warnings: readonly JobWarning[] };
+type Reading = CsvTable & { readonly warnings: readonly Warning[] };
 
 /** Returns the table, and the reader's doubts about its header. @throws `RECORD_MALFORMED` with a call that reads the files */
-export async function csvTableOf(
-  input: CsvInput,
-): Promise<CsvTable & { readonly doubts: readonly string[] }> {
+export async function csvTableOf(input: CsvInput): Promise<CsvTable & { readonly doubts: readonly Note[] }> {
   const layouts = new CsvLayouts(input.start, input.given);
   const layout = await likeliest(input, layouts);
   let table = await withRightQuotes(input, await read(input, layouts, layout));
@@ -44,14 +44,20 @@ export async function csvTableOf(
     if (!input.isTable) throw table;
     table = await lastResort(input, layouts, layout, table);
   }
-  const doubts: string[] = [];
-  for (const { text, topic } of table.warnings) {
+  const doubts: Note[] = [];
+  for (const found of table.warnings) {
+    const { code, text } = found;
     // With declared fields, the job's reader will not repeat these.
-    if (topic !== "csv dialect" || !/is read as the header|is used as the delimiter/.test(text))
-      warnJob(text, topic);
+    if (code !== "HEADER_AMBIGUOUS" && !text.includes("is used as the delimiter")) warnJob(found);
     else if (input.given.header !== true || !text.includes(unnamedAdvice))
       doubts.push(
-        `CHECK: ${text.replace("csv: ", "").replace(`${input.files[0]!.path}: `, "").replace(unnamedAdvice, layouts.unnamedCall)}`,
+        warning(
+          code,
+          text
+            .replace("csv: ", "")
+            .replace(`${input.files[0]!.path}: `, "")
+            .replace(unnamedAdvice, layouts.unnamedCall),
+        ),
       );
   }
   const numbered = doubts.length + table.notes.length === 0 ? layouts.numberedHeaderNote() : undefined;
@@ -121,8 +127,10 @@ async function withRightQuotes(
   if (table !== undefined && !cells.some((cell) => cell.startsWith('"'))) return quoted;
   if (table !== undefined && cells.every((cell) => /^"(?:[^"]|"")*"$/.test(cell))) {
     // Spreadsheets quote the cells that have commas or quotes.
-    const mark = cells.every((cell) => /[,"]/.test(cell.slice(1, -1))) ? "" : "CHECK: ";
-    const note = `${mark}quotes around cells are removed; if they belong to the values, use ${guessCall({ quote: false })}`;
+    const text = `quotes around cells are removed; if they belong to the values, use ${guessCall({ quote: false })}`;
+    const note = cells.every((cell) => /[,"]/.test(cell.slice(1, -1)))
+      ? text
+      : warning("FORMAT_AMBIGUOUS", text);
     return { ...table, notes: [...table.notes, note] };
   }
   const { fill: _, ...options } = literal.options;
@@ -130,7 +138,10 @@ async function withRightQuotes(
     table === undefined
       ? `to confirm that, use ${guessCall({ quote: false })}`
       : `to remove those that do, use ${guessCall({ quote: '"' })}`;
-  const note = `CHECK: quotes are read as ordinary characters, because not all of them enclose a cell; ${other}`;
+  const note = warning(
+    "FORMAT_AMBIGUOUS",
+    `quotes are read as ordinary characters, because not all of them enclose a cell; ${other}`,
+  );
   return { ...literal, options: { ...input.given, ...options }, notes: [...literal.notes, note] };
 }
 

@@ -1,7 +1,7 @@
 /** Guesses the type and the pattern of a column of dates or times. */
 import { DatePattern, patternsFitting, readIso } from "@fanfold/formats";
 import { csv, guessCall } from "@fanfold/job";
-import { asText, noted } from "./notes.js";
+import { asText, noted, warning } from "./notes.js";
 import type { TypeGuess } from "./survey.js";
 
 /** Decides a date such as `03/04/2026`, if no other value of its column does. */
@@ -72,7 +72,10 @@ export function dateTypeOf(texts: readonly string[], order: DateOrder, name?: st
     : undefined;
   if (unpadded !== undefined) {
     const calls = [dateFormat, ...(rival === undefined ? [] : [rival])].map(callWith).join(" or ");
-    return { type: "string", note: `CHECK: "${unpadded}" may be a version; if it is a date, use ${calls}` };
+    return {
+      type: "string",
+      ...noted(warning("READ_AS_TEXT", `"${unpadded}" may be a version; if it is a date, use ${calls}`)),
+    };
   }
   const rivals = [
     ...(rival !== undefined && shownBy === undefined ? [rival] : []),
@@ -81,13 +84,19 @@ export function dateTypeOf(texts: readonly string[], order: DateOrder, name?: st
   const doubts = rivals.map((other) => {
     const text = texts.find((each) => timeOf(each, other) !== timeOf(each, dateFormat));
     if (text === undefined)
-      return `CHECK: "${texts[0]}" is read as ${dateFormat}; for the other order, use ${callWith(other)}`;
-    return `CHECK: "${text}" is read as ${dayOf(text, dateFormat)}; if it is ${dayOf(text, other)}, use ${callWith(other)}`;
+      return warning(
+        "DATE_AMBIGUOUS",
+        `"${texts[0]}" is read as ${dateFormat}; for the other order, use ${callWith(other)}`,
+      );
+    return warning(
+      "DATE_AMBIGUOUS",
+      `"${text}" is read as ${dayOf(text, dateFormat)}; if it is ${dayOf(text, other)}, use ${callWith(other)}`,
+    );
   });
   const code = /^\w\.\w\.yy$/.test(dateFormat) && doubts.length > 0 && `if it is a version, ${asText(name)}`;
   const proof =
     rival && shownBy && `the ${isDayFirst ? "day" : "month"} comes first, as in ${JSON.stringify(shownBy)}`;
-  return { type: guess.type, dateFormat, ...noted(guess.note, ...doubts, code, proof) };
+  return { type: guess.type, dateFormat, ...noted(guess, ...doubts, code, proof) };
 }
 
 const shortYear = /(?<!y)yy(?!y)/;
@@ -136,7 +145,10 @@ function guessOf(
     pattern === undefined ? texts.every((text) => /^[\d-]+$/.test(text)) : !DatePattern.of(pattern).hasTime;
   const type = digits > 6 ? "timestamp_ns" : digits > 0 ? "timestamp_us" : isDay ? "date" : "timestamp";
   if (odd !== undefined)
-    return { type, note: `CHECK: "${odd}" is read as a date; if it is a code, ${asText(name)}` };
+    return {
+      type,
+      ...noted(warning("DATE_AMBIGUOUS", `"${odd}" is read as a date; if it is a code, ${asText(name)}`)),
+    };
   const zoned = texts.find((text) => /:\d\d(?:[.,]\d+)? ?[+-](?!00:?(?:00)?$)[\d:]+$/.test(text));
   return { type, ...noted(zoned && `converted to UTC, without the offset of "${zoned}"`) };
 }

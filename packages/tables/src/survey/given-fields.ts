@@ -1,6 +1,8 @@
 /** Puts the fields that the user has declared in place of the guessed ones. */
+
 import { ColumnNames } from "@fanfold/formats";
 import { FanfoldError, type GuessOptions, nearestName, optionsFor } from "@fanfold/job";
+import { type Note, warning } from "./notes.js";
 import type { FieldGuess, Findings } from "./survey.js";
 
 /** @throws `JOB_INVALID` for a required field that the input lacks */
@@ -48,9 +50,14 @@ function absent(name: string, names: readonly string[]): FanfoldError {
   );
 }
 
-function unusedOptions({ format, fields }: Findings, given: GuessOptions): readonly string[] {
+function unusedOptions({ format, fields }: Findings, given: GuessOptions): readonly Note[] {
   const used = { format, ...optionsFor(format, given), ...optionsFor("inArchives", given) };
   return Object.keys(given)
     .filter((name) => (name === "fields" ? fields.length === 0 : !(name in used)))
-    .map((name) => `CHECK: the option ${name} has no effect, because the input is read with ${format}().`);
+    .map((name) =>
+      warning(
+        "OPTION_IGNORED",
+        `the option ${name} has no effect, because the input is read with ${format}().`,
+      ),
+    );
 }

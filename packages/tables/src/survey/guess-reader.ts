@@ -7,16 +7,24 @@ import {
   type InputRange,
   type ReaderSpec,
   visibleText,
+  type Warning,
+  withCode,
   withGuessCalls,
   withoutQuery,
 } from "@fanfold/job";
+import { textOf, warning } from "./notes.js";
 import { type FieldGuess, noValueNote, readerOf, type Survey } from "./survey.js";
 import { surveyInput } from "./survey-input.js";
+
+export interface GuessWarning extends Warning {
+  /** Set if it is about this field alone. */
+  readonly field?: string;
+}
 
 export interface GuessedReader {
   readonly reader: ReaderSpec;
   /** The choices that may be wrong although every row fits them, such as the order of day and month. */
-  readonly warnings: readonly string[];
+  readonly guesses: readonly GuessWarning[];
 }
 
 export interface SkipLimits {
@@ -44,15 +52,25 @@ export async function guessReader(
     .catch((error: unknown) => {
       throw error instanceof FanfoldError ? withGuessAdvice(error, given) : error;
     });
-  const warnings = [...survey.notes, ...survey.fields.flatMap(notesOf)]
+  const ofInput = survey.notes.flatMap((note): Warning | [] => {
+    if (typeof note !== "string") return note.isRepeated ? [] : note;
     // Without an extension, a table with a malformed row looks like lines of text.
-    .filter((note) => note.includes("CHECK: ") || (held !== undefined && survey.format === "textLines"))
-    .map((note) =>
-      visibleText(`from(${withoutQuery(inputs[0]!)}): ${withGuessCalls(note.replace("CHECK: ", ""), given)}`),
-    );
+    return held !== undefined && survey.format === "textLines" ? warning("FORMAT_AMBIGUOUS", note) : [];
+  });
+  const ofFields = survey.fields.flatMap((field) =>
+    warningsOf(field).map((each) => ({ ...each, field: field.name })),
+  );
+  const warnings = [...ofInput, ...ofFields].map(({ text, ...rest }) => ({
+    ...rest,
+    text: text && visibleText(`from(${withoutQuery(inputs[0]!)}): ${withGuessCalls(text, given)}`),
+  }));
   return {
-    reader: { ...openReader(survey, given), ...(survey.omitsDocs && { omitsDocs: true }) },
-    warnings: [...ofOptions, ...warnings],
+    reader: {
+      ...openReader(survey, given),
+      ...(survey.omitsDocs && { omitsDocs: true }),
+      ...(survey.legacy && { legacy: survey.legacy }),
+    },
+    guesses: [...withCode("OPTION_IGNORED", ofOptions), ...warnings],
   };
 }
 
@@ -79,7 +97,10 @@ function openReader(survey: Survey, given: GuessOptions): ReaderSpec {
   const holdsAll = ({ type }: FieldGuess): boolean =>
     isCsv && type === "string" && !("nulls" in survey.options);
   const wide = fields.map((field) => (open.has(field.name) && !holdsAll(field) ? widened(field) : field));
-  return { ...readerOf({ ...survey, fields: wide }), guessed: { names, given, sampled, empty: [...empty] } };
+  return {
+    ...readerOf({ ...survey, fields: wide }),
+    guessed: { names, given, sampled, empty: [...empty], ...(survey.sheets && { sheets: survey.sheets }) },
+  };
 }
 
 /** Returns the widest type that gives the values of the sample unchanged. */
@@ -105,7 +126,12 @@ function withDates({ type, parts, ...field }: FieldGuess): FieldGuess {
 }
 
 /** A field of the type `json` keeps its values as they are. */
-function notesOf({ name, type, note, parts = [] }: FieldGuess): readonly string[] {
-  const own = note === undefined || type.startsWith("json") ? [] : [note];
-  return [...own, ...parts.flatMap(notesOf)].map((text) => `${name}: ${text}`);
+function warningsOf({ name, type, note, warnings = [], parts = [] }: FieldGuess): readonly Warning[] {
+  // The only warning of a field has its remarks too.
+  const whole =
+    warnings.length === 1 && warnings[0]!.text !== "" && warning(warnings[0]!.code, textOf({ note }));
+  const own = type.startsWith("json") ? [] : whole ? [whole] : warnings;
+  return [...own, ...parts.flatMap(warningsOf)].map(({ code, text }) =>
+    warning(code, text && `${name}: ${text}`),
+  );
 }

@@ -20,7 +20,7 @@ export async function guessStream(
     const sample = await stream.beginning(sampleBytes, { seen, waitMs });
     const { bytes, isWhole } = sample;
     seen = bytes.length;
-    if (seen === 0) return { reader: textLines().reader, warnings: [] };
+    if (seen === 0) return { reader: textLines().reader, guesses: [] };
     if (signatureOf(bytes.subarray(0, signatureBytes)) !== undefined) return undefined;
     if (!isWhole && given.format !== "textLines") {
       const text = textEncodingOf(bytes, {})?.textOf(bytes) ?? bytes.toString();

@@ -1,6 +1,8 @@
 /** Finds the arrays that hold the records of a JSON document, such as `{"data": […]}`. */
+
 import { isFields } from "@fanfold/formats";
 import { guessCall } from "@fanfold/job";
+import { type Note, warning } from "./notes.js";
 
 interface Rows {
   readonly keys: readonly string[];
@@ -14,7 +16,7 @@ const shownMax = 3;
 const wrapperFieldsMax = 10;
 
 /** Returns a note if arrays of records make up most of a document. */
-export function innerRowsNotes(document: object): readonly string[] {
+export function innerRowsNotes(document: object): readonly Note[] {
   const fields = Object.keys(document).length;
   const arrays = arraysIn(document, [])
     .filter(({ count }) => fields <= Math.max(count, wrapperFieldsMax))
@@ -26,7 +28,7 @@ export function innerRowsNotes(document: object): readonly string[] {
     const at = keys.some((key) => key === "" || key.includes(".")) ? keys : keys.join(".");
     return `for the ${count.toLocaleString("en-US")} records in ${JSON.stringify(keys.join("."))}, use ${guessCall({ at })}`;
   });
-  return [`CHECK: the whole document is one row; ${calls.join("; ")}`];
+  return [warning("DOCUMENT_NOT_ROWS", `the whole document is one row; ${calls.join("; ")}`)];
 }
 
 function arraysIn(value: unknown, keys: readonly string[]): Rows[] {

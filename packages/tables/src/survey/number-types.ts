@@ -12,7 +12,7 @@ import {
   wholeDigits,
 } from "@fanfold/formats";
 import { guessCall } from "@fanfold/job";
-import { asText, noted } from "./notes.js";
+import { asText, type Note, noted, warning } from "./notes.js";
 import type { TypeGuess } from "./survey.js";
 
 export interface NumberStyle extends Pick<CellOptions, "decimal" | "currency"> {
@@ -100,7 +100,10 @@ function codeGuess(cells: readonly Cell[], style: NumberStyle, name?: string): T
   const call = name && guessCall({ fields: { [name]: "number?" }, decimal: style.decimal });
   return {
     type: "string",
-    ...noted(call && `CHECK: ${quotedStart(first)} is read as text; if it is a number, use ${call}`),
+    ...noted(
+      call &&
+        warning("READ_AS_TEXT", `${quotedStart(first)} is read as text; if it is a number, use ${call}`),
+    ),
   };
 }
 
@@ -110,7 +113,7 @@ function isIpAddress(text: string): boolean {
 }
 
 /** Returns a note if the numbers may mean something else, or are not read exactly. */
-function doubtOf(cells: readonly Cell[], style: NumberStyle, name?: string): string | undefined {
+function doubtOf(cells: readonly Cell[], style: NumberStyle, name?: string): Note | undefined {
   const texts = cells.map(({ text }) => text);
   const shortened = texts.find(isShortenedId);
   if (shortened !== undefined) return `if ${quotedStart(shortened)} is an id, it has lost its last digits`;
@@ -132,7 +135,10 @@ function doubtOf(cells: readonly Cell[], style: NumberStyle, name?: string): str
   for (const [what, shape] of rivals) {
     const cell = shape && cells.find(({ text }) => shape.test(text));
     if (cell)
-      return `CHECK: ${quotedStart(cell.text)} is read as ${Number(cell.plain)}; if it is ${what}, ${asText(name)}`;
+      return warning(
+        "NUMBER_AMBIGUOUS",
+        `${quotedStart(cell.text)} is read as ${Number(cell.plain)}; if it is ${what}, ${asText(name)}`,
+      );
   }
   return undefined;
 }
@@ -159,8 +165,11 @@ export function isRounded(plain: string): boolean {
   return digits.length > 100 || digitsOf(Number(plain).toPrecision(digits.length)) !== digits;
 }
 
-function roundingNote(text: string, name?: string): string {
-  return `CHECK: ${quotedStart(text)} is rounded; a type such as decimal(38, 2) keeps all digits, or ${asText(name)}`;
+function roundingNote(text: string, name?: string): Note {
+  return warning(
+    "PRECISION_LOST",
+    `${quotedStart(text)} is rounded; a type such as decimal(38, 2) keeps all digits, or ${asText(name)}`,
+  );
 }
 
 /** The number of values that show how a table writes numbers. */
@@ -173,7 +182,7 @@ export function showsPoints(texts: readonly string[]): boolean {
 }
 
 /** Returns a note if the column is ambiguous, because each of its points or commas is followed by three digits. */
-export function ambiguityNote(texts: readonly string[], style: NumberStyle): string | undefined {
+export function ambiguityNote(texts: readonly string[], style: NumberStyle): Note | undefined {
   const bare = (text: string): string => text.replace(/^\D+|\D+$/g, "");
   const isMarked = (text: string): boolean => /[.,]/.test(text);
   const isOpen = (text: string): boolean => /^\D*[1-9]/.test(text) && openShape.test(bare(text));
@@ -192,6 +201,9 @@ export function ambiguityNote(texts: readonly string[], style: NumberStyle): str
   );
   return (
     rival &&
-    `CHECK: "${marked[0]}" is read as ${taken}; if it is ${rival}, use ${guessCall({ decimal: other })}`
+    warning(
+      "NUMBER_AMBIGUOUS",
+      `"${marked[0]}" is read as ${taken}; if it is ${rival}, use ${guessCall({ decimal: other })}`,
+    )
   );
 }

@@ -1,6 +1,8 @@
 /** Proves guessed types by reading the sample with them, so that a wrong guess cannot give a reader that fails. */
+
 import { collectWarnings, FanfoldError, guessCall, type InputRange } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
+import { type Note, noted, warning } from "./notes.js";
 import { type FieldGuess, type Findings, type ReaderCall, sampleOf } from "./survey.js";
 
 /** Widens the fields that the reader refuses. A field that no type fits is left out, with a note. */
@@ -35,10 +37,11 @@ export async function withProvenFields<F extends Findings>(
       if (refusal !== undefined) continue;
       const isLost =
         found.format === "csv" && field.type.startsWith("string") && !guessed.type.startsWith("string");
-      fields.push(isLost && cell !== undefined ? { ...field, note: lateWordNote(cell) } : field);
+      fields.push(isLost && cell !== undefined ? { ...field, ...noted(lateWordNote(cell)) } : field);
       break;
     }
-    if (refusal !== undefined) notes.push(`CHECK: ${JSON.stringify(guessed.name)} is left out: ${refusal}`);
+    if (refusal !== undefined)
+      notes.push(warning("DATA_LEFT_OUT", `${JSON.stringify(guessed.name)} is left out: ${refusal}`));
   };
   if (found.fields.length > 0) await prove(found.fields);
   return { ...found, fields, notes };
@@ -61,8 +64,11 @@ function widened({ name, type, parts }: FieldGuess, format: ReaderCall["format"]
 }
 
 /** @param cell in quotes */
-function lateWordNote(cell: string): string {
-  return `CHECK: it is read as text, because of ${cell}; to read such cells as missing in all columns, use ${guessCall({ nulls: [JSON.parse(cell).trim()] })}`;
+function lateWordNote(cell: string): Note {
+  return warning(
+    "READ_AS_TEXT",
+    `it is read as text, because of ${cell}; to read such cells as missing in all columns, use ${guessCall({ nulls: [JSON.parse(cell).trim()] })}`,
+  );
 }
 
 function placeOf({ details }: FanfoldError): string {

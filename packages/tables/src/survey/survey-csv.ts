@@ -5,7 +5,7 @@ import { type CsvReaderSpec, FanfoldError, type GuessOptions, guessCall } from "
 import { type CellStyle, fieldOf } from "./cell-types.js";
 import { type CsvInput, type CsvTable, csvTableOf } from "./csv-table.js";
 import { dateOrderOf } from "./date-types.js";
-import { noted } from "./notes.js";
+import { type Note, type Noted, noted, warning } from "./notes.js";
 import { ambiguityNote, showsPoints } from "./number-types.js";
 import { type Findings, fieldNamesOf, type ReaderCall, readerOf, type TypeGuess } from "./survey.js";
 import { isNumberType, TextColumn } from "./text-column.js";
@@ -27,8 +27,8 @@ export async function surveyCsv(input: CsvInput): Promise<Findings | undefined> 
     const guessed = marks.filter((mark) => !given.nulls?.includes(mark));
     const own =
       guess.type === "string"
-        ? noted(missingNote(column, guessed), guess.note ?? wordNotes.get(column))
-        : noted(guess.note ?? (isNumberType(guess.type) && noteOfOneFile(column, style)));
+        ? noted(missingNote(column, guessed), guess.note === undefined ? wordNotes.get(column) : guess)
+        : noted(guess.note === undefined ? isNumberType(guess.type) && noteOfOneFile(column, style) : guess);
     return fieldOf(
       column.name,
       { ...guess, ...own },
@@ -132,7 +132,7 @@ async function typesOf(
 }
 
 /** Returns a note if a column of text loses cells to the marks of other columns. Some marks are words or codes too. */
-function missingNote({ present }: TextColumn, marks: readonly string[]): string | undefined {
+function missingNote({ present }: TextColumn, marks: readonly string[]): Note | undefined {
   const isAmongCodes = (): boolean =>
     present.filter((text) => /^[A-Z]{2,5}$/.test(text)).length * 2 > present.length;
   const word = marks.find(
@@ -141,14 +141,17 @@ function missingNote({ present }: TextColumn, marks: readonly string[]): string 
       (/^N(?:A[NT]?|IL)$/.test(mark) && isAmongCodes()),
   );
   if (word === undefined) return marks[0] && `${JSON.stringify(marks[0])} is read as missing here too`;
-  return `CHECK: ${JSON.stringify(word)} is read as missing here too; to keep it as text in all columns, use ${guessCall({ nulls: [] })}`;
+  return warning(
+    "NULL_AMBIGUOUS",
+    `${JSON.stringify(word)} is read as missing here too; to keep it as text in all columns, use ${guessCall({ nulls: [] })}`,
+  );
 }
 
 /** Returns notes on the columns that a few words make text. Columns with the same words share one warning. */
 async function wordNotesOf(
   { typed, style, nulls }: Types,
   rows: number,
-): Promise<ReadonlyMap<TextColumn, string>> {
+): Promise<ReadonlyMap<TextColumn, Note | Noted>> {
   const groups = new Map<string, { readonly words: readonly string[]; readonly columns: TextColumn[] }>();
   await inTurns(typed, rows, ({ column, guess }) => {
     const found = guess.type === "string" && guess.note === undefined ? column.strayWords(style) : undefined;
@@ -157,7 +160,7 @@ async function wordNotesOf(
     if (!groups.has(reason)) groups.set(reason, { words: found.words, columns: [] });
     groups.get(reason)!.columns.push(column);
   });
-  const notes = new Map<TextColumn, string>();
+  const notes = new Map<TextColumn, Note | Noted>();
   for (const [reason, { words, columns }] of groups) {
     const [first, ...others] = columns;
     const call = guessCall({
@@ -165,8 +168,11 @@ async function wordNotesOf(
     });
     const also =
       others.length === 0 ? "" : `, as are those of ${new ColumnNames(others.map(({ name }) => name))}`;
-    notes.set(first!, `CHECK: ${reason}${also}; to read such cells as missing in all columns, use ${call}`);
-    for (const column of others) notes.set(column, reason);
+    notes.set(
+      first!,
+      warning("READ_AS_TEXT", `${reason}${also}; to read such cells as missing in all columns, use ${call}`),
+    );
+    for (const column of others) notes.set(column, noted(reason, warning("READ_AS_TEXT", "")));
   }
   return notes;
 }
@@ -175,7 +181,7 @@ async function wordNotesOf(
  * Returns a note if the numbers of any single file are ambiguous. Files may follow different conventions, so
  * the other files do not prove that `1.500` in one of them means 1500.
  */
-function noteOfOneFile(column: TextColumn, style: CellStyle): string | undefined {
+function noteOfOneFile(column: TextColumn, style: CellStyle): Note | undefined {
   const thousands = style.decimal === "," ? "." : ",";
   return (column.isPlain ? [] : column.byFile)
     .filter((texts) => texts.length < column.present.length && texts.some((text) => text.includes(thousands)))

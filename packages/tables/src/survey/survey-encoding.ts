@@ -1,8 +1,10 @@
 /** A guess reads text with the encoding `auto`. A reader that is printed as code names the files' own encoding, if they have one. */
-import { isUtf8 } from "node:buffer";
+
+import { isAscii, isUtf8 } from "node:buffer";
 import { beginningOf } from "@fanfold/formats";
-import type { GuessOptions, InputRange } from "@fanfold/job";
-import { encodingOf, textEncodingOf, textHeadBytes } from "@fanfold/stores";
+import type { GuessOptions, InputRange, TextDecoding } from "@fanfold/job";
+import { encodingOf, legacyOf, textEncodingOf, textHeadBytes } from "@fanfold/stores";
+import { commentOf, warning } from "./notes.js";
 import type { Findings } from "./survey.js";
 
 /** More than a sample has. */
@@ -11,6 +13,26 @@ const checkedBytes = 4 * 1024 * 1024;
 /** An `encoding` or `invalid` of the user's means what it does in a declared reader. */
 export function withAutoEncoding(given: GuessOptions): GuessOptions {
   return given.invalid === undefined ? { encoding: "auto", ...given } : given;
+}
+
+/**
+ * A reader sees only the first bytes of its file, and may take a later `ß“` for UTF-8. Returns the encoding that the whole
+ * sample shows, unless a file is UTF-8.
+ */
+export async function legacyOfSample(
+  { options }: Findings,
+  files: readonly InputRange[],
+): Promise<TextDecoding["legacy"]> {
+  if (options["encoding"] !== "auto") return undefined;
+  const found = new Set<TextDecoding["legacy"]>();
+  for (const file of files) {
+    if (file.fileBytes <= textHeadBytes && files.length === 1) return undefined;
+    const start = await beginningOf(file, Math.floor(checkedBytes / files.length)).catch(() =>
+      Buffer.alloc(0),
+    );
+    if (!isAscii(start)) found.add(legacyOf(start, false));
+  }
+  return found.size === 1 ? [...found][0] : undefined;
 }
 
 export async function withNamedEncoding<F extends Findings>(
@@ -35,15 +57,17 @@ export async function withNamedEncoding<F extends Findings>(
   if (name === "utf-8") return { ...found, options };
   const note =
     name === "auto"
-      ? 'CHECK: only a part of the text is UTF-8. "auto" reads the rest as windows-1252 or macintosh.'
-      : `CHECK: the text is not UTF-8, so its encoding ${name} is a guess.`;
+      ? 'only a part of the text is UTF-8. "auto" reads the rest as windows-1252 or macintosh.'
+      : `the text is not UTF-8, so its encoding ${name} is a guess.`;
   // Each reader that the survey has tried warns with the same example.
-  const examples = found.notes.map((each) => /has text that is not UTF-8, .*?: (".*)/s.exec(each)?.[1]);
+  const examples = found.notes.map(
+    (each) => /has text that is not UTF-8, .*?: (".*)/s.exec(commentOf(each))?.[1],
+  );
   const example = examples.findLast((each) => each !== undefined);
   const others = found.notes.filter((_, n) => examples[n] === undefined);
   return {
     ...found,
     options: { ...options, encoding: name },
-    notes: [example ? `${note} It gives ${example}` : note, ...others],
+    notes: [warning("ENCODING_AMBIGUOUS", example ? `${note} It gives ${example}` : note), ...others],
   };
 }

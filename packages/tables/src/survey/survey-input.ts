@@ -1,4 +1,5 @@
 /** Finds out how to read an input, from the beginnings of a few of its files. */
+
 import { basename } from "node:path";
 import { beginningOf, ColumnNames, folderDate, folderValues } from "@fanfold/formats";
 import {
@@ -8,6 +9,8 @@ import {
   guessCall,
   type InputRange,
   optionsFor,
+  type Warn,
+  WarningList,
 } from "@fanfold/job";
 import { signatureOf } from "@fanfold/stores";
 import { listInputFiles } from "../input/input-files.js";
@@ -22,12 +25,13 @@ import {
   signatureBytes,
   withoutQuery,
 } from "./mixed-formats.js";
+import { type Note, repeated, warning } from "./notes.js";
 import { withOtherFiles } from "./other-files.js";
 import { withProvenFields } from "./proven-fields.js";
 import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.js";
 import { surveyCsv } from "./survey-csv.js";
 import { surveyDelta } from "./survey-delta.js";
-import { withAutoEncoding, withNamedEncoding } from "./survey-encoding.js";
+import { legacyOfSample, withAutoEncoding, withNamedEncoding } from "./survey-encoding.js";
 import { surveyJson, withProvenJson } from "./survey-json.js";
 import { surveyTable } from "./survey-table.js";
 import { surveyXlsx } from "./survey-xlsx.js";
@@ -62,8 +66,8 @@ export async function surveyInput(
 ): Promise<Survey> {
   const table = held ? undefined : await surveyDelta(inputs);
   if (table !== undefined) return withGivenFields(table, given);
-  const warnings: string[] = [];
-  const warn = (message: string): void => void warnings.push(message);
+  const ofFiles: Note[] = [];
+  const warn: Warn = (found) => void ofFiles.push(repeated(found));
   const listed = held ? [] : (await listInputFiles(inputs, { warn })).filter(({ bytes }) => bytes > 0);
   const all = held ? [held] : listed.map(wholeOf);
   if (all.length === 0)
@@ -75,8 +79,8 @@ export async function surveyInput(
   const stored = all.filter((file) => !docs.has(file));
   const zipped = await zippedTables(stored, given, skipsBadFiles);
   const files = zipped?.members ?? stored;
-  warnings.push(...(zipped?.notes ?? []));
-  if (docs.size > 0) warn(omissionNote([...docs]));
+  ofFiles.push(...(zipped?.notes ?? []));
+  if (docs.size > 0) ofFiles.push(omissionNote([...docs]));
   const count = Math.min(files.length, filesSeenMax);
   // Always include the first and the last file, because columns change over time.
   const chosen = Array.from(
@@ -89,7 +93,7 @@ export async function surveyInput(
   const seen = chosen.filter(isSound).map((file) => (skipsMalformed ? { ...file, skipsMalformed } : file));
   const mixed = await mixedFormatsIn(files.filter(isSound), seen);
   if (mixed !== undefined && refusesMixed) throw new FanfoldError("INPUT_UNSUPPORTED", mixed);
-  if (mixed !== undefined) warn(mixed);
+  if (mixed !== undefined) warn(warning("FORMAT_AMBIGUOUS", mixed));
   // A reader would call a sound file of another format malformed.
   const explain = (error: unknown): never => {
     throw mixed === undefined ? error : new FanfoldError("INPUT_UNSUPPORTED", mixed);
@@ -97,7 +101,7 @@ export async function surveyInput(
   const takeWarnings = collectWarnings();
   const sampled = await surveyFiles(seen, given)
     .catch(explain)
-    .finally(() => warnings.push(...takeWarnings().map(({ text }) => text)));
+    .finally(() => new WarningList(takeWarnings()).shown.forEach(warn));
   const others = mixed === undefined ? files.filter((file) => !chosen.includes(file)) : [];
   const found = await withOtherFiles(sampled, { seen, others }, (some) =>
     surveyFiles(some, { ...given, ...sampled.options }),
@@ -109,8 +113,9 @@ export async function surveyInput(
     ...found,
     fields: [...found.fields.filter(({ name }) => !folders.includes(name)), ...partitions],
     ...(folders.length > 0 && { folders }),
-    notes: [...found.notes, ...warnings],
-    warnings,
+    notes: [...found.notes, ...ofFiles],
+    ofFiles,
+    legacy: keepsAuto && others.length === 0 ? await legacyOfSample(found, seen) : undefined,
     files,
     filesSeen: count,
     ...(docs.size > 0 && { omitsDocs: true as const }),
@@ -123,9 +128,12 @@ export async function surveyInput(
     : { ...named, archives: zipped.archives, files: stored, filesSeen: Math.min(count, stored.length) };
 }
 
-function omissionNote(docs: readonly InputRange[]): string {
+function omissionNote(docs: readonly InputRange[]): Note {
   const names = new ColumnNames(docs.map((file) => basename(withoutQuery(file))));
-  return `CHECK: files that are not data are left out: ${names}. A glob for the others avoids this warning, and a declared reader needs one.`;
+  return warning(
+    "EXTRAS_LEFT_OUT",
+    `files that are not data are left out: ${names}. A glob for the others avoids this warning, and a declared reader needs one.`,
+  );
 }
 
 async function isDamaged(file: InputRange, given: GuessOptions): Promise<boolean> {
@@ -147,7 +155,9 @@ async function surveyFiles(files: readonly InputRange[], given: GuessOptions): P
   const start = await beginningOf(files[0]!, signatureBytes);
   const reader = signatureOf(start)?.reader;
   if (reader !== undefined) return await surveyTable(files, reader === "parquet()" ? "parquet" : "arrow");
-  if ((await zipKindOf(files[0]!, start)) === "workbook")
+  // An encrypted workbook is no zip file, and its reader says so.
+  const isLocked = /\.xls[xm]$/i.test(withoutQuery(files[0]!)) && start.toString("hex", 0, 4) === "d0cf11e0";
+  if (isLocked || (await zipKindOf(files[0]!, start)) === "workbook")
     return await surveyXlsx(files, optionsFor("xlsx", given));
   return await surveyText(files, withAutoEncoding(given));
 }
@@ -176,10 +186,16 @@ async function surveyText(files: readonly InputRange[], given: GuessOptions): Pr
     return (await surveyCsv({ files, start, given: optionsFor("csv", given), isTable: isCsv })) ?? asLines;
   } catch (error) {
     if (isCsv || !(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED") throw error;
+    const text = `It is read as lines, because it is not a table: ${error.message}`;
     // Prose and logs are meant as lines.
     const note = /^\s*<[?!\w][\s\S]*(?:<\/|\/>)/.test(start)
-      ? `CHECK: XML and HTML are read as lines of text, not as rows. Parse them with wholeFiles() and a library or, if lines are meant, use ${guessCall({ format: "textLines" })}`
-      : `${jsonStart.test(start) ? "CHECK: " : ""}It is read as lines, because it is not a table: ${error.message}`;
+      ? warning(
+          "DOCUMENT_NOT_ROWS",
+          `XML and HTML are read as lines of text, not as rows. Parse them with wholeFiles() and a library or, if lines are meant, use ${guessCall({ format: "textLines" })}`,
+        )
+      : jsonStart.test(start)
+        ? warning("FORMAT_AMBIGUOUS", text)
+        : text;
     return { ...asLines, notes: [note] };
   }
 }
@@ -196,7 +212,9 @@ async function surveyNamedJson(files: readonly InputRange[], given: GuessOptions
   try {
     return await surveyJson(files, optionsFor("jsonLines", given));
   } catch (error) {
-    if (/[[{]/.test((await beginningOf(files[0]!, signatureBytes)).toString().trim().split("\n", 1)[0]!))
+    const start = (await beginningOf(files[0]!, 16 * signatureBytes)).toString().trim();
+    // JSON may follow a comment.
+    if (/^[^\n]*[[{]/.test(start) || (/^(?:\/[/*]|#)/.test(start) && /^(?:.*\*\/)?\s*[[{]/m.test(start)))
       throw error;
     const table = await surveyText(files, { ...given, format: "csv" }).catch(() => undefined);
     if (table === undefined || table.fields.length < 2) throw error;

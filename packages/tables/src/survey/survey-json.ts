@@ -5,7 +5,7 @@ import { decimalDigitsMax, declaredFieldsMax, FanfoldError, guessCall, type Inpu
 import { fieldOf } from "./cell-types.js";
 import { type DateOrder, dateOrderOf, dateTypeOf, givenDateTypeOf } from "./date-types.js";
 import { innerRowsNotes } from "./inner-rows.js";
-import { asText, noted } from "./notes.js";
+import { asText, noted, reworded, warning } from "./notes.js";
 import { integerTypeOf, isRounded } from "./number-types.js";
 import { withProvenFields } from "./proven-fields.js";
 import {
@@ -130,7 +130,7 @@ function fieldFrom(name: string, found: Found, objects: number, context: Context
   if (found.values.length === objects) return fieldOf(name, guess, false);
   const share = found.rows.filter((row, n, rows) => row !== rows[n - 1]).length / context.rows;
   const rarity = share > 0 && share <= rareShare && `in ${Number((100 * share).toPrecision(2))}% of the rows`;
-  return fieldOf(name, { ...guess, ...noted(guess.note, rarity) }, true);
+  return fieldOf(name, { ...guess, ...noted(guess, rarity) }, true);
 }
 
 function guessOf(found: Found, context: Context): TypeGuess {
@@ -150,7 +150,7 @@ function guessOf(found: Found, context: Context): TypeGuess {
       values.some((list) => list.includes(null)),
     );
     const own = listOf(item);
-    return own.parts === undefined && item.note !== undefined ? { ...own, note: item.note } : own;
+    return own.parts === undefined && item.note !== undefined ? { ...own, ...noted(item) } : own;
   }
   if (hasParts && values.every(isFields)) {
     const parts = [...valuesByName(found)];
@@ -163,7 +163,7 @@ function guessOf(found: Found, context: Context): TypeGuess {
   return (
     typeOfNumbers(values, context) ?? {
       type: "json",
-      note: "CHECK: its values have different types, or are deeply nested",
+      ...noted(warning("TYPES_MIXED", "its values have different types, or are deeply nested")),
     }
   );
 }
@@ -180,7 +180,7 @@ function typeOfTexts(texts: readonly string[], { order, field, depth }: Context)
   // A dateFormat applies only to the fields of the row.
   if (guess.dateFormat !== undefined || guess.type === "string") return { type: "string" };
   const advice = `use ${guessCall({ fields: { [field]: "json?" } })}`;
-  return { ...guess, ...noted(guess.note?.replace(asText(undefined), () => advice)) };
+  return { ...guess, ...reworded(guess, (text) => text.replace(asText(undefined), () => advice)) };
 }
 
 function typeOfNumbers(values: readonly unknown[], { rounded }: Context): TypeGuess | undefined {
@@ -195,7 +195,12 @@ function typeOfNumbers(values: readonly unknown[], { rounded }: Context): TypeGu
   const note = `"${rounded.get(inexact)}" is rounded`;
   return {
     type: "number",
-    note: `CHECK: ${note}${exact === undefined ? ", and too long for a decimal" : `; ${exact} keeps all digits`}`,
+    ...noted(
+      warning(
+        "PRECISION_LOST",
+        `${note}${exact === undefined ? ", and too long for a decimal" : `; ${exact} keeps all digits`}`,
+      ),
+    ),
   };
 }
 
@@ -225,9 +230,9 @@ function withExactCall(field: FieldGuess): FieldGuess {
   });
   const advice = (text: string): string =>
     `${text}: use ${guessCall({ fields: { [field.name]: declarationOf(exact(field)) } })}`;
-  const advised = ({ note, parts, ...part }: FieldGuess): FieldGuess => ({
+  const advised = ({ parts, ...part }: FieldGuess): FieldGuess => ({
     ...part,
-    ...(note && { note: note.replace(exactAdvice, advice) }),
+    ...reworded(part, (text) => text.replace(exactAdvice, advice)),
     ...(parts && { parts: parts.map(advised) }),
   });
   return advised(field);

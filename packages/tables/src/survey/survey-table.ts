@@ -2,8 +2,9 @@
 
 import type { FileLook, StoredType } from "@fanfold/formats";
 import { lookIntoFile } from "@fanfold/formats";
-import { type InputRange, isExactTime } from "@fanfold/job";
+import { decimalDigitsMax, digitsOf, type InputRange, isExactTime } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
+import { noted, warning } from "./notes.js";
 import { type Findings, fieldNamesOf, readerOf, type TypeGuess } from "./survey.js";
 
 export async function surveyTable(
@@ -28,10 +29,12 @@ function commonType(types: readonly StoredType[]): TypeGuess {
   const nested = types.map((type) => type.nested).reduce((one, other) => one && other && merged(one, other));
   if (nested !== undefined) return nested;
   const all = [...new Set(types.map(({ declared }) => declared))];
-  const widest = all.find((one) => all.every((other) => holds(one, other)));
-  return widest === undefined
-    ? { type: "any", note: `the files have different types: ${all.join(", ")}` }
-    : { type: widest, ...noteOn(widest) };
+  const widest = widestOf(all);
+  if (widest !== undefined) return { type: widest, ...noteOn(widest) };
+  const note = `the files have different types: ${all.join(", ")}`;
+  // Without a type, integers and fractions are both numbers.
+  const areNumbers = all.every((type) => /^(?:int32|number|bigint|float32|any)$/.test(type));
+  return { type: "any", ...noted(areNumbers ? note : warning("TYPES_MIXED", `${note}; declare the field`)) };
 }
 
 /** Returns a nested type that reads the values of both; undefined if a part has different types. */
@@ -39,7 +42,7 @@ function merged(one: TypeGuess, other: TypeGuess): TypeGuess | undefined {
   const [type, otherType] = [one, other].map((each) => each.type.replace(/\?$/, "")) as [string, string];
   const mark = one.type.endsWith("?") || other.type.endsWith("?") ? "?" : "";
   if (one.parts === undefined || other.parts === undefined) {
-    const wide = holds(type, otherType) ? type : holds(otherType, type) ? otherType : undefined;
+    const wide = widestOf([type, otherType]);
     return wide === undefined ? undefined : { type: wide + mark };
   }
   if (type !== otherType) return undefined;
@@ -60,6 +63,16 @@ const widenings: readonly (readonly string[])[] = [
   ["int32", "number"],
   ["int32", "bigint"],
 ];
+
+/** Returns a type that holds the values of all these. */
+function widestOf(types: readonly string[]): string | undefined {
+  const found = types.find((one) => types.every((other) => holds(one, other)));
+  if (found !== undefined || !types.every((type) => /^decimal\(\d+,\d+\)$/.test(type))) return found;
+  const digits = types.map((type) => digitsOf(type as Parameters<typeof digitsOf>[0]));
+  const scale = Math.max(...digits.map((each) => each.scale));
+  const precision = scale + Math.max(...digits.map((each) => each.precision - each.scale));
+  return precision > decimalDigitsMax ? undefined : `decimal(${precision},${scale})`;
+}
 
 function holds(wide: string, narrow: string): boolean {
   if (narrow === wide || narrow === wide.replace("?[]", "[]")) return true;

@@ -1,4 +1,5 @@
 /** Finds the fields of workbooks. A sheet has at most a million rows, so all its cells decide the types. */
+
 import {
   ColumnNames,
   DatePattern,
@@ -11,6 +12,7 @@ import {
 } from "@fanfold/formats";
 import { guessCall, type InputRange, isDateObject, type XlsxOptions } from "@fanfold/job";
 import { fieldOf } from "./cell-types.js";
+import { noted, repeated, textOf, warning } from "./notes.js";
 import {
   type FieldGuess,
   type Findings,
@@ -31,9 +33,12 @@ export async function surveyXlsx(
   const patternOf = (name: string): string | undefined =>
     typeof dateFormat === "string" ? dateFormat : new Map(Object.entries(dateFormat ?? {})).get(name);
   const tables: { readonly columns: ColumnNames; readonly tallies: readonly Tally[] }[] = [];
+  const sheets = new Set<string>();
   let count = 0;
   for (const file of files) {
-    const { names } = (await lookIntoFile(reader, file)).columns!;
+    const { columns, sheet } = await lookIntoFile(reader, file);
+    const { names } = columns!;
+    sheets.add(sheet!.name);
     const tallies = new Map(names.map((name) => [name, new Tally(patternOf(name))]));
     for await (const { records } of fileRecords(reader).batches({ ranges: [file] })) {
       count += records.length;
@@ -55,11 +60,12 @@ export async function surveyXlsx(
   );
   // A second row of names makes every column text, and the warning about the header says so once.
   const quiet = (field: FieldGuess): FieldGuess =>
-    field.note === undefined ? field : { ...field, note: field.note.replace("CHECK: ", "") };
+    field.note === undefined ? field : { ...field, ...noted(textOf(field), warning("READ_AS_TEXT", "")) };
   return {
     ...call,
     fields: hasRival ? fields.map(quiet) : fields,
     notes,
+    ...(given["sheet"] === undefined && { sheets: [...sheets] }),
     sample: { count, isWhole: true, malformed: [] },
   };
 }
@@ -68,17 +74,15 @@ async function layoutOf(
   file: InputRange,
   options: ReaderCall["options"],
 ): Promise<Pick<Findings, "options" | "notes"> & { readonly hasRival: boolean }> {
-  const { name, others, unnamed, hasRival } = (
+  const { name, others, isContinued, unnamed, hasRival } = (
     await lookIntoFile(readerOf({ format: "xlsx", options, fields: [] }), file)
   ).sheet!;
-  const notes =
-    others.length === 0
-      ? []
-      : [
-          `CHECK: only the sheet ${JSON.stringify(name)} is read, and there is also data in ${new ColumnNames(others)}. To choose a sheet, use ${guessCall({ sheet: others[0] })}`,
-        ];
+  const notes = others.length === 0 ? [] : [noteOfSheets(name, others, isContinued)];
   if (unnamed === undefined) return { options, notes, hasRival };
-  const note = `CHECK: the first row seems to be data, so the columns are numbered. If it is the header, use ${guessCall({ header: true })}`;
+  const note = warning(
+    "HEADER_ABSENT",
+    `the first row seems to be data, so the columns are numbered. If it is the header, use ${guessCall({ header: true })}`,
+  );
   return { options: { ...options, header: unnamed }, notes: [...notes, note], hasRival };
 }
 
@@ -93,6 +97,8 @@ class Tally {
   readonly counts = new Map<Kind, number>();
   /** The first distinct cells of the kind `text`. */
   readonly texts = new Set<string>();
+  /** Whether one of those cells is no number in any notation. */
+  hasWords = false;
   /** Set once a text has matched the user's pattern. */
   dateFormat: string | undefined;
   readonly #pattern: string | undefined;
@@ -104,6 +110,7 @@ class Tally {
   add(value: unknown): void {
     const kind = this.#kindOf(value);
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
+    this.hasWords ||= kind === "text" && !/^[\s\p{Sc}+-]*(?!0\d)\d[\d,.]*[\s\p{Sc}%]*$/u.test(String(value));
     if (kind === "text" && this.texts.size <= marksMax) this.texts.add(String(value).trim());
   }
 
@@ -135,10 +142,18 @@ function guessOf(name: string, tallies: readonly Tally[], rows: number): FieldGu
   const [cells, values] = [countOf(), countOf() - countOf(["mark"])];
   if (cells === 0) return fieldOf(name, { type: "string", note: noValueNote }, true);
   const asText = fieldOf(name, { type: "string" }, cells < rows);
-  if (countOf(["text", "digits"]) === values) return asText;
+  const areNumbers = tallies.every(({ hasWords }) => !hasWords);
+  // A column that is text throughout probably has codes, so only a step that computes with it gets a warning.
+  if (countOf(["text", "digits"]) === values)
+    return areNumbers && values > 0 ? { ...asText, ...noted(warning("READ_AS_TEXT", "")) } : asText;
   const type = types.find((kinds) => countOf(kinds) === values)?.[0];
   const dateFormat = tallies.find((tally) => tally.dateFormat !== undefined)?.dateFormat;
   if (type !== undefined) return fieldOf(name, { type, ...(dateFormat && { dateFormat }) }, values < rows);
+  if (areNumbers && countOf(["int32", "number", "digits", "text"]) === values) {
+    const [example = ""] = tallies.flatMap(({ texts }) => [...texts]);
+    const text = `it is read as text, because numbers such as ${quotedStart(example)} are stored as text. To convert them, use ${guessCall({ fields: { [name]: "number?" } })}`;
+    return { ...asText, ...noted(warning("READ_AS_TEXT", text)) };
+  }
   if (countOf(["text"]) * 2 > values) return asText;
   const nulls = [...new Set(tallies.flatMap(({ texts }) => [...texts]))];
   const mayBeMarks =
@@ -149,5 +164,15 @@ function guessOf(name: string, tallies: readonly Tally[], rows: number): FieldGu
   const advice = mayBeMarks
     ? `If that is a missing value, use ${guessCall({ nulls })}`
     : `To confirm that, use ${guessCall({ fields: { [name]: asText.type } })}`;
-  return { ...asText, note: `CHECK: it is read as text, because ${reason}. ${advice}` };
+  return { ...asText, ...noted(warning("READ_AS_TEXT", `it is read as text, because ${reason}. ${advice}`)) };
+}
+
+function noteOfSheets(
+  name: string,
+  others: readonly string[],
+  isContinued: boolean,
+): Findings["notes"][number] {
+  const text = `only the sheet ${JSON.stringify(name)} is read, and there is also data in ${new ColumnNames(others)}. To choose a sheet, use ${guessCall({ sheet: others[0] })}`;
+  // The reader compares the sheets of every workbook, and not only those of the sample.
+  return isContinued ? repeated(warning("DATA_LEFT_OUT", text)) : warning("EXTRAS_LEFT_OUT", text);
 }

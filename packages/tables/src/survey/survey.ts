@@ -21,19 +21,19 @@ import {
   type Split,
   splitFields,
   struct,
+  type TextDecoding,
   textLines,
   xlsx,
 } from "@fanfold/job";
+import type { Note, Noted } from "./notes.js";
 
-export interface FieldGuess {
+export interface FieldGuess extends Noted {
   readonly name: string;
   /** The type as a job would declare it, such as `"int32?"`, or else `struct` or `list`, also with a `?`. */
   readonly type: string;
   /** The fields of a struct, or the one element of a list. */
   readonly parts?: readonly FieldGuess[];
   readonly dateFormat?: string;
-  /** Why the field has this type, or which other reading is possible. */
-  readonly note?: string;
   /** The user's own declaration, which replaces the guess. */
   readonly declared?: unknown;
 }
@@ -62,7 +62,9 @@ export interface ReaderCall {
 export interface Findings extends ReaderCall {
   /** Set if the types were guessed from sampled rows. */
   readonly sample?: Pick<Sample, "count" | "isWhole" | "malformed">;
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
+  /** Set for workbooks whose sheet is guessed: the sheets that are read. */
+  readonly sheets?: readonly string[];
   /** Whether the survey has tried every cell that it has read by the reader's own rules. */
   readonly isProven?: boolean;
 }
@@ -71,9 +73,11 @@ export interface Survey extends Findings {
   /** All files of the input that are not empty. */
   readonly files: readonly InputRange[];
   /** The notes that are about the files, and not about the declared fields. */
-  readonly warnings?: readonly string[];
+  readonly ofFiles?: readonly Note[];
   /** Set if `files` lacks the documentation that lies among the data. */
   readonly omitsDocs?: true;
+  /** The encoding of a text that begins with ASCII, if later rows of the sample show one. */
+  readonly legacy?: TextDecoding["legacy"];
   /** How many of the input's files were inspected. */
   readonly filesSeen: number;
   /** The value of `Split.data` that is needed to read the files, if any. */

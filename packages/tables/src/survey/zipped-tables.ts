@@ -1,5 +1,6 @@
 /** Chooses the members of zip archives that a guess reads. They are then surveyed like the files of a folder. */
-import { beginningOf, folderValues, type MemberRange, memberRanges } from "@fanfold/formats";
+
+import { beginningOf, ColumnNames, folderValues, type MemberRange, memberRanges } from "@fanfold/formats";
 import {
   type ArchiveSpec,
   FanfoldError,
@@ -13,16 +14,17 @@ import {
 import { signatureOf } from "@fanfold/stores";
 import { isDocumentation } from "../input/documentation.js";
 import { extensionOf, signatureBytes, withoutQuery } from "./mixed-formats.js";
+import { type Note, warning } from "./notes.js";
 
 export interface ZippedTables {
   readonly members: readonly InputRange[];
   /** The options with which `inArchives` reads just those members. */
   readonly archives: ArchiveSpec;
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
 }
 
 const tableExtension = /^\.(?:csv|tsv|(?:nd|geo)?json|jsonl|parquet|arrows?|feather|xls[xm])\b/i;
-const documentation = /(?:^|\/)(?:read_?me|licen[cs]e)[^/]*\.txt$|^__MACOSX\//i;
+const documentation = /(?:^|\/)(?:read_?me|licen[cs]e)(?![a-z])[^/]*\.txt$|^__MACOSX\//i;
 
 /** A workbook is a zip archive too. Its parts may be in any order, so its first bytes do not tell. */
 export async function zipKindOf(
@@ -67,26 +69,44 @@ export async function zippedTables(
   const members = spec.only !== undefined ? all : data.some(isTable) ? data.filter(isTable) : data;
   if (members.length === 0) throw await noMembers(files[0]!, spec);
   checkOneFormat(files[0]!, members);
-  const notes =
+  const notes: Note[] =
     folderValues(`/${members[0]!.name}`).size === 0
       ? []
       : [
-          `CHECK: the folders of members such as ${members[0]!.name} give no columns. To read a partitioned table, extract the archive.`,
+          warning(
+            "DATA_LEFT_OUT",
+            `the folders of members such as ${members[0]!.name} give no columns. To read a partitioned table, extract the archive.`,
+          ),
         ];
   if (members.length === all.length) return { members, archives: spec, notes };
   const chosen = new Set(members);
-  const other = data.find(
-    (member) => !chosen.has(member) && /^(?:\.(?:txt|data?|tab|psv|log|zip)\b|$)/i.test(extensionOf(member)),
-  );
-  if (other !== undefined)
-    notes.push(
-      `CHECK: only the ${extensionOf(members[0]!)} members of the archive are read. To read another, use ${guessCall({ only: exactGlob(other) })}`,
-    );
+  const others = all.filter((member) => !chosen.has(member) && !member.name.startsWith("__MACOSX/"));
+  if (others.length > 0) notes.push(await omissionNote(members[0]!, others));
   const globs = new Set(members.map(globOf));
   const exclusions = all.flatMap((member) =>
     !chosen.has(member) && globs.has(globOf(member)) ? `!${exactGlob(member)}` : [],
   );
   return { members, archives: { ...spec, only: [...new Set([...globs, ...exclusions])] }, notes };
+}
+
+/** How many of the members that are left out are compared with the first one. */
+const comparedMax = 32;
+
+/** Names the members that are left out. One is taken for data if it has the header of those that are read, or the name of a table. */
+async function omissionNote(first: MemberRange, others: readonly MemberRange[]): Promise<Note> {
+  const headerOf = async (member: MemberRange): Promise<string | undefined> =>
+    (await beginningOf(member, signatureBytes).catch(() => "")).toString().split(/[\r\n]/, 1)[0];
+  const header = await headerOf(first);
+  const texts = others.filter((member) => /^(?:\.(?:txt|log)\b|$)/i.test(extensionOf(member)));
+  let data = others.find((member) => /^\.(?:data?|tab|psv|zip|xls|ods)\b/i.test(extensionOf(member)));
+  for (const member of texts.slice(0, comparedMax))
+    if (data === undefined && (await headerOf(member)) === header) data = member;
+  const names = new ColumnNames(others.map(({ name }) => name));
+  const example = data ?? texts.find(({ name }) => !isDocumentation(name)) ?? others[0]!;
+  return warning(
+    data === undefined ? "EXTRAS_LEFT_OUT" : "DATA_LEFT_OUT",
+    `the archive is read without ${names}. To read another member, use ${guessCall({ only: exactGlob(example) })}`,
+  );
 }
 
 function checkOneFormat(archive: InputRange, members: readonly MemberRange[]): void {

@@ -4,7 +4,7 @@
  */
 
 import type { RowNote } from "@fanfold/dataflow";
-import { type ErrorReport, FanfoldError, type JobWarning, warningsMax } from "@fanfold/job";
+import { type ErrorReport, FanfoldError, type Warning } from "@fanfold/job";
 import type { WorkerToCoordinator } from "@fanfold/protocol";
 import {
   type AttemptId,
@@ -278,7 +278,7 @@ export class AttemptRunner {
     const live = this.live.get(key);
     if (live === undefined || live.warning !== undefined) return;
     const text = `A task and the programs that it started ${how} (--executor-memory). Programs are not killed for that, so the whole worker may run out of memory. Raise the limit and use fewer --slots.`;
-    live.warning = { topic: "memory of programs", text };
+    live.warning = { code: "WORK_WASTED", topic: "memory of programs", text };
     // Log it now, because the worker may not live until the task's result.
     this.#with.log.warn({ attempt: key }, text);
     this.#with.lines.addLogged({ type: "log", attempt, level: "warn", message: text });
@@ -401,7 +401,7 @@ export class AttemptRunner {
   }
 }
 
-function withWarning(result: TaskResult, warning: JobWarning | undefined): TaskResult {
+function withWarning(result: TaskResult, warning: Warning | undefined): TaskResult {
   if (warning === undefined) return result;
-  return { ...result, warnings: [...(result.warnings ?? []), warning].slice(0, warningsMax) };
+  return { ...result, warnings: [...(result.warnings ?? []), warning] };
 }

@@ -1,5 +1,5 @@
 /** Describes a daemon's attempts, for a new leader and for snapshots of the cluster. */
-import type { JobWarning } from "@fanfold/job";
+import type { Warning } from "@fanfold/job";
 import type { WorkerState } from "@fanfold/protocol";
 import {
   type AttemptReport,
@@ -21,7 +21,7 @@ export interface LiveAttempt {
   /** Set if the attempt starts again when a row ends its process. */
   readonly inquiry?: RowInquiry | undefined;
   /** The daemon's own warning, which is added to the result. */
-  warning?: JobWarning;
+  warning?: Warning;
   metrics: Readonly<Record<string, number>>;
 }
 

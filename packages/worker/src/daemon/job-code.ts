@@ -1,5 +1,5 @@
 /** Gives the processes of a job what they run with: its bundle with packages and files, and its secrets. Secrets stay in memory. */
-import { type ErrorReport, FanfoldError } from "@fanfold/job";
+import { type ErrorReport, FanfoldError, type StoredWarning, type Warning, warningOf } from "@fanfold/job";
 import type { WorkerToCoordinator } from "@fanfold/protocol";
 import type { AttemptReport, SecretsRef, TaskResult } from "@fanfold/scheduler";
 import { type Cancel, type Clock, openSecrets, type Secrets } from "@fanfold/transport";
@@ -84,11 +84,11 @@ export class JobCode {
     return { ...report, error: this.#error(jobId, report.error) };
   }
 
-  /** Masks the error in the answer to a listing or to a step of a commit. */
+  /** Masks the error or the warnings in the answer to a listing or to a step of a commit. */
   maskAnswer(jobId: string, answer: WorkerToCoordinator): WorkerToCoordinator {
-    if (answer.type === "outputPublished" && answer.warnings !== undefined)
-      return { ...answer, warnings: this.mask(jobId, answer.warnings) };
     const isOfCode = answer.type === "inputsListed" || answer.type === "outputPublished";
+    if (isOfCode && answer.warnings !== undefined)
+      return { ...answer, warnings: this.#warnings(jobId, answer.warnings) };
     return isOfCode && answer.error !== undefined
       ? { ...answer, error: this.#error(jobId, answer.error) }
       : answer;
@@ -98,12 +98,17 @@ export class JobCode {
     return { code, ...this.mask(jobId, texts) };
   }
 
+  #warnings(jobId: string, warnings: readonly StoredWarning[]): Warning[] {
+    return warnings.map(warningOf).map(({ code, ...texts }) => ({ code, ...this.mask(jobId, texts) }));
+  }
+
   #result(jobId: string, result: TaskResult): TaskResult {
     const { skipped, warnings, counters } = result;
     const named = Object.entries(counters).map(([name, count]) => [this.mask(jobId, name), count]);
     return {
       ...result,
-      ...this.mask(jobId, { ...(skipped && { skipped }), ...(warnings && { warnings }) }),
+      ...(skipped && { skipped: this.mask(jobId, skipped) }),
+      ...(warnings && { warnings: this.#warnings(jobId, warnings) }),
       counters: Object.fromEntries(named),
     };
   }

@@ -5,7 +5,7 @@
  * Sending a line costs more than printing it. If lines arrive too fast for long, only the latest of each interval are
  * sent, with the number of lines left out: the last lines before an error are the most useful ones.
  */
-import type { ErrorReport } from "@fanfold/job";
+import type { ErrorReport, Warning } from "@fanfold/job";
 import { type ExecutorToDaemon, type JobLogEntry, JobLogRing, linesLeftOut } from "@fanfold/protocol";
 import type { AttemptId } from "@fanfold/scheduler";
 import type { Cancel, Clock } from "@fanfold/transport";
@@ -21,6 +21,9 @@ export const linesLeast = 200;
  * full text.
  */
 const failureCharsMax = 4_096;
+
+/** A line that a custom sink prints has no code. */
+export type LoggedWarning = Pick<Warning, "text"> & Partial<Warning>;
 
 type Logged = Extract<ExecutorToDaemon, { type: "log" }>;
 
@@ -81,10 +84,17 @@ export class JobLogBuffer {
   }
 
   /** Sends the warning at once: other workers may finish the job before the next flush. */
-  addJobWarning(jobId: string, source: "planning" | "publishing", text: string): void {
+  addJobWarning(jobId: string, source: "planning" | "publishing", { code, text }: LoggedWarning): void {
     const attempt = { jobId, stage: 0, task: 0, attempt: 0, epoch: 0 };
     const message = text.slice(0, failureCharsMax);
-    this.add({ attempt, atMs: this.#with.clock.nowMs(), level: "warn", source, message });
+    this.add({
+      attempt,
+      atMs: this.#with.clock.nowMs(),
+      level: "warn",
+      source,
+      message,
+      ...(code && { code }),
+    });
     this.flush();
   }
 

@@ -5,7 +5,7 @@
 
 import { once } from "node:events";
 import { isDeepStrictEqual } from "node:util";
-import { FanfoldError, type Split } from "@fanfold/job";
+import { FanfoldError, type Split, type Warn, WarningList } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { SourceFiles } from "@fanfold/tables";
 import { JobOpenings, type OpeningOptions } from "../executor/job-opening.js";
@@ -67,8 +67,8 @@ export class JobWork {
           if (!signal.aborted) await once(signal, "abort");
         }),
     };
-    this.#sinkSteps = new SinkSteps(options, files, (jobId, message) =>
-      dependencies.lines.addJobWarning(jobId, "publishing", message),
+    this.#sinkSteps = new SinkSteps(options, files, (jobId, warning) =>
+      dependencies.lines.addJobWarning(jobId, "publishing", warning),
     );
     this.#openings = new JobOpenings(options, folders.disk);
     const { clock } = options;
@@ -87,7 +87,7 @@ export class JobWork {
       case "leaveOut": {
         const message = `worker ${prober.workerId} is excluded from this job: it ${order.reason}`;
         log.warn({ job: order.jobId }, message);
-        lines.addJobWarning(order.jobId, "planning", message);
+        lines.addJobWarning(order.jobId, "planning", { code: "SETUP_PROBLEM", text: message });
         return;
       }
       case "publishOutput":
@@ -138,7 +138,7 @@ export class JobWork {
         ? undefined
         : (files: SourceFiles) =>
             this.#openings.run(order, this.#dependencies.code.of(jobId, code.bundle), { files, onProgress });
-    const warn = (message: string): void => lines.addJobWarning(jobId, "planning", message);
+    const { warn, withWarnings } = this.#warningsOf(jobId, "planning");
     const batches: (readonly Split[])[] = [];
     // A repeated call begins at the first batch again.
     const take = (index: number, batch: readonly Split[]): void =>
@@ -148,7 +148,7 @@ export class JobWork {
         .of(jobId)
         .listInputs(take, { ...order, isAlone: this.#isAlone }, open, warn);
       if (answer.type !== "inputsListed" || answer.splits === undefined) return answer;
-      return { ...answer, splits: answer.splits.concat(...batches) };
+      return withWarnings({ ...answer, splits: answer.splits.concat(...batches) });
     } catch (cause) {
       // With a view, the leader tries other workers.
       const error = FanfoldError.from(cause, "INPUT_UNREADABLE");
@@ -171,16 +171,17 @@ export class JobWork {
   }
 
   async #publish(order: Extract<WorkerOrder, { type: "publishOutput" }>): Promise<WorkerToCoordinator> {
-    const { storage, folders, code, lines } = this.#dependencies;
+    const { storage, folders, code } = this.#dependencies;
     const { kind, jobId, bundle, round, step, participant } = order;
     const failed = (cause: unknown): WorkerToCoordinator => {
       const error = FanfoldError.from(cause, "OUTPUT_UNWRITABLE").toReport();
       return { type: "outputPublished", jobId, step, participant, error };
     };
-    const warn = (message: string): void => lines.addJobWarning(jobId, "publishing", message);
+    const { warn, withWarnings } = this.#warningsOf(jobId, "publishing");
     const answer = await (kind === "folder"
-      ? storage.of(jobId).publishOutput(order, folders.recordsDir(jobId), warn).catch(failed)
-      : this.#sinkSteps.run(order, code.of(jobId, bundle)).then((done) => code.maskAnswer(jobId, done)));
+      ? storage.of(jobId).publishOutput(order, folders.recordsDir(jobId), warn).then(withWarnings, failed)
+      : this.#sinkSteps.run(order, code.of(jobId, bundle))
+    ).then((done) => code.maskAnswer(jobId, done));
     // An abort comes after the end of its job.
     if (order.step === "abort") code.forget(jobId);
     const isCommitted = order.step === "commit" && answer.type === "outputPublished" && !answer.error;
@@ -188,8 +189,30 @@ export class JobWork {
       await storage
         .of(jobId)
         .noteSuccess(order.cacheDir, order.jobName, jobId)
-        .catch((error: Error) => warn(`The cache ${order.cacheDir} could not be pruned: ${error.message}`));
+        .catch((error: Error) =>
+          warn({
+            code: "UPKEEP_INCOMPLETE",
+            text: `The cache ${order.cacheDir} could not be pruned: ${error.message}`,
+          }),
+        );
     return round !== undefined && answer.type === "outputPublished" ? { ...answer, round } : answer;
+  }
+
+  /** A warning goes to the job's log at once, since the work may wait or fail. The answer brings it to the job table, which judges it. */
+  #warningsOf(
+    jobId: string,
+    source: "planning" | "publishing",
+  ): { warn: Warn; withWarnings(answer: WorkerToCoordinator): WorkerToCoordinator } {
+    const list = new WarningList();
+    return {
+      warn: (warning) => {
+        if (list.add(warning)) this.#dependencies.lines.addJobWarning(jobId, source, warning);
+      },
+      withWarnings: (answer) => {
+        const hasRoom = answer.type === "inputsListed" || answer.type === "outputPublished";
+        return hasRoom && list.stored.length > 0 ? { ...answer, warnings: list.stored } : answer;
+      },
+    };
   }
 
   /** Cancels the listing and the setup code of a job that has ended. */

@@ -50,7 +50,7 @@ input.once("line", (line) => {
   if ("reportsHangs" in handshake && handshake.reportsHangs === true)
     startSideThread({ calls: watchStorageCalls() });
   if ("sinkStep" in handshake) {
-    void answer(performSinkStep(handshake, () => process.send?.({ progress: "committing" })));
+    void answer(performSinkStep(handshake, (message) => process.send?.(message)));
     return;
   }
   if ("opensJob" in handshake) {

@@ -42,7 +42,7 @@ import { reportOf } from "./error-report.js";
 import { ExecutorCalls } from "./executor-calls.js";
 import { loadForJob, resolveParams } from "./load-job.js";
 import { outputPorts } from "./output-ports.js";
-import { afterTime, judged } from "./retry-advice.js";
+import { afterTime, judged, withFileAdvice } from "./retry-advice.js";
 import { withShownRows } from "./shown-rows.js";
 import { type PartitionSizes, partitionSizesOf, skewMetrics, startWatch } from "./task-measures.js";
 import { uploadedOutputs } from "./uploaded-outputs.js";
@@ -235,7 +235,7 @@ export class Executor {
       if (error instanceof FetchFailure) {
         this.#link.send({ type: "fetchFailed", attempt, error: error.report, missing: error.missing });
       } else {
-        const report = judged(reportOf(error), run.isLocal);
+        const report = judged(run.isLocal ? reportOf(error) : withFileAdvice(reportOf(error)), run.isLocal);
         this.#link.send({ type: "failed", attempt, error: afterTime(report, clock.nowMs() - startedMs) });
       }
     } finally {

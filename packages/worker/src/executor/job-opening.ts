@@ -12,6 +12,8 @@ import {
   type SinkState,
   type SourceFileContext,
   type Split,
+  sinkWarner,
+  type Warning,
 } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
 import { decodeValue } from "@fanfold/records";
@@ -58,7 +60,7 @@ export interface Opened {
   readonly splits: readonly (readonly Split[] | null)[];
   /** The state of each built-in sink, by the name of its output. */
   readonly sinks: Readonly<Record<string, SinkState>>;
-  readonly warnings?: readonly string[] | undefined;
+  readonly warnings?: readonly Warning[] | undefined;
 }
 
 /** Tracks the processes on this worker that run a job's setup code. */
@@ -165,8 +167,11 @@ type OpeningHere = Omit<OpeningOrder, "opensJob" | "bundlePath" | "params"> &
 export async function openJob({ sinks, sources }: Compiled, order: OpeningHere): Promise<Opened> {
   const { jobId, jobName, splitBytes, params, onProgress, signal } = order;
   const states: Record<string, SinkState> = {};
-  const warnings: string[] = [];
-  const means = { ...sourcesOf({ sinks, sources }), warn: (text: string) => void warnings.push(text) };
+  const warnings: Warning[] = [];
+  const means = {
+    ...sourcesOf({ sinks, sources }),
+    warn: sinkWarner((warning) => void warnings.push(warning)),
+  };
   for (const [output, sink] of order.skipsSinks ? [] : Object.entries(sinks)) {
     try {
       const [transaction, extension] = [{ jobId, jobName, output, params }, extensionOf(sink)];

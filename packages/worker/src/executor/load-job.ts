@@ -13,6 +13,7 @@ import {
   isPromiseObject,
   missingModuleAdvice,
   type SchemaIssue,
+  warnJob,
 } from "@fanfold/job";
 import { type LocatedBundle, withOwnPackages } from "./worker-packages.js";
 
@@ -80,7 +81,8 @@ export async function loadExport(
     const message = `${jobFile} cannot be loaded: ${describeThrown(cause)}${advice}`;
     throw new FanfoldError("JOB_LOAD_FAILED", message, { cause });
   }
-  if (!locatedBundles.has(bundlePath)) for (const text of located.missing) console.warn(text);
+  if (!locatedBundles.has(bundlePath))
+    for (const text of located.missing) warnJob({ code: "SETUP_PROBLEM", text });
   locatedBundles.set(bundlePath, located);
   const definition = defaultExportOf(module);
   if (definition === undefined) {

@@ -31,3 +31,10 @@ export function afterTime(report: ErrorReport, tookMs: number): ErrorReport {
     report.code === "USER_CODE_FAILED" && report.details?.["retry"] === "once" && tookMs < cheapAttemptMsMax;
   return isCheap ? { ...report, details: { ...report.details, retry: "atOnce" } } : report;
 }
+
+/** Adds advice to the error of a task on another machine, if its code has not found a file by a relative path. */
+export function withFileAdvice(report: ErrorReport): ErrorReport {
+  const path = /ENOENT: no such file or directory, \w+ '((?![/\\]|\w:)[^'\n]+)'/.exec(report.message)?.[1];
+  if (path === undefined || report.message.includes("--file")) return report;
+  return { ...report, message: `${report.message}\nTo send ${path} with the job, submit it with --file.` };
+}

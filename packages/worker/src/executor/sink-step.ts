@@ -6,6 +6,7 @@ import { rm } from "node:fs/promises";
 import { type Compiled, compileAccepted } from "@fanfold/dataflow";
 import { readRecords } from "@fanfold/formats";
 import {
+  collectWarnings,
   describeThrown,
   extensionOf,
   FanfoldError,
@@ -15,7 +16,11 @@ import {
   mergeCounters,
   type SinkTransaction,
   type SkippedInput,
+  sinkWarner,
   type TransactionalSink,
+  type Warn,
+  type Warning,
+  warnJob,
 } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { decodeValue } from "@fanfold/records";
@@ -56,13 +61,15 @@ export interface SinkStepsOptions extends UserProcessOptions {
 
 export interface SinkAnswer extends UserAnswer {
   readonly counters?: Readonly<Record<string, number>>;
-  readonly warnings?: readonly string[];
+  readonly warnings?: readonly Warning[];
 }
 
 export interface SinkFiles {
   readonly folders: JobFolders;
   readonly localValues: typeof localValues;
 }
+
+type Printer = (jobId: string, line: { readonly text: string }) => void;
 
 interface RunningStep {
   readonly step: PublicationStep;
@@ -79,10 +86,10 @@ interface RunningStep {
 export class SinkSteps {
   readonly #options: SinkStepsOptions;
   readonly #files: SinkFiles;
-  readonly #warn: (jobId: string, message: string) => void;
+  readonly #warn: Printer;
   readonly #running = new Map<string, RunningStep>();
 
-  constructor(options: SinkStepsOptions, files: SinkFiles, warn: (jobId: string, message: string) => void) {
+  constructor(options: SinkStepsOptions, files: SinkFiles, warn: Printer) {
     this.#warn = warn;
     this.#options = options;
     this.#files = files;
@@ -141,10 +148,11 @@ export class SinkSteps {
   ): Promise<SinkAnswer> {
     const { step, name, main: out, jobId, participant, winners } = order;
     const what = `${step} of sink "${name}"`;
-    const onPrinted = (line: string): void => this.#warn(jobId, `${what}: ${line}`);
+    const onPrinted = (line: string): void => this.#warn(jobId, { text: `${what}: ${line}` });
+    const onWarning: Warn = (warning) => this.#warn(jobId, warning);
     // The last step may start a notification or an upload. A program of `prepare` could write after the abort.
     const keepsPrograms = step !== "prepare";
-    const options = { ...this.#options, secrets, what, stopped: signal, onPrinted, keepsPrograms };
+    const options = { ...this.#options, secrets, what, stopped: signal, onPrinted, onWarning, keepsPrograms };
     const ownerPid = this.#options.isAlone === true ? process.pid : undefined;
     const runWith = (paths: readonly string[]): Promise<SinkAnswer> =>
       inUserProcess({ ...stepOf(order, bundlePath, paths), ownerPid }, options);
@@ -177,7 +185,10 @@ function stepOf(order: PublishOrder, bundlePath: string, paths: readonly string[
 }
 
 /** Runs the step, in the child process. @throws `USER_CODE_FAILED` with the sink's error */
-export async function performSinkStep(order: SinkStepOrder, onProgress: () => void): Promise<SinkAnswer> {
+export async function performSinkStep(
+  order: SinkStepOrder,
+  tell: (message: object) => void,
+): Promise<SinkAnswer> {
   const { bundlePath, jobId, jobName, output, ownerPid, load } = order;
   const job = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(job, decodeValue(Buffer.from(order.params, "base64")));
@@ -191,18 +202,16 @@ export async function performSinkStep(order: SinkStepOrder, onProgress: () => vo
   };
   return await runSinkStep(compileAccepted(job, params), transaction, {
     ...order,
-    onProgress,
-    warn: console.warn,
+    onProgress: () => tell({ progress: "committing" }),
+    warn: (warning) => tell({ warning }),
   });
 }
 
 interface StepHere extends Pick<SinkStepOrder, "sinkStep" | "paths" | "skipped"> {
   readonly onProgress?: () => void;
-  readonly warn: (message: string) => void;
+  /** Gets each warning at once. The answer of a step that succeeds lists them too. */
+  readonly warn: Warn;
 }
-
-/** Warnings are logged, and may quote the keys of rows. */
-const warningCharsMax = 4_000;
 
 export type SinkCode = Pick<Compiled, "sinks" | "sources">;
 
@@ -220,19 +229,19 @@ export async function runSinkStep(
   const sink = code.sinks[output];
   if (sink === undefined) throw new FanfoldError("JOB_INVALID", `the job has no sink "${output}"`);
   const extension = extensionOf(sink);
-  const warnings: string[] = [];
-  const warn = (text: string): void => void warnings.push(text.slice(0, warningCharsMax));
+  const take = collectWarnings(step.warn);
+  const warn = sinkWarner(warnJob);
   const transaction = extension === undefined ? plain : { ...plain, skipped, warn, ...sourcesOf(code) };
   try {
     if (sinkStep === "commit" && extension?.commit !== undefined) {
       const counts = await extension.commit(transaction, () => step.onProgress?.());
-      return { warnings, ...(counts && { counters: mergeCounters(output, counts) }) };
+      return { warnings: take(), ...(counts && { counters: mergeCounters(output, counts) }) };
     }
     if (sinkStep === "prepare") await prepare(sink, transaction, step);
     else await sink[sinkStep](transaction);
-    return { warnings };
+    return { warnings: take() };
   } catch (thrown) {
-    for (const text of warnings) step.warn(text);
+    take();
     if (thrown instanceof FanfoldError && thrown.code !== "USER_CODE_FAILED") throw thrown;
     const { code, message: reason } = (thrown ?? {}) as Partial<FanfoldError>;
     if (code === "OUTPUT_CONFLICT" && extension !== undefined) throw new FanfoldError(code, reason!);
@@ -253,7 +262,7 @@ const retryWithinMs = 4 * 60_000;
 async function prepare(
   sink: TransactionalSink,
   transaction: SinkTransaction,
-  { paths, warn }: StepHere,
+  { paths }: StepHere,
 ): Promise<void> {
   const { clock } = systemSurroundings;
   const startMs = clock.elapsedMs();
@@ -263,7 +272,7 @@ async function prepare(
     } catch (thrown) {
       if (waitMs === undefined || !isTransientError(thrown) || clock.elapsedMs() - startMs > retryWithinMs)
         throw thrown;
-      warn(`trying again after ${describeThrown(thrown)}`);
+      warnJob({ code: "WAITING", text: `trying again after ${describeThrown(thrown)}` });
       await pause(clock, waitMs);
     }
   }

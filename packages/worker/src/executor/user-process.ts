@@ -4,7 +4,7 @@
  * affects nothing else.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import type { ErrorReport } from "@fanfold/job";
+import type { ErrorReport, Warn, Warning } from "@fanfold/job";
 import type { Clock, Secrets } from "@fanfold/transport";
 import { withoutOwnVariables } from "../executor-environment.js";
 import { executorMain, existingFolder, installationProblem } from "../executor-program.js";
@@ -48,6 +48,8 @@ interface Work extends UserProcessOptions, Pick<LoadableCode, "secrets"> {
   readonly stopped: AbortSignal;
   /** Called with each of the first lines that the process prints to standard error. */
   readonly onPrinted?: (line: string) => void;
+  /** Receives each `{ warning }` message. */
+  readonly onWarning?: Warn;
   /** Receives each `{ progress }` message that the process sends before its answer. */
   readonly onProgress?: ((message: string) => void) | undefined;
 }
@@ -100,12 +102,16 @@ export function inUserProcess<A extends UserAnswer>(order: object, work: Work): 
       return { error: { code: "EXECUTOR_EXITED", message: `${what}: its process ${how}.${last}` } };
     };
     child.on("message", (message) => {
-      const { progress } = (message ?? {}) as { readonly progress?: unknown };
+      const { progress, warning } = (message ?? {}) as {
+        readonly progress?: unknown;
+        readonly warning?: Warning;
+      };
       if (typeof progress === "string") {
         cancel();
         cancel = startTimer();
         onProgress?.(progress);
-      } else answer = message as A;
+      } else if (warning !== undefined) work.onWarning?.(warning);
+      else answer = message as A;
     });
     let passed = 0;
     const lines = new PrintedLines((_, line) => {

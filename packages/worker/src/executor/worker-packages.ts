@@ -2,9 +2,11 @@
  * Points a bundle at this machine's copies of its packages and files. The bundle refers to them by their paths on the
  * client. If they are elsewhere here, a copy of the bundle with the new paths is loaded.
  */
+
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { warnJob } from "@fanfold/job";
 import type { OutsidePackage } from "@fanfold/protocol";
 import { copiesOf, packagesListedIn, usableCopyOf, versionAt } from "../sent/own-packages.js";
 import {
@@ -102,6 +104,9 @@ function folderOf(wanted: OutsidePackage, missing: string[]): string {
     return folder;
   }
   if (found.version !== version)
-    console.warn(`The job was submitted with ${name} ${version}, and this worker has ${found.version}.`);
+    warnJob({
+      code: "SETUP_PROBLEM",
+      text: `The job was submitted with ${name} ${version}, and this worker has ${found.version}.`,
+    });
   return found.folder;
 }

@@ -1,6 +1,6 @@
 /** Lists a job's inputs and prepares its destinations. A worker does this, because it can reach the storage. */
 
-import { FanfoldError, type Split } from "@fanfold/job";
+import { FanfoldError, type Split, type Warn } from "@fanfold/job";
 import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
 import { TaskCache } from "@fanfold/reuse";
 import { mountedLocations } from "@fanfold/stores";
@@ -17,8 +17,6 @@ type ListOrder = Extract<WorkerOrder, { type: "listInputs" }> & {
 
 /** Runs the job's setup code. */
 type OpenJob = (files: SourceFiles) => Promise<Opened>;
-
-type Warn = (message: string) => void;
 
 export async function listInputs(
   order: ListOrder,

@@ -1,5 +1,5 @@
 /** The steps before a job's first task. Workers, scripts and other engines share them, so that all have the same rules. */
-import { type Basis, type OutputOptions, outputOptionsOf, type Split } from "@fanfold/job";
+import { type Basis, type OutputOptions, outputOptionsOf, type Split, type Warn } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
 import {
   checkDestination,
@@ -27,7 +27,7 @@ export interface JobListing
 export interface ListingMeans {
   /** Runs the job's setup code, if it has any. */
   readonly open?: ((files: SourceFiles) => Promise<Opened>) | undefined;
-  readonly warn?: ((message: string) => void) | undefined;
+  readonly warn?: Warn | undefined;
   /** Takes the splits of each input in turn. */
   take(source: number, splits: readonly Split[]): unknown;
 }
@@ -50,7 +50,7 @@ export async function listJob(
     (await withStagedSources({ ...job, out: job.sourcesOut ?? out }, async (files) => {
       const opened = await open(files);
       sinks = opened.sinks;
-      for (const text of opened.warnings ?? []) warn?.(text);
+      for (const warning of opened.warnings ?? []) warn?.(warning);
       return opened.splits;
     }));
   const start = await openBasis({ ...options, out, sources, sinks, warn });

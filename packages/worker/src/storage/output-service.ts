@@ -2,7 +2,7 @@
  * Lists a job's inputs and publishes its outputs. Workers do this because they have access to the storage.
  */
 import { join } from "node:path";
-import { FanfoldError, isMergeOutput, outputOptionsOf } from "@fanfold/job";
+import { FanfoldError, isMergeOutput, outputOptionsOf, type Warn, warnJob } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { placeholderOf, skippedOutputName, twinOf } from "@fanfold/records";
 import type { ManifestSummary, PublicationWinner } from "@fanfold/scheduler";
@@ -32,7 +32,7 @@ type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }> & {
 };
 
 interface PublishHooks extends Pick<PublishRequest, "onAlreadyLoaded"> {
-  readonly warn?: (message: string) => void;
+  readonly warn?: Warn;
   readonly afterStep?: AfterStep | undefined;
 }
 
@@ -63,7 +63,7 @@ export async function publishOutput(
 async function publishFiles(
   order: PublishOrder,
   recordsDir: string,
-  { warn = console.warn, afterStep, onAlreadyLoaded }: PublishHooks,
+  { warn = warnJob, afterStep, onAlreadyLoaded }: PublishHooks,
 ): Promise<ManifestSummary> {
   const { out, jobId, step, collectRecords } = order;
   const held = await heldFilesOf(publicationOf(order, out ?? "", recordsDir));

@@ -5,7 +5,7 @@
  */
 
 import { join } from "node:path";
-import { FanfoldError, isPipelinePlan, outputOptionsOf } from "@fanfold/job";
+import { FanfoldError, isPipelinePlan, outputOptionsOf, type Warn } from "@fanfold/job";
 import {
   commitError,
   foldersOf,
@@ -36,10 +36,10 @@ export interface Publication {
   readonly params: unknown;
   /** A temporary folder of this machine. */
   readonly dir: string;
-  readonly warn?: (message: string) => void;
+  readonly warn: Warn;
   /** See `PublishRequest`. */
   readonly onAlreadyLoaded?: (output: string) => void;
-  /** Aborts the publication until all outputs are prepared. */
+  /** Aborts the publication until all outputs are prepared. A warning may do that. */
   readonly signal?: AbortSignal;
   readonly createdMs: number;
   /** The winning attempts, with all their files. */
@@ -100,7 +100,7 @@ async function perform(
   participant: Participant,
   publication: Publication,
 ): Promise<readonly PublishedFile[]> {
-  const { spec, jobId, createdMs, counters, warn = console.warn } = publication;
+  const { spec, jobId, createdMs, counters, warn } = publication;
   const winners = step === "abort" ? [] : winnersFor(participant, publication);
   if (participant.kind === "sink") {
     const { code, params, skips } = publication;
@@ -120,7 +120,6 @@ async function perform(
       warn,
       ...skippedBefore(output, skips, spec),
     });
-    for (const text of answer.warnings ?? []) warn(text);
     for (const [name, rows] of Object.entries(answer.counters ?? {}))
       counters[name] = (counters[name] ?? 0) + rows;
     return [];

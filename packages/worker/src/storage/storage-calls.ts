@@ -2,7 +2,7 @@
 import { mkdirSync } from "node:fs";
 import { access } from "node:fs/promises";
 import { join } from "node:path";
-import { FanfoldError, type Split } from "@fanfold/job";
+import { FanfoldError, type Split, type Warn } from "@fanfold/job";
 import type { WorkerToCoordinator } from "@fanfold/protocol";
 import { TaskCache } from "@fanfold/reuse";
 import { type AttemptId, formatAttemptId, type StorageView, splitBatches } from "@fanfold/scheduler";
@@ -63,7 +63,7 @@ export class StorageCalls {
   publishOutput(
     order: ArgumentsOf<"publishOutput">[0],
     recordsDir: string,
-    warn: (message: string) => void,
+    warn: Warn,
   ): Promise<WorkerToCoordinator> {
     return this.#outputs.publishOutput(order, recordsDir, { warn });
   }

@@ -132,13 +132,14 @@ class DeltaCommitter implements Committer {
     );
     if (this.#hasFiles) await this.#fileUpdate(files, request, afterStep).prepare();
     else if (stray !== undefined)
-      request.warn?.(
-        `${stray.name} is not part of the Delta table in ${request.out}, so a vacuum will delete it`,
-      );
+      request.warn?.({
+        code: "OUTPUT_FORM",
+        text: `${stray.name} is not part of the Delta table in ${request.out}, so a vacuum will delete it`,
+      });
     const merged = await inParallel(open, 1, async ({ target, snapshot }) => {
       const merge = await mergeOf(target, request);
       await merge?.check(snapshot);
-      for (const text of merge?.warnings ?? []) request.warn?.(text);
+      for (const warning of merge?.warnings ?? []) request.warn?.(warning);
       return merge?.listed ?? [];
     });
     return summaryOf(request, [...listed, ...merged.flat()]);

@@ -4,7 +4,14 @@
  */
 
 import { ColumnNames, unsupported } from "@fanfold/formats";
-import { FanfoldError, type ParquetSpec, type ReaderSpec, type Split } from "@fanfold/job";
+import {
+  FanfoldError,
+  type ParquetSpec,
+  type ReaderSpec,
+  type Split,
+  type Warn,
+  warnJob,
+} from "@fanfold/job";
 import { inTurns, isWithin, type Steps } from "@fanfold/stores";
 import { sortByBytes } from "../../input/byte-order.js";
 import { checkFileCount, type PlannedFile } from "../../input/file-finder.js";
@@ -62,7 +69,7 @@ export async function deltaSplits(
       `the input ${snapshot.root} is in the output folder ${around}; a job cannot read what it writes`,
     );
   const all = columnsOf(snapshot);
-  const { warn = console.warn } = options;
+  const { warn = warnJob } = options;
   const declared = declaredColumns(snapshot.root, all, reader, warn);
   const columns = reader.fields === undefined ? all : [...new Set(declared.map(({ column }) => column))];
   const adjust = inUtc(snapshot, columns, { timeZone: reader.table?.timeZone, warn });
@@ -80,7 +87,7 @@ function declaredColumns(
   root: string,
   columns: readonly DeltaColumn[],
   { fields = [] }: ParquetSpec,
-  warn: (message: string) => void,
+  warn: Warn,
 ): readonly DeclaredColumn[] {
   const names = new ColumnNames(columns.map(({ name }) => name));
   return fields.flatMap((field) => {
@@ -89,7 +96,7 @@ function declaredColumns(
     const message = `the Delta table ${root} has no column "${field.name}", but ${names}`;
     if (!field.isOptional)
       throw new FanfoldError("RECORD_MALFORMED", message, { details: { path: root, retry: "never" } });
-    warn(message);
+    warn({ code: "COLUMN_MISSING", text: message });
     return [];
   });
 }

@@ -2,7 +2,7 @@
 
 import type { FileView, ParquetInput, RecordSourceLimits, ViewColumn } from "@fanfold/formats";
 import { describeParquet, type OpenInput, openRange, parquetBatches, warnOnce } from "@fanfold/formats";
-import type { InputRange, ParquetSpec, ScanRequest, Split } from "@fanfold/job";
+import type { InputRange, ParquetSpec, ScanRequest, Split, Warn } from "@fanfold/job";
 import type { RecordBatch } from "@fanfold/records";
 import { inputChanged, wholeFile } from "@fanfold/stores";
 import type { SchemaElement } from "hyparquet";
@@ -29,7 +29,7 @@ export async function* deltaBatches(
   }: RecordSourceLimits & Pick<ParquetInput, "memory">,
 ): AsyncGenerator<RecordBatch> {
   const [spec, columns] = [{ ...reader, kind: "delta" }, columnsIn(split)];
-  const warn = (kind: string, message: string): void => warnOnce(spec, kind, message);
+  const warn: Warn = (warning) => warnOnce(spec, warning);
   for (const range of split.ranges) {
     const input = await opened(range, columns);
     try {

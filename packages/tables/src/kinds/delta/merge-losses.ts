@@ -1,10 +1,10 @@
 /** Judges what a merge deletes or erases although the job's rows may not mean it. */
-import { FanfoldError, skippedSyncWarning } from "@fanfold/job";
+import { FanfoldError, skippedSyncWarning, type Warning, withCode } from "@fanfold/job";
 import type { MergeColumns } from "./merge-columns.js";
 import type { Outcome, Place } from "./merge-task.js";
 
 export interface Losses {
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
   readonly refusal: FanfoldError | undefined;
 }
 
@@ -20,7 +20,7 @@ export function lossesOf(root: string, columns: MergeColumns, outcomes: readonly
   const erased = new Set(outcomes.flatMap((each) => ("erased" in each ? each.erased : [])));
   const ofSkipped =
     outcomes.some((each) => "lacksRows" in each) && skippedSyncWarning(root, skipped, keepIfSkipped);
-  const warnings = ofSkipped ? [ofSkipped] : [];
+  const warnings = withCode("RECORDS_SKIPPED", ofSkipped ? [ofSkipped] : []);
   let refusal: FanfoldError | undefined;
   for (const absence of absent) {
     const [field, spelling] = [absence[0], absence[1] ?? undefined];
@@ -28,13 +28,21 @@ export function lossesOf(root: string, columns: MergeColumns, outcomes: readonly
     const fact = `No row for ${root} has ${absence[1] === null ? "a value in " : ""}the field "${name}"${spelling === undefined ? "" : ` (found "${spelling}")`}`;
     const advice = "Check its spelling, or set it to null to erase the values.";
     if (columns.keepsAbsent(absence))
-      warnings.push(`${fact}, so update leaves that column unchanged. ${advice}`);
+      warnings.push({
+        code: "FIELD_MISSING",
+        text: `${fact}, so update leaves that column unchanged. ${advice}`,
+      });
     else if (!erased.has(field)) {
-      if (spelling !== undefined) warnings.push(`${fact}, so it is stored as null. Check its spelling.`);
+      if (spelling !== undefined)
+        warnings.push({
+          code: "FIELD_MISSING",
+          text: `${fact}, so it is stored as null. Check its spelling.`,
+        });
     } else if (spelling === undefined)
-      warnings.push(
-        `${fact}, so ${mode} erases its stored values. Check its spelling, or set it to null if that is intended. To keep a column, use update without it in fields.`,
-      );
+      warnings.push({
+        code: "STORED_ROWS_LOST",
+        text: `${fact}, so ${mode} erases its stored values. Check its spelling, or set it to null if that is intended. To keep a column, use update without it in fields.`,
+      });
     else
       refusal ??= new FanfoldError(
         "VALUE_UNSUPPORTED",

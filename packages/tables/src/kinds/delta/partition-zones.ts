@@ -2,7 +2,9 @@
  * A `timestamp` partition value without a zone is a local time of its writer ("Partition Value Serialization"). The log does not
  * name that zone. delta-rs uses UTC, and Spark the zone of its session.
  */
+
 import { folderDate, msPerDay } from "@fanfold/formats";
+import type { Warn } from "@fanfold/job";
 import type { AddAction } from "./actions.js";
 import type { DeltaColumn } from "./delta-schema.js";
 import type { Snapshot } from "./snapshot.js";
@@ -15,10 +17,7 @@ const sparkFile = /\.c\d{3}\.(?:\w+\.)?parquet$/;
 export function inUtc(
   snapshot: Snapshot,
   columns: readonly DeltaColumn[],
-  {
-    timeZone,
-    warn,
-  }: { readonly timeZone: string | undefined; readonly warn: ((message: string) => void) | undefined },
+  { timeZone, warn }: { readonly timeZone: string | undefined; readonly warn: Warn | undefined },
 ): (file: AddAction) => AddAction {
   const times = columns.filter(({ isPartition, type }) => isPartition && type === "timestamp");
   const convert = timeZone === undefined || times.length === 0 ? undefined : converterOf(timeZone);
@@ -32,9 +31,10 @@ export function inUtc(
         partitionValues = { ...partitionValues, [stored]: `${convert(seconds)}${fraction}Z` };
       else if (!hasWarned && (snapshot.hasSparkCommit || sparkFile.test(file.path))) {
         hasWarned = true;
-        warn?.(
-          `the partition column "${name}" of ${snapshot.root} has times without a zone, such as ${text}, which are taken as UTC; Spark writes them in the zone of its session, so name that zone, as in delta({ timeZone: "Europe/Berlin" }) or delta({ timeZone: "UTC" })`,
-        );
+        warn?.({
+          code: "DATE_AMBIGUOUS",
+          text: `the partition column "${name}" of ${snapshot.root} has times without a zone, such as ${text}, which are taken as UTC; Spark writes them in the zone of its session, so name that zone, as in delta({ timeZone: "Europe/Berlin" }) or delta({ timeZone: "UTC" })`,
+        });
       }
     }
     return partitionValues === file.partitionValues ? file : { ...file, partitionValues };

@@ -96,9 +96,10 @@ export class TableCommit {
     if (target.hasCommit(snapshot, request.jobId)) await merge?.removeUnused(snapshot).catch(() => undefined);
     if (this.#isSkipped || !isCheckpointDue(snapshot)) return;
     await writeCheckpoint(snapshot, this.#log, target.table.writer.table!.vacuumMs).catch((error: Error) =>
-      request.warn?.(
-        `version ${snapshot.version} of ${snapshot.root} is committed, but its checkpoint could not be written: ${error.message}`,
-      ),
+      request.warn?.({
+        code: "UPKEEP_INCOMPLETE",
+        text: `version ${snapshot.version} of ${snapshot.root} is committed, but its checkpoint could not be written: ${error.message}`,
+      }),
     );
     afterStep(`write a checkpoint of ${snapshot.root}`);
   }

@@ -10,6 +10,7 @@ import {
   maxDeletedDefault,
   mergeOutputOf,
   type OutputTable,
+  type Warning,
 } from "@fanfold/job";
 import { DiskSort, filesAt, inParallel, type ManifestFile, paced, requestsAtATime } from "@fanfold/stores";
 import { tableRoot } from "../../output/committer.js";
@@ -100,7 +101,7 @@ export class TableMerge {
     return this.#wasEmpty && this.#repetitions === 0;
   }
 
-  get warnings(): readonly string[] {
+  get warnings(): readonly Warning[] {
     return this.#losses.warnings;
   }
 
@@ -132,10 +133,11 @@ export class TableMerge {
   /** Returns the files that the commit after this version adds and removes. @throws `OUTPUT_CONFLICT` */
   async changeOf(snapshot: Snapshot): Promise<Record<"added" | "removed", readonly AddAction[]>> {
     const isReplacing = this.#request.force && this.#columns.upsert.mode === undefined;
-    const known = this.warnings;
+    const known = this.warnings.map(({ text }) => text);
     if (!isReplacing && !this.#holdsFor(snapshot)) await this.#repeat(snapshot);
     await this.check(snapshot);
-    for (const text of this.warnings) if (!known.includes(text)) this.#request.warn?.(text);
+    for (const { text } of this.warnings)
+      if (!known.includes(text)) this.#request.warn?.({ code: "COMMIT_REPORT", text });
     const added = this.#added.map(({ add }) => add);
     // A vacuum with a short retention deletes files that no commit lists yet.
     const files = await filesAt(this.#root);
@@ -190,9 +192,10 @@ export class TableMerge {
       const message = `Other writers have changed the files with the job's keys in ${this.#root} during each of ${repetitionsMax} merges, so nothing was merged. Run the job again.`;
       throw new FanfoldError("OUTPUT_CONFLICT", message, { details: { path: this.#root } });
     }
-    warn?.(
-      `Another writer has changed ${this.#root}, so the rows are merged again, into version ${snapshot.version}.${mode === undefined ? "" : " The job's counters describe the first merge."}`,
-    );
+    warn?.({
+      code: "COMMIT_REPORT",
+      text: `Another writer has changed ${this.#root}, so the rows are merged again, into version ${snapshot.version}.${mode === undefined ? "" : " The job's counters describe the first merge."}`,
+    });
     await this.#withFiles(snapshot, async (files, place) => {
       const task = {
         ...place,

@@ -1,5 +1,5 @@
 /** Compacts and vacuums a table after a job has committed all its outputs. A failure is only a warning, and a later run tries again. */
-import type { TableKind } from "@fanfold/job";
+import type { TableKind, Warn } from "@fanfold/job";
 import { filesAt } from "@fanfold/stores";
 import type { AfterStep, PublishRequest } from "../../output/publish-request.js";
 import { logFolder } from "./actions.js";
@@ -17,7 +17,10 @@ export async function keepUp(
   const { warn = () => undefined } = request;
   const log = await filesAt(`${snapshot.root}/${logFolder}`);
   const warnOf = (work: string) => (error: Error) =>
-    warn(`The rows are committed to ${snapshot.root}, but its ${work} failed: ${error.message}`);
+    warn({
+      code: "UPKEEP_INCOMPLETE",
+      text: `The rows are committed to ${snapshot.root}, but its ${work} failed: ${error.message}`,
+    });
   if (compacts) await compact(snapshot, log, request, afterStep).catch(warnOf("compaction"));
   if (isCheckpointLate(snapshot)) await writeCheckpoint(snapshot, log, vacuumMs).catch(warnOf("checkpoint"));
   if (vacuumMs !== undefined) await vacuum(snapshot, vacuumMs, { warn, afterStep }).catch(warnOf("vacuum"));
@@ -27,13 +30,16 @@ export async function keepUp(
 export async function vacuumIdle(
   root: string,
   vacuumMs: number,
-  warn: (message: string) => void = () => undefined,
+  warn: Warn = () => undefined,
 ): Promise<void> {
   try {
     const snapshot = await Snapshot.of(root);
     if (snapshot.version >= 0)
       await vacuum(snapshot, vacuumMs, { warn, afterStep: () => undefined, isIdle: true });
   } catch (error) {
-    warn(`${root} is up to date, but its vacuum failed: ${(error as Error).message}`);
+    warn({
+      code: "UPKEEP_INCOMPLETE",
+      text: `${root} is up to date, but its vacuum failed: ${(error as Error).message}`,
+    });
   }
 }

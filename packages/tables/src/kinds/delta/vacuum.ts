@@ -3,6 +3,7 @@
  *
  * A version is retained if it was the latest at any time within the retention, or since a running job was submitted.
  */
+import type { Warn } from "@fanfold/job";
 import { type Files, filesAt, inParallel, listAll, requestsAtATime } from "@fanfold/stores";
 import type { AfterStep } from "../../output/publish-request.js";
 import { logFolder, versionName } from "./actions.js";
@@ -29,7 +30,7 @@ interface Commit {
 }
 
 interface Run {
-  warn(message: string): void;
+  readonly warn: Warn;
   readonly afterStep: AfterStep;
   /** Set if the job has made no commit, whose time would be that of the storage. */
   readonly isIdle?: true;
@@ -47,7 +48,8 @@ export async function vacuum(
   const ownMs = checkedRetentionMsOf(known, "deletedFile");
   const pauseMs = Math.max(vacuumMs, ownMs ?? 0) / vacuumsPerRetention;
   if (note !== undefined && Math.abs(Date.now() - note.modifiedMs) < pauseMs) return;
-  if (ownMs === undefined && vacuumMs < weekMs) warn(shortRetentionWarning(root, vacuumMs));
+  if (ownMs === undefined && vacuumMs < weekMs)
+    warn({ code: "SETUP_PROBLEM", text: shortRetentionWarning(root, vacuumMs) });
   // Jobs are listed twice, because one may end or begin while the log is read.
   const before = await runningJobs(root);
   const latest = await Snapshot.of(root);
@@ -63,7 +65,10 @@ export async function vacuum(
   for (const jobId of running) {
     cutoffMs = Math.min(cutoffMs, submittedMsOf(jobId) - clockSlackMs);
     if (submittedMsOf(jobId) < nowMs - retentionMs - weekMs)
-      warn(`Old versions of ${root} are kept for job ${jobId}, which still has a staging folder there.`);
+      warn({
+        code: "UPKEEP_INCOMPLETE",
+        text: `Old versions of ${root} are kept for job ${jobId}, which still has a staging folder there.`,
+      });
   }
   const oldest = versionAt(cutoffMs, commits);
   const start = commits[0]!.version;
@@ -85,9 +90,10 @@ export async function vacuum(
     });
     await (await filesAt(root)).remove(unused);
     if (start > 0 && unknown.length > 0)
-      warn(
-        `The vacuum of ${root} keeps files such as ${unknown[0]}, because its log no longer tells whether they were part of the table. Vacuum it with the program that wrote them.`,
-      );
+      warn({
+        code: "UPKEEP_INCOMPLETE",
+        text: `The vacuum of ${root} keeps files such as ${unknown[0]}, because its log no longer tells whether they were part of the table. Vacuum it with the program that wrote them.`,
+      });
     afterStep(`vacuum the files of ${root}`);
     const logged = versionAt(nowMs - (checkedRetentionMsOf(latest, "log") ?? logRetentionDefaultMs), commits);
     const first = Math.min(oldest, logged, latest.version - commitsKept);

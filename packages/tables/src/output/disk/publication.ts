@@ -79,7 +79,7 @@ export class Publication {
     // Ignore errors, because another worker may move the old or the new output meanwhile. That worker has
     // already given the warnings.
     const warnings = await inTurns(replacementWarnings(out, this.#folder)).catch(() => []);
-    if (this.#isPrepared() && !this.#isPublished()) for (const message of warnings) warn(message);
+    if (this.#isPrepared() && !this.#isPublished()) for (const warning of warnings) warn(warning);
   }
 
   async commit(): Promise<ShortManifest> {

@@ -1,7 +1,7 @@
 /** Warns about the effects of `force` other than replacing files with newer ones. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { withFlags } from "@fanfold/job";
+import { type Warning, withCode, withFlags } from "@fanfold/job";
 import type { Steps } from "@fanfold/stores";
 import { isValueFolder, manifestHead, manifestName, manifestParts, namesOf } from "@fanfold/stores";
 import { namedMax } from "./earlier-output.js";
@@ -9,7 +9,7 @@ import { addedEntries } from "./kept-files.js";
 import { withFolders } from "./unlisted-entries.js";
 
 /** Returns the warnings about replacing the output in `out` by the `prepared` folder. */
-export function* replacementWarnings(out: string, prepared: string): Steps<string[]> {
+export function* replacementWarnings(out: string, prepared: string): Steps<Warning[]> {
   if (manifestHead(out, manifestName) === undefined) return [];
   const dropped = new DroppedFolders();
   for (const name of withFolders(namesOf(manifestParts(join(out, manifestName))))) {
@@ -18,7 +18,10 @@ export function* replacementWarnings(out: string, prepared: string): Steps<strin
   }
   const added = yield* addedEntries(out);
   const kept = `${out} holds files that Fanfold did not write (${listOf(added, added.length)}). They are kept, and a job that reads this folder reads them too, unless their names begin with _ or a dot`;
-  return [...dropped.warnings(out), ...(added.length === 0 ? [] : [kept])];
+  return [
+    ...withCode("STORED_ROWS_LOST", dropped.warnings(out)),
+    ...withCode("OUTPUT_FORM", added.length === 0 ? [] : [kept]),
+  ];
 }
 
 /** The partitions of an earlier table that the new one lacks. Only a few names are kept in memory. */

@@ -1,4 +1,5 @@
 /** Completes or removes the unfinished work of killed jobs at an output. */
+import type { Warn } from "@fanfold/job";
 import { manifestName } from "@fanfold/stores";
 import type { OutputSite } from "../output-site.js";
 import { settlePending } from "../pending-folder.js";
@@ -10,7 +11,7 @@ import { discardAt } from "./pending-update.js";
  * Cleans up after the killed jobs at an output. A failure only causes a warning, because the caller's own
  * work does not depend on it.
  */
-export async function removeAbandoned(site: OutputSite, warn?: (message: string) => void): Promise<void> {
+export async function removeAbandoned(site: OutputSite, warn?: Warn): Promise<void> {
   const holder = await lockHolder(site);
   const dead = new Set(holder !== undefined && hasDeadOwner(holder) ? [holder.jobId] : []);
   for (const jobId of await site.staging.jobs()) {
@@ -19,7 +20,10 @@ export async function removeAbandoned(site: OutputSite, warn?: (message: string)
   }
   for (const jobId of dead) {
     await cleanUp(site, jobId).catch((error: Error) =>
-      warn?.(`job ${jobId} was killed, and its files at ${site.out} could not be removed: ${error.message}`),
+      warn?.({
+        code: "UPKEEP_INCOMPLETE",
+        text: `job ${jobId} was killed, and its files at ${site.out} could not be removed: ${error.message}`,
+      }),
     );
   }
 }

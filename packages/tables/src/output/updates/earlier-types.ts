@@ -69,8 +69,9 @@ function warnOfOtherTypes(
   for (const { name, type } of columns) {
     const earlier = stored.get(name)?.kind ?? "nothing";
     if (earlier !== type.kind && earlier !== "nothing" && type.kind !== "nothing")
-      warn?.(
-        `the output "${output}" has the column "${name}" as ${earlier} in earlier files, but as ${type.kind} in those of this job; convert its values, or write the whole table again`,
-      );
+      warn?.({
+        code: "SCHEMAS_DIFFER",
+        text: `the output "${output}" has the column "${name}" as ${earlier} in earlier files, but as ${type.kind} in those of this job; convert its values, or write the whole table again`,
+      });
   }
 }

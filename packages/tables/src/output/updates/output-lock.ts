@@ -171,9 +171,10 @@ export class OutputLock {
         return this.#discard(held);
       }
       if (seen.polls * pollMs === 2 * renewalMs)
-        this.#request.warn?.(
-          `job ${held.jobId} holds the lock on ${out}, but is not responding; this job takes over if that lasts for a minute`,
-        );
+        this.#request.warn?.({
+          code: "WAITING",
+          text: `job ${held.jobId} holds the lock on ${out}, but is not responding; this job takes over if that lasts for a minute`,
+        });
       waits.set(this, { jobId: this.#jobId, out, heldBy: held.jobId });
       await sleep(pollMs);
     }
@@ -184,9 +185,10 @@ export class OutputLock {
     const { commitOther, warn } = this.#request;
     const decision = await decisionOf(this.#site, jobId);
     if (decision !== undefined && (await commitOther?.(decision)))
-      warn?.(
-        `job ${jobId} stopped while it published to ${this.#site.out}; this job has finished its commit`,
-      );
+      warn?.({
+        code: "COMMIT_REPORT",
+        text: `job ${jobId} stopped while it published to ${this.#site.out}; this job has finished its commit`,
+      });
     return (await lockHolder(this.#site))?.jobId !== jobId;
   }
 
@@ -195,9 +197,10 @@ export class OutputLock {
     // A cluster reports the success of a job that has got as far as removing its staging, so nobody runs that job again.
     const mayBeRepeated = owner !== undefined || (await this.#isStaged(jobId));
     await discardAt(this.#site, jobId);
-    this.#request.warn?.(
-      `job ${jobId} stopped while it published to ${this.#site.out}; this job has cleaned up after it`,
-    );
+    this.#request.warn?.({
+      code: "COMMIT_REPORT",
+      text: `job ${jobId} stopped while it published to ${this.#site.out}; this job has cleaned up after it`,
+    });
     return { ...held, after: mayBeRepeated ? [...after, jobId].slice(-8) : [] };
   }
 

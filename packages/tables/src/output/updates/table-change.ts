@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
 import { folderTimeKey, folderValues } from "@fanfold/formats";
-import { FanfoldError, loadConflictText, loadOutcome, withFlags } from "@fanfold/job";
+import { FanfoldError, loadConflictText, loadOutcome, type Warning, withFlags } from "@fanfold/job";
 import { skippedOutputName } from "@fanfold/records";
 import {
   DiskSort,
@@ -30,7 +30,7 @@ import { filesOf } from "../short-manifest.js";
 const earlierJobsMax = 100;
 
 export class TableChange {
-  readonly warnings: string[] = [];
+  readonly warnings: Warning[] = [];
   readonly #site: OutputSite;
   readonly #request: PublishRequest;
   readonly #new: NewFiles;
@@ -217,13 +217,15 @@ export class TableChange {
       } else if (file.records > 0 && !isValueFolder(file.name)) flat ??= file.name;
     }
     if (this.#request.mode === "replace-partitions" && stale !== undefined)
-      this.warnings.push(
-        `this run has no rows for the output of ${stale} in ${this.#site.out}, so its earlier rows are kept`,
-      );
+      this.warnings.push({
+        code: "OUTPUT_INCOMPLETE",
+        text: `this run has no rows for the output of ${stale} in ${this.#site.out}, so its earlier rows are kept`,
+      });
     if (this.#request.mode === "replace-partitions" && flat !== undefined && !hasPartitions)
-      this.warnings.push(
-        withFlags`${this.#site.out} has no partitions, so files such as ${flat} were replaced as a whole; to keep earlier rows, write with inFolders(), or use --mode append`,
-      );
+      this.warnings.push({
+        code: "STORED_ROWS_LOST",
+        text: withFlags`${this.#site.out} has no partitions, so files such as ${flat} are replaced as a whole; to keep earlier rows, write with inFolders(), or use --mode append`,
+      });
   }
 
   #checkLayout(name: string): void {
@@ -247,15 +249,17 @@ export class TableChange {
    */
   async #compareWith(jobId: string): Promise<void> {
     if ((await contentOf(this.#oldFiles(), jobId)) !== (await contentOf(this.added(), this.#request.jobId))) {
-      this.warnings.push(
-        `job ${jobId} had appended its files before it stopped; those of this job differ, and are appended too`,
-      );
+      this.warnings.push({
+        code: "COMMIT_REPORT",
+        text: `job ${jobId} had appended its files before it stopped; those of this job differ, and are appended too`,
+      });
       return;
     }
     this.#repeated = jobId;
-    this.warnings.push(
-      `job ${jobId} had appended the same files before it stopped, so they are not appended twice`,
-    );
+    this.warnings.push({
+      code: "COMMIT_REPORT",
+      text: `job ${jobId} had appended the same files before it stopped, so they are not appended twice`,
+    });
   }
 }
 
@@ -314,7 +318,8 @@ function warnOfOtherOutputs(request: PublishRequest, base: ManifestHead | undefi
   const [before, now] = [base?.loaded?.[jobName] ?? [], plainOutputsOf(request)];
   const advice = "To load all files into it, use a job with another name.";
   for (const name of now.filter((each) => !before.includes(each)))
-    warn?.(
-      `The output "${name}" was not in the previous run of ${jobName}, so it lacks the rows of files that were loaded without it. ${advice}`,
-    );
+    warn?.({
+      code: "OUTPUT_INCOMPLETE",
+      text: `The output "${name}" was not in the previous run of ${jobName}, so it lacks the rows of files that were loaded without it. ${advice}`,
+    });
 }

@@ -47,7 +47,10 @@ export class TableUpdate {
       const manifest = await this.#new.prepare();
       // If the files do not fit the table, fail now, before a sink commits.
       await TableChange.of(this.#site, this.#request, this.#new, [])
-        .then((change) => change.checkUnlisted())
+        .then(async (change) => {
+          await change.checkUnlisted();
+          for (const warning of change.warnings) this.#request.warn?.(warning);
+        })
         .catch(async (error: unknown) => {
           // Ignore other errors, because another job may replace the manifest while it is read. The commit
           // checks again.
@@ -155,7 +158,7 @@ export class TableUpdate {
       isOpen,
     );
     await this.#afterStep("commit the update");
-    for (const message of change.warnings) warn?.(message);
+    for (const warning of change.warnings) warn?.(warning);
   }
 
   async #isCommitted(): Promise<boolean> {

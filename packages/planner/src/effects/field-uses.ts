@@ -1,0 +1,31 @@
+/** What a function does with the fields of its row. `use-notes.ts` finds it out, and `traps.ts` judges it. */
+
+/** `date` is a text with a digit, and `outer` a variable of which nothing is known. */
+export type Operand = "number" | "bigint" | "text" | "date" | "outer" | { readonly field: string };
+
+export interface FieldUse {
+  readonly field: string;
+  /** An operator, with `<` for all orderings and `===` and `==` for their negations too, or a method such as `.getDay`. */
+  readonly operation: string;
+  readonly operand?: Operand | undefined;
+}
+
+/** The fields of an object: for each, the field of the row whose value it has. */
+export interface Origins {
+  readonly fields: ReadonlyMap<string, string | undefined>;
+  /** Whether it also has the other fields of the row. */
+  readonly keepsOthers: boolean;
+  /** Whether it has no fields beyond those. */
+  readonly isComplete: boolean;
+}
+
+export interface FieldUses {
+  readonly reads: ReadonlySet<string>;
+  readonly uses: readonly FieldUse[];
+  /** Whether it computes with its second argument, or returns it in a field. */
+  readonly countsSecond: boolean;
+  /** The row after the call. */
+  readonly row: Origins;
+  /** Undefined unless it returns its row, or objects that it has made. */
+  readonly result: Origins | undefined;
+}

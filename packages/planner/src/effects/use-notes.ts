@@ -1,0 +1,182 @@
+/**
+ * Notes what a function does with the fields of its row, in a run of the interpreter of its own. There, each field and each
+ * literal is an abstract object too. A use counts only if its operand can be nothing but that field.
+ */
+import type { AnyNode } from "../syntax-tree.js";
+import type { FieldUse, FieldUses, Operand, Origins } from "./field-uses.js";
+import { type Heap, Thing, type Value } from "./heap.js";
+
+type CallNode = Extract<AnyNode, { type: "CallExpression" | "NewExpression" }>;
+
+export class UseNotes {
+  /** Any primitive that the function computes. */
+  readonly computed: Thing = new Thing("data");
+  readonly second: Thing = new Thing("given");
+  readonly #row: Thing;
+  readonly #tags = new Map<string, Thing>();
+  readonly #dates = new Map<string, Thing>();
+  readonly #fieldsOf = new Map<Thing, string>();
+  readonly #literals = new Map<Operand, Thing>();
+  /** The objects into which the row is spread. */
+  readonly #copies = new Set<Thing>();
+  #uses: FieldUse[] = [];
+  #countsSecond = false;
+
+  constructor(row: Thing) {
+    this.#row = row;
+  }
+
+  /** Call it before each pass, because only the last one has all values. */
+  restart(): void {
+    [this.#uses, this.#countsSecond] = [[], false];
+  }
+
+  literal(value: unknown): Value {
+    if (value === null) return [];
+    const type = typeof value;
+    const kind = type === "string" ? (/\d/.test(String(value)) ? "date" : "text") : type;
+    if (kind !== "date" && kind !== "text" && kind !== "number" && kind !== "bigint") return [this.computed];
+    if (!this.#literals.has(kind)) this.#literals.set(kind, new Thing("data", false, kind));
+    return [this.#literals.get(kind)!];
+  }
+
+  hasRow(thing: Thing): boolean {
+    return thing === this.#row || this.#copies.has(thing);
+  }
+
+  /** Returns whether that is news. */
+  addCopy(thing: Thing): boolean {
+    return this.#copies.size < this.#copies.add(thing).size;
+  }
+
+  field(name: string): Thing {
+    return this.#tagIn(this.#tags, name);
+  }
+
+  /** Returns what stands for an expression that gives no object. */
+  primitiveOf(node: AnyNode): Value {
+    if (node.type === "TemplateLiteral")
+      return this.literal(node.expressions.length > 0 ? "0" : node.quasis[0]!.value.raw);
+    if (node.type === "UnaryExpression" && node.operator === "void") return [];
+    if (node.type === "UnaryExpression" && node.operator === "-" && node.argument.type === "Literal")
+      return this.literal(node.argument.value);
+    // The others only pass values on, which may be missing in an early pass.
+    return /^(?:Binary|Unary|Update|Call|New|Assignment)Expression$/.test(node.type) &&
+      !("operator" in node && node.operator === "=")
+      ? [this.computed]
+      : [];
+  }
+
+  /**
+   * Returns the result of the calls that keep fields: `new Date(row.day)`, and `Object.assign` under any name. Compilers turn a
+   * spread into a helper that fills an empty object, and minifiers rename that helper.
+   */
+  resultOf(
+    call: CallNode,
+    name: string,
+    [first = [], ...others]: readonly Value[],
+    heap: Heap,
+  ): Value | undefined {
+    const field = name === "Date" && others.length === 0 ? this.#fieldIn(first) : undefined;
+    if (field !== undefined) return [this.#tagIn(this.#dates, field)];
+    const [given] = call.arguments;
+    const isHelper =
+      (call.callee.type !== "MemberExpression" || /assign|spread|extends|default/i.test(name)) &&
+      (given?.type === "CallExpression"
+        ? first.every((thing) => this.#copies.has(thing))
+        : given?.type === "ObjectExpression" && given.properties.length === 0);
+    if (first.length !== 1 || others.length === 0 || !(isHelper || name === "Object.assign"))
+      return undefined;
+    return heap.spread(first[0]!, others.flat());
+  }
+
+  operate(operator: string, a: Value, b: Value): void {
+    const operation = operator.replace(/^[<>]=?$/, "<").replace(/^!=/, "==");
+    for (const [own, other] of [
+      [a, b],
+      [b, a],
+    ] as const) {
+      const [field, operand] = [this.#fieldIn(own), this.#operandIn(other)];
+      const isConverted = field !== undefined && own.includes(this.#dates.get(field)!);
+      if (field !== undefined && !isConverted) this.#uses.push({ field, operation, operand });
+      const isArithmetic = /^[-*/%<]$/.test(operation) || operand === "number";
+      if (isArithmetic && own.length === 1 && own[0] === this.second) this.#countsSecond = true;
+    }
+  }
+
+  call(method: string, self: Value): void {
+    const field = this.#fieldIn(self);
+    if (field !== undefined) this.#uses.push({ field, operation: `.${method}` });
+  }
+
+  end(result: Value, isPlain: boolean): FieldUses {
+    const objects = result.filter((thing) => this.hasRow(thing) || (thing.is("record") && !thing.isOuter));
+    const isKnown = objects.length > 0 && objects.length === result.length;
+    const returnsSecond = objects.some(({ fields }) =>
+      [...fields].some(([name, cell]) => name !== undefined && cell.size === 1 && cell.has(this.second)),
+    );
+    const row = this.#originsOf([this.#row]);
+    return {
+      reads: new Set(this.#tags.keys()),
+      uses: this.#uses,
+      countsSecond: this.#countsSecond || returnsSecond,
+      row: { ...row, isComplete: row.isComplete && isPlain },
+      result: isKnown ? this.#originsOf(objects) : undefined,
+    };
+  }
+
+  #originsOf(objects: Value): Origins {
+    const isComplete = objects.every(({ fields }) => !fields.get(undefined)?.size);
+    const names = new Set(
+      objects.flatMap(({ fields }) => [...fields.keys()].filter((name) => name !== undefined)),
+    );
+    const heldIn = (name: string): Value =>
+      objects.flatMap((thing) => [...(thing.fields.get(name) ?? []), ...this.#inherited(thing, name)]);
+    const originOf = (value: Value): string | undefined =>
+      value.some((thing) => this.isLiteral(thing) || [...this.#dates.values()].includes(thing))
+        ? undefined
+        : this.#fieldIn(value);
+    return {
+      fields: new Map([...names].map((name) => [name, originOf(heldIn(name))])),
+      keepsOthers: objects.some((thing) => this.hasRow(thing)),
+      isComplete,
+    };
+  }
+
+  /** The order of a spread and a field is not followed, so the field may have either value. */
+  #inherited(thing: Thing, name: string): Value {
+    return this.hasRow(thing) && this.#tags.has(name) ? [this.#tags.get(name)!] : [];
+  }
+
+  #tagIn(tags: Map<string, Thing>, name: string): Thing {
+    if (!tags.has(name)) tags.set(name, new Thing("part"));
+    this.#fieldsOf.set(tags.get(name)!, name);
+    return tags.get(name)!;
+  }
+
+  isLiteral(thing: Thing): boolean {
+    return this.#literals.get(thing.name as Operand) === thing;
+  }
+
+  /** A default, as in `row.year ?? 0`, does not hide the field. */
+  #fieldIn(value: Value): string | undefined {
+    const fields = new Set(
+      value.filter((thing) => !this.isLiteral(thing)).map((thing) => this.#fieldsOf.get(thing)),
+    );
+    return fields.size === 1 ? [...fields][0] : undefined;
+  }
+
+  /** In a lookup such as `[2023, 2024].includes(row.year)`, the value has the container beside its elements. */
+  #operandIn(value: Value): Operand | undefined {
+    const field = this.#fieldIn(value);
+    if (field !== undefined) return { field };
+    if (
+      value.length > 0 &&
+      value.every((thing) => thing.is("foreign", "content") || (thing.isOuter && thing.is("data")))
+    )
+      return "outer";
+    const elements = value.filter((thing) => !thing.is("list", "content"));
+    const kinds = new Set(elements.map((thing) => (this.isLiteral(thing) ? thing.name : undefined)));
+    return kinds.size === 1 ? ([...kinds][0] as Operand | undefined) : undefined;
+  }
+}

@@ -1,0 +1,222 @@
+/**
+ * Finds the mistakes in users' functions that JavaScript accepts in silence, from what the analysis says each function does
+ * with a field, and from the type that the field has there.
+ */
+import {
+  guessCall,
+  isDateType,
+  nearestField,
+  type Warning,
+  type WarningCode,
+  withGuessCalls,
+} from "@fanfold/job";
+import { cannot } from "./effects/effects.js";
+import type { FieldUse, FieldUses } from "./effects/field-uses.js";
+import type { PipelineSteps, Step } from "./pipeline-steps.js";
+import { shown } from "./schema.js";
+import { kindOf } from "./steps/known-steps.js";
+import { rowFunctionsOf, type TracedRows, type TracedType, tracedRows } from "./traced-rows.js";
+
+export interface Trap {
+  readonly step: number;
+  readonly field?: string;
+  readonly warning: Warning;
+  /** `west`: only in a time zone west of UTC. `probed`: only if a task finds that the type of the field has dropped a row. */
+  readonly when: "always" | "west" | "probed";
+}
+
+interface Found {
+  readonly use: FieldUse;
+  readonly type: TracedType;
+  readonly rows: TracedRows;
+  /** All uses of this field in the function. */
+  readonly all: readonly FieldUse[];
+}
+
+interface Rule {
+  readonly code: WarningCode;
+  when(found: Found): Trap["when"] | false;
+  /** Continues a sentence whose subject is the step. */
+  text(field: string, found: Found): string;
+}
+
+const isBigint = (type: TracedType | undefined): boolean =>
+  type?.type === "bigint" && type.origin !== undefined && type.elements === undefined;
+const localGetter = /^\.(?:get(?:Day|Date|Month|FullYear|Hours)|toDateString)$/;
+const bigintAdvice = ({ type }: Found): string =>
+  type.origin?.reader === "parquet" && type.origin.guess
+    ? ", or read the file with from(path, parquet()), which gives numbers"
+    : "";
+
+const rules: readonly Rule[] = [
+  {
+    code: "BIGINT_AS_NUMBER",
+    when: ({ use: { operation, operand }, type, all }) =>
+      isBigint(type) &&
+      operation === "===" &&
+      !all.some((other) => other.operand === "bigint") &&
+      (operand === "number" ? "always" : operand === "outer" && "probed"),
+    text: (field, found) =>
+      `compares ${field} with a number, but it is a bigint, which is never equal to one. Write 2024n for 2024, use Number()${bigintAdvice(found)}.`,
+  },
+  {
+    code: "BIGINT_AS_NUMBER",
+    when: ({ use: { operation, operand }, type, rows }) =>
+      isBigint(type) &&
+      operation === "/" &&
+      typeof operand === "object" &&
+      isBigint(rows.types.get(operand.field)) &&
+      "always",
+    text: (_field, found) => {
+      const fields = [found.use.field, (found.use.operand as { field: string }).field].sort().map(shown);
+      return `divides the bigints ${fields.join(" and ")}, which drops the fraction. Use Number() on both${bigintAdvice(found)}.`;
+    },
+  },
+  {
+    code: "DATE_AS_TEXT",
+    when: ({ use: { operation, operand }, type }) =>
+      isDateType(type.type) &&
+      type.elements === undefined &&
+      /^(?:===?|<)$/.test(operation) &&
+      (operand === "date" ? "always" : operand === "outer" && "probed"),
+    text(field, { type: { origin } }) {
+      const call =
+        origin?.guess &&
+        withGuessCalls(guessCall({ fields: { [origin.field]: "string?" } }), origin.guess.given);
+      return `compares ${field} with a text, but it is a Date, which is never equal to, before or after one. Compare it with a Date, as in >= new Date("2024-02-01")${call ? `, or read it as text with ${call}` : ""}`;
+    },
+  },
+  {
+    code: "LOCAL_TIME",
+    when: ({ use, type, all }) =>
+      type.type === "date" &&
+      localGetter.test(use.operation) &&
+      !all.some(({ operation }) => operation === ".getTimezoneOffset") &&
+      "west",
+    text: (field, { use: { operation } }) =>
+      `calls ${operation.slice(1)}() on ${field}, which is a day at midnight UTC. In this time zone, that gives the day before. Use ${operation.startsWith(".get") ? `getUTC${operation.slice(4)}` : "toISOString"}().`,
+  },
+  {
+    code: "TEXT_AS_NUMBER",
+    when: ({ use: { operation, operand }, type, all }) =>
+      type.origin?.isText === true &&
+      // A function that looks for the odd cells knows that they are text.
+      !all.some((other) => other.operand === "text" || other.operation.startsWith(".")) &&
+      (/^[-*/%]$/.test(operation) ||
+        (/^(?:===|\+)$/.test(operation) && operand === "number") ||
+        (/^[+<]$/.test(operation) && typeof operand === "object")) &&
+      "always",
+    text: (field, { type }) => computesWithText(field, type),
+  },
+];
+
+function computesWithText(field: string, { origin }: TracedType): string {
+  return `computes with ${field}, which is read as text, so "980" is above "5440", and + joins its values. Convert it, or declare it with ${guessCall({ fields: { [origin!.field]: "number?" } })} and list its other cells in nulls.`;
+}
+
+const found = new WeakMap<PipelineSteps, readonly Trap[]>();
+
+export function trapsOf(pipeline: PipelineSteps): readonly Trap[] {
+  const all = found.get(pipeline) ?? search(pipeline);
+  found.set(pipeline, all);
+  return all;
+}
+
+function search(pipeline: PipelineSteps): readonly Trap[] {
+  const traced = tracedRows(pipeline);
+  return pipeline.steps.flatMap((step, id) => {
+    const rows = traced[kindOf(step).inputs(step)[0] ?? -1];
+    if (rows === undefined) return [];
+    const trap = (code: WarningCode, text: string, more?: Partial<Trap>): Trap => ({
+      step: id,
+      when: "always",
+      warning: { code, text: `${subjectOf(step)} ${text}` },
+      ...more,
+    });
+    const ofFunctions = rowFunctionsOf(step).flatMap((f) => {
+      const uses = rows.types.size > 0 || rows.names || f.length > 1 ? pipeline.code.usesOf(f) : undefined;
+      if (uses === undefined) return [];
+      const mayProbe = (): boolean =>
+        step.type === "filter" && cannot(pipeline.code.effectsOf(f, "all"), "acts", "modifies");
+      const ofTypes = trapsOfTypes(uses, rows).filter(({ when }) => when !== "probed" || mayProbe());
+      const hasSides = "side" in step && Object.keys(Object(step.side)).length > 0;
+      return [
+        ...ofTypes.map(({ code, text, ...more }) => trap(code, text, more)),
+        ...missingFields(uses, rows).map((text) => trap("FIELD_MISSING", text)),
+        ...(uses.countsSecond && !hasSides ? [trap("ARGUMENT_MISREAD", secondIsNoIndex)] : []),
+      ];
+    });
+    return [
+      ...ofFunctions,
+      ...orderedTexts(step, pipeline, traced).map((text) => trap("TEXT_AS_NUMBER", text)),
+    ];
+  });
+}
+
+const secondIsNoIndex =
+  "uses the second argument of its function as an index, but that is the object of side values. To number the rows, use window() with rowNumber().";
+
+/** The functions of aggregators may have been moved to a step of their own. */
+function subjectOf(step: Step): string {
+  if (step.type === "withFields" && step.hoistedFor !== undefined) return "A function";
+  return "name" in step ? `The step "${String(step.name).replace(/#\d+/g, "")}"` : `${step.type}()`;
+}
+
+function trapsOfTypes(
+  { uses }: FieldUses,
+  rows: TracedRows,
+): readonly (Pick<Trap, "field" | "when"> & Warning)[] {
+  return uses.flatMap((use) => {
+    const [type, all] = [rows.types.get(use.field), uses.filter(({ field }) => field === use.field)];
+    // A function that asks for the type handles several.
+    if (type === undefined || all.some(({ operation }) => /^(?:typeof|instanceof)$/.test(operation)))
+      return [];
+    return rules.flatMap((rule) => {
+      const when = rule.when({ use, type, rows, all });
+      return when
+        ? {
+            code: rule.code,
+            text: rule.text(shown(use.field), { use, type, rows, all }),
+            field: use.field,
+            when,
+          }
+        : [];
+    });
+  });
+}
+
+/** A function may read a field that only other inputs have, so a name counts if it resembles a field, or is computed with. */
+function missingFields(
+  { reads, uses, row }: FieldUses,
+  { names, mayHaveLateFields }: TracedRows,
+): readonly string[] {
+  if (names === undefined || !row.isComplete) return [];
+  return [...reads].flatMap((field) => {
+    if (names.has(field) || row.fields.has(field) || field in {} || field === "toJSON") return [];
+    const near = nearestField(field, [...names]);
+    if (near !== undefined && reads.has(near)) return [];
+    const isAlike = near?.toLowerCase().replace(/[\s_-]/g, "") === field.toLowerCase().replace(/[\s_-]/g, "");
+    const own = uses.filter((use) => use.field === field);
+    const isTested = own.some(({ operation }) => operation === "typeof" || operation === "??");
+    const isNeeded =
+      !isTested && own.some(({ operation, operand }) => !operation.startsWith(".") && operand !== undefined);
+    if (!isAlike && (mayHaveLateFields || !isNeeded)) return [];
+    const advice =
+      near === undefined
+        ? `They have ${[...names].slice(0, 12).map(shown).join(", ")}.`
+        : `Did you mean ${shown(near)}?`;
+    return `reads the field ${shown(field)}, which its rows lack. ${advice}`;
+  });
+}
+
+function orderedTexts(
+  step: Step,
+  { steps }: PipelineSteps,
+  traced: readonly TracedRows[],
+): readonly string[] {
+  const place = { steps, typedFields: () => [], typeOf: () => "any" };
+  return (kindOf(step).operands?.(step, place).ordered ?? []).flatMap(([of, field]) => {
+    const type = typeof field === "string" ? traced[of]!.types.get(field) : undefined;
+    return type?.origin?.isText ? computesWithText(shown(field), type) : [];
+  });
+}
