@@ -330,9 +330,9 @@ it("warns about another format among many files, but not about another name of t
   mkdirSync(folder);
   for (let n = 10; n < 40; n += 1)
     writeFileSync(join(folder, `${n}.${["json", "ndjson", "log"][n % 3]}`), '{"n":1}\n');
-  expect((await surveyInput([folder])).warnings).toEqual([]);
+  const warnings = async () =>
+    (await surveyInput([folder])).notes.flatMap((note) => (typeof note === "string" ? [] : note.text));
+  expect(await warnings()).toEqual([]);
   writeFileSync(join(folder, "11.csv"), "n\n1\n");
-  expect((await surveyInput([folder])).warnings).toEqual([
-    expect.stringContaining(`CSV ('${folder}/*.csv')`),
-  ]);
+  expect(await warnings()).toEqual([expect.stringContaining(`CSV ('${folder}/*.csv')`)]);
 });

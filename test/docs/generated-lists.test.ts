@@ -1,5 +1,7 @@
 /** The manual's lists say what the code defines. `pnpm docs:lists` runs this file with `--update`, which writes them. */
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { adviceCodes, doubtCodes } from "../../packages/job/src/index.js";
 import { metricsTable } from "../../packages/monitor/src/index.js";
 import { commandList } from "./command-list.js";
 import { routeList } from "./route-list.js";
@@ -10,7 +12,22 @@ const metricList = (): string => `# Metrics
 
 ${metricsTable()}`;
 
+const paragraphs = (codes: Readonly<Record<string, readonly string[]>>): string =>
+  Object.entries(codes)
+    .map(([code, parts]) => `### ${code}\n\n${parts.join(" ")}`)
+    .join("\n\n");
+
+const warningList = (): string => `${readFileSync(new URL("warnings-intro.md", import.meta.url), "utf8")}
+## The result may be wrong
+
+${paragraphs(doubtCodes)}
+
+## Advice
+
+${paragraphs(adviceCodes)}`;
+
 it.each([
+  ["warnings.md", warningList],
   ["commands.md", commandList],
   ["metrics.md", metricList],
   ["http-api.md", routeList],

@@ -5,14 +5,17 @@
  * - Any other `sh` block is run, and must succeed. If its first line ends in "Leave it running.", it gets a terminal of its own.
  * - A `text` block is the exact standard output of the commands before it, and a `text excerpt` block is a part of that output.
  *
+ * No command may give a warning that `--fail-on-warnings` would stop at, unless the guide shows a failure.
  * `fanfold` is the command of this checkout. To test an installed package instead, set FANFOLD_INSTALLED to the folder with its command.
  */
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
+import { doubtCodes } from "../../packages/job/src/index.js";
 import { command } from "../harness/fanfold-process.js";
 
 export interface Block {
@@ -112,6 +115,9 @@ export class GuideReader {
       const { child, closed, printed } = this.#open(text);
       await closed;
       expect(child.exitCode, `${text}\n${printed.all}`).toBe(0);
+      // A script does not read the settings, so its warnings are checked here.
+      const doubts = [...printed.all.matchAll(/ \[(\w+)\]$/gm)].filter(([, code]) => code! in doubtCodes);
+      if (!text.includes("|| echo")) expect(doubts.join(), printed.all).toBe("");
       this.#lastOutput = printed.stdout;
     }
   }
@@ -130,6 +136,7 @@ export class GuideReader {
   #open(text: string): Terminal {
     const bin = process.env["FANFOLD_INSTALLED"] ?? join(this.#home, "bin");
     const env = {
+      FANFOLD_FAIL_ON_WARNINGS: "true",
       ...this.#env,
       HOME: this.#home,
       LC_ALL: "C",

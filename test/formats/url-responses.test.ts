@@ -124,7 +124,7 @@ describe("a URL", () => {
       serve({ ...page, body: "1,2" }, "/export.php"),
     ];
     const warnings: string[] = [];
-    await planSplits({ inputs, reader, splitBytes: undefined, warn: (message) => warnings.push(message) });
+    await planSplits({ inputs, reader, splitBytes: undefined, warn: ({ text }) => warnings.push(text) });
     expect(warnings).toEqual([
       expect.stringMatching(/export redirects to the web page \S+login,.*HTTP_INPUT_HEADERS/),
       expect.stringContaining("sales.jsonl gives a web page"),

@@ -23,11 +23,12 @@ it.each([
       ["wren", 1.5],
     ]),
   ],
-])("a zip of %s is read without its documentation", async (name, content) => {
+])("a zip of %s is read without its documentation, which is named", async (name, content) => {
   const path = folderOf({ "a.zip": zipOf({ ...clutter, [name]: content }) });
-  const expected = { rows: [{ bird: "wren", seen: 1.5 }], warnings: [] };
-  expect(await read(path)).toEqual(expected);
-  expect(await read(path, await schemaOf(path))).toEqual(expected);
+  const rows = [{ bird: "wren", seen: 1.5 }];
+  const named = expect.stringContaining('without "README.txt", "LICENSE", "plot.py", "datapackage.json".');
+  expect(await read(path)).toEqual({ rows, warnings: [named] });
+  expect(await read(path, await schemaOf(path))).toEqual({ rows, warnings: [] });
 });
 
 it("members give the rows of a folder, also with a further column outside the sample", async () => {

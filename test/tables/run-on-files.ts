@@ -59,7 +59,7 @@ export async function runOnFiles(
           skipBadRecords,
         }),
         ports: (task) => ({ ...taskPorts(task), sinks }),
-        onWarning: (text) => warnings.push(text),
+        onWarning: ({ text }) => warnings.push(text),
         onOutcome: (_stage, _task, outcome) => outcomes.push(outcome),
       },
     ).all();

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, createServer } from "node:tls";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { hasProgram } from "../../../test/programs.js";
 import { createCertificates } from "../src/commands/certs.js";
 
@@ -78,14 +78,15 @@ describe("--host", () => {
   it.each(["w.example:7101", "[::1]:7101", "https://w.example", "a.example,b.example", ""])(
     "warns about %j, and keeps the other hosts",
     async (host) => {
-      const warned = once(process, "warning");
+      const printed = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+      onTestFinished(() => printed.mockRestore());
       await createCertificates(["node"], {
         ...options,
         force: true,
         dir: at("odd"),
         host: [host, "c.example"],
       });
-      expect(String(await warned)).toContain(`${JSON.stringify(host)} is not a host name`);
+      expect(printed.mock.calls.join()).toContain(`${JSON.stringify(host)} is not a host name`);
       expect(new X509Certificate(read("odd/node.pem")).checkHost("c.example")).toBe("c.example");
     },
   );

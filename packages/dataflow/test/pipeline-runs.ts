@@ -1,5 +1,5 @@
 /** Runs a pipeline's stages one after the other, with inputs and outputs in memory. */
-import type { AnyPipeline, Split } from "@fanfold/job";
+import { type AnyPipeline, type Split, WarningList } from "@fanfold/job";
 import { planOf, type Rule } from "@fanfold/planner";
 import type { RecordBatch } from "@fanfold/records";
 import { compile, PlanRun, type TaskOutcome } from "../src/index.js";
@@ -47,6 +47,7 @@ export async function runPipeline(
   const plan = given.rules === undefined ? code.plan(given) : planOf(steps, given, given.rules);
   const cut = plan.stages.filter((stage) => pieces > 1 && stage.cut !== undefined);
   const each = Array.from({ length: partitions }, () => pieces);
+  const warnings = new WarningList();
   const run = new PlanRun(
     { plan, splits, partitions, code, pieces: new Map(cut.map(({ id }) => [id, each])) },
     {
@@ -57,7 +58,7 @@ export async function runPipeline(
           ? options
           : { ...options, memoryBytes, limits: { memoryBytesMin: 0 } };
       },
-      onWarning: given.onWarning ?? (() => undefined),
+      onWarning: (warning) => warnings.add(warning) && given.onWarning?.(warning.text),
       onOutcome: (_stage, _task, outcome) => onOutcome?.(outcome),
       ports: (_task, _stage, split) => {
         const sinks = new MemorySinks();

@@ -4,7 +4,8 @@ import { compile, compileAccepted } from "../src/index.js";
 import { type Plan, pipelineOf, run } from "./small-runs.js";
 
 type Row = { id: number; v: number };
-const warningsOf = (plan: Plan<Row>) => compile(pipelineOf(plan), {}).pipeline!.warnings;
+const warningsOf = (plan: Plan<Row>) =>
+  compile(pipelineOf(plan), {}).pipeline!.warnings!.map(({ text }) => text);
 const table = (options: object) =>
   delta({ fields: { id: "int32", v: "int32?" }, upsert: ["id"], ...options });
 

@@ -350,7 +350,7 @@ describe("a field that no row has", () => {
 
   it("is a warning for count, which takes none", async () => {
     const pipeline = pipelineOf<Row>((rows) => ({ r: rows.groupBy("shop", { n: count("price" as never) }) }));
-    const warnings = compile(pipeline, {}).pipeline?.warnings;
+    const warnings = compile(pipeline, {}).pipeline?.warnings?.map(({ text }) => text);
     expect(warnings).toEqual([expect.stringContaining('count("price") counts all values')]);
   });
 

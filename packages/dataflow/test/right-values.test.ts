@@ -169,7 +169,7 @@ describe("a program of release 0f7a39b", () => {
       compile(
         pipelineOf((rows, { repeat }) => ({ r: repeat("loop", rows as never, 2, round) })),
         {},
-      ).pipeline!.warnings;
+      ).pipeline!.warnings!.map(({ text }) => text);
     expect(warningsOf((last, _step = 1) => last)).toEqual([expect.stringMatching(/"loop".*default value/)]);
     expect(warningsOf((last, _round) => last)).toEqual([]);
   });

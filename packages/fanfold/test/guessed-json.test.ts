@@ -41,7 +41,6 @@ describe("a value after the sample", () => {
     ["1", "1.5"],
     ["1", "3000000000"],
     ["1", "null"],
-    ["1", '"NaN"'],
     ["1", '1,"w":{"a":null,"b":[2]},"__proto__":3'],
     ["true", "[null]"],
     ['"a"', "7"],
@@ -83,7 +82,15 @@ describe("a value after the sample", () => {
     },
   );
 
-  it.each(silent)(
+  it.each(['"NaN"', '"5"'])("is kept, and named if a sum would join it to the numbers: %s", async (odd) => {
+    const path = folder('{"v":1}', `{"v":${odd}}`);
+    const { rows, message } = await read(path);
+    expect(rows![4]).toEqual({ v: JSON.parse(odd) });
+    expect(message).toContain(`has the text ${odd}`);
+    expect(await read(path, callIn(message))).toEqual({ rows, message: "" });
+  });
+
+  it.each([...silent, ["1", '"NaN"'] as const])(
     "does not depend on splits or on the fields that are read: %s, then %s",
     async (usual, odd) => {
       const [first, other] = [`{"n":0,"v":${usual}}\n`, `{"v":${odd}}\n`];

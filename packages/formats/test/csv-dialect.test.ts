@@ -329,7 +329,7 @@ describe("columns", () => {
     expect(warning.mock.calls).toEqual([
       [
         expect.stringMatching(
-          /^csv: a row has no column "cost", so it is undefined; the columns are "a", "b"; if these are data/,
+          /^warning: csv: a row has no column "cost", so it is undefined; the columns are "a", "b"; if these are data/,
         ),
       ],
     ]);

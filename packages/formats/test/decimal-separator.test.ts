@@ -149,7 +149,7 @@ describe("a table that does not tell it", () => {
     expect(warning).toHaveBeenCalledTimes(4);
     expect(warning.mock.lastCall![0]).toContain('"1.234" is read as 1.234');
     expect(warning.mock.calls[0]![0]).toMatch(
-      /^csv: .*numbers\.csv: "126\.329" is read as 126\.329; if it is 126329, use/,
+      /^warning: csv: .*numbers\.csv: "126\.329" is read as 126\.329; if it is 126329, use/,
     );
   });
 });

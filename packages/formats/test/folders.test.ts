@@ -67,7 +67,9 @@ describe("a table in folders", () => {
     const { reader } = inFolders(["date"], csv(), { only: { date: ["21.12.2026"] } });
     const warn = vi.fn();
     await planSplits({ inputs, reader, splitBytes: undefined, warn });
-    expect(warn.mock.calls).toEqual([['inFolders: the "only" option selects no files by date']]);
+    expect(warn.mock.calls).toEqual([
+      [{ code: "INPUT_EMPTY", text: 'inFolders: the "only" option selects no files by date' }],
+    ]);
   });
 
   test("warns of a column that no row has", async () => {

@@ -66,7 +66,7 @@ it("a large double that jsonLines() has written is read back as that number", as
 
 describe("digits below a millisecond", () => {
   const fields = { at: "timestamp" } as const;
-  const cut = /^[^\n]*"at" has times with microseconds[^\n]*"string"$/;
+  const cut = /^[^\n]*"at" has times with microseconds[^\n]*"string" \[PRECISION_LOST\]$/;
 
   it.each([
     ["2031-01-02 03:04:05.678901", {}, cut],

@@ -76,7 +76,7 @@ describe.each(["on", "off"])("with kernels %s, the header of an appended file", 
     const fields = { isle: "string" } as const;
     const { records, told } = await read(csv({ fields }), text);
     expect(records).toHaveLength(14_001);
-    expect(told).toMatch(/repeats the header "isle,sea".*csv\(\{ skip: 0 \}\)$/);
+    expect(told).toMatch(/repeats the header "isle,sea".*csv\(\{ skip: 0 \}\) \[ROW_NOT_DATA\]$/);
     expect((await read(csv({ fields, skip: 0 }), text)).records).toHaveLength(14_000);
     expect((await read(csv({ fields, skip: 0 }), "isle\nbay\nisle\n")).records).toHaveLength(2);
   });

@@ -33,7 +33,9 @@ test("a file in UTF-8 among others is named, and not read as what they are", asy
     expect(await read(lines.reader, bytes)).toEqual(["KÃ¶ln, 5 â‚¬"]);
     expect(await read(files.reader, bytes)).toHaveLength(1);
   }
-  const told = expect.stringMatching(/is UTF-8, but the job sets encoding: "latin1".*: "ö" is read as "Ã¶"$/);
+  const told = expect.stringMatching(
+    /is UTF-8, but the job sets encoding: "latin1".*: "ö" is read as "Ã¶" \[ENCODING_AMBIGUOUS\]$/,
+  );
   expect(warning.mock.calls).toEqual([[told], [told]]);
   warning.mockRestore();
 });

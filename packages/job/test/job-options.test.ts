@@ -7,7 +7,7 @@ describe("the options of a job", () => {
     expect(checkedJobOptions(given)).toEqual({ reducers: 3, backups: false });
   });
 
-  it.each(Object.entries(jobOptions).filter(([, { kind }]) => kind !== "resources" && kind !== "dir"))(
+  it.each(Object.entries(jobOptions).filter(([, { kind }]) => !["resources", "dir", "codes"].includes(kind)))(
     "are held to what they may be: %s",
     (name, { kind, least = 1, most }) => {
       const check = (value: unknown): JobOptions => checkedJobOptions({ [name]: value });
@@ -20,6 +20,17 @@ describe("the options of a job", () => {
       for (const value of bad) expect(() => check(value)).toThrow(`${name} must be `);
     },
   );
+
+  it("take the codes of warnings, and suggest one for a mistake", () => {
+    const check = (ignoreWarnings: unknown) => checkedJobOptions({ ignoreWarnings });
+    expect(check(["WAITING", "TYPE_LOST", "WAITING"])).toMatchObject({
+      ignoreWarnings: expect.arrayContaining(["WAITING", "TYPE_LOST"]),
+    });
+    expect(() => check("WAITING")).toThrow("ignoreWarnings must be a list of codes");
+    expect(() => check(["COLUMN_MISING"])).toThrow("Did you mean COLUMN_MISSING?");
+    expect(() => check(["type-lost"])).toThrow("Did you mean TYPE_LOST?");
+    expect(() => check(["constructor"])).toThrow("is not the code of a warning");
+  });
 
   it("take a folder only as text", () => {
     expect(checkedJobOptions({ cacheDir: "c" })).toEqual({ cacheDir: "c" });

@@ -37,7 +37,11 @@ describe("a lost output that is recomputed with other rows", () => {
     changeMap(table);
     const job = theJob(table);
     expect([job.state, job.stages.map(({ done }) => done)]).toEqual(["running", [2, 0]]);
-    expect([job.counters.get("n"), job.skips.size, [...job.warnings.keys()]]).toEqual([1, 0, ["both"]]);
+    expect([job.counters.get("n"), job.skips.size, job.warnings.shown.map(({ text }) => text)]).toEqual([
+      1,
+      0,
+      ["both"],
+    ]);
     expect(finish(table, 1, 1, { inputsVersion: 0 })[0]).toMatchObject({ reason: "inputsChanged" });
   });
 
@@ -84,7 +88,7 @@ describe("a lost output that is recomputed with other rows", () => {
     finish(table, 0, 0);
     if (isRead) finish(table, 1, 0);
     changeMap(table, 2, { writingSteps });
-    expect([theJob(table).state, theJob(table).warnings.size]).toEqual([state, warnings]);
+    expect([theJob(table).state, theJob(table).warnings.shown.length]).toEqual([state, warnings]);
   });
 });
 

@@ -212,7 +212,7 @@ it.each([
     driver.submit(spec(1, 0, { out, options }), "new");
     driver.finishAll();
     const old = driver.table.job("old")!;
-    expect([old.isKept, old.warnings.size]).toEqual([isKept, warnings]);
+    expect([old.isKept, old.warnings.shown.length]).toEqual([isKept, warnings]);
   },
 );
 

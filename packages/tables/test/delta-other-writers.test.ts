@@ -101,7 +101,7 @@ result = [each.replace(tzinfo=zoneinfo.ZoneInfo(timeZone)).timestamp() * 1000 fo
     const options = { fields: { id: "int32?", at: "timestamp?" }, partitionBy: ["at"] } as const;
     const warnings = async ({ reader }: { reader: InputSpec }): Promise<string[]> => {
       const all: string[] = [];
-      await tableOf({ inputs: [path], reader }).splits({ warn: (message) => all.push(message) });
+      await tableOf({ inputs: [path], reader }).splits({ warn: ({ text }) => all.push(text) });
       return all;
     };
     const zoned = delta({ ...options, timeZone });

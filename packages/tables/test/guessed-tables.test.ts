@@ -11,9 +11,9 @@ let files = 0;
 async function read(text: string, options: GuessOptions = {}, extension = "csv") {
   const name = `${files++}.${extension}`;
   fileOf(root, name, text);
-  const { reader, warnings } = await guessReader([`${root}/${name}`], {}, guess(options));
+  const { reader, guesses } = await guessReader([`${root}/${name}`], {}, guess(options));
   const { result } = await withWarnings(() => rowsIn(reader, `${root}/${name}`));
-  return { rows: result, warnings };
+  return { rows: result, warnings: guesses.flatMap(({ text }) => text || []) };
 }
 
 function callsIn(message: string): readonly GuessOptions[] {

@@ -53,7 +53,7 @@ afterAll(() => vi.unstubAllEnvs());
 
 async function listed(root: string, inputs: readonly string[], options: ListOptions = {}) {
   const warnings: string[] = [];
-  const warn = (text: string): void => void warnings.push(text.replaceAll(`${root}/`, ""));
+  const warn = ({ text }: { text: string }): void => void warnings.push(text.replaceAll(`${root}/`, ""));
   const files = await listInputFiles(
     inputs.map((input) => `${root}/${input}`),
     { ...options, warn },

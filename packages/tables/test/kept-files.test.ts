@@ -41,7 +41,7 @@ describe.each([
 
   test("keeps the files that were added to the earlier one, and says so", async () => {
     const warnings: string[] = [];
-    const request = { ...annotatedJob(), warn: (message: string) => void warnings.push(message) };
+    const request = { ...annotatedJob(), warn: ({ text }: { text: string }) => void warnings.push(text) };
     await publish(request);
     expect(readdirSync(request.out).sort()).toEqual([...publishedNames, "charts", "notes.txt"].sort());
     expect(ownFiles(request)).toEqual(["mine", "drawn"]);
@@ -94,7 +94,7 @@ test("replacing a partitioned table names the partitions that it loses, and only
       force: true,
       tasks: [{ stage: "map" as const, index: 0, attempt: 1, outputs }],
     };
-    await publish({ ...request, warn: (message) => void warnings.push(message) });
+    await publish({ ...request, warn: ({ text }) => void warnings.push(text) });
     return warnings;
   }
   expect(await warningsOf("first", 7)).toEqual([]);

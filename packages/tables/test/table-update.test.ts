@@ -60,11 +60,14 @@ test("a job that has fallen silent with the lock is undone by the next, and can 
   await expect(freezing).rejects.toThrow("frozen");
   const warnings: string[] = [];
   const next = publish(
-    await nightlyJob(out, ["wed a"], { mode: "append", warn: (text) => warnings.push(text) }),
+    await nightlyJob(out, ["wed a"], {
+      mode: "append",
+      warn: ({ code, text }) => warnings.push(`${code}: ${text}`),
+    }),
   );
   utimesSync(join(out, ".fanfold-lock", silent.jobId), 1, 1);
   await next;
-  expect(warnings).toEqual([expect.stringContaining(`job ${silent.jobId} stopped`)]);
+  expect(warnings).toEqual([expect.stringContaining(`COMMIT_REPORT: job ${silent.jobId} stopped`)]);
   await expect(commitPublication(silent)).rejects.toThrow("nothing was added");
   expect(await rowsIn(out)).toEqual(["mon a", "wed a"]);
 });

@@ -234,7 +234,7 @@ export function testUpdates({ newOut, entriesOf }: Place, isThorough = true): vo
         inputs: [input],
         reader: table.reader,
         splitBytes: undefined,
-        warn: (text) => warnings.push(text),
+        warn: ({ text }) => warnings.push(text),
       });
       return warnings;
     };

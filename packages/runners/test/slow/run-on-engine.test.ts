@@ -349,7 +349,7 @@ it("tells a warning of the tasks once, and calls map as the release did where ba
     inputs,
     out,
     skipBadRecords: 2,
-    onWarning: (text) => told.push(text),
+    onWarning: ({ text }) => told.push(text),
   });
   expect(told).toEqual(["low tide"]);
   expect(Object.values(contentOf(out))).toEqual(["warning\ttide\n", "warning\ttide\n"]);

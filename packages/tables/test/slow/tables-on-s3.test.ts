@@ -145,7 +145,7 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
     const long = randomBytes(9_000_000).toString("base64");
     const request = await jobWithNotes(`s3://${bucket}/sparse`, [{ long }, { short: true }]);
     await Promise.all([preparePublication(request), preparePublication(request)]);
-    await publish({ ...request, warn: (text) => expect.fail(text) });
+    await publish({ ...request, warn: ({ text }) => expect.fail(text) });
     const rows = [
       { id: 0, note: { long, short: null } },
       { id: 1, note: { long: null, short: true } },
@@ -158,7 +158,7 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
     const warnings: string[] = [];
     await publish({
       ...(await jobWithNotes(`s3://${bucket}/mixed`, [1, "gift"])),
-      warn: (text) => warnings.push(text),
+      warn: ({ text }) => warnings.push(text),
     });
     expect(warnings).toEqual([expect.stringMatching(/different schemas.*"note"/)]);
   });
@@ -166,7 +166,7 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
   test("gets a warning if its CSV files have different headers", async () => {
     const warnings: string[] = [];
     const request = await jobWithNotes(`s3://${bucket}/headers`, [undefined, "gift"], csv());
-    await publish({ ...request, warn: (text) => warnings.push(text) });
+    await publish({ ...request, warn: ({ text }) => warnings.push(text) });
     expect(warnings).toEqual([expect.stringContaining('header ["id"] and another ["id","note"]')]);
   });
 

@@ -1,0 +1,109 @@
+/** The traps in functions are found in the code that compilers, minifiers and coverage tools make of them. */
+import { writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import * as fanfold from "../../packages/fanfold/dist/index.js";
+import { tempFolder } from "../harness/fanfold-process.js";
+
+const require = createRequire(import.meta.url);
+const babel = (code: string): string =>
+  require("@babel/core").transformSync(code, {
+    presets: [[require.resolve("@babel/preset-env"), { targets: { ie: "11" }, modules: false }]],
+    configFile: false,
+    sourceType: "module",
+  }).code;
+const terser = (code: string): string => require("terser").minify_sync(code, { module: true }).code;
+const tsc = (code: string): string =>
+  require("typescript-5").transpileModule(code, { compilerOptions: { target: "es5", module: "esnext" } })
+    .outputText;
+const istanbul = (code: string): string =>
+  require("istanbul-lib-instrument").createInstrumenter({ esModules: true }).instrumentSync(code, "job.js");
+
+const tools: Record<string, (code: string) => string> = {
+  "no tool": (code) => code,
+  "tsc for ES5": tsc,
+  Babel: babel,
+  terser,
+  istanbul,
+  "Babel and terser": (code) => terser(babel(code)),
+};
+
+/** The code of the warning, the steps that have the trap, and the same steps without it. */
+const traps = [
+  ["BIGINT_AS_NUMBER", ".filter(({ year }) => year === 2024)", ".filter(({ year }) => year === 2024n)"],
+  [
+    "BIGINT_AS_NUMBER",
+    ".map((row) => ({ ...row, one: 1 })).filter((row) => [2023, 2024].includes(row.year))",
+    ".map((row) => ({ ...row, year: Number(row.year) })).filter((row) => [2023, 2024].includes(row.year))",
+  ],
+  [
+    "BIGINT_AS_NUMBER",
+    ".map(({ sold, year }) => { const share = sold / year; return { share }; })",
+    ".map(({ sold, year }) => { const share = Number(sold) / Number(year); return { share }; })",
+  ],
+  [
+    "DATE_AS_TEXT",
+    '.map((row) => ({ ...row, one: 1 })).filter((row) => row.Age > 1 && row.day >= "2024-03-01")',
+    '.map((row) => ({ ...row, one: 1 })).filter((row) => row.Age > 1 && row.day >= new Date("2024-03-01"))',
+  ],
+  [
+    "LOCAL_TIME",
+    ".withFields({ weekday: ({ day }) => day.getDay() })",
+    ".withFields({ weekday: ({ day }) => day.getUTCDay() })",
+  ],
+  ["FIELD_MISSING", ".filter((row) => (row.age ?? 0) > 18)", ".filter((row) => (row.Age ?? 0) > 18)"],
+  ["ARGUMENT_MISREAD", ".filter((row, index) => index > 0)", ".filter((row, side) => row.Age > 0 && side)"],
+] as const;
+
+let cluster: fanfold.LocalCluster;
+beforeAll(async () => {
+  vi.stubEnv("TZ", "America/Lima");
+  cluster = await fanfold.LocalCluster.start({ workers: 1 });
+});
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await cluster.close();
+});
+
+async function table(): Promise<string> {
+  const path = join(tempFolder(), "people.parquet");
+  const fields = { year: "bigint", sold: "bigint", day: "date", Age: "int32" } as const;
+  const row = { year: 2024n, sold: 7n, day: new Date("2024-03-04"), Age: 30 };
+  await fanfold.from([row]).save(path, fanfold.parquet({ fields }));
+  return path;
+}
+
+describe.each(Object.entries(tools))("after %s", (_name, compile) => {
+  async function codesInScript(steps: string): Promise<readonly string[]> {
+    const code = compile(`globalThis.steps = (rows) => rows${steps};`).replace(/export ?\{\};?/, "");
+    onTestFinished(() => void Reflect.deleteProperty(globalThis, "steps"));
+    const chain = new Function(`${code};\nreturn globalThis.steps;`)()(fanfold.from(await table()));
+    return (await chain.save(join(tempFolder(), "out.jsonl"), { onWarning() {} })).warningCodes;
+  }
+
+  async function codesInJob(steps: string, top = ""): Promise<readonly string[]> {
+    const dir = tempFolder();
+    const source = `import { from } from "fanfold"; ${top}
+      export default from(${JSON.stringify(await table())})${steps};`;
+    writeFileSync(join(dir, "job.mjs"), compile(source));
+    const run = await fanfold.runJob(join(dir, "job.mjs"), { cluster, out: join(dir, "out") });
+    return (await run.result().finally(() => run.close())).warningCodes ?? [];
+  }
+
+  it.each(traps)("a script gets %s for %s, but not for correct code", async (code, wrong, right) => {
+    expect([await codesInScript(wrong), await codesInScript(right)]).toEqual([[code], []]);
+  });
+
+  it.each(traps)("a job gets %s for %s, but not for correct code", async (code, wrong, right) => {
+    expect([await codesInJob(wrong), await codesInJob(right)]).toEqual([[code], []]);
+  });
+
+  it("helpers and memoized functions are no outer state, but a counter is", async () => {
+    const memoize = JSON.stringify(require.resolve("lodash/memoize"));
+    const top = `import memoize from ${memoize}; const twice = memoize((n) => 2 * n); let calls = 0;`;
+    const copy = "({ Age, ...rest }) => ({ ...rest, list: [...[Age], 1], twice: twice(Age) })";
+    expect(await codesInJob(`.map(${copy})`, top)).toEqual([]);
+    expect(await codesInJob(".map((row) => ({ ...row, n: (calls += 1) }))", top)).toEqual(["OUTER_STATE"]);
+  });
+});
