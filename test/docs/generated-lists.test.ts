@@ -17,7 +17,7 @@ const paragraphs = (codes: Readonly<Record<string, readonly string[]>>): string 
     .map(([code, parts]) => `### ${code}\n\n${parts.join(" ")}`)
     .join("\n\n");
 
-const warningList = (): string => `${readFileSync(new URL("warnings-intro.md", import.meta.url), "utf8")}
+const warningList = (): string => `${readFileSync(new URL("warnings-intro.txt", import.meta.url), "utf8")}
 ## The result may be wrong
 
 ${paragraphs(doubtCodes)}

@@ -116,7 +116,7 @@ export class GuideReader {
       await closed;
       expect(child.exitCode, `${text}\n${printed.all}`).toBe(0);
       // A script does not read the settings, so its warnings are checked here.
-      const doubts = [...printed.all.matchAll(/ \[(\w+)\]$/gm)].filter(([, code]) => code! in doubtCodes);
+      const doubts = [...printed.all.matchAll(/\[(\w+)\]/g)].filter(([, code]) => code! in doubtCodes);
       if (!text.includes("|| echo")) expect(doubts.join(), printed.all).toBe("");
       this.#lastOutput = printed.stdout;
     }

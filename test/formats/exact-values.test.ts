@@ -190,7 +190,12 @@ def answer(request):
             { name: "stars", type: "int32?" },
           ],
         },
-        { name: "commits", type: "json", note: expect.stringContaining("different types") },
+        {
+          name: "commits",
+          type: "json",
+          note: expect.stringContaining("different types"),
+          warnings: [expect.objectContaining({ code: "TYPES_MIXED" })],
+        },
         { name: "x.y", type: "struct?", parts: [{ name: "z", type: "boolean" }] },
       ]);
       const missing = jsonLines({ fields: { n: { path: "repo.stars", type: "int32" } } });

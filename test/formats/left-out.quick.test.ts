@@ -108,6 +108,37 @@ it.each([
   expect(await warningsOf(path, "shop")).toEqual([]);
 });
 
+it.each([
+  ["a row of totals", { A: rowsOf(["shop", "n"], ["a", 1], ["b", 2], ["Total", 3]) }, "ROW_NOT_DATA"],
+  [
+    "a cover before the data",
+    {
+      Cover: rowsOf(["Report", "Sales"], ["By", "Ann"]),
+      Data: rowsOf(["a", "b", "c"], ...numbered(40, (n) => [n, n, n])),
+    },
+    "DATA_LEFT_OUT",
+  ],
+  [
+    "a sheet with a renamed column",
+    { A: rowsOf(["shop", "n"], ["a", 1]), B: rowsOf(["shop", "m"], ["b", 2]) },
+    "DATA_LEFT_OUT",
+  ],
+  [
+    "a sheet without a header",
+    { A: rowsOf(["day", "n"], [1, 1]), B: rowsOf([7, 2.5], [8, 3.5]) },
+    "DATA_LEFT_OUT",
+  ],
+  ["a sheet of notes", { A: rowsOf(["shop", "n"], ["a", 1]), B: rowsOf(["Notes"], ["None"]) }, undefined],
+])("a workbook with %s stops a strict run only if rows may be wrong", async (_name, sheets, code) => {
+  const rows = from(folderOf({ "a.xlsx": book(sheets) })).toArray({ failOnWarnings: true, onWarning() {} });
+  expect(
+    await rows.then(
+      () => undefined,
+      (error) => error.details.warningCode,
+    ),
+  ).toBe(code);
+});
+
 it("names a last row that is no day, even if no step reads the days", async () => {
   const days = numbered(30_000, (n) => `2025-01-${10 + (n % 20)},3\n`).join("");
   const path = folderOf({ "a.csv": `day,visits\n${days}Whole month,90000\n` });

@@ -132,7 +132,10 @@ it("runs a CommonJS file", async () => {
 it("corrects a guess in a job and in the commands, and widens it in all files of the output", async () => {
   project.write("late.csv", `zip,amount\n${"89073,2\n".repeat(40_000)}01067,0.5\n80331,NA\n`);
   define('export default from("late.csv", guess({ fields: { zip: "string" } })).write(parquet());');
-  await succeed("run job.mjs --out copy --split-size 100K --quiet");
+  expect(await run("run job.mjs --out copy --split-size 100K --quiet")).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringMatching(/^warning: .*"NA".*\[NULL_AMBIGUOUS\]\n$/),
+  });
   const [first] = readdirSync(at("copy/result"))
     .filter((name) => name.startsWith("part"))
     .sort();
@@ -152,6 +155,7 @@ it("corrects a guess in a job and in the commands, and widens it in all files of
 
 it("gives the rows of a pipelined script, and explains that it keeps its barriers", async () => {
   define('export default from([1, 2, 3]).pipelined().mapAsync("double", async (n) => 2 * n).limit(2);');
-  expect(await succeed("run job.mjs --out - --quiet")).toBe("2\n4\n");
-  expect(await succeed("explain job.mjs")).toContain("a job keeps its barriers");
+  const { stdout, stderr } = await run("run job.mjs --out - --quiet");
+  expect([stdout, stderr]).toEqual(["2\n4\n", expect.stringContaining("although limit(2) follows")]);
+  expect((await run("explain job.mjs")).stdout).toContain("a job keeps its barriers");
 });

@@ -49,7 +49,7 @@ it("warns once, though every task sees the cause, also with --quiet", async () =
   const { warnings, stages } = JSON.parse(stdout);
   expect(stages[0].tasks).toBeGreaterThan(3);
   expect(warnings).toEqual([expect.stringMatching(misspelled)]);
-  expect(stderr).toBe(`warning: ${warnings[0]}\n`);
+  expect(stderr).toBe(`warning: ${warnings[0]} [FIELD_MISSING]\n`);
 });
 
 it("gives the same rows in the simulator, whichever workers die", async () => {

@@ -53,7 +53,7 @@ describe.skipIf(!hasPostgres)("a pipelined chain and PostgreSQL", () => {
     };
     expect(await outcome(rows.pipelined())).toEqual({
       ...(await outcome(rows)),
-      ...(warnings && { warnings }),
+      ...(warnings && { warnings, warningCodes: ["WORK_WASTED"] }),
     });
   }
 

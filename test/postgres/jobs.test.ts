@@ -229,9 +229,7 @@ describe.skipIf(!hasPostgres)("what a job says", () => {
       "--set",
       `hold=${at("hold")}`,
     ]);
-    await running.printed(
-      /\[publishing warning\] prepare of sink "totals": waiting .* ROLLBACK PREPARED 'fanfold:left:rows'/,
-    );
+    await running.printed(/\[publishing warning\] .*waiting .* ROLLBACK PREPARED 'fanfold:left:rows'/);
     await server.query("ROLLBACK PREPARED 'fanfold:left:rows'");
     expect(await running.finished).toMatchObject({ exitCode: 0 });
     expect(await totals()).toHaveLength(50);

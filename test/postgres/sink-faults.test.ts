@@ -112,7 +112,7 @@ describe.skipIf(!hasPostgres)("a sink that waits", () => {
     await expect
       .poll(() => warnings, { timeout: 30_000 })
       .toEqual([expect.stringContaining("fanfold:killed:rows")]);
-    await server.query(/ROLLBACK.*/.exec(warnings[0]!)![0]);
+    await server.query(/ROLLBACK.*'/.exec(warnings[0]!)![0]);
     await next;
     await sink.commit(jobOf("next"));
     await sink.abort(jobOf("other"));

@@ -46,6 +46,8 @@ export async function rowsOf(source: Source<unknown>, params: unknown = {}): Pro
 /** Collects what is printed as a warning, until mocks are restored. */
 export function collectWarnings(): string[] {
   const warnings: string[] = [];
-  vi.spyOn(console, "warn").mockImplementation((text: string) => void warnings.push(text));
+  vi.spyOn(console, "warn").mockImplementation(
+    (text: string) => void warnings.push(text.replace(/^warning: (.*) \[\w+\]$/s, "$1")),
+  );
   return warnings;
 }

@@ -107,7 +107,7 @@ it.each<[RegExp, Plan]>([
   [/stores "at" as an integer/, (rows) => rows.map((row) => ({ ...row, n: 1 }))],
   [/stores "price" as text/, (rows) => passed(rows).select("price").write(parquet())],
 ])("warns %s if the type is lost", (warning, plan) => {
-  expect(stepsOf(plan).warnings).toEqual([expect.stringMatching(warning)]);
+  expect(stepsOf(plan).warnings.map(({ text }) => text)).toEqual([expect.stringMatching(warning)]);
 });
 
 it.each(["ascending", "descending"] as const)(
@@ -176,7 +176,9 @@ it.each<Plan>([
       )
       .orderBy("price"),
 ])("warns about a decimal that is ordered as text (%#)", (plan) => {
-  expect(stepsOf(plan).warnings).toEqual([expect.stringMatching(/orders or computes with "price"/)]);
+  expect(stepsOf(plan).warnings.map(({ text }) => text)).toEqual([
+    expect.stringMatching(/orders or computes with "price"/),
+  ]);
 });
 
 it("warns about a nested decimal that is ordered as text", () => {
@@ -185,7 +187,7 @@ it("warns about a nested decimal that is ordered as text", () => {
     inputs: { rows: jsonLines({ fields: { item: struct({ price: "decimal(6,2)" }) } }) },
     plan: ({ rows }) => ({ rows: rows.sortBy("s", ({ item }) => item.price) }),
   });
-  expect(stepsOfPipeline(pipeline as AnyPipeline, {}).warnings).toEqual([
+  expect(stepsOfPipeline(pipeline as AnyPipeline, {}).warnings.map(({ text }) => text)).toEqual([
     expect.stringContaining('"item.price"'),
   ]);
 });
@@ -209,7 +211,7 @@ it.each<Plan>([
   (rows) => passed(rows).select("price"),
   (rows) => rows.joinAsOf(rows.select("at"), { on: "at", tolerance: "5s" }),
 ])("does not warn if nothing is lost (%#)", (plan) => {
-  expect(stepsOf(plan).warnings).toEqual([]);
+  expect(stepsOf(plan).warnings.map(({ text }) => text)).toEqual([]);
 });
 
 it("knows the fields of an object literal in a join with a prefix", async () => {
@@ -302,7 +304,7 @@ it.each([jsonLines, parquet, arrow] as (typeof parquet)[])(
 
 it("warns if an object literal lacks the field that deleteIf of a sink names", () => {
   const sink = postgresSink({ table: "shops", upsert: ["shop"], deleteIf: "closed" });
-  expect(stepsOf((rows) => rows.map(({ shop }) => ({ shop })).write(sink)).warnings).toEqual([
-    expect.stringContaining('"closed", which deleteIf'),
-  ]);
+  expect(
+    stepsOf((rows) => rows.map(({ shop }) => ({ shop })).write(sink)).warnings.map(({ text }) => text),
+  ).toEqual([expect.stringContaining('"closed", which deleteIf')]);
 });

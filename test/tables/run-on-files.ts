@@ -6,7 +6,7 @@ import type { MemoryLimits } from "@fanfold/records";
 import type { AnyPipeline } from "fanfold";
 import { compile, PlanRun, type TaskOutcome } from "../../packages/dataflow/dist/index.js";
 import { attemptSettings, MemorySinks } from "../../packages/dataflow/test/memory-ports.js";
-import { copyOf } from "../../packages/job/dist/index.js";
+import { copyOf, WarningList } from "../../packages/job/dist/index.js";
 import { planOf, type Rule } from "../../packages/planner/dist/index.js";
 import { planSplits, taskPorts } from "../../packages/tables/dist/index.js";
 
@@ -43,6 +43,7 @@ export async function runOnFiles(
     code.pipeline!.outputs.map(({ name }) => [name, []]),
   );
   const [warnings, outcomes]: [string[], TaskOutcome[]] = [[], []];
+  const shown = new WarningList();
   const sinks = new MemorySinks();
   const open = sinks.open.bind(sinks);
   sinks.open = (writer, stem) => ({
@@ -59,7 +60,7 @@ export async function runOnFiles(
           skipBadRecords,
         }),
         ports: (task) => ({ ...taskPorts(task), sinks }),
-        onWarning: ({ text }) => warnings.push(text),
+        onWarning: (warning) => shown.add(warning) && warnings.push(warning.text),
         onOutcome: (_stage, _task, outcome) => outcomes.push(outcome),
       },
     ).all();

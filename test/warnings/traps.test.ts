@@ -52,6 +52,16 @@ const traps = [
     ".withFields({ weekday: ({ day }) => day.getDay() })",
     ".withFields({ weekday: ({ day }) => day.getUTCDay() })",
   ],
+  [
+    "LOCAL_TIME",
+    '.map(({ day }) => day.toLocaleDateString("en", { month: "long" }))',
+    '.map(({ day }) => day.toLocaleDateString("en", { month: "long", timeZone: "UTC" }))',
+  ],
+  [
+    "FIELD_MISSING",
+    ".map(({ Age, rebate }) => Age - rebate * 2)",
+    ".map(({ Age, rebate = 0 }) => Age - rebate * 2)",
+  ],
   ["FIELD_MISSING", ".filter((row) => (row.age ?? 0) > 18)", ".filter((row) => (row.Age ?? 0) > 18)"],
   ["ARGUMENT_MISREAD", ".filter((row, index) => index > 0)", ".filter((row, side) => row.Age > 0 && side)"],
 ] as const;
@@ -99,6 +109,26 @@ describe.each(Object.entries(tools))("after %s", (_name, compile) => {
     expect([await codesInJob(wrong), await codesInJob(right)]).toEqual([[code], []]);
   });
 
+  it.each([
+    ["let format;", "(format ??= new Intl.NumberFormat()).format(row.Age)", []],
+    [
+      "const memo = new Map(); const f = (n) => { if (!memo.has(n)) memo.set(n, n * 2); return memo.get(n); };",
+      "f(row.Age)",
+      [],
+    ],
+    ["const memo = {}; const f = (n) => memo[n] || (memo[n] = n * 2);", "f(row.Age)", []],
+    [
+      "const ids = new Map(); const f = (n) => { if (!ids.has(n)) ids.set(n, ids.size); return ids.get(n); };",
+      "f(row.Age)",
+      ["OUTER_STATE"],
+    ],
+    ["const seen = {}; const f = (n) => seen[n] || (seen[n] = true);", "f(row.Age)", ["OUTER_STATE"]],
+    ["const first = new Map();", "first.get(row.Age) ?? first.set(row.Age, row.day).size", ["OUTER_STATE"]],
+    ["let first;", "(first ??= row.Age)", ["OUTER_STATE"]],
+  ])("a cache is no outer state, but what depends on earlier rows is: %s %s", async (top, value, codes) => {
+    expect(await codesInJob(`.map((row) => ${value})`, top)).toEqual(codes);
+  });
+
   it("helpers and memoized functions are no outer state, but a counter is", async () => {
     const memoize = JSON.stringify(require.resolve("lodash/memoize"));
     const top = `import memoize from ${memoize}; const twice = memoize((n) => 2 * n); let calls = 0;`;
@@ -106,4 +136,22 @@ describe.each(Object.entries(tools))("after %s", (_name, compile) => {
     expect(await codesInJob(`.map(${copy})`, top)).toEqual([]);
     expect(await codesInJob(".map((row) => ({ ...row, n: (calls += 1) }))", top)).toEqual(["OUTER_STATE"]);
   });
+});
+
+it("follows the types through a sum and an async step", async () => {
+  const codesOf = async (rows: fanfold.Rows<unknown>) =>
+    (await rows.save(join(tempFolder(), "out.jsonl"), { onWarning() {} })).warningCodes;
+  const rows = fanfold.from(await table());
+  const sums = rows.groupBy("Age", {
+    sold: fanfold.sum("sold"),
+    years: fanfold.sum("year"),
+    n: fanfold.count(),
+  });
+  expect(await codesOf(sums.map(({ sold, years }) => sold / years))).toEqual(["BIGINT_AS_NUMBER"]);
+  expect(await codesOf(sums.filter(({ n }) => n === 1))).toEqual([]);
+  const labelled = rows.mapAsync("label", async (row) => ({ ...row, label: await Promise.resolve(1) }));
+  expect(await codesOf(labelled.map((row) => Object(row).Age + Object(row).label))).toEqual([]);
+  expect(await codesOf(labelled.filter(({ age }: Record<string, number>) => age! > 1))).toEqual([
+    "FIELD_MISSING",
+  ]);
 });

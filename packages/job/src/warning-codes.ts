@@ -77,7 +77,7 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
   ],
   FIELD_MISSING: [
     "A function or a step reads a field that its rows lack, such as `age` for `Age`.",
-    "Correct the name. If only some inputs have the field, declare it as optional.",
+    "Correct the name. If the field may be absent, give it a default, as in `row.discount ?? 0`.",
   ],
   BIGINT_AS_NUMBER: [
     "A function uses a bigint like a number: `row.year === 2024` is never true, and `row.a / row.b` drops the fraction.",
@@ -88,7 +88,7 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     'Compare it with `new Date("2024-02-01")`, or declare the field as `"string"`.',
   ],
   LOCAL_TIME: [
-    "A function uses the time zone of its machine where that changes the result. Days are midnight UTC, so west of UTC `getDay()` gives the day before.",
+    "A function uses the time zone of its machine where that can change the result. Days are midnight UTC, so west of UTC `getDay()` gives the day before.",
     "Use `getUTCDay()` and the like, or set `TZ` on all machines.",
   ],
   ARGUMENT_MISREAD: [

@@ -2,7 +2,7 @@
  * Follows the fields of the inputs through all steps, by the analysis of their functions. The result is likely, but not certain,
  * so it serves only warnings.
  */
-import { type GuessedSpec, partsWithin } from "@fanfold/job";
+import { type GuessedSpec, isComposition, partsOf, partsWithin } from "@fanfold/job";
 import type { Origins } from "./effects/field-uses.js";
 import { type FieldType, sameTypes } from "./field-types.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
@@ -67,7 +67,9 @@ function rowsOf(step: Step, given: readonly TracedRows[], pipeline: PipelineStep
   const isKnown = given.some(({ types, names }) => types.size > 0 || names !== undefined);
   const uses = isKnown ? rowFunctionsOf(step).map((f) => code.usesOf(f)) : [];
   const changed = given.map((rows) => uses.reduce((before, each) => after(before, each?.row), rows));
-  if (step.type === "map") return after(changed[0]!, uses[0]?.result);
+  if (step.type === "map" || (step.type === "mapAsync" && step.policy.onError === undefined))
+    return after(changed[0]!, uses[0]?.result);
+  if (step.type === "results") return given[0]!;
   const place = { schema: step.schema, inputs: kind.inputs(step).map((input) => steps[input]!), sources };
   const entries = new Map(
     kind.types?.(
@@ -83,6 +85,15 @@ function rowsOf(step: Step, given: readonly TracedRows[], pipeline: PipelineStep
         field,
         step.type === "input" ? { ...type, origin: originOf(step.source, field, pipeline) } : type,
       );
+  if (step.type === "groupBy")
+    for (const [n, by] of step.aggregators.entries()) {
+      // Unlike other results, a sum has no planned type, because that of no values is the number 0.
+      const [part, ...others] = partsOf(by);
+      const isSum =
+        part!.by.kind === "sum" && others.length === 0 && isComposition(by) && by.resultOf([0]) === 0;
+      const taken = isSum ? changed[0]!.types.get(part!.field ?? "") : undefined;
+      if (taken?.type === "bigint") types.set(step.results[n]!, taken);
+    }
   if (kind.types === sameTypes) return { ...changed[0]!, types };
   const added = step.type === "withFields" && changed[0]!.names && [...changed[0]!.names, ...step.fields];
   const names = added || (step.mayHaveMoreFields || step.hasVaryingFields ? undefined : step.schema?.keys());

@@ -42,7 +42,7 @@ interface Rule {
 
 const isBigint = (type: TracedType | undefined): boolean =>
   type?.type === "bigint" && type.origin !== undefined && type.elements === undefined;
-const localGetter = /^\.(?:get(?:Day|Date|Month|FullYear|Hours)|toDateString)$/;
+const localGetter = /^\.(?:get(?:Day|Date|Month|FullYear|Hours)|to(?:Date|Locale|LocaleDate)String)$/;
 const bigintAdvice = ({ type }: Found): string =>
   type.origin?.reader === "parquet" && type.origin.guess
     ? ", or read the file with from(path, parquet()), which gives numbers"
@@ -94,7 +94,7 @@ const rules: readonly Rule[] = [
       !all.some(({ operation }) => operation === ".getTimezoneOffset") &&
       "west",
     text: (field, { use: { operation } }) =>
-      `calls ${operation.slice(1)}() on ${field}, which is a day at midnight UTC. In this time zone, that gives the day before. Use ${operation.startsWith(".get") ? `getUTC${operation.slice(4)}` : "toISOString"}().`,
+      `calls ${operation.slice(1)}() on ${field}, which is a day at midnight UTC. In this time zone, that gives the day before. Use ${inUtc(operation)}.`,
   },
   {
     code: "TEXT_AS_NUMBER",
@@ -102,13 +102,18 @@ const rules: readonly Rule[] = [
       type.origin?.isText === true &&
       // A function that looks for the odd cells knows that they are text.
       !all.some((other) => other.operand === "text" || other.operation.startsWith(".")) &&
-      (/^[-*/%]$/.test(operation) ||
-        (/^(?:===|\+)$/.test(operation) && operand === "number") ||
+      // The other arithmetic operators convert a text.
+      ((/^(?:===|\+)$/.test(operation) && operand === "number") ||
         (/^[+<]$/.test(operation) && typeof operand === "object")) &&
       "always",
     text: (field, { type }) => computesWithText(field, type),
   },
 ];
+
+function inUtc(method: string): string {
+  if (method.startsWith(".get")) return `getUTC${method.slice(4)}()`;
+  return method.startsWith(".toLocale") ? 'the option { timeZone: "UTC" }' : "toISOString()";
+}
 
 function computesWithText(field: string, { origin }: TracedType): string {
   return `computes with ${field}, which is read as text, so "980" is above "5440", and + joins its values. Convert it, or declare it with ${guessCall({ fields: { [origin!.field]: "number?" } })} and list its other cells in nulls.`;
@@ -197,9 +202,15 @@ function missingFields(
     if (near !== undefined && reads.has(near)) return [];
     const isAlike = near?.toLowerCase().replace(/[\s_-]/g, "") === field.toLowerCase().replace(/[\s_-]/g, "");
     const own = uses.filter((use) => use.field === field);
-    const isTested = own.some(({ operation }) => operation === "typeof" || operation === "??");
+    const isTested = own.some(
+      // Compilers turn a default into a comparison with undefined.
+      ({ operation, operand }) =>
+        /^(?:typeof|\?\?)$/.test(operation) || (operation.startsWith("==") && !operand),
+    );
     const isNeeded =
-      !isTested && own.some(({ operation, operand }) => !operation.startsWith(".") && operand !== undefined);
+      !isTested &&
+      (near !== undefined ||
+        own.some(({ operation, operand }) => !operation.startsWith(".") && operand !== undefined));
     if (!isAlike && (mayHaveLateFields || !isNeeded)) return [];
     const advice =
       near === undefined

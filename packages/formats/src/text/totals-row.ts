@@ -13,10 +13,12 @@ const tailBytes = 1024;
 export function totalsRow({ bytes, length }: LineBlock, comment: string | null): string | undefined {
   const tail = bytes.toString("utf8", Math.max(0, length - tailBytes), length);
   if (!/otal|OTAL|Sum|SUM|esamt/.test(tail)) return undefined;
-  const [last = "", above = ""] = tail
-    .split(/\r?\n/)
-    .filter((line) => /\w/.test(line))
-    .reverse();
+  return totalsAmong(tail.split(/\r?\n/), comment);
+}
+
+/** The same, for the last rows as lines of CSV. */
+export function totalsAmong(lines: readonly string[], comment: string | null = null): string | undefined {
+  const [last = "", above = ""] = lines.filter((line) => /\w/.test(line)).reverse();
   if (!totalLabel.test(last) || totalLabel.test(above)) return undefined;
   if (comment !== null && last.startsWith(comment)) return undefined;
   return `the row ${JSON.stringify(last)} is read as a record; if it holds the totals of the others, skip it in map`;

@@ -7,9 +7,10 @@ import { ColumnNames } from "../columns/column-names.js";
 import type { FileLook, FormatReader, ReadContext, ReaderOf } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { isMalformed } from "../text/malformed.js";
+import { totalsAmong } from "../text/totals-row.js";
 import { type SheetHeader, sheetHeader } from "./sheet-header.js";
 import { SheetRecords } from "./sheet-records.js";
-import { hasData, type SheetRow, sheetRows } from "./sheet-rows.js";
+import { hasData, type SheetRow, sheetRows, textOfCell } from "./sheet-rows.js";
 import { openWorkbook, type Sheet, type Workbook } from "./workbook.js";
 
 // A sheet is one compressed stream, so it cannot be split.
@@ -34,9 +35,10 @@ async function* read(
       text: `the formula in cell ${cell} of ${title} has no saved result, and is read as missing; to calculate it, save the workbook in Excel or LibreOffice`,
     });
   let table: SheetRecords | undefined;
+  let last: readonly SheetRow[] = [];
   for await (let rows of tableRows(sheetRows(book, sheet, onUnsaved), spec)) {
     if (table === undefined) {
-      const header = sheetHeader(rows.slice(0, firstRowsMax), spec);
+      const header = startOf(rows, spec);
       table = new SheetRecords(spec, header, { path, title, warn, reads: session.reads });
       if (spec.guessed !== undefined) await checkOtherSheets(book, sheet, spec, header, warn);
       rows = rows.slice(header.start);
@@ -49,7 +51,10 @@ async function* read(
         warn({ code: "HEADER_AMBIGUOUS", topic: "header", text: `in ${title}, ${warning}` });
     }
     yield { path, inputBytes: input.file.takeBytesRead(), ...recordsOf(rows, table, session.skipsMalformed) };
+    last = [...last, ...rows.slice(-2)].slice(-2);
   }
+  const totals = totalsAmong(last.map(({ cells }) => Array.from(cells, textOfCell).join()));
+  if (totals !== undefined) warn({ code: "ROW_NOT_DATA", topic: "totals", text: `in ${title}, ${totals}` });
 }
 
 function recordsOf(
@@ -73,9 +78,10 @@ function recordsOf(
 async function look(spec: XlsxSpec, input: OpenInput): Promise<FileLook> {
   const book = await openWorkbook(input, spec);
   const sheet = await chosenSheet(book, spec);
-  const { columns, unnamed, warning } = await headerOf(book, sheet, spec);
-  const others = await otherSheets(book, sheet, spec, columns);
-  const isContinued = others.some(({ hasSameColumns }) => hasSameColumns);
+  const start = await headerOf(book, sheet, spec);
+  const { columns, unnamed, warning } = start;
+  const others = await otherSheets(book, sheet, spec, start);
+  const isContinued = others.some(({ isLikely }) => isLikely);
   const names = others.map(({ name }) => name);
   return {
     columns,
@@ -83,10 +89,33 @@ async function look(spec: XlsxSpec, input: OpenInput): Promise<FileLook> {
   };
 }
 
-async function headerOf(book: Workbook, sheet: Sheet, spec: XlsxSpec): Promise<SheetHeader> {
+/** `rows` counts the rows below the header, up to about `firstRowsMax`. */
+type SheetStart = SheetHeader & { readonly rows: number };
+
+async function headerOf(book: Workbook, sheet: Sheet, spec: XlsxSpec): Promise<SheetStart> {
   let first: readonly SheetRow[] = [];
   for await (first of tableRows(sheetRows(book, sheet), spec)) break;
-  return sheetHeader(first.slice(0, firstRowsMax), spec);
+  return startOf(first, spec);
+}
+
+function startOf(first: readonly SheetRow[], spec: XlsxSpec): SheetStart {
+  const header = sheetHeader(first.slice(0, firstRowsMax), spec);
+  return { ...header, rows: Math.min(first.length, firstRowsMax) - header.start };
+}
+
+/** A cover or a summary has a few rows, and the sheet with the data has many times more. */
+const cover = { rowsMax: 10, factor: 5 };
+
+/** Whether another sheet may continue the one that is read, or be the table that is meant. */
+function mayBeData(own: SheetStart, other: SheetStart): boolean {
+  const { names } = own.columns;
+  const shared = names.filter((name) => other.columns.indexOf(name) >= 0).length;
+  const isAsWide = other.columns.names.length === names.length;
+  return (
+    shared === names.length ||
+    (isAsWide && (2 * shared >= names.length || other.unnamed !== undefined)) ||
+    (own.rows <= cover.rowsMax && other.rows > cover.factor * Math.max(1, own.rows))
+  );
 }
 
 /** Returns the visible sheets with data that are not read, unless the job has chosen one. A sheet that is too large to be read counts as having data. */
@@ -94,15 +123,14 @@ async function otherSheets(
   book: Workbook,
   chosen: Sheet,
   spec: XlsxSpec,
-  { names }: ColumnNames,
-): Promise<readonly { readonly name: string; readonly hasSameColumns: boolean }[]> {
+  own: SheetStart,
+): Promise<readonly { readonly name: string; readonly isLikely: boolean }[]> {
   const others = [];
   for (const sheet of spec.sheet === undefined ? book.sheets : []) {
     if (sheet === chosen || sheet.isHidden || !(await hasData(book, sheet))) continue;
     const { header: _, ...unnamed } = spec;
     const header = await headerOf(book, sheet, unnamed).catch(() => undefined);
-    const hasSameColumns = header === undefined || names.every((name) => header.columns.indexOf(name) >= 0);
-    others.push({ name: sheet.name, hasSameColumns });
+    others.push({ name: sheet.name, isLikely: header === undefined || mayBeData(own, header) });
   }
   return others;
 }
@@ -112,12 +140,12 @@ async function checkOtherSheets(
   book: Workbook,
   sheet: Sheet,
   spec: ReaderOf<"xlsx">,
-  { columns }: SheetHeader,
+  start: SheetStart,
   warn: Warn,
 ): Promise<void> {
-  const others = await otherSheets(book, sheet, spec, columns);
+  const others = await otherSheets(book, sheet, spec, start);
   const usual = others.find(({ name }) => spec.guessed?.sheets?.includes(name));
-  const likely = usual ?? others.find(({ hasSameColumns }) => hasSameColumns);
+  const likely = usual ?? others.find(({ isLikely }) => isLikely);
   if (likely === undefined) return;
   const [path, names] = [inputName(book.file.range.path), new ColumnNames(others.map(({ name }) => name))];
   warn({

@@ -2,6 +2,7 @@
  * Runs a function on abstract objects (a points-to analysis). It ignores conditions and the order of statements, and
  * repeats the function until no variable gains a value. Each call of a helper has its own variables.
  */
+
 import {
   type AnyNode,
   calledName,
@@ -11,6 +12,7 @@ import {
   nameOf,
 } from "../syntax-tree.js";
 import { callMethod, callValue, globals, writingMethods } from "./built-ins.js";
+import { fillsCache } from "./caches.js";
 import { type Answer, allAnswers, type Effects, effectNames, type PlainArguments } from "./effects.js";
 import type { FieldUses } from "./field-uses.js";
 import { type Call, Heap, type Kind, Thing, union, type Value } from "./heap.js";
@@ -152,12 +154,14 @@ export class Interpreter {
           ),
           this.#unknown(),
         );
+      case "AwaitExpression":
+        return this.#notes && value(node.argument);
       case "ChainExpression":
         return value(node.expression);
       case "SequenceExpression":
         return node.expressions.map(value).at(-1);
       case "ConditionalExpression":
-        value(node.test);
+        this.#test(node.test, frame);
         return union(value(node.consequent), value(node.alternate));
       case "LogicalExpression": {
         const left = value(node.left);
@@ -168,7 +172,9 @@ export class Interpreter {
         const [old, given] = [node.operator === "=" ? [] : value(node.left), value(node.right)];
         const isArithmetic = !["=", "||=", "&&=", "??="].includes(node.operator);
         if (isArithmetic) this.#notes?.operate(node.operator.slice(0, -1), old, given);
-        this.#assign(node.left, isArithmetic ? this.#computed : given, frame);
+        this.#writing(node, frame, () =>
+          this.#assign(node.left, isArithmetic ? this.#computed : given, frame),
+        );
         return isArithmetic ? [] : union(old, given);
       }
       default:
@@ -192,6 +198,7 @@ export class Interpreter {
     } else if (node.type === "UpdateExpression" || node.type === "UnaryExpression") {
       const argument = value(node.argument);
       if (node.operator === "typeof") this.#notes?.operate("typeof", argument, []);
+      if (node.operator === "!") this.#notes?.operate("??", argument, []);
       if (["++", "--", "delete"].includes(node.operator)) this.#assign(node.argument, this.#computed, frame);
     } else if (node.type === "VariableDeclarator") this.#assign(node.id, value(node.init), frame);
     else if (node.type === "FunctionDeclaration") this.#assign(node.id!, this.#closure(node, frame), frame);
@@ -214,10 +221,18 @@ export class Interpreter {
       if (node.param) this.#assign(node.param, heap.within([this.#thrown]), frame);
       value(node.body);
     } else {
-      forEachChild(node, (child, place) => place === "label" || value(child));
+      forEachChild(node, (child, place) =>
+        place === "test" ? this.#test(child, frame) : place === "label" || value(child),
+      );
       if (!inert.test(node.type)) return this.#unknown();
     }
     return undefined;
+  }
+
+  /** Evaluates a condition. A field that is tested may be missing on purpose. */
+  #test(node: AnyNode, frame: Frame): void {
+    const tested = this.#value(node, frame);
+    this.#notes?.operate("??", tested, []);
   }
 
   get #computed(): Value {
@@ -294,9 +309,10 @@ export class Interpreter {
         value,
       );
     else if (target.type === "ChainExpression") this.#assign(target.expression, value, frame);
-    else if (target.type === "AssignmentPattern")
+    else if (target.type === "AssignmentPattern") {
+      this.#notes?.operate("??", value, []);
       this.#assign(target.left, union(value, this.#value(target.right, frame)), frame);
-    else if (target.type === "ArrayPattern") {
+    } else if (target.type === "ArrayPattern") {
       const elements = heap.iterate(value);
       for (const each of target.elements)
         if (each?.type === "RestElement") rest(each, "list");
@@ -385,8 +401,16 @@ export class Interpreter {
     if (modelled !== undefined) return modelled;
     if (!isMethod) return callValue(heap, target, { self: [], args, make }, node.type === "NewExpression");
     const method = this.#key(callee.property, callee.computed, frame);
-    if (method !== undefined) this.#notes?.call(method, target);
-    return callMethod(heap, method, { self: target, args, make });
+    if (method !== undefined) this.#notes?.call(method, target, node);
+    return this.#writing(node, frame, () => callMethod(heap, method, { self: target, args, make }));
+  }
+
+  #writing<T>(node: AnyNode, { f }: Frame, write: () => T): T {
+    const hadState = this.#heap.answers.hasState === "does";
+    const [result, { answers }] = [write(), this.#heap];
+    if (!hadState && answers.hasState === "does" && fillsCache(node, f, this.#scopes))
+      answers.hasState = "unknown";
+    return result;
   }
 
   #closure(node: AnyNode, outer: Frame): Value {
@@ -422,6 +446,8 @@ export class Interpreter {
       else
         this.#assign(param.argument, heap.filled(this.#maker(param, frame)("list"), ...args.slice(n)), frame);
     const result = heap.add(frame.cells, "result", runsBody ? this.#value(f.body, frame) : []);
+    // For the notes, a promise stands for its value.
+    if (f.async && this.#notes) return result;
     if (f.async || f.params.length >= argumentsMax || (f.generator && heap.isLoading)) return this.#unknown();
     return f.generator ? heap.filled(this.#maker(f.body, frame)("list"), result) : result;
   }

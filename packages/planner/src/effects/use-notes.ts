@@ -2,7 +2,7 @@
  * Notes what a function does with the fields of its row, in a run of the interpreter of its own. There, each field and each
  * literal is an abstract object too. A use counts only if its operand can be nothing but that field.
  */
-import type { AnyNode } from "../syntax-tree.js";
+import { type AnyNode, nameOf } from "../syntax-tree.js";
 import type { FieldUse, FieldUses, Operand, Origins } from "./field-uses.js";
 import { type Heap, Thing, type Value } from "./heap.js";
 
@@ -104,9 +104,17 @@ export class UseNotes {
     }
   }
 
-  call(method: string, self: Value): void {
+  call(method: string, self: Value, { arguments: [, options] }: CallNode): void {
     const field = this.#fieldIn(self);
-    if (field !== undefined) this.#uses.push({ field, operation: `.${method}` });
+    const lacksZone =
+      options === undefined ||
+      (options.type === "ObjectExpression" &&
+        options.properties.every(
+          (each) =>
+            each.type === "Property" && (nameOf(each.key, each.computed) ?? "timeZone") !== "timeZone",
+        ));
+    if (field === undefined || (method.startsWith("toLocale") && !lacksZone)) return;
+    this.#uses.push({ field, operation: `.${method}` });
   }
 
   end(result: Value, isPlain: boolean): FieldUses {
