@@ -10,16 +10,16 @@ import type { PublicName } from "./public-names.js";
 export type Level = "main" | "lower level" | "internal";
 
 export const mainNames: readonly string[] = `
-  Rows.broadcast Rows.check Rows.distinct Rows.distinctOn Rows.drop Rows.filter Rows.flatMap Rows.groupBy
+  Rows.broadcast Rows.check Rows.count Rows.describe Rows.distinct Rows.distinctOn Rows.drop Rows.filter Rows.flatMap Rows.groupBy
   Rows.joinAsOf Rows.joinOn Rows.limit Rows.map Rows.mapAsync Rows.mapBatches Rows.needs Rows.orderBy
   Rows.persist Rows.pipelined Rows.rename Rows.sample Rows.select Rows.shuffle Rows.split Rows.total Rows.union
   Rows.versioned Rows.window Rows.withFields Rows.write Rows.writeBatches Input.withPath Value.map
   PlanTools.repeat PlanTools.value Runnable.iterate Runnable.save Runnable.show Runnable.toArray
 
-  all approxDistinct collect corr count countDistinct defineAggregator distinct first max maxBy mean median
-  min minBy pivot quantiles stddev sum topK variance
+  all approxDistinct collect corr count countDistinct defineAggregator distinct first last max maxBy mean median
+  min minBy mode percentile pivot quantiles stddev sum topK variance
 
-  lag lead rank rolling rowNumber running
+  fillDown lag lead overGroup rank rolling rowNumber running
 
   arrow csv defineFormat defineSource delta files fixedRecords guess inArchives inFolders jsonLines newFiles parquet
   range splitFields textLines tsv values wholeFiles words xlsx

@@ -15,7 +15,7 @@ export function referencePage(packages: string): string {
   ]);
   return `# API reference
 
-This page lists every public function and pipeline step. [Pipelines](pipelines.md) shows how to use them together, and
+This page lists every public function and pipeline step. [Steps](pipelines.md) shows how to use them together, and
 [Errors](errors.md) explains the error codes. Import the functions from \`fanfold\`, unless their section names another module.
 
 The main steps and functions come first, and most programs need no others. The [lower-level steps](#lower-level-steps) and

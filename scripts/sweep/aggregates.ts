@@ -21,15 +21,20 @@ export type AggregateName =
   | "max"
   | "countDistinct"
   | "median"
+  | "percentile"
+  | "mode"
+  | "last"
   | "countPresent";
 
 interface Aggregate {
   readonly kinds: readonly Kind[];
-  of(present: unknown[], count: number): unknown;
+  of(present: unknown[], all: readonly unknown[]): unknown;
 }
 
+const share = 0.75;
+
 const aggregates: Readonly<Record<AggregateName, Aggregate>> = {
-  count: { kinds: keyKinds, of: (_, count) => count },
+  count: { kinds: keyKinds, of: (_, all) => all.length },
   sum: { kinds: ["number", "bigint", "decimal"], of: sumOf },
   mean: { kinds: ["number"], of: (values) => Number(sumOf(values)) / values.length },
   min: { kinds: keyKinds, of: (values) => values.sort(compare)[0] },
@@ -43,6 +48,24 @@ const aggregates: Readonly<Record<AggregateName, Aggregate>> = {
       return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
     },
   },
+  percentile: {
+    kinds: ["number"],
+    of(values) {
+      const sorted = (values as number[]).filter((value) => !Number.isNaN(value)).sort(compare);
+      const place = (sorted.length - 1) * share;
+      const [low = Number.NaN, high = Number.NaN] = [sorted[Math.floor(place)], sorted[Math.ceil(place)]];
+      need(sorted.every((value) => Math.abs(value) < 1e300));
+      return place % 1 === 0.5 ? (low + high) / 2 : low + (place % 1) * (high - low);
+    },
+  },
+  mode: {
+    kinds: keyKinds,
+    of: (values) =>
+      [...groupsOf(values, (value) => value).values()].sort(
+        (a, b) => b.length - a.length || compare(a[0], b[0]),
+      )[0]?.[0],
+  },
+  last: { kinds: [...keyKinds, "list"], of: (_, all) => all.at(-1) },
 };
 
 export interface Aggregated {
@@ -54,6 +77,7 @@ export interface Aggregated {
 /** Applies an aggregator to some field that suits it. */
 export function aggregated(draft: Draft, name: AggregateName): Aggregated {
   const { kinds, of } = aggregates[name];
+  need(name !== "last" || draft.isOrdered);
   const field = draft.field(kinds);
   const kind = columnsOf(draft.rows).get(field);
   const valuesOf = (rows: readonly Row[]): unknown[] => rows.map((row) => fieldOf(row, field));
@@ -69,12 +93,12 @@ export function aggregated(draft: Draft, name: AggregateName): Aggregated {
         ? "count()"
         : name === "countPresent"
           ? customCount(draft, field)
-          : `${name}(${taken})`,
+          : `${name}(${taken}${name === "percentile" ? `, ${share}` : ""})`,
     of(rows) {
       const present = valuesOf(rows).filter((value) => !isMissing(value));
       // The type of an empty sum of decimals depends on whether the plan knows the column.
       need(name !== "sum" || present.length > 0 || kind !== "decimal");
-      return of(present, rows.length);
+      return of(present, valuesOf(rows));
     },
   };
 }

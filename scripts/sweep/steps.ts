@@ -24,7 +24,7 @@ function picked(row: Row, fields: readonly string[]): Row {
   return Object.fromEntries(fields.map((name) => [name, fieldOf(row, name)]));
 }
 
-function groupsBy(rows: readonly Row[], fields: readonly string[]): Row[][] {
+export function groupsBy(rows: readonly Row[], fields: readonly string[]): Row[][] {
   return [...groupsOf(rows, (row) => fields.map((name) => fieldOf(row, name))).values()];
 }
 
@@ -233,7 +233,7 @@ export const limit: Step = (draft) => {
 };
 
 /** Ties keep their order only if it is that of the input. */
-function sortedGroups(draft: Draft, by: string): [order: string, groups: Row[][]] {
+export function sortedGroups(draft: Draft, by: string): [order: string, groups: Row[][]] {
   draft.isOrdered &&= !/\.(?:orderBy|limit)\(/.test(draft.code);
   const [code, sorted] = order(draft, draft.fields(2), [by]);
   return [code, groupsBy(sorted, [by])];

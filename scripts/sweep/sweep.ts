@@ -1,4 +1,5 @@
 /** Asks simple questions of tables, and compares each answer with that of plain loops. */
+
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,6 +8,7 @@ import { type Aim, additions, aims } from "./aims.js";
 import { Coverage } from "./coverage.js";
 import { Draft, unfit } from "./draft.js";
 import { Draws } from "./draws.js";
+import { groupSteps } from "./group-steps.js";
 import { pairJobs, wordCount, wordRows } from "./pair-jobs.js";
 import { kindOf, type Likeness, textOf } from "./plain-values.js";
 import { type Input, inputsCode, type Run, readPlainly, rowsOfRun } from "./runs.js";
@@ -21,12 +23,14 @@ import {
   reduce,
   type Step,
   scanSteps,
-  steps,
+  steps as usualSteps,
 } from "./steps.js";
 import { store, storeUnnamed, turnOf } from "./stored-tables.js";
 import { drawTable, tableBeside, unreadKinds } from "./tables.js";
 
 type Question = readonly Step[];
+
+const steps: readonly Step[] = [...usualSteps, ...groupSteps];
 
 /** The same seed gives the same steps the same fields and constants. */
 interface Example extends Wishes {

@@ -56,15 +56,19 @@ export class Pace {
    * @throws the signal's reason if the attempt was aborted
    */
   async rest(): Promise<void> {
-    const now = performance.now();
-    if (now - this.#reportedAt >= progressIntervalMs) {
-      this.#reportedAt = now;
-      this.#options.onProgress(this.#progress());
-    }
+    this.report();
     await new Promise<void>((resolve) => setImmediate(resolve));
     if (this.#options.backlog !== undefined) await this.#options.backlog();
     this.#options.signal.throwIfAborted();
     this.#restedAt = performance.now();
+  }
+
+  /** Reports the progress, unless the last report is recent. */
+  report(): void {
+    const now = performance.now();
+    if (now - this.#reportedAt < progressIntervalMs) return;
+    this.#reportedAt = now;
+    this.#options.onProgress(this.#progress());
   }
 
   /** Calls `rest` if it is due; otherwise returns `undefined`. */

@@ -17,6 +17,7 @@ export {
   countOfCondition,
   distinct,
   first,
+  last,
   mean,
   sum,
 } from "./aggregators/aggregators.js";
@@ -41,9 +42,11 @@ export {
   takenOf,
   thrownInField,
 } from "./aggregators/composition.js";
+export { describing, type FieldSummary, summaryFields } from "./aggregators/describing.js";
 export { distinctIdentityOf, warnOfHiddenState } from "./aggregators/distinct-identity.js";
 export { ExactSum } from "./aggregators/exact-sum.js";
-export { median } from "./aggregators/median.js";
+export { median, percentile } from "./aggregators/median.js";
+export { mode } from "./aggregators/mode.js";
 export { corr, stddev, variance } from "./aggregators/moments.js";
 export { pivot } from "./aggregators/pivot.js";
 export { quantiles } from "./aggregators/quantiles.js";
@@ -302,9 +305,9 @@ export {
 export type { AsyncOptions, BatchOptions, CallContext, Duration } from "./pipeline/async-steps.js";
 export type { CheckRules } from "./pipeline/checks.js";
 export type { FileSizes } from "./pipeline/file-sizes.js";
-export type { JoinOnKind } from "./pipeline/flat-rows.js";
 export type { Input } from "./pipeline/input.js";
 export type { Joined, JoinKind } from "./pipeline/joined-pairs.js";
+export type { JoinOnKind } from "./pipeline/joined-rows.js";
 export type { Written } from "./pipeline/output-steps.js";
 export { checkPipeline, definePipeline, isPipeline } from "./pipeline/pipeline.js";
 export type {
@@ -328,8 +331,10 @@ export type {
   Skipped,
 } from "./pipeline/runnable.js";
 export {
+  fillDown,
   lag,
   lead,
+  overGroup,
   rank,
   rolling,
   rowNumber,
@@ -393,9 +398,9 @@ export { isSwitchedOff, notePath, type Switch, switchedOff, switches, watchPaths
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
 export {
   extensionOf,
-  type FlowingContext,
-  type FlowingTransaction,
   type LoadingTransaction,
+  type PipelinedContext,
+  type PipelinedTransaction,
   type SinkExtension,
   type SinkFlow,
   type SinkState,

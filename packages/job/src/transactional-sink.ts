@@ -70,12 +70,14 @@ export interface SinkState {
 }
 
 /** The context of a built-in source. */
-export interface FlowingContext extends SourceContext {
+export interface PipelinedContext extends SourceContext {
   /** Set if slow steps take the rows as they are read. A source that then reads in pages lists itself here, for the run's sink. */
   readonly pagedReads?: Set<object>;
 }
 
-export interface FlowingTransaction extends SinkTransaction, Required<Pick<FlowingContext, "pagedReads">> {
+export interface PipelinedTransaction
+  extends SinkTransaction,
+    Required<Pick<PipelinedContext, "pagedReads">> {
   readonly signal: { throwIfAborted(): void };
   readonly warn: SinkWarn;
 }
@@ -101,7 +103,7 @@ export interface SinkExtension {
   /** Runs in place of `commit`. Each call of `onProgress` starts the step's time limit again. */
   commit?(transaction: LoadingTransaction, onProgress: () => void): Promise<MergeCounts | undefined>;
   /** Set if a pipelined chain may write as it goes. Returns `undefined` if the first row shows that all rows are needed. */
-  readonly flow?: (transaction: FlowingTransaction, first: unknown) => SinkFlow | undefined;
+  readonly flow?: (transaction: PipelinedTransaction, first: unknown) => SinkFlow | undefined;
   /** Returns a function that throws for a row that the sink is certain to refuse. It needs no connection. */
   rowCheck(description: string): (row: unknown) => void;
 }

@@ -31,7 +31,10 @@ export function columnsOfStep(pipeline: PipelineSteps, id: number): readonly Col
 }
 
 /** Returns the types of the fields of each step. */
-export function typesOfAll(pipeline: PipelineSteps, certainty: Certainty): readonly ColumnTypes[] {
+export function typesOfAll(
+  pipeline: Pick<PipelineSteps, "steps" | "sources" | "code">,
+  certainty: Certainty,
+): readonly ColumnTypes[] {
   const all: ColumnTypes[] = [];
   const trustsFunctions = certainty === "kept" || certainty === "named";
   for (const step of pipeline.steps) {
@@ -53,7 +56,7 @@ function assumedTypes(
   step: Step,
   given: readonly ColumnTypes[],
   certainty: Certainty,
-  { code }: PipelineSteps,
+  { code }: Pick<PipelineSteps, "code">,
 ): TypeEntries | undefined {
   if (certainty === "written") return undefined;
   const returned = step.type === "map" ? objectReturnedBy(step.run) : undefined;
@@ -82,7 +85,7 @@ function assumedTypes(
  * Returns the field types that the step's functions cannot have changed. A function may assign to a field. It
  * may also modify a `Date`, an array or an object in place, without assigning to its field.
  */
-function unchangedBy(step: Step, types: ColumnTypes, { code }: PipelineSteps): ColumnTypes {
+function unchangedBy(step: Step, types: ColumnTypes, { code }: Pick<PipelineSteps, "code">): ColumnTypes {
   const functions = types.size === 0 ? [] : functionsOf(step);
   if (functions.some(mayAddFields)) return new Map();
   const exposed = functions

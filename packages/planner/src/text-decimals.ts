@@ -91,7 +91,7 @@ function guessedTypes(step: Step, types: ColumnTypes): TypeEntries | undefined {
 function keepsRows(aggregator: Aggregator<unknown, unknown>): boolean {
   return partsWithin(aggregator).some(
     ({ by, field, of }) =>
-      (field ?? of) === undefined && ["maxBy", "minBy", "topK", "first", "collect"].includes(by.kind),
+      (field ?? of) === undefined && ["maxBy", "minBy", "topK", "first", "last", "collect"].includes(by.kind),
   );
 }
 

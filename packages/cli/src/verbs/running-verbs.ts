@@ -86,6 +86,15 @@ export const runningVerbs: readonly Verb[] = [
     load: async () => (await import("../commands/head.js")).head,
   },
   {
+    name: "describe",
+    summary: "summarize each field of a file or table",
+    group,
+    args: [dataArgument],
+    options: [corrections, s3Endpoint, json],
+    examples: ["fanfold describe sales.csv", "fanfold describe report/countries --json"],
+    load: async () => (await import("../commands/describe.js")).describe,
+  },
+  {
     name: "run",
     summary: "run a job on this machine",
     group,

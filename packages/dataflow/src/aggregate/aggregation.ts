@@ -20,8 +20,7 @@ import { foldGroup, foldOfStates, type GroupFold } from "./fold-group.js";
 import { foldOf } from "./hash-aggregation.js";
 import { isPartial, partialAggregatorOf } from "./partial-aggregation.js";
 import { type GroupsTarget, PartialGroups } from "./partial-groups.js";
-import { SpillingNumbers } from "./spilling-numbers.js";
-import { SpillingSet } from "./spilling-set.js";
+import { roomOf } from "./task-room.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
 
@@ -152,10 +151,6 @@ function numericFoldOf(combine: Combine | undefined): NumericFold | undefined {
 export function keepsNumbers(shuffle: Shuffle): boolean {
   const { fold } = aggregationOf(shuffle);
   return shuffle.reduce !== undefined && (fold === "sum" || fold === "mean");
-}
-
-function roomOf({ workDir, memory }: ReadingTask): Parameters<typeof foldOfStates>[1] {
-  return { set: () => new SpillingSet(workDir, memory), numbers: () => new SpillingNumbers(workDir) };
 }
 
 /** Returns a fold that checks the fields of the values, unless the writing tasks have done so. */

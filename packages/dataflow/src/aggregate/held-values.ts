@@ -3,7 +3,9 @@
  * spill. It tracks its size, so that the caller can fail the task with a clear message before the heap is
  * full.
  */
+
 import type { AggregatorRoom } from "@fanfold/job";
+import { ValueCounts } from "./spilling-counts.js";
 
 /** The heap memory that an entry of a set takes, in addition to its text. */
 const entryBytes = 64;
@@ -24,6 +26,18 @@ export class HeldValues implements AggregatorRoom {
       get size() {
         return values.size;
       },
+    };
+  }
+
+  counts(): ReturnType<NonNullable<AggregatorRoom["counts"]>> {
+    const [all, changed] = [new ValueCounts(), [] as (readonly [unknown, number])[]];
+    return {
+      add: (value, count) => {
+        const before = all.bytes;
+        changed.push(all.add(value, count));
+        this.bytes += all.bytes - before;
+      },
+      totals: () => changed.splice(0),
     };
   }
 

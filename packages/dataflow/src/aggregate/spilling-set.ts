@@ -3,10 +3,9 @@
  * are then in one file, so the files are counted one by one, each by another such set.
  */
 
-import { appendFileSync, closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import {
-  copyBytes,
   KeyTable,
   type MemoryBudget,
   type Reservation,
@@ -17,6 +16,7 @@ import {
 } from "@fanfold/records";
 import { writeError } from "../segment/disk-error.js";
 import { onDisk } from "../segment/work-area.js";
+import { appendChunk, chunksIn } from "./chunk-file.js";
 
 const fileBits = 5;
 const files = 2 ** fileBits;
@@ -26,7 +26,6 @@ const chunkBytes = 32 * 1024;
 const unreservedPart = 1 / 8;
 /** Typed arrays double when they grow. */
 const growthFactor = 2;
-const lengthBytes = 4;
 const encoder = new ValueEncoder();
 const numbers = new Int32Array(stagedKeysMax);
 
@@ -135,25 +134,12 @@ export class SpillingSet {
   #write(file: number): void {
     const { dir, chunks } = this.#spilled!;
     const chunk = chunks[file]!;
-    const framed = Buffer.allocUnsafe(lengthBytes + chunk.length);
-    copyBytes(framed, framed.writeUInt32LE(chunk.length), chunk.bytes, 0, chunk.length);
+    const bytes = chunk.bytes.subarray(0, chunk.length);
     chunk.length = 0;
     try {
-      appendFileSync(join(dir, String(file)), framed);
+      appendChunk(join(dir, String(file)), bytes);
     } catch (thrown) {
       throw writeError(thrown, this.#workDir);
     }
-  }
-}
-
-function* chunksIn(path: string): Generator<Buffer> {
-  const file = openSync(path, "r");
-  try {
-    for (const head = Buffer.alloc(lengthBytes); readSync(file, head) > 0; ) {
-      const bytes = Buffer.allocUnsafe(head.readUInt32LE());
-      yield bytes.subarray(0, readSync(file, bytes));
-    }
-  } finally {
-    closeSync(file);
   }
 }

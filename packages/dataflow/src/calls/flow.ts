@@ -31,6 +31,8 @@ export interface FlowNode extends Demand {
   readonly id: number;
   /** Whether it holds no rows, and waits for nothing. */
   readonly isIdle: boolean;
+  /** The share of the rows that it has taken which it has passed on, if they are slow to pass. */
+  readonly passedShare?: number;
   /** The time at which it needs a turn even if nothing happens. */
   readonly dueMs: number;
   /** Does what it can now, and returns whether that was anything. @throws the error of the next row in order */

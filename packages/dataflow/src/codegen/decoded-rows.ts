@@ -39,6 +39,10 @@ export abstract class DecodedRows implements PendingRows {
   protected abstract columns(): readonly Column[];
   protected abstract clear(): void;
 
+  get length(): number {
+    return this.count - this.#delivered;
+  }
+
   /** Whether the batch should be delivered. */
   get isFull(): boolean {
     return this.count >= batchRows || this.bytes > batchBytes;

@@ -164,6 +164,8 @@ export interface MapChain extends ChainParts {
  * the end of its input.
  */
 export interface PendingRows {
+  /** The number of rows that are buffered, and not yet passed on. */
+  readonly length: number;
   readonly isFull: boolean;
   /** The key or row for which user code has thrown an error; `undefined` if there was no error. */
   readonly failed: { readonly key: unknown } | { readonly row: unknown } | undefined;

@@ -107,8 +107,9 @@ function orderOf({ of, order, descending, rows }: StepOf<"distinctOn">, { pipeli
   return {
     rows,
     compare: rowComparer({ fields: order.map((_, n) => String(n)), descending }) as never,
-    tieBreakOf: isInInputOrder(pipeline, of)
-      ? undefined
-      : (row) => refusalIn(row)?.tieBreak ?? tieBreakOf(row),
+    tieBreakOf:
+      order.length === 0 || isInInputOrder(pipeline, of)
+        ? undefined
+        : (row) => refusalIn(row)?.tieBreak ?? tieBreakOf(row),
   };
 }

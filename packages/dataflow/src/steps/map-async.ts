@@ -1,7 +1,7 @@
 import type { StepOf } from "@fanfold/planner";
 import { decodeValue, encodeValue } from "@fanfold/records";
 import { keysInRowOrder, partitionOfKey, rangeOfPartition } from "../calls/call-keys.js";
-import { FlowingCalls } from "../calls/flowing-calls.js";
+import { PipelinedCalls } from "../calls/pipelined-calls.js";
 import { digestOfRow } from "../calls/row-keys.js";
 import type { OperatorKind } from "../codegen/operator.js";
 
@@ -22,7 +22,7 @@ function plain({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
 export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
   run(step, { push }, { id, task, demand, sides }) {
     const bytesMax = task.memory.reserve("waitingCalls").bytes;
-    const calls = new FlowingCalls(
+    const calls = new PipelinedCalls(
       { id, step, push, demand, bytesMax, sides: () => sides(step.side) },
       task.flow,
     );

@@ -2,7 +2,7 @@
  * Implements the window functions. Each computes one field of `window()` from the rows of a group, which it
  * receives in sorted order.
  */
-import { isMissing } from "@fanfold/job";
+import { type Aggregator, type AggregatorRoom, isMissing } from "@fanfold/job";
 import type { StepOf, WindowField } from "@fanfold/planner";
 import { HeldValues } from "../aggregate/held-values.js";
 import { resultSoFar, slidingFrame } from "../aggregate/sliding-frame.js";
@@ -35,7 +35,12 @@ export interface WindowColumn {
 type NewDeque = <T>() => SpillingDeque<T>;
 type Of<T extends WindowField["type"]> = WindowField & { readonly type: T };
 
-export function windowColumn(field: WindowField, { order }: StepOf<"window">, deque: NewDeque): WindowColumn {
+export function windowColumn(
+  field: WindowField,
+  { order }: StepOf<"window">,
+  deque: NewDeque,
+  room: AggregatorRoom,
+): WindowColumn {
   switch (field.type) {
     case "rowNumber":
       return ranks(() => false, false);
@@ -45,10 +50,14 @@ export function windowColumn(field: WindowField, { order }: StepOf<"window">, de
       return lag(field as Of<"lag">, deque());
     case "lead":
       return lead(field as Of<"lead">, deque());
+    case "fillDown":
+      return fillDown(field);
     case "running":
-      return running(field);
+      return running(field.by);
+    case "overGroup":
+      return overGroup(field.by, room);
     case "lastRows":
-      return lastRows(field, deque);
+      return field.following ? rowsAround(field, field.following, deque) : lastRows(field, deque);
     case "lastRange":
       return lastRange(field, order[0]!, deque);
   }
@@ -97,7 +106,43 @@ function lead({ field, rows }: Of<"lead">, values: SpillingDeque<unknown>): Wind
   };
 }
 
-function running({ by }: Of<"running">): WindowColumn {
+function fillDown({ field }: Of<"fillDown">): WindowColumn {
+  const get = getterOf(field);
+  let latest: unknown;
+  return {
+    start() {
+      latest = undefined;
+    },
+    next(row) {
+      const value = get(row);
+      if (!isMissing(value)) latest = value;
+      return latest ?? value;
+    },
+  };
+}
+
+/** The rows wait until their group ends, on disk if there are many. */
+function overGroup(by: Aggregator<unknown, unknown>, room: AggregatorRoom): WindowColumn {
+  let [state, result]: unknown[] = [];
+  let hasEnded = true;
+  return {
+    start() {
+      [state, hasEnded] = [by.initial(room), false];
+    },
+    next: () => result,
+    ahead: {
+      see(row) {
+        state = by.add(state as never, row);
+      },
+      isReady: () => hasEnded,
+      end() {
+        if (!hasEnded) [result, hasEnded] = [by.finish(state as never), true];
+      },
+    },
+  };
+}
+
+function running(by: Aggregator<unknown, unknown>): WindowColumn {
   const resultOf = resultSoFar(by);
   const room = new HeldValues();
   let state: unknown;
@@ -126,6 +171,36 @@ function lastRows({ by, rows }: Of<"lastRows">, deque: NewDeque): WindowColumn {
       frame.dropWhile(isOut);
       frame.add(count, row);
       return frame.result();
+    },
+  };
+}
+
+/** A row's result is known when `following` later rows have come, or its group has ended. */
+function rowsAround({ by, rows }: Of<"lastRows">, following: number, deque: NewDeque): WindowColumn {
+  const [frame, results] = [slidingFrame(by, deque), deque<unknown>()];
+  let [seen, done] = [0, 0];
+  const isOut = (position: unknown): boolean => (position as number) <= done - rows;
+  const finishRow = (): void => {
+    done += 1;
+    frame.dropWhile(isOut);
+    results.push(frame.result());
+  };
+  return {
+    start() {
+      seen = done = 0;
+      frame.clear();
+    },
+    heldBytes: () => frame.heldBytes,
+    next: () => results.shift(),
+    ahead: {
+      see(row) {
+        frame.add(++seen, row);
+        if (seen > following) finishRow();
+      },
+      isReady: () => results.length > 0,
+      end() {
+        while (done < seen) finishRow();
+      },
     },
   };
 }

@@ -9,6 +9,7 @@ import {
 import type { MemoryBudget } from "@fanfold/records";
 import { compiledAggregator } from "../aggregate/compiled-aggregator.js";
 import { SpillingDeque } from "../aggregate/spilling-deque.js";
+import { roomOf } from "../aggregate/task-room.js";
 import { keyedRows } from "../codegen/keyed-rows.js";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind, RunningPlace } from "../codegen/operator.js";
@@ -54,8 +55,11 @@ export const window: OperatorKind<StepOf<"window">> = {
     const keyOf = groupKeyOf(by, step, groups);
     const appendOrder = orderAppender({ fields: order, descending }, step, orders);
     const { steps } = at.pipeline;
+    // Without an order, the rows stay as they come, as for `first` in a grouping.
     const breaksTies =
-      !isInInputOrder(at.pipeline, of) && pathToSameGroups(steps, steps[at.id]!) === undefined;
+      order.length > 0 &&
+      !isInInputOrder(at.pipeline, of) &&
+      pathToSameGroups(steps, steps[at.id]!) === undefined;
     // A job has no hoisted fields, and must order ties alike. They come last, and a row hashes as the list of its values.
     const input = steps[of]!;
     const hoisted = input.type === "withFields" && input.hoistedFor ? input.fields.length : 0;
@@ -88,7 +92,7 @@ function windowed(planned: StepOf<"window">, next: Operator, at: RunningPlace): 
     at.task.atClose(() => made.close());
     return made;
   };
-  const columns = step.computed.map((field) => windowColumn(field, step, deque));
+  const columns = step.computed.map((field) => windowColumn(field, step, deque, roomOf(at.task)));
   const aheads = columns.flatMap(({ ahead }) => ahead ?? []);
   const [isSameGroup, give, check] = [sameIn(step.by), eachAsRecord(next, at), checkerOf(step)];
   const checkMemory = memoryCheckOf(step, columns, at.task.memory);

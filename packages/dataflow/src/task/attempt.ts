@@ -358,8 +358,11 @@ export class Attempt implements RunningTask {
   #progress(): AttemptProgress {
     const feed = this.#feed!;
     const isMap = this.#options.program.kind === "map";
+    const [read, { passedShare }] = [feed.progress(), this.flow];
     return {
-      ...feed.progress(),
+      ...read,
+      recordsIn: Math.round(read.recordsIn * passedShare),
+      bytesIn: Math.round(read.bytesIn * passedShare),
       recordsOut: isMap ? this.#pairs + feed.metrics().pairsEmitted : this.outputs.records,
     };
   }

@@ -49,7 +49,8 @@ export abstract class PartitionFeed implements Feed {
 
   progress(): ReturnType<Feed["progress"]> {
     const { recordsIn, bytesIn } = this.metrics();
-    return { recordsIn, bytesIn: this.#sum(({ bytesRead }) => bytesRead), bytesTotal: bytesIn };
+    const passed = Math.max(0, recordsIn - (this.waiting?.length ?? 0));
+    return { recordsIn: passed, bytesIn: this.#sum(({ bytesRead }) => bytesRead), bytesTotal: bytesIn };
   }
 
   metrics(): ReturnType<Feed["metrics"]> {

@@ -134,8 +134,12 @@ export class SplitFeed implements Feed {
   }
 
   async #mapParts(parts: Iterable<RecordBatch>, inputBytes: number): Promise<void> {
-    for (const part of parts) await this.#mapper.mapBatch(part);
-    this.#mapper.pass(0, inputBytes);
+    let bytesLeft = inputBytes;
+    for (const part of parts) {
+      await this.#mapper.mapBatch(part);
+      bytesLeft -= part.inputBytes;
+    }
+    this.#mapper.pass(0, bytesLeft);
   }
 
   #sampleBatch(batch: RecordBatch): Promise<void> | undefined {

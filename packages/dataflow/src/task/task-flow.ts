@@ -4,6 +4,7 @@
  * An error keeps its place among the rows, as in a loop. The steps up to the failed one stop, and the later ones finish the rows that they have.
  * If those rows fill a `limit`, the error came after the end, and does not count.
  */
+
 import { setImmediate } from "node:timers/promises";
 import { FanfoldError } from "@fanfold/job";
 import { yieldIntervalMs } from "@fanfold/records";
@@ -11,6 +12,7 @@ import { Alarm } from "../calls/alarm.js";
 import type { CallPorts } from "../calls/call-ports.js";
 import type { Demand, Flow, FlowNode } from "../calls/flow.js";
 import type { Guard } from "../guard.js";
+import type { Pace } from "../pace.js";
 import { shownForm, type UserPlace } from "../user-error.js";
 import type { AttemptOptions } from "./attempt-options.js";
 import { skippedRowOf } from "./shortened-row.js";
@@ -19,6 +21,7 @@ import { isBadRecord, type Trial } from "./trial.js";
 
 interface FlowAttempt {
   readonly guard: Guard;
+  readonly pace: Pace;
   readonly trial: Trial | undefined;
   readonly skips: Skips | undefined;
   readonly context: { readonly counters: { add(name: string, n: number): void } };
@@ -74,6 +77,11 @@ export class TaskFlow implements Flow {
   /** Whether the feed must ask for the backlog after each row. */
   get isActive(): boolean {
     return this.#demand !== undefined;
+  }
+
+  /** The share of the rows read so far that no step still holds. */
+  get passedShare(): number {
+    return this.#nodes.reduce((share, { passedShare = 1 }) => share * passedShare, 1);
   }
 
   /** Returns a promise while the feed must wait. It rejects if the feed must end. */
@@ -179,6 +187,7 @@ export class TaskFlow implements Flow {
       this.settings.signal.throwIfAborted();
       const hasMoved = this.#turn();
       this.#tendFeed();
+      if (hasMoved) this.#attempt.pace.report();
       if (!this.#isFeeding && this.#nodes.every(({ isIdle }) => isIdle)) return;
       await (hasMoved ? undefined : this.#alarm.sleep(Math.min(...this.#nodes.map(({ dueMs }) => dueMs))));
       // Calls that answer at once would never let the event loop run.

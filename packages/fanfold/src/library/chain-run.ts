@@ -43,10 +43,10 @@ import {
 } from "@fanfold/tables";
 import { listJob, openJob, outputPorts, publishAll } from "@fanfold/worker";
 import { isReadTwice, type PlannedChains } from "./chain-plan.js";
-import { type FlowingSink, flowingSinkOf } from "./flowing-sink.js";
-import { flowingSourceOf } from "./flowing-source.js";
-import { wholeInput } from "./input-batches.js";
+import { rowCountOf, wholeInput } from "./input-batches.js";
 import { warnIfOwnInput } from "./own-input.js";
+import { type PipelinedSink, pipelinedSinkOf } from "./pipelined-sink.js";
+import { pipelinedSourceOf } from "./pipelined-source.js";
 import { ProgressBar } from "./progress-bar.js";
 import { type RunScope, untilAborted } from "./run-scope.js";
 import { SavedCounts } from "./saved-counts.js";
@@ -71,7 +71,9 @@ export class ChainRun {
   #spec: JobSpec;
   readonly #winners: PublicationWinner[] = [];
   readonly #pagedReads = new Set<object>();
-  #flowing: FlowingSink | undefined;
+  #pipelined: PipelinedSink | undefined;
+  /** The rows that each finished stage has shuffled. */
+  readonly #shuffled = new Map<number, number | undefined>();
   readonly #saved = new SavedCounts();
   readonly #skips: Skips = new Map();
   readonly #skipped: SkipReport;
@@ -112,9 +114,9 @@ export class ChainRun {
     }
     try {
       await prepareDestination(out, jobId, true);
-      this.#flowing = flowingSinkOf(this.#planned, this.#scope, { jobId, pagedReads: this.#pagedReads });
+      this.#pipelined = pipelinedSinkOf(this.#planned, this.#scope, { jobId, pagedReads: this.#pagedReads });
       const tasks = (): Promise<Record<string, number>> => this.#runTasks(splits);
-      const counters = await (this.#flowing?.during(tasks) ?? tasks());
+      const counters = await (this.#pipelined?.during(tasks) ?? tasks());
       const [spec, winners] = [this.#spec, this.#winners];
       await publishAll({
         spec,
@@ -186,8 +188,8 @@ export class ChainRun {
       this.#jobId,
     ];
     const { log, progress } = this.#scope.options;
-    const scope = { ...this.#scope, signal: (this.#flowing ?? this.#scope).signal };
-    const flow = { pagedReads: this.#pagedReads, output: this.#flowing?.output };
+    const scope = { ...this.#scope, signal: (this.#pipelined ?? this.#scope).signal };
+    const flow = { pagedReads: this.#pagedReads, output: this.#pipelined?.output };
     const { plan, out, options } = this.#spec;
     const bar = progress === true && process.stderr.isTTY ? new ProgressBar(plan.stages.length) : undefined;
     const staging = sharedStagingOf(out, jobId);
@@ -201,7 +203,7 @@ export class ChainRun {
       signal: scope.signal,
       isGuest: true,
       maxAttempts: 1,
-      backlog: (taker ?? this.#flowing)?.backlog,
+      backlog: (taker ?? this.#pipelined)?.backlog,
     });
     const workDirs: string[] = [];
     const lastReaders = new Map(
@@ -213,14 +215,15 @@ export class ChainRun {
         // Writers and sinks expect their folders.
         if (out !== null) for (const own of [settings.workDir, settings.outputDir]) area.makeFolder(own);
         workDirs[stage.id] = settings.workDir;
-        return { ...settings, onWarning: warn, onProgress: (done) => bar?.show(stage, done) };
+        return { ...settings, onWarning: warn, onProgress: (done) => bar?.show(done) };
       },
       adjust: async (task) =>
         options.mode === undefined ? task : withEarlierForms(task, { out: out!, jobId, options }),
       ports: (task, stage, input) => {
         const usual = taskPorts(task);
-        const source = flowingSourceOf(this.#planned, stage, input, flow) ?? usual.source;
-        const sinks = this.#flowing?.before(usual.sinks) ?? usual.sinks;
+        bar?.start(stage, input === undefined ? this.#rowsBefore(stage) : rowCountOf(inputs[input]!));
+        const source = pipelinedSourceOf(this.#planned, stage, input, flow) ?? usual.source;
+        const sinks = this.#pipelined?.before(usual.sinks) ?? usual.sinks;
         return {
           source:
             input === undefined
@@ -241,10 +244,7 @@ export class ChainRun {
       },
       onWarning: warn,
       onOutcome: async (stage, _task, outcome) => {
-        await this.#skipped.endTask();
-        noteSkipped(this.#skips, { stage: stage.id, task: 0 }, outcome.skipped);
-        if (out !== null) this.#saved.add(code.pipeline!, stage, outcome);
-        if (out !== null) await this.#keepOutputs(stage, outcome, out);
+        await this.#endStage(stage, outcome);
         // Otherwise a loop would keep the rows of all its rounds.
         for (const id of stage.after)
           if (lastReaders.get(id) === stage.id && id in workDirs) await area.removeFolder(workDirs[id]!);
@@ -259,6 +259,24 @@ export class ChainRun {
     });
     this.#scope.warnings.check();
     return Object.fromEntries(run.counters);
+  }
+
+  async #endStage(stage: Stage, outcome: TaskOutcome): Promise<void> {
+    const { out } = this.#spec;
+    await this.#skipped.endTask();
+    if (outcome.outputs.length === 0) this.#shuffled.set(stage.id, outcome.metrics.recordsOut);
+    noteSkipped(this.#skips, { stage: stage.id, task: 0 }, outcome.skipped);
+    if (out === null) return;
+    this.#saved.add(this.#planned.code.pipeline!, stage, outcome);
+    await this.#keepOutputs(stage, outcome, out);
+  }
+
+  /** Returns how many rows a stage reads, if they are all that one other stage has written. Bytes are read too far ahead. */
+  #rowsBefore({ id, after }: Stage): number | undefined {
+    const isShared = this.#spec.plan.stages.some(
+      (other) => other.id !== id && other.after.includes(after[0]!),
+    );
+    return after.length === 1 && !isShared ? this.#shuffled.get(after[0]!) : undefined;
   }
 
   #skipListenerOf(source: number | undefined): SkipListener {

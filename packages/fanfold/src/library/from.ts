@@ -15,7 +15,7 @@ import type {
 import { guess } from "@fanfold/job";
 import { Chain, type ChainRunner, chainFrom, chainLoop, claimChecks } from "@fanfold/planner";
 import { bytesOfPipe } from "./pipe-input.js";
-import { iterate, show, toArray } from "./read-rows.js";
+import { countRows, iterate, show, toArray } from "./read-rows.js";
 import { save, saveFiles, saveFolder } from "./save-rows.js";
 
 const claiming =
@@ -27,6 +27,7 @@ const claiming =
 
 const runner: ChainRunner = {
   toArray: claiming(toArray),
+  count: claiming(countRows),
   iterate: claiming(iterate),
   show: claiming(show),
   save: claiming(save),

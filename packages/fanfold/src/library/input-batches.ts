@@ -1,7 +1,7 @@
 /** Reads a whole input for the one task of its stage. */
 import { isUint8Array } from "node:util/types";
 import { sourceFailed, withRowNumber } from "@fanfold/formats";
-import type { Split } from "@fanfold/job";
+import { isMapObject, isSetObject, type Split } from "@fanfold/job";
 import type { ChainInput } from "@fanfold/planner";
 import type { RecordBatch, RecordSource } from "@fanfold/records";
 import type { RunScope } from "./run-scope.js";
@@ -30,6 +30,14 @@ export function wholeInput(
     withLine: async (error) => (await source.withLine?.(error, latest)) ?? error,
     lineNumbers: () => source.lineNumbers?.({ ranges: splits.flatMap(({ ranges }) => ranges) }),
   };
+}
+
+/** Returns the number of an input's rows, if that is known without reading it. */
+export function rowCountOf(input: ChainInput): number | undefined {
+  if (input.type === "source") return (input.format as { readonly rowCount?: number }).rowCount;
+  if (input.type !== "rows") return undefined;
+  const { rows } = input;
+  return Array.isArray(rows) ? rows.length : isSetObject(rows) || isMapObject(rows) ? rows.size : undefined;
 }
 
 function batchOf(records: readonly unknown[], first: number): RecordBatch {

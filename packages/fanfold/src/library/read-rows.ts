@@ -1,16 +1,17 @@
-/** `toArray()`, `for await` and `show()`: runs whose rows go to the program. */
+/** `toArray()`, `count()`, `for await` and `show()`: runs whose rows go to the program. */
 import { basename } from "node:path";
 import { isThenable } from "@fanfold/dataflow";
 import {
   type ChainOptions,
   copyOf,
+  count as counting,
   FanfoldError,
   hasMoreThanFields,
   hasToJson,
   savedForm,
   shownOption,
 } from "@fanfold/job";
-import { type Chain, reopenChecks } from "@fanfold/planner";
+import { Chain, reopenChecks } from "@fanfold/planner";
 import type { SinkFactory } from "@fanfold/records";
 import { rowTable } from "@fanfold/tables";
 import { checkHasRows, planChains } from "./chain-plan.js";
@@ -25,9 +26,23 @@ class RowsUnwanted extends FanfoldError {
   }
 }
 
-export async function toArray(chain: Chain, options: ChainOptions = {}): Promise<unknown[]> {
+export function toArray(chain: Chain, options: ChainOptions = {}): Promise<unknown[]> {
+  return allRows("toArray", chain, options);
+}
+
+export async function countRows(of: Chain, options: ChainOptions = {}): Promise<unknown> {
+  if (typeof options !== "object")
+    throw new FanfoldError(
+      "USAGE",
+      "count() takes only the options of a run. To count some rows, filter() them first.",
+    );
+  const chain = new Chain({ type: "step", of, method: "total", given: ["count()", counting()] }, of.runner);
+  return (await allRows("count", chain, options))[0];
+}
+
+async function allRows(method: string, chain: Chain, options: ChainOptions): Promise<unknown[]> {
   const rows: unknown[] = [];
-  await inRunScope({ method: "toArray", outputs: { chain }, options, names: chainOptions }, (scope) =>
+  await inRunScope({ method, outputs: { chain }, options, names: chainOptions }, (scope) =>
     read(chain, { take: (row) => rows.push(row) }, scope),
   );
   return rows;

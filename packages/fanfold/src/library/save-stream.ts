@@ -10,7 +10,7 @@ import { chainOptions, inRunScope, type RunScope } from "./run-scope.js";
 import { StreamSinks } from "./stream-sinks.js";
 import { type OutputStream, TakenOutput } from "./taken-output.js";
 
-const flowing: readonly WriterSpec["kind"][] = ["csv", "tsv", "jsonLines", "textLines", "own"];
+const streamed: readonly WriterSpec["kind"][] = ["csv", "tsv", "jsonLines", "textLines", "own"];
 
 export async function saveStream(
   of: Chain,
@@ -22,7 +22,7 @@ export async function saveStream(
   const outputs = { rows: new Chain({ type: "step", of, method: "write", given: [format] }, of.runner) };
   const write = async (scope: RunScope): Promise<Omit<SaveResult, "warnings">> => {
     const { kind } = checkedWriter(format);
-    const out = flowing.includes(kind) ? null : join(scope.dir, "output");
+    const out = streamed.includes(kind) ? null : join(scope.dir, "output");
     const run = new ChainRun(await planChains(outputs, out, scope, true), scope);
     const sinks = new StreamSinks(output);
     try {

@@ -256,7 +256,7 @@ export class CsvRecords {
       fallback: (block, context) => this.#rows(block, context),
       skipping: (block, context) => this.#rows(block, context),
       make: (block, numberer) => made.read(block, numberer),
-      parts: (block, numberer, path) => made.parts(block, numberer, path),
+      parts: (block, numberer, whole) => made.parts(block, numberer, whole),
     };
   }
 

@@ -119,7 +119,7 @@ export function projectingParser(
     fallback: (block, context) => jsonLineBatch(block, context, project, bigints),
     skipping: skippingMalformed((block, context) => format.fallback(block, context)),
     make: (block, numberer) => columns.read(block, numberer),
-    parts: (block, numberer, path) => columns.parts(block, numberer, path),
+    parts: (block, numberer, whole) => columns.parts(block, numberer, whole),
   };
   // A decimal may need the text of its line.
   return isWhole || fitsScanner(layout) || hasDecimals(fields)

@@ -33,7 +33,7 @@ export interface BlockFormat {
   /** Parses all records of a block with the WebAssembly kernels. */
   make(block: RecordBlock, numberer: TextNumberer): MadeRecords;
   /** Parses the same records into batches of columns, if they are objects. */
-  parts?(block: RecordBlock, numberer: TextNumberer, path: string): Iterable<RecordBatch>;
+  parts?(block: RecordBlock, numberer: TextNumberer, whole: RecordBatch): Iterable<RecordBatch>;
 }
 
 /** State that lasts while one split is read. It borrows a `TextNumberer` on first use. */
@@ -193,7 +193,7 @@ class BlockBatch implements RecordBatch {
     if (parts === undefined || this.#isLong || this.#fallback !== undefined) return undefined;
     return () => {
       this.wasInColumns = true;
-      return parts(this.block, this.#session.get(), this.path);
+      return parts(this.block, this.#session.get(), this);
     };
   }
 

@@ -46,7 +46,7 @@ export class ColumnRecords {
   read(block: RecordBlock, numberer: TextNumberer): MadeRecords {
     let records: readonly unknown[] = [];
     const parts: { readonly first: number; readonly batch: RecordBatch }[] = [];
-    for (const batch of this.parts(block, numberer, "", false)) {
+    for (const batch of this.parts(block, numberer, { path: "", inputBytes: 0 }, false)) {
       parts.push({ first: records.length, batch });
       const more = batch.columns === undefined ? batch.records : rowsOf(batch.columns, this.#isTuple);
       if (records.length === 0) records = batch.columns === undefined ? [...more] : more;
@@ -66,7 +66,7 @@ export class ColumnRecords {
   *parts(
     block: RecordBlock,
     numberer: TextNumberer,
-    path: string,
+    { path, inputBytes }: Pick<RecordBatch, "path" | "inputBytes">,
     keepsBytes: boolean = this.#keepsBytes,
   ): Generator<RecordBatch, void, undefined> {
     const reader = this.#readerOf(numberer);
@@ -81,7 +81,8 @@ export class ColumnRecords {
       if (columns !== undefined) {
         const starts = reader.starts(scan.records).slice();
         const offsetOf = (index: number): number => block.offset + block.start + starts[index]! - from;
-        yield new ColumnsBatch({ path, offsetOf, inputBytes: 0 }, { count: scan.records, columns });
+        const own = Math.floor((inputBytes * (scan.end - at)) / (to - from));
+        yield new ColumnsBatch({ path, offsetOf, inputBytes: own }, { count: scan.records, columns });
         at = scan.end;
         if (!scan.needsFallback) continue;
       }

@@ -48,6 +48,11 @@ export interface AggregatorRoom {
    * the sorted list, and may be called once per `finish`.
    */
   numbers(): { add(value: number): void; atRanks(ranks: readonly number[]): readonly number[] };
+  /**
+   * Returns a table of counts that spills to disk. `totals` gives at least the values that were added since its last call, and may
+   * be called once per `finish`. The engines of releases before 0.8.0 lack it.
+   */
+  counts?(): { add(value: unknown, count: number): void; totals(): Iterable<readonly [unknown, number]> };
 }
 
 /** A summary of many numbers, which is enough for `sum`, `count`, `mean`, `min` and `max`. */
@@ -75,17 +80,21 @@ export type AggregatorKind =
   | "max"
   | "mean"
   | "median"
+  | "percentile"
+  | "mode"
   | "variance"
   | "stddev"
   | "corr"
   | "quantiles"
   | "first"
+  | "last"
   | "collect"
   | "distinct"
   | "topK"
   | "maxBy"
   | "minBy"
   | "pivot"
+  | "describe"
   | "all"
   | "own";
 

@@ -79,7 +79,9 @@ export function countOfCondition(result: unknown): number {
 export function notNumeric(kind: string, value: unknown): FanfoldError {
   const type = keyTypeOf(value) ?? typeof value;
   let advice =
-    type === "object" ? `; specify a field, as in ${kind}("price"${kind === "quantiles" ? ", …" : ""})` : "";
+    type === "object"
+      ? `; specify a field, as in ${kind}("price"${["quantiles", "percentile"].includes(kind) ? ", …" : ""})`
+      : "";
   if (isPromiseObject(value)) advice = "; is an await missing?";
   return new FanfoldError(
     "USER_CODE_FAILED",
@@ -242,6 +244,30 @@ export function first(of?: Taken): Aggregator<never, unknown> {
     initial: () => undefined,
     add: (state: State, value) => state ?? [copyOf(value)],
     merge: (state: State, later: State) => state ?? later,
+    finish: (state: State) => state?.[0],
+  });
+}
+
+/**
+ * Returns the last value in input order, or a field of it, even if it is missing.
+ *
+ * @example
+ * sales.total("result", last("price"))
+ * // 8
+ */
+export function last<V>(): Aggregator<V, V>;
+export function last<V, R>(of: (value: V) => R): Aggregator<V, R>;
+export function last<F extends string, T, _Inferred>(
+  field: UntypedField<T, F>,
+): Aggregator<T, T[F & keyof T]>;
+export function last<F extends string, T extends WithField<F, unknown>>(field: F): Aggregator<T, T[F]>;
+export function last(of?: Taken): Aggregator<never, unknown> {
+  type State = readonly [unknown] | undefined;
+  return ofField(of, {
+    kind: "last",
+    initial: () => undefined,
+    add: (_state: State, value) => [copyOf(value)],
+    merge: (state: State, later: State) => later ?? state,
     finish: (state: State) => state?.[0],
   });
 }

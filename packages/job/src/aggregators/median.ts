@@ -1,5 +1,6 @@
-/** The `median` aggregator. It keeps all numbers of a key, and spills them to disk if there are many. */
+/** The aggregators `median` and `percentile`. They keep all numbers of a key, and spill them to disk if there are many. */
 
+import { FanfoldError } from "../errors/fanfold-error.js";
 import { isMissing } from "../values/key-order.js";
 import type { Aggregator, AggregatorRoom, FieldOf, Missing, WithField } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
@@ -34,11 +35,18 @@ class Numbers {
     }
   }
 
-  get median(): number {
+  /** Returns the number at this share of the sorted list, interpolated between its neighbours. */
+  at(share: number): number {
     if (this.#count === 0) return Number.NaN;
-    const ranks = [Math.ceil(this.#count / 2) - 1, Math.floor(this.#count / 2)];
+    const place = (this.#count - 1) * share;
+    const ranks = [Math.floor(place), Math.ceil(place)];
     const [low, high] = (this.#stored?.atRanks(ranks) ?? this.#heldAt(ranks)) as readonly [number, number];
-    return Number.isFinite(low + high) ? (low + high) / 2 : low / 2 + high / 2;
+    const part = place - ranks[0]!;
+    if (low === high) return low;
+    if (part === 0.5 && Number.isFinite(low + high)) return (low + high) / 2;
+    return part !== 0.5 && Number.isFinite(high - low)
+      ? low + part * (high - low)
+      : (1 - part) * low + part * high;
   }
 
   #heldAt(ranks: readonly number[]): readonly number[] {
@@ -75,11 +83,44 @@ export function median<F extends string>(
   field: F,
 ): Aggregator<WithField<F, number | bigint | Missing>, number>;
 export function median(of?: Taken): Aggregator<never, number> {
-  return ofField(of, {
-    kind: "median",
+  return ofField(of, atShare("median", 0.5));
+}
+
+/**
+ * Finds the exact value below which this share of the values lies, from 0 to 1. Between two values it interpolates linearly, like
+ * SQL's `percentile_cont`. Otherwise it works as `median` does.
+ *
+ * @throws `JOB_INVALID` for a share outside 0 to 1.
+ * @example
+ * sales.total("result", percentile("price", 0.75))
+ * // 6.5
+ */
+export function percentile(share: number): Aggregator<number | bigint | Missing, number>;
+export function percentile<V>(
+  of: NoInfer<FieldOf<V, number | bigint>> | ((value: V) => number | bigint | Missing),
+  share: number,
+): Aggregator<V, number>;
+export function percentile<F extends string>(
+  field: F,
+  share: number,
+): Aggregator<WithField<F, number | bigint | Missing>, number>;
+export function percentile(...given: readonly unknown[]): Aggregator<never, number> {
+  const share = given.at(-1);
+  if (typeof share !== "number" || !(share >= 0 && share <= 1) || given.length > 2)
+    throw new FanfoldError(
+      "JOB_INVALID",
+      'percentile: the last argument must be one number from 0 to 1, as in percentile("price", 0.9) for the 90th percentile',
+    );
+  const of = given.length > 1 ? (given[0] as Taken) : undefined;
+  return ofField(of, { ...atShare("percentile", share), args: [share] });
+}
+
+function atShare(kind: "median" | "percentile", share: number): Aggregator<never, number> {
+  return {
+    kind,
     initial: (room) => new Numbers(room),
     add: (numbers: Numbers, value) => {
-      if (!isMissing(value) && !Number.isNaN(value)) numbers.add(numberOf(value, "median") + 0);
+      if (!isMissing(value) && !Number.isNaN(value)) numbers.add(numberOf(value, kind) + 0);
       return numbers;
     },
     save: ({ held }: Numbers) => held,
@@ -87,6 +128,6 @@ export function median(of?: Taken): Aggregator<never, number> {
       for (const value of later) numbers.add(value);
       return numbers;
     },
-    finish: (numbers: Numbers) => numbers.median,
-  });
+    finish: (numbers: Numbers) => numbers.at(share),
+  };
 }

@@ -106,7 +106,7 @@ function isUnordered(value: Key): boolean {
  * Throws if a value cannot be ordered. Only the first part of a tuple must have an order, so that
  * `[day, row]` finds the latest row. Objects in later parts tie.
  */
-function checkOrdered(value: unknown, kind: string): void {
+export function checkOrdered(value: unknown, kind: string): void {
   const type = keyTypeOf(value);
   if (type === "tuple") checkOrdered((value as readonly unknown[])[0], kind);
   if (type !== undefined) return;

@@ -71,16 +71,16 @@ export function range(first: number, second?: number, step = 1): Source<number> 
     throw formatInvalid(
       "range takes whole numbers, as in range(10) or range(1, 11, 2), and its step cannot be 0",
     );
-  return defineSource({
+  const rowCount = Math.max(0, Math.ceil((end - start) / step));
+  const source = defineSource({
     name: "range",
-    splits: () =>
-      partsOf(Math.max(0, Math.ceil((end - start) / step))).map(
-        ([from, to]) => [start + from * step, to - from, step] as const,
-      ),
+    splits: () => partsOf(rowCount).map(([from, to]) => [start + from * step, to - from, step] as const),
     *read([least, count, stride]) {
       for (let index = 0; index < count; index += 1) yield least + index * stride;
     },
   });
+  // For the progress bar of a script.
+  return Object.defineProperty(source, "rowCount", { value: rowCount });
 }
 
 function partsOf(count: number): readonly (readonly [start: number, end: number])[] {

@@ -1,5 +1,6 @@
 /** The types of rows that differ in their fields. `flat-rows.ts` says why they begin with `unknown extends …`. */
-import type { Flat, JoinedRow, JoinOnKind } from "./flat-rows.js";
+import type { Flat } from "./flat-rows.js";
+import type { JoinedRow, JoinOnKind } from "./joined-rows.js";
 
 type FieldOfAny<T> = T extends unknown ? keyof T : never;
 type ValueOfAny<T, N> = T extends unknown ? (N extends keyof T ? T[N] : never) : never;

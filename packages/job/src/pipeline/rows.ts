@@ -6,29 +6,21 @@
  */
 
 import type { Aggregator, FieldOf } from "../aggregators/aggregator.js";
+import type { FieldSummary } from "../aggregators/describing.js";
 import type { AnyJob, OutputPair } from "../definition.js";
 import type { ResourceNeeds } from "../resources.js";
 import type { StepKey } from "../values/key.js";
-import type { AsyncOptions, BatchOptions, CallContext, Duration, TextVersion } from "./async-steps.js";
+import type { AsyncOptions, BatchOptions, CallContext, TextVersion } from "./async-steps.js";
 import type { BranchRows, BranchTests, SplitBy, SplitOptions } from "./branches.js";
 import type { CheckRules } from "./checks.js";
-import type {
-  Flat,
-  JoinedRow,
-  JoinFields,
-  JoinOnKind,
-  NewNames,
-  OfKnownFields,
-  Prefixed,
-  Renamed,
-  UnlessClashing,
-} from "./flat-rows.js";
+import type { Flat, KeysNamed, NamedKeys, NewNames, OfKnownFields, Renamed } from "./flat-rows.js";
 import type { Joined, JoinKind } from "./joined-pairs.js";
+import type { AsOfOptions, JoinedRow, JoinFields, JoinOnKind, Prefixed } from "./joined-rows.js";
 import type { KeyField, KeyFields, KeyIn, KeysOf, Order } from "./key-fields.js";
 import type { OutputSteps } from "./output-steps.js";
 import type { Given, NoSides, Planned, planned, Sides, StepContext, Value } from "./planned.js";
 import type { IfFieldsDiffer, IfVariants, JoinedVariants, United, Variants } from "./row-unions.js";
-import type { Runnable } from "./runnable.js";
+import type { CountingSteps, Runnable } from "./runnable.js";
 import type { WindowFunction } from "./window-functions.js";
 
 /** Overrides the name of a step, which by default is derived from its fields. */
@@ -38,7 +30,7 @@ type StepOptions = { readonly name?: string };
  * The rows at some point of a pipeline. Steps without a name run in the same tasks as their neighbours. A named step
  * gathers rows from all tasks, and its name appears in progress reports, errors and `explain`.
  */
-export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
+export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, OutputSteps<T> {
   readonly [planned]: "rows";
   /**
    * Maps each row to a new row. `side` names values of earlier steps, which `f` gets as its second argument.
@@ -200,7 +192,7 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
   drop<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Omit<T, F>> & Variants<T, F>>;
   /**
    * Adds fields that depend on the neighbouring rows of a group, like SQL's `OVER (PARTITION BY … ORDER BY …)`. Without `by`, all rows
-   * form one group. Rows that tie in `order` keep a repeatable order. This is the input order, or the order of their hashes after a
+   * form one group. Only `overGroup` needs no `order`; it then gets the rows as `first` does. Rows that tie in `order` keep a repeatable order. This is the input order, or the order of their hashes after a
    * step that regroups or joins rows. A window keeps the order of an earlier one with the same `by` and `order`, if only `filter`,
    * `select`, `withFields`, `rename` and `drop` are between them and leave those fields unchanged.
    *
@@ -212,12 +204,12 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
    * // { shop: "a", soFar: 2 }, { shop: "a", soFar: 10 }, { shop: "b", soFar: 5 }
    */
   window<R>(
-    over: { readonly by?: KeyFields<T>; readonly order: Order<T>; readonly name?: string },
+    over: { readonly by?: KeyFields<T>; readonly order?: Order<T>; readonly name?: string },
     fields: { readonly [N in keyof R]: WindowFunction<T, R[N]> },
   ): Rows<Flat<Omit<T, keyof R> & R> & Variants<T, keyof R, R>>;
   /**
    * Keeps the first `rows` rows (default 1) of each group, in this order. Each task drops the other rows before the shuffle. `rows` is
-   * at most 10,000. Groups and ties are the same as in `window`.
+   * at most 10,000. Groups and ties are the same as in `window`. Without `order`, it keeps the rows that come first, as `first` does. A union or a join has no defined order.
    *
    * @example
    * sales.distinctOn("shop", { order: "-day" })
@@ -225,7 +217,7 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
    */
   distinctOn(
     by: KeyFields<T>,
-    options: { readonly order: Order<T>; readonly rows?: number; readonly name?: string },
+    options?: { readonly order?: Order<T>; readonly rows?: number; readonly name?: string },
   ): Rows<T>;
   /**
    * Joins each row with the latest row of `other` that has the same `by` and whose `on` is not after its own, or with the next one if
@@ -247,14 +239,7 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
     const Prefix extends string = never,
   >(
     other: Rows<U>,
-    options: {
-      readonly by?: By | readonly By[];
-      readonly on: UnlessClashing<On, T, U, By | On, Prefix>;
-      readonly direction?: "backward" | "forward";
-      readonly tolerance?: number | bigint | Duration;
-      readonly prefix?: Prefix;
-      readonly name?: string;
-    },
+    options: AsOfOptions<T, U, By, On, Prefix>,
   ): Rows<
     JoinedRow<T, Prefixed<T, U, By, Prefix>, "left"> & JoinedVariants<T, Prefixed<T, U, By, Prefix>, "left">
   >;
@@ -292,17 +277,32 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
   broadcast(): Rows<T>;
   /**
    * Gives one flat row per distinct combination of the fields, with the result of each aggregator. Missing values form one group.
-   * `groupBy([], …)` returns exactly one row, even if the input is empty.
+   * `groupBy([], …)` returns exactly one row, even if the input is empty. An object names the keys, each a field or a function of the
+   * row, as in `groupBy({ shop: "shop", isCheap: (row) => row.price < 5 }, …)`. The aggregators do not see those keys.
    *
    * @example
    * sales.groupBy("shop", { orders: count(), revenue: sum("price") })
    * // { shop: "a", orders: 2, revenue: 10 }, { shop: "b", orders: 1, revenue: 5 }
    */
+  groupBy<const K extends NamedKeys<T>, R = Record<never, never>>(
+    keys: K,
+    aggregators?: { readonly [N in keyof R]: Aggregator<T, R[N]> },
+    options?: StepOptions,
+  ): Rows<Flat<KeysNamed<T, K> & R>>;
   groupBy<const F extends FieldOf<T, StepKey>, R = Record<never, never>>(
     fields: F | readonly F[],
     aggregators?: { readonly [N in keyof R]: Aggregator<T, R[N]> },
     options?: StepOptions,
   ): Rows<Flat<Pick<T, F> & R>>;
+  /**
+   * Summarizes flat rows in one pass, with a row for each field: its `type`, how many values are `missing`, an estimate of the
+   * `distinct` ones, and its `min`, `max` and `mean`. The rows may have up to 2,000 fields. `min` and `max` mix types, so Parquet cannot store them.
+   *
+   * @example
+   * sales.select("price").describe()
+   * // { field: "price", type: "number", missing: 0, distinct: 3, min: 2, max: 8, mean: 5 }
+   */
+  describe(): Rows<FieldSummary>;
   /**
    * Sorts over all output files by these fields; `"-price"` is descending. Missing values come last in both directions. `NaN` comes
    * just before them.
@@ -402,8 +402,8 @@ export interface Rows<T> extends Planned, Runnable<T>, OutputSteps<T> {
    * Do not use it if the calls change what the input has yet to read. A job gives the same rows, but keeps its barriers.
    *
    * @example
-   * sales.pipelined().mapAsync("price", async (sale) => sale.price).limit(2)
-   * // 2, 5
+   * sales.pipelined().mapAsync("price", async (sale) => sale.price)
+   * // 2, 5, 8
    */
   pipelined(): Rows<T>;
   /**

@@ -34,7 +34,7 @@ export interface ChainOptions extends WarningOptions {
   readonly onSkipped?: (skipped: Skipped) => unknown;
   /** The folder for the results of async steps with `cache`. Default: `.fanfold-cache`, beside an output folder or else in the working directory. */
   readonly cacheDir?: string;
-  /** Shows a progress bar if standard error is a terminal. */
+  /** Shows the progress of each stage, with its rate and the time left, if standard error is a terminal. */
   readonly progress?: boolean;
   /** Receives each warning. Default: `process.emitWarning`. */
   readonly onWarning?: (text: string) => void;
@@ -112,6 +112,17 @@ export interface Runnable<T> extends AsyncIterable<T> {
     options?: ChainOptions,
   ): Promise<SaveResult>;
   save(sink: TransactionalSink<T>, options?: SaveOptions): Promise<SaveResult>;
+}
+
+export interface CountingSteps {
+  /**
+   * Runs the chain, and returns the number of its rows. In a job, use `total("rows", count())` instead.
+   *
+   * @example
+   * const even = await from([1, 2, 3, 4]).filter((n) => n % 2 === 0).count();
+   * if (even !== 2) throw new Error(String(even));
+   */
+  count(options?: ChainOptions): Promise<number>;
 }
 
 /** A chain that ends in `writeBatches`. Awaiting it runs it once, with the default options. */

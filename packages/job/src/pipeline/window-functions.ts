@@ -11,7 +11,15 @@ export interface WindowFunction<in T, out R> {
 
 /** The unchecked arguments of a window function. */
 export interface WindowCall {
-  readonly windowFunction: "rowNumber" | "rank" | "lag" | "lead" | "running" | "rolling";
+  readonly windowFunction:
+    | "rowNumber"
+    | "rank"
+    | "lag"
+    | "lead"
+    | "running"
+    | "rolling"
+    | "overGroup"
+    | "fillDown";
   readonly given: readonly unknown[];
 }
 
@@ -76,6 +84,28 @@ export function lead<T, F extends keyof T & string>(
 }
 
 /**
+ * Returns the latest value of a field that is not missing, up to this row of the group. Before the first one, it stays missing.
+ *
+ * @example
+ * sales.withFields({ high: (row) => (row.price === 5 ? 5 : undefined) }).window({ order: "price" }, { result: fillDown("high") }).map((row) => row.result)
+ * // undefined, 5, 5
+ */
+export function fillDown<T, F extends keyof T & string>(field: F): WindowFunction<T, T[F]> {
+  return called("fillDown", field);
+}
+
+/**
+ * Aggregates all rows of the group, and gives the result to each of them, like SQL's `OVER (PARTITION BY …)`. It needs no `order`.
+ *
+ * @example
+ * sales.window({ by: "shop" }, { result: overGroup(sum("price")) }).orderBy("price").map((row) => row.result)
+ * // 10, 5, 10
+ */
+export function overGroup<T, R>(by: Aggregator<T, R>): WindowFunction<T, R> {
+  return called("overGroup", by);
+}
+
+/**
  * Aggregates the rows from the first of the group to this one, like SQL's `ROWS UNBOUNDED PRECEDING`.
  *
  * @example
@@ -87,7 +117,10 @@ export function running<T, R>(by: Aggregator<T, R>): WindowFunction<T, R> {
 }
 
 /**
- * Aggregates the last `rows` rows, including this one. With `range`, it aggregates the rows whose `order` field is less than that
+ * Aggregates the last `rows` rows, including this one, and also the next `following` rows. So `{ rows: 4, following: 3 }` is a centred
+ * week of days.
+ *
+ * With `range`, it aggregates the rows whose `order` field is less than that
  * far before this row's, including all ties: `"7d"` is this day and the six before it. The range of dates is a duration, and that of
  * numbers a number. A range needs an `order` of one field. Unlike SQL's `RANGE … PRECEDING`, it excludes a row that is exactly that
  * far away. Rows in which the field is missing form a range of their own.
@@ -98,7 +131,9 @@ export function running<T, R>(by: Aggregator<T, R>): WindowFunction<T, R> {
  */
 export function rolling<T, R>(
   by: Aggregator<T, R>,
-  last: { readonly rows: number } | { readonly range: number | bigint | Duration },
+  last:
+    | { readonly rows: number; readonly following?: number }
+    | { readonly range: number | bigint | Duration },
 ): WindowFunction<T, R> {
   return called("rolling", by, last);
 }

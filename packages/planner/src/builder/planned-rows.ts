@@ -4,7 +4,9 @@
  */
 
 import {
+  type Aggregator,
   type AnyJob,
+  describing,
   fieldsTakenBy,
   type Input,
   type JoinKind,
@@ -12,6 +14,7 @@ import {
   type Keyed,
   type Rows,
   resourcesOf,
+  summaryFields,
 } from "@fanfold/job";
 import { checkFields, fieldList, shown } from "../schema.js";
 import type { RowFunction } from "../step-kind.js";
@@ -25,16 +28,19 @@ import type { KindOfStep } from "../steps/known-steps.js";
 import type { MapAsyncStep } from "../steps/map-async.js";
 import { orderOf } from "../steps/order-by.js";
 import { renamedFields } from "../steps/rename.js";
-import { type SortedGroups, sortedGroupsOf } from "../steps/sorted-groups.js";
 import { fieldsOfWindow, windowFieldOf } from "../steps/window.js";
 import { type AsyncMethod, callPolicyOf } from "./call-policy.js";
 import { addCheck, verdictSides } from "./check-steps.js";
+import { areNamedKeys, computedKeysOf } from "./computed-keys.js";
 import { withSpreadCount } from "./distinct-count.js";
 import { pairsOf } from "./job-pairs.js";
 import { rightSideOf } from "./joined-side.js";
 import { type KeyOf, type MethodsOf, Planned, PlannedValue } from "./planned.js";
 import { sharesOf, splitOptions } from "./split-arguments.js";
 import { byCalls, WrittenRows } from "./written-rows.js";
+
+type Names = readonly string[];
+type AnyAggregator = Aggregator<unknown, unknown>;
 
 const windowOptions = { by: ["partitionBy"], order: ["orderBy"], name: [] };
 const distinctOptions = { order: ["orderBy"], rows: ["limit"], name: [] };
@@ -111,7 +117,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 
   select(...given: readonly unknown[]): PlannedRows {
-    return this.#then({ type: "select", of: this.step, fields: this.#fields("select", given.flat()) });
+    return this.#then({ type: "select", of: this.step, fields: this.knownFields("select", given.flat()) });
   }
 
   withFields(given: unknown, side?: unknown): PlannedRows {
@@ -131,7 +137,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
 
   rename(given: unknown): PlannedRows {
     const entries = this.entries("rename", given, 'fields with their new names, as in { id: "customer" }');
-    const fields = this.#fields(
+    const fields = this.knownFields(
       "rename",
       entries.map(([field]) => field),
       0,
@@ -147,13 +153,18 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 
   drop(...given: readonly unknown[]): PlannedRows {
-    return this.#then({ type: "drop", of: this.step, fields: this.#fields("drop", given.flat()), names: [] });
+    return this.#then({
+      type: "drop",
+      of: this.step,
+      fields: this.knownFields("drop", given.flat()),
+      names: [],
+    });
   }
 
   window(over: unknown, given: unknown): PlannedRows {
     const entries = this.entries("window", given, "window functions, as in { n: rowNumber() }");
     return this.checked("window", () => {
-      const groups = this.#groups("window", fieldsOf("the first argument", over, windowOptions));
+      const groups = this.sortedGroups("window", fieldsOf("the first argument", over, windowOptions));
       const computed = entries.map(([field, call]) => windowFieldOf(field, call, groups));
       for (const each of computed) if ("by" in each) this.aggregator(groups.name, each.by);
       checkFields(this.schema, fieldsOfWindow(computed));
@@ -162,11 +173,11 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     });
   }
 
-  distinctOn(by: unknown, given: unknown): PlannedRows {
+  distinctOn(by: unknown, given: unknown = {}): PlannedRows {
     return this.checked("distinctOn", () => {
       const options = fieldsOf<typeof distinctOptions>("the second argument", given, distinctOptions);
       const rows = whole("rows", options.rows ?? 1, 1, distinctRowsMax);
-      const groups = this.#groups("distinct", { ...options, by: by ?? null });
+      const groups = this.sortedGroups("distinct", { ...options, by: by ?? null });
       return this.#then({ type: "distinctOn", of: this.step, ...groups, rows });
     });
   }
@@ -179,7 +190,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       const sides = { of: this.step, other: other.step, ...keys };
       const step = {
         type: "joinOn",
-        name: this.#name("joinOn", { name }, `join on ${keys.left.join(", ")}`),
+        name: this.stepName("joinOn", { name }, `join on ${keys.left.join(", ")}`),
         ...sides,
         ...(isFilter(keys.kind) ? {} : rightSideOf(this.list, sides, prefix)),
       } as const;
@@ -194,7 +205,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       const { name: own, prefix } = options as { readonly name?: unknown; readonly prefix?: unknown };
       const sides = { of: this.step, other: rows.step, left: match.by, right: [...match.by, match.on] };
       const { other, right } = rightSideOf(this.list, sides, prefix, [match.on]);
-      const name = this.#name("joinAsOf", { name: own }, `join as of ${match.on}`);
+      const name = this.stepName("joinAsOf", { name: own }, `join as of ${match.on}`);
       const step = {
         type: "joinAsOf",
         name,
@@ -234,18 +245,31 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 
   groupBy(given: unknown, by: unknown = {}, options?: unknown): PlannedRows {
-    const fields = this.#fields("groupBy", given, 0);
+    if (areNamedKeys(given)) return this.#groupByComputed(given, by, options);
+    if (typeof given === "function")
+      throw this.list.invalid(
+        "groupBy needs a name for a computed key, as in groupBy({ month: (row) => … }, …)",
+      );
+    const fields = this.knownFields("groupBy", given, 0);
     const entries = this.entries("groupBy", by, "aggregators, as in { orders: count() }");
     const results = entries.map(([result]) => result);
     const aggregators = entries.map(([result, each]) => this.aggregator(result, each));
-    this.checked("groupBy", () => {
-      fieldList([...fields, ...results]);
-      checkFields(this.schema, aggregators.flatMap(fieldsTakenBy));
+    const usual = fields.length === 0 ? "total" : `by ${fields.join(", ")}`;
+    return this.#grouped(fields, results, aggregators, this.stepName("groupBy", options, usual));
+  }
+
+  describe(): PlannedRows {
+    const name = this.list.freeName("describe");
+    const aggregators = [describing(this.list.fieldsOf(this.step))];
+    const all = this.#then({
+      type: "groupBy",
+      name,
+      of: this.step,
+      fields: [],
+      results: ["fields"],
+      aggregators,
     });
-    const name = this.#name("groupBy", options, fields.length === 0 ? "total" : `by ${fields.join(", ")}`);
-    const own = { type: "groupBy", name, of: this.step, aggregators } as const;
-    const planned = fields.length === 0 ? withSpreadCount(this.list, own) : own;
-    return this.#then({ ...planned, fields, results });
+    return all.flatMap((row: { readonly fields: unknown }) => row.fields).select(summaryFields);
   }
 
   orderBy(given: unknown, options?: unknown): PlannedRows {
@@ -256,7 +280,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     );
     return this.#then({
       type: "orderBy",
-      name: this.#name("orderBy", options, `order by ${[given].flat().join(", ")}`),
+      name: this.stepName("orderBy", options, `order by ${[given].flat().join(", ")}`),
       of: this.step,
       ...order,
     });
@@ -267,7 +291,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       throw this.list.invalid(`limit takes a whole number of at least 0, not ${shown(rows)}`);
     return this.#then({
       type: "limit",
-      name: this.#name("limit", options, `limit ${rows}`),
+      name: this.stepName("limit", options, `limit ${rows}`),
       of: this.step,
       rows,
     });
@@ -287,13 +311,17 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       throw this.list.invalid(
         "distinct compares whole rows; for some fields, use select() before it, or groupBy()",
       );
-    return this.#then({ type: "distinct", name: this.#name("distinct", options, "distinct"), of: this.step });
+    return this.#then({
+      type: "distinct",
+      name: this.stepName("distinct", options, "distinct"),
+      of: this.step,
+    });
   }
 
   sample(share: unknown, seed: unknown = 0): PlannedRows {
     if (typeof share !== "number" || !(share >= 0 && share <= 1))
       throw this.list.invalid(`sample takes a fraction from 0 to 1, not ${shown(share)}`);
-    return this.#then({ type: "sample", of: this.step, share, seed: this.#seed("sample", seed) });
+    return this.#then({ type: "sample", of: this.step, share, seed: this.seedOf("sample", seed) });
   }
 
   split(given: unknown, options: unknown = {}): Readonly<Record<string, PlannedRows>> {
@@ -303,7 +331,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     );
     const labels = [...branches.map(([label]) => label), "rest"];
     // All rounds of a loop share their counters.
-    const prefix = this.#name("split", { name }, "split")
+    const prefix = this.stepName("split", { name }, "split")
       .replace(/#\d+(?=\/|$)/g, "")
       .slice(-100);
     const of = this.list.add({
@@ -314,8 +342,8 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       runs: branches.flatMap(([label, f]) =>
         typeof f === "function" ? this.function<RowFunction>(f, `split: the branch ${label}`) : [],
       ),
-      by: by === undefined ? by : this.#fieldsOrFunction("split: by", by),
-      seed: this.#seed("split", seed),
+      by: by === undefined ? by : this.fieldsOrFunction("split: by", by),
+      seed: this.seedOf("split", seed),
       side: this.sides(side, "split"),
     });
     return Object.fromEntries(
@@ -329,7 +357,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 
   shuffle(given: unknown = 0): PlannedRows {
-    const step = { type: "shuffle", seed: this.#seed("shuffle", given) } as const;
+    const step = { type: "shuffle", seed: this.seedOf("shuffle", given) } as const;
     const of = this.list.add({ ...step, name: this.list.freeName("spread"), of: this.step, isSecond: false });
     return this.#then({ ...step, name: this.list.freeName("shuffle"), of, isSecond: true });
   }
@@ -340,6 +368,34 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
 
   writeBatches(name: unknown, f: unknown, options: unknown): WrittenRows {
     return new WrittenRows(this.#calls("writeBatches", name, f, options), byCalls, undefined);
+  }
+
+  #groupByComputed(keys: object, by: unknown, options: unknown): PlannedRows {
+    const entries = this.entries("groupBy", by, "aggregators, as in { orders: count() }");
+    const [names, results] = [Object.keys(keys), entries.map(([result]) => result)];
+    for (const key of Object.values(keys)) if (typeof key === "function") this.function(key, "groupBy");
+    const given = entries.map(([result, each]) => this.aggregator(result, each));
+    const { added, read, fields, aggregators } = this.checked("groupBy", () => {
+      fieldList([...names, ...results]);
+      checkFields(this.schema, given.flatMap(fieldsTakenBy));
+      return computedKeysOf(keys, given);
+    });
+    const step = { fields: Object.keys(added), runs: Object.values(added), side: {}, hoistedFor: read };
+    const rows = step.runs.length === 0 ? this : this.#then({ type: "withFields", of: this.step, ...step });
+    const name = this.stepName("groupBy", options, `by ${names.join(", ") || "nothing"}`);
+    const grouped = rows.#grouped(rows.knownFields("groupBy", fields, 0), results, aggregators, name);
+    const renamed = fields.flatMap((field, n) => (field === names[n] ? [] : [[field, names[n]]]));
+    return renamed.length === 0 ? grouped : grouped.rename(Object.fromEntries(renamed));
+  }
+
+  #grouped(fields: Names, results: Names, aggregators: readonly AnyAggregator[], name: string): PlannedRows {
+    this.checked("groupBy", () => {
+      fieldList([...fields, ...results]);
+      checkFields(this.schema, aggregators.flatMap(fieldsTakenBy));
+    });
+    const own = { type: "groupBy", name, of: this.step, aggregators } as const;
+    const planned = fields.length === 0 ? withSpreadCount(this.list, own) : own;
+    return this.#then({ ...planned, fields, results });
   }
 
   #calls(method: AsyncMethod, given: unknown, f: unknown, options: unknown): PlannedRows {
@@ -371,43 +427,9 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return this instanceof KeyedRows ? new KeyedRows(this.list, this.list.add(step)) : this.#then(step);
   }
 
-  #name(method: string, options: unknown, fallback: string): string {
-    if (options === undefined) return this.list.freeName(fallback);
-    if (typeof options !== "object" || options === null || Object.keys(options).some((key) => key !== "name"))
-      throw this.list.invalid(`the last argument of ${method} must be { name }, not ${shown(options)}`);
-    const { name } = options as { readonly name?: unknown };
-    return name === undefined ? this.list.freeName(fallback) : this.list.name(name);
-  }
-
-  #groups(
-    stem: string,
-    options: { readonly by?: unknown; readonly order?: unknown; readonly name?: unknown },
-  ): SortedGroups & { readonly name: string } {
-    const groups = sortedGroupsOf(options, this.list.steps[this.step]!.schema, this.schema);
-    const fallback = groups.by.length === 0 ? stem : `${stem} by ${groups.by.join(", ")}`;
-    return { ...groups, name: this.#name(stem, { name: options.name }, fallback) };
-  }
-
-  #seed(method: string, seed: unknown = 0): number {
-    if (typeof seed === "number" && Number.isFinite(seed)) return seed;
-    throw this.list.invalid(`the seed of ${method} must be a number, not ${shown(seed)}`);
-  }
-
-  #fieldsOrFunction(what: string, given: unknown): readonly string[] | KeyOf {
-    return typeof given === "function" ? this.function<KeyOf>(given, what) : this.#fields(what, given);
-  }
-
   #rows(method: string, given: unknown): PlannedRows {
     if (given instanceof PlannedRows && given.list === this.list) return given;
     throw this.list.invalid(`${method} takes rows of this plan, not ${shown(given)}`);
-  }
-
-  #fields(method: string, given: unknown, least = 1): readonly string[] {
-    return this.checked(method, () => {
-      const fields = fieldList(given, least);
-      checkFields(this.schema, fields);
-      return fields;
-    });
   }
 }
 

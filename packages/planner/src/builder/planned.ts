@@ -2,6 +2,7 @@
  * Defines `Planned`, the base class of the step handles that `plan` works with, and `PlannedValue`, the
  * handle to a step that produces a single value.
  */
+
 import {
   type Aggregator,
   FanfoldError,
@@ -10,9 +11,10 @@ import {
   type Value,
   warningsOfPart,
 } from "@fanfold/job";
-import { checkFields, SampledSchema, type Schema, StepMistake, shown } from "../schema.js";
+import { checkFields, fieldList, SampledSchema, type Schema, StepMistake, shown } from "../schema.js";
 import type { RowFunction, SideSteps } from "../step-kind.js";
 import type { KindOfStep } from "../steps/known-steps.js";
+import { type SortedGroups, sortedGroupsOf } from "../steps/sorted-groups.js";
 import type { StepList } from "./step-list.js";
 
 /**
@@ -49,6 +51,10 @@ export class Planned {
 
   toArray(): never {
     return refuseRun("toArray");
+  }
+
+  count(): never {
+    return refuseRun("count");
   }
 
   iterate(): never {
@@ -120,6 +126,40 @@ export class Planned {
         throw new StepMistake(`it takes an object of named ${what}`);
       return Object.entries(given);
     });
+  }
+
+  protected stepName(method: string, options: unknown, fallback: string): string {
+    if (options === undefined) return this.list.freeName(fallback);
+    if (typeof options !== "object" || options === null || Object.keys(options).some((key) => key !== "name"))
+      throw this.list.invalid(`the last argument of ${method} must be { name }, not ${shown(options)}`);
+    const { name } = options as { readonly name?: unknown };
+    return name === undefined ? this.list.freeName(fallback) : this.list.name(name);
+  }
+
+  protected seedOf(method: string, seed: unknown = 0): number {
+    if (typeof seed === "number" && Number.isFinite(seed)) return seed;
+    throw this.list.invalid(`the seed of ${method} must be a number, not ${shown(seed)}`);
+  }
+
+  protected fieldsOrFunction(what: string, given: unknown): readonly string[] | KeyOf {
+    return typeof given === "function" ? this.function<KeyOf>(given, what) : this.knownFields(what, given);
+  }
+
+  protected knownFields(method: string, given: unknown, least = 1): readonly string[] {
+    return this.checked(method, () => {
+      const fields = fieldList(given, least);
+      checkFields(this.schema, fields);
+      return fields;
+    });
+  }
+
+  protected sortedGroups(
+    stem: string,
+    options: { readonly by?: unknown; readonly order?: unknown; readonly name?: unknown },
+  ): SortedGroups & { readonly name: string } {
+    const groups = sortedGroupsOf(options, this.list.steps[this.step]!.schema, this.schema);
+    const fallback = groups.by.length === 0 ? stem : `${stem} by ${groups.by.join(", ")}`;
+    return { ...groups, name: this.stepName(stem, { name: options.name }, fallback) };
   }
 
   protected keyFunctions(

@@ -1,5 +1,7 @@
 /** The steps that `plan` has made so far, and their names. */
+
 import { FanfoldError, hasLateFields, isSwitchedOff, WarningList } from "@fanfold/job";
+import { typesOfAll } from "../column-types.js";
 import { cannot, joinedEffects } from "../effects/effects.js";
 import { mayAddFields } from "../function-fields.js";
 import { nameIn, type PipelineSteps, type Step } from "../pipeline-steps.js";
@@ -111,6 +113,15 @@ export class StepList {
       isHarmless,
       isPure: isHarmless && cannot(effects, "hasState", "draws"),
     };
+  }
+
+  /** Returns the fields that a step is known to have, with their types where those are known too. */
+  fieldsOf(id: number): ReadonlyMap<string, string | undefined> {
+    const types = typesOfAll({ ...this.#pipeline, steps: this.steps }, "kept")[id]!;
+    const names = [...(this.steps[id]!.schema?.keys() ?? []), ...types.keys()];
+    return new Map(
+      names.map((name) => [name, types.get(name)?.elements ? undefined : types.get(name)?.type]),
+    );
   }
 
   /**

@@ -34,6 +34,7 @@ export interface BoundInput {
 
 const refusing: ChainRunner = {
   toArray: () => refuseRun("toArray"),
+  count: () => refuseRun("count"),
   iterate: () => refuseRun("iterate"),
   show: () => refuseRun("show"),
   run: () => refuseRun("writeBatches"),

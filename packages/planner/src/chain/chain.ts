@@ -53,7 +53,7 @@ export type Link =
   /** The first argument of a round's function. */
   | { readonly type: "last" };
 
-const runMethods = ["toArray", "iterate", "show", "save"] as const;
+const runMethods = ["toArray", "count", "iterate", "show", "save"] as const;
 
 /** Implements `Runnable` and `RunnableWrite` of `job`. */
 export type ChainRunner = Readonly<

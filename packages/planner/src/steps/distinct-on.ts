@@ -24,9 +24,9 @@ export const distinctOn: StepKind<DistinctOnStep> = {
       ? { type: "shuffle", sides: [inOneTask(of, id)], tasks: "one" }
       : { type: "shuffle", sides: [byKey(of, id)], tasks: "partitions", cut: "keys" },
   args: ({ by, order, descending, rows }) => [by, order, descending, rows],
-  // In any other order, ties are broken by the hash of the whole row.
+  // Otherwise, ties are broken by the hash of the whole row.
   uses: ({ by, order }, wanted, { isInInputOrder }) =>
-    isInInputOrder() ? unionOf(new Set([...by, ...order]), wanted) : undefined,
+    order.length === 0 || isInInputOrder() ? unionOf(new Set([...by, ...order]), wanted) : undefined,
   paths: ({ by, order }, wanted) => [...[...by, ...order].map((field) => [field]), ...wanted],
   schema: (_step, [schema]) => schema,
   functions: undefined,

@@ -1,4 +1,4 @@
-import { checkFields, fieldList, type Schema, StepMistake } from "../schema.js";
+import { checkFields, fieldList, type Schema } from "../schema.js";
 import type { Needs } from "../step-kind.js";
 import { orderOf } from "./order-by.js";
 
@@ -21,7 +21,7 @@ export function sortedGroupsOf(
 ): SortedGroups {
   const by = fieldList(groups, 0);
   checkFields(all, by);
-  if (order === undefined) throw new StepMistake('it needs an order, such as { order: "time" }');
+  if (order === undefined) return { by, order: [], descending: [] };
   const { fields, descending } = orderOf(order, schema, all);
   return { by, order: fields, descending };
 }

@@ -16,8 +16,14 @@ export type WindowField =
   | { readonly type: "rowNumber" }
   | { readonly type: "rank"; readonly isDense: boolean }
   | { readonly type: "lag" | "lead"; readonly field: string; readonly rows: number }
-  | { readonly type: "running"; readonly by: AnyAggregator }
-  | { readonly type: "lastRows"; readonly by: AnyAggregator; readonly rows: number }
+  | { readonly type: "fillDown"; readonly field: string }
+  | { readonly type: "running" | "overGroup"; readonly by: AnyAggregator }
+  | {
+      readonly type: "lastRows";
+      readonly by: AnyAggregator;
+      readonly rows: number;
+      readonly following?: number;
+    }
   | { readonly type: "lastRange"; readonly by: AnyAggregator; readonly range: Distance };
 
 /** Adds or replaces fields that depend on the neighbouring rows of a group. */
@@ -34,6 +40,8 @@ export interface WindowStep extends SortedGroups {
 export function windowFieldOf(name: string, call: unknown, { order }: SortedGroups): WindowField {
   const { windowFunction: type, given = [] } = (call ?? {}) as Partial<WindowCall>;
   const [first, second] = given;
+  if (order.length === 0 && type !== undefined && type !== "overGroup")
+    throw new StepMistake(`it needs an order for ${type}(), such as { order: "time" }`);
   switch (type) {
     case "rowNumber":
       return { type };
@@ -48,7 +56,10 @@ export function windowFieldOf(name: string, call: unknown, { order }: SortedGrou
     case "lag":
     case "lead":
       return { type, field: fieldList([first])[0]!, rows: rowCount(`the rows of ${type}()`, second ?? 1, 0) };
+    case "fillDown":
+      return { type, field: fieldList([first])[0]! };
     case "running":
+    case "overGroup":
       return { type, by: aggregatorIn(type, first) };
     case "rolling":
       return rollingOf(aggregatorIn(type, first), second, order);
@@ -69,13 +80,21 @@ function aggregatorIn(type: string, by: unknown): AnyAggregator {
 }
 
 function rollingOf(by: AnyAggregator, last: unknown, order: readonly string[]): WindowField {
-  const { rows, range } = fieldsOf<{ rows: 0; range: 0 }>("the second argument of rolling()", last, {
-    rows: [],
-    range: [],
-  });
+  const { rows, range, following } = fieldsOf<{ rows: 0; range: 0; following: 0 }>(
+    "the second argument of rolling()",
+    last,
+    {
+      rows: [],
+      range: [],
+      following: [],
+    },
+  );
   if ((rows === undefined) === (range === undefined))
     throw new StepMistake('rolling() takes either rows or a range, as in { rows: 7 } or { range: "7d" }');
-  if (range === undefined) return { type: "lastRows", by, rows: rowCount("the rows of rolling()", rows, 1) };
+  const later = following !== undefined && { following: rowCount("following", following, 0) };
+  if (range === undefined)
+    return { type: "lastRows", by, rows: rowCount("the rows of rolling()", rows, 1), ...later };
+  if (later) throw new StepMistake("rolling() takes following only with rows, and not with a range");
   if (order.length > 1) throw new StepMistake("rolling() with a range needs an order of exactly one field");
   const distance = distanceOf("range", range);
   if (distance.amount === 0) throw new StepMistake("the range of rolling() must be above 0");
@@ -107,9 +126,9 @@ export const window: StepKind<WindowStep> = {
     fields,
     computed.map((each) => ("by" in each ? { ...each, by: aggregatorSignature(each.by) } : each)),
   ],
-  // In any other order, ties are broken by the hash of the whole row.
+  // Otherwise, ties are broken by the hash of the whole row.
   uses: ({ by, order, fields, computed }, wanted, { isInInputOrder, top }) =>
-    isInInputOrder()
+    order.length === 0 || isInInputOrder()
       ? unionOf(
           new Set([...by, ...order, ...fieldsOfWindow(computed)]),
           fieldsOfAggregators(

@@ -34,7 +34,7 @@ export interface Note {
 interface Claim extends Pick<Entry, "job" | "output"> {
   /** Set from a failed batch until a retry succeeds. */
   readonly hasFailed: boolean;
-  /** A flowing write changes it regularly, because it may have no transaction for a long time. */
+  /** A pipelined write changes it regularly, because it may have no transaction for a long time. */
   readonly renewedMs?: number;
 }
 

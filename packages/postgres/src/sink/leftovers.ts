@@ -85,7 +85,7 @@ async function endOf(
 ): Promise<"commit" | "abort" | undefined> {
   if (isEarlierRound(job, ownJob)) return "abort";
   const notes = await ledger.notesOf(job);
-  // A flowing write renews its notes for as long as it runs.
+  // A pipelined write renews its notes for as long as it runs.
   const isRenewed = staged?.isFlowing && notes.length > 0;
   if (staged !== undefined && !isRenewed && Date.now() - staged.stagedMs > keptDays * 24 * hourMs)
     return "abort";

@@ -1,5 +1,5 @@
-/** Keeps the batches of a flowing write out of the pages that its own run has yet to read. */
-import type { FlowingTransaction } from "@fanfold/job";
+/** Keeps the batches of a pipelined write out of the pages that its own run has yet to read. */
+import type { PipelinedTransaction } from "@fanfold/job";
 import type { Client } from "pg";
 import { reachedTables } from "../server/table-catalog.js";
 import type { PagedRead } from "../source/paged-read.js";
@@ -13,7 +13,7 @@ export type ReadGuard = (client: Client, staging: string) => Promise<void>;
 export async function readGuardOf(
   opening: Client,
   table: TargetTable,
-  { pagedReads, warn }: FlowingTransaction,
+  { pagedReads, warn }: PipelinedTransaction,
 ): Promise<ReadGuard> {
   const database = await databaseOf(opening);
   const { rows } = await opening.query<{ id: number; related: number[] }>(

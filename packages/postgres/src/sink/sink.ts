@@ -12,10 +12,10 @@
  */
 
 import {
-  type FlowingTransaction,
   type LoadingTransaction,
   type MergeCounts,
   namesKnownTo,
+  type PipelinedTransaction,
   type SinkExtension,
   type SinkFlow,
   type SinkState,
@@ -36,7 +36,6 @@ import { codeOf } from "../server/server-errors.js";
 import { checkServer, PostgresError } from "../server/server-options.js";
 import { primaryKeyOf } from "../server/table-catalog.js";
 import type { PostgresRow } from "../values/copied-rows.js";
-import { canFlow, FlowingWrite, hasAllColumns } from "./flowing-write.js";
 import {
   beginWriting,
   type Entry,
@@ -49,6 +48,7 @@ import {
 import { noteOwner, settleLeftovers } from "./leftovers.js";
 import { abortOutput, commitOutput, goneError } from "./outcomes.js";
 import { markOwnInput, readMarkOf } from "./own-input.js";
+import { canFlow, hasAllColumns, PipelinedWrite } from "./pipelined-write.js";
 import { watchingBlockers } from "./prepared-blockers.js";
 import { descriptionOf, rowCheckOf } from "./row-check.js";
 import { rowStream } from "./row-stream.js";
@@ -203,14 +203,14 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     });
   }
 
-  flowOf(transaction: FlowingTransaction, first: unknown): SinkFlow | undefined {
+  flowOf(transaction: PipelinedTransaction, first: unknown): SinkFlow | undefined {
     if (!hasAllColumns(this.#options, first)) return undefined;
     const session = async (client: Client): Promise<SinkSession> => (await this.#session(client))!;
     const target = async ({ client, ledger }: SinkSession): Promise<TargetTable> => ({
       ...(await this.#open(client, ledger, false)).table,
       read: await this.#readMark(ledger, transaction),
     });
-    return new FlowingWrite({ options: this.#options, session, target }, transaction);
+    return new PipelinedWrite({ options: this.#options, session, target }, transaction);
   }
 
   async commit(transaction: SinkTransaction): Promise<void> {

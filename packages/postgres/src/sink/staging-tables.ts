@@ -56,7 +56,7 @@ export interface StagedOutput {
   readonly merge?: MergePlan;
   /** Set if the output changes only the rows with its staged keys. `columns` is absent if it may delete them. */
   readonly scope?: { readonly key: readonly string[]; readonly columns?: readonly string[] } | undefined;
-  /** Set if the table has no rows to publish, but the keys that a `FlowingWrite` has written so far. */
+  /** Set if the table has no rows to publish, but the keys that a `PipelinedWrite` has written so far. Ledgers store this name. */
   readonly isFlowing?: true;
   readonly stagedMs: number;
   /** Set if the rows are those of new files. */
@@ -123,7 +123,7 @@ export class StagingTables {
     );
   }
 
-  /** Creates the staging table of a flowing write of the `given` columns. */
+  /** Creates the staging table of a pipelined write of the `given` columns. */
   async beginFlow(entry: Entry, table: TargetTable, given: readonly string[]): Promise<StagedOutput> {
     const name = this.nameOf(entry);
     const staged: StagedOutput = { ...outlineOf(entry, table, given), statements: [], isFlowing: true };
@@ -133,7 +133,7 @@ export class StagingTables {
     return staged;
   }
 
-  /** Stores one batch of a flowing write in a table that the current transaction must drop again. */
+  /** Stores one batch of a pipelined write in a table that the current transaction must drop again. */
   async stageBatch(entry: Entry, table: TargetTable, rows: RowStream): Promise<Omit<StagedRows, "unset">> {
     const own = { ...entry, stagingTable: `${entry.stagingTable}_batch` };
     // It is merged at once, and so needs no index.

@@ -1,4 +1,4 @@
-/** The keys that the batches of a flowing write have had, so that a repeated key is treated as it is within one batch. */
+/** The keys that the batches of a pipelined write have had, so that a repeated key is treated as it is within one batch. */
 import type { MergeCounts } from "@fanfold/job";
 import type { Client } from "pg";
 import { quotedIdentifier } from "../server/quoting.js";

@@ -4,11 +4,11 @@ import {
   columnSpecs,
   defineSource,
   FanfoldError,
-  type FlowingContext,
   generated,
   literalCode,
   type NestedColumns,
   type OptionNames,
+  type PipelinedContext,
   type Source,
   type SourceContext,
   shownOption,
@@ -156,7 +156,7 @@ function ownerOf({ table }: Reading): string {
 async function* rowsOf(
   reading: Reading,
   split: PostgresSplit,
-  context: FlowingContext,
+  context: PipelinedContext,
 ): AsyncGenerator<unknown, void, undefined> {
   const { pagedReads } = context;
   // The first split reads all rows, because the snapshot of a later one would have the run's own writes.

@@ -6,9 +6,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import {
   FanfoldError,
-  type FlowingTransaction,
   type MergeCounts,
   ownField,
+  type PipelinedTransaction,
   type SinkFlow,
   type Warning,
 } from "@fanfold/job";
@@ -66,10 +66,10 @@ export function hasAllColumns({ columns = [], deleteIf }: PostgresSinkOptions, f
   );
 }
 
-export class FlowingWrite implements SinkFlow {
+export class PipelinedWrite implements SinkFlow {
   readonly batchRows: number;
   readonly #host: FlowHost;
-  readonly #transaction: FlowingTransaction;
+  readonly #transaction: PipelinedTransaction;
   readonly #entry: Entry;
   #session: SinkSession | undefined;
   #target: Target | undefined;
@@ -79,7 +79,7 @@ export class FlowingWrite implements SinkFlow {
   #timer: NodeJS.Timeout | undefined;
   #renewal: Promise<void> | undefined;
 
-  constructor(host: FlowHost, transaction: FlowingTransaction) {
+  constructor(host: FlowHost, transaction: PipelinedTransaction) {
     this.batchRows = host.options.commitEvery!;
     this.#host = host;
     this.#transaction = transaction;

@@ -4,7 +4,7 @@ import {
   describeThrown,
   extensionOf,
   FanfoldError,
-  type FlowingTransaction,
+  type PipelinedTransaction,
   type SinkFlow,
   sinkWarner,
 } from "@fanfold/job";
@@ -21,11 +21,11 @@ const batchBytes: number = 16 * 1024 * 1024;
  * Returns `undefined` if the rows must wait for the commit: when a check or another output could still fail the run, or a later
  * stage could read what has been written.
  */
-export function flowingSinkOf(
+export function pipelinedSinkOf(
   { code, spec, params }: PlannedChains,
   scope: RunScope,
-  run: Pick<FlowingTransaction, "jobId" | "pagedReads">,
-): FlowingSink | undefined {
+  run: Pick<PipelinedTransaction, "jobId" | "pagedReads">,
+): PipelinedSink | undefined {
   const { steps, outputs } = code.pipeline!;
   const { name: output, of, sink } = outputs[0]!;
   const flow = extensionOf(sink)?.flow;
@@ -33,12 +33,12 @@ export function flowingSinkOf(
   if (steps.some((step) => step.type === "verdict" && !step.warns)) return undefined;
   if (spec.plan.stages.filter((stage) => stage.steps?.outputs.includes(output)).length > 1) return undefined;
   const { signal, warn } = scope;
-  return new FlowingSink(output, scope, (first) =>
+  return new PipelinedSink(output, scope, (first) =>
     flow({ ...run, jobName: spec.name, output, params, signal, warn: sinkWarner(warn) }, first),
   );
 }
 
-export class FlowingSink {
+export class PipelinedSink {
   readonly output: string;
   readonly #scope: RunScope;
   readonly #stop = new AbortController();

@@ -27,7 +27,7 @@ interface Row extends CallRow {
   isCalled?: true;
 }
 
-interface FlowingStep {
+interface PipelinedStep {
   readonly id: number;
   readonly step: StepOf<"mapAsync">;
   readonly push: (row: unknown) => void;
@@ -43,11 +43,11 @@ const batchWaitMs = 500;
 /** Bounds the time between two looks at the event loop. */
 const rowsPerTurn = 256;
 
-export class FlowingCalls implements FlowNode {
+export class PipelinedCalls implements FlowNode {
   readonly id: number;
   readonly hasLimit: boolean;
   dueMs: number = Number.POSITIVE_INFINITY;
-  readonly #parts: FlowingStep;
+  readonly #parts: PipelinedStep;
   readonly #flow: Flow;
   /** The rows that have arrived, but have no place in the queue yet. */
   readonly #arrived = new RowQueue<CallRow>();
@@ -74,7 +74,7 @@ export class FlowingCalls implements FlowNode {
   #hasWarned = false;
   readonly #closing = new AbortController();
 
-  constructor(parts: FlowingStep, flow: Flow) {
+  constructor(parts: PipelinedStep, flow: Flow) {
     const { concurrency = 1, size = 1 } = parts.step.policy;
     this.id = parts.id;
     this.hasLimit = parts.demand?.hasLimit === true;
@@ -99,6 +99,11 @@ export class FlowingCalls implements FlowNode {
 
   isBlocked(): boolean {
     return this.#arrived.length > 0 || !this.#hasRoom;
+  }
+
+  get passedShare(): number {
+    const { passed, taken } = this.#counts;
+    return taken === 0 ? 1 : passed / taken;
   }
 
   get isIdle(): boolean {

@@ -1,16 +1,16 @@
 import { SourceRecords } from "@fanfold/formats";
-import type { FlowingContext, Stage } from "@fanfold/job";
+import type { PipelinedContext, Stage } from "@fanfold/job";
 import { workOf } from "@fanfold/planner";
 import type { RecordSource } from "@fanfold/records";
 import type { PlannedChains } from "./chain-plan.js";
 
-interface Flow extends Required<Pick<FlowingContext, "pagedReads">> {
+interface Flow extends Required<Pick<PipelinedContext, "pagedReads">> {
   /** The output that is written as its rows come, if any. */
   readonly output: string | undefined;
 }
 
 /** Returns the reader of a source that has to wait for calls or writes in its own stage; otherwise `undefined`. */
-export function flowingSourceOf(
+export function pipelinedSourceOf(
   { code, params }: PlannedChains,
   stage: Stage,
   input: number | undefined,
@@ -23,6 +23,6 @@ export function flowingSourceOf(
   if (!makesCalls && !outputs.some(({ name }) => name === output)) return undefined;
   // A custom source may fall silent after any row.
   if (!reader.isPlain) return new SourceRecords(reader, { params }, 1);
-  const context: FlowingContext = { params, pagedReads };
+  const context: PipelinedContext = { params, pagedReads };
   return new SourceRecords(reader, context);
 }
