@@ -161,7 +161,7 @@ describe("the documentation's samples", () => {
   it("are found", () => {
     expect(samples.filter((sample) => sample.kind === "job").length).toBeGreaterThanOrEqual(5);
     expect(samples.filter((sample) => sample.kind === "program")).toHaveLength(3);
-    expect(samples.filter(({ kind, page }) => kind === "check" && page !== docstrings)).toHaveLength(12);
+    expect(samples.filter(({ kind, page }) => kind === "check" && page !== docstrings)).toHaveLength(17);
     expect(guidePrograms.length).toBeGreaterThanOrEqual(7);
     expect(docstringChecks.length).toBeGreaterThanOrEqual(80);
   });
@@ -194,7 +194,7 @@ describe("the documentation's samples", () => {
 });
 
 async function runSample(index: number, sample: Sample): Promise<void> {
-  const name = /name: "([^"]+)"/.exec(sample.text)?.[1] ?? "";
+  const name = /name: "([^"]+)"/.exec(sample.text)?.[1] ?? "label-reviews";
   const given = inputs[name] ?? "";
   const fileFor = (text: string | Buffer, input = ""): string => {
     const path = join(dir, `${name}${input}.input`);
@@ -211,7 +211,7 @@ async function runSample(index: number, sample: Sample): Promise<void> {
     workers: 1,
   });
   let pairs = 0;
-  for await (const _pair of name === "sort-out" ? run.output("short") : run.output()) pairs += 1;
+  for await (const _pair of run.output()) pairs += 1;
   run.close();
   expect(pairs, `${sample.page}: ${name}`).toBeGreaterThan(0);
 }
