@@ -167,6 +167,12 @@ it("finds the mode of more distinct values than fit in memory, also while it run
   }));
   const options = { memoryBytes: fanfold.memoryBytesMin };
   expect(await rows.groupBy([], { most: mode("text") }).toArray(options)).toEqual([{ most: "value 77" }]);
+  // Without an engine, there is no storage that spills.
+  const alone = mode<number>();
+  const numbers = [...Array(40_000).keys(), 39_000, 39_500, 39_500, 5];
+  expect(
+    alone.finish(numbers.reduce((state, n) => alone.add(state as never, n), alone.initial()) as never),
+  ).toBe(39_500);
   const values = Array.from({ length: 3_000 }, (_, n) => ({ n, value: n < 2_998 ? 5_000 - n : 4_000 }));
   const modes = await from(values)
     .window({ order: "n" }, { most: fanfold.running(mode("value")) })
@@ -221,7 +227,7 @@ it("refuses bad arguments before it reads a row", async () => {
   for (const [chain, message] of [
     [() => rows.total("p", percentile("a", 90)), "from 0 to 1"],
     [() => rows.total("p", percentile("a", [0.5] as never)), "one number"],
-    [() => rows.window({}, { n: rowNumber() }), "needs an order for rowNumber()"],
+    [() => rows.window({}, { n: rowNumber() }), "needs an order"],
     [() => inOrder(rolling(count(), { rows: 1, following: -1 })), "following"],
     [() => inOrder(rolling(count(), { range: 1, following: 1 } as never)), "only with rows"],
     [() => inOrder(fillDown("b" as never)), '"b"'],

@@ -12,11 +12,11 @@ import { appendChunk, chunksIn } from "./chunk-file.js";
 
 type Counted = [value: unknown, count: number];
 
-const files = 32;
+const files = 128;
 /** The heap memory that an entry takes, in addition to its text. */
 const entryBytes = 160;
 /** A group may have several such aggregators, and the merge of its task needs memory too. */
-const share = 1 / 4;
+const share = 1 / 2;
 
 /** The counts of values in memory. */
 export class ValueCounts {
@@ -65,17 +65,19 @@ export class SpillingCounts {
     this.#spill();
     for (let file = 0; file < files; file++) {
       const part = new SpillingCounts(dir, this.#memory, this.#level + 1);
-      for (const bytes of chunksIn(join(dir, String(file))))
-        for (const each of decodeValueAt(bytes, 0, bytes.length) as Counted[]) part.add(...each);
+      for (const bytes of chunksIn(join(dir, String(file)))) {
+        const chunk = decodeValueAt(bytes, 0, bytes.length) as unknown[];
+        for (let at = 0; at < chunk.length; at += 2) part.add(chunk[at], chunk[at + 1] as number);
+      }
       yield* part.totals();
     }
     rmSync(dir, { recursive: true });
   }
 
   #spill(): void {
-    const chunks = Array.from({ length: files }, (): Counted[] => []);
+    const chunks = Array.from({ length: files }, (): unknown[] => []);
     for (const [identity, entry] of this.#held.entries)
-      chunks[(hashOf(identity, this.#level + 1) >>> 0) % files]!.push(entry);
+      chunks[(hashOf(identity, this.#level + 1) >>> 0) % files]!.push(entry[0], entry[1]);
     this.#held = new ValueCounts();
     const encoded = chunks.map((chunk) => encodeValue(chunk));
     try {

@@ -6,13 +6,17 @@ import type { Aggregator, AggregatorRoom, UntypedField, WithField } from "./aggr
 import { ofField, type Taken } from "./composition.js";
 import { checkOrdered } from "./ranking.js";
 
-/** The most distinct values that are held here. More move to the storage that spills to disk, if there is one. */
-const heldMax = 1024;
+/** The most distinct values that are counted here, with and without storage that spills to disk. */
+const heldMax = { withRoom: 1024, without: 2 ** 15 };
 
-type Counted = readonly [value: unknown, count: number];
+type Counted = [value: unknown, count: number];
+/** Values, each followed by a count. A value may occur several times. */
+type Listed = unknown[];
 
 class Counts {
-  readonly held: Map<unknown, [value: unknown, count: number]> = new Map();
+  readonly #held = new Map<unknown, Counted>();
+  /** The values that came when `#held` was full. In a task that only passes them on, a list is far cheaper than a table. */
+  readonly #listed: Listed = [];
   readonly #room: AggregatorRoom | undefined;
   #stored: ReturnType<NonNullable<AggregatorRoom["counts"]>> | undefined;
   /** Counts only grow, so the leader so far spares a running mode a search for each row. */
@@ -20,36 +24,42 @@ class Counts {
   #most = 0;
 
   constructor(room: AggregatorRoom | undefined) {
-    this.#room = room;
+    this.#room = room?.counts && room;
   }
 
-  add(value: unknown, count: number): this {
-    if (this.#stored !== undefined) {
-      this.#stored.add(value, count);
-      return this;
-    }
+  add(value: unknown, count: number, most: number = this.#room ? heldMax.withRoom : heldMax.without): this {
     const identity = identityOf(value);
-    let entry = this.held.get(identity);
-    if (entry === undefined) {
-      entry = [copyOf(value), 0];
-      this.held.set(identity, entry);
-    }
-    entry[1] += count;
-    this.#consider(entry);
-    if (this.held.size > heldMax && this.#room?.counts !== undefined) {
-      this.#stored = this.#room.counts();
-      for (const each of this.held.values()) this.#stored.add(...each);
-      this.held.clear();
+    if (this.#held.size < most && !this.#held.has(identity)) this.#held.set(identity, [copyOf(value), 0]);
+    const entry = this.#held.get(identity);
+    if (entry !== undefined) {
+      entry[1] += count;
+      this.#consider(entry);
+    } else if (this.#room === undefined) this.#listed.push(copyOf(value), count);
+    else {
+      this.#stored ??= this.#room.counts!();
+      this.#stored.add(value, count);
     }
     return this;
   }
 
+  addAll(listed: Listed, most?: number): this {
+    for (let at = 0; at < listed.length; at += 2) this.add(listed[at], listed[at + 1] as number, most);
+    return this;
+  }
+
+  get saved(): Listed {
+    const held: Listed = [];
+    for (const [value, count] of this.#held.values()) held.push(value, count);
+    return held.concat(this.#listed);
+  }
+
   get mode(): unknown {
+    this.addAll(this.#listed.splice(0), Number.POSITIVE_INFINITY);
     for (const each of this.#stored?.totals() ?? []) this.#consider(each);
     return this.#leader;
   }
 
-  #consider([value, count]: Counted): void {
+  #consider([value, count]: Readonly<Counted>): void {
     if (count < this.#most || (count === this.#most && compareKeys(value as Key, this.#leader as Key) >= 0))
       return;
     [this.#leader, this.#most] = [value, count];
@@ -81,11 +91,8 @@ export function mode(of?: Taken): Aggregator<never, unknown> {
       if (typeof value === "object" || typeof value === "function") checkOrdered(value, "mode");
       return counts.add(value === 0 ? 0 : value, 1);
     },
-    save: ({ held }: Counts) => [...held.values()],
-    merge: (counts: Counts, later: readonly Counted[]) => {
-      for (const each of later) counts.add(...each);
-      return counts;
-    },
+    save: (counts: Counts) => counts.saved,
+    merge: (counts: Counts, later: Listed) => counts.addAll(later),
     finish: (counts: Counts) => counts.mode,
   });
 }

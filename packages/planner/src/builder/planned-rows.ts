@@ -28,7 +28,7 @@ import type { KindOfStep } from "../steps/known-steps.js";
 import type { MapAsyncStep } from "../steps/map-async.js";
 import { orderOf } from "../steps/order-by.js";
 import { renamedFields } from "../steps/rename.js";
-import { fieldsOfWindow, windowFieldOf } from "../steps/window.js";
+import { fieldsOfWindow, windowFieldsOf } from "../steps/window.js";
 import { type AsyncMethod, callPolicyOf } from "./call-policy.js";
 import { addCheck, verdictSides } from "./check-steps.js";
 import { areNamedKeys, computedKeysOf } from "./computed-keys.js";
@@ -165,7 +165,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     const entries = this.entries("window", given, "window functions, as in { n: rowNumber() }");
     return this.checked("window", () => {
       const groups = this.sortedGroups("window", fieldsOf("the first argument", over, windowOptions));
-      const computed = entries.map(([field, call]) => windowFieldOf(field, call, groups));
+      const computed = windowFieldsOf(entries, groups);
       for (const each of computed) if ("by" in each) this.aggregator(groups.name, each.by);
       checkFields(this.schema, fieldsOfWindow(computed));
       const fields = entries.map(([field]) => field);

@@ -37,11 +37,21 @@ export interface WindowStep extends SortedGroups {
 }
 
 /** @throws {StepMistake} if the arguments are invalid */
-export function windowFieldOf(name: string, call: unknown, { order }: SortedGroups): WindowField {
+export function windowFieldsOf(
+  entries: readonly (readonly [name: string, call: unknown])[],
+  groups: SortedGroups,
+): readonly WindowField[] {
+  const computed = entries.map(([name, call]) => windowFieldOf(name, call, groups));
+  const isUnordered = computed.length > 0 && computed.every(({ type }) => type === "overGroup");
+  if (groups.order.length > 0 || isUnordered) return computed;
+  throw new StepMistake(
+    'it needs an order, such as { order: "time" }, unless all its functions are overGroup()',
+  );
+}
+
+function windowFieldOf(name: string, call: unknown, { order }: SortedGroups): WindowField {
   const { windowFunction: type, given = [] } = (call ?? {}) as Partial<WindowCall>;
   const [first, second] = given;
-  if (order.length === 0 && type !== undefined && type !== "overGroup")
-    throw new StepMistake(`it needs an order for ${type}(), such as { order: "time" }`);
   switch (type) {
     case "rowNumber":
       return { type };
@@ -95,7 +105,7 @@ function rollingOf(by: AnyAggregator, last: unknown, order: readonly string[]): 
   if (range === undefined)
     return { type: "lastRows", by, rows: rowCount("the rows of rolling()", rows, 1), ...later };
   if (later) throw new StepMistake("rolling() takes following only with rows, and not with a range");
-  if (order.length > 1) throw new StepMistake("rolling() with a range needs an order of exactly one field");
+  if (order.length !== 1) throw new StepMistake("rolling() with a range needs an order of exactly one field");
   const distance = distanceOf("range", range);
   if (distance.amount === 0) throw new StepMistake("the range of rolling() must be above 0");
   return { type: "lastRange", by, range: distance };
