@@ -298,6 +298,7 @@ describe("saving", () => {
         counters: {},
         skippedRecords: 0,
         warnings: [],
+        warningCodes: [],
       });
       if (extension !== "arrow") expect(await ask(`from '${path}'`)).toEqual(rows);
       if (extension === "json") expect(JSON.parse(readFileSync(path, "utf8"))).toEqual(rows);

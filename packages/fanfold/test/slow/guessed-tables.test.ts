@@ -58,11 +58,7 @@ const callsIn = (message: string): Guess[] =>
   [...message.matchAll(/guess\(\{.*?\}\)/g)].map(([call]) => new Function("guess", `return ${call}`)(guess));
 
 const silent = [
-  ...["1.5", "3000000000", "", " ", "NA", "null", "NaN", "-", "1e-3", "-inf", '"1,234.5"'].map((odd) => [
-    "12",
-    odd,
-  ]),
-  ["0.5", "N/A"],
+  ...["1.5", "3000000000", "", " ", "1e-3", "-inf", '"1,234.5"'].map((odd) => ["12", odd]),
   ["true", "NULL"],
   ["9007199254740993", ""],
   ["2024-03-01", "2024-03-01 10:30:00"],
@@ -71,6 +67,8 @@ const silent = [
 ] as [string, string][];
 const named = [
   ...["01067", "12e3", "+491511", "soon", "9007199254740993", "$12.50", '"1,234"'].map((odd) => ["12", odd]),
+  ...["NA", "null", "NaN", "-"].map((odd) => ["12", odd]),
+  ["0.5", "N/A"],
   ["0.5", "NaN"],
   ["0.5", "007"],
   ["true", "maybe"],
@@ -157,7 +155,7 @@ describe("a cell after the sample is read as within it, or named with a call tha
       for (const by of [{ n: count() }, { n: sum("n") }, { n: sum("n"), all: count(), top: max("n") }])
         expect(await outcome(late!.groupBy(keys, by as never))).toStrictEqual({
           rows: await early!.groupBy(keys, by as never).toArray(),
-          message: "",
+          message: odd.includes("NA") ? expect.stringContaining('"NA", which is read as missing') : "",
         });
   });
 
