@@ -402,8 +402,8 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, OutputStep
    * Do not use it if the calls change what the input has yet to read. A job gives the same rows, but keeps its barriers.
    *
    * @example
-   * sales.pipelined().mapAsync("price", async (sale) => sale.price)
-   * // 2, 5, 8
+   * sales.pipelined().mapAsync("price", async (sale) => sale.price).limit(2)
+   * // 2, 5
    */
   pipelined(): Rows<T>;
   /**

@@ -333,7 +333,7 @@ describe("a slow engine", () => {
   });
 });
 
-it("tells a warning of the tasks once, and calls map as the release did where bad records are skipped", async () => {
+it("tells a line of console.warn once, and calls map as the release did where bad records are skipped", async () => {
   const job = jobFile(
     "warning",
     `import { defineJob, textLines, tsv } from "fanfold";
@@ -349,7 +349,7 @@ it("tells a warning of the tasks once, and calls map as the release did where ba
     inputs,
     out,
     skipBadRecords: 2,
-    onWarning: ({ text }) => told.push(text),
+    onPrinted: (line) => told.push(line),
   });
   expect(told).toEqual(["low tide"]);
   expect(Object.values(contentOf(out))).toEqual(["warning\ttide\n", "warning\ttide\n"]);
