@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { sweep } from "../../../test/sweeps.js";
 import { fileOf, rowsIn, temporaryFolder } from "../../formats/test/files.js";
 import { withWarnings } from "../../formats/test/warnings.js";
-import { surveyInput } from "../src/index.js";
+import { commentOf, surveyInput } from "../src/index.js";
 import { readerOf } from "../src/survey/survey.js";
 import { type Cell, columns, localKinds, numberKinds, textKinds } from "./random-columns.js";
 
@@ -39,7 +39,7 @@ function expectFaithful(
   table: readonly (readonly Cell[])[],
 ): void {
   const about = inspect({ ...found, files: undefined, sample: undefined }, { depth: 3 });
-  const notes = found.notes.join("\n");
+  const notes = found.notes.map(commentOf).join("\n");
   expect(found.rows.length, about).toBe(table[0]!.length);
   for (const [index, cells] of table.entries()) {
     const name = `n${"abcd"[index]}`;
