@@ -1,7 +1,7 @@
 /** Steps with computed keys, and those that need the order or the whole of a group. */
 import { aggregated } from "./aggregates.js";
 import { need } from "./draft.js";
-import { fieldOf, isMissing, type Row } from "./plain-values.js";
+import { columnsOf, compare, fieldOf, groupsOf, isMissing, type Row, sumOf } from "./plain-values.js";
 import { literal } from "./source-text.js";
 import { groupBy, groupsBy, keyOf, type Step, sortedGroups } from "./steps.js";
 
@@ -75,6 +75,33 @@ const neighbours: Step = (draft) => {
   );
 };
 
+/** Keeps the row of one field, because the plan may know of fields that no row has. */
+const describeField: Step = (draft) => {
+  const field = draft.field();
+  const kind = columnsOf(draft.rows).get(field);
+  const present = draft.rows.map((row) => fieldOf(row, field)).filter((value) => !isMissing(value));
+  const distinct = groupsOf(present, (value) => value).size;
+  // Above this, the number of distinct values is an estimate.
+  need(distinct <= 1024);
+  const ranked = present.filter((value) => kind !== "bytes" && !Number.isNaN(value)).sort(compare);
+  const hasMean = kind === "number" && ranked.length > 0;
+  draft.isLax ||= ranked.some((value) => Object.is(value, -0));
+  const summary = {
+    field,
+    missing: draft.rows.length - present.length,
+    distinct,
+    min: ranked[0],
+    max: ranked.at(-1),
+    // The mean of bigints and decimals has no exact value to compare with.
+    ...(kind !== "bigint" &&
+      kind !== "decimal" && { mean: hasMean ? Number(sumOf(ranked)) / ranked.length : undefined }),
+  };
+  draft.add(
+    `.describe().filter((row) => row.field === ${literal(field)}).select(${Object.keys(summary).map(literal).join(", ")})`,
+    [summary],
+  );
+};
+
 export const groupSteps: readonly Step[] = [
   groupBy(1, "last", "mode"),
   groupBy(1, "percentile"),
@@ -82,4 +109,5 @@ export const groupSteps: readonly Step[] = [
   firstOfEach,
   overGroup,
   neighbours,
+  describeField,
 ];

@@ -40,6 +40,8 @@ export interface Setting {
   readonly clusterSeed?: number;
   /** Set if a chain gives its rows to `for await`, and through that as an iterable to a second chain. */
   readonly isRelayed?: boolean;
+  /** Set if a chain without a writer ends in `count()`. The run then gives that number as its only row. */
+  readonly isCounted?: boolean;
   /** Absent for a chain. */
   readonly job: JobSetting | undefined;
 }
@@ -125,7 +127,7 @@ interface Output {
 async function runChain({
   question,
   inputs,
-  setting: { writer, clusterSeed, isRelayed },
+  setting: { writer, clusterSeed, isRelayed, isCounted },
   dir,
 }: Run): Promise<Output> {
   const declarations = [...inputsCode(inputs), ...question.declarations];
@@ -134,6 +136,7 @@ async function runChain({
     return { rows: [], files: await runOnCluster(source, clusterSeed, dir) };
   }
   const chain = evaluate<Rows<Row>>(question.code, declarations);
+  if (isCounted) return { rows: [await chain.count(quiet)], files: [] };
   if (writer === undefined)
     return { rows: await (isRelayed ? from(chain.iterate(quiet)) : chain).toArray(quiet), files: [] };
   const file = join(dir, `rows.${writer === "jsonLines" ? "jsonl" : writer}`);

@@ -36,13 +36,14 @@ export function drawSetting(question: Draft, inputRows: number, wanted: Wishes):
   };
   const writers =
     wanted.writer !== undefined || draws.chance(question.isJob ? 0.5 : 0.2) ? writersFor(question) : [];
-  return {
+  const setting = {
     off: rarely(draws.some(switches, draws.one([0.05, 0.3])), []),
     writer: writers.find((name) => name === wanted.writer) ?? draws.one(writers),
     job:
       wanted.job !== undefined || question.isJob || draws.chance(0.7) ? { ...job, ...wanted.job } : undefined,
     isRelayed: draws.chance(0.2),
   };
+  return { ...setting, isCounted: !setting.job && !setting.writer && draws.chance(0.15) };
 }
 
 /** Returns the writers from whose files the answer can be read back. */

@@ -236,7 +236,12 @@ function draftOf(parts: Question, inputs: readonly Input[], draws: Draws): Draft
   }
 }
 
-function differenceOf(rows: readonly unknown[], { question, setting: { writer } }: Run): string | undefined {
+function differenceOf(rows: readonly unknown[], { question, setting }: Run): string | undefined {
+  const { writer, isCounted } = setting;
+  if (isCounted)
+    return rows[0] === question.rows.length
+      ? undefined
+      : `count() is ${rows[0]}, not ${question.rows.length}`;
   const likeness: Likeness =
     writer === "csv" ? "cell" : writer ? "written" : question.isLax ? "key" : "exact";
   const textsOf = (own: readonly unknown[]): string[] => {
