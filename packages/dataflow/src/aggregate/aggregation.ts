@@ -11,6 +11,7 @@ import { type Aggregator, aggregatorName, fieldCode, generated, takenOf } from "
 import { isPlainScalar, type MemoryBudget, type NumericFold, ValueEncoder } from "@fanfold/records";
 import { checkOfShuffle } from "../checks/field-check.js";
 import type { Observer } from "../checks/observer.js";
+import type { Pace } from "../pace.js";
 import type { EmitTarget, Shuffle } from "../shuffle-spec.js";
 import { Accumulators } from "./accumulators.js";
 import type { Combine, RunCombiner } from "./combine-groups.js";
@@ -56,6 +57,7 @@ interface ReadingTask {
   readonly observer: Observer;
   readonly memory: MemoryBudget;
   readonly workDir: string;
+  readonly pace: Pace;
 }
 
 export interface AggregatingTarget {
@@ -89,7 +91,7 @@ function ofStates(shuffle: Shuffle): Aggregation {
     },
     sum: undefined,
     hashed: () => undefined,
-    groupFold: (task) => foldOfStates(by, roomOf(task)),
+    groupFold: (task) => foldOfStates(by, roomOf(task), task.pace),
   };
 }
 

@@ -6,6 +6,7 @@
 import type { Aggregator } from "@fanfold/job";
 import { decodeValueAt, isNumberHead } from "@fanfold/records";
 import type { GroupStream } from "../group/group-stream.js";
+import type { Pace } from "../pace.js";
 import type { TaskRoom } from "./accumulator.js";
 import { Accumulators } from "./accumulators.js";
 import {
@@ -18,21 +19,28 @@ import {
 
 type AnyAggregator = Aggregator<unknown, unknown>;
 
+/** Merging a state of this size takes far longer than reading the clock. */
+const largeStateBytes = 2 ** 14;
+
 /** Consumes the rest of a group and returns its aggregate. */
 export type GroupFold = (groups: GroupStream) => unknown;
 
 /** Returns the fold of groups whose values are the saved states of an aggregator. */
-export function foldOfStates(by: AnyAggregator, room: TaskRoom): GroupFold {
+export function foldOfStates(by: AnyAggregator, room: TaskRoom, pace: Pace): GroupFold {
   const states = new Accumulators(by, room);
-  return (groups) => mergeStates(groups, states).finish(0);
+  return (groups) => mergeStates(groups, states, pace).finish(0);
 }
 
 /** Consumes the rest of the group, and returns `states` with its merged states as the group 0. */
-export function mergeStates(groups: GroupStream, states: Accumulators): Accumulators {
+export function mergeStates(groups: GroupStream, states: Accumulators, pace?: Pace): Accumulators {
   const { view } = groups;
   states.size = 0;
   states.growTo(1);
-  for (; groups.isInGroup; groups.advance()) states.merge(0, view.bytes, view.valueStart, view.valueEnd);
+  for (; groups.isInGroup; groups.advance()) {
+    states.merge(0, view.bytes, view.valueStart, view.valueEnd);
+    // One group may be the whole task, and the executor collects garbage only when it hears of progress.
+    if (view.valueEnd - view.valueStart >= largeStateBytes) pace?.report();
+  }
   return states;
 }
 

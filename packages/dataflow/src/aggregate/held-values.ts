@@ -4,11 +4,12 @@
  * full.
  */
 
-import type { AggregatorRoom } from "@fanfold/job";
-import { ValueCounts } from "./spilling-counts.js";
+import { type AggregatorRoom, copyOf, identityOf } from "@fanfold/job";
 
 /** The heap memory that an entry of a set takes, in addition to its text. */
 const entryBytes = 64;
+/** The same for a value with its count. */
+const countedBytes = 160;
 /** The memory that a double takes in an array, which may have grown to twice its length. */
 const numberBytes = 16;
 
@@ -30,12 +31,18 @@ export class HeldValues implements AggregatorRoom {
   }
 
   counts(): ReturnType<NonNullable<AggregatorRoom["counts"]>> {
-    const [all, changed] = [new ValueCounts(), [] as (readonly [unknown, number])[]];
+    const all = new Map<unknown, [value: unknown, count: number]>();
+    const changed: (readonly [unknown, number])[] = [];
     return {
       add: (value, count) => {
-        const before = all.bytes;
-        changed.push(all.add(value, count));
-        this.bytes += all.bytes - before;
+        const identity = identityOf(value);
+        if (!all.has(identity)) {
+          all.set(identity, [copyOf(value), 0]);
+          this.bytes += countedBytes + (typeof identity === "string" ? 2 * identity.length : 0);
+        }
+        const entry = all.get(identity)!;
+        entry[1] += count;
+        changed.push(entry);
       },
       totals: () => changed.splice(0),
     };

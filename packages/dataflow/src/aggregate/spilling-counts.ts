@@ -1,90 +1,105 @@
 /**
- * Counts values in bounded memory. A full table goes to files by the hashes of its values, and starts again. Equal values are then in one
- * file, so the files are added up one by one, each by another such table.
+ * Counts values in bounded memory, by the encoded bytes of their identities. A full table goes to files, and starts again. The files are
+ * added up one by one, each by another such table.
  */
-import { mkdtempSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { copyOf, hashOf, identityOf } from "@fanfold/job";
-import { decodeValueAt, encodeValue, type MemoryBudget } from "@fanfold/records";
-import { writeError } from "../segment/disk-error.js";
-import { onDisk } from "../segment/work-area.js";
-import { appendChunk, chunksIn } from "./chunk-file.js";
+import { copyOf, identityOf } from "@fanfold/job";
+import {
+  decodeValueAt,
+  KeyTable,
+  type MemoryBudget,
+  nextValue,
+  seekValue,
+  skipValue,
+  ValueEncoder,
+  valuePosition,
+} from "@fanfold/records";
+import { HashedFiles, hashedFileCount } from "./hashed-files.js";
 
-type Counted = [value: unknown, count: number];
-
-const files = 128;
-/** The heap memory that an entry takes, in addition to its text. */
-const entryBytes = 160;
-/** A group may have several such aggregators, and the merge of its task needs memory too. */
-const share = 1 / 2;
-
-/** The counts of values in memory. */
-export class ValueCounts {
-  readonly entries: Map<unknown, Counted> = new Map();
-  bytes = 0;
-
-  /** Returns the value with its total. */
-  add(value: unknown, count: number): Counted {
-    const identity = identityOf(value);
-    let entry = this.entries.get(identity);
-    if (entry === undefined) {
-      entry = [copyOf(value), 0];
-      this.entries.set(identity, entry);
-      this.bytes += entryBytes + (typeof identity === "string" ? 2 * identity.length : 0);
-    }
-    entry[1] += count;
-    return entry;
-  }
-}
+/** The heap memory that an object takes, in addition to the length of its identity. */
+const objectBytes = 160;
+/** Typed arrays double when they grow. */
+const growthFactor = 2;
+const encoder = new ValueEncoder();
+const found = new Int32Array(1);
 
 export class SpillingCounts {
   readonly #workDir: string;
   readonly #memory: MemoryBudget;
-  /** The depth of recursion. Each level of files uses a different hash. */
   readonly #level: number;
-  #held = new ValueCounts();
-  #dir: string | undefined;
+  readonly #table: KeyTable;
+  readonly #counts: number[] = [];
+  /** The values that differ from their identities, such as dates, by their numbers in the table. */
+  readonly #objects = new Map<number, unknown>();
+  #objectBytes = 0;
+  #files: HashedFiles | undefined;
 
-  constructor(workDir: string, memory: MemoryBudget, level = 0) {
+  constructor(workDir: string, memory: MemoryBudget, level = 0, table: KeyTable = new KeyTable()) {
     this.#workDir = workDir;
     this.#memory = memory;
     this.#level = level;
+    this.#table = table;
   }
 
   add(value: unknown, count: number): void {
-    const held = this.#held;
-    held.add(value, count);
-    if (held.bytes > share * this.#memory.limitOf("distinctValues") && held.entries.size >= files)
-      this.#spill();
+    const identity = identityOf(value);
+    const length = encoder.encode(identity);
+    this.#add(encoder.bytes, 0, length, count, Object.is(identity, value) ? undefined : value);
   }
 
   /** Gives each value with its total. It removes the files, so it may be called only once. */
-  *totals(): Generator<Counted> {
-    const dir = this.#dir;
-    if (dir === undefined) return yield* this.#held.entries.values();
-    this.#spill();
-    for (let file = 0; file < files; file++) {
-      const part = new SpillingCounts(dir, this.#memory, this.#level + 1);
-      for (const bytes of chunksIn(join(dir, String(file)))) {
-        const chunk = decodeValueAt(bytes, 0, bytes.length) as unknown[];
-        for (let at = 0; at < chunk.length; at += 2) part.add(chunk[at], chunk[at + 1] as number);
+  *totals(): Generator<[value: unknown, count: number]> {
+    const [table, files] = [this.#table, this.#files];
+    if (files === undefined) {
+      for (let n = 0; n < table.size; n++) {
+        const value =
+          this.#objects.get(n) ?? decodeValueAt(table.entryBytes, table.startOf(n), table.endOf(n));
+        yield [value, this.#counts[n]!];
       }
+      table.clear();
+      return;
+    }
+    this.#spill();
+    for (const chunks of files.drain()) {
+      const part = new SpillingCounts(files.dir, this.#memory, this.#level + 1, table);
+      for (const bytes of chunks) part.#addChunk(bytes);
       yield* part.totals();
     }
-    rmSync(dir, { recursive: true });
+  }
+
+  #add(bytes: Buffer, start: number, end: number, count: number, object: unknown): void {
+    const [table, counts] = [this.#table, this.#counts];
+    table.stageBytes(0, bytes, start, end);
+    table.intern(found);
+    const n = found[0]!;
+    if (n < counts.length) {
+      counts[n]! += count;
+      return;
+    }
+    counts.push(count);
+    if (object !== undefined) {
+      this.#objects.set(n, copyOf(object));
+      this.#objectBytes += objectBytes + end - start;
+    }
+    const heldBytes = growthFactor * (table.usedBytes + 8 * counts.length) + this.#objectBytes;
+    if (heldBytes > this.#memory.limitOf("distinctValues") && counts.length >= hashedFileCount) this.#spill();
+  }
+
+  #addChunk(bytes: Buffer): void {
+    seekValue(0, bytes.length);
+    for (let start = 0; start < bytes.length; start = valuePosition())
+      this.#add(bytes, start, skipValue(bytes), nextValue(bytes) as number, nextValue(bytes));
   }
 
   #spill(): void {
-    const chunks = Array.from({ length: files }, (): unknown[] => []);
-    for (const [identity, entry] of this.#held.entries)
-      chunks[(hashOf(identity, this.#level + 1) >>> 0) % files]!.push(entry[0], entry[1]);
-    this.#held = new ValueCounts();
-    const encoded = chunks.map((chunk) => encodeValue(chunk));
-    try {
-      this.#dir ??= mkdtempSync(join(onDisk(this.#workDir), "mode-"));
-      for (const [file, bytes] of encoded.entries()) appendChunk(join(this.#dir, String(file)), bytes);
-    } catch (thrown) {
-      throw writeError(thrown, this.#workDir);
+    const table = this.#table;
+    this.#files ??= new HashedFiles(this.#workDir, this.#level);
+    for (let n = 0; n < table.size; n++) {
+      const chunk = this.#files.append(table.entryBytes, table.startOf(n), table.endOf(n));
+      chunk.append(this.#counts[n]);
+      chunk.append(this.#objects.get(n));
     }
+    table.clear();
+    this.#objects.clear();
+    this.#counts.length = this.#objectBytes = 0;
   }
 }

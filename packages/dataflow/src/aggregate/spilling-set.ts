@@ -3,8 +3,6 @@
  * are then in one file, so the files are counted one by one, each by another such set.
  */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { join } from "node:path";
 import {
   KeyTable,
   type MemoryBudget,
@@ -14,14 +12,8 @@ import {
   stagedKeysMax,
   ValueEncoder,
 } from "@fanfold/records";
-import { writeError } from "../segment/disk-error.js";
-import { onDisk } from "../segment/work-area.js";
-import { appendChunk, chunksIn } from "./chunk-file.js";
+import { chunkBytes, HashedFiles, hashedFileCount } from "./hashed-files.js";
 
-const fileBits = 5;
-const files = 2 ** fileBits;
-/** The values that are gathered for a file before they are written. */
-const chunkBytes = 32 * 1024;
 /** The part of its share that a set takes without asking, so that it progresses and small groups cost nothing. */
 const unreservedPart = 1 / 8;
 /** Typed arrays double when they grow. */
@@ -37,11 +29,10 @@ export class SpillingSet {
   readonly #memory: MemoryBudget;
   #reserved: Reservation | undefined;
   #roomBytes: number;
-  /** The depth of recursion. Each level of files uses a different hash. */
   readonly #level: number;
   readonly #table: KeyTable;
   #staged = 0;
-  #spilled: { readonly dir: string; readonly chunks: readonly ValueEncoder[] } | undefined;
+  #spilled: HashedFiles | undefined;
 
   constructor(workDir: string, memory: MemoryBudget, level = 0) {
     this.#table = spares.get(memory) ?? new KeyTable();
@@ -59,7 +50,7 @@ export class SpillingSet {
 
   addEncoded(bytes: Buffer, start: number, end: number): void {
     if (this.#spilled !== undefined) {
-      this.#spill(bytes, start, end);
+      this.#spilled.append(bytes, start, end);
       return;
     }
     const table = this.#table;
@@ -67,7 +58,7 @@ export class SpillingSet {
     if (this.#staged < stagedKeysMax && table.stagedBytes < chunkBytes) return;
     table.intern(numbers);
     this.#staged = 0;
-    if (growthFactor * table.usedBytes > this.#roomBytes && !this.#grow() && table.size >= files)
+    if (growthFactor * table.usedBytes > this.#roomBytes && !this.#grow() && table.size >= hashedFileCount)
       this.#spillAll();
   }
 
@@ -88,13 +79,11 @@ export class SpillingSet {
     spares.set(this.#memory, table);
     this.#reserved?.resize(0);
     if (spilled === undefined) return size;
-    for (let file = 0; file < files; file++) {
-      this.#write(file);
+    for (const chunks of spilled.drain()) {
       const part = new SpillingSet(spilled.dir, this.#memory, this.#level + 1);
-      for (const bytes of chunksIn(join(spilled.dir, String(file)))) part.#addChunk(bytes);
+      for (const bytes of chunks) part.#addChunk(bytes);
       size += part.size;
     }
-    rmSync(spilled.dir, { recursive: true });
     return size;
   }
 
@@ -108,38 +97,9 @@ export class SpillingSet {
   }
 
   #spillAll(): void {
-    const table = this.#table;
-    try {
-      const dir = mkdtempSync(join(onDisk(this.#workDir), "distinct-"));
-      this.#spilled = { dir, chunks: Array.from({ length: files }, () => new ValueEncoder()) };
-    } catch (thrown) {
-      throw writeError(thrown, this.#workDir);
-    }
-    for (let n = 0; n < table.size; n++) this.#spill(table.entryBytes, table.startOf(n), table.endOf(n));
+    const [table, files] = [this.#table, new HashedFiles(this.#workDir, this.#level)];
+    for (let n = 0; n < table.size; n++) files.append(table.entryBytes, table.startOf(n), table.endOf(n));
     table.clear();
-  }
-
-  #spill(bytes: Buffer, start: number, end: number): void {
-    let hash = Math.imul(this.#level + 1, 0x9e3779b1 | 0);
-    for (let at = start; at < end; at++) {
-      hash = Math.imul(hash ^ bytes[at]!, 0x85ebca6b | 0);
-      hash ^= hash >>> 15;
-    }
-    const file = hash >>> (32 - fileBits);
-    const chunk = this.#spilled!.chunks[file]!;
-    chunk.appendEncoded(bytes, start, end);
-    if (chunk.length >= chunkBytes) this.#write(file);
-  }
-
-  #write(file: number): void {
-    const { dir, chunks } = this.#spilled!;
-    const chunk = chunks[file]!;
-    const bytes = chunk.bytes.subarray(0, chunk.length);
-    chunk.length = 0;
-    try {
-      appendChunk(join(dir, String(file)), bytes);
-    } catch (thrown) {
-      throw writeError(thrown, this.#workDir);
-    }
+    this.#spilled = files;
   }
 }
