@@ -10,6 +10,8 @@ import {
   tinySourceWeight,
 } from "@fanfold/records";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { StreamWriter } from "../src/aggregate/combine-groups.js";
+import { BlockGatherer } from "../src/segment/block-gatherer.js";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
 import { PartitionMerge } from "../src/shuffle/partition-merge.js";
@@ -151,6 +153,32 @@ test("sources of large values are merged a few at a time, as many as fit the mem
     merge.close();
     expect([records, merge.spills]).toEqual([12, spills]);
   }
+});
+
+test.each([
+  ["one by one", false, undefined],
+  ["by a kernel", true, undefined],
+  ["through a combiner", false, (_: unknown, values: Iterable<unknown>) => [...values].join("")],
+])("large records that are written %s leave turns for other work", async (_, hasKernel, combine) => {
+  const [path, copy] = [join(folder.path, "large"), join(folder.path, "copy")];
+  const settings = { partitions: 1, compression: "none", isDigested: false } as const;
+  const [source, value] = [new SegmentWriter(path, settings), Buffer.from(encodeValue("v".repeat(1 << 18)))];
+  for (let n = 0; n < 64; n++) {
+    const key = Buffer.from(encodeKey(n));
+    source.append(0, key, 0, key.length, value, 0, value.length);
+  }
+  source.finish();
+  const kernel = hasKernel ? new Kernel() : undefined;
+  const writer = new SegmentWriter(copy, { ...settings, gatherer: kernel && new BlockGatherer(kernel) });
+  const options = { partition: 0, workDir: folder.path, combine, pace, memoryBytes: 1 << 26, kernel };
+  const merge = await PartitionMerge.open([{ path, start: 0, end: source.ends[0]!, order: 0 }], options);
+  const steps = new StreamWriter({ stream: merge.stream, partition: 0, writer, combine });
+  let turns = 0;
+  while (!steps.writeSome()) turns += 1;
+  merge.close();
+  writer.finish();
+  expect(turns).toBeGreaterThanOrEqual(8);
+  expect(readFileSync(copy).equals(readFileSync(path))).toBe(true);
 });
 
 test("a segment that goes missing is unavailable, and no runs are left", async () => {

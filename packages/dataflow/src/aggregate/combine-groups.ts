@@ -23,6 +23,8 @@ export type RunCombiner = Combine | Accumulators;
 
 /** How many records are processed before other work gets a turn. */
 const stepRecords = 4096;
+/** Large records end a step earlier. The buffers of compressed blocks are freed only when the event loop has a turn. */
+const stepBytes = 2 ** 20;
 
 /** Writes all records of one partition to `writer`. A combiner reduces them to one per key. */
 export function writeStream(
@@ -70,8 +72,8 @@ export class StreamWriter {
 
   #writeSome(stream: RecordStream): boolean {
     const { partition, writer } = this.#options;
-    const view = stream.view;
-    for (let left = stepRecords; left > 0; left--) {
+    const [view, untilBytes] = [stream.view, writer.bytes + stepBytes];
+    for (let left = stepRecords; left > 0 && writer.bytes < untilBytes; left--) {
       if (!stream.next()) return true;
       writer.append(
         partition,
@@ -91,8 +93,8 @@ export class StreamWriter {
     const combine = this.#options.combine!;
     const keep = ({ bytes, valueStart, valueEnd }: RecordView): void =>
       writer.append(partition, groups.keyBytes, 0, groups.keyLength, bytes, valueStart, valueEnd);
-    const until = groups.records + stepRecords;
-    while (groups.records < until) {
+    const [until, untilBytes] = [groups.records + stepRecords, writer.bytes + stepBytes];
+    while (groups.records < until && writer.bytes < untilBytes) {
       if (!groups.nextGroup()) return true;
       if (isPartial(combine)) {
         this.#writeAhead(groups, encoder, combine);
@@ -147,7 +149,8 @@ export class StreamWriter {
 }
 
 function writePlaces(stream: PlacesStream, partition: number, writer: SegmentWriter): boolean {
-  for (let left = stepRecords; left > 0; ) {
+  const untilBytes = writer.bytes + stepBytes;
+  for (let left = stepRecords; left > 0 && writer.bytes < untilBytes; ) {
     const count = stream.nextBatch();
     if (count === 0) return true;
     writer.appendPlaces(partition, stream.placesAt, count);

@@ -152,6 +152,11 @@ export class SegmentWriter {
     this.#output.abort();
   }
 
+  /** The size of the blocks written so far. */
+  get bytes(): number {
+    return this.#output.bytes;
+  }
+
   /** The end of each partition's bytes, which is the start of the next partition. */
   get ends(): Float64Array {
     return this.#ends;
