@@ -5,6 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import {
+  type AttemptProgress,
   type CallPorts,
   localAttempts,
   type PlanHost,
@@ -41,7 +42,7 @@ import {
   taskPorts,
   withEarlierForms,
 } from "@fanfold/tables";
-import { listJob, openJob, outputPorts, publishAll } from "@fanfold/worker";
+import { limitMemory, listJob, openJob, outputPorts, publishAll } from "@fanfold/worker";
 import { isReadTwice, type PlannedChains } from "./chain-plan.js";
 import { rowCountOf, wholeInput } from "./input-batches.js";
 import { warnIfOwnInput } from "./own-input.js";
@@ -206,16 +207,18 @@ export class ChainRun {
       backlog: (taker ?? this.#pipelined)?.backlog,
     });
     const workDirs: string[] = [];
-    const lastReaders = new Map(
-      plan.stages.flatMap(({ id, after }) => after.map((earlier) => [earlier, id])),
-    );
+    const lastReaders = lastReadersOf(plan.stages);
     const host: PlanHost = {
       attempt(stage, task) {
         const settings = settingsOf(stage, task);
         // Writers and sinks expect their folders.
         if (out !== null) for (const own of [settings.workDir, settings.outputDir]) area.makeFolder(own);
         workDirs[stage.id] = settings.workDir;
-        return { ...settings, onWarning: warn, onProgress: (done) => bar?.show(done) };
+        const onProgress = (done: AttemptProgress): void => {
+          bar?.show(done);
+          limitMemory(settings.memoryBytes);
+        };
+        return { ...settings, onWarning: warn, onProgress };
       },
       adjust: async (task) =>
         options.mode === undefined ? task : withEarlierForms(task, { out: out!, jobId, options }),
@@ -329,4 +332,9 @@ export class ChainRun {
       outputs: await deliverOutputs(finished, outputs),
     });
   }
+}
+
+/** Returns, for each stage that is read, the last stage that reads it. */
+function lastReadersOf(stages: readonly Stage[]): ReadonlyMap<number, number> {
+  return new Map(stages.flatMap(({ id, after }) => after.map((earlier) => [earlier, id])));
 }

@@ -25,7 +25,7 @@ import { Executor, ownMeans } from "./executor.js";
 import type { ExecutorHandshake } from "./executor-handshake.js";
 import { HeapCollector } from "./heap-collector.js";
 import { type OpeningOrder, performOpening } from "./job-opening.js";
-import { MemoryGuard } from "./memory-guard.js";
+import { limitMemory } from "./memory-guard.js";
 import { performSinkStep, type SinkStepOrder } from "./sink-step.js";
 import type { UserAnswer } from "./user-process.js";
 
@@ -185,9 +185,6 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     void link.drained(0).then(() => process.exit(1));
   };
   const heap = new HeapCollector(systemSurroundings.clock);
-  // The guard measures and collects V8's heap with Node's functions.
-  const isNode = !("bun" in process.versions || "deno" in process.versions);
-  const memory = isNode ? new MemoryGuard(systemSurroundings.clock) : undefined;
   // Bun and Deno do not count written bytes.
   const printedBytes = (): PrintedBytes => ({
     stdout: process.stdout.bytesWritten ?? 0,
@@ -198,7 +195,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     ...ownMeans,
     network,
     tidy: () => heap.tidy(),
-    limitMemory: (memoryBytes) => memory?.check(memoryBytes),
+    limitMemory,
     exitsWhenTainted: true,
   });
   link.send({ type: "ready", executorId: handshake.executorId });

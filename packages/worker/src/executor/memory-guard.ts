@@ -4,7 +4,7 @@
  */
 import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 import { collectGarbage } from "@fanfold/dataflow";
-import type { Clock } from "@fanfold/transport";
+import { type Clock, systemSurroundings } from "@fanfold/transport";
 
 const mebibyte: number = 1024 * 1024;
 /** The size beyond `--memory` from which garbage is collected. It leaves room for what is allocated between two checks. */
@@ -50,7 +50,14 @@ export class MemoryGuard {
 }
 
 const ownMemory: ProcessMemory = {
-  residentBytes: () => process.memoryUsage.rss(),
+  residentBytes() {
+    try {
+      return process.memoryUsage.rss();
+    } catch {
+      // Linux tells the size in a file, which cannot be read without /proc or a free descriptor.
+      return 0;
+    }
+  },
   held: () => ({
     objects: getHeapSpaceStatistics()
       .filter(({ space_name }) => space_name !== "new_space")
@@ -59,3 +66,13 @@ const ownMemory: ProcessMemory = {
   }),
   collect: collectGarbage,
 };
+
+let ownGuard: MemoryGuard | undefined;
+
+/** Checks this process. All its runs share one guard, so that many short ones do not each collect. */
+export function limitMemory(memoryBytes: number): void {
+  // The guard measures and collects V8's heap with Node's functions.
+  if ("bun" in process.versions || "deno" in process.versions) return;
+  ownGuard ??= new MemoryGuard(systemSurroundings.clock);
+  ownGuard.check(memoryBytes);
+}
