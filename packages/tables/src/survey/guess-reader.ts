@@ -46,7 +46,7 @@ export async function guessReader(
       if (skipBadRecords && error instanceof FanfoldError && error.code === "RECORD_MALFORMED")
         return surveyInput(inputs, { ...options, skipsMalformed: true });
       if (!(error instanceof FanfoldError) || error.code !== "INPUT_NOT_FOUND") throw error;
-      const advice = `Give from() a file, folder or glob that has data; a relative path starts at ${process.cwd()}. An input that may be empty needs a reader, as in from(path, csv()).`;
+      const advice = `Name a file, folder or glob that has data; a relative path starts at ${process.cwd()}. In code, an input that may be empty needs a reader, as in from(path, csv()).`;
       throw new FanfoldError(error.code, `${error.message}\n${advice}`, { details: error.details });
     })
     .catch((error: unknown) => {
