@@ -15,6 +15,9 @@ export function sweep<T>(choices: { readonly sample: T; readonly full: T }): T {
 /** For `skipIf`, on a long test that only a full run includes. */
 export const isSample: boolean = extent === "sample";
 
+/** For `skipIf`, on a scenario that another test runs on another store, runtime or release. Only `.ci/run` leaves these out. */
+export const isNarrow: boolean = env["FANFOLD_TEST_BREADTH"] === "narrow";
+
 /** Returns every `step`-th of some generated cases. The run's seed chooses the first. Written cases all run, or show as skipped. */
 export function sampled<T>(cases: readonly T[], step = 2): T[] {
   const stride = Math.min(step, cases.length);
