@@ -40,7 +40,7 @@ export function whole(flag: string, text: string): number {
   return refuse(`${flag} takes a whole number of at least 1, not ${text}`);
 }
 
-function refuse(what: string): never {
+export function refuse(what: string): never {
   console.error(`error USAGE: ${what}. See: --help`);
   process.exit(2);
 }
