@@ -16,8 +16,9 @@ import {
   type WinningFile,
   type WinningTask,
 } from "../src/index.js";
+import { fixtureDisk } from "./fast-disk.js";
 
-const folder = temporaryFolder();
+const folder = temporaryFolder(fixtureDisk);
 let cases = 0;
 
 /** An attempt's output file, as a sink leaves it. */

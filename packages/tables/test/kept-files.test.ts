@@ -104,12 +104,15 @@ test("replacing a partitioned table names the partitions that it loses, and only
   ]);
 });
 
-test("folders that differ only in case are two on a disk that tells them apart, and may be made again", () => {
-  const folders = new ExactFolders();
-  for (const name of ["isle=ALS", "isle=als", "isle=ALS", "isle=als"]) folders.make(join(folder, name));
-  expect(
-    readdirSync(folder)
-      .filter((name) => name.startsWith("isle="))
-      .sort(),
-  ).toEqual(["isle=ALS", "isle=als"]);
-});
+test.runIf(process.platform === "linux")(
+  "folders that differ only in case are two on a disk that tells them apart, and may be made again",
+  () => {
+    const folders = new ExactFolders();
+    for (const name of ["isle=ALS", "isle=als", "isle=ALS", "isle=als"]) folders.make(join(folder, name));
+    expect(
+      readdirSync(folder)
+        .filter((name) => name.startsWith("isle="))
+        .sort(),
+    ).toEqual(["isle=ALS", "isle=als"]);
+  },
+);

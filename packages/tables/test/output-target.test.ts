@@ -116,9 +116,12 @@ describe("checking a target before any work", () => {
     }
   });
 
-  test("refuses a place that cannot be written to", () => {
+  test.runIf(process.platform === "linux")("refuses a place that cannot be written to", () => {
     expect(codeOf("/proc/out")).toBe("OUTPUT_UNWRITABLE");
     expect(codeOf("/proc/not/there/yet")).toBe("OUTPUT_UNWRITABLE");
+  });
+
+  test("refuses a name that is too long", () => {
     expect(codeOf(join(folder, "x".repeat(256)))).toBe("OUTPUT_UNWRITABLE");
   });
 });

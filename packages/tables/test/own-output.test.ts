@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { temporaryFolder } from "../../formats/test/files.js";
 import { commitPublication, discardStaging, preparePublication, publish } from "../src/index.js";
 import { readTable, stagedJob, writeTable } from "./delta-jobs.js";
+import { fastDisk } from "./fast-disk.js";
 import {
   crashAfter,
   expectPublished,
@@ -15,7 +16,7 @@ import {
   stepsOf,
 } from "./finished-job.js";
 
-const folder = temporaryFolder();
+const folder = temporaryFolder(fastDisk);
 const own = { force: true, owner: "a job" };
 const refusal = { code: "OUTPUT_EXISTS", message: expect.stringContaining('last run of "a job"') };
 

@@ -11,8 +11,9 @@ import {
   preparePublication,
   prepareStaging,
 } from "../src/index.js";
+import { fastDisk } from "./fast-disk.js";
 
-const folder = temporaryFolder();
+const folder = temporaryFolder(fastDisk);
 let cases = 0;
 
 /** A job that has written one line for its own folder, and one for another. */

@@ -167,8 +167,13 @@ describe("which files an input means", () => {
     ["pipes", "INPUT_UNSUPPORTED", "pipes/fifo is a named pipe"],
     ["sockets", "INPUT_UNSUPPORTED", "sockets/socket is a socket"],
     ["/dev/null", "INPUT_UNSUPPORTED", "/dev/null is a device"],
-    ["/proc/self/status", "INPUT_UNSUPPORTED", "has content but no size"],
-    ["names", "INPUT_UNSUPPORTED", "names/caf\\xe9.txt"],
+    // macOS has no `/proc`, and allows only names in UTF-8.
+    ...(process.platform === "linux"
+      ? [
+          ["/proc/self/status", "INPUT_UNSUPPORTED", "has content but no size"],
+          ["names", "INPUT_UNSUPPORTED", "names/caf\\xe9.txt"],
+        ]
+      : []),
   ])("%s is refused at once with %s", async (name, code, message) => {
     const odd = join(folder, "odd");
     rmSync(odd, { recursive: true, force: true });
@@ -178,10 +183,11 @@ describe("which files an input means", () => {
     execFileSync("mkfifo", [join(odd, "pipes", "fifo")]);
     const server = createServer().listen(join(odd, "sockets", "socket"));
     await once(server, "listening");
-    writeFileSync(
-      Buffer.concat([Buffer.from(`${odd}/names/caf`), Buffer.from([0xe9]), Buffer.from(".txt")]),
-      "x",
-    );
+    if (name === "names")
+      writeFileSync(
+        Buffer.concat([Buffer.from(`${odd}/names/caf`), Buffer.from([0xe9]), Buffer.from(".txt")]),
+        "x",
+      );
     const plan = planSplits({ inputs: [resolve(odd, name)], reader: text, splitBytes: undefined });
     await expect(plan).rejects.toMatchObject({ code, message: expect.stringContaining(message) });
     server.close();

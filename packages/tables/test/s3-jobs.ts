@@ -7,9 +7,10 @@ import { temporaryFolder } from "../../formats/test/files.js";
 import { askS3 } from "../../stores/src/objects/s3-requests.js";
 import { type PublishRequest, uploadOutputs, type WinningFile, type WinningTask } from "../src/index.js";
 import { prepareDestination } from "../src/output/destination.js";
+import { fixtureDisk } from "./fast-disk.js";
 import { outputOf } from "./finished-job.js";
 
-const folder = temporaryFolder();
+const folder = temporaryFolder(fixtureDisk);
 let cases = 0;
 
 /** A job of one map and two reduce tasks that has written its output, and whose first reduce ran twice. */

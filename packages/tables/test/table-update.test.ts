@@ -17,10 +17,10 @@ import {
   publish,
   stagingDirOf,
 } from "../src/index.js";
+import { fastDisk } from "./fast-disk.js";
 import { nightlyJob, rowsIn, testUpdates } from "./table-updates.js";
 
-// The tests publish some hundred times, and each sync takes milliseconds on a disk.
-const folder = temporaryFolder(existsSync("/dev/shm") ? "/dev/shm" : undefined);
+const folder = temporaryFolder(fastDisk);
 const newOut = () => join(mkdtempSync(join(folder, "case-")), "out");
 
 testUpdates({

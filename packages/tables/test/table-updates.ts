@@ -21,8 +21,9 @@ import {
   stagingDirOf,
 } from "../src/index.js";
 import { siteOf } from "../src/output/destination.js";
+import { fixtureDisk } from "./fast-disk.js";
 
-const scratch = temporaryFolder();
+const scratch = temporaryFolder(fixtureDisk);
 const table = inFolders(["day"], csv());
 const deadPid = spawnSync(process.execPath, ["--version"]).pid;
 let jobs = 0;

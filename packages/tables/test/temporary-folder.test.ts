@@ -24,7 +24,9 @@ test("a place that cannot be made is named, with what is in the way", () => {
     [join(file, "deep", "er"), `${file} is a file`],
     [join(folder, "dangling"), "it is a symbolic link whose target does not exist"],
     // Which never came back from Node's own way to make the folders around it.
-    ["/proc/none/of/these", "the folder /proc/none does not exist"],
+    ...(process.platform === "linux"
+      ? [["/proc/none/of/these", "the folder /proc/none does not exist"] as const]
+      : []),
   ] as const) {
     expect(() => makeTemporaryFolder("a-", place)).toThrow(
       expect.objectContaining({

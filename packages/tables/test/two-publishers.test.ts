@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { closeSync, mkdirSync, openSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { linkedPath } from "../../../test/linked-packages.js";
 import { fileOf } from "../../formats/test/files.js";
 import {
   type AfterStep,
@@ -36,7 +37,7 @@ function publishUntil(request: PublishRequest, lastStep: string): void {
   const code = `const [, module, request, last] = process.argv;
     await (await import(module)).publish(JSON.parse(request), (step) => step === last && process.exit(0));
     process.exit(1);`;
-  const module = new URL("../dist/index.js", import.meta.url).href;
+  const module = linkedPath(new URL("../dist/index.js", import.meta.url).href);
   execFileSync(process.execPath, [
     "--input-type=module",
     "-e",
@@ -45,6 +46,13 @@ function publishUntil(request: PublishRequest, lastStep: string): void {
     JSON.stringify(request),
     lastStep,
   ]);
+}
+
+async function crashAt(request: PublishRequest, lastStep: string): Promise<void> {
+  const crashing = publish(request, (step) => {
+    if (step === lastStep) throw new Error("crashed");
+  });
+  await expect(crashing).rejects.toThrow("crashed");
 }
 
 function overtakenAfter(pause: string, request: PublishRequest): AfterStep {
@@ -69,7 +77,7 @@ test("a worker that is overtaken while it prepares does not spoil the commit", a
 test("a user's file that went aside with the old output comes back, also if another worker has moved it", async () => {
   const request = replacingJob();
   const { out, jobId } = request;
-  publishUntil(request, "move the old output aside");
+  await crashAt(request, "move the old output aside");
   fileOf(closeGates(stagingDirOf(out, jobId))[0]!, "thesis.txt", "mine");
   await commitPublication(request);
   expect(readdirSync(out).sort()).toEqual([...publishedNames, "thesis.txt"]);
@@ -136,11 +144,11 @@ test("a worker whose job is discarded while it fills a folder does not declare i
   expect(readdirSync(out).sort()).toEqual(oldNames);
 });
 
-test("the old output comes back though a discard has first stopped the folder of a late prepare", () => {
+test("the old output comes back though a discard has first stopped the folder of a late prepare", async () => {
   const request = replacingJob({ out: linkedOut() });
   const { out, jobId } = request;
   const staging = stagingDirOf(out, jobId);
-  publishUntil(request, "begin to fill");
+  await crashAt(request, "begin to fill");
   for (const name of ["stopped", "publish"]) mkdirSync(join(staging, name, "late"), { recursive: true });
   discardStaging(out, jobId);
   expect(readdirSync(out).sort()).toEqual(oldNames);
@@ -148,7 +156,7 @@ test("the old output comes back though a discard has first stopped the folder of
 
 test("a folder that holds only the pending manifest does not pass for committed", async () => {
   const request = replacingJob({ out: linkedOut() });
-  publishUntil(request, "begin to fill");
+  await crashAt(request, "begin to fill");
   rmSync(join(stagingDirOf(request.out, request.jobId), "moving"), { recursive: true });
   await expect(commitPublication(request)).rejects.toMatchObject({ code: "OUTPUT_UNWRITABLE" });
 });
