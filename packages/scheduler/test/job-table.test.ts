@@ -4,6 +4,7 @@ import { type Command, describeJob, type JobState, JobTable } from "../src/index
 import { splits } from "./driver.js";
 import { spec } from "./specs.js";
 import {
+  after,
   failed,
   finished,
   jobId,
@@ -176,11 +177,6 @@ describe("states of a job", () => {
     failed: {},
     cancelled: {},
   };
-
-  function after(table: JobTable, ...more: Command[]): JobTable {
-    for (const command of more) table.apply(command);
-    return table;
-  }
 
   it.each(Object.keys(reached))("%s: only the documented commands change it", (name) => {
     for (const [verb, command] of Object.entries(commands)) {

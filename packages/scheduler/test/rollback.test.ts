@@ -1,11 +1,29 @@
 import type { Plan, Stage, StageRead } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
 import { seeds } from "../../../test/sweeps.js";
-import { type Command, formatAttemptId, JobTable, type TaskAssignment } from "../src/index.js";
+import {
+  type Command,
+  describeJob,
+  formatAttemptId,
+  JobTable,
+  stepAfterFailure,
+  type TaskAssignment,
+} from "../src/index.js";
+import { withWrittenRows } from "../src/table/rollback-rules.js";
 import { Driver } from "./driver.js";
 import { digest, from, joining, reader, specOf } from "./plans.js";
 import { randomFrom } from "./random.js";
-import { type Finish, finished, jobId, planned, tableOf, theJob } from "./table-commands.js";
+import { spec, stepsOf, withStage } from "./specs.js";
+import {
+  type Finish,
+  finished,
+  jobId,
+  outcome,
+  planned,
+  tableOf,
+  theJob,
+  warningsOf,
+} from "./table-commands.js";
 
 /** Logs a result as this version does, with the current version of its inputs. */
 function finish(table: JobTable, stage: number, task: number, more: Finish = {}) {
@@ -89,6 +107,58 @@ describe("a lost output that is recomputed with other rows", () => {
     if (isRead) finish(table, 1, 0);
     changeMap(table, 2, { writingSteps });
     expect([theJob(table).state, theJob(table).warnings.shown.length]).toEqual([state, warnings]);
+  });
+});
+
+describe("a rollback", () => {
+  const writing = withStage(spec(1, 3, { options: { keepMs: 1 } }), 1, {
+    makesCalls: true,
+    steps: stepsOf(),
+  });
+  function afterReaders(readers: number): JobTable {
+    const table = planned(writing, 1, 3);
+    finish(table, 0, 0);
+    for (let task = 0; task < readers; task++) finish(table, 1, task);
+    loseMap(table);
+    return table;
+  }
+
+  it("says how many results it discards", () => {
+    expect(finish(afterReaders(2), 0, 0, { attempt: 2, digest: "other" })[0]).toEqual({
+      type: "jobRolledBack",
+      jobId,
+      stage: 0,
+      tasks: 2,
+    });
+  });
+
+  it("is not caused by the same rows, or by a stale result", () => {
+    expect(finish(afterReaders(2), 0, 0, { attempt: 2 })[0]!.type).toBe("attemptWon");
+    expect(finish(afterReaders(2), 0, 0, { attempt: 2, digest: "other", inputsVersion: 9 })[0]!.type).toBe(
+      "attemptRefused",
+    );
+  });
+
+  it("cannot take back the rows of writeBatches(), and the job says what to do", () => {
+    const [begun, written] = [afterReaders(0), afterReaders(1)];
+    for (const table of [begun, written]) changeMap(table, 2, { writingSteps: [0] });
+    expect(warningsOf(begun)).toEqual([
+      expect.stringMatching(
+        /^NOT_DETERMINISTIC: .* so reduce may have written two versions of its rows. With --shuffle-replicas 2/,
+      ),
+    ]);
+    const summary = describeJob(theJob(written));
+    expect(summary.error?.message).toContain(
+      "reduce has begun to write rows. writeBatches() cannot take them back",
+    );
+    expect(stepAfterFailure(summary)).toBe(
+      "check the rows that it has written, and run it again: fanfold retry job-1",
+    );
+    for (const error of [
+      { ...outcome, details: { reason: "notDeterministic" } },
+      { ...outcome, message: summary.error!.message },
+    ])
+      expect(withWrittenRows(error)).toEqual(error);
   });
 });
 

@@ -1,7 +1,17 @@
 import { withSkipDigests } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
-import { describeJob, JobTable, skipError } from "../src/index.js";
-import { failed, finished, jobId, tableOf, theJob } from "./table-commands.js";
+import {
+  describeJob,
+  type JobSpec,
+  JobTable,
+  skipError,
+  skippedBefore,
+  skippedCounts,
+} from "../src/index.js";
+import type { SkippedRecords } from "../src/table/task-result.js";
+import { joining, specOf } from "./plans.js";
+import { spec, stepsOf } from "./specs.js";
+import { after, cancel, failed, finished, jobId, tableOf, theJob } from "./table-commands.js";
 
 const skipped = (count: number, ...first: string[]) => ({ result: { skipped: { count, first } } });
 
@@ -77,4 +87,62 @@ describe("bad records that are skipped", () => {
     expect(restored.checksum()).toBe(table.checksum());
     expect(describeJob(theJob(restored)).skippedRecords).toBe(2);
   });
+});
+
+describe("the skips before an output", () => {
+  const plain = specOf(joining, ["1", "1"]);
+  const loading = { inputs: [], reader: { kind: "textLines", newFiles: { minAgeMs: 0 } } } as const;
+  const stages = joining.stages.map((stage) => ({ ...stage, steps: stepsOf(`out${stage.id}`) }));
+  const given = { ...plain, plan: { stages }, sources: [plain.sources![0]!, loading] };
+  const [record, file] = [
+    { count: 1, first: [] },
+    { count: 1, files: 1, first: [] },
+  ];
+  const before = (output: string, skips: Record<string, SkippedRecords>, job: JobSpec = given) =>
+    skippedBefore(output, new Map(Object.entries(skips)), job).skipped;
+
+  it("are those of the stages that lead to it", () => {
+    expect(before("out2", { "0/0": record, "1/0": file })).toEqual({ records: 1, files: 0 });
+    expect(before("out2", { "1/0": file })).toBeUndefined();
+    expect(before("any", { "0/0": file, "1/0": record }, spec(1, 1))).toEqual({ records: 1, files: 1 });
+  });
+
+  it("are loaded later only if every skipped file came from newFiles()", () => {
+    expect(before("out3", { "0/0": record, "1/0": file })).toEqual({
+      records: 1,
+      files: 1,
+      areLoadedLater: true,
+    });
+    expect(before("out3", { "0/0": file, "1/0": file })).toEqual({ records: 0, files: 2 });
+  });
+});
+
+it("equal bad records in two tasks of one stage count twice", () => {
+  const each = { count: 1, first: [withSkipDigests("bad", [{ unit: "records", count: 1, hash: "a" }])] };
+  expect(
+    skippedCounts(
+      new Map([
+        ["0/0", each],
+        ["0/1", each],
+      ]),
+    ),
+  ).toEqual({ skippedRecords: 2 });
+});
+
+it("an error names five bad records, and a finished job keeps the totals and five paths", () => {
+  const names = [..."abcdef"];
+  const jobAfter = (each: SkippedRecords) =>
+    theJob(after(tableOf(1, 0), finished(0, 0, { result: { skipped: each } }), cancel));
+  const job = jobAfter({ count: 6, first: names });
+  expect(job.error?.message).toBe(
+    "found 6 bad records, but the job may skip only 0; the first ones are\n  a\n  b\n  c\n  d\n  e",
+  );
+  expect([...job.skips]).toEqual([["all", { count: 6, first: [] }]]);
+  expect(jobAfter({ count: 7, files: 6, paths: names, first: names }).skips.get("all")).toEqual({
+    count: 7,
+    files: 6,
+    paths: [..."abcde"],
+    first: [],
+  });
+  expect(jobAfter({ count: 0, first: [] }).skips.size).toBe(0);
 });

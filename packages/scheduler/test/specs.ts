@@ -1,5 +1,12 @@
 /** Jobs as tests of the scheduler submit them. */
-import { type AnyJob, compilePlan } from "@fanfold/job";
+import {
+  type AnyJob,
+  type Basis,
+  compilePlan,
+  type Stage,
+  type StageSteps,
+  type WriterSpec,
+} from "@fanfold/job";
 import type { JobSpec, SpecOptions } from "../src/index.js";
 
 const mapOnly = { name: "j", input: {}, map: () => {} } as unknown as AnyJob;
@@ -35,4 +42,23 @@ export function spec(
       ...more.options,
     },
   };
+}
+
+/** Returns the job with further fields in one stage of its plan. */
+export function withStage(given: JobSpec, id: number, more: Partial<Stage>): JobSpec {
+  const stages = given.plan.stages.map((stage) => (stage.id === id ? { ...stage, ...more } : stage));
+  return { ...given, plan: { ...given.plan, stages } };
+}
+
+export function stepsOf(...outputs: string[]): StageSteps {
+  return { head: 0, exchanges: [], outputs, values: [] };
+}
+
+/** The basis of a job with `newFiles()` that has found this many. */
+export function loadOf(files: number): Basis {
+  return { tables: [], sinks: [], load: { from: 1, to: 1 + files, ahead: [], files, waiting: 0 } };
+}
+
+export function deltaTables(more: object = {}): NonNullable<SpecOptions["tables"]> {
+  return [{ writer: { kind: "parquet", table: { kind: "delta", ...more } } as WriterSpec }];
 }

@@ -66,13 +66,13 @@ export function finished(stage: number, task: number, more: Finish = {}): Comman
 export type Failing = Extract<Command, { type: "attemptsFailed" }>["failures"][number];
 
 export function failed(stage: number, task: number, attempt: number, more: Partial<Failing> = {}): Command {
-  const failure = {
+  const known = {
     attempt: id(stage, task, attempt),
     workerId: "w1",
     kind: "failed",
     error: outcome,
   } as const;
-  return { type: "attemptsFailed", atMs: 20, failures: [{ ...failure, ...more }] };
+  return { type: "attemptsFailed", atMs: 20, failures: [{ ...known, ...more }] };
 }
 
 /** A report of reduce task `task` that output of `map` could not be fetched. */
@@ -91,4 +91,62 @@ export function typesOf(events: readonly TableEvent[]): string[] {
 
 export function theJob(table: JobTable): JobRecord {
   return table.job(jobId)!;
+}
+
+/** A table with one job, whose input is not listed yet. */
+export function submitted(jobSpec: JobSpec): JobTable {
+  return after(new JobTable(), { type: "jobSubmitted", jobId, spec: jobSpec, atMs: 1 });
+}
+
+export function after(table: JobTable, ...commands: Command[]): JobTable {
+  for (const command of commands) table.apply(command);
+  return table;
+}
+
+export type CommandOf<T extends Command["type"]> = Extract<Command, { type: T }>;
+
+/** The plan of one split and one partition. */
+export function listed(more: Partial<CommandOf<"jobPlanned">> = {}): Command {
+  return {
+    type: "jobPlanned",
+    jobId,
+    from: 0,
+    splits: splits(1),
+    isLast: true,
+    partitions: 1,
+    atMs: 2,
+    ...more,
+  };
+}
+
+export function lost(workerId: string, tasks: number[], stage = 0): Command {
+  return { type: "outputsLost", jobId, stage, tasks, workerId, atMs: 30 };
+}
+
+export const pause: CommandOf<"jobPaused"> = { type: "jobPaused", jobId, atMs: 30 };
+export const failure: CommandOf<"jobFailed"> = { type: "jobFailed", jobId, atMs: 60, error: outcome };
+export const resume: CommandOf<"jobResumed"> = { type: "jobResumed", jobId, atMs: 70 };
+export const cancel: CommandOf<"jobCancelRequested"> = { type: "jobCancelRequested", jobId, atMs: 80 };
+
+/** The commands that decide the commit of a job with one folder, whose tasks are done. */
+export function decision(id: string = jobId): Command[] {
+  return [
+    { type: "jobPrepareBegan", jobId: id, atMs: 40 },
+    { type: "participantPrepared", jobId: id, participant: 0, files: [], atMs: 41 },
+    { type: "jobCommitDecided", jobId: id, atMs: 42 },
+  ];
+}
+
+/** The commands of `decision`, and those with which the job then succeeds. */
+export function publication(more: Partial<CommandOf<"jobPublished">> = {}): Command[] {
+  const id = more.jobId ?? jobId;
+  return [
+    ...decision(id),
+    { type: "participantCommitted", jobId: id, participant: 0, atMs: 43 },
+    { type: "jobPublished", jobId: id, atMs: 44, manifest: { out: null, files: [] }, ...more },
+  ];
+}
+
+export function warningsOf(table: JobTable): string[] {
+  return theJob(table).warnings.shown.map(({ code, text }) => `${code}: ${text}`);
 }
