@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { StorageView } from "../src/index.js";
-import { lateRefusal, storageVerdict } from "../src/leader/storage-verdict.js";
+import { lateRefusal, refusalsText, storageVerdict } from "../src/leader/storage-verdict.js";
 
 /** The input as of a day: one more file for each. */
 const day = (n: number): StorageView => ({ digest: `d${n}`, files: n, bytes: 10 * n, newestMs: n });
@@ -47,4 +47,24 @@ describe("the views of a job's storage", () => {
     expect(lateRefusal(day(4), day(3), true)).toBeUndefined();
     expect(lateRefusal({ ...day(3), unshared: "/out" }, day(3), false)).toContain("/out");
   });
+});
+
+it.each([
+  [{}, "without [b]"],
+  [{ files: 3 }, "again by []"],
+  [{ bytes: 21 }, "again by []"],
+  [{ newestMs: 3 }, "again by []"],
+])("a minority that sees another input with %j is outvoted only if it has nothing more", (more, expected) => {
+  expect(verdict({ lister: [day(2)], a: [day(2)], b: [{ ...day(2), digest: "other", ...more }] })).toBe(
+    expected,
+  );
+});
+
+it("a refusal says what differs, and a message names five workers", () => {
+  const other = { ...day(2), digest: "other" };
+  expect(lateRefusal(other, day(2), true)).toContain("with different names, contents or modification times");
+  expect(lateRefusal({ ...other, error: "EACCES" }, day(2), true)).toBe("cannot list the input (EACCES)");
+  const textOf = (ids: string) => refusalsText(new Map([...ids].map((each) => [each, "x"])));
+  const five = "worker a x; worker b x; worker c x; worker d x; worker e x";
+  expect([textOf("abcde"), textOf("abcdefg")]).toEqual([five, `${five}; 2 more`]);
 });
