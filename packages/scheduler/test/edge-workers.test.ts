@@ -1,7 +1,13 @@
-import { expect, it } from "vitest";
-import type { Reach, TaskAssignment } from "../src/index.js";
+import { describe, expect, it } from "vitest";
+import type { JobRun } from "../src/attempts/job-run.js";
+import type { WorkerPool } from "../src/attempts/worker-pool.js";
+import type { Reach, TaskAssignment, WorkerInfo } from "../src/index.js";
+import { EdgeWorkers } from "../src/leader/edge-workers.js";
+import { LeaderState } from "../src/leader/leader-state.js";
+import { poolOf } from "./clusters.js";
 import { Driver } from "./driver.js";
-import { spec } from "./specs.js";
+import { spec, withStage } from "./specs.js";
+import { planned } from "./table-commands.js";
 
 function clusterOf(workers: Record<string, Reach>): Driver {
   const driver = new Driver();
@@ -57,4 +63,54 @@ it("runs a job without a shuffle on all of them", () => {
   const driver = clusterOf({ a: "edge", b: "edge" });
   driver.submit(spec(10, 0));
   expect(driver.running()).toHaveLength(4);
+});
+
+describe("the one edge worker that runs a job", () => {
+  function soleOf(workers: Partial<WorkerInfo>[], prepare?: (run: JobRun, pool: WorkerPool) => unknown) {
+    const leader = new LeaderState(planned(withStage(spec(1, 1), 1, { needs: { gpu: 1 } }), 1, 1), 1);
+    const [pool, run] = [poolOf(...workers), leader.runs.get("job-1")!];
+    for (const worker of pool.all()) pool.setReach(worker, "edge");
+    run.isRecovering = false;
+    prepare?.(run, pool);
+    new EdgeWorkers(pool, leader.lostOutputs).review([run]);
+    return run.soleWorkerId;
+  }
+  const three = [{ slots: 1 }, { slots: 3 }, { slots: 2 }];
+
+  it("is the current one, else one with outputs, else the largest", () => {
+    const holding = (run: JobRun) => run.stages[0]!.holders!.set(0, "w3");
+    expect([
+      soleOf(three),
+      soleOf(three, holding),
+      soleOf(three, (run) => holding(Object.assign(run, { soleWorkerId: "w1" }))),
+    ]).toEqual(["w2", "w3", "w1"]);
+  });
+
+  it("must be active, see the storage, and have the release and the resources of all stages", () => {
+    expect([
+      soleOf(three, (_, pool) => pool.drain(pool.get("w2")!)),
+      soleOf(three, (_, pool) => pool.quarantine(pool.get("w2")!, true)),
+      soleOf(three, (run) => run.access.refused.set("w2", "")),
+      soleOf([{ release: 12 }, { has: {} }, {}]),
+      soleOf([{ has: {} }]),
+    ]).toEqual(["w3", "w3", "w3", "w3", null]);
+  });
+
+  it("is not chosen before a new leader has heard from the job's workers", () => {
+    expect(soleOf(three, (run) => Object.assign(run, { isRecovering: true }))).toBeUndefined();
+  });
+});
+
+it("keeps the outputs of the one worker while others leave, and spreads the job once none is an edge worker", () => {
+  const driver = clusterOf({ a: "edge", b: "edge", c: "edge" });
+  driver.submit(spec(2, 9));
+  driver.finishAll(() => driver.job().stages[0]!.isDone);
+  expect(driver.effectsOf("sendMapOutputs")[0]!.holders).toEqual([
+    { workerId: "a", shuffleUrl: "ws://a", hostId: "a", isEdge: true },
+  ]);
+  for (const workerId of ["b", "c"]) driver.kill(workerId);
+  driver.send({ type: "reachChanged", workerId: "a", reach: "open" });
+  driver.join("d");
+  expect(driver.running("d")).toMatchObject([{ kind: "reduce" }]);
+  expect(driver.effectsOf("sendMapOutputs").at(-1)!.holders[0]!.isEdge).toBeUndefined();
 });

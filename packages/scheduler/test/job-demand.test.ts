@@ -1,6 +1,12 @@
 import { describe, expect, it } from "vitest";
+import { JobRun } from "../src/attempts/job-run.js";
+import { holdUpOf, slotsWantedBy } from "../src/attempts/task-needs.js";
+import type { WorkerPool } from "../src/attempts/worker-pool.js";
+import type { SpecOptions } from "../src/index.js";
+import { poolOf } from "./clusters.js";
 import { Driver } from "./driver.js";
 import { spec } from "./specs.js";
+import { after, finished, lost, tableOf, theJob } from "./table-commands.js";
 
 const summaryOf = (driver: Driver) => driver.scheduler.describeJob("job-1")!;
 
@@ -85,4 +91,52 @@ it("a worker gets no tasks while it reports a full disk, unless most workers do"
   });
   report("w1");
   expect(driver.running("w1")).toHaveLength(1);
+});
+
+describe("the reason why tasks wait", () => {
+  const runOf = (options: Partial<SpecOptions> = {}) => new JobRun(theJob(tableOf(2, 1, options)), false);
+  const reasonOf = (run: JobRun, pool: WorkerPool, stage = 0) =>
+    Object.values(holdUpOf(run, run.stages[stage]!, pool) ?? {}).join(": ");
+  const needs = { a: 1, b: 1 };
+
+  it("is absent if they only lack a slot, or their stage has not begun", () => {
+    expect([
+      reasonOf(runOf(), poolOf()),
+      reasonOf(runOf(), poolOf(), 1),
+      reasonOf(runOf({ needs }), poolOf({}, { slots: 0 })),
+    ]).toEqual(["", "", ""]);
+  });
+
+  it("names the resources that no single active worker has", () => {
+    const pool = poolOf({ has: { a: 1 } }, { has: { b: 1 } });
+    const run = runOf({ needs });
+    expect(reasonOf(run, pool)).toBe("unmetNeed: no worker has a=1,b=1; start one with --has a=1,b=1");
+    expect([slotsWantedBy(run, pool), slotsWantedBy(run, poolOf())]).toEqual([1, 2]);
+    pool.drain(pool.get("w2")!);
+    expect(reasonOf(run, pool)).toBe("unmetNeed: no worker has b=1; start one with --has b=1");
+    expect(reasonOf(run, poolOf({ slots: 0 }))).toBe("resourcesBusy: the workers with a=1,b=1 are busy");
+  });
+
+  it("names the limit of slots, or the only worker that may run the job", () => {
+    expect(reasonOf(Object.assign(runOf({ maxSlots: 1 }), { running: 1 }), poolOf())).toBe(
+      "maxSlots: the job has reached its limit of --max-slots 1",
+    );
+    const reasonWith = (soleWorkerId: string | null, pool = poolOf({})) =>
+      reasonOf(Object.assign(runOf({ needs }), { soleWorkerId }), pool);
+    expect(reasonWith("w1")).toMatch(/must run on one: w1$/);
+    expect(reasonWith(null)).toMatch(/no single worker has all the required resources$/);
+    expect(reasonWith(null, poolOf())).toMatch(/^unmetNeed/);
+  });
+
+  it("says how far the recomputation of their input is", () => {
+    const run = new JobRun(
+      theJob(after(tableOf(2, 1), finished(0, 0), finished(0, 1), lost("w1", [0]))),
+      false,
+    );
+    expect(reasonOf(run, poolOf(), 1)).toBe(
+      "waitsForStage: lost outputs of map are being recomputed: 1 of 2 tasks done",
+    );
+    run.stages[1]!.pending.remove(0);
+    expect(reasonOf(run, poolOf(), 1)).toBe("");
+  });
 });

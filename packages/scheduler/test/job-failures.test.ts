@@ -6,6 +6,7 @@ import { loadOf, spec, withStage } from "./specs.js";
 import {
   after,
   type CommandOf,
+  cancel,
   decision,
   type Failing,
   failed,
@@ -290,4 +291,14 @@ it("a vote counts once, and only while the job prepares", () => {
   expect(
     [vote, begin, { ...vote, participant: 1 }, vote, vote].map((command) => table.apply(command).length),
   ).toEqual([0, 1, 0, 1, 0]);
+});
+
+it("a cluster takes 10,000 unfinished jobs", () => {
+  const [table, given] = [after(tableOf(1, 0), cancel), spec(1, 0)];
+  for (let n = 1; n <= 10_000; n++)
+    table.apply({ type: "jobSubmitted", jobId: `j${n}`, spec: given, atMs: 1 });
+  expect([table.job("j10000")?.state, table.refusalOf(given)]).toEqual([
+    "pending",
+    { code: "LIMIT_EXCEEDED", message: "the limit of 10000 unfinished jobs has been reached" },
+  ]);
 });

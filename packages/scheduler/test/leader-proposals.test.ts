@@ -30,8 +30,10 @@ import {
   finished,
   id,
   jobId,
+  outcome,
   pause,
   planned,
+  resume,
 } from "./table-commands.js";
 
 const manual = { isLogManual: true };
@@ -255,3 +257,39 @@ it("a draining worker is released once, after its last attempt", () => {
   driver.tick(100);
   expect(receiversOf(driver, "releaseWorker")).toEqual(["w1"]);
 });
+
+it.each([
+  [1, 1],
+  [0, 0],
+])(
+  "after a resume, the failure of an unknown attempt with the inputs version %i counts %i times",
+  (inputsVersion, count) => {
+    const driver = withJob(clusterOf(1, 0), kept);
+    after(driver.table, failure, resume);
+    driver.changeLeader();
+    driver.join("w1");
+    driver.send({
+      type: "attemptReported",
+      workerId: "w1",
+      report: { type: "failed", attempt: id(0, 0), inputsVersion, error: outcome },
+    });
+    expect(driver.job().stages[0]!.failedAttempts).toBe(count);
+  },
+);
+
+it.each([
+  [0, "succeeded"],
+  [7, "running"],
+])(
+  "the result of an unknown attempt with the inputs version %i leaves its job %s",
+  (inputsVersion, state) => {
+    const driver = withJob(clusterOf(1, 0), spec(1, 0));
+    const result = { outputs: [], counters: {}, metrics: {} };
+    driver.send({
+      type: "attemptReported",
+      workerId: "w1",
+      report: { type: "finished", attempt: id(0, 0), inputsVersion, result },
+    });
+    expect(driver.job().state).toBe(state);
+  },
+);

@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { JobTable, type SpecOptions, type WorkerInfo } from "../src/index.js";
+import { JobRun } from "../src/attempts/job-run.js";
+import { type JobSpec, JobTable, type SpecOptions, type WorkerInfo } from "../src/index.js";
+import { clusterOf, drain, withJob } from "./clusters.js";
 import { Driver, type DriverOptions } from "./driver.js";
-import { spec } from "./specs.js";
+import { spec, withStage } from "./specs.js";
+import { planned, theJob } from "./table-commands.js";
 
 const maps = 12;
 
@@ -23,8 +26,6 @@ const idleOf = (driver: Driver): string =>
   [...driver.workers.keys()].find((id) => driver.running(id).length === 0)!;
 const mapRuns = (driver: Driver): number =>
   driver.effectsOf("assignTask").filter(({ assignment }) => assignment.kind === "map").length;
-const drain = (driver: Driver, workerId: string): unknown =>
-  driver.send({ type: "workerDraining", workerId });
 
 function expectNoMapRepeated(driver: Driver): void {
   driver.finishAll();
@@ -202,4 +203,75 @@ describe("a second copy", () => {
     const { replica } = driver.running("laptop")[0]!;
     expect([replica?.workerId, replica?.second?.workerId].sort()).toEqual(["a", "b"]);
   });
+});
+
+describe("orders to copy", () => {
+  /** `w1` holds all map outputs, and `w2` has just joined. */
+  function holding(count: number, bytes: number, options: Partial<SpecOptions> = {}): Driver {
+    const driver = withJob(clusterOf(1, count, { copy: () => undefined }), spec(count, 1, { options }));
+    for (const map of driver.running()) driver.finish(map, { segment: { path: "/s", bytes, digest: "d" } });
+    driver.join("w2");
+    return driver;
+  }
+  const sizesOf = (driver: Driver): number[] =>
+    driver.effectsOf("copyOutputs").map(({ outputs }) => outputs.length);
+
+  it("have up to 128 outputs", () => {
+    const driver = holding(129, 1);
+    drain(driver, "w1");
+    expect(sizesOf(driver)).toEqual([128, 1]);
+  });
+
+  it("have up to 64 MiB, and one is open at a time, or two for a draining worker", () => {
+    const driver = holding(7, 32 * 2 ** 20, { shuffleReplicas: 2 });
+    expect([249, 1, 250].map((ms) => driver.tick(ms).length)).toEqual([0, 1, 0]);
+    drain(driver, "w1");
+    expect(sizesOf(driver)).toEqual([2, 2]);
+  });
+
+  it.each([
+    ["w1", 2],
+    ["w2", 2],
+    ["bystander", 1],
+  ])("after a reconnect of %s number %i", (workerId, count) => {
+    const driver = holding(1, 1, { shuffleReplicas: 2 });
+    driver.tick(250);
+    driver.join("bystander");
+    driver.join(workerId);
+    expect(sizesOf(driver)).toHaveLength(count);
+  });
+
+  it("are repeated after a pause that doubles", () => {
+    const driver = holding(1, 1);
+    Object.assign(driver.options, { copy: () => false });
+    drain(driver, "w1");
+    expect(Array.from({ length: 6 }, () => driver.tick(250).length)).toEqual([0, 1, 0, 0, 0, 1]);
+  });
+
+  it("log only what was ordered from that worker, and are not repeated meanwhile", () => {
+    const driver = holding(1, 1);
+    drain(driver, "w1");
+    Object.assign(driver.options, { isLogManual: true });
+    const copy = { stage: 0, task: 0, attempt: 1, epoch: 1, path: "/c" };
+    for (const workerId of ["w2", "w1", "w1"])
+      driver.send({ type: "outputsCopied", workerId, order: 1, copies: [copy, { ...copy, attempt: 2 }] });
+    expect([driver.proposals, sizesOf(driver)]).toMatchObject([
+      [{ from: "w1", to: "w2", isHandOver: true, copies: [copy] }],
+      [1],
+    ]);
+  });
+});
+
+it("a shuffle is kept twice if it is costly or the job was rolled back, unless the job says otherwise", () => {
+  const copiesOf = (given: JobSpec, rollbacks: number[] = []) => {
+    const run = new JobRun(Object.assign(theJob(planned(given, 1, 1)), { rollbacks }), false);
+    return run.stages.map((stage) => run.copiesOf(stage)).join(" ");
+  };
+  const given = spec(1, 1);
+  expect([
+    copiesOf(given),
+    copiesOf(withStage(given, 0, { isKeptTwice: true })),
+    copiesOf(given, [0]),
+    copiesOf(spec(1, 1, { options: { shuffleReplicas: 1 } }), [0]),
+  ]).toEqual(["1 0", "2 0", "2 0", "1 0"]);
 });

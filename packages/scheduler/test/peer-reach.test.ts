@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { TaskAssignment } from "../src/index.js";
+import { LeaderState } from "../src/leader/leader-state.js";
+import { poolOf } from "./clusters.js";
 import { Driver } from "./driver.js";
 import { spec } from "./specs.js";
+import { finished, jobId, tableOf } from "./table-commands.js";
 
 const maps = 12;
 
@@ -121,5 +124,98 @@ describe("an output that cannot be had, of a holder that can", () => {
     expect(driver.job().state).toBe("succeeded");
     expect(driver.effectsOf("workerQuarantined")).toEqual([]);
     expect(driver.scheduler.describeJob("job-1")!.stages[0]).toMatchObject({ remade: 1 });
+  });
+});
+
+describe("failed fetches between pairs of workers", () => {
+  /** Worker `wN` holds the output of task N - 1. A pair such as "12" is a failed fetch of `w1` from `w2`. */
+  function network(workers: number) {
+    const table = tableOf(workers, 1);
+    for (let task = 0; task < workers; task++) table.apply(finished(0, task, { workerId: `w${task + 1}` }));
+    const { pool, peerReach, health, runs } = new LeaderState(table, 1);
+    for (const { info } of poolOf(...Array(workers).fill({})).all()) pool.join(info);
+    const report = (pairs: string, atMs = 1_000, more = {}) =>
+      pairs
+        .split(" ")
+        .map(
+          ([asking, holder]) =>
+            peerReach.noteUnfetched(
+              `w${asking}`,
+              runs.get(jobId)!,
+              [{ stage: 0, task: Number(holder) - 1, attempt: 1, epoch: 1, ...more }],
+              atMs,
+            ).length,
+        );
+    return {
+      pool,
+      peerReach,
+      health,
+      report,
+      cutOff: () =>
+        pool
+          .ids()
+          .filter((workerId) => health.isQuarantined(workerId))
+          .join(" "),
+    };
+  }
+
+  it.each([
+    [2, "12 12", ""],
+    [2, "12 12 12", "w2"],
+    [2, "11 11 11", ""],
+    [3, "12 12 12 21", ""],
+    [5, "12 31", "w1"],
+    [6, "12 31", ""],
+    [6, "12 31 14", "w1"],
+    [5, "13 24 12", ""],
+    [5, "13 24 12 25", "w2"],
+    [5, "12 31 41 23", "w1"],
+  ])("among %i workers, with the pairs %s, cut off: %s", (workers, pairs, expected) => {
+    const { report, cutOff } = network(workers);
+    report(pairs);
+    expect(cutOff()).toBe(expected);
+  });
+
+  it.each([
+    [61_000, "w1"],
+    [61_001, ""],
+  ])("are remembered for a minute: at %i ms", (atMs, expected) => {
+    const { report, cutOff } = network(3);
+    report("12");
+    report("13", atMs);
+    expect(cutOff()).toBe(expected);
+  });
+
+  it("count against a current output once per reader until all have tried, and never from a reader that is cut off", () => {
+    const { report } = network(3);
+    expect([report("21", 1, { attempt: 2 }), report("21", 1, { stage: 9 })]).toEqual([[0], [0]]);
+    expect(report("21 21 31 21 12")).toEqual([1, 0, 1, 1, 0]);
+  });
+
+  it("do not count if the holder accepts no connections", () => {
+    const { pool, report, cutOff } = network(3);
+    pool.setReach(pool.get("w2")!, "edge");
+    report("12 13");
+    expect(cutOff()).toBe("");
+  });
+
+  it("are forgotten for a worker whose quarantine has ended", () => {
+    const { health, report, cutOff } = network(5);
+    report("12 31 45");
+    health.release(31_000);
+    expect([report("14", 31_000), cutOff()]).toEqual([[1], ""]);
+    report("45 42", 31_000);
+    expect(cutOff()).toBe("w4");
+  });
+
+  it.each([
+    ["w2", ""],
+    ["w3", ""],
+    ["w4", "w1"],
+  ])("are judged again without the lost worker %s", (gone, expected) => {
+    const { peerReach, report, cutOff } = network(5);
+    report("12 31");
+    peerReach.workerLost(gone, 1_000);
+    expect(cutOff()).toBe(expected);
   });
 });

@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import type { Effect, SpecOptions } from "../src/index.js";
+import { beat, clusterOf, control, defective, drain, withJob } from "./clusters.js";
 import { Driver } from "./driver.js";
 import { spec } from "./specs.js";
 
@@ -179,5 +181,49 @@ describe("reduce attempts that begin before all maps are done", () => {
     driver.submit(spec(6, 2));
     while (driver.job().stages[0]!.done < 5) driver.finish(driver.running()[0]!);
     expect(driver.running().map(({ kind }) => kind)).toEqual(["map"]);
+  });
+});
+
+describe("prefetching", () => {
+  function withMapsDone(
+    count: number,
+    options: Partial<SpecOptions> = {},
+    prepare?: (driver: Driver) => unknown,
+  ): Driver {
+    const driver = withJob(clusterOf(1, 4), spec(4, 1, { options: { earlyFetch: true, ...options } }));
+    prepare?.(driver);
+    for (const map of driver.running().slice(0, count)) driver.finish(map);
+    return driver;
+  }
+
+  it("begins when half of the maps are done, unless the job is limited, paused or has no suitable worker", () => {
+    expect(withMapsDone(2).runningTasks(1)).toEqual([0]);
+    const drivers = [
+      withMapsDone(1),
+      withMapsDone(2, { maxSlots: 9 }),
+      withMapsDone(2, { needs: { gpu: 1 } }),
+      withMapsDone(2, {}, (driver) => control(driver, "pause")),
+      withMapsDone(2, {}, (driver) => [drain(driver, "w1"), driver.join("new", 1, { release: 12 })]),
+    ];
+    expect(drivers.flatMap((driver) => driver.runningTasks(1))).toEqual([]);
+  });
+
+  it("learns of a new output at the next tick, and of the last one at once, also after a reconnect", () => {
+    const driver = withMapsDone(2);
+    driver.join("w1", 4);
+    const told = (effects: Effect[]) =>
+      driver.effectsOf("sendMapOutputs", effects).map(({ entries }) => entries.length);
+    const finishMap = () => driver.finish(driver.running()[0]!);
+    expect([finishMap(), driver.tick(1), driver.tick(1), finishMap()].map(told)).toEqual([[], [1], [], [1]]);
+    drain(driver, "w1");
+    expect(driver.runningTasks(1)).toEqual([0]);
+  });
+
+  it("keeps its slot if the waiting task could not use it", () => {
+    const driver = withMapsDone(2);
+    beat(driver, "w1", defective);
+    driver.join("lister", 0);
+    driver.submit(spec(9, 0), "job-2");
+    expect([driver.job("job-2").state, driver.runningTasks(1)]).toEqual(["running", [0]]);
   });
 });

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { JobTable } from "../src/index.js";
-import { Driver } from "./driver.js";
+import { beat, clusterOf, control, drain, hanging, proposalsOf, withJob } from "./clusters.js";
+import { Driver, splits } from "./driver.js";
 import { spec } from "./specs.js";
 
 const [old, next] = [{ release: 11 }, { release: 12 }];
@@ -98,4 +99,58 @@ it("an old worker is needed while it keeps the results of a failed job", () => {
   expect([driver.job().isKept, superseded(driver)]).toEqual([true, []]);
   for (let n = 0; n < 14; n++) driver.tick(500);
   expect(superseded(driver)).toEqual(["old"]);
+});
+
+it.each<[string, number, (driver: Driver) => unknown]>([
+  ["its worker drains but still runs its task", 0, (driver) => drain(driver, "old")],
+  ["it is paused", 0, (driver) => [control(driver, "pause"), driver.kill("old")]],
+  ["the new worker is unwell", 0, (driver) => [beat(driver, "new", hanging), driver.kill("old")]],
+  ["its worker has yet to find the new leader", 0, (driver) => [driver.changeLeader(), driver.join("new")]],
+  [
+    "only a new worker has its resources",
+    1,
+    (driver) => [driver.join("plain", 1, { has: {} }), driver.kill("old")],
+  ],
+  ["one of the old workers has its resources", 0, (driver) => driver.join("plain", 1, { has: {} })],
+  [
+    "no worker has its resources",
+    0,
+    (driver) => [
+      driver.join("a", 1, { has: {} }),
+      driver.join("b", 1, { ...next, has: {} }),
+      driver.kill("old"),
+      driver.kill("new"),
+    ],
+  ],
+])("if %s, a job's move is proposed %i times", (_, moves, prepare) => {
+  const driver = halfDone({ needs: { gpu: 1 } });
+  prepare(driver);
+  Object.assign(driver.options, { isLogManual: true });
+  for (const ms of [100, 100]) driver.tick(ms);
+  expect(proposalsOf(driver, "jobMoved")).toHaveLength(moves);
+});
+
+it("a job moves back after 30 seconds without its workers, but never because they hang", () => {
+  const driver = clusterOf(1);
+  driver.join("new", 1, next);
+  driver.submit({ ...spec(1, 1), ...old });
+  const releaseAfter = (ms: number) => {
+    driver.tick(ms);
+    return driver.job().workerRelease;
+  };
+  beat(driver, "new", hanging);
+  expect([100, 60_000].map(releaseAfter)).toEqual([12, 12]);
+  driver.kill("new");
+  expect([100, 29_999, 1].map(releaseAfter)).toEqual([12, 12, 11]);
+  expect(driver.scheduler.describeJob("job-1")!.needsNewerWorkers).toBeUndefined();
+});
+
+it("an old worker is needed while it lists an input, or while no new one is sound", () => {
+  const driver = withJob(clusterOf(2, 1, { list: () => undefined }), spec(1, 0));
+  driver.join("new", 1, next);
+  driver.submit(spec(1, 0), "job-2");
+  driver.send({ type: "inputsListed", workerId: "new", jobId: "job-2", outcome: { splits: splits(1) } });
+  expect(superseded(driver)).toEqual(["w2"]);
+  drain(driver, "new");
+  expect(superseded(driver)).toEqual([]);
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { SpecOptions } from "../src/index.js";
+import { beat, clusterOf, control, defective, drain, receiversOf } from "./clusters.js";
 import { Driver } from "./driver.js";
 import { spec } from "./specs.js";
 
@@ -146,4 +147,95 @@ describe("resources", () => {
     elapse(driver, 300);
     expect(slotsOf(driver)).toEqual({ last: 1 });
   });
+});
+
+describe("a job preempts", () => {
+  it.each([
+    [249, 0],
+    [250, 1],
+  ])("after a quarter of a second, the attempt with the least progress: %i ms", (ms, count) => {
+    const driver = clusterOf(1, 3);
+    submit(driver, "old", "alice", {}, 3);
+    driver.heartbeat("w1", ({ attempt }) => [0.5, 0.1, 0.9][attempt.task]!);
+    submit(driver, "new", "bob");
+    driver.tick(ms);
+    expect(driver.effectsOf("stopAttempt").map(({ attempt }) => attempt.task)).toEqual(Array(count).fill(1));
+  });
+
+  it.each([
+    [1, "alice", 1, 0, { new: 1 }],
+    [1, "alice", 2, 0, { old: 1 }],
+    [1, "bob", 2, 29_739, { new: 1 }],
+    [1, "bob", 1, 29_740, { old: 1 }],
+    [2, "alice", 100, 60_000, { old: 1, new: 1 }],
+    [2, "bob", 1, 60_000, { old: 1, new: 1 }],
+    [3, "alice", 1, 0, { old: 2, new: 1 }],
+    [6, "alice", 2, 0, { old: 4, new: 2 }],
+  ])(
+    "on %i slots as %s, from alice's job of priority %i and age %i ms, until %j",
+    (slots, owner, priority, ageMs, expected) => {
+      const driver = clusterOf(1, slots);
+      submit(driver, "old", "alice", { priority });
+      driver.tick(ageMs);
+      submit(driver, "new", owner);
+      driver.tick(250);
+      expect(slotsOf(driver)).toEqual(expected);
+    },
+  );
+
+  it.each<[string, (driver: Driver) => unknown]>([
+    ["a draining worker", (driver) => drain(driver, "w1")],
+    ["a quarantined worker", (driver) => beat(driver, "w1", defective)],
+    ["an adopted attempt, whose age is unknown", (driver) => [driver.changeLeader(), driver.join("w1")]],
+  ])("no only slot of %s", (_, prepare) => {
+    const driver = clusterOf(1);
+    submit(driver, "old", "alice");
+    prepare(driver);
+    submit(driver, "new", "bob");
+    elapse(driver, 1_000);
+    expect(yields(driver)).toBe(0);
+  });
+
+  it("no only slot once it is 30 seconds old, or if its owner has as many", () => {
+    const [late, even] = [clusterOf(1), clusterOf(1, 2)];
+    for (const driver of [late, even]) submit(driver, "old", "alice", { maxSlots: 1 });
+    submit(even, "own", "bob", { priority: 2 }, 1);
+    for (const driver of [late, even]) submit(driver, "job-1", "bob");
+    control(late, "pause");
+    late.tick(30_000);
+    late.finish(late.running()[0]!);
+    control(late, "resume");
+    for (const driver of [late, even]) elapse(driver, 1_000);
+    expect([yields(late), yields(even)]).toEqual([0, 0]);
+  });
+
+  it("its own waiting reader, if a lost output needs the resource that it holds", () => {
+    const driver = clusterOf(0);
+    driver.join("w1", 2, { has: { gpu: 1 } });
+    submit(driver, "job-1", "alice", { needs: { gpu: 1 }, reducers: 2 }, 1);
+    driver.finish(driver.running()[0]!);
+    driver.join("w2", 2, { has: { gpu: 1 } });
+    driver.kill("w1");
+    expect([driver.runningTasks(0), driver.runningTasks(1), receiversOf(driver, "stopAttempt")]).toEqual([
+      [0],
+      [],
+      ["w2"],
+    ]);
+  });
+});
+
+it("free slots go to owners evenly, and to an owner's jobs by priority", () => {
+  const driver = clusterOf(1, 0);
+  submit(driver, "a1", "alice");
+  submit(driver, "a2", "alice", { priority: 3 });
+  submit(driver, "b", "bob");
+  driver.join("w2", 16);
+  expect(slotsOf(driver)).toEqual({ a1: 2, a2: 6, b: 8 });
+});
+
+it("fractions of a resource fit exactly, and each resource is counted by itself", () => {
+  const driver = clusterOf(0);
+  driver.join("w1", 5, { has: { disk: 100, gpu: 0.3 } });
+  submit(driver, "j", "alice", { needs: { disk: 1, gpu: 0.1 } });
+  expect(slotsOf(driver)).toEqual({ j: 3 });
 });
