@@ -28,6 +28,7 @@ import { joinFiles } from "../../src/output/disk/joined-file.js";
 import { isLikeOutput, returnKeptFiles } from "../../src/output/disk/kept-files.js";
 import { closeGates, openGate } from "../../src/output/disk/replaced-output.js";
 import { replacementWarnings } from "../../src/output/disk/replacement-warnings.js";
+import { fileCommitter } from "../../src/output/file-committer.js";
 import { settlePending } from "../../src/output/pending-folder.js";
 import { expectPublished, finishedJob, linkedOut, oldNames, oldOutput, outputOf } from "../finished-job.js";
 import { nightlyJob } from "../table-updates.js";
@@ -363,4 +364,79 @@ describe("joining the pieces of a partition", () => {
     rmSync(last);
     expect([await joining, existsSync(join(dir, "a"))]).toEqual([sha256, false]);
   });
+});
+
+describe("a worker that has just got the lock", () => {
+  test.each([
+    ["that lock", (out: string) => join(out, ".fanfold-lock")],
+    ["its prepared folder", (out: string) => join(stagingDirOf(out, "job-1"), "publish")],
+    ["its staging", (out: string) => stagingDirOf(out, "job-1")],
+  ])("does not move the old output aside if it then loses %s", async (_, pathAt) => {
+    const [job, afterStep] = [replacingJob(), vi.fn()];
+    await preparePublication(job);
+    const checkUnderLock = async () => rmSync(pathAt(job.out), { recursive: true });
+    await expect(fileCommitter(job).commit({ ...job, checkUnderLock }, afterStep)).rejects.toThrow(
+      /already exists|was replaced/,
+    );
+    expect([afterStep.mock.calls, await textAt(job.out, "extra")]).toEqual([[], "old\n"]);
+  });
+
+  describe.each([
+    ["renamed", outOnDisk],
+    ["filled", linkedOut],
+  ])("of a folder that is %s", (_, newOut) => {
+    test("succeeds if another worker then finishes the job", async () => {
+      const job = replacingJob(newOut());
+      const manifest = await preparePublication(job);
+      const checkUnderLock = async () => void (await commitPublication(job));
+      expect(await fileCommitter(job).commit({ ...job, checkUnderLock }, () => {})).toEqual(manifest);
+      expectPublished(job);
+    });
+
+    test("refuses an output that has appeared since the first phase", async () => {
+      const job = finishedJob({ out: newOut() });
+      await preparePublication(job);
+      oldOutput(job);
+      await expect(commitPublication(job)).rejects.toMatchObject({
+        code: "OUTPUT_EXISTS",
+        details: { path: job.out },
+      });
+      expect((await manifestAt(job.out)).jobId).toBe("earlier");
+    });
+
+    test("needs no force if the folder holds only the system's litter", async () => {
+      const job = finishedJob({ out: newOut() });
+      await put(job.out, empty(".DS_Store"));
+      await publish(job);
+      expect((await manifestAt(job.out)).jobId).toBe(job.jobId);
+    });
+  });
+});
+
+test("a filled folder stays whole if its job is discarded between writing _SUCCESS and removing _PENDING", async () => {
+  const job = replacingJob(linkedOut());
+  await expect(publish(job, crashAt("fill"))).rejects.toThrow("crashed");
+  await put(job.out, { _PENDING: await manifestAt(job.out) });
+  discardStaging(job.out, job.jobId);
+  expectPublished(job);
+});
+
+test.each(["fill", "begin to fill"])(
+  "discarding a job after %j spares the _PENDING of a later one",
+  async (step) => {
+    const job = replacingJob(linkedOut());
+    await expect(publish(job, crashAt(step))).rejects.toThrow("crashed");
+    await put(job.out, { _PENDING: { jobId: "later" } });
+    discardStaging(job.out, job.jobId);
+    expect((await manifestAt(job.out, "_PENDING")).jobId).toBe("later");
+  },
+);
+
+test("a filled folder gets its old partitions back if the job is discarded after moving in new ones", async () => {
+  const out = linkedOut();
+  await publish(await nightlyJob(out, ["mon a"]));
+  const job = await nightlyJob(out, ["tue b", "wed c"], { force: true });
+  await expect(publish(job, crashAt("move in sales"))).rejects.toThrow("crashed");
+  await discardDestination(out, job.jobId);
+  expect(readdirSync(join(out, "sales"))).toEqual(["day=mon"]);
 });

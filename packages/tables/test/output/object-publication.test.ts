@@ -12,6 +12,7 @@ import {
   preparePublication,
   publish,
 } from "../../src/index.js";
+import { fileCommitter } from "../../src/output/file-committer.js";
 import { replacedNames } from "../../src/output/objects/earlier-objects.js";
 import { renewVersion } from "../../src/output/objects/object-manifest.js";
 import { uploadOf } from "../../src/output/objects/object-staging.js";
@@ -385,4 +386,33 @@ test("a replacement removes neither the names that it writes again, nor any outs
     _SUCCESS: { jobId: "old", files: listing("again", "../a", "a/../../b", "a/..", "..a", "a..") },
   });
   expect(await all(replacedNames(storeAt(out), "out", paced(listing("again"))))).toEqual(["..a", "a.."]);
+});
+
+describe("a late worker in a store", () => {
+  test("accepts the output that it finds if that is its own job's", async () => {
+    const job = await uploadedJob(outInStore());
+    const manifest = await preparePublication(job);
+    const checkUnderLock = async () => void (await commitPublication(job));
+    expect(await fileCommitter(job).commit({ ...job, checkUnderLock }, () => {})).toEqual(manifest);
+    await expectPublished(job);
+  });
+
+  test("restores the manifest that it has removed from an output without files", async () => {
+    const job = { ...(await replacingJob(outInStore(new MemoryStore()))), tasks: [] };
+    delay(storeAt(job.out), ["remove"], "out/_SUCCESS", () => publish(job));
+    await publish(job);
+    expect([entriesOf(job.out), (await manifestAt(job.out)).jobId]).toEqual([["_SUCCESS"], job.jobId]);
+  });
+
+  test.each([
+    ["announce", oldNames],
+    ["withdraw the old manifest", oldNames.slice(1)],
+    ["remove the old files", ["part-00000.tsv"]],
+  ])("changes nothing more if its job begins to be discarded after %j", async (at, left) => {
+    const job = await replacingJob();
+    await preparePublication(job);
+    const end = (step: string) => step === at && storeAt(job.out).remove(`out/.fanfold-${job.jobId}/job`);
+    await expect(commitPublication(job, end)).rejects.toThrow("was replaced while it was published");
+    expect(visibleIn(job.out).filter((name) => name !== "_PENDING")).toEqual(left);
+  });
 });

@@ -49,6 +49,13 @@ describe.each(places)("the files of an output %s", (_, newOut) => {
     expect(totals).toEqual({ bytes: bytesOf(files) });
   });
 
+  test("in folders stay as they are if a value does not fit the table's type", async () => {
+    const [out, format] = [newOut(), inFolders(["d"], parquet())];
+    await publish(await jobOf(out, format, [[{ d: "a", n: 2n ** 60n }]]));
+    await publish(await jobOf(out, format, [[{ d: "a", n: 2.5 }]], { mode: "replace-partitions" }));
+    expect(await rowsIn(format.reader, out)).toMatchObject([{ d: "a", n: 2.5 }]);
+  });
+
   test("cause a warning if they have different CSV headers", async () => {
     const { warn, warnings } = warningLog();
     await publish(await jobOf(newOut(), csv(), [[{ a: 1 }], [{ a: 2 }]], { warn }));

@@ -231,7 +231,7 @@ describe("the manifest after an update", () => {
   test("changes only the job's own mark, and warns of a plain output that has missed earlier loads", async () => {
     const { warn, warnings } = warningLog();
     const head = { loads: { nightly: 1, weekly: 7 }, loaded: { nightly: ["a"], weekly: ["w"] } };
-    const tables = ["t", "u"].map((name) => ({ name, writer: delta().writer }));
+    const tables = ["t", "u"].map((name) => ({ name, writer: delta({ fields: { id: "int32" } }).writer }));
     const job = { warn, tables, outputNames: ["a", "b", "t"] };
     expect((await changeOf([], [], { ...job, head })).manifest).toMatchObject(head);
     await changeOf([], [], { ...job, basis: basisOf(0, 1) });
@@ -317,7 +317,7 @@ describe.each(places)("an update %s", (_, newOut) => {
     await commitPublication({ ...again, inFolders: false });
     const tables = [
       { name: "plain", writer: csv().writer },
-      { name: "table", writer: delta().writer },
+      { name: "table", writer: delta({ fields: { id: "int32" } }).writer },
     ];
     await fileCommitter(again).commit({ ...again, tables, outputNames: ["plain", "table"] }, () => {});
     expect(onAlreadyLoaded.mock.calls).toEqual([["sales"], ["part"], ["plain"]]);
@@ -327,7 +327,7 @@ describe.each(places)("an update %s", (_, newOut) => {
       details: { path: out },
     });
     expect(await rowsIn(out)).toEqual(["mon a"]);
-    expect(await fileCommitter({ ...again, loading: { name: "nightly" } }).state([])).toEqual({
+    expect(await fileCommitter({ ...again, loading: { name: "nightly", reload: [] } }).state([])).toEqual({
       tables: [],
       marks: [{ place: out, mark: 5 }],
     });
@@ -337,7 +337,7 @@ describe.each(places)("an update %s", (_, newOut) => {
   test("may begin where a first load or update is unfinished, but not a whole output", async () => {
     const out = newOut();
     const check = (options = {}) => checkDestination(out, { force: false, ...append, ...options });
-    const loading = { name: "nightly" };
+    const loading = { name: "nightly", reload: [] };
     await put(out, { _PENDING: { jobId: "a", ...append } });
     await check();
     await put(out, { _PENDING: { jobId: "a" } });
@@ -369,4 +369,15 @@ test("a load records the files that it has skipped whole, unless it only catches
   expect(entriesOf(out)).toEqual([reportName]);
   await recordSkippedFiles(requestOf(out, "a", { tasks, basis: basisOf(0, 5) }));
   expect(await (await LoadedFiles.at(out)).skippedOf(5)).toEqual(new Set(["/é.csv"]));
+});
+
+test("an update whose last cleanup fails reports that, and keeps the lock until it is repeated", async () => {
+  const job = await nightlyJob(outInStore(), ["mon a"], { mode: "append" });
+  const remove = vi.spyOn(storeAt(job.out), "remove");
+  await expect(
+    publish(job, (step) => step === "remove staging" && remove.mockRejectedValueOnce(new Error("denied"))),
+  ).rejects.toThrow("denied");
+  expect(entriesOf(job.out).slice(0, 2)).toEqual([".fanfold-lock", "_PENDING"]);
+  await commitPublication(job);
+  expect(entriesOf(job.out)).toEqual(["_SUCCESS", `sales/day=mon/part-${job.jobId}-00000.csv`]);
 });
