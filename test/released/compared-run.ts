@@ -7,7 +7,7 @@ import { gunzipSync } from "node:zlib";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { FanfoldProcess, type Finished, token } from "../harness/fanfold-process.js";
 import { differences, type Likeness } from "./differences.js";
-import { lockFolder } from "./stored-cluster.js";
+import { lockFolder } from "./lock-folder.js";
 import { UserProject } from "./user-project.js";
 
 export interface Step {

@@ -1,65 +1,71 @@
-/** What the released version has stored, under today's command: see `README.md` beside this file. */
-import { readFileSync, writeFileSync } from "node:fs";
+/** The records that `store.sh` has made, which need no test file of their own: see `README.md` beside this file. */
+import { execFileSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { from } from "fanfold";
 import { describe, expect, it } from "vitest";
-import { outputLines, startWorker, token } from "../harness/fanfold-process.js";
+import { freePorts } from "../../scripts/free-ports.js";
+import { outputLines, tempFolder, token } from "../harness/fanfold-process.js";
+import { Replicas } from "../harness/replicas.js";
 import { releases } from "./built-release.js";
-import { essence, openedThreeTimes, unpackedForTests } from "./stored-cluster.js";
-import { storedRecord } from "./stored-record.js";
+import { type StoredRecord, storedRecord } from "./stored-record.js";
 
-/** The stored jobs name their files here. */
-const dir = "/tmp/fanfold-compat";
-const released: string = fileURLToPath(new URL("e699c5b/", import.meta.url));
-const { routes } = JSON.parse(readFileSync(join(released, "surface.json"), "utf8")) as {
-  readonly routes: readonly string[];
-};
+const beside = (name: string): string => join(import.meta.dirname, name);
+const [first, ...later] = releases.filter((release) => !existsSync(beside(`stored-${release}.test.ts`)));
 
-unpackedForTests("e699c5b", dir);
+async function expectKeyAndPausedJob(record: StoredRecord): Promise<void> {
+  await record.startWorker();
+  const nightly = record.jobs.find(({ out }) => out.endsWith("/nightly"))!;
+  const submit = `submit jobs/count.ts in --out ${nightly.out} --key nightly --detach`;
+  expect((await record.onCluster(submit)).trim()).toBe(nightly.id);
 
-it("opens three times in a row, each time whole, knows its keys, and ends the job that was paused", async () => {
-  const before = essence(readFileSync(join(dir, "jobs.json"), "utf8"));
-  const [paused] = before.filter(({ state }) => state === "paused");
-  const nightly = before.find(({ out }) => out.endsWith("/nightly"));
-  const replicas = await openedThreeTimes(dir);
-
-  const url = replicas.all[0]?.url.replace("ws:", "http:") ?? "";
-  const headers = { authorization: `Bearer ${token}` };
-  const answers = await Promise.all(routes.map((route) => fetch(new URL(route, url), { headers })));
-  expect(answers.map(({ status }) => status)).toEqual(routes.map(() => 200));
-
-  await startWorker("w", replicas.urls, join(dir, "w"));
-  const [job, input, out] = [join(dir, "jobs/count.ts"), join(dir, "in"), nightly?.out ?? ""];
-  const submit = ["submit", job, input, "--out", out, "--key", "nightly", "--detach"];
-  expect((await replicas.run(submit)).stdout.trim()).toBe(nightly?.id);
-
-  expect((await replicas.run(["resume", paused?.id ?? ""])).exitCode).toBe(0);
-  expect((await replicas.run(["wait", paused?.id ?? ""])).exitCode).toBe(0);
-  expect(outputLines(paused?.out ?? "").sort()).toEqual(countsIn(dir));
-});
-
-function countsIn(dir: string): string[] {
-  const lines = readFileSync(join(dir, "in/lines.txt"), "utf8").trimEnd().split("\n");
+  const paused = record.jobs.find(({ state }) => state === "paused")!;
+  await record.finish(paused.id);
   const counts = new Map<number, number>();
-  for (const { length } of lines) counts.set(length, (counts.get(length) ?? 0) + 1);
-  return [...counts].map(([length, count]) => `${length}\t${count}`).sort();
+  for (const { length } of record.lines("in/lines.txt")) counts.set(length, (counts.get(length) ?? 0) + 1);
+  expect(outputLines(paused.out).sort()).toEqual([...counts].map((pair) => pair.join("\t")).sort());
 }
 
-// `pnpm release` makes these records. The earlier ones have tests of their own.
-describe.each(releases.slice(releases.indexOf("3090df85") + 1))("the record of %s", async (release) => {
-  const { dir, urls, text, written, onCluster, startStored } = await storedRecord(release, 17901);
+/** Jobs without their speeds, which are those of the last seconds. */
+function parseJobs(text: string): readonly { readonly state: string }[] {
+  return JSON.parse(text, (key, value: unknown) => (key.endsWith("PerSecond") ? undefined : value));
+}
 
-  it("has its jobs, ends the paused one, and loads only the new file", async () => {
-    await startStored();
-    await startWorker("w", urls, join(dir, "w"));
-    const { id } = essence(text("jobs.json")).find(({ state }) => state === "paused")!;
-    await onCluster(`resume ${id}`);
-    await onCluster(`wait ${id}`);
-    expect(written("slow")).toEqual(countsIn(dir));
-    writeFileSync(join(dir, "in/late.txt"), "late\n");
-    await onCluster(`wait ${(await onCluster("schedules run load")).trim()}`);
-    const rows = await from<{ line: string }>(join(dir, "out/lake/lines")).toArray();
-    expect(rows.map(({ line }) => line).sort()).toEqual(`${text("in/lines.txt")}late`.split("\n").sort());
+describe(`the record of ${first}`, async () => {
+  const ports = await freePorts(3);
+  const record = storedRecord(first!, { ports, dir: "/tmp/fanfold-compat" });
+
+  it("opens three times in a row, each time whole, knows its keys, and ends the job that was paused", async () => {
+    await record.startAndMigrate();
+    const routes: string[] = JSON.parse(readFileSync(beside(`${first}/surface.json`), "utf8")).routes;
+    const headers = { authorization: `Bearer ${token}` };
+    for (const route of routes)
+      expect((await fetch(`http://127.0.0.1:${ports[0]}${route}`, { headers })).status, route).toBe(200);
+    await expectKeyAndPausedJob(record);
+  });
+
+  it("opens a snapshot of the log, with jobs that run, are paused, have succeeded and have failed", async () => {
+    const dir = tempFolder();
+    execFileSync("tar", ["xzf", beside(`${first}/snapshot.tar.gz`), "-C", dir]);
+    expect(
+      readdirSync(join(dir, "data/a/replica")).filter((name) => name.startsWith("snapshot-")),
+    ).toHaveLength(1);
+    const before = parseJobs(readFileSync(join(dir, "jobs.json"), "utf8"));
+    expect(before.map(({ state }) => state).sort()).toEqual(["failed", "paused", "running", "succeeded"]);
+    const replicas = await Replicas.start(join(dir, "data"), 1);
+    expect(parseJobs((await replicas.run(["jobs", "--json"])).stdout)).toMatchObject(before);
+  });
+});
+
+describe.each(later)("the record of %s", (release) => {
+  const record = storedRecord(release, { ports: [17901, 17902, 17903] });
+
+  it("has its jobs and keys, ends the paused job, and loads only the new file", async () => {
+    await record.start();
+    await expectKeyAndPausedJob(record);
+    writeFileSync(join(record.dir, "in/late.txt"), "late\n");
+    await record.runSchedule("load");
+    const rows = await from<{ line: string }>(join(record.dir, "out/lake/lines")).toArray();
+    expect(rows.map(({ line }) => line).sort()).toEqual([...record.lines("in/lines.txt"), "late"].sort());
   });
 });

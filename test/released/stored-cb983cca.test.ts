@@ -1,46 +1,30 @@
 /** The chains, checks and backfills that cb983cca stored, under today's build, against DuckDB: see `README.md` beside this file. */
-import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { renameSync } from "node:fs";
-import { join } from "node:path";
-import { expect, it, onTestFinished, vi } from "vitest";
-import { startWorker } from "../harness/fanfold-process.js";
-import { hasPostgres, PostgresServer } from "../postgres/postgres-server.js";
-import { essence } from "./stored-cluster.js";
+import { expect, it } from "vitest";
+import { hasPostgres } from "../postgres/postgres-server.js";
 import { storedRecord } from "./stored-record.js";
 
-const {
-  dir,
-  urls,
-  text,
-  written,
-  idsOf,
-  rowsOf,
-  succeed,
-  runScript,
-  onCluster,
-  startCoordinator,
-  startStored,
-  startUntilPosted,
-  expectHistory,
-} = await storedRecord("cb983cca", 17151);
+const record = storedRecord("cb983cca", {
+  ports: [17151, 17152, 17153],
+  async expectRestored(ask) {
+    const schedules: { name: string; after?: string }[] = JSON.parse(await ask("schedules --json"));
+    expect(Object.fromEntries(schedules.map(({ name, after }) => [name, after ?? null]))).toEqual({
+      load: null,
+      report: "load",
+      digest: "report",
+    });
+  },
+});
+const { text, written, move, idsOf, rowsOf, succeed, onCluster } = record;
 
 const orders = "read_csv('in/orders.csv', nullstr = ['NA', ''], types = {zip: 'varchar'})";
 const valuesOf = (rows: readonly object[]): string[] =>
   rows.map((row) => JSON.stringify(Object.values(row))).sort();
 const valuesIn = (output: string): string[] => valuesOf(written(output).map((line) => JSON.parse(line)));
 
-it("posts the waiting failure and warnings, and finishes the paused and the failed job without calling again", async () => {
-  const [enrich, checked] = [idsOf("enrich")[0]!, idsOf("checked")[0]!];
-  const [firstLoad, , thirdLoad] = idsOf("load");
-  await startUntilPosted([checked, firstLoad!, thirdLoad!]);
-  await expectHistory();
-  expect(await onCluster(`logs ${checked}`)).toContain("order 20 is free");
-
-  await startWorker("w", urls, join(dir, "w"));
-  renameSync(join(dir, "late/checked.mjs"), join(dir, "jobs/checked.mjs"));
-  for (const words of [enrich, `${checked} jobs/checked.mjs`]) await onCluster(`resume ${words}`);
-  await onCluster(`wait ${enrich} ${checked}`);
+async function expectJobsWithoutNewCalls(): Promise<void> {
+  move("late/checked.mjs", "jobs/checked.mjs");
+  await record.finish(idsOf("enrich")[0]!, `${idsOf("checked")[0]} jobs/checked.mjs`);
   expect(text("rated")).toBe("17\n");
   expect(written("enrich/result")).toEqual(
     await rowsOf(
@@ -51,17 +35,21 @@ it("posts the waiting failure and warnings, and finishes the paused and the fail
   expect(await rowsOf("from read_csv('sent', header = false)")).toEqual(
     await rowsOf(`select id from ${orders}`),
   );
-});
+}
 
-it("shows the schedules' runs, loads only the new file, and then runs each follower once", async () => {
-  renameSync(join(dir, "late/feed/3.jsonl"), join(dir, "in/feed/3.jsonl"));
-  await startStored();
+it("posts the waiting notices, finishes its jobs, loads only the new file, and then runs each follower once", async () => {
+  move("late/feed/3.jsonl", "in/feed/3.jsonl");
+  const [checked] = idsOf("checked");
+  const [firstLoad, , thirdLoad] = idsOf("load");
+  await record.startUntilPosted([checked!, firstLoad!, thirdLoad!]);
+  expect(await onCluster(`logs ${checked}`)).toContain("order 20 is free");
   const shown = async (name: string) => JSON.parse(await onCluster(`schedules ${name} --json`));
   const stored = Object.entries<{ runs: object[] }>(JSON.parse(text("schedules.json")));
   for (const [name, schedule] of stored) expect(await shown(name)).toMatchObject(schedule);
 
-  await startWorker("w", urls, join(dir, "w"));
+  await record.startWorker();
   await onCluster("schedules run load");
+  await expectJobsWithoutNewCalls();
   for (const [name, { runs }] of stored)
     await expect
       .poll(() => shown(name), { timeout: 120_000, interval: 500 })
@@ -83,18 +71,13 @@ it("shows the schedules' runs, loads only the new file, and then runs each follo
 it.skipIf(!hasPostgres)(
   "ends the backfills of the job and of the script, and writes each row once",
   async () => {
-    const server = await PostgresServer.start({ fsync: "off", port: "17157" });
-    onTestFinished(() => server.remove());
-    vi.stubEnv("DATABASE_URL", server.url);
-    expect(
-      spawnSync("psql", [server.url, "-f", join(dir, "postgres.sql")], { encoding: "utf8" }).stderr,
-    ).toBe("");
+    const server = await record.startPostgres({ port: "17157" });
     // A job that began again with its first batch would overwrite this.
     await server.query("update by_job.users set domain = 'edited' where id = 50");
-    await startStored();
-    await startWorker("w", urls, join(dir, "w"), ["--pass-env", "DATABASE_URL"]);
+    await record.start();
+    await record.startWorker("--pass-env", "DATABASE_URL");
     await onCluster(`wait ${idsOf("backfill")[0]}`);
-    await runScript("jobs/backfill.mjs");
+    await record.runScript("jobs/backfill.mjs");
     const irregular = (schema: string) =>
       server.query(
         `select id, domain from ${schema}.users where writes <> 1 or domain is distinct from split_part(email, '@', 2)`,
@@ -109,7 +92,7 @@ it("goes on with a script's loads, vectors and cached results", async () => {
   expect(unused.steps).toMatchObject(["embed", "label"].map((step) => ({ step, results: 10 })));
   const ticks = "select id, side, price from 'in/ticks/*.jsonl'";
   const ticksBefore = await rowsOf(ticks);
-  const seen = JSON.parse(await runScript("jobs/script.mjs", "now"));
+  const seen = JSON.parse(await record.runScript("jobs/script.mjs", "now"));
   expect(seen.idle).toEqual([0, 0]);
   expect(valuesOf(seen.ticksBefore)).toEqual(ticksBefore);
   expect(valuesOf(seen.ticks)).toEqual(await rowsOf(ticks));
@@ -128,20 +111,4 @@ it("goes on with a script's loads, vectors and cached results", async () => {
       return { id, labelled: era, embedded: era, embedding: vectorOf(id / 10) };
     }),
   );
-});
-
-it("opens the snapshot, the backup and the folder that the release restored", async () => {
-  expect(await succeed("inspect cluster.snapshot")).toMatch(/\d nodes[\s\S]*paused/);
-  await succeed("cluster restore cluster.backup --id r --data-dir data/new");
-  for (const folder of ["new", "restored"]) {
-    const { url } = await startCoordinator(`--id r --data-dir data/${folder} --listen 127.0.0.1:0`);
-    const ask = (line: string) => succeed(`${line} --json --coordinators ${url}`);
-    expect(essence(await ask("jobs"))).toEqual(essence(text("jobs.json")));
-    const schedules: { name: string; after?: string }[] = JSON.parse(await ask("schedules"));
-    expect(Object.fromEntries(schedules.map(({ name, after }) => [name, after ?? null]))).toEqual({
-      load: null,
-      report: "load",
-      digest: "report",
-    });
-  }
 });

@@ -1,17 +1,14 @@
 /** The cluster with invitations that 1a45e431 stored, under today's command: see `README.md` beside this file. */
-import { cpSync, existsSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { FanfoldProcess, type Finished, fanfold, outputLines } from "../harness/fanfold-process.js";
+import { FanfoldProcess, type Finished, fanfold } from "../harness/fanfold-process.js";
 import { canFakeTime, clockShiftedBy, passingShiftedClock } from "../harness/other-date.js";
-import { leadersView } from "../harness/replicas.js";
-import { essence, unpack, unpackedForTests } from "./stored-cluster.js";
+import { essence, storedRecord } from "./stored-record.js";
 import { ordersIn, type Sale, salesIn } from "./stored-shop.js";
 
-/** The stored jobs and logins name their files here. */
-const dir = "/tmp/fanfold-compat-1a45e431";
 const ports = { a: 17121, b: 17122, c: 17123, w1: 17124 };
 const surface = JSON.parse(readFileSync(new URL("1a45e431/surface.json", import.meta.url), "utf8")) as {
   readonly routes: readonly string[];
@@ -23,18 +20,26 @@ const setDate = (date: string): void => {
   clock = clockShiftedBy(Date.parse(date) - Date.now());
 };
 
-unpackedForTests("1a45e431", dir);
-beforeEach(() => {
-  unpack("1a45e431", dir);
-  setDate("2026-12-27T00:00Z");
-});
+beforeEach(() => setDate("2026-12-27T00:00Z"));
 
-const text = (name: string): string => readFileSync(join(dir, name), "utf8");
-const written = (name: string): string[] => outputLines(join(dir, "out", name)).sort();
+const backedUp = (jobs: readonly { readonly state: string }[]): object[] =>
+  jobs.map(({ state, ...job }) => (state === "running" ? job : { ...job, state }));
+
+const record = storedRecord("1a45e431", {
+  ports: [ports.a, ports.b, ports.c],
+  access: {
+    start: joinedCoordinator,
+    ask: (line) => succeed(line.startsWith("cluster") ? "admin" : "alice", line),
+    get: async (port, path) => JSON.parse((await ask(port, `GET ${path}`)).body),
+  },
+  backedUp,
+});
+const { dir, text, written, move } = record;
+
 const jsonRows = (rows: readonly unknown[]): string[] => rows.map((row) => JSON.stringify(row)).sort();
 const tsvRows = (rows: readonly (readonly unknown[])[]): string[] => rows.map((row) => row.join("\t")).sort();
 const total = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
-const idOf = (job: string): string => essence(text("jobs.json")).find(({ name }) => name === job)!.id;
+const idOf = (job: string): string => record.idsOf(job)[0]!;
 
 function groups<T>(rows: readonly T[], keyOf: (row: T) => string): [T, ...T[]][] {
   const keys = [...new Set(rows.map(keyOf))];
@@ -56,11 +61,13 @@ async function succeed(user: string, line: string, input = ""): Promise<string> 
   return stdout;
 }
 
-async function startCoordinator(folder: string): Promise<FanfoldProcess> {
+function joinedCoordinator(folder: string): FanfoldProcess {
   const home = ["b", "c"].includes(folder) ? folder : "admin";
-  const started = new FanfoldProcess(["join", "--data-dir", `data/${folder}`], placeOf(home));
-  await started.printed(/coordinator is listening/);
-  return started;
+  return new FanfoldProcess(["join", "--data-dir", `data/${folder}`], placeOf(home));
+}
+
+async function startCoordinator(folder: string): Promise<void> {
+  await joinedCoordinator(folder).printed(/coordinator is listening/);
 }
 
 async function startWorker(line: string, invitation = ""): Promise<void> {
@@ -86,20 +93,6 @@ function ask(port: number, route: string): Promise<{ status: number | undefined;
   });
 }
 
-const clusterView = () => leadersView(async () => JSON.parse(await succeed("admin", "cluster --json")));
-
-async function expectStoredState(): Promise<number> {
-  expect(essence(await succeed("alice", "jobs --json"))).toEqual(essence(text("jobs.json")));
-  const { clusterId, replicas } = JSON.parse(text("cluster.json"));
-  const cluster = await clusterView();
-  const members = replicas.map(({ id, url }: { id: string; url: string }) => ({ id, url }));
-  expect(cluster).toMatchObject({ clusterId, replicas: members });
-  expect(JSON.parse(await succeed("admin", "cluster invitations --json"))).toMatchObject(
-    JSON.parse(text("invitations.json")),
-  );
-  return ports[cluster.leader as "a"];
-}
-
 interface Attempts {
   readonly states: readonly string[];
   readonly rows: Readonly<Record<"stage" | "task" | "state" | "recordsIn", readonly number[]>>;
@@ -111,22 +104,8 @@ function winnersOf({ states, rows }: Attempts): string[] {
   return jsonRows(won.map((row) => [rows.stage[row], rows.task[row], rows.recordsIn[row]]));
 }
 
-async function expectHistory(leaderPort: number): Promise<void> {
-  const history = JSON.parse(text("history.json"));
-  for (const { id } of essence(text("jobs.json")).filter(({ state }) => /succeeded|failed/.test(state))) {
-    const { events, attempts } = history[id];
-    const shown = events.events.map(({ atMs, text }: { atMs: number; text: string }) =>
-      expect.objectContaining({ atMs, text }),
-    );
-    const get = async (what: string): Promise<unknown> =>
-      JSON.parse((await ask(leaderPort, `GET /v1/jobs/${id}/${what}`)).body);
-    expect(await get("events")).toMatchObject({ events: expect.arrayContaining(shown) });
-    expect(winnersOf((await get("attempts")) as Attempts)).toEqual(winnersOf(attempts));
-  }
-}
-
 async function expectRoutes(leaderPort: number): Promise<void> {
-  const [worker] = (await clusterView()).workers;
+  const [worker] = (await record.leader()).view.workers;
   const values = { job: idOf("count"), stage: "0", replica: "a", worker: worker.workerId };
   const codeOf = async (route: string): Promise<unknown> =>
     JSON.parse((await ask(leaderPort, route)).body).error?.code;
@@ -180,13 +159,17 @@ function expectCountries(): void {
 
 describe.skipIf(!canFakeTime)("the stored cluster", () => {
   it("opens twice with its members, users, jobs and history, and finishes the unfinished jobs", async () => {
-    const first = await Promise.all(["a", "b", "c"].map(startCoordinator));
-    await expectStoredState();
-    for (const { child } of first) child.kill("SIGKILL");
-    await Promise.all(first.map(({ finished }) => finished));
-    await Promise.all(["a", "b", "c"].map(startCoordinator));
-    const leaderPort = await expectStoredState();
-    await expectHistory(leaderPort);
+    for (const _ of [1, 2]) {
+      await record.start();
+      expect(JSON.parse(await succeed("admin", "cluster invitations --json"))).toMatchObject(
+        JSON.parse(text("invitations.json")),
+      );
+    }
+    const { port: leaderPort } = await record.leader();
+    for (const { id } of record.endedJobs) {
+      const { stored, shown } = await record.historyOf(leaderPort, id, "attempts");
+      expect(winnersOf(shown as Attempts)).toEqual(winnersOf(stored));
+    }
     expect((await run("carol", "jobs")).stderr).toContain("UNAUTHORIZED");
 
     await startWorker("--data-dir data/w1");
@@ -195,7 +178,7 @@ describe.skipIf(!canFakeTime)("the stored cluster", () => {
     const nightly = "submit jobs/count.ts in/notes --out out/count --key nightly --detach";
     expect((await succeed("alice", nightly)).trim()).toBe(idOf("count"));
 
-    renameSync(join(dir, "late/rates.json"), join(dir, "rates.json"));
+    move("late/rates.json", "rates.json");
     await succeed("bob", `resume ${idOf("priced")}`);
     await succeed("bob", `wait ${idOf("priced")}`);
     expectPriced();
@@ -228,23 +211,12 @@ describe.skipIf(!canFakeTime)("the stored cluster", () => {
     expectCountries();
   });
 
-  const backedUp = (): object[] =>
-    essence(text("jobs.json")).map(({ state, ...job }) => (state === "running" ? job : { ...job, state }));
-
-  it("restores the backup, with its jobs and revocations", async () => {
+  it("keeps its logins and revocations when the backup is restored with its credentials", async () => {
     await succeed("admin", "cluster restore cluster.backup --id a --data-dir data/new");
     cpSync(join(dir, "data/a/credentials"), join(dir, "data/new/credentials"), { recursive: true });
     await startCoordinator("new");
-    expect(essence(await succeed("alice", "jobs --json"))).toMatchObject(backedUp());
+    expect(essence(JSON.parse(await succeed("alice", "jobs --json")))).toMatchObject(backedUp(record.jobs));
     expect((await run("carol", "jobs")).stderr).toContain("UNAUTHORIZED");
-  });
-
-  it("starts on the folder that the release restored", async () => {
-    const folder = ["--id", "r", "--data-dir", join(dir, "data/restored")];
-    const started = new FanfoldProcess(["coordinator", ...folder, "--listen", "127.0.0.1:0"], { env: clock });
-    const [, url = ""] = await started.printed(/"url":"(ws:[^"]+)"/);
-    const { stdout } = await fanfold(["jobs", "--json", "--coordinators", url], { env: clock });
-    expect(essence(stdout)).toMatchObject(backedUp());
   });
 
   it("reads the stored table, appends to it and replaces a partition", async () => {
@@ -294,9 +266,5 @@ describe.skipIf(!canFakeTime)("the stored cluster", () => {
     expect(written("labels/vectors")).toEqual(
       jsonRows(orders.map(({ id, item }) => [id, "Float32Array", id, item.length / 2, era(id)])),
     );
-  });
-
-  it("opens the stored snapshot", async () => {
-    expect(await succeed("local", "inspect cluster.snapshot")).toMatch(/\d nodes[\s\S]*paused/);
   });
 });

@@ -1,29 +1,15 @@
 /** The schedules, loads and nested tables that 5007397e stored, under today's command, against DuckDB: see `README.md` beside this file. */
-import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, renameSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { expect, it, onTestFinished, vi } from "vitest";
-import { outputLines, startWorker } from "../harness/fanfold-process.js";
-import { hasPostgres, PostgresServer, psql } from "../postgres/postgres-server.js";
-import { essence } from "./stored-cluster.js";
+import { expect, it } from "vitest";
+import { outputLines, startWorker, tempFolder } from "../harness/fanfold-process.js";
+import { hasPostgres, psql } from "../postgres/postgres-server.js";
 import { storedRecord } from "./stored-record.js";
 
-const {
-  dir,
-  urls,
-  text,
-  written,
-  idsOf,
-  rowsOf,
-  succeed,
-  onCluster,
-  startCoordinator,
-  startStored,
-  startUntilPosted,
-  expectMembersAndHistory,
-} = await storedRecord("5007397e", 17141);
+const record = storedRecord("5007397e", { ports: [17141, 17142, 17143], expectRestored });
+const { dir, text, written, move, idsOf, rowsOf, succeed, onCluster } = record;
 
 const secretDigest = createHash("sha256").update("made-up-for-this-record").digest("hex").slice(0, 8);
 const ordersIn = (path: string): string => `read_json('${path}', columns = {
@@ -39,8 +25,7 @@ function expected(sql: string): Promise<string[]> {
 }
 
 function addLateFiles(): void {
-  for (const name of ["4.jsonl", "5.jsonl"])
-    renameSync(join(dir, "late/changes", name), join(dir, "in/changes", name));
+  for (const name of ["4.jsonl", "5.jsonl"]) move(`late/changes/${name}`, `in/changes/${name}`);
 }
 
 /** The ids in the shards of a branch, in the order in which the release wrote them. */
@@ -56,16 +41,10 @@ function idsInShards(branch: string): string[] {
     );
 }
 
-it("posts the failures that were waiting, and finishes the paused, the failed and the late job", async () => {
-  const [baskets, priced, late] = ["baskets", "priced", "late"].map((name) => idsOf(name)[0]!);
-  await startUntilPosted([priced!, late!]);
-  await expectMembersAndHistory();
-
-  await startWorker("w", urls, join(dir, "w"));
-  renameSync(join(dir, "late/priced.ts"), join(dir, "jobs/priced.ts"));
-  for (const words of [baskets, `${priced} jobs/priced.ts`, `${late} --deadline 1h`])
-    await onCluster(`resume ${words}`);
-  await onCluster(`wait ${baskets} ${priced} ${late}`);
+async function expectUnfinishedJobs(): Promise<void> {
+  const [baskets, priced, late] = ["baskets", "priced", "late"].map((name) => idsOf(name)[0]);
+  move("late/priced.ts", "jobs/priced.ts");
+  await record.finish(baskets!, `${priced} jobs/priced.ts`, `${late} --deadline 1h`);
 
   const idsIn = (branch: string) =>
     outputLines(join(dir, "out/baskets", branch)).map((line) => /\d+/.exec(line)![0]);
@@ -84,11 +63,11 @@ it("posts the failures that were waiting, and finishes the paused, the failed an
       from orders left join lines using (id) where id in (${idsInShards("train")}) group by 1`),
   );
   expect(written("late/total")).toEqual(["[4950]"]);
-});
+}
 
-it("runs the schedules with their stored package, file and secret, and loads only the new files", async () => {
+it("posts the waiting failures, finishes its jobs, and runs the schedules with their stored package, file and secret", async () => {
   addLateFiles();
-  await startStored();
+  await record.startUntilPosted(["priced", "late"].flatMap(idsOf));
   const schedules = async () => JSON.parse(await onCluster("schedules --json"));
   expect(await schedules()).toMatchObject(
     JSON.parse(text("schedules.json")).map(
@@ -98,9 +77,11 @@ it("runs the schedules with their stored package, file and secret, and loads onl
   await onCluster("schedules resume often");
   // A missed run may have started, and a schedule has one run at a time.
   await onCluster("schedules pause nightly");
-  await startWorker("w", urls, join(dir, "w"));
+  await record.startWorker();
+  await expectUnfinishedJobs();
+
   await onCluster(`wait ${(await schedules())[0].lastRun.jobId}`);
-  await onCluster(`wait ${(await onCluster("schedules run nightly")).trim()}`);
+  await record.runSchedule("nightly");
   expect(written("nightly/tagged")).toEqual(
     await expected(
       `select title, if(title < 'change 3', 'then', 'now'), 'TEA!', '${secretDigest}', 'ü', 'string' from changes`,
@@ -111,26 +92,14 @@ it("runs the schedules with their stored package, file and secret, and loads onl
     .toMatch(/^\["now","tea",".*:[024]0\.000Z"\]$/);
 });
 
-it("opens the snapshot, and runs a schedule of the backup and of the folder that the release restored", async () => {
-  expect(await succeed("inspect cluster.snapshot")).toMatch(/\d nodes[\s\S]*paused/);
-  await succeed("cluster restore cluster.backup --id r --data-dir data/new");
-  for (const folder of ["new", "restored"]) {
-    const { url } = await startCoordinator(`--id r --data-dir data/${folder} --listen 127.0.0.1:0`);
-    const ask = (line: string) => succeed(`${line} --coordinators ${url}`);
-    expect(essence(await ask("jobs --json"))).toEqual(essence(text("jobs.json")));
-    expect(JSON.parse(await ask("schedules --json"))).toMatchObject([
-      { state: "paused" },
-      { state: "paused" },
-    ]);
-    await startWorker("w", url, join(dir, `w-${folder}`));
-    await ask(`wait ${(await ask("schedules run often")).trim()}`);
-  }
-  expect(written("often/due").map((line) => JSON.parse(line).slice(0, 2).join())).toEqual([
-    "now,tea",
-    "now,tea",
-    "then,tea",
-  ]);
-});
+async function expectRestored(ask: (line: string) => Promise<string>, url: string): Promise<void> {
+  expect(JSON.parse(await ask("schedules --json"))).toMatchObject([{ state: "paused" }, { state: "paused" }]);
+  const runs = () => written("often/due").map((line) => JSON.parse(line).slice(0, 2).join());
+  const before = runs();
+  await startWorker("w", url, tempFolder(), ["--slots", "1"]);
+  await record.runSchedule("often", ask);
+  expect(runs()).toEqual(["now,tea", ...before]);
+}
 
 it.each(["lake", "behind"])("loads each file once into every output of %s", async (out) => {
   addLateFiles();
@@ -156,12 +125,7 @@ it.each(["lake", "behind"])("loads each file once into every output of %s", asyn
 });
 
 it.skipIf(!hasPostgres)("loads each file once into a database that is restored from its dump", async () => {
-  const server = await PostgresServer.start({ fsync: "off" });
-  onTestFinished(() => server.remove());
-  vi.stubEnv("DATABASE_URL", server.url);
-  expect(spawnSync("psql", [server.url, "-f", join(dir, "postgres.sql")], { encoding: "utf8" }).stderr).toBe(
-    "",
-  );
+  const server = await record.startPostgres();
   addLateFiles();
   await succeed("run jobs/into-postgres.ts in/changes --out out/postgres --mode append");
   expect(

@@ -1,24 +1,11 @@
 /** The cluster, tables and caches that 2f100220 stored, under today's command, against DuckDB: see `README.md` beside this file. */
-import { appendFileSync, renameSync, rmSync } from "node:fs";
+import { appendFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { startWorker } from "../harness/fanfold-process.js";
-import { essence } from "./stored-cluster.js";
 import { storedRecord } from "./stored-record.js";
 
-const {
-  dir,
-  urls,
-  text,
-  written,
-  idsOf,
-  rowsOf,
-  succeed,
-  onCluster,
-  startCoordinator,
-  startStored,
-  expectMembersAndHistory,
-} = await storedRecord("2f100220", 17131);
+const record = storedRecord("2f100220", { ports: [17131, 17132, 17133] });
+const { dir, text, written, move, idsOf, rowsOf, succeed, onCluster } = record;
 
 function expected(sql: string): Promise<string[]> {
   const tables = `with orders as (from 'in/orders.jsonl'), customers as (from 'in/customers.csv'),
@@ -50,26 +37,16 @@ async function expectTrend(): Promise<void> {
 }
 
 it("opens twice with its members, jobs and history, and finishes the paused and the failed pipeline", async () => {
-  for (const { child, finished } of await startStored()) {
-    child.kill("SIGKILL");
-    await finished;
-  }
-  await startStored();
-  await expectMembersAndHistory();
+  for (const _ of [1, 2]) await record.start();
 
-  await startWorker("w", urls, join(dir, "w"));
+  await record.startWorker();
   const fourth =
     "submit jobs/lake.ts in/orders.jsonl --out out/lake --mode append --set days=3 --set run=fourth";
   expect((await onCluster(`${fourth} --key fourth --detach`)).trim()).toBe(idsOf("lake")[3]);
 
-  const [trend, priced] = [idsOf("trend")[0], idsOf("priced")[0]];
-  await onCluster(`resume ${trend}`);
-  await onCluster(`wait ${trend}`);
+  move("late/priced.ts", "jobs/priced.ts");
+  await record.finish(idsOf("trend")[0]!, `${idsOf("priced")[0]} jobs/priced.ts`);
   await expectTrend();
-
-  renameSync(join(dir, "late/priced.ts"), join(dir, "jobs/priced.ts"));
-  await onCluster(`resume ${priced} jobs/priced.ts`);
-  await onCluster(`wait ${priced}`);
   expect(
     await expected(
       "select id, \"at\", price, bid, era from read_csv('out/priced/priced/*.csv', all_varchar = true)",
@@ -79,15 +56,6 @@ it("opens twice with its members, jobs and history, and finishes the paused and 
       select id::varchar, strftime(trades.at, '%Y-%m-%dT%H:%M:%S.%fZ'), price, bid, 'then'
       from trades asof join quotes on trades.symbol = quotes.symbol and trades.at >= quotes.at`),
   );
-});
-
-it("opens the snapshot, restores the backup, and starts on the folder that the release restored", async () => {
-  expect(await succeed("inspect cluster.snapshot")).toMatch(/\d nodes[\s\S]*paused/);
-  await succeed("cluster restore cluster.backup --id r --data-dir data/new");
-  for (const folder of ["new", "restored"]) {
-    const { url } = await startCoordinator(`--id r --data-dir data/${folder} --listen 127.0.0.1:0`);
-    expect(essence(await succeed(`jobs --json --coordinators ${url}`))).toEqual(essence(text("jobs.json")));
-  }
 });
 
 it("reads two versions of the Delta table, after an append and a replaced partition", async () => {
@@ -146,7 +114,7 @@ it("lists the caches, and calls only for rows whose keys have no cached result",
 
 it("replaces the outputs of incremental runs after the input has changed, and then reuses its own tasks", async () => {
   rmSync(join(dir, "in/logs/0.jsonl"));
-  renameSync(join(dir, "late/3.jsonl"), join(dir, "in/logs/3.jsonl"));
+  move("late/3.jsonl", "in/logs/3.jsonl");
   appendFileSync(
     join(dir, "in/logs/1.jsonl"),
     '{"id":900,"customer":1,"day":"2026-03-04","item":"salt","cents":5}\n',
