@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { adviceCodes, doubtCodes } from "@fanfold/job";
 import { httpRoutes } from "@fanfold/monitor";
 import { parseSync } from "vite";
 import { type Declaration, ExportedNames } from "../api-reference/exported-names.js";
@@ -29,6 +30,7 @@ export async function surface(): Promise<object> {
     exports,
     commands: Object.fromEntries(commandsOf([])),
     routes: httpRoutes.map(({ method, path }) => `${method} ${path}`),
+    warningCodes: { doubts: Object.keys(doubtCodes), advice: Object.keys(adviceCodes) },
   };
 }
 

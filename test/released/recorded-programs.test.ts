@@ -3,13 +3,17 @@ import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasPostgres, PostgresServer } from "../postgres/postgres-server.js";
-import { root } from "./built-release.js";
+import { releases, root } from "./built-release.js";
 import { tsc, UserProject } from "./user-project.js";
 
 const linesOf = (text: string): string[] => text.trimEnd().split("\n").sort();
 const labelsOf = (text: string): string[] => linesOf(text.replaceAll(/\t.*/g, ""));
 
-describe.each(["2f100220", "5007397e", "cb983cca", "3090df85"])("the program of %s", (release) => {
+const withPrograms = releases.filter((release) =>
+  existsSync(join(root, "test/released", release, "programs")),
+);
+
+describe.each(withPrograms)("the program of %s", (release) => {
   const record = join(root, "test/released", release);
   let project: UserProject;
 

@@ -80,11 +80,11 @@ function sampleJob(page: string, name: string, text: string): Program {
   };
 }
 
-/** Leaves out the guides that need a second terminal. */
+/** Leaves out the guides that need a second terminal, a database or Spark. */
 function guidesOf(release: string): Program[] {
   return readdirSync(join(release, "docs/guides")).flatMap((name) => {
     const page = readFileSync(join(release, "docs/guides", name), "utf8").replaceAll("1000000", "10000");
-    if (page.includes("Leave it running.") || page.includes("pgvector")) return [];
+    if (/Leave it running\.|pgvector|spark-submit/.test(page)) return [];
     const steps = blocksOf(page).flatMap(({ language, text, file }, index, blocks): Step[] => {
       if (file !== undefined) return [{ run: `cat > ${file} <<'END OF FILE'\n${text}END OF FILE` }];
       if (language !== "sh") return [];

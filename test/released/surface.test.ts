@@ -3,6 +3,8 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { WarningCode } from "@fanfold/job";
+import { from } from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";
 import { ExportedNames } from "../../scripts/api-reference/exported-names.js";
 import { fanfold } from "../harness/fanfold-process.js";
@@ -21,6 +23,8 @@ interface Surface {
     >
   >;
   readonly commands: Readonly<Record<string, { readonly usage: string; readonly flags: readonly string[] }>>;
+  /** Recorded since 0.8.0. */
+  readonly warningCodes?: Readonly<Record<"doubts" | "advice", readonly WarningCode[]>>;
 }
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
@@ -35,6 +39,8 @@ const entries: Readonly<Record<string, string>> = {
   "fanfold/job-entry": "job-entry",
 };
 
+const exportedNames = new ExportedNames(join(root, "packages"));
+
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 /** How many type parameters a declaration such as `interface Pair<K extends Key, V>` has. */
@@ -46,7 +52,7 @@ function typeParameters(declaration: string): number {
 
 /** A program that compiles only if every exported name is there, with every member. */
 function programOf({ exports }: Surface, module: string): string {
-  const names = new ExportedNames(join(root, "packages")).of(`fanfold/dist/${entries[module]}.d.ts`);
+  const names = exportedNames.of(`fanfold/dist/${entries[module]}.d.ts`);
   const { values, types, typeArguments } = exports[module] ?? { values: [], types: {} };
   const members = Object.entries(types).flatMap(([type, keys]) => {
     const count =
@@ -70,30 +76,42 @@ async function helpOf(command: string): Promise<string> {
   return help;
 }
 
-describe.each(releases)("the surface of %s", (release) => {
-  const surface = JSON.parse(
-    readFileSync(new URL(`${release}/surface.json`, import.meta.url), "utf8"),
-  ) as Surface;
+function surfaceOf(release: string): Surface {
+  return JSON.parse(readFileSync(new URL(`${release}/surface.json`, import.meta.url), "utf8"));
+}
 
-  it("compiles: every function, type and member", () => {
-    mkdirSync(dir, { recursive: true });
-    const compilerOptions = {
-      composite: false,
-      isolatedDeclarations: false,
-      declaration: false,
-      declarationMap: false,
-    };
-    const config = { extends: join(root, "tsconfig.base.json"), compilerOptions, include: ["*.ts"] };
-    writeFileSync(join(dir, "tsconfig.json"), JSON.stringify(config));
+it(`every function, type and member compiles: ${releases.join(", ")}`, () => {
+  mkdirSync(dir, { recursive: true });
+  const compilerOptions = {
+    composite: false,
+    isolatedDeclarations: false,
+    declaration: false,
+    declarationMap: false,
+  };
+  const config = { extends: join(root, "tsconfig.base.json"), compilerOptions, include: ["*.ts"] };
+  writeFileSync(join(dir, "tsconfig.json"), JSON.stringify(config));
+  for (const release of releases) {
+    const surface = surfaceOf(release);
     for (const [index, module] of Object.keys(surface.exports).entries())
-      writeFileSync(join(dir, `${index}.ts`), programOf(surface, module));
-    const tsc = join(root, "node_modules", ".bin", "tsc");
-    expect(spawnSync(tsc, ["-p", dir], { encoding: "utf8" }).stdout).toBe("");
-  });
+      writeFileSync(join(dir, `${release}-${index}.ts`), programOf(surface, module));
+  }
+  const tsc = join(root, "node_modules", ".bin", "tsc");
+  expect(spawnSync(tsc, ["-p", dir], { encoding: "utf8" }).stdout).toBe("");
+});
+
+describe.each(releases)("the surface of %s", (release) => {
+  const { commands, warningCodes } = surfaceOf(release);
+
+  if (warningCodes !== undefined)
+    it("runs: every warning code can be ignored", async () => {
+      expect(
+        await from([1]).count({ ignoreWarnings: [...warningCodes.doubts, ...warningCodes.advice] }),
+      ).toBe(1);
+    });
 
   it("runs: every command takes its flags", async () => {
     const missing: string[] = [];
-    for (const [name, { flags }] of Object.entries(surface.commands)) {
+    for (const [name, { flags }] of Object.entries(commands)) {
       const help = await helpOf(name);
       missing.push(...flags.filter((flag) => !help.includes(flag)).map((flag) => `${name} ${flag}`));
     }
