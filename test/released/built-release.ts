@@ -3,17 +3,24 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { install } from "../npm.js";
+import { isNarrow } from "../sweeps.js";
 
-/** The commit of each release, oldest first. */
-export const releases = Object.values<string>(
-  JSON.parse(readFileSync(new URL("releases.json", import.meta.url), "utf8")),
+/** The commit of each released version, oldest first. */
+const commits: Readonly<Record<string, string>> = JSON.parse(
+  readFileSync(new URL("releases.json", import.meta.url), "utf8"),
 );
+export const releases = Object.values(commits);
+export const lastVersion = Object.keys(commits).at(-1)!;
 export const lastRelease = releases.at(-1)!;
 export const root: string = fileURLToPath(new URL("../../", import.meta.url));
 
 /** Returns a folder with the commit's files and their build. A commit never changes, so all test files and later runs share it. */
 export function builtRelease(commit: string): string {
   if (!/^[0-9a-f]{7,40}$/.test(commit)) throw new Error(`"${commit}" is not the id of a commit`);
+  if (isNarrow && commit !== lastRelease)
+    throw new Error(
+      `.ci/run builds only the last release, not ${commit}. Mark this test with skipIf(isNarrow).`,
+    );
   const dir = join(tmpdir(), `fanfold-release-${commit}`);
   const build = [
     'rm -rf "$0"',
@@ -30,11 +37,22 @@ export function builtRelease(commit: string): string {
   return dir;
 }
 
-/** Makes `dir` a project that has the commit as its package. Returns the path of its command. */
-export function installRelease(commit: string, dir: string): string {
+/** Makes `dir` a project that has a released version as its package. Returns the path of its command. */
+export function installRelease(version: string, dir: string): string {
   mkdirSync(join(dir, "node_modules/.bin"), { recursive: true });
-  symlinkSync(builtRelease(commit), join(dir, "node_modules/fanfold"));
+  symlinkSync(builtRelease(commits[version]!), join(dir, "node_modules/fanfold"));
   const command = join(dir, "node_modules/.bin/fanfold");
   symlinkSync("../fanfold/packages/cli/bin/fanfold.js", command);
   return command;
+}
+
+/** Returns whether a released version has the protocol of this build. A cluster tells releases apart only by their protocols. */
+export function hasThisProtocol(version: string): boolean {
+  const [released, own] = [builtRelease(commits[version]!), root].map(
+    (dir) =>
+      /protocolVersion = (\d+)/.exec(
+        readFileSync(join(dir, "packages/protocol/src/frames/codec.ts"), "utf8"),
+      )![1],
+  );
+  return released === own;
 }

@@ -14,6 +14,7 @@ import {
   token,
 } from "../harness/fanfold-process.js";
 import { installRelease } from "../released/built-release.js";
+import { isNarrow } from "../sweeps.js";
 
 let home = "";
 const old = (): { readonly cwd: string; readonly command: string } => ({
@@ -40,10 +41,10 @@ const rows = [
 ];
 const submit = ["submit", "job.ts", "--input", "sales=sales.csv", "--input", "shops=shops.csv"];
 
-describe("the release 0.4.0", () => {
+describe.skipIf(isNarrow)("the release 0.4.0", () => {
   beforeAll(() => {
     home = mkdtempSync(join(tmpdir(), "fanfold-released-"));
-    installRelease("2f100220", home);
+    installRelease("0.4.0", home);
     const files = {
       "job.ts": job,
       "program.mjs": program,

@@ -1,31 +1,40 @@
-/** A cluster of 0.6.0 is upgraded while a schedule loads files. Its client is never upgraded. */
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+/** A cluster of a released version is upgraded while a schedule loads files. Its client is never upgraded. */
+import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { freePorts } from "../../scripts/free-ports.js";
-import { command as current, FanfoldProcess, fanfold, outputLines } from "../harness/fanfold-process.js";
-import { installRelease } from "../released/built-release.js";
+import {
+  command as current,
+  FanfoldProcess,
+  fanfold,
+  outputLines,
+  tempFolder,
+} from "../harness/fanfold-process.js";
+import { hasThisProtocol, installRelease, lastVersion } from "../released/built-release.js";
+import { isNarrow } from "../sweeps.js";
 
 const job = `import { definePipeline, newFiles, textLines } from "fanfold";
   export default definePipeline({ name: "load", inputs: { lines: newFiles(textLines(), { minAge: "0s" }) },
     plan: ({ lines }) => ({ rows: lines.map((line) => ({ line })).orderBy("line") }) });`;
 const patience = { timeout: 60_000, interval: 200 };
-const cwd = mkdtempSync(join(tmpdir(), "fanfold-upgrade-"));
-// With five, two upgraded coordinators can talk to each other without being a majority.
-const addresses = (await freePorts(5)).map((port) => `127.0.0.1:${port}`);
-const at = ["--coordinators", addresses.join()];
 const daemons = new Map<string, FanfoldProcess>();
-const loaded: string[] = [];
-let old = "";
+let cwd: string;
+let old: string;
+let addresses: string[];
+let at: string[];
+let loaded: string[];
 
-beforeAll(() => {
-  old = installRelease("cb983cca", cwd);
+async function startCluster(version: string, coordinators: number): Promise<void> {
+  cwd = tempFolder();
+  old = installRelease(version, cwd);
+  addresses = (await freePorts(coordinators)).map((port) => `127.0.0.1:${port}`);
+  at = ["--coordinators", addresses.join()];
+  loaded = [];
   writeFileSync(join(cwd, "job.ts"), job);
   mkdirSync(join(cwd, "in"));
-}, 900_000);
-
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+  await Promise.all(addresses.map((_, n) => coordinator(n, old)));
+  await worker(old);
+}
 
 async function restart(name: string, args: readonly string[], command: string): Promise<void> {
   daemons.get(name)?.child.kill("SIGKILL");
@@ -75,27 +84,29 @@ async function loadsNextFile(): Promise<void> {
   await expect.poll(() => rowsIn("out"), patience).toEqual(loaded);
 }
 
-it("is upgraded in part, rolled back and upgraded fully, loads each file once, and serves the old client", async () => {
-  await Promise.all(addresses.map((_, n) => coordinator(n, old)));
-  await worker(old);
+async function rollsBackAndUpgrades(version: string, coordinators: number): Promise<void> {
+  await startCluster(version, coordinators);
+  const all = [...addresses.keys()].reverse();
+  const minority = all.slice(0, coordinators >> 1);
   const submit = ["submit", "job.ts", "in", "--mode", "append", "--out"];
   addFile();
   await oldClient(...submit, "out", "--cron", "*/4 * * * * *");
   await loadsNextFile();
 
-  for (const n of [4, 3]) {
+  for (const n of minority) {
     await coordinator(n, current);
     await ready(n, "/readyz?rollout");
     await loadsNextFile();
-    expect(await statusOf(n, "/readyz")).toBe(503);
+    if (hasThisProtocol(version)) await ready(n);
+    else expect(await statusOf(n, "/readyz")).toBe(503);
   }
-  for (const n of [4, 3]) {
+  for (const n of minority) {
     await coordinator(n, old);
     await ready(n);
   }
   await loadsNextFile();
 
-  for (const n of [4, 3, 2, 1, 0]) {
+  for (const n of all) {
     await coordinator(n, current);
     await ready(n, "/readyz?rollout");
   }
@@ -114,6 +125,19 @@ it("is upgraded in part, rolled back and upgraded fully, loads each file once, a
     { name: "yearly", lastRun: { jobId: id, state: "succeeded" } },
   ]);
   await oldClient("schedules", "delete", "yearly");
+}
 
-  await expect(coordinator(4, old)).rejects.toThrow("FORMAT_UNSUPPORTED");
-}, 300_000);
+const promise =
+  "is upgraded in part, rolled back and upgraded fully, loads each file once, and serves the old client";
+
+it(`${lastVersion} ${promise}`, () => rollsBackAndUpgrades(lastVersion, 3), 900_000);
+
+it.skipIf(isNarrow)(
+  `0.6.0 ${promise}`,
+  async () => {
+    // With five, two upgraded coordinators can talk to each other without being a majority.
+    await rollsBackAndUpgrades("0.6.0", 5);
+    await expect(coordinator(4, old)).rejects.toThrow("FORMAT_UNSUPPORTED");
+  },
+  900_000,
+);

@@ -1,4 +1,4 @@
-/** A cluster of 0.7.0 is upgraded as the manual says, under a running job and a schedule. */
+/** A cluster of a released version is upgraded as the manual says, under a running job and a schedule. */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -10,7 +10,8 @@ import {
   outputLines,
   tempFolder,
 } from "../harness/fanfold-process.js";
-import { installRelease } from "../released/built-release.js";
+import { hasThisProtocol, installRelease, lastVersion, root } from "../released/built-release.js";
+import { isNarrow } from "../sweeps.js";
 
 /** Each input line is one task. A call notes itself and its worker's release, and waits while it is beyond the file `allowed`. */
 const gated = `import { appendFileSync, readFileSync } from "node:fs";
@@ -28,75 +29,81 @@ const load = `import { definePipeline, newFiles, textLines } from "fanfold";
   export default definePipeline({ name: "load", inputs: { lines: newFiles(textLines(), { minAge: "0s" }) },
     plan: ({ lines }) => ({ rows: lines.map((line) => ({ line, by: process.env.RELEASE })).orderBy("line") }) });`;
 const patience = { timeout: 90_000, interval: 200 };
+const ownVersion: string = JSON.parse(readFileSync(join(root, "package.json"), "utf8")).version;
+const addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+const at = ["--coordinators", addresses.join()];
+const oldWorkers = ["old1", "old2"];
+const daemons = new Map<string, FanfoldProcess>();
+let cwd: string;
+let old: string;
+let loaded: object[];
 
-it("repeats no task, also if the leader dies while both releases run", async () => {
-  const cwd = tempFolder();
-  const old = installRelease("3090df85", cwd);
-  const addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
-  const at = ["--coordinators", addresses.join()];
-  const daemons = new Map<string, FanfoldProcess>();
-  const stop = async (name: string, signal: NodeJS.Signals) => {
-    daemons.get(name)?.child.kill(signal);
-    return daemons.get(name)?.finished;
-  };
-  const start = async (name: string, args: string[], command: string) => {
-    await stop(name, "SIGTERM");
-    const env = { RELEASE: command === old ? "old" : "new" };
-    daemons.set(name, new FanfoldProcess([...args, "--data-dir", name], { cwd, command, env }));
-    await daemons.get(name)!.printed(/coordinator is listening|worker is up/);
-  };
-  const peers = ["--initial-peers", addresses.map((address, n) => `c${n}=${address}`).join()];
-  const coordinator = (n: number, command: string) =>
-    start(`c${n}`, ["coordinator", "--id", `c${n}`, "--listen", addresses[n]!, ...peers], command);
-  const worker = (name: string, command: string) =>
-    start(
+const stop = async (name: string, signal: NodeJS.Signals) => {
+  daemons.get(name)?.child.kill(signal);
+  return daemons.get(name)?.finished;
+};
+const start = async (name: string, args: string[], command: string) => {
+  await stop(name, "SIGTERM");
+  const env = { RELEASE: command === old ? "old" : "new" };
+  daemons.set(name, new FanfoldProcess([...args, "--data-dir", name], { cwd, command, env }));
+  await daemons.get(name)!.printed(/coordinator is listening|worker is up/);
+};
+const peers = ["--initial-peers", addresses.map((address, n) => `c${n}=${address}`).join()];
+const coordinator = (n: number, command: string) =>
+  start(`c${n}`, ["coordinator", "--id", `c${n}`, "--listen", addresses[n]!, ...peers], command);
+const worker = (name: string, command: string) =>
+  start(
+    name,
+    [
+      "worker",
+      "--name",
       name,
-      [
-        "worker",
-        "--name",
-        name,
-        "--slots",
-        "2",
-        "--listen",
-        "127.0.0.1:0",
-        "--network-shuffle",
-        "--pass-env",
-        "RELEASE",
-        ...at,
-      ],
-      command,
-    );
-  const ask = async (command: string, ...args: string[]) => {
-    const { exitCode, stdout, stderr } = await fanfold([...args, ...at], { cwd, command });
-    expect(exitCode, stderr).toBe(0);
-    return stdout.trim();
-  };
-  const put = (name: string, text: string) => {
-    writeFileSync(join(cwd, "new"), text);
-    renameSync(join(cwd, "new"), join(cwd, name));
-  };
-  const calls = () =>
-    existsSync(join(cwd, "calls")) ? readFileSync(join(cwd, "calls"), "utf8").trim().split("\n") : [];
-  const advanceTo = async (count: number) => {
-    put("allowed", String(count));
-    await expect.poll(() => calls().length, patience).toBeGreaterThanOrEqual(count + 2);
-  };
-  const loaded: object[] = [];
-  const loadsOn = async (by: string) => {
-    const line = `file-${loaded.length}`;
-    loaded.push({ line, by });
-    put(`in/${line}`, `${line}\n`);
-    await expect
-      .poll(
-        () =>
-          outputLines(join(cwd, "lake/rows"))
-            .sort()
-            .map((row) => JSON.parse(row)),
-        patience,
-      )
-      .toEqual(loaded);
-  };
+      "--slots",
+      "2",
+      "--listen",
+      "127.0.0.1:0",
+      "--network-shuffle",
+      "--pass-env",
+      "RELEASE",
+      ...at,
+    ],
+    command,
+  );
+const ask = async (command: string, ...args: string[]) => {
+  const { exitCode, stdout, stderr } = await fanfold([...args, ...at], { cwd, command });
+  expect(exitCode, stderr).toBe(0);
+  return stdout.trim();
+};
+const put = (name: string, text: string) => {
+  writeFileSync(join(cwd, "new"), text);
+  renameSync(join(cwd, "new"), join(cwd, name));
+};
+const calls = () =>
+  existsSync(join(cwd, "calls")) ? readFileSync(join(cwd, "calls"), "utf8").trim().split("\n") : [];
+const advanceTo = async (count: number) => {
+  put("allowed", String(count));
+  await expect.poll(() => calls().length, patience).toBeGreaterThanOrEqual(count + 2);
+};
+const loadsOn = async (by: string) => {
+  const line = `file-${loaded.length}`;
+  loaded.push({ line, by });
+  put(`in/${line}`, `${line}\n`);
+  await expect
+    .poll(
+      () =>
+        outputLines(join(cwd, "lake/rows"))
+          .sort()
+          .map((row) => JSON.parse(row)),
+      patience,
+    )
+    .toEqual(loaded);
+};
 
+/** Starts the schedule and the gated job on the release, and returns the job's id. */
+async function startCluster(version: string): Promise<string> {
+  cwd = tempFolder();
+  old = installRelease(version, cwd);
+  loaded = [];
   mkdirSync(join(cwd, "in"));
   const numbers = Array.from({ length: 12 }, (_, n) => `${10 + n}\n`).join("");
   for (const [name, text] of Object.entries({
@@ -107,7 +114,7 @@ it("repeats no task, also if the leader dies while both releases run", async () 
   }))
     put(name, text);
   await Promise.all(addresses.map((_, n) => coordinator(n, old)));
-  await Promise.all(["old1", "old2"].map((name) => worker(name, old)));
+  await Promise.all(oldWorkers.map((name) => worker(name, old)));
   const first = loadsOn("old");
   await ask(old, "submit", "load.ts", "in", "--mode", "append", "--out", "lake", "--cron", "*/3 * * * * *");
   await first;
@@ -118,7 +125,50 @@ it("repeats no task, also if the leader dies while both releases run", async () 
     ),
   );
   await advanceTo(3);
+  return id;
+}
 
+async function shows(name: string, version: string): Promise<void> {
+  const line = new RegExp(`${name}-.* ${version.replaceAll(/[.()]/g, "\\$&")}$`, "m");
+  await expect.poll(() => ask(current, "cluster"), patience).toMatch(line);
+}
+
+const killLeader = async () => stop(JSON.parse(await ask(current, "cluster", "--json")).leader, "SIGKILL");
+
+/** With another protocol, the job stays on the old workers, and later jobs go to the new one. */
+async function finishOnOldWorkers(id: string, version: string): Promise<void> {
+  await loadsOn("new");
+  await killLeader();
+  await advanceTo(9);
+  put("allowed", "1000");
+  await ask(old, "wait", id);
+  await shows("old1", `${version} (no longer needed)`);
+  await Promise.all(oldWorkers.map((name) => stop(name, "SIGTERM")));
+  expect([...new Set(calls())].map((call) => call.split(" ")[1])).toEqual(Array(12 + 3).fill("old"));
+}
+
+/** With the same protocol, the old workers hand their map outputs over, and the new one reduces them. */
+async function finishOnNewWorker(id: string, version: string): Promise<void> {
+  await killLeader();
+  await advanceTo(8);
+  await shows("new1", ownVersion);
+  for (const name of oldWorkers) {
+    await shows(name, version);
+    daemons.get(name)!.child.kill("SIGTERM");
+    await daemons.get(name)!.printed(/worker is draining/);
+  }
+  // The running maps end, but the last reduce task starts only when the old workers have left.
+  put("allowed", String(calls().length + 2));
+  for (const name of oldWorkers) expect(await daemons.get(name)!.finished).toMatchObject({ exitCode: 0 });
+  put("allowed", "1000");
+  await ask(old, "wait", id);
+  expect(new Set(calls().filter((call) => call.startsWith("reduce")))).toEqual(
+    new Set([0, 1, 2].map((key) => `reduce-${key} new`)),
+  );
+}
+
+async function repeatsNoTask(version: string): Promise<void> {
+  const id = await startCluster(version);
   for (const n of [2, 1, 0]) {
     await coordinator(n, current);
     await expect
@@ -128,28 +178,26 @@ it("repeats no task, also if the leader dies while both releases run", async () 
   await loadsOn("old");
   await worker("new1", current);
   await advanceTo(7);
-  await expect.poll(() => ask(current, "cluster"), patience).toMatch(/new1-.* 0\.8\.0$/m);
-  await loadsOn("new");
-  expect(await ask(current, "cluster")).toMatch(/old1-.* 0\.7\.0$/m);
-  await stop(JSON.parse(await ask(current, "cluster", "--json")).leader, "SIGKILL");
-  await advanceTo(9);
-  put("allowed", "1000");
-  await ask(old, "wait", id);
+  await shows("new1", ownVersion);
+  await shows("old1", version);
+  await (hasThisProtocol(version) ? finishOnNewWorker : finishOnOldWorkers)(id, version);
   expect(outputLines(join(cwd, "sums")).sort()).toEqual(["0\t66", "1\t58", "2\t62"]);
-  await expect.poll(() => ask(current, "cluster"), patience).toMatch(/old1-.* 0\.7\.0 \(no longer needed\)/);
-  const logs = await Promise.all(["old1", "old2"].map((name) => stop(name, "SIGTERM")));
   await loadsOn("new");
+  const logs = await Promise.all(oldWorkers.map((name) => daemons.get(name)!.finished));
+  if (hasThisProtocol(version)) logs.push((await stop("new1", "SIGKILL"))!);
 
   // A worker stops its running attempts after 5 s without a leader, which a restart takes only on an overloaded machine.
   const expiries = logs.flatMap((log) => [
-    ...`${log!.stdout}${log!.stderr}`.matchAll(/"attempts":(\d+).*the lease expired/g),
+    ...`${log.stdout}${log.stderr}`.matchAll(/"attempts":(\d+).*the lease expired/g),
   ]);
-  const repeated = calls().length - new Set(calls()).size;
-  console.log(
-    `${repeated} of ${new Set(calls()).size} calls were repeated; ${expiries.length} leases expired`,
-  );
+  const repeated = calls().length - (12 + 3);
+  console.log(`${repeated} calls were repeated; ${expiries.length} leases expired`);
   expect(repeated).toBeLessThanOrEqual(expiries.reduce((sum, [, attempts]) => sum + Number(attempts), 0));
-  expect([...new Set(calls())].map((call) => call.split(" ")[1])).toEqual(Array(12 + 3).fill("old"));
   const { stages } = JSON.parse(await ask(current, "status", id, "--json"));
   expect(stages).toMatchObject([{ tasks: 12, remade: 0, failed: 0 }, { failed: 0 }]);
-}, 900_000);
+}
+
+const promise = "repeats no task, also if the leader dies while both releases run";
+
+it(`an upgrade of ${lastVersion} ${promise}`, () => repeatsNoTask(lastVersion), 900_000);
+it.skipIf(isNarrow)(`an upgrade of 0.7.0 ${promise}`, () => repeatsNoTask("0.7.0"), 900_000);
