@@ -21,6 +21,7 @@ async function otherProgramsFile(kind: keyof typeof columns, extension: string):
   const first = `fanfold init made --from ${name}; fanfold run made/summary.ts ${name} --out out --workers 1`;
   return {
     name: `the first look at ${name}`,
+    isBreadth: !["plain.csv", "exact.parquet", "nested.json"].includes(name),
     files,
     steps: [...looksAt(name), { run: first, mayFail: kind === "nested" }],
   };

@@ -23,6 +23,8 @@ export interface Program {
   readonly files?: Readonly<Record<string, string | Uint8Array>>;
   readonly steps: readonly Step[];
   readonly needsCluster?: boolean;
+  /** Set if `.ci/run` leaves it out, because it compares another program of the same kind. */
+  readonly isBreadth?: boolean;
 }
 
 interface OutputFile {

@@ -1,5 +1,6 @@
 /** Runs the last release's programs on that release and on this build, and compares them: see `README.md` beside this file. */
 import { expect, it } from "vitest";
+import { isNarrow } from "../sweeps.js";
 import { builtRelease, lastRelease, root } from "./built-release.js";
 import { commandCalls } from "./command-calls.js";
 import { compareRuns } from "./compared-run.js";
@@ -16,6 +17,6 @@ it("finds the jobs and guides of the release's manual", () => {
 });
 
 for (const program of programs)
-  it(`as in ${earlier}: ${program.name}`, async () => {
+  it.skipIf(isNarrow && program.isBreadth)(`as in ${earlier}: ${program.name}`, async () => {
     expect(await compareRuns(program, release, build)).toEqual([]);
   });

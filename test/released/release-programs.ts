@@ -65,7 +65,13 @@ function samplesOf(release: string): Program[] {
     ],
   };
   const runnable = jobs.filter(({ text }) => nameOf(text) in inputs || sources.has(nameOf(text)));
-  return [compiled, ...runnable.map(({ page, text }) => sampleJob(page, nameOf(text), text))];
+  return [
+    compiled,
+    ...runnable.map(({ page, text }, n) => ({
+      ...sampleJob(page, nameOf(text), text),
+      isBreadth: runnable[n - 1]?.page === page,
+    })),
+  ];
 }
 
 function sampleJob(page: string, name: string, text: string): Program {
@@ -90,7 +96,7 @@ function guidesOf(release: string): Program[] {
       if (language !== "sh") return [];
       return [blocks[index + 1]?.language === "text" ? { run: text, prints: "rows" } : { run: text }];
     });
-    return [{ name: `the guide ${name}`, steps }];
+    return [{ name: `the guide ${name}`, steps, isBreadth: name !== "join-and-aggregate.md" }];
   });
 }
 
@@ -131,6 +137,7 @@ function examplesOf(release: string): Program[] {
     { name: "the types of the examples", steps: [copy, { run: `${tsc} --noEmit */*.ts` }] },
     ...Object.entries(exampleRuns).map(([name, words]) => ({
       name: `the example ${name}`,
+      isBreadth: !/secondary-sort|nightly-sales|pagerank/.test(name),
       files: exampleFiles,
       steps: [copy, report(`${name}.ts ${words} --out out`)],
     })),
@@ -142,6 +149,7 @@ function templatesOf(release: string): Program[] {
     .filter((name) => name !== "chain" || existsSync(join(release, "packages/cli/templates/chain")))
     .map((name) => ({
       name: `a project from the template ${name}`,
+      isBreadth: name !== "api-calls",
       steps: [
         { run: `node '${release}/packages/cli/bin/fanfold.js' init made --template ${name}` },
         { run: `cd made; ${tsc} *.ts; node --test *.test.js` },

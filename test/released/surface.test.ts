@@ -3,8 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { WarningCode } from "@fanfold/job";
-import { from } from "fanfold";
+import { type ChainOptions, from } from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";
 import { ExportedNames } from "../../scripts/api-reference/exported-names.js";
 import { fanfold } from "../harness/fanfold-process.js";
@@ -24,7 +23,7 @@ interface Surface {
   >;
   readonly commands: Readonly<Record<string, { readonly usage: string; readonly flags: readonly string[] }>>;
   /** Recorded since 0.8.0. */
-  readonly warningCodes?: Readonly<Record<"doubts" | "advice", readonly WarningCode[]>>;
+  readonly warningCodes?: Readonly<Record<"doubts" | "advice", NonNullable<ChainOptions["ignoreWarnings"]>>>;
 }
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));

@@ -8,7 +8,7 @@ import { Draws } from "../../scripts/dist/sweep/draws.js";
 import { store, turnOf } from "../../scripts/dist/sweep/stored-tables.js";
 import { drawTable } from "../../scripts/dist/sweep/tables.js";
 import { tempFolder } from "../harness/fanfold-process.js";
-import { seeds } from "../sweeps.js";
+import { isNarrow, seeds } from "../sweeps.js";
 import { builtRelease, lastRelease, root } from "./built-release.js";
 
 const head = `import { createHash } from "node:crypto";
@@ -65,7 +65,7 @@ function damage(dir: string, draws: Draws): void {
   }
 }
 
-it.each(seeds({ sample: 4, full: 60 }))("seed %i", async (seed) => {
+it.each(seeds({ sample: isNarrow ? 1 : 4, full: 60 }))("seed %i", async (seed) => {
   const [draws, dir, lines] = [new Draws(seed), tempFolder(), [] as string[]];
   for (const [n, format] of ["parquet", "csv", "jsonl", "parquet", "jsonl"].entries()) {
     const isWide = draws.chance(0.15);
