@@ -21,6 +21,7 @@ import {
   RunFolder,
 } from "../../src/index.js";
 import { placeFile } from "../../src/output/destination.js";
+import { removeGates } from "../../src/output/disk/gates.js";
 import { joinFiles } from "../../src/output/disk/joined-file.js";
 import { makeFolders } from "../../src/output/disk/made-folders.js";
 import { moveFile } from "../../src/output/disk/moved-file.js";
@@ -92,6 +93,18 @@ test.each([
   failNext(call, code);
   await settlePending(out, "a");
   expect(entriesOf(out)).toEqual(["_SUCCESS"]);
+});
+
+test("a delayed rename that completes a folder cannot commit the _PENDING of a later job", async () => {
+  const out = outOnDisk();
+  await put(out, { _PENDING: { jobId: "a" } });
+  spyOn("renameSync").mockImplementationOnce((from, to) => {
+    removeGates(out);
+    fileOf(out, "_PENDING", '{"jobId":"later","files":[]}');
+    fs.renameSync(from, to);
+  });
+  await settlePending(out, "a");
+  expect(entriesOf(out)).toEqual(["_PENDING"]);
 });
 
 test("a failed rename of the lock is an error only if no other job explains it", async () => {

@@ -31,11 +31,11 @@ import {
 const lockOf = (site: OutputSite, jobId: string, options: Partial<PublishRequest> = {}) =>
   new OutputLock(site, requestOf(site.out, jobId, options));
 
-/** Returns undefined if the job has not got the lock. */
+/** Returns undefined only if the job was not allowed to act. */
 async function take(...job: Parameters<typeof lockOf>): Promise<Holder | undefined> {
   let taken: Holder | undefined;
   await lockOf(...job).during(async (holder) => {
-    taken = holder;
+    taken = { ...holder };
   });
   return taken;
 }
