@@ -262,7 +262,7 @@ describe("a full disk of a stage that has no finished task", () => {
     job.splits = job.splits.map(({ ranges }) => ({
       ranges: ranges.map((range) => ({ ...range, path: range.path + suffix })),
     }));
-    while (job.state === "running") {
+    for (let tries = 0; tries < 5 * 4 && job.state === "running"; tries += 1) {
       const { attempt } = driver.running()[0]!;
       const details = { use: "temporary files" };
       driver.report("w1", {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { SpecOptions } from "../src/index.js";
-import { beat, clusterOf, control, defective, drain, receiversOf } from "./clusters.js";
+import { beat, clusterOf, control, defective, drain, receiversOf, withJob } from "./clusters.js";
 import { Driver } from "./driver.js";
 import { spec } from "./specs.js";
 
@@ -238,4 +238,23 @@ it("fractions of a resource fit exactly, and each resource is counted by itself"
   driver.join("w1", 5, { has: { disk: 100, gpu: 0.3 } });
   submit(driver, "j", "alice", { needs: { disk: 1, gpu: 0.1 } });
   expect(slotsOf(driver)).toEqual({ j: 3 });
+});
+
+it.each([
+  [0, 0],
+  [1, 1],
+])("the only slot goes to a job that is %i ms newer %i times, and never back", (ms, count) => {
+  const driver = withJob(clusterOf(1), spec(1, 0));
+  driver.tick(ms);
+  driver.submit(spec(1, 0), "job-2");
+  elapse(driver, 2_000);
+  expect(yields(driver)).toBe(count);
+});
+
+it("a failed task waits for a busy worker that has its resources", () => {
+  const driver = withJob(clusterOf(2), spec(2, 0, { options: { needs: { gpu: 1 } } }));
+  driver.fail(driver.running("w1")[0]!);
+  expect(driver.running("w1")).toEqual([]);
+  driver.finish(driver.running("w2")[0]!);
+  expect(driver.running("w2")).toMatchObject([{ attempt: { attempt: 2 } }]);
 });

@@ -1,13 +1,15 @@
+import type { Resources } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
 import { JobRun } from "../src/attempts/job-run.js";
 import { StagePace } from "../src/attempts/stage-pace.js";
 import { TaskSizes } from "../src/attempts/task-sizes.js";
 import type { JobSpec } from "../src/index.js";
+import { LeaderState } from "../src/leader/leader-state.js";
 import { SlowWorkers } from "../src/leader/slow-workers.js";
 import { beat, clusterOf, control, defective, poolOf, receiversOf, withJob } from "./clusters.js";
 import type { Driver } from "./driver.js";
 import { spec, withStage } from "./specs.js";
-import { tableOf, theJob } from "./table-commands.js";
+import { jobId, planned, tableOf, theJob } from "./table-commands.js";
 
 function paceOf(...finishedMs: number[]): StagePace {
   const pace = new StagePace();
@@ -155,5 +157,27 @@ it.each([
     expect(verdicts()).toEqual([expected, expected]);
     run.stages[1]!.pace.noteFinished("w1", 1);
     expect(verdicts()).toEqual([expected, false]);
+  },
+);
+
+it.each([
+  ["runs an earlier stage", { busyAt: 0, waitingAt: 1 }, true],
+  ["runs a later stage", { busyAt: 1, waitingAt: 0 }, false],
+  ["lacks a resource", { busyAt: 0, waitingAt: 1, needs: { gpu: 1 } }, false],
+  ["may no longer run the job", { busyAt: 0, waitingAt: 1, sole: "w1" }, false],
+])(
+  "a slow worker leaves a task to a busy one that %s (%j): %s",
+  (_, given: { busyAt: number; waitingAt: number; needs?: Resources; sole?: string }, expected) => {
+    const { busyAt, waitingAt, needs = {}, sole } = given;
+    const { pool, registry, runs, slowWorkers } = new LeaderState(
+      planned(withStage(spec(1, 1), 1, { needs }), 1, 1),
+      1,
+    );
+    for (const { info } of poolOf({}, { has: {} }).all()) pool.join(info);
+    const run = runs.get(jobId)!;
+    registry.start(run, run.stages[busyAt]!, 0, pool.get("w2")!);
+    run.soleWorkerId = sole;
+    run.stages[0]!.slowWorkers = new Map([["w1", 10]]);
+    expect(slowWorkers.isOutdone(run, run.stages[waitingAt]!, pool.get("w1")!)).toBe(expected);
   },
 );

@@ -77,7 +77,8 @@ describe("a worker on which task after task fails that others can do", () => {
     driver.join("w1", 4);
     driver.submit(spec(4, 1));
     for (const assignment of driver.running()) driver.fail(assignment);
-    while (driver.job().state !== "failed") driver.fail(driver.running()[0]!);
+    for (let n = 0; n < 12 && !driver.job().isFinished; n += 1) driver.fail(driver.running()[0]!);
+    expect(driver.job().state).toBe("failed");
     driver.join("w2", 4);
     driver.submit(spec(20, 1), "job-2");
     driver.finish(driver.running("w2")[0]!);
