@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { JobRun } from "../src/attempts/job-run.js";
 import { type JobSpec, JobTable, type SpecOptions, type WorkerInfo } from "../src/index.js";
-import { clusterOf, drain, withJob } from "./clusters.js";
+import { clusterOf, drain, receiversOf, withJob } from "./clusters.js";
 import { Driver, type DriverOptions } from "./driver.js";
 import { spec, withStage } from "./specs.js";
 import { planned, theJob } from "./table-commands.js";
@@ -274,4 +274,19 @@ it("a shuffle is kept twice if it is costly or the job was rolled back, unless t
     copiesOf(given, [0]),
     copiesOf(spec(1, 1, { options: { shuffleReplicas: 1 } }), [0]),
   ]).toEqual(["1 0", "2 0", "2 0", "1 0"]);
+});
+
+it("a draining worker stays for its own result that is not logged yet, but not for that of another", () => {
+  const driver = withJob(clusterOf(2, 1, { isLogManual: true }), spec(1, 1));
+  driver.finish(driver.running("w1")[0]!);
+  for (const workerId of ["w1", "w2"]) drain(driver, workerId);
+  expect(receiversOf(driver, "releaseWorker")).toEqual(["w2"]);
+});
+
+it("the loss of a worker with only second copies has them made again at once", () => {
+  const driver = withJob(clusterOf(3), spec(1, 1, { options: { shuffleReplicas: 2 } }));
+  const map = driver.running("w1")[0]!;
+  driver.finish(map);
+  driver.kill(map.replica!.workerId);
+  expect(receiversOf(driver, "copyOutputs")).toEqual(["w1"]);
 });

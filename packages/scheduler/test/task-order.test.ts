@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { encodePartitionSizes } from "../src/index.js";
+import { clusterOf, withJob } from "./clusters.js";
 import { Driver, resultOf, splits } from "./driver.js";
 import { spec } from "./specs.js";
 
@@ -53,4 +54,11 @@ describe("the order of tasks", () => {
     }
     expect(order.map((task) => bytes[task])).toEqual([80, 40, 20, 10, 5]);
   });
+});
+
+it("the largest partitions start first on any worker, whoever owns them on the ring", () => {
+  const driver = withJob(clusterOf(4), spec(1, 24));
+  const partitionSizes = encodePartitionSizes(24, (partition) => 2 ** (partition / 2 + 10));
+  driver.finish(driver.running()[0]!, { segment: { path: "/s", bytes: 1, digest: "d", partitionSizes } });
+  expect(driver.runningTasks(1)).toEqual([20, 21, 22, 23]);
 });
