@@ -8,6 +8,7 @@ import {
   search,
   tableOf,
 } from "../../packages/paxos/test/simulation/planted-bugs.js";
+import { testSeed } from "../sweeps.js";
 
 const hunts = 5;
 const seedsMax = 5000;
@@ -45,4 +46,9 @@ describe("the simulator finds", () => {
       expect(find).toBeDefined();
     }, 120_000);
   }
+
+  it("two values in one slot within the seeds of any run, if a restart forgets a promise", () => {
+    const mutation = mutations.find(({ name }) => name === "promise-forgotten-on-restart")!;
+    expect(findMutation(mutation, testSeed, 100)?.failure).toMatch(/^two values/);
+  });
 });

@@ -44,7 +44,6 @@ export class Leader {
   /** The slot of a membership change that is not decided, 0 if none. */
   #barrier = 0;
   #ownRecorded = 0;
-  #begun = false;
   #ended = false;
   #askedAt = 0;
   readonly #begunAt: number;
@@ -73,9 +72,7 @@ export class Leader {
   /** Whether decided entries must be fetched before anything can be proposed. */
   get mustCatchUp(): boolean {
     const { learner } = this.#with;
-    return (
-      this.#phase !== "leading" && this.#begun && learner.decidedIndex < this.#preparation.decidedIndex()
-    );
+    return this.#phase !== "leading" && learner.decidedIndex < this.#preparation.decidedIndex();
   }
 
   get queueLength(): number {
@@ -86,9 +83,8 @@ export class Leader {
     return this.#barrier > 0 || this.#queue.some(({ type }) => type === "members");
   }
 
-  /** Phase 1a. This replica's own promise to the ballot must be durable. */
+  /** Phase 1a. This replica's own promise to the ballot must be durable. Call it before any other method. */
   begin(own: Promised, now: number): void {
-    this.#begun = true;
     this.#preparation.add(this.#with.settings.id, own);
     this.#ask(now);
   }
@@ -131,8 +127,7 @@ export class Leader {
 
   tick(now: number): void {
     const { settings } = this.#with;
-    const asking = this.#begun && this.#phase !== "leading";
-    if (asking && now - this.#askedAt >= settings.retransmitTicks) this.#ask(now);
+    if (!this.isLeading && now - this.#askedAt >= settings.retransmitTicks) this.#ask(now);
     this.#pipeline?.tick(this.#next - 1, now);
   }
 
@@ -147,7 +142,6 @@ export class Leader {
 
   /** Proceeds as far as promises, votes and limits allow. Call it after every input. */
   advance(now: number): void {
-    if (!this.#begun) return;
     this.#decide();
     if (this.#ended) return;
     if (this.#phase !== "leading") this.#prepareAndAdopt(now);
@@ -196,7 +190,7 @@ export class Leader {
   #adopt(): void {
     const last = this.#preparation.lastReported();
     while (this.#next <= last && !this.#isBarred()) this.#propose(this.#preparation.entryAt(this.#next));
-    if (this.#isBarred() || this.#next <= last) return;
+    if (this.#isBarred()) return;
     if (this.#firstIndex === 0) this.#firstIndex = this.#propose({ type: "reign", ballot: this.ballot });
     this.#phase = "leading";
   }

@@ -37,7 +37,7 @@ export class ReplicaAcceptor {
 
   constructor(stored: DurableState, dependencies: AcceptorDependencies) {
     this.#with = dependencies;
-    this.#promised = stored.promised;
+    this.#promised = dependencies.rules.promisedAfterRestart(stored.promised);
     this.#recorded = stored.promised;
   }
 
@@ -72,7 +72,7 @@ export class ReplicaAcceptor {
   report(ballot: Ballot): (readonly [number, Slot])[] {
     const { learner, rules } = this.#with;
     return learner.log
-      .above(0)
+      .sorted()
       .filter(([index]) => rules.mustReport(index, learner.decidedIndex))
       .map(([index, slot]) => [index, rules.reportedSlot(slot, ballot)] as const);
   }

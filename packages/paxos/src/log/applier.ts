@@ -27,11 +27,6 @@ export class Applier {
     this.sessions = new Sessions(settings, rules);
   }
 
-  /** Index of the last entry applied. */
-  get index(): number {
-    return this.#index;
-  }
-
   /** The members that decide the next slot. */
   get members(): readonly ReplicaId[] {
     return this.#members;

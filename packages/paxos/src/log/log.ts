@@ -23,7 +23,7 @@ export class Log {
   #truncatedTo: number;
 
   /** Slots up to `truncatedTo` are dropped. */
-  constructor(slots: Iterable<readonly [number, Slot]> = [], truncatedTo = 0) {
+  constructor(slots: Iterable<readonly [number, Slot]>, truncatedTo = 0) {
     this.#slots = new Map(slots);
     this.#truncatedTo = 0;
     this.truncate(truncatedTo);
@@ -32,10 +32,6 @@ export class Log {
   /** The highest index whose slot may be gone. */
   get truncatedTo(): number {
     return this.#truncatedTo;
-  }
-
-  get size(): number {
-    return this.#slots.size;
   }
 
   get(index: number): Slot | undefined {
@@ -62,18 +58,14 @@ export class Log {
     return slots;
   }
 
-  /** Every slot above `index`, in order of index. */
-  above(index: number): [number, Slot][] {
-    return [...this.#slots].filter(([at]) => at > index).sort(([a], [b]) => a - b);
+  /** Every slot, in order of index. */
+  sorted(): [number, Slot][] {
+    return [...this.#slots].sort(([a], [b]) => a - b);
   }
 
   truncate(upTo: number): void {
     if (upTo <= this.#truncatedTo) return;
-    if (upTo - this.#truncatedTo > this.#slots.size) {
-      for (const index of this.#slots.keys()) if (index <= upTo) this.#slots.delete(index);
-    } else {
-      for (let index = this.#truncatedTo + 1; index <= upTo; index++) this.#slots.delete(index);
-    }
+    for (const index of this.#slots.keys()) if (index <= upTo) this.#slots.delete(index);
     this.#truncatedTo = upTo;
   }
 }

@@ -21,6 +21,8 @@ export interface Rules {
   mayAccept(promised: Ballot, ballot: Ballot): boolean;
   /** Accepting is promising: otherwise an earlier ballot could still be accepted over a later one. */
   promisedAfterAccept(promised: Ballot, ballot: Ballot): Ballot;
+  /** A promise outlasts a restart: a leader that slept through an election may still ask for votes in its old ballot. */
+  promisedAfterRestart(stored: Ballot): Ballot;
   /** A promise reports the ballot of the vote, never the ballot of the promise. */
   reportedSlot(slot: Slot, promising: Ballot): Slot;
   /** Every vote on a slot that is not known to be decided must be reported. */
@@ -127,6 +129,7 @@ export const paxosRules: Rules = {
   mayPromise: (promised, ballot) => compareBallots(ballot, promised) >= 0,
   mayAccept: (promised, ballot) => compareBallots(ballot, promised) >= 0,
   promisedAfterAccept: (promised, ballot) => laterBallot(promised, ballot),
+  promisedAfterRestart: (stored) => stored,
   reportedSlot: (slot) => slot,
   mustReport: (index, decidedIndex) => index > decidedIndex,
   adopt: latestReported,

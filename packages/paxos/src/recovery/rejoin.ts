@@ -156,7 +156,7 @@ export class Rejoin {
   }
 
   #believeIfAlone(): void {
-    if (this.#mayBootstrap && this.#stage.type === "asking" && this.#quorum() === 1) this.#believe();
+    if (this.#mayBootstrap && this.#quorum() === 1) this.#believe();
   }
 
   #believe(): void {

@@ -19,7 +19,7 @@ type Of<T extends Message["type"]> = Extract<Message, { readonly type: T }>;
 interface Disk {
   promised: Ballot;
   durablyPromised: Ballot;
-  /** The latest promise that its replica has sent since it started. */
+  /** The latest promise that its replica has sent. Only the loss of the disk releases it. */
   toldPromise: Ballot;
   incarnation: number;
   remembered: Map<ReplicaId, number>;
@@ -77,7 +77,7 @@ export class Invariants {
     this.#disks.set(id, {
       promised,
       durablyPromised: promised,
-      toldPromise: zeroBallot,
+      toldPromise: this.#disk(id).toldPromise,
       incarnation,
       remembered: copy,
       rememberedAtOwn: copy,
@@ -88,6 +88,7 @@ export class Invariants {
   /** Its disk was wiped or put back. */
   onLoss(id: ReplicaId): void {
     this.#disk(id).isHonest = false;
+    this.#disk(id).toldPromise = zeroBallot;
   }
 
   onWrite(id: ReplicaId, records: readonly DurableRecord[]): void {

@@ -2,7 +2,7 @@
  * Known protocol mistakes, each planted by replacing one rule. The simulator must find every one: a checker that finds
  * none of them proves nothing by finding nothing.
  */
-import { compareBallots, paxosRules, type Rules } from "../../src/index.js";
+import { compareBallots, paxosRules, type Rules, zeroBallot } from "../../src/index.js";
 
 export interface Mutation {
   readonly name: string;
@@ -36,6 +36,12 @@ export const mutations: readonly Mutation[] = [
     name: "promise-ignored",
     mistake: "an acceptor accepts in a ballot earlier than it has promised",
     rules: { mayAccept: () => true, promisedAfterAccept: (promised) => promised },
+  },
+  {
+    name: "promise-forgotten-on-restart",
+    mistake: "a restarted acceptor has forgotten its promise",
+    safetyOnly: true,
+    rules: { promisedAfterRestart: () => zeroBallot },
   },
   {
     name: "ballots-merged",

@@ -14,11 +14,13 @@ const failures: ReadonlySet<Fault> = new Set<Fault>([
   "leaderForgets",
   "rollback",
   "amnesia",
+  "sleeper",
 ]);
 
 export class Nemesis {
   readonly #world: World;
   #changes = 0;
+  #hasSleeper = false;
 
   constructor(world: World) {
     this.#world = world;
@@ -154,6 +156,9 @@ export class Nemesis {
       case "amnesia":
         this.#amnesia();
         break;
+      case "sleeper":
+        this.#sleeper();
+        break;
     }
   }
 
@@ -213,6 +218,36 @@ export class Nemesis {
       network.cutBoth(candidate.id, forgetful.id);
       forgetful.start();
       queue.add(queue.now + (2 + this.#below(6)) * unitsPerTick, () => network.heal());
+    });
+  }
+
+  #sleeper(): void {
+    if (this.#hasSleeper) return;
+    this.#hasSleeper = true;
+    const { network, nodes, queue, plan } = this.#world;
+    const timeout = plan.electionTimeoutTicks * unitsPerTick;
+    const after = (timeouts: number, action: () => void): void =>
+      queue.add(queue.now + timeouts * timeout, () => this.#world.isFaulty && action());
+    const sleeper = this.#leader();
+    const others = nodes.filter((node) => node !== sleeper);
+    this.#cutOff(sleeper);
+    sleeper.pause(7 * timeout);
+    after(5, () => {
+      const followers = others.filter(({ replica }) => replica?.status.role !== "leader");
+      const restarted = this.#shuffled(followers).slice(0, Math.floor(nodes.length / 2));
+      for (const node of restarted) {
+        // Any message of the new leader would renew the promise.
+        this.#cutOff(node);
+        node.crash();
+        node.start();
+      }
+      after(2, () => {
+        for (const { id } of restarted) network.join(sleeper.id, id);
+      });
+    });
+    after(9, () => {
+      network.heal();
+      this.#hasSleeper = false;
     });
   }
 

@@ -8,7 +8,7 @@ import { Random } from "../../src/recovery/random.js";
 export const unitsPerTick = 100;
 
 /** The focus of a run: a mixture of everything, or the few circumstances in which some rule matters at all. */
-export type Theme = "mixture" | "duel" | "members" | "leases" | "rollback" | "amnesia";
+export type Theme = "mixture" | "duel" | "members" | "leases" | "rollback" | "amnesia" | "sleeper";
 
 export interface Plan {
   readonly theme: Theme;
@@ -81,6 +81,8 @@ export type Fault =
   | "rollback"
   /** A replica promises, and loses its disk while its promise waits at the candidate. */
   | "amnesia"
+  /** The leader sleeps through an election, and then reaches only voters that have restarted since. */
+  | "sleeper"
   | "changeMembers";
 
 const allFaults: readonly Fault[] = [
@@ -99,9 +101,9 @@ const allFaults: readonly Fault[] = [
   "rollback",
 ];
 
-/** Half of the runs are mixtures. */
 const themes: readonly Theme[] = [
-  ...Array<Theme>(5).fill("mixture"),
+  ...Array<Theme>(4).fill("mixture"),
+  "sleeper",
   "duel",
   "members",
   "leases",
@@ -126,6 +128,8 @@ export function planOf(seed: number): Plan {
       return rollbackOf(mixture, random);
     case "amnesia":
       return amnesiaOf(mixture, random);
+    case "sleeper":
+      return sleeperOf(mixture, random);
   }
 }
 
@@ -190,6 +194,27 @@ function amnesiaOf(mixture: Plan, random: Random): Plan {
     crashOnWrite: 0,
     skewPercent: 0,
     clients: 3,
+  };
+}
+
+/** Nothing but the stored promises stops the old leader. The network is calm, so that each election ends in time. */
+function sleeperOf(mixture: Plan, random: Random): Plan {
+  return {
+    ...mixture,
+    theme: "sleeper",
+    spares: 0,
+    leaseTimeouts: 1 + random.below(2),
+    electionTimeoutTicks: 5,
+    faults: ["sleeper"],
+    faultEvery: 8,
+    faultTicks: 250,
+    loss: 0,
+    stragglers: 0,
+    delayMax: 40,
+    diskDelayMax: 20,
+    crashOnWrite: 0,
+    clients: 5,
+    thinkTicks: 1,
   };
 }
 
