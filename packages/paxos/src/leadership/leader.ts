@@ -155,7 +155,8 @@ export class Leader {
 
   /** Applies a change of members: to whom entries are sent, and whose promises are needed. */
   onMembersChanged(now: number): void {
-    this.#barrier = 0;
+    // A snapshot brings members too, but it may end before the change that this term has proposed.
+    if (this.#with.learner.decidedIndex >= this.#barrier) this.#barrier = 0;
     this.#pipeline?.setMembers(this.#with.members(), now);
     if (this.#phase === "leading" && this.#with.rules.mustAskNewMembers()) {
       // A quorum of the new members must have promised before the next slot is proposed.
@@ -225,22 +226,16 @@ export class Leader {
     else pipeline.onOwnVotes(upTo);
   }
 
-  /**
-   * Decides the slots that a quorum has accepted, one membership at a time, because a change determines who decides
-   * the next slot.
-   */
+  /** Decides the slots that a quorum has accepted. They all have the same members, because nothing is proposed beyond a change. */
   #decide(): void {
     const { learner, rules } = this.#with;
     if (!this.#pipeline?.takeNews()) return;
-    for (;;) {
-      const before = learner.decidedIndex;
-      const members = this.#with.members();
-      const chosen = this.#pipeline.chosenIndex(members, rules.quorum(members.length));
-      const isBarred = this.#isBarred() && this.#barrier > before;
-      const bound = isBarred ? this.#barrier : this.#next - 1;
-      this.#pipeline.onCounted(Math.min(chosen, bound));
-      learner.decideUpTo(Math.min(chosen, bound));
-      if (learner.decidedIndex === before) return;
-    }
+    const members = this.#with.members();
+    const chosen = Math.min(
+      this.#pipeline.chosenIndex(members, rules.quorum(members.length)),
+      this.#next - 1,
+    );
+    this.#pipeline.onCounted(chosen);
+    learner.decideUpTo(chosen);
   }
 }
