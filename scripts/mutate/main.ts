@@ -53,7 +53,6 @@ process.chdir(join(scratch, "checkout"));
 // A test that fails or is killed leaves its files behind.
 process.env["TMPDIR"] = mkdirSync(join(scratch, "tmp"), { recursive: true });
 const trials = await Trials.open(process.cwd());
-process.prependListener("exit", () => trials.interrupt());
 try {
   await trials.survey(folder.replace(/\/src\b.*/, "/test/"));
   if (flags.uncovered) listUnreached(mutants.filter(({ id }) => !trials.reaches(id)));

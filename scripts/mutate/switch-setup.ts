@@ -1,10 +1,9 @@
 /** Runs before each test file of a trial. It turns a mutant on, and notes which mutants the file reaches. */
-import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, inject } from "vitest";
 
 declare module "vitest" {
   interface ProvidedContext {
-    trial: { readonly mutant: string | undefined; readonly pidFile: string };
+    trial: { readonly mutant: string | undefined };
   }
   interface TaskMeta {
     reached?: { readonly whileLoading: string[]; readonly inTests: string[] };
@@ -21,9 +20,7 @@ interface Switches {
 const globals = globalThis as { __stryker__?: Switches };
 globals.__stryker__ ??= {};
 const switches = globals.__stryker__;
-const { mutant, pidFile } = inject("trial");
-switches.activeMutant = mutant;
-writeFileSync(pidFile, String(process.pid));
+switches.activeMutant = inject("trial").mutant;
 
 // biome-ignore lint/correctness/noEmptyPattern: Vitest requires a pattern here
 beforeAll(({}, file) => {

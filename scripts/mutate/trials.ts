@@ -1,5 +1,4 @@
 /** Runs a package's quick tests with one mutant at a time: only the files that reach it, the cheapest first, until one fails. */
-import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import {
   BaseSequencer,
@@ -32,13 +31,11 @@ class AsGiven extends BaseSequencer {
 export class Trials {
   readonly #vitest: Vitest;
   readonly #ended: TestModule[];
-  readonly #pidFile: string;
   #files: readonly TestFile[] = [];
 
   private constructor(vitest: Vitest, ended: TestModule[]) {
     this.#vitest = vitest;
     this.#ended = ended;
-    this.#pidFile = join(vitest.config.root, "trial.pid");
   }
 
   static async open(root: string): Promise<Trials> {
@@ -84,26 +81,19 @@ export class Trials {
     const files = this.#files.filter(({ reached }) => reached.has(mutant));
     if (files.length === 0) return { type: "not reached" };
     const limitMs = startMsMax + slowdownMax * files.reduce((sum, { durationMs }) => sum + durationMs, 0);
-    let hasTimedOut = false;
+    let interruption: Promise<void> | undefined;
     const timer = setTimeout(() => {
-      hasTimedOut = true;
-      this.interrupt();
+      interruption = this.#interrupt();
     }, limitMs);
     const specifications = files.map(({ specification }) => specification);
     const by = await this.#run(specifications, mutant).finally(() => clearTimeout(timer));
-    if (hasTimedOut) return { type: "timed out" };
+    if (interruption !== undefined) return interruption.then(() => ({ type: "timed out" }));
     return by === undefined ? { type: "survived" } : { type: "caught", by };
   }
 
-  /** Ends the current run. Vitest alone cannot stop a process that is in an endless loop. */
-  interrupt(): void {
-    void this.#vitest.cancelCurrentRun("test-failure");
-    try {
-      const pid = Number(readFileSync(this.#pidFile, "utf8"));
-      if (pid > 0) process.kill(pid, "SIGKILL");
-    } catch {
-      // No test is running.
-    }
+  /** Ends the current run. The second request makes Vitest kill the tests' process, which may be in an endless loop. */
+  async #interrupt(): Promise<void> {
+    await Promise.allSettled([1, 2].map(() => this.#vitest.cancelCurrentRun("keyboard-input")));
   }
 
   close(): Promise<void> {
@@ -116,9 +106,8 @@ export class Trials {
     // `bail` counts the failures of earlier runs too.
     this.#vitest.state.filesMap.clear();
     this.#vitest.state.idMap.clear();
-    this.#vitest.provide("trial", { mutant, pidFile: this.#pidFile });
+    this.#vitest.provide("trial", { mutant });
     const { unhandledErrors } = await this.#vitest.runTestSpecifications(specifications);
-    rmSync(this.#pidFile, { force: true });
     for (const module of this.#ended) {
       const [test] = module.children.allTests("failed");
       if (test !== undefined || module.state() === "failed")
