@@ -3,10 +3,7 @@
  *
  * Each member has many points on a circle of 32-bit hashes. An item belongs to the first member clockwise
  * from its hash (Karger et al., "Consistent Hashing and Random Trees", STOC 1997). A new member takes only
- * the items just before its points, which is a fair share from every other member. With bounded loads, an
- * item whose member is full moves clockwise to the next one with room (Mirrokni, Thorup, Zadimoghaddam,
- * "Consistent Hashing with Bounded Loads", SODA 2018, section 2). No member then gets more than
- * `capacityFactor` times its share, and few items move.
+ * the items just before its points, which is a fair share from every other member.
  */
 import {
   buildPoints,
@@ -32,13 +29,6 @@ export interface RingOptions {
   readonly pointsPerWeight?: number;
 }
 
-export interface AssignOptions {
-  /** The number of items that each member already has, by member id. Default: none. */
-  readonly loads?: ReadonlyMap<string, number>;
-  /** The maximum load of a member, relative to its fair share. At least 1, default 1.25. */
-  readonly capacityFactor?: number;
-}
-
 /** The hashes `(after, upTo]` clockwise; `after === upTo` is the whole circle. */
 export interface RingArc {
   readonly after: number;
@@ -46,7 +36,6 @@ export interface RingArc {
 }
 
 const defaultPointsPerWeight = 1024;
-const defaultCapacityFactor = 1.25;
 
 /** An immutable consistent-hash ring. The order in which members are added does not matter. */
 export class HashRing {
@@ -141,52 +130,6 @@ export class HashRing {
       arcs.push({ after: positions[point === 0 ? positions.length - 1 : point - 1]!, upTo });
     }
     return arcs;
-  }
-
-  /**
-   * Assigns items in order, and returns the owner's id for each hash. No member exceeds `capacityFactor`
-   * times its weighted share of all items (including those in `loads`), rounded up.
-   *
-   * @throws `RangeError` for a factor below 1, or an empty ring and at least one item.
-   */
-  assign(hashes: ArrayLike<number>, options: AssignOptions = {}): string[] {
-    if (hashes.length === 0) return [];
-    if (this.members.length === 0) throw new RangeError("cannot assign items to an empty ring");
-    const room = this.#rooms(hashes.length, options);
-    const { positions, ranks } = this.#table;
-    // `skip` links each point of a full member to the next point that may have room, so that later searches
-    // can jump over full members.
-    const skip = Int32Array.from(positions, (_, point) => this.#nextPoint(point));
-    const owners: string[] = new Array(hashes.length);
-    for (let i = 0; i < hashes.length; i++) {
-      const first = pointAtOrAfter(this.#table, hashes[i]!);
-      let point = first;
-      while (room[ranks[point]!]! <= 0) point = skip[point]!;
-      for (let passed = first; passed !== point; ) {
-        const next = skip[passed]!;
-        skip[passed] = point;
-        passed = next;
-      }
-      room[ranks[point]!]! -= 1;
-      owners[i] = this.#memberAt(point).id;
-    }
-    return owners;
-  }
-
-  #rooms(items: number, options: AssignOptions): Float64Array {
-    const factor = options.capacityFactor ?? defaultCapacityFactor;
-    if (!(factor >= 1)) throw new RangeError(`capacityFactor must be at least 1, not ${factor}`);
-    let total = items;
-    let weights = 0;
-    for (const { id, weight } of this.members) {
-      total += options.loads?.get(id) ?? 0;
-      weights += weight;
-    }
-    // The tiny subtraction keeps a share such as 3 × (1/3) × 4 from being rounded up to 5.
-    return Float64Array.from(this.members, ({ id, weight }) => {
-      const bound = Math.ceil((factor * total * weight) / weights - 1e-9);
-      return bound - (options.loads?.get(id) ?? 0);
-    });
   }
 
   #memberAt(point: number): RingMember {

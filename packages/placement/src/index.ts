@@ -1,5 +1,4 @@
 export {
-  type AssignOptions,
   HashRing,
   type RingArc,
   type RingMember,
