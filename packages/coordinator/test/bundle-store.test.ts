@@ -48,11 +48,14 @@ it("writes a bundle again only if the stored one is damaged", async () => {
   expect(await store.get(digest)).toEqual(code);
 });
 
-it("says that its disk is full, and not that the job's output cannot be written", async () => {
-  const [store, path] = [await BundleStore.open(dir), join(dir, "bundles", `${digest}.mjs.new`)];
-  // What is written there is refused as by a disk without space.
-  symlinkSync("/dev/full", path);
-  await expect(store.put(digest, code)).rejects.toMatchObject({ code: "DISK_FULL" });
-  mkdirSync(path);
-  await expect(store.put(digest, code)).rejects.toMatchObject({ code: "LOG_UNWRITABLE" });
-});
+it.runIf(process.platform === "linux")(
+  "says that its disk is full, and not that the job's output cannot be written",
+  async () => {
+    const [store, path] = [await BundleStore.open(dir), join(dir, "bundles", `${digest}.mjs.new`)];
+    // What is written there is refused as by a disk without space.
+    symlinkSync("/dev/full", path);
+    await expect(store.put(digest, code)).rejects.toMatchObject({ code: "DISK_FULL" });
+    mkdirSync(path);
+    await expect(store.put(digest, code)).rejects.toMatchObject({ code: "LOG_UNWRITABLE" });
+  },
+);

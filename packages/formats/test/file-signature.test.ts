@@ -39,7 +39,8 @@ describe("an input that is not text", () => {
 
   test("is recognised inside gzip data too, and a tar archive by its checksum alone", async () => {
     fileOf(folder, "words.txt", "red\nblue\n");
-    for (const format of ["ustar", "v7", "pax", "gnu"]) {
+    // The tar of macOS has another name for the last one.
+    for (const format of ["ustar", "v7", "pax", process.platform === "darwin" ? "gnutar" : "gnu"]) {
       const archive = execFileSync("tar", ["-C", folder, `--format=${format}`, "-c", "words.txt"]);
       const plain = fileOf(folder, `${format}.data`, archive);
       expect(await refusalOf(plain)).toContain(

@@ -10,7 +10,7 @@ const folder = temporaryFolder();
 const { reader } = textLines();
 
 function openDescriptors(): number {
-  return readdirSync("/proc/self/fd").length;
+  return readdirSync("/dev/fd").length;
 }
 
 describe("whole files", () => {

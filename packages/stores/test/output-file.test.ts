@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../formats/test/files.js";
@@ -7,15 +7,10 @@ import { OutputFile } from "../src/bytes/output-file.js";
 
 const folder = temporaryFolder();
 
-/** Whether this process holds the file open. */
-function isOpen(path: string): boolean {
-  return readdirSync("/proc/self/fd").some((name) => {
-    const link = `/proc/self/fd/${name}`;
-    return existsSync(link) && readlinkSync(link) === path;
-  });
-}
+const openDescriptors = () => readdirSync("/dev/fd").length;
 
 test("a long file, synced on its way, is whole and closed in the end, and so is one that is given up meanwhile", async () => {
+  const before = openDescriptors();
   const piece = Buffer.alloc(300_000, "fanfold ");
   const [path, other] = [join(folder, "long"), join(folder, "given-up")];
   const [file, givenUp] = [new OutputFile(path), new OutputFile(other)];
@@ -32,23 +27,26 @@ test("a long file, synced on its way, is whole and closed in the end, and so is 
   expect(readFileSync(path).equals(expected)).toBe(true);
   expect(sha256).toBe(createHash("sha256").update(expected).digest("hex"));
   await givenUp.settled();
-  expect([isOpen(path), isOpen(other), existsSync(other)]).toEqual([false, false, false]);
+  expect([openDescriptors(), existsSync(other)]).toEqual([before, false]);
 });
 
-test("a full disk is told apart from other reasons, when it is noticed while writing and when closing", () => {
-  const isFull = expect.objectContaining({
-    code: "DISK_FULL",
-    details: expect.objectContaining({ path: "/dev/full", disk: "/dev", use: "output" }),
-    message: "the disk of the output is full: /dev has no room for more data",
-  });
-  const file = new OutputFile("/dev/full");
-  expect(() => {
-    for (let i = 0; i < 10_000; i += 1) file.writeRecord("x".repeat(100));
-  }).toThrow(isFull);
-  const small = new OutputFile("/dev/full");
-  small.writeRecord("x");
-  expect(() => small.close()).toThrow(isFull);
-  expect(() => new OutputFile("/proc/nothing")).toThrow(
-    expect.objectContaining({ code: "OUTPUT_UNWRITABLE" }),
-  );
-});
+test.runIf(process.platform === "linux")(
+  "a full disk is told apart from other reasons, when it is noticed while writing and when closing",
+  () => {
+    const isFull = expect.objectContaining({
+      code: "DISK_FULL",
+      details: expect.objectContaining({ path: "/dev/full", disk: "/dev", use: "output" }),
+      message: "the disk of the output is full: /dev has no room for more data",
+    });
+    const file = new OutputFile("/dev/full");
+    expect(() => {
+      for (let i = 0; i < 10_000; i += 1) file.writeRecord("x".repeat(100));
+    }).toThrow(isFull);
+    const small = new OutputFile("/dev/full");
+    small.writeRecord("x");
+    expect(() => small.close()).toThrow(isFull);
+    expect(() => new OutputFile("/proc/nothing")).toThrow(
+      expect.objectContaining({ code: "OUTPUT_UNWRITABLE" }),
+    );
+  },
+);
