@@ -243,6 +243,16 @@ describe("a follower", () => {
     expect(a.status.believedLeader).toBe("b");
   });
 
+  it("does not return to a silent or an earlier leader for a late message", () => {
+    const a = follower();
+    a.hear("b", reply(a.now, ledByB));
+    a.ticks(20);
+    for (const round of [4, 5]) {
+      a.hear("b", accept(ballot(round), []));
+      expect(a.status).toMatchObject({ ballot: ballot(5), believedLeader: undefined });
+    }
+  });
+
   it("under a lease, answers its holder and earlier ballots, and forgets an early request of another", () => {
     const a = follower();
     a.hear("b", prepare(ballot(2)));
