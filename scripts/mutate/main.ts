@@ -1,6 +1,6 @@
 /** `pnpm mutate AREA`: plants small bugs, one at a time, and reports those that the quick tests miss. */
 import { randomInt } from "node:crypto";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -45,13 +45,13 @@ const { files, mutants } = flags.uncovered
 if (!flags.uncovered)
   console.log(`${area}: ${mutants.length} of ${candidates.length} mutants, with --seed ${seed}`);
 
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), "mutate-")));
-process.on("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
+const scratch = scratchIn(tmpdir());
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(130));
 makeSandbox(root, join(scratch, "checkout"), files);
 process.chdir(join(scratch, "checkout"));
 // A test that fails or is killed leaves its files behind.
 process.env["TMPDIR"] = mkdirSync(join(scratch, "tmp"), { recursive: true });
+if (existsSync("/dev/shm")) process.env["FANFOLD_TEST_FAST_DISK"] = scratchIn("/dev/shm");
 const trials = await Trials.open(process.cwd());
 try {
   await trials.survey(folder.replace(/\/src\b.*/, "/test/"));
@@ -62,6 +62,12 @@ try {
 }
 // Vitest has set an exit code for the failed tests, which are the wanted result here.
 process.exit(0);
+
+function scratchIn(parent: string): string {
+  const made = realpathSync(mkdtempSync(join(parent, "mutate-")));
+  process.on("exit", () => rmSync(made, { recursive: true, force: true, maxRetries: 3 }));
+  return made;
+}
 
 async function tryEach(): Promise<void> {
   let caught = 0;

@@ -1,11 +1,11 @@
 /** Places for Delta tables, and the package `deltalake` to read and write them. */
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryFolder } from "../../formats/test/files.js";
 import { pythonAnswers } from "../../formats/test/python.js";
+import { fastDisk } from "./fast-disk.js";
 
 /** In memory, because each commit syncs its files. */
-export const folder: string = temporaryFolder(existsSync("/dev/shm") ? "/dev/shm" : undefined);
+export const folder: string = temporaryFolder(fastDisk);
 let tables = 0;
 export const newPath = (): string => join(folder, `table ${++tables}`);
 

@@ -1,5 +1,5 @@
 /** Runs whole jobs on a file, with kernels and without. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { env } from "node:process";
 import { gzipSync } from "node:zlib";
@@ -20,12 +20,13 @@ import {
 } from "../../dataflow/src/index.js";
 import { fileOf, rangeOf, temporaryFolder } from "../../formats/test/files.js";
 import { createRecordSource } from "../src/index.js";
+import { fastDisk } from "./fast-disk.js";
 
 /** By default no array has more than some ten elements, whatever is allowed. */
 fc.configureGlobal({ defaultSizeToMaxWhenMaxSpecified: true });
 
 /** In memory, where there is such a folder: every output file is synced, which took longer than the jobs. */
-const folder: string = temporaryFolder(existsSync("/dev/shm") ? "/dev/shm" : undefined);
+const folder: string = temporaryFolder(fastDisk);
 /** Of the attempts of a run, by the name of the job. Thousands of folders made and removed took longer than the jobs: runs empty them. */
 const attemptFolders = new Map<string, Set<string>>();
 afterEach(() => {

@@ -77,6 +77,10 @@ describe("looking into a table", () => {
     }
   });
 
+  test("finds nothing if a header cannot be parsed", async () => {
+    expect(await look(await textTable({ "part-0.csv": 'a,"b\n1,2\n' }), csv(), "a")).toBeUndefined();
+  });
+
   test("fails with the store, unless another job has replaced the table meanwhile", async () => {
     const out = await textTable({ "part-0.csv": "a\n1\n" });
     const [store, meanwhile] = [storeAt(out), vi.fn()];
