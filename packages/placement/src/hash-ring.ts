@@ -24,7 +24,7 @@ export interface RingMember {
 export interface RingOptions {
   /**
    * The number of points per unit of weight. The relative standard deviation of a member's load is about 1 /
-   * √points, so 1,024 keep the fullest of 100 members within 10 % of the mean.
+   * √points, so 1,024 keep the fullest of 100 members within about 10 % of the mean.
    */
   readonly pointsPerWeight?: number;
 }
