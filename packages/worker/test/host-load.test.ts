@@ -9,6 +9,8 @@ it("measures a process's memory in bytes, whatever the machine's pages", async (
   const child = spawn(process.execPath, ["-e", script], { stdio: ["ignore", "pipe", "inherit"] });
   try {
     const [told] = await once(child.stdout, "data");
+    // Without /proc, the first call only starts a measurement.
+    await expect.poll(() => rssOf(child.pid ?? 0), { timeout: 60_000 }).toBeGreaterThan(0);
     const ratio = rssOf(child.pid ?? 0) / Number(String(told));
     expect(ratio).toBeGreaterThan(0.8);
     expect(ratio).toBeLessThan(1.25);
