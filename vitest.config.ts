@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { existsSync, realpathSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
@@ -91,9 +91,12 @@ function testSet(name: string, include: string[], exclude: string[]): TestProjec
         ...(name === "unit" ? ["test/isolation/shared-process.ts"] : []),
         "test/isolation/setup.ts",
         "test/file-cost.ts",
+        ...(name === "slow" ? ["test/narrow-run.ts"] : []),
       ],
       env: {
         NODE_OPTIONS: `--require ${JSON.stringify(networkGuard)}`,
+        // On macOS it is behind a link, and tests compare paths.
+        TMPDIR: realpathSync(tmpdir()),
         FANFOLD_TEST_SEED: String(seed),
         // `pnpm test` needs only Node, also in a CI job that has not installed the other programs.
         FANFOLD_ORACLES:

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { type AnyJob, runJob } from "fanfold";
 import { expect, it } from "vitest";
 import { hasPython } from "../../packages/formats/test/python.js";
+import { breadth } from "../breadth.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const file = "test/ci/reports.test.ts";
@@ -65,6 +66,10 @@ if (process.env["FANFOLD_TEST_INNER"] === "error") {
         /Skipped tests: 1\n +1 +test\/ci\/reports.test.ts\n.*\n +a comparison.*pip install an_absent_module.*\n.*\n +bash \.ci\/install/,
       ),
     });
+  });
+
+  it("lists only existing files as breadth", () => {
+    expect(Object.keys(breadth).filter((name) => !existsSync(join(root, `${name}.test.ts`)))).toEqual([]);
   });
 
   it("has every test file in one set, and quick tests for every package", () => {

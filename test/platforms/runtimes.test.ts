@@ -13,6 +13,7 @@ const example = join(root, "examples/async-steps");
 describe.each([
   ["Bun", "bun/bin/bun", []],
   ["Deno", "deno/deno", ["run", "-A"]],
+  ["Node 20", "node20/bin/node", []],
   ["Node 22", "node22/bin/node", []],
   ["Node 24", "node24/bin/node", []],
 ])("%s", (name, path, flags) => {
@@ -64,9 +65,11 @@ export default defineJob({
   output: tsv(),
 });`;
 
-const node24 = join(process.env["FANFOLD_RUNTIMES"] ?? "/none", "node24/bin/node");
+const nodes = ["node20", "node24"].map((name) =>
+  join(process.env["FANFOLD_RUNTIMES"] ?? "/none", name, "bin/node"),
+);
 
-it.each([process.execPath, node24].filter(existsSync))(
+it.each([...new Set([process.execPath, ...nodes])].filter(existsSync))(
   "bounds an executor's young generation, with flags that its threads do not get: %s",
   (program) => {
     const dir = tempFolder();
