@@ -4,6 +4,9 @@
  */
 export const breadth: Readonly<Record<string, RegExp>> = {
   // Further stores and server settings.
+  "packages/tables/test/slow/delayed-requests":
+    /^a store with (conditional creation|only conditional|no conditions).* is delayed past/,
+  "packages/runners/test/slow/stateful-jobs": /on Hadoop|a sync that has skipped/,
   "test/clouds/azure": /killed after any step|at once all arrive/,
   "test/clouds/google": /killed after any step|at once all arrive/,
   "test/clouds/s3": /reads archives|merged groups|own Delta table|another engine|does so in a table/,
@@ -26,6 +29,9 @@ export const breadth: Readonly<Record<string, RegExp>> = {
   // The same fault at further moments, or in further modes.
   "packages/simulation/test/slow/hangs": /"hangs":"forever"|slow for all workers: ."workers":[14]/,
   "packages/simulation/test/slow/simulation": /only dial out/,
+  "packages/simulation/test/slow/rollback": /with all faults of seed/,
+  "test/coordinators/replica-mistakes": /another cluster's replica/,
+  "test/upgrades/running-jobs": /./,
   "test/bad-records/bad-files": /while a worker is killed/,
   "test/coordinators/failover": /a rolling restart/,
   "test/coordinators/members": /lets a member catch up/,
@@ -53,6 +59,7 @@ export const breadth: Readonly<Record<string, RegExp>> = {
     /removes the segment|could get|fetched from both|are not made again|began early|repeated with its key/,
   "bench/test/command-line": /: (bench (jobs|live)|chaos (?!sim))/,
   "packages/tables/test/slow/kernel-jobs": /give (minima|maxima)/,
+  "packages/tables/test/slow/many-folders": /20,000 files/,
   "test/browser/page": /a hundred thousand|draws a broadcast/,
   "test/docs/guides": /curates web pages/,
   "test/incremental/random-changes": /after any changes/,
@@ -70,5 +77,5 @@ export const breadth: Readonly<Record<string, RegExp>> = {
     /reuses all of a pipeline with (?!a loop|a sort)|is not cached: (uses random numbers, (?!const \{ random)|reads the clock, .*performance)/,
   "test/library/finished-runs": /2,000 uploads/,
   "test/pipelines/broadcast-fallback": /at --memory 256M, though/,
-  "test/warnings/codes": /^in a job, > (?!OUTER_STATE)\w+ stops the publication/,
+  "test/warnings/codes": /^in a job, > (?!OUTER_STATE|STORED_ROWS_LOST|OUTPUT_INCOMPLETE|FILE_CHANGED)/,
 };
