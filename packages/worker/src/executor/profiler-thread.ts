@@ -65,16 +65,22 @@ async function record(durationMs: number): Promise<object> {
     await session.post("Profiler.setSamplingInterval", { interval });
     // Turn off inlining, because the time of a user's function that is inlined into a generated loop would be
     // charged to Fanfold.
-    setFlagsFromString("--no-turbo-inlining");
+    setInlining(false);
     await recompiling("Profiler.start");
     timer = setTimeout(() => endEarly?.(), durationMs);
     await ended;
-    setFlagsFromString("--turbo-inlining");
+    setInlining(true);
     const { profile } = (await recompiling("Profiler.stop")) as Profiler.StopReturnType;
     return { profile: compactProfile(profile, await frameResolver(profiler!.ownRoot)) };
   } finally {
     clearTimeout(timer);
-    setFlagsFromString("--turbo-inlining");
+    setInlining(true);
     session.disconnect();
   }
+}
+
+/** Node 24 has two optimizing compilers. Earlier versions know the flag of the second, but do not use it. */
+function setInlining(isOn: boolean): void {
+  for (const compiler of ["turbo", "maglev"])
+    setFlagsFromString(`--${isOn ? "" : "no-"}${compiler}-inlining`);
 }
