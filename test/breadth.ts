@@ -77,5 +77,5 @@ export const breadth: Readonly<Record<string, RegExp>> = {
     /reuses all of a pipeline with (?!a loop|a sort)|is not cached: (uses random numbers, (?!const \{ random)|reads the clock, .*performance)/,
   "test/library/finished-runs": /2,000 uploads/,
   "test/pipelines/broadcast-fallback": /at --memory 256M, though/,
-  "test/warnings/codes": /^in a job, > (?!OUTER_STATE|STORED_ROWS_LOST|OUTPUT_INCOMPLETE|FILE_CHANGED)/,
+  "test/warnings/codes": /^in a job, > (?!OUTER_STATE|STEP_UNUSED|NOT_DETERMINISTIC|STORED_ROWS_LOST)/,
 };

@@ -277,8 +277,8 @@ it("writes a first pipeline that runs and compiles", async () => {
     entryPoints: [join(dir, "first/summary.test.ts")],
     outfile: join(dir, "first/test.mjs"),
   });
-  expect(spawnSync(process.execPath, [join(dir, "first/test.mjs")], { encoding: "utf8" }).stdout).toContain(
-    "# pass 1",
+  expect(spawnSync(process.execPath, [join(dir, "first/test.mjs")], { encoding: "utf8" }).stdout).toMatch(
+    /^[#ℹ] pass 1$/m,
   );
 });
 

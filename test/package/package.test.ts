@@ -43,7 +43,7 @@ describe("the installed package", () => {
     expect(counts).toContain("line\t4");
     type("npx tsc --noEmit --skipLibCheck false", words);
     install("npm install", words);
-    expect(type("npm test", words)).toMatch(/^# pass 2$/m);
+    expect(type("npm test", words)).toMatch(/^[#ℹ] pass 2$/m);
     const readme = readFileSync(join(root, "README.md"), "utf8");
     const [, program = ""] = /^```ts program\n([\s\S]*?)^```$/m.exec(readme) ?? [];
     writeFileSync(join(words, "program.ts"), program);
@@ -55,7 +55,7 @@ describe("the installed package", () => {
     type("prefix/bin/fanfold init linked", dir);
     // npm runs `prepare` of a linked package, which has no sources to build.
     install("npm install", join(dir, "linked"));
-    expect(type("npm test", join(dir, "linked"))).toMatch(/^# pass 2$/m);
+    expect(type("npm test", join(dir, "linked"))).toMatch(/^[#ℹ] pass 2$/m);
   });
 
   it.skipIf(isSample)("starts projects from the other templates, whose types and tests pass", () => {
@@ -68,7 +68,7 @@ describe("the installed package", () => {
     writeFileSync(join(home, "templates.json"), JSON.stringify(project));
     type("npx tsc -p templates.json", home);
     const tests = "tables/sales.test.ts api-calls/label-reviews.test.ts chain/revenue.test.ts";
-    expect(type(`tables/node_modules/.bin/tsx --test ${tests}`, home)).toMatch(/^# pass 4$/m);
+    expect(type(`tables/node_modules/.bin/tsx --test ${tests}`, home)).toMatch(/^[#ℹ] pass 4$/m);
     expect(type("../tables/node_modules/.bin/tsx revenue.ts", join(home, "chain"))).toMatch(
       /Sweden\W+3\W+2\W+140/,
     );

@@ -64,7 +64,8 @@ it("names a worker on which a listing, a task, a commit or the disk hangs, and f
   const hangs = [
     preloadFor("statSync", "in.txt$", "serve-storage"),
     preloadFor("openSync", "in.txt$", "executor"),
-    preloadFor("readFile", "bundles", "executor"),
+    // The call with which Node loads a module.
+    preloadFor(process.versions.node.startsWith("20.") ? "readFile" : "readFileSync", "bundles", "executor"),
     preloadFor("rename", "partial-", "serve-storage"),
     preloadFor("mkdirSync", "sick.jobs.j", "^(?!.*executor)"),
   ];
