@@ -73,6 +73,8 @@ describe("the heap of an executor", () => {
     (() => {
       const kept: unknown[] = [];
       for (let i = 0; i < 1_000_000; i++) kept.push({ i });
+      // The young generation of Node 24 could hold most of them.
+      collectGarbage();
       expect(kept).toHaveLength(1_000_000);
     })();
     expect(oldBytes()).toBeGreaterThan(before + 20 * mebibyte);
