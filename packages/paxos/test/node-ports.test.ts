@@ -1,4 +1,4 @@
-/** What a `PaxosNode` passes between its replica, its ports and its callbacks. */
+/** A `PaxosNode` connects its replica to its ports and its callbacks. */
 import { expect, it } from "vitest";
 import {
   formatBallot,
