@@ -27,7 +27,7 @@ class SmallStore implements ObjectStore {
   }
 
   async find(key: string): Promise<StoredObject | undefined> {
-    return this.others.has(key) ? this.#objectAt(key) : undefined;
+    return this.others.has(key) || this.isThere[idOf(key)] === 1 ? this.#objectAt(key) : undefined;
   }
 
   async read(key: string, { start, end }: { start: number; end: number }): Promise<Uint8Array> {
