@@ -19,9 +19,9 @@ const checkout: string = source ?? fileURLToPath(new URL("../../", import.meta.u
 const recordsFile: string = fileURLToPath(new URL("0f7a39b/pipelines.json.gz", import.meta.url));
 const dir: string = mkdtempSync(join(tmpdir(), "fanfold-pipelines-"));
 
-/** The outputs of the sample have every kind of step. */
+/** The outputs of the sample have every kind of step. Seed 13 sorts the rows of a function that may be costly. */
 const seeds = sweep({
-  sample: [0, 1, 15, 16, 17, 18, 36, 38],
+  sample: [0, 1, 13, 15, 16, 17, 18, 36, 38],
   full: Array.from({ length: 40 }, (_, seed) => seed),
 });
 

@@ -18,6 +18,7 @@ export interface PipelineRunOptions {
   readonly skipBadRecords?: number;
   readonly skipsRecords?: boolean;
   readonly recomputesAll?: boolean;
+  readonly setsPartitions?: boolean;
   readonly sourceBytes?: readonly number[];
   readonly rules?: readonly Rule[];
   /** Default: a batch for each record. */

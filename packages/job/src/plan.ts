@@ -128,6 +128,8 @@ export interface StageSteps {
   readonly lends?: readonly number[];
   /** Steps whose functions already ran in an earlier stage, so their counters must not be added again. */
   readonly repeats?: readonly number[];
+  /** Set for a sort's sample that calls the stage's functions for at most a tenth of the rows, however few there are. */
+  readonly sparesCalls?: true;
   /** Set to preview a stage: it then writes only this many rows of `head`. */
   readonly shows?: number;
   /** For a preview: the step whose rows are written, if it is not the stage's first step (`head`). */

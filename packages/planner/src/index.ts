@@ -23,7 +23,6 @@ export {
 export { ChainPipeline } from "./chain/chain-pipeline.js";
 export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep, typesOfAll } from "./column-types.js";
-export { mayBeCostly } from "./costly-functions.js";
 export type { Effects } from "./effects/effects.js";
 export { codeOf, noteBundle } from "./effects/job-code.js";
 export { builtInEqualTo } from "./emitted-fields.js";

@@ -32,6 +32,8 @@ export interface PlanHints {
   readonly isIncremental?: boolean | undefined;
   /** Whether bad rows are skipped and saved. */
   readonly skipsRecords?: boolean | undefined;
+  /** Whether the job or its options set the number of partitions. */
+  readonly setsPartitions?: boolean | undefined;
   /** Whether the plan serves later runs too, as in a schedule. Their parameters may have other values. */
   readonly isRepeated?: boolean | undefined;
 }
@@ -47,6 +49,7 @@ export class StepGraph {
   readonly earlier: readonly Stage[];
   readonly isIncremental: boolean;
   readonly skipsRecords: boolean;
+  readonly setsPartitions: boolean;
   readonly isRepeated: boolean;
   readonly top: BundledFunctions;
   /** The steps that the outputs depend on, in ascending order. */
@@ -66,6 +69,7 @@ export class StepGraph {
       earlier = [],
       isIncremental = false,
       skipsRecords = false,
+      setsPartitions = false,
       isRepeated = false,
     }: PlanHints = {},
   ) {
@@ -76,6 +80,7 @@ export class StepGraph {
     this.mayStoreForSort = mayStoreForSort;
     this.isIncremental = isIncremental;
     this.skipsRecords = skipsRecords;
+    this.setsPartitions = setsPartitions;
     this.isRepeated = isRepeated;
     this.top = new TopFunctions(bundle);
     this.sourceBytes = sourceBytes;

@@ -267,8 +267,8 @@ interface ProgramParts<Chain> {
   mayCallLate(): boolean;
   /** Whether a record stays unmodified, and has at most one effect, which comes last. A bad one then leaves nothing to undo. */
   isStraight?(): boolean;
-  /** Whether a function of the stage may take long, so that a sort's sample should call it for few rows. */
-  mayBeCostly?(): boolean;
+  /** Set for a sort's sample that calls the stage's functions for few rows. */
+  readonly sparesCalls?: boolean | undefined;
   /** Connects the user's code to an attempt. */
   open(task: RunningTask): Chain;
 }

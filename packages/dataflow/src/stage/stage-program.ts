@@ -13,7 +13,6 @@ import {
   columnsOfStep,
   functionsOf,
   kindOf,
-  mayBeCostly,
   nameOf,
   type PipelineSteps,
   type StageWork,
@@ -74,7 +73,7 @@ export function programOfStage(
     subject: "a function",
     withLine: (message: string) => withStepLine(pipeline, message),
     isStraight: () => isStraight(work, place),
-    mayBeCostly: () => callsCostly(work, place),
+    sparesCalls: stage.sparesCalls,
     mayCallLate: () =>
       isSwitchedOff("analysis") ||
       pipeline.steps.some((step) => functionsOf(step).some((f) => usesParameter(f, 2))),
@@ -156,12 +155,6 @@ function isStraight({ heads, parents, outputs }: StageWork, { pipeline: { steps 
     ) &&
     [...own, ...served].every(({ mayModify }) => mayModify === undefined)
   );
-}
-
-/** The steps that read the stage's shuffles count too, because it calls their key functions. */
-function callsCostly({ parents }: StageWork, { pipeline: { steps }, stage }: Place): boolean {
-  const ids = [...parents.keys(), ...stage.exchanges.flatMap(({ by }) => by ?? [])];
-  return ids.some((id) => functionsOf(steps[id]!).some(mayBeCostly));
 }
 
 const nestedFormats: readonly string[] = ["jsonLines", "parquet", "arrow"];

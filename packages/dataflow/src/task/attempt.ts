@@ -162,12 +162,11 @@ export class Attempt implements RunningTask {
     if (sampleRecordsMax === undefined) this.exchanges = exchangesOf(options, this);
     else {
       const ranges = program.kind === "reduce" && program.readsGroups ? options.partitions : undefined;
-      const isCostly = program.mayBeCostly?.() === true;
       this.sample = new KeySample({
         shuffle: program.exchanges[0] ?? {},
         sampleRecordsMax,
         ranges,
-        isCostly,
+        isCostly: program.sparesCalls === true,
       });
     }
     const own = this.sample === undefined ? this.outputs : undefined;

@@ -31,6 +31,7 @@ interface PipelineGiven {
    * skip all its matches.
    */
   readonly skipsRecords: boolean;
+  readonly setsPartitions: boolean;
   readonly isIncremental: boolean;
   readonly storeRun?: StoreRun | undefined;
   readonly isRepeated?: boolean | undefined;
@@ -47,6 +48,7 @@ export async function pipelinePart(
     bundle,
     earlier,
     skipsRecords,
+    setsPartitions,
     isIncremental,
     isRepeated,
     storeRun,
@@ -63,6 +65,7 @@ export async function pipelinePart(
     isIncremental,
     isRepeated,
     skipsRecords,
+    setsPartitions,
     earlier: earlier?.stages,
     bundle: new TextDecoder().decode(bundle),
   };

@@ -211,6 +211,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       storeRun: place.storeRun,
       isRepeated: place.isRepeated,
       skipsRecords: (common.options.skipBadRecords ?? 0) > 0,
+      setsPartitions: common.options.reducers !== undefined,
       isIncremental: options.incremental === true,
     }),
   );

@@ -1,5 +1,4 @@
 import { isSwitchedOff, type Stage } from "@fanfold/job";
-import { mayBeCostly } from "../costly-functions.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Draft, Layout } from "./layout.js";
 
@@ -22,10 +21,9 @@ export function combinesOf(draft: Draft, graph: StepGraph, layout: Layout): Stag
       (partitions === "all" || (!isKeys && layout.needs[by ?? -1]?.type === "shuffle")),
   );
   if (!isMerged) return undefined;
-  const called = [...within, ...exchanges.flatMap(({ by }) => by ?? [])];
   const isCheap =
     (shuffle?.sides.length ?? 1) === 1 &&
-    !called.some((id) => layout.functionsAt(id).some(mayBeCostly)) &&
+    !layout.callsCostly(draft) &&
     !graph.pipeline.outputs.some(({ name, writer }) => outputs.includes(name) && writer.kind === "own");
   const step = graph.steps[head]!;
   return isCheap && !(step.type === "repartition" && step.isSecond) ? "small" : "empty";

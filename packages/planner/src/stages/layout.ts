@@ -7,6 +7,7 @@
  * has a *level*, and reads only from stages with lower levels.
  */
 
+import { mayBeCostly } from "../costly-functions.js";
 import type { Decisions } from "../decisions.js";
 import { type Effects, joinedEffects } from "../effects/effects.js";
 import type { Step } from "../pipeline-steps.js";
@@ -124,6 +125,12 @@ export class Layout {
   /** Returns the user's functions of a step and of those that it absorbs. */
   functionsAt(id: number): readonly UserFunction[] {
     return this.#stepsAt(id).flatMap(functionsOf);
+  }
+
+  /** The steps that read the stage's shuffles count too, because it calls their key functions. */
+  callsCostly({ within, exchanges }: Draft): boolean {
+    const called = [...within, ...exchanges.flatMap(({ by }) => by ?? [])];
+    return called.some((id) => this.functionsAt(id).some(mayBeCostly));
   }
 
   effectsAt(id: number): Effects {

@@ -55,7 +55,8 @@ class StageList {
     const drawing = new Set<number>();
     for (const [index, draft] of this.#layout.drafts.entries()) {
       const stage = this.#stageOf(draft, decided.split.get(index));
-      if (draft.isSampled) this.stages.push(sampleOf(stage, graph.steps[draft.head]!));
+      if (draft.isSampled)
+        this.stages.push(sampleOf(stage, graph.steps[draft.head]!, this.#sparesCalls(draft)));
       const id = this.stages.length;
       this.stages.push(draft.isSampled ? { ...stage, id, after: [...stage.after, id - 1] } : stage);
       if (!this.#stageOfHead.has(draft.head)) this.#stageOfHead.set(draft.head, id);
@@ -69,6 +70,18 @@ class StageList {
         drawing.add(id);
     }
     this.#keepTwiceAfter(drawing);
+  }
+
+  /**
+   * A smaller sample moves rows to other part files, on which a released job that sets its number of partitions may rely. No
+   * released job has a `repartition`.
+   */
+  #sparesCalls(draft: Draft): boolean {
+    const { setsPartitions, needed, steps } = this.#graph;
+    const keepsFiles = setsPartitions && !needed.some((id) => steps[id]!.type === "repartition");
+    // A sample leaves rows out only after the head.
+    const within = draft.within.filter((id) => id !== draft.head);
+    return !keepsFiles && this.#layout.callsCostly({ ...draft, within });
   }
 
   /**
@@ -266,6 +279,7 @@ class StageList {
 function sampleOf(
   { cut: _cut, cutIntoFiles: _files, combines: _combines, ...stage }: Stage,
   head: Step,
+  sparesCalls: boolean,
 ): Stage {
   const { id, input } = stage;
   const { compares: _compares, ...steps } = stage.steps!;
@@ -280,6 +294,6 @@ function sampleOf(
     kind: "sample",
     input: sampled,
     output: { type: "boundaries", to: id + 1, sampleRecordsMax },
-    steps,
+    steps: { ...steps, ...(sparesCalls && { sparesCalls }) },
   };
 }

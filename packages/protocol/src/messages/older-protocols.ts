@@ -84,6 +84,7 @@ const dispensable: readonly string[] = [
   "unsentVariables",
   "cutIntoFiles",
   "combines",
+  "sparesCalls",
   "outputEffects",
 ];
 

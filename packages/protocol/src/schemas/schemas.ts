@@ -228,6 +228,7 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
   inPlace: optional(list(whole)),
   lends: optional(list(whole)),
   repeats: optional(list(whole)),
+  sparesCalls: optional(literalTrue),
   shows: optional(whole),
   shown: optional(whole),
 });
