@@ -21,7 +21,7 @@ export const breadth: Readonly<Record<string, RegExp>> = {
   "test/warnings/policy": /a run on (an engine|one process)/,
 
   // Further runtimes, compilers and libraries.
-  "test/incremental/packages": /^reuses a step that uses (?!lodash,|dayjs,)|, in (lodash|luxon)/,
+  "test/incremental/packages": /^reuses a step that uses (?!lodash,|dayjs,|cheerio,)|, in (lodash|luxon)/,
   "test/incremental/tracking": /changed file and variable on (Node 2[024]|Bun|Deno)/,
   "packages/runners/test/slow/run-on-engine": /^a job on Hadoop > (?!gives the same files)|crashes map, like/,
   "test/library/hosts": /tsx main|in Vitest|Jest, in a .mjs/,

@@ -115,7 +115,14 @@ export const knownModules: ReadonlyMap<string, Rule> = table(
   ["process module", { access: "uses an untracked API", isSpecial: true, isUnsteady: true }],
   ["http https http2 tls dgram dns dns/promises", { access: "calls a service", harmless: classes }],
   ["sqlite wasi", { access: "reads a file", harmless: classes }],
-  ["child_process cluster worker_threads", { access: "starts a program", harmless: classes }],
+  ["child_process cluster", { access: "starts a program", harmless: classes }],
+  [
+    "worker_threads",
+    {
+      access: "starts a program",
+      harmless: orClasses("markAsUncloneable markAsUntransferable isMarkedAsUntransferable"),
+    },
+  ],
   ["os", { access: "asks the system", harmless: orClasses("arch endianness platform type") }],
   ["v8", { access: "asks the system", harmless: orClasses("serialize deserialize") }],
   ["inspector inspector/promises", { access: "asks the system", harmless: classes }],
