@@ -83,6 +83,7 @@ it.each([true, false])("keeps the stages of a resumed sort (recomputed: %s)", as
     ...given,
     earlier,
     skipsRecords: false,
+    setsPartitions: false,
     isIncremental: false,
   });
   expect(plan.stages).toEqual(earlier.stages);
