@@ -15,7 +15,9 @@ const pathsIn = (root: string) =>
  */
 export function holdOpen(root: string): () => void {
   const files = pathsIn(root).filter((path) => lstatSync(path).isFile());
-  const open = new Map(files.map((path) => [lstatSync(path).ino, openSync(path, "r")]));
+  // A link gives a file a second path, and each file must be opened once to be closed.
+  const paths = new Map(files.map((path) => [lstatSync(path).ino, path]));
+  const open = new Map([...paths].map(([ino, path]) => [ino, openSync(path, "r")]));
   const isHidden = (path: string) => basename(path).startsWith(".nfs");
   function checkNotHidden(path: string): void {
     if (isHidden(path)) throw Object.assign(new Error(`EBUSY: ${path}`), { code: "EBUSY" });
