@@ -122,7 +122,7 @@ result = [[text(at) for at in versions], len({uri for at in range(versions[0], v
       put(join(dir, "in/18.jsonl"), '{"id":18}\n');
       const job = fileURLToPath(new URL("./jobs/load-ids.mjs", import.meta.url));
       const stepsMax = 50;
-      for (const step of new Set([...sampled(range(stepsMax), 17), stepsMax])) {
+      for (const step of new Set([0, ...sampled(range(stepsMax), 17), stepsMax])) {
         for (const path of [table, join(dir, "in/19.jsonl")]) rmSync(path, { recursive: true, force: true });
         cpSync(saved, table, { recursive: true });
         ageLog(table);
@@ -176,6 +176,20 @@ result = [[text(at) for at in versions], len({uri for at in range(versions[0], v
       await overtaken.save(table, delta({ fields, upsert: "id", vacuum: "0s" }), append);
       expect([await idsOf(table), dataFiles(table).length]).toEqual([[1, 2], 2]);
     });
+
+    it.each([".fanfold-check-a1B2c3", "../.fanfold-check-a1B2c3", "../.fanfold-lock"])(
+      "does not take %s for a running job",
+      async (name) => {
+        const dir = newPath();
+        const table = join(dir, "t");
+        await from([{ id: 1 }]).save(table, delta({ fields }));
+        await from([{ id: 2 }]).save(table, delta({ fields }), { force: true });
+        ageLog(table);
+        mkdirSync(join(table, name));
+        const { warnings } = await from([{ id: 3 }]).save(table, delta({ fields, vacuum: "7d" }), append);
+        expect([warnings, dataFiles(table).length, await idsOf(table)]).toEqual([[], 2, [2, 3]]);
+      },
+    );
 
     it("obeys a table's longer retention, and only warns if it fails", async () => {
       const table = newPath();

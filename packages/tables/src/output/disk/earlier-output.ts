@@ -25,6 +25,8 @@ export const namedMax = 3;
 export const insidePrefix = ".fanfold-";
 /** The name of the lock that a job holds while it changes the output in place; see `output-lock.ts`. */
 export const lockName: string = `${insidePrefix}lock`;
+/** The prefix of the folders in which a job tries out the file system. A kill can leave one behind. */
+export const probePrefix: string = `${insidePrefix}check-`;
 /** The suffix of a staging folder that is being removed. */
 export const discardedSuffix = ".discarded";
 /** The names that the prepared folder has in each phase of filling an output; see `filled-folder.ts`. */

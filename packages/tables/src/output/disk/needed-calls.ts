@@ -3,7 +3,7 @@ import { linkSync, mkdirSync, mkdtempSync, renameSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import { atOnce, garbageRemoval, osCodeOf } from "@fanfold/stores";
-import { insidePrefix } from "./earlier-output.js";
+import { probePrefix } from "./earlier-output.js";
 import { existingFolder } from "./made-folders.js";
 
 export type NeededCall = "rename files" | "rename folders" | "make hard links";
@@ -25,7 +25,7 @@ function refusalOf(out: string, call: NeededCall): string | undefined {
   let probe: string | undefined;
   let codes: readonly string[] = [];
   try {
-    probe = mkdtempSync(join(existingFolder(out), `${insidePrefix}check-`));
+    probe = mkdtempSync(join(existingFolder(out), probePrefix));
     const [from, to] = [join(probe, "from"), join(probe, "to")];
     if (call === "rename folders") mkdirSync(from);
     writeFileSync(call === "rename folders" ? join(from, "file") : from, "");

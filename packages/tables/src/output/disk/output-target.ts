@@ -15,7 +15,7 @@ import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { FanfoldError, isInScript, withFlags } from "@fanfold/job";
 import type { Steps } from "@fanfold/stores";
 import { manifestChunkBytes, manifestName, osCodeOf, outputError } from "@fanfold/stores";
-import { earlierManifests, foreignFiles, holdsOutput, insidePrefix, namedMax } from "./earlier-output.js";
+import { earlierManifests, foreignFiles, holdsOutput, namedMax, probePrefix } from "./earlier-output.js";
 import { addedEntries, isLikeOutput } from "./kept-files.js";
 import { blockedError, existingFolder } from "./made-folders.js";
 import { sizeIfAny } from "./moved-file.js";
@@ -49,7 +49,7 @@ export function* checkTarget(out: string, options: TargetOptions): Steps {
  * still accepts new folders.
  */
 function tryToWrite(folder: string): void {
-  const probe = mkdtempSync(join(folder, `${insidePrefix}check-`));
+  const probe = mkdtempSync(join(folder, probePrefix));
   const file = join(probe, "file");
   try {
     writeFileSync(file, "x");
@@ -92,7 +92,7 @@ export function isFixedInPlace(out: string): boolean {
   if (stats.isSymbolicLink() || isAround(realpathSync(out), process.cwd())) return true;
   let probe: string;
   try {
-    probe = mkdtempSync(join(dirname(out), `${insidePrefix}check-`));
+    probe = mkdtempSync(join(dirname(out), probePrefix));
   } catch {
     return true;
   }

@@ -19,7 +19,7 @@ import {
   type Steps,
   treeRemoval,
 } from "@fanfold/stores";
-import { discardedSuffix, insidePrefix, lockName } from "./earlier-output.js";
+import { discardedSuffix, insidePrefix, lockName, probePrefix } from "./earlier-output.js";
 import { undoFilling } from "./filled-folder.js";
 import { returnKeptFiles } from "./kept-files.js";
 import { makeFolders } from "./made-folders.js";
@@ -65,7 +65,7 @@ export function* stagedJobsOf(out: string): Steps<string[]> {
   ] as const) {
     for (const { name } of entriesIn(folder)) {
       yield;
-      if (!name.startsWith(prefix)) continue;
+      if (!name.startsWith(prefix) || name === lockName || name.startsWith(probePrefix)) continue;
       if (name.endsWith(discardedSuffix)) yield* garbageRemoval(join(folder, name));
       else jobs.push(name.slice(prefix.length));
     }
