@@ -9,14 +9,18 @@ type Quirk =
   | "refuses delimiters"
   | "refuses other prefixes"
   | "is unsorted"
+  | "stays in a folder"
+  | "normalizes names"
   | "is regular";
 
 async function listed(
   keys: readonly string[],
   isWanted = (_folder: string) => true,
   quirk: Quirk = "is regular",
+  root = "t/",
 ) {
-  const sorted = keys.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
+  const compared = (key: string): string => (quirk === "normalizes names" ? key.normalize() : key);
+  const sorted = keys.toSorted((a, b) => Buffer.compare(Buffer.from(compared(a)), Buffer.from(compared(b))));
   const all =
     quirk === "is unsorted"
       ? [0, 1].flatMap((half) => sorted.filter((_, at) => at % 2 === half).reverse())
@@ -27,15 +31,24 @@ async function listed(
     if (quirk === "refuses delimiters" && isDelimited) throw new Error("denied");
     if (quirk === "refuses other prefixes" && prefix !== "t/") throw new Error("denied");
     const folds = isDelimited && quirk !== "ignores delimiters";
+    const depth = prefix.split("/").length;
     const folded = (key: string): string =>
-      key.slice(0, (folds && key.indexOf("/", prefix.length) + 1) || undefined);
-    const names = [...new Set(all.filter((key) => key.startsWith(prefix)).map(folded))];
+      folds && key.split("/").length > depth ? `${key.split("/").slice(0, depth).join("/")}/` : key;
+    const shown = all.filter((key) => compared(key).startsWith(compared(prefix))).map(folded);
+    let names = [...new Map(shown.map((name) => [compared(name), name])).values()];
     const isFolder = (name: string): boolean => folds && name.endsWith("/") && name !== prefix;
     do {
       const trip = cost.trips + 1;
       await setImmediate();
       Object.assign(cost, { requests: cost.requests + 1, trips: Math.max(cost.trips, trip) });
       const page = names.splice(0, pageKeys);
+      if (
+        quirk === "stays in a folder" &&
+        !folds &&
+        !prefix.endsWith("/") &&
+        page.at(-1)?.startsWith(`${prefix}/`)
+      )
+        names = names.filter((name) => name.startsWith(`${prefix}/`));
       yield { objects: page.filter((name) => !isFolder(name)).map(objectOf), folders: page.filter(isFolder) };
     } while (names.length > 0);
   }
@@ -48,7 +61,7 @@ async function listed(
     },
   };
   const found: string[][] = [];
-  for await (const page of listTree(store, "t/", isWanted, pageKeys)) found.push(page.map(({ key }) => key));
+  for await (const page of listTree(store, root, isWanted, pageKeys)) found.push(page.map(({ key }) => key));
   return { found, cost };
 }
 
@@ -78,6 +91,7 @@ test.each<Quirk>([
   "refuses delimiters",
   "refuses other prefixes",
   "is unsorted",
+  "stays in a folder",
 ])("each wanted key of random trees is listed once if the service %s", async (quirk) => {
   let seed = 1;
   const below = (end: number): number => {
@@ -85,7 +99,7 @@ test.each<Quirk>([
     return seed % end;
   };
   const names = ["a", "a-", "a0", "ab", "b", "", "😀", "😁", "\uff21"];
-  for (let round = 0; round < (quirk === "is regular" ? 50 : 10); round += 1) {
+  for (let round = 0; round < (/regular|stays/.test(quirk) ? 50 : 10); round += 1) {
     const [kinds, depth] = [2 + below(8), 2 + below(3)];
     const name = (): string => names[below(kinds)]!;
     const path = (): string =>
@@ -105,5 +119,36 @@ test.each<Quirk>([
       for (const each of folders) shown.add(each);
       for (const each of foldersOf(page.at(-1) ?? "")) entered.add(each);
     }
+  }
+});
+
+const numbered = (sizeOf: (store: number) => number): string[] =>
+  Array.from({ length: 40 }, (_, at) =>
+    Array.from({ length: sizeOf(at + 1) }, (_, n) => `t/s=${at + 1}/${n}`),
+  ).flat();
+
+test.each(["", "folder-listing"])("a listing that ends early is completed, with '%s' off", async (off) => {
+  vi.stubEnv("FANFOLD_OFF", off);
+  const keys = [...numbered((store) => (store <= 2 ? 22 : store < 20 ? 5 : 1)), "t/s=2.csv", "t/s=2x"];
+  for (const root of ["t/", "t/s=", "t/s=2"]) {
+    const { found } = await listed(keys, undefined, "stays in a folder", root);
+    expect(new Set(found.flat())).toEqual(new Set(keys.filter((key) => key.startsWith(root))));
+  }
+});
+
+test("keys in another Unicode spelling are listed", async () => {
+  let seed = 7;
+  const below = (end: number): number => {
+    seed = (seed * 48_271) % 2_147_483_647;
+    return seed % end;
+  };
+  const names = ["a", "cafe", "caf\u00e9", "caf\u00e9s", "caf\u00e8", "\u00e9t\u00e9", "z"];
+  for (let round = 0; round < 60; round += 1) {
+    const [root, rarity] = [round % 3 === 0 ? "\u00e9/" : "t/", 1 + below(60)];
+    const keys = Array.from({ length: 100 + below(500) }, (_, n) =>
+      `${root}${names[below(names.length)]}/${n}`.normalize(below(rarity) === 0 ? "NFD" : "NFC"),
+    );
+    const { found } = await listed(keys, undefined, "normalizes names", root);
+    expect(new Set(found.flat())).toEqual(new Set(keys));
   }
 });
