@@ -70,8 +70,8 @@ export class MemoryBuckets {
   #serial = 0;
 
   /** @param path `bucket/key` */
-  put(path: string, bytes: Uint8Array | string): void {
-    this.#keep(path, { ...contentOf(Buffer.from(bytes)), ...this.#start({}) });
+  put(path: string, bytes: Uint8Array | string, time?: Date): void {
+    this.#keep(path, { ...contentOf(Buffer.from(bytes)), ...this.#start({}), ...(time && { time }) });
   }
 
   get(path: string): Buffer | undefined {

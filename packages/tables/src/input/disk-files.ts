@@ -155,7 +155,7 @@ export class DiskFiles {
         refuseExcluded(path, real, this.#excluded);
         return real;
       },
-      stateOf: (path) => found.states.get(path)!,
+      stateOf: (path) => found.states.get(path) ?? foundFileOf(path, statSync(path)),
       open: (path) => this.#takeTurn().then(() => unlessGone(path, () => opened(path, this.#options))),
     };
   }

@@ -72,13 +72,15 @@ export interface FoundFiles {
   readonly paths: string[];
   /** The folders in which a job's manifest was seen. */
   readonly outputs: ReadonlySet<string>;
+  /** The markers of Databricks that a store has listed with the files, by folder. */
+  readonly markers?: ReadonlyMap<string, ReadonlySet<string>>;
   readonly opensAtATime: number;
   /**
    * Returns the file's path with links resolved, which identifies it; undefined if the file is to be left
    * out.
    */
   realPathOf(path: string): string | undefined;
-  /** Returns a file as the search saw it. Call it only if the options have a `selection`. */
+  /** Returns a file as the search saw it. Unless the options have a `selection`, a disk is asked again. */
   stateOf(path: string): FoundFile;
   /** Returns a file's state and, unless they are deferred, its first bytes; undefined if the file has vanished and may be skipped. */
   open(path: string): Promise<(Omit<PlannedFile, "compression"> & { readonly head?: Buffer }) | undefined>;

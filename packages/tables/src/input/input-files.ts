@@ -12,6 +12,7 @@ import { inTurns, isInStore, mapInParallel, paced, type Steps } from "@fanfold/s
 import { sortByBytes } from "./byte-order.js";
 import { DiskFiles } from "./disk-files.js";
 import { isDocumentation } from "./documentation.js";
+import { forgetEarlyListings } from "./early-listings.js";
 import {
   checkFileCount,
   type FoundFile,
@@ -23,7 +24,7 @@ import { IgnoredNames } from "./ignored-names.js";
 import { mixedOutputWarning } from "./mixed-outputs.js";
 import { UpdatedWhileListed } from "./pending-input.js";
 import { startedAhead, turnsAheadOf } from "./started-ahead.js";
-import { committedAmong } from "./uncommitted-files.js";
+import { CommittedFiles } from "./uncommitted-files.js";
 
 /** A table may be updated more often than it can be listed, so the tries need an end. */
 const listingsMax = 10;
@@ -39,20 +40,27 @@ export async function listInputFiles(
   inputs: readonly string[],
   options: ListOptions = {},
 ): Promise<PlannedFile[]> {
+  const commits = new CommittedFiles();
   for (let listings = 1; ; listings += 1) {
     const warnings: Warning[] = [];
     try {
-      return await listOnce(inputs, { ...options, warn: options.warn && ((each) => warnings.push(each)) });
+      const warn: Warn | undefined = options.warn && ((each) => warnings.push(each));
+      return await listOnce(inputs, { ...options, warn }, commits);
     } catch (error) {
       if (!(error instanceof UpdatedWhileListed) || listings === listingsMax) throw error;
       warnings.length = 0;
+      forgetEarlyListings();
     } finally {
       for (const warning of warnings) options.warn?.(warning);
     }
   }
 }
 
-async function listOnce(inputs: readonly string[], options: ListOptions): Promise<PlannedFile[]> {
+async function listOnce(
+  inputs: readonly string[],
+  options: ListOptions,
+  commits: CommittedFiles,
+): Promise<PlannedFile[]> {
   const ignored = new IgnoredNames();
   const disk = new DiskFiles(options, ignored);
   const files: PlannedFile[] = [];
@@ -73,7 +81,9 @@ async function listOnce(inputs: readonly string[], options: ListOptions): Promis
     for (const [index, input] of inputs.entries()) {
       try {
         const found = await find(index);
-        const paths = await committedAmong(input, sortByBytes(found.paths, String), ignored.streams, options);
+        const all = sortByBytes(found.paths, String);
+        const isFile = all.length === 1 && all[0] === input;
+        const paths = isFile ? all : await commits.among({ ...found, paths: all }, ignored.streams, options);
         yield { input, found, paths };
       } catch (error) {
         if (!options.selection?.mayBeEmpty || !isNotFound(error))

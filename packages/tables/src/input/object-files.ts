@@ -24,6 +24,7 @@ import {
   storeOf,
 } from "@fanfold/stores";
 import picomatch from "picomatch";
+import { isTransactionMarker } from "./databricks-markers.js";
 import { EarlyListings } from "./early-listings.js";
 import {
   checkFileCount,
@@ -48,12 +49,13 @@ export async function findObjects(
   refuseExcluded(input, input, options.excludes ?? []);
   const { store, key } = await storeOf(input);
   const bucket = objectLocation({ ...objectPlaceOf(input), key: "" });
-  const { objects, outputs } = await search({ input, store, key, bucket }, options, ignored);
+  const { objects, outputs, markers } = await search({ input, store, key, bucket }, options, ignored);
   if (objects === undefined) throw nothingMatches(input);
   const byPath = new Map(objects.map((object) => [bucket + object.key, object]));
   return {
     paths: [...byPath.keys()],
     outputs,
+    markers,
     opensAtATime: 32,
     realPathOf: (path) => path,
     stateOf(path) {
@@ -78,7 +80,7 @@ export async function findObjects(
   };
 }
 
-interface Found extends Pick<Choice, "outputs" | "ignored"> {
+interface Found extends Pick<Choice, "outputs" | "ignored" | "markers"> {
   readonly objects: readonly StoredObject[] | undefined;
 }
 
@@ -94,6 +96,7 @@ async function search(
   const choice: Choice = {
     needed,
     outputs: new Set(),
+    markers: new Map(),
     ignored: new IgnoredNames(),
     warn:
       warn &&
@@ -110,7 +113,8 @@ async function search(
     (await objectsOf(store, key, choice).catch((error: unknown) =>
       Promise.reject(objectInputError(input, error)),
     ));
-  const found = { objects, outputs: (early ?? choice).outputs, ignored: (early ?? choice).ignored };
+  const { outputs, markers, ignored: hidden } = early ?? choice;
+  const found = { objects, outputs, markers, ignored: hidden };
   ignored.addAll(found.ignored, choice.isChosen);
   // A warning of missing files depends on which files are chosen.
   if (isEarly && objects !== undefined && !hasWarned) earlySearches.keep(input, found);
@@ -120,6 +124,7 @@ async function search(
 interface Choice extends Pick<ListOptions, "needed"> {
   /** Collects the locations of the outputs that the listing finds. */
   readonly outputs: Set<string>;
+  readonly markers: Map<string, Set<string>>;
   readonly ignored: IgnoredNames;
   readonly warn: ListOptions["warn"];
   locationOf(key: string): string;
@@ -229,16 +234,27 @@ function testsOf(wanted: Wanted, { locationOf, isChosen, ignored }: Choice): Tes
   };
   return {
     isShown({ key }) {
-      const name = key.slice(wanted.folder.length);
+      const name = nameBelow(wanted.folder, key);
       // Keys that end in a slash stand for empty folders.
       return name !== "" && !name.endsWith("/") && wanted.isWanted(name) && isVisible(name);
     },
     // Hidden folders may belong to other users, and listing them may be forbidden.
     mayMatch(folder) {
-      const name = folder.slice(wanted.folder.length, -1);
+      const name = nameBelow(wanted.folder, folder).slice(0, -1);
       return wanted.reaches(name) && isVisible(`${name}/`);
     },
   };
+}
+
+/**
+ * Returns the rest of a key that the listing of `folder` has given. A service may spell the folder in another Unicode form, or
+ * without its doubled slashes. Older versions of SeaweedFS also list `10/` for `1/`, and such a key has no rest.
+ */
+function nameBelow(folder: string, key: string): string {
+  if (key.startsWith(folder)) return key.slice(folder.length);
+  if (!folder.endsWith("//") && key.startsWith(folder.slice(0, -1))) return "";
+  const depth = folder.split("/").filter((name) => name !== "").length;
+  return key.split("/").slice(depth).join("/");
 }
 
 interface BegunListing {
@@ -281,6 +297,7 @@ async function shownBelow(
     for await (const page of pages ?? listTree(store, wanted.prefix, mayMatch)) {
       for (const { key, bytes, version } of page) {
         const name = key.slice(key.lastIndexOf("/") + 1);
+        if (isTransactionMarker(name)) addMarker(choice, key.slice(0, -name.length), name);
         if (!isManifestName(name)) continue;
         const [folder, isOwn] = [key.slice(0, -name.length), name === manifestName && bytes > 0];
         if (isOwn && folder !== "") published.add(locationOf(folder.slice(0, -1)));
@@ -315,6 +332,10 @@ async function shownBelow(
     }
   }
   return hasShown ? chosen.filter(({ key }) => !uncounted.has(locationOf(key))) : undefined;
+}
+
+function addMarker({ markers, locationOf }: Choice, folder: string, name: string): void {
+  markers.set(locationOf(folder), (markers.get(locationOf(folder)) ?? new Set<string>()).add(name));
 }
 
 /** Like `OutputWatch.check`, and warns of the wanted files that a manifest lists but the listing has not found. */
