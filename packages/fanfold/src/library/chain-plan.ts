@@ -70,9 +70,9 @@ export async function planChains(
   const given = code.sources.map(({ reader }, n) => ({ inputs: paths[n]!, reader }));
   const skipsRecords = Boolean(options.skipBadRecords || options.skipBadFiles);
   const measured = given.map((source, n) => (bytes[n]?.splits ? { ...source, ...ownRows } : source));
-  const sourceBytes = (await untilAborted(keepingRun(sourceBytesOf(code, measured, true)), signal))?.map(
-    (size, n) => size ?? bytesOfArray(inputs[n]!),
-  );
+  const sourceBytes = (
+    await untilAborted(keepingRun(sourceBytesOf(code, measured, () => true)), signal)
+  )?.map((size, n) => size ?? bytesOfArray(inputs[n]!));
   // A broadcast join runs while one record is processed, so one bad match would skip all its matches.
   const plan = code.plan({ sourceBytes, skipsRecords, shufflesAll: Boolean(options.skipBadRecords) });
   planWarnings(code.pipeline!, (source) => scanOfInput(plan, source).columns).forEach(warn);

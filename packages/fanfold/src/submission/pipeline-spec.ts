@@ -56,9 +56,12 @@ export async function pipelinePart(
 ): Promise<Pick<JobSpec, "name" | "plan" | "inputs" | "reader" | "sources">> {
   const sources = sourcesOf(pipeline, inputs, records);
   const paths = sources.flatMap((source) => source.inputs);
+  // The client may have no credentials, unless it has guessed the reader. A job that sets its partitions keeps a file for
+  // each, which a broadcast join would not.
+  const asksStores = ({ reader }: JobSource): boolean => "guessed" in reader && !setsPartitions;
   const sourceBytes =
     earlier === undefined
-      ? await inStoreRunAt(paths, () => sourceBytesOf(code, sources), { run: storeRun })
+      ? await inStoreRunAt(paths, () => sourceBytesOf(code, sources, asksStores), { run: storeRun })
       : earlier.sourceBytes;
   const hints = {
     sourceBytes,
@@ -97,15 +100,11 @@ function hasJoin({ pipeline }: Compiled): boolean {
 export async function sourceBytesOf(
   code: Compiled,
   sources: readonly JobSource[],
-  readsHere = false,
+  asksStores: (source: JobSource) => boolean,
 ): Promise<SourceBytes | undefined> {
   if (!hasJoin(code)) return undefined;
   return await Promise.all(
-    sources.map(async (source) => {
-      // The client of a job may have no credentials, unless it has guessed the reader.
-      const asksStores = readsHere || "guessed" in source.reader;
-      return (await tableOf(source).statistics(asksStores)).bytes ?? null;
-    }),
+    sources.map(async (source) => (await tableOf(source).statistics(asksStores(source))).bytes ?? null),
   );
 }
 
