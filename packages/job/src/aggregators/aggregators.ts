@@ -21,6 +21,7 @@ import { ofField, type Taken } from "./composition.js";
 import { distinctIdentityOf } from "./distinct-identity.js";
 import { ExactSum } from "./exact-sum.js";
 import type { Takes } from "./row-results.js";
+import { withSurplus } from "./surplus-arguments.js";
 
 /** The exact sum of numbers, bigints and Decimals, and their count. */
 class Total {
@@ -83,6 +84,7 @@ export function notNumeric(kind: string, value: unknown): FanfoldError {
     type === "object"
       ? `; specify a field, as in ${kind}("price"${["quantiles", "percentile"].includes(kind) ? ", …" : ""})`
       : "";
+  if (type === "boolean") advice = "; convert it with Number(), or use count(condition)";
   if (isPromiseObject(value)) advice = "; is an await missing?";
   return new FanfoldError(
     "USER_CODE_FAILED",
@@ -150,7 +152,7 @@ export function sum<F extends string, _Inferred>(
   field: F,
 ): Aggregator<WithField<F, number | Missing>, number> & Takes<"sum", F>;
 export function sum<F extends string>(field: F): Aggregator<WithField<F, number | Missing>, number>;
-export function sum(of?: Taken): Aggregator<never, unknown> {
+export function sum(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
   const by = totalling("sum", (total) => {
     if (total.decimals !== undefined) return total.decimal!;
     if (total.bigints === undefined) return total.numbers.value;
@@ -159,7 +161,7 @@ export function sum(of?: Taken): Aggregator<never, unknown> {
     if (!parts.every(Number.isInteger)) return total.exact().value;
     return parts.reduce((whole, part) => whole + BigInt(part), total.bigints);
   });
-  return ofField(of, { ...by, combinable: true });
+  return withSurplus("sum", surplus, ofField(of, { ...by, combinable: true }));
 }
 
 /** The digits that are added to the scale of a mean, so that it is as exact as a double can be. */
@@ -182,13 +184,17 @@ export function mean<F extends string, _Inferred>(
 ): Aggregator<WithField<F, number | bigint | Missing>, number> & Takes<"mean", F>;
 export function mean<F extends string>(field: F): Aggregator<WithField<F, number | bigint | Missing>, number>;
 export function mean<F extends string>(field: F): Aggregator<WithField<F, number | Missing>, number>;
-export function mean(of?: Taken): Aggregator<never, unknown> {
-  return ofField(
-    of,
-    totalling("mean", (total) =>
-      total.decimals === undefined
-        ? total.exact().dividedBy(total.count)
-        : Number(total.decimal!.dividedBy(total.count, total.decimal!.scale + meanDigits)),
+export function mean(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
+  return withSurplus(
+    "mean",
+    surplus,
+    ofField(
+      of,
+      totalling("mean", (total) =>
+        total.decimals === undefined
+          ? total.exact().dividedBy(total.count)
+          : Number(total.decimal!.dividedBy(total.count, total.decimal!.scale + meanDigits)),
+      ),
     ),
   );
 }
@@ -203,7 +209,11 @@ export function mean(of?: Taken): Aggregator<never, unknown> {
  */
 export function count(): Aggregator<unknown, number>;
 export function count<V>(where: (value: V) => boolean): Aggregator<V, number>;
-export function count(where?: (value: never) => boolean): Aggregator<never, number> {
+export function count(where?: (value: never) => boolean, ...surplus: unknown[]): Aggregator<never, number> {
+  return withSurplus("count", surplus, counter(where));
+}
+
+function counter(where: ((value: never) => boolean) | undefined): Aggregator<never, number> {
   const counting = {
     initial: () => 0,
     merge: (state: number, later: number) => state + later,
@@ -245,16 +255,20 @@ export function first<F extends string, T, _Inferred>(
 export function first<F extends string, T extends Partial<WithField<F, unknown>> = WithField<F, unknown>>(
   field: F,
 ): Aggregator<T, T[F]> & Takes<"one", F>;
-export function first(of?: Taken): Aggregator<never, unknown> {
+export function first(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
   type State = readonly [unknown] | undefined;
-  return ofField(of, {
-    kind: "first",
-    combinable: true,
-    initial: () => undefined,
-    add: (state: State, value) => state ?? [copyOf(value)],
-    merge: (state: State, later: State) => state ?? later,
-    finish: (state: State) => state?.[0],
-  });
+  return withSurplus(
+    "first",
+    surplus,
+    ofField(of, {
+      kind: "first",
+      combinable: true,
+      initial: () => undefined,
+      add: (state: State, value) => state ?? [copyOf(value)],
+      merge: (state: State, later: State) => state ?? later,
+      finish: (state: State) => state?.[0],
+    }),
+  );
 }
 
 /**
@@ -272,15 +286,19 @@ export function last<F extends string, T, _Inferred>(
 export function last<F extends string, T extends Partial<WithField<F, unknown>> = WithField<F, unknown>>(
   field: F,
 ): Aggregator<T, T[F]> & Takes<"one", F>;
-export function last(of?: Taken): Aggregator<never, unknown> {
+export function last(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
   type State = readonly [unknown] | undefined;
-  return ofField(of, {
-    kind: "last",
-    initial: () => undefined,
-    add: (_state: State, value) => [copyOf(value)],
-    merge: (state: State, later: State) => later ?? state,
-    finish: (state: State) => state?.[0],
-  });
+  return withSurplus(
+    "last",
+    surplus,
+    ofField(of, {
+      kind: "last",
+      initial: () => undefined,
+      add: (_state: State, value) => [copyOf(value)],
+      merge: (state: State, later: State) => later ?? state,
+      finish: (state: State) => state?.[0],
+    }),
+  );
 }
 
 /**
@@ -298,16 +316,20 @@ export function collect<F extends string, T, _Inferred>(
 export function collect<F extends string, T extends Partial<WithField<F, unknown>> = WithField<F, unknown>>(
   field: F,
 ): Aggregator<T, T[F][]> & Takes<"list", F>;
-export function collect(of?: Taken): Aggregator<never, unknown[]> {
-  return ofField(of, {
-    kind: "collect",
-    initial: () => [],
-    add: (state: unknown[], value) => {
-      state.push(value);
-      return state;
-    },
-    finish: (state: unknown[]) => state,
-  });
+export function collect(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown[]> {
+  return withSurplus(
+    "collect",
+    surplus,
+    ofField(of, {
+      kind: "collect",
+      initial: () => [],
+      add: (state: unknown[], value) => {
+        state.push(value);
+        return state;
+      },
+      finish: (state: unknown[]) => state,
+    }),
+  );
 }
 
 /**
@@ -330,17 +352,21 @@ export function distinct<F extends string, T extends Partial<WithField<F, StepKe
 export function distinct<F extends string, T extends Partial<WithField<F, StepKey | undefined>>>(
   field: F,
 ): Aggregator<T, T[F][]>;
-export function distinct(of?: Taken): Aggregator<never, unknown[]> {
-  return ofField(of, {
-    kind: "distinct",
-    initial: () => new Map(),
-    add: (state: Map<unknown, unknown>, value) => {
-      const identity = distinctIdentityOf(value);
-      if (!state.has(identity)) state.set(identity, value);
-      return state;
-    },
-    finish: (state: Map<unknown, unknown>) => [...state.values()],
-  });
+export function distinct(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown[]> {
+  return withSurplus(
+    "distinct",
+    surplus,
+    ofField(of, {
+      kind: "distinct",
+      initial: () => new Map(),
+      add: (state: Map<unknown, unknown>, value) => {
+        const identity = distinctIdentityOf(value);
+        if (!state.has(identity)) state.set(identity, value);
+        return state;
+      },
+      finish: (state: Map<unknown, unknown>) => [...state.values()],
+    }),
+  );
 }
 
 /**
@@ -353,19 +379,23 @@ export function distinct(of?: Taken): Aggregator<never, unknown[]> {
  */
 export function countDistinct<V>(of?: NoInfer<FieldOf<V>> | ((value: V) => unknown)): Aggregator<V, number>;
 export function countDistinct<F extends string>(field: F): Aggregator<WithField<F, unknown>, number>;
-export function countDistinct(of?: Taken): Aggregator<never, number> {
-  return ofField(of, {
-    kind: "countDistinct",
-    isSpread: true,
-    initial: (room) => new Identities(room),
-    add: (state: Identities, value) => (isMissing(value) ? state : state.add(distinctIdentityOf(value))),
-    save: ({ few, many }: Identities) => (many === undefined ? few : [...(many as Set<unknown>)]),
-    merge: (state: Identities, later: readonly unknown[]) => {
-      for (const identity of later) state.add(identity);
-      return state;
-    },
-    finish: ({ few, many }: Identities) => many?.size ?? few.length,
-  });
+export function countDistinct(of?: Taken, ...surplus: unknown[]): Aggregator<never, number> {
+  return withSurplus(
+    "countDistinct",
+    surplus,
+    ofField(of, {
+      kind: "countDistinct",
+      isSpread: true,
+      initial: (room) => new Identities(room),
+      add: (state: Identities, value) => (isMissing(value) ? state : state.add(distinctIdentityOf(value))),
+      save: ({ few, many }: Identities) => (many === undefined ? few : [...(many as Set<unknown>)]),
+      merge: (state: Identities, later: readonly unknown[]) => {
+        for (const identity of later) state.add(identity);
+        return state;
+      },
+      finish: ({ few, many }: Identities) => many?.size ?? few.length,
+    }),
+  );
 }
 
 /**

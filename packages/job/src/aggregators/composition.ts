@@ -11,6 +11,7 @@ import { isErrorObject } from "../values/realms.js";
 import { type Aggregator, type AggregatorKind, isAsyncFunction, type NumberSummary } from "./aggregator.js";
 import { aggregatorFacts } from "./aggregator-facts.js";
 import type { PivotOf } from "./row-results.js";
+import { withWarningsOf } from "./surplus-arguments.js";
 
 /** The part of each value that an aggregator takes: a field, or the result of a function. */
 export type Taken = string | ((value: never) => unknown);
@@ -93,7 +94,7 @@ export function all(aggregators: object): Aggregator<never, unknown> {
   // Copying a template is several times faster than `Object.fromEntries`, and also makes `__proto__` an own
   // field.
   const template = Array.isArray(aggregators) ? undefined : Object.fromEntries(given);
-  return composed(
+  const whole = composed(
     given.flatMap(([, by]) => partsOf(by)),
     (results) => {
       const values = (template === undefined ? [] : { ...template }) as Record<string, unknown>;
@@ -104,6 +105,10 @@ export function all(aggregators: object): Aggregator<never, unknown> {
       }
       return values;
     },
+  );
+  return withWarningsOf(
+    given.map(([, by]) => by),
+    whole,
   );
 }
 

@@ -5,6 +5,7 @@ import { isMissing } from "../values/key-order.js";
 import type { Aggregator, AggregatorRoom, FieldOf, Missing, WithField } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
 import { numberOf } from "./moments.js";
+import { withSurplus } from "./surplus-arguments.js";
 
 /** The most numbers that are held in memory. More move to the storage that spills to disk (`AggregatorRoom`), if there is one. */
 const heldMax = 4096;
@@ -82,8 +83,8 @@ export function median<V>(
 export function median<F extends string>(
   field: F,
 ): Aggregator<WithField<F, number | bigint | Missing>, number>;
-export function median(of?: Taken): Aggregator<never, number> {
-  return ofField(of, atShare("median", 0.5));
+export function median(of?: Taken, ...surplus: unknown[]): Aggregator<never, number> {
+  return withSurplus("median", surplus, ofField(of, atShare("median", 0.5)));
 }
 
 /**

@@ -9,6 +9,7 @@ import type { Aggregator, FieldOf, Missing, WithField } from "./aggregator.js";
 import { notNumeric } from "./aggregators.js";
 import { ofField, type RowAggregator, type Taken, takenOf, thrownInField } from "./composition.js";
 import { ExactSum } from "./exact-sum.js";
+import { withSurplus } from "./surplus-arguments.js";
 
 type Numeric = number | bigint;
 
@@ -115,8 +116,8 @@ export function variance<V>(
   of: NoInfer<FieldOf<V, Numeric>> | ((value: V) => Numeric | Missing),
 ): Aggregator<V, number>;
 export function variance<F extends string>(field: F): Aggregator<WithField<F, Numeric | Missing>, number>;
-export function variance(of?: Taken): Aggregator<never, number> {
-  return ofField(of, spread("variance"));
+export function variance(of?: Taken, ...surplus: unknown[]): Aggregator<never, number> {
+  return withSurplus("variance", surplus, ofField(of, spread("variance")));
 }
 
 /**
@@ -131,8 +132,8 @@ export function stddev<V>(
   of: NoInfer<FieldOf<V, Numeric>> | ((value: V) => Numeric | Missing),
 ): Aggregator<V, number>;
 export function stddev<F extends string>(field: F): Aggregator<WithField<F, Numeric | Missing>, number>;
-export function stddev(of?: Taken): Aggregator<never, number> {
-  return ofField(of, spread("stddev"));
+export function stddev(of?: Taken, ...surplus: unknown[]): Aggregator<never, number> {
+  return withSurplus("stddev", surplus, ofField(of, spread("stddev")));
 }
 
 /**
@@ -148,7 +149,7 @@ export function corr<V>(
   b: NoInfer<FieldOf<V, Numeric>>,
 ): Aggregator<V, number>;
 export function corr<F extends string>(a: F, b: F): Aggregator<WithField<F, Numeric | Missing>, number>;
-export function corr(a: string, b: string): Aggregator<never, number> {
+export function corr(a: string, b: string, ...surplus: unknown[]): Aggregator<never, number> {
   if (typeof a !== "string" || typeof b !== "string")
     throw new FanfoldError("JOB_INVALID", 'corr: pass the names of two fields, as in corr("price", "units")');
   const numberIn = (row: unknown, field: string): number | undefined => {
@@ -181,5 +182,5 @@ export function corr(a: string, b: string): Aggregator<never, number> {
       return Math.max(-1, Math.min(1, spreadOf(moments, ofX, ofY, ofPairs) / scale));
     },
   };
-  return correlation;
+  return withSurplus("corr", surplus, correlation);
 }

@@ -4,6 +4,7 @@ import { FanfoldError } from "../errors/fanfold-error.js";
 import type { Aggregator, FieldOf, Missing, WithField } from "./aggregator.js";
 import { aggregatorSignature, type RowAggregator, savedOf, takenOf } from "./composition.js";
 import type { NotesOf } from "./row-results.js";
+import { withSurplus, withWarningsOf } from "./surplus-arguments.js";
 
 type Label = string | number;
 
@@ -31,6 +32,7 @@ export function pivot(
   field: string,
   values: readonly Label[],
   by: Aggregator<unknown, unknown>,
+  ...surplus: unknown[]
 ): Record<Label, Aggregator<never, unknown>> {
   const isLabel = (value: unknown): boolean => typeof value === "string" || typeof value === "number";
   if (typeof field !== "string" || !Array.isArray(values) || !values.every(isLabel) || !by?.add)
@@ -38,7 +40,12 @@ export function pivot(
       "JOB_INVALID",
       'pivot: pass a field, a list of its values and an aggregator, as in pivot("kind", ["books", "toys"], sum("amount"))',
     );
-  return Object.fromEntries(values.map((value) => [value, ofRowsWith(field, value, by)]));
+  return Object.fromEntries(
+    values.map((value) => [
+      value,
+      withSurplus("pivot", surplus, withWarningsOf([by], ofRowsWith(field, value, by))),
+    ]),
+  );
 }
 
 function ofRowsWith(field: string, value: Label, by: Aggregator<unknown, unknown>): RowAggregator<unknown> {

@@ -9,6 +9,7 @@ import { isMissing, isNumeric } from "../values/key-order.js";
 import type { Aggregator, FieldOf, Missing, WithField } from "./aggregator.js";
 import { notNumeric } from "./aggregators.js";
 import { ofField, type Taken } from "./composition.js";
+import { withSurplus } from "./surplus-arguments.js";
 
 const relativeError = 0.01;
 const growth = (1 + relativeError) / (1 - relativeError);
@@ -67,7 +68,12 @@ export function quantiles(...given: readonly unknown[]): Aggregator<never, reado
       "JOB_INVALID",
       'quantiles: the last argument must be a list of ranks from 0 to 1, as in quantiles("price", [0.5, 0.9])',
     );
-  return ofField(given.length > 1 ? (given[0] as Taken) : undefined, {
+  const of = given.length > 1 ? (given[0] as Taken) : undefined;
+  return withSurplus("quantiles", given.slice(1, -1), sketchOf(of, ranks));
+}
+
+function sketchOf(of: Taken | undefined, ranks: readonly number[]): Aggregator<never, readonly number[]> {
+  return ofField(of, {
     kind: "quantiles",
     initial: (): Sketch => ({
       counts: new Map(),

@@ -17,6 +17,7 @@ import type {
 } from "./aggregator.js";
 import { checkTaken, ofField, type Taken, takenOf } from "./composition.js";
 import type { Takes } from "./row-results.js";
+import { withSurplus } from "./surplus-arguments.js";
 
 /** The usual types of values that are compared. Booleans, bytes and tuples have the order of keys too. */
 export type Ordered = number | bigint | string | Date;
@@ -38,8 +39,8 @@ export function min<
   F extends string,
   T extends Partial<WithField<F, StepKey | undefined>> = WithField<F, number>,
 >(field: F): Aggregator<T, T[F]> & Takes<"extreme", F>;
-export function min(of?: Taken): Aggregator<never, unknown> {
-  return ofField(of, extreme("min"));
+export function min(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
+  return withSurplus("min", surplus, ofField(of, extreme("min")));
 }
 
 /**
@@ -59,8 +60,8 @@ export function max<
   F extends string,
   T extends Partial<WithField<F, StepKey | undefined>> = WithField<F, number>,
 >(field: F): Aggregator<T, T[F]> & Takes<"extreme", F>;
-export function max(of?: Taken): Aggregator<never, unknown> {
-  return ofField(of, extreme("max"));
+export function max(of?: Taken, ...surplus: unknown[]): Aggregator<never, unknown> {
+  return withSurplus("max", surplus, ofField(of, extreme("max")));
 }
 
 function extreme(kind: "min" | "max"): Combiner<unknown> {
@@ -137,7 +138,7 @@ export function topK<V>(
   k: number,
   by: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),
 ): Aggregator<V, V[]>;
-export function topK(k: number, by?: Taken): Aggregator<never, unknown[]> {
+export function topK(k: number, by?: Taken, ...surplus: unknown[]): Aggregator<never, unknown[]> {
   if (!Number.isSafeInteger(k) || k < 1) {
     throw new FanfoldError("JOB_INVALID", `topK(${String(k)}): k must be a whole number of at least 1`);
   }
@@ -145,7 +146,7 @@ export function topK(k: number, by?: Taken): Aggregator<never, unknown[]> {
   const rankOf = typeof by === "string" ? (value: Readonly<Record<string, unknown>>) => value?.[by] : by;
   const fits = (top: readonly Ranked[], rank: Key): boolean =>
     top.length < k || beats(rank, top[k - 1]![0], "topK", 1);
-  return {
+  return withSurplus("topK", surplus, {
     kind: "topK",
     args: [k, by],
     rank: by,
@@ -162,7 +163,7 @@ export function topK(k: number, by?: Taken): Aggregator<never, unknown[]> {
       return top;
     },
     finish: (top: readonly Ranked[]) => top.map(([, value]) => value),
-  };
+  });
 }
 
 function insertRanked(top: Ranked[], entry: Ranked, k: number): void {
@@ -187,8 +188,12 @@ function insertRanked(top: Ranked[], entry: Ranked, k: number): void {
  */
 export function maxBy<V>(
   key: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),
+): Aggregator<V, V | undefined>;
+export function maxBy<V>(
+  key: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),
+  ...surplus: unknown[]
 ): Aggregator<V, V | undefined> {
-  return extremeBy("maxBy", key);
+  return withSurplus("maxBy", surplus, extremeBy("maxBy", key));
 }
 
 /**
@@ -201,8 +206,12 @@ export function maxBy<V>(
  */
 export function minBy<V>(
   key: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),
+): Aggregator<V, V | undefined>;
+export function minBy<V>(
+  key: NoInfer<FieldOf<V, StepKey>> | ((value: V) => StepKey | Missing),
+  ...surplus: unknown[]
 ): Aggregator<V, V | undefined> {
-  return extremeBy("minBy", key);
+  return withSurplus("minBy", surplus, extremeBy("minBy", key));
 }
 
 function extremeBy<V>(kind: "minBy" | "maxBy", key: Taken): Aggregator<V, V | undefined> {

@@ -1,5 +1,6 @@
 /** The functions of `window()`. They are descriptions: the planner checks them, and the step's operator computes them. */
 import type { Aggregator } from "../aggregators/aggregator.js";
+import { withSurplus, withWarningsOf } from "../aggregators/surplus-arguments.js";
 import type { Duration } from "./async-steps.js";
 
 declare const computes: unique symbol;
@@ -23,11 +24,27 @@ export interface WindowCall {
   readonly given: readonly unknown[];
 }
 
-function called<T, R>(
+const argumentCounts: Readonly<Record<WindowCall["windowFunction"], number>> = {
+  rowNumber: 0,
+  rank: 1,
+  lag: 2,
+  lead: 2,
+  fillDown: 1,
+  overGroup: 1,
+  running: 1,
+  rolling: 2,
+};
+
+function called(
   windowFunction: WindowCall["windowFunction"],
-  ...given: unknown[]
-): WindowFunction<T, R> {
-  return { windowFunction, given } satisfies WindowCall as unknown as WindowFunction<T, R>;
+  given: readonly unknown[],
+): WindowFunction<unknown, unknown> {
+  const call = withWarningsOf(given.slice(0, 1), { windowFunction, given } satisfies WindowCall);
+  return withSurplus(
+    windowFunction,
+    given.slice(argumentCounts[windowFunction]),
+    call,
+  ) as unknown as WindowFunction<unknown, unknown>;
 }
 
 /**
@@ -37,8 +54,9 @@ function called<T, R>(
  * sales.window({ order: "day" }, { result: rowNumber() }).map((row) => row.result)
  * // 1, 2, 3
  */
-export function rowNumber(): WindowFunction<unknown, number> {
-  return called("rowNumber");
+export function rowNumber(): WindowFunction<unknown, number>;
+export function rowNumber(...given: unknown[]): WindowFunction<unknown, unknown> {
+  return called("rowNumber", given);
 }
 
 /**
@@ -49,8 +67,9 @@ export function rowNumber(): WindowFunction<unknown, number> {
  * sales.window({ order: "day" }, { result: rank() }).map((row) => row.result)
  * // 1, 1, 3
  */
-export function rank(options?: { readonly dense?: boolean }): WindowFunction<unknown, number> {
-  return called("rank", options);
+export function rank(options?: { readonly dense?: boolean }): WindowFunction<unknown, number>;
+export function rank(...given: unknown[]): WindowFunction<unknown, unknown> {
+  return called("rank", given);
 }
 
 /**
@@ -64,8 +83,9 @@ export function rank(options?: { readonly dense?: boolean }): WindowFunction<unk
 export function lag<T, F extends keyof T & string>(
   field: F,
   rows?: number,
-): WindowFunction<T, T[F] | undefined> {
-  return called("lag", field, rows);
+): WindowFunction<T, T[F] | undefined>;
+export function lag(...given: unknown[]): WindowFunction<unknown, unknown> {
+  return called("lag", given);
 }
 
 /**
@@ -79,8 +99,9 @@ export function lag<T, F extends keyof T & string>(
 export function lead<T, F extends keyof T & string>(
   field: F,
   rows?: number,
-): WindowFunction<T, T[F] | undefined> {
-  return called("lead", field, rows);
+): WindowFunction<T, T[F] | undefined>;
+export function lead(...given: unknown[]): WindowFunction<unknown, unknown> {
+  return called("lead", given);
 }
 
 /**
@@ -90,8 +111,9 @@ export function lead<T, F extends keyof T & string>(
  * sales.withFields({ high: (row) => (row.price === 5 ? 5 : undefined) }).window({ order: "price" }, { result: fillDown("high") }).map((row) => row.result)
  * // undefined, 5, 5
  */
-export function fillDown<T, F extends keyof T & string>(field: F): WindowFunction<T, T[F]> {
-  return called("fillDown", field);
+export function fillDown<T, F extends keyof T & string>(field: F): WindowFunction<T, T[F]>;
+export function fillDown(...given: unknown[]): WindowFunction<unknown, unknown> {
+  return called("fillDown", given);
 }
 
 /**
@@ -101,8 +123,9 @@ export function fillDown<T, F extends keyof T & string>(field: F): WindowFunctio
  * sales.window({ by: "shop" }, { result: overGroup(sum("price")) }).orderBy("price").map((row) => row.result)
  * // 10, 5, 10
  */
-export function overGroup<T, R>(by: Aggregator<T, R>): WindowFunction<T, R> {
-  return called("overGroup", by);
+export function overGroup<T, R>(by: Aggregator<T, R>): WindowFunction<T, R>;
+export function overGroup(...given: unknown[]): WindowFunction<unknown, unknown> {
+  return called("overGroup", given);
 }
 
 /**
@@ -112,8 +135,9 @@ export function overGroup<T, R>(by: Aggregator<T, R>): WindowFunction<T, R> {
  * sales.window({ order: "price" }, { result: running(sum("price")) }).map((row) => row.result)
  * // 2, 7, 15
  */
-export function running<T, R>(by: Aggregator<T, R>): WindowFunction<T, R> {
-  return called("running", by);
+export function running<T, R>(by: Aggregator<T, R>): WindowFunction<T, R>;
+export function running(...given: unknown[]): WindowFunction<unknown, unknown> {
+  return called("running", given);
 }
 
 /**
@@ -134,6 +158,7 @@ export function rolling<T, R>(
   last:
     | { readonly rows: number; readonly following?: number }
     | { readonly range: number | bigint | Duration },
-): WindowFunction<T, R> {
-  return called("rolling", by, last);
+): WindowFunction<T, R>;
+export function rolling(...given: unknown[]): WindowFunction<unknown, unknown> {
+  return called("rolling", given);
 }

@@ -11,6 +11,7 @@ import {
   partsOf,
   partsWithin,
   topK,
+  withWarningsOf,
 } from "@fanfold/job";
 import { usesParameter } from "../function-source.js";
 import { treeOf } from "../syntax-tree.js";
@@ -50,7 +51,8 @@ export function withFieldsFor(
     fields[field] = reaches ? wrapping(take, (row) => (reaches(row) ? take(row) : undefined)) : take;
     return { field, by: rank ? ofRanked(by) : by, ...(of === undefined && { original: part }) };
   });
-  return composed(parts, isComposition(given) ? given.resultOf : ([result]) => result);
+  const whole = composed(parts, isComposition(given) ? given.resultOf : ([result]) => result);
+  return withWarningsOf([given], whole);
 }
 
 /** A step passes more arguments than an aggregator does. A wrapper would hide which fields the function reads. */

@@ -86,9 +86,12 @@ export class Planned {
     return f as F;
   }
 
+  protected noteWarningsOf(part: unknown): void {
+    for (const text of warningsOfPart(part)) this.list.warnings.add({ code: "OPTION_IGNORED", text });
+  }
+
   protected aggregator(name: unknown, by: unknown): Aggregator<unknown, unknown> {
-    for (const warning of warningsOfPart(by))
-      this.list.warnings.add({ code: "OPTION_IGNORED", text: warning });
+    this.noteWarningsOf(by);
     if (typeof (by as { readonly add?: unknown } | undefined)?.add === "function")
       return by as Aggregator<unknown, unknown>;
     throw this.list.invalid(`"${String(name)}" needs an aggregator such as sum()`);

@@ -1,0 +1,40 @@
+/** Warns of arguments that an aggregator or a window function ignores. JavaScript accepts them, and SQL or Spark gives them a meaning. */
+import { type Warned, warningsOfPart } from "../errors/option-names.js";
+
+const ranked = (name: string): string =>
+  `It gives the whole row with the ${name} value of one field; take the other field from that row.`;
+const defaulted = "For a default, add withFields() with ?? after the window.";
+const sampled = "It is always that of a sample.";
+const ordered = "For an order, call orderBy() before the step. To leave out rows, call filter().";
+
+const advice: Readonly<Record<string, string>> = {
+  sum: "For a condition, write sum((row) => (condition ? row.amount : 0)).",
+  maxBy: ranked("highest"),
+  minBy: ranked("lowest"),
+  countDistinct: "For several fields, write countDistinct((row) => [row.a, row.b]).",
+  first: ordered,
+  last: ordered,
+  collect: ordered,
+  stddev: sampled,
+  variance: sampled,
+  lag: defaulted,
+  lead: defaulted,
+  running: "For the last rows only, use rolling().",
+};
+
+/** Returns `made` with a warning if there is a `surplus`. */
+export function withSurplus<T extends object>(name: string, surplus: readonly unknown[], made: T): T {
+  // `names.map(sum)` also passes an index and the list.
+  const [index, list] = surplus.slice(-2);
+  const isMapped = typeof index === "number" && Array.isArray(list) && index in list;
+  if (isMapped || surplus.every((value) => value === undefined)) return made;
+  const text =
+    `${name}() gets more arguments than it takes, and ignores the others. ${advice[name] ?? ""}`.trimEnd();
+  return { ...made, warnings: [...warningsOfPart(made), text] } satisfies Warned;
+}
+
+/** Returns `made` with the warnings of the aggregators that it is made of. */
+export function withWarningsOf<T extends object>(parts: readonly unknown[], made: T): T {
+  const warnings = [...new Set(parts.flatMap(warningsOfPart))];
+  return warnings.length === 0 ? made : { ...made, warnings };
+}
