@@ -35,19 +35,19 @@ const sideOf = (rows: Input<Entry>, isLoan: boolean) =>
     .map(({ id, book, day, notes }) => ({ id, book, day, notes }))
     .select("id", "book", "day", "notes");
 type Side = Omit<Entry, "isLoan">;
-type Where = (loan: Side, repair: Side) => boolean;
+type Where = (loan: Side, repair: Side) => boolean | string | undefined;
 
 const kinds = ["inner", "left", "semi", "anti"] as const;
 type Kind = (typeof kinds)[number];
 
-async function inDuckDb(kind: Kind): Promise<string[]> {
+async function inDuckDb(kind: Kind, keys = "l.book = r.book"): Promise<string[]> {
   const values = entries.map(({ isLoan, id, book, day }) => `(${isLoan}, ${id}, ${book}, ${day})`);
   const right = kind === "semi" || kind === "anti" ? "NULL" : "r.id";
   const connection = await duckDb.connect();
   const result = await connection.runAndReadAll(`
     WITH t(isLoan, id, book, day) AS (VALUES ${values})
     SELECT l.id, ${right} FROM (FROM t WHERE isLoan) l ${kind} JOIN (FROM t WHERE NOT isLoan) r
-    ON l.book = r.book AND l.day + 9 < r.day`);
+    ON ${keys} AND l.day + 9 < r.day`);
   connection.closeSync();
   return result
     .getRows()
@@ -100,6 +100,37 @@ describe.each(kinds)("a join of the kind %s gives the rows of SQL's ON", (kind) 
       expect(outputs["ids"]!.sort(), way).toEqual(expected);
     }
   });
+});
+
+it.each(kinds)("a %s join without keys tests all pairs", async (kind) => {
+  const expected = await inDuckDb(kind, "true");
+  for (const [way, { small, options, off = "" }] of Object.entries(ways)) {
+    vi.stubEnv("FANFOLD_OFF", off);
+    const plan: Plan<Entry> = (rows) => {
+      const [loans, repairs] = [true, false].map((isLoan, side) =>
+        side === small ? sideOf(rows, isLoan).broadcast() : sideOf(rows, isLoan),
+      );
+      const given = { prefix: "r_", where: (loan: Side, repair: Side) => loan.day + 9 < repair.day } as const;
+      const pairs =
+        kind === "inner" ? loans!.joinOn(repairs!, [], given) : loans!.joinOn(repairs!, [], kind, given);
+      return { ids: (pairs as Rows<Side & { r_id?: number }>).map(({ id, r_id }) => [id, r_id].join()) };
+    };
+    const { outputs } = await run(entries, plan, { partitions: 2, splitRecords: 70, ...options });
+    expect(outputs["ids"]!.sort(), way).toEqual(expected);
+  }
+});
+
+it("a condition that calls a helper gets copies only of the lists that it reads", async () => {
+  const copied: unknown[] = [];
+  const isCopy = (row: Side): boolean =>
+    copied.push(Object.getOwnPropertyDescriptor(row, "notes")!.value) > 0;
+  const where: Where = (loan, repair) =>
+    isCopy(repair) && isLater(loan.day, repair.day) && repair.notes.pop();
+  const { outputs } = await run(entries, (rows) => ({
+    ids: joined(rows, "inner", where, 1).map(({ id, r_id }) => [id, r_id].join()),
+  }));
+  expect(outputs["ids"]!.sort()).toEqual(await inDuckDb("inner"));
+  expect(new Set(copied)).toEqual(new Set([undefined]));
 });
 
 it.each([undefined, 0, 1])(

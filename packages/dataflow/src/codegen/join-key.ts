@@ -7,6 +7,9 @@ import type { RunningPlace } from "./operator.js";
 import { type Cell, type Code, type RowCode, textsOf } from "./row-code.js";
 import { type FieldValues, flatRow, getterOf } from "./row-literal.js";
 
+/** The key of every row in a join by no fields. */
+const keyOfAll = 0;
+
 export class JoinKey {
   readonly #label: string;
   readonly #fields: readonly string[];
@@ -25,7 +28,7 @@ export class JoinKey {
     const row = flatRow(given, this.#label);
     if (this.#check.isOpen) this.#check.see(row);
     const key = this.#getters.map((get, i) => keyPart(get(row), this.#label, this.#fields[i]!));
-    if (key.length === 1) return key[0];
+    if (key.length <= 1) return key.length === 0 ? keyOfAll : key[0];
     return key.includes(undefined) ? undefined : key;
   }
 
@@ -62,6 +65,10 @@ export class JoinKey {
   }
 
   #keyCode(row: RowCode, code: Code): KeyCode {
+    if (this.#fields.length === 0) {
+      const key = code.compute(String(keyOfAll));
+      return { parts: [{ code: key }], isPresent: "true", key };
+    }
     const parts = this.#fields.map((field): Cell => {
       if (textsOf(row.cell(field)) !== undefined) return row.cell(field);
       const part = code.compute(row.cell(field).code);

@@ -42,3 +42,13 @@ export type NewNames<T, M> = { readonly [N in keyof M]: N extends keyof T ? stri
 export type Renamed<T, M> = unknown extends M
   ? NoInfer<T>
   : Flat<{ [N in keyof T as N extends keyof M ? M[N] & string : N]: T[N] }>;
+
+/** The result of a condition, which counts if it is truthy. It is no promise, because that would always count. */
+export type Verdict =
+  | boolean
+  | number
+  | bigint
+  | string
+  | null
+  | undefined
+  | (object & { readonly then?: never });

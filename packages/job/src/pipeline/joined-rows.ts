@@ -1,8 +1,9 @@
 /** The types of `joinOn` and `joinAsOf`. See `flat-rows.ts` for why some begin with `unknown extends`. */
+
 import type { FieldOf, Missing } from "../aggregators/aggregator.js";
 import type { StepKey } from "../values/key.js";
 import type { Duration } from "./async-steps.js";
-import type { Flat } from "./flat-rows.js";
+import type { Flat, Verdict } from "./flat-rows.js";
 
 /** `semi` keeps the left rows that have a match, and `anti` those that have none. */
 export type JoinOnKind = "inner" | "left" | "right" | "full" | "semi" | "anti";
@@ -22,7 +23,7 @@ export type Where<T, U, H> = NoInfer<
     ? H
     : [H] extends ["right" | "full"]
       ? "where works only with inner, left, semi and anti joins"
-      : ((left: T, right: U) => boolean) | undefined
+      : ((left: T, right: U) => Verdict) | undefined
 >;
 
 type Absent<T> = { [N in keyof T]: T[N] | undefined };

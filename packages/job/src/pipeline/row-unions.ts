@@ -60,3 +60,6 @@ export type IfVariants<T, U> = unknown extends U
       ? unknown
       : never
     : never;
+
+/** A row of `joinOn` or `joinAsOf`. */
+export type Matched<T, U, H extends JoinOnKind> = JoinedRow<T, U, H> & JoinedVariants<T, U, H>;

@@ -13,14 +13,14 @@ import type { ResourceNeeds } from "../resources.js";
 import type { StepKey } from "../values/key.js";
 import type { AsyncOptions, BatchOptions, CallContext, TextVersion } from "./async-steps.js";
 import type { BranchRows, BranchTests, SplitBy, SplitOptions } from "./branches.js";
-import type { Extended, Flat, NewNames, OfKnownFields, Renamed, StepOptions } from "./flat-rows.js";
+import type { Extended, Flat, NewNames, OfKnownFields, Renamed, StepOptions, Verdict } from "./flat-rows.js";
 import type { Fitted, FittedRow, KeysNamed, NamedKeys } from "./grouped-rows.js";
 import type { Joined, JoinKind } from "./joined-pairs.js";
-import type { AsOfOptions, JoinedRow, JoinFields, JoinOnKind, Prefixed, Where } from "./joined-rows.js";
+import type { AsOfOptions, JoinFields, JoinOnKind, Prefixed, Where } from "./joined-rows.js";
 import type { KeyField, KeyFields, KeyIn, KeysOf, Order } from "./key-fields.js";
 import type { OutputSteps } from "./output-steps.js";
 import type { Given, NoSides, Planned, planned, Sides, StepContext, Value } from "./planned.js";
-import type { IfFieldsDiffer, IfVariants, JoinedVariants, United, Variants } from "./row-unions.js";
+import type { IfFieldsDiffer, IfVariants, Matched, United, Variants } from "./row-unions.js";
 import type { CountingSteps, Runnable } from "./runnable.js";
 import type { SummarySteps } from "./summary-steps.js";
 import type { WindowFunction } from "./window-functions.js";
@@ -82,7 +82,7 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, SummarySte
     options: BatchOptions<T, R, S, E> & TextVersion,
   ): Rows<U | NoInfer<E>>;
   /**
-   * Keeps the rows for which `f` is true. A type guard narrows the type of the rows.
+   * Keeps the rows for which `f` gives a truthy value. A type guard narrows the type of the rows.
    *
    * @example
    * sales.filter((sale) => sale.price > 5)
@@ -93,7 +93,7 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, SummarySte
     side?: S,
   ): Rows<U>;
   filter<S extends Sides = NoSides>(
-    f: (row: T, side: Given<S>, context: StepContext) => boolean,
+    f: (row: T, side: Given<S>, context: StepContext) => Verdict,
     side?: S,
   ): Rows<T>;
   /**
@@ -211,9 +211,8 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, SummarySte
     options?: { readonly order?: Order<T>; readonly rows?: number; readonly name?: string },
   ): Rows<T>;
   /**
-   * Joins each row with the latest row of `other` that has the same `by` and whose `on` is not after its own, or with the next one if
-   * `direction` is `"forward"`. A row without a match within `tolerance` is kept, as in a left join. `tolerance` is a number, or a
-   * duration such as `"5m"` for dates and exact times.
+   * Joins each row with the latest row of `other` that has the same `by` and whose `on` is not after its own, or with the next one if `direction` is
+   * `"forward"`. A row without a match within `tolerance` is kept, as in a left join. `tolerance` is a number, or a duration such as `"5m"` for dates and exact times.
    *
    * `on` must have one type, or be numbers and bigints. A row matches nothing if `on` is missing or `NaN`, or if a field of `by` is
    * missing. Without `by`, one task joins all rows. Groups and ties are the same as in `window`; of several rows that tie, a backward
@@ -231,12 +230,10 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, SummarySte
   >(
     other: Rows<U>,
     options: AsOfOptions<T, U, By, On, Prefix>,
-  ): Rows<
-    JoinedRow<T, Prefixed<T, U, By, Prefix>, "left"> & JoinedVariants<T, Prefixed<T, U, By, Prefix>, "left">
-  >;
+  ): Rows<Matched<T, Prefixed<T, U, By, Prefix>, "left">>;
   /**
-   * Joins by one or more fields, and gives one flat row per match. A row whose key is missing matches nothing, as in SQL. Other fields
-   * may have the same name on both sides only with a `prefix`, which renames those of the right side. A prefix requires that the left
+   * Joins by some fields, and gives one flat row per match. With `[]`, all pairs match. A row whose key is missing matches nothing, as in SQL. Other
+   * fields may have the same name on both sides only with a `prefix`, which renames those of the right side. A prefix requires that the left
    * side's fields are known: declared by its reader, or listed by `select`, `groupBy` or the object literal of a `map`.
    *
    * With `where`, rows with equal keys match only if it is true, as in SQL's `ON`. It gets both rows without a prefix, and its changes to them are
@@ -247,6 +244,11 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, SummarySte
    * sales.joinOn(shops, "shop").select("town", "price")
    * // { town: "Ulm", price: 2 }, { town: "Ulm", price: 8 }, { town: "Graz", price: 5 }
    */
+  joinOn<U, const On extends JoinFields<T, U>, const Prefix extends string = never>(
+    other: Rows<U>,
+    on: OfKnownFields<On, T>,
+    options: StepOptions & { readonly prefix?: Prefix; readonly where?: Where<T, U, "inner"> },
+  ): Rows<Matched<T, Prefixed<T, U, On, Prefix>, "inner">>;
   joinOn<
     U,
     H extends JoinOnKind = "inner",
@@ -257,7 +259,7 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, SummarySte
     on: OfKnownFields<On, T>,
     kind?: H,
     options?: StepOptions & { readonly prefix?: Prefix; readonly where?: Where<T, U, H> },
-  ): Rows<JoinedRow<T, Prefixed<T, U, On, Prefix>, H> & JoinedVariants<T, Prefixed<T, U, On, Prefix>, H>>;
+  ): Rows<Matched<T, Prefixed<T, U, On, Prefix>, H>>;
   /**
    * Marks the rows as a small table. A `joinOn` then sends them to every task, and does not shuffle its other side. The mark is
    * ignored on a side whose unmatched rows the join keeps, such as the left side of a left join.
@@ -389,8 +391,7 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, SummarySte
    */
   repartition(): Rows<T>;
   /**
-   * Computes the rows once and stores them on the workers' disks for all later steps. They must be plain
-   * data.
+   * Computes the rows once and stores them on the workers' disks for all later steps. They must be plain data.
    *
    * @example
    * sales.map((sale) => ({ ...sale, lot: Math.random() })).persist()
@@ -427,7 +428,7 @@ export interface Rows<T> extends Planned, Runnable<T>, CountingSteps, SummarySte
 /** Rows that are pairs of key and value. */
 export interface Keyed<K extends StepKey, V> extends Rows<readonly [key: K, value: V]> {
   filter<S extends Sides = NoSides>(
-    f: (row: readonly [key: K, value: V], side: Given<S>, context: StepContext) => boolean,
+    f: (row: readonly [key: K, value: V], side: Given<S>, context: StepContext) => Verdict,
     side?: S,
   ): Keyed<K, V>;
   repartition(): Keyed<K, V>;
@@ -457,8 +458,7 @@ export interface Keyed<K extends StepKey, V> extends Rows<readonly [key: K, valu
    */
   reduce<R>(name: string, by: Aggregator<V, R>): Keyed<K, R>;
   /**
-   * Calls `f` once per key with all of its values, which can be read once. `order` sorts them in the shuffle, so they do not have to
-   * fit in memory.
+   * Calls `f` once per key with all of its values, which can be read once. `order` sorts them in the shuffle, so they do not have to fit in memory.
    * Lower level: prefer `groupBy` or `window`, unless your function needs all values of a key.
    *
    * @example

@@ -43,6 +43,7 @@ import { byCalls, WrittenRows } from "./written-rows.js";
 type Names = readonly string[];
 type AnyAggregator = Aggregator<unknown, unknown>;
 
+const none = {};
 const windowOptions = { by: ["partitionBy"], order: ["orderBy"], name: [] };
 const distinctOptions = { order: ["orderBy"], rows: ["limit"], name: [] };
 
@@ -160,7 +161,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return this.checked("window", () => {
       const groups = this.sortedGroups("window", fieldsOf("the first argument", over, windowOptions));
       const computed = windowFieldsOf(entries, groups);
-      for (const each of computed) if ("by" in each) this.aggregator(groups.name, each.by);
+      for (const [, call] of entries) this.noteWarningsOf(call);
       checkFields(this.schema, fieldsOfWindow(computed));
       const fields = entries.map(([field]) => field);
       return this.#then({ type: "window", of: this.step, ...groups, fields, computed });
@@ -176,7 +177,8 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     });
   }
 
-  joinOn(given: unknown, on: unknown, kind: unknown = "inner", options: unknown = {}): PlannedRows {
+  joinOn(given: unknown, on: unknown, kind: unknown = "inner", options: unknown = none): PlannedRows {
+    if (kind && typeof kind === "object" && options === none) return this.joinOn(given, on, "inner", kind);
     const other = this.#rows("joinOn", given);
     return this.checked("joinOn", () => {
       const keys = joinArguments(on, kind, [this.schema, other.schema]);
@@ -185,7 +187,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       const sides = { of: this.step, other: other.step, ...keys };
       const step = {
         type: "joinOn",
-        name: this.stepName("joinOn", { name }, `join on ${keys.left.join(", ")}`),
+        name: this.stepName("joinOn", { name }, `join on ${keys.left.join(", ") || "no keys"}`),
         ...sides,
         ...matchOf(this.list, sides, prefix, condition),
       } as const;

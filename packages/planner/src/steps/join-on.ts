@@ -48,7 +48,7 @@ export function joinArguments(
   const known = kinds.find((each) => each === kind);
   if (known === undefined) throw new StepMistake(`its kind must be ${kinds.join(", ")}, not ${shown(kind)}`);
   const isPairs = typeof on === "object" && on !== null && !Array.isArray(on);
-  const left = fieldList(isPairs ? Object.keys(on) : on);
+  const left = fieldList(isPairs ? Object.keys(on) : on, Array.isArray(on) ? 0 : 1);
   const right = isPairs ? Object.values(on).flatMap((field) => fieldList([field])) : left;
   checkFields(own, left, "on the left side, ");
   checkFields(other, right, "on the right side, ");
