@@ -57,6 +57,14 @@ describe.each([
     ]);
   });
 
+  it("gets only advice if none has it, and a function allows for that", async () => {
+    const fields = { id: "number", voucher: "string?" };
+    const rows: Any = from(await folderOf(extension, [{ id: 1, town: "Ulm" }]), (format as Any)({ fields }));
+    const codesOf = async (chain: Any) => (await savedRows(chain)).codes;
+    expect(await codesOf(rows.map((row: Any) => row.voucher ?? "none"))).toEqual(["FIELD_UNCHECKED"]);
+    expect(await codesOf(rows.filter((row: Any) => !row.voucher))).toEqual(["COLUMN_MISSING"]);
+  });
+
   it("gets a warning if one of them has a similar name", async () => {
     expect(await read([{ id: 1, voucher: "A" }], [{ id: 2, vouchers: "B" }])).toEqual([
       expect.stringMatching(/^COLUMN_MISSING .*"voucher"/),
@@ -82,22 +90,34 @@ it.each([
 
 describe.each([
   ["the header of a CSV file", "csv", (): unknown => undefined],
+  ["the rows of csv()", "csv", (): unknown => csv()],
   ["the footers of Parquet files", "parquet", (): unknown => parquet()],
-] as const)("a function's field is looked up in %s", (_name, extension, format) => {
+] as const)("a function's field is looked up in %s", (name, extension, format) => {
   const rows = async () =>
     from(
       await folderOf(extension, [{ nation: "Chile", n: 1 }], [{ nation: "Peru", n: 2 }]),
       format() as Any,
     ) as Any;
   const tidy = (text?: string) => text?.trim();
+  const defaults = { country: 1 };
+  const locate = (row: object) => Object.assign(row, defaults);
 
   it.each<(rows: Any) => Any>([
     (own) => own.map((row: Any) => ({ land: row.country })),
-    (own) => own.withFields({ one: () => 1 }).filter(({ country, one }: Any) => country + one > 0),
-    (own) => own.groupBy({ land: (row: Any) => String(row.country) }, { n: sum("n") }),
+    // The rows of csv() report reads themselves, which their copies cannot.
+    ...(name.endsWith("csv()")
+      ? []
+      : [
+          (own: Any) => own.withFields({ one: () => 1 }).filter(({ country, one }: Any) => country + one > 0),
+        ]),
+    (own) =>
+      own.groupBy({ land: (row: Any) => String(row.country) }, { n: sum((row: Any) => Number(row.n)) }),
+    (own) => own.map((row: Any) => `${row.n} from ${row.country}`),
+    (own) => own.map((row: Any) => ({ ...row, country: Math.round(row.country) })),
+    (own) => own.filter((row: Any) => new Date(row.country) > new Date(0)),
   ])("and reported if it is absent: %s", async (plan) => {
     expect(await warningsOf(plan(await rows()))).toEqual([
-      expect.stringMatching(/^FIELD_MISSING .*"country".*They have "nation", "n"/),
+      expect.stringMatching(/^FIELD_MISSING .*"country".*(They have|the columns are) "nation", "n"/),
     ]);
   });
 
@@ -112,6 +132,20 @@ describe.each([
     (row) => ("country" in row ? tidy(row.country) : ""),
     (row) => (Object.hasOwn(row, "country") ? tidy(row.country) : ""),
     ({ country: _, ...rest }) => rest,
+    (row) => [row.nation, row.country].filter(Boolean),
+    (row) => row.country instanceof Date,
+    (row) => ({ country: 1, ...row }).country * 2,
+    (row) => Object.assign({}, defaults, row).country * 2,
+    (row) => {
+      const copy = { ...row };
+      copy.country ??= copy.nation;
+      return { land: copy.country };
+    },
+    (row) => {
+      const copy = { ...row };
+      locate(copy);
+      return copy.country + copy.n;
+    },
   ])("unless the function allows for that: %s", async (f) => {
     expect(await warningsOf((await rows()).map(f))).toEqual([]);
   });
@@ -120,6 +154,12 @@ describe.each([
     expect(await warningsOf((await rows()).map((row: Any) => [tidy(row.country)]))).toEqual([
       expect.stringMatching(/^FIELD_UNCHECKED /),
     ]);
+  });
+
+  it("and so does a lookup, unless the name resembles another", async () => {
+    const codesOf = async (f: (row: Any) => unknown) => (await savedRows((await rows()).map(f))).codes;
+    expect(await codesOf((row) => (defaults as Any)[row.country] ?? 0)).toEqual(["FIELD_UNCHECKED"]);
+    expect(await codesOf((row) => (defaults as Any)[row.natoin] ?? 0)).toEqual(["FIELD_MISSING"]);
   });
 
   it("unless the function also serves an input that has it", async () => {
@@ -177,4 +217,17 @@ it("a file that is split among tasks is judged with the other files", async () =
     outcomes.push((await run.result().finally(() => run.close())).warningCodes ?? []);
   }
   expect(outcomes).toEqual([[], ["COLUMN_MISSING"]]);
+});
+
+it("a misspelled rank fails a grouping by a computed key, but a getter is found", async () => {
+  class Sale {
+    cents = 250;
+    get price(): number {
+      return this.cents / 100;
+    }
+  }
+  const bestBy = (field: string): Any =>
+    (from([new Sale()]) as Any).groupBy({ all: () => 1 }, { best: (fanfold as Any).maxBy(field) });
+  await expect(bestBy("cent").toArray()).rejects.toThrow('did you mean "cents"');
+  expect(await bestBy("price").toArray({ onWarning() {} })).toMatchObject([{ best: { cents: 250 } }]);
 });

@@ -2,39 +2,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as fanfold from "../../packages/fanfold/dist/index.js";
-import { runTasks } from "../../packages/fanfold/src/laws/arranged-run.js";
-import { savedRows } from "./saved-rows.js";
+import { inJob, inScript, type Plan } from "./both-runs.js";
 
-const { collect, count, fillDown, first, from, last, mean, mode, overGroup, pivot, rowNumber }: Any = fanfold;
+const { collect, count, fillDown, first, last, mean, mode, overGroup, pivot, rowNumber }: Any = fanfold;
 type Row = Record<string, number>;
 // biome-ignore lint/suspicious/noExplicitAny: the steps are combined freely, which no one type of rows describes
 type Any = any;
-type Plan = (rows: Any, others: Any) => Any;
-
-async function inScript(plan: Plan, rows: readonly object[], others: readonly object[] = []) {
-  return await savedRows(plan(from(rows), from(others)));
-}
-
-async function inJob(plan: Plan, rows: readonly object[], others: readonly object[] = []) {
-  const inputs = { rows: fanfold.jsonLines(), others: fanfold.jsonLines() };
-  const job = fanfold.definePipeline({
-    name: "order",
-    inputs,
-    plan: (given) => ({ out: plan(given.rows, given.others) }),
-  });
-  const records = [rows, others].flatMap((some, source) => some.map((record) => ({ record, source })));
-  const [out, codes]: [Any[], string[]] = [[], []];
-  await runTasks(
-    { job, records, params: {} },
-    { splits: 3, reducers: 3, orderSeed: undefined, attempt: 1, combiner: "on" },
-    {
-      addPair() {},
-      addNamed: (_name, row) => void out.push(row),
-      addWarning: ({ code }) => void codes.push(code),
-    },
-  );
-  return { rows: out, codes: [...new Set(codes)] };
-}
 
 const groupsOf = (rows: Row[], keyOf: (row: Row) => unknown): Row[][] => {
   const groups = new Map<unknown, Row[]>();
@@ -162,6 +135,24 @@ describe.each([
     ["an order of its own", (rows) => rows.distinct().distinctOn("shop", { order: "at" })],
     ["a limit that keeps all rows", (rows) => rows.orderBy("at").distinctOn("shop").limit(4)],
     ["rows of which only the keys are used", (rows) => rows.distinct().distinctOn("shop").select("shop")],
+    [
+      "rows that differ only in fields that are dropped later",
+      (rows, others) =>
+        rows
+          .distinct()
+          .distinctOn("shop")
+          .joinOn(others, "shop")
+          .orderBy("name")
+          .map((row: Any) => row.name),
+    ],
+    [
+      "a result that is not used",
+      (rows) =>
+        rows
+          .distinct()
+          .groupBy("shop", { at: last("at"), n: count() })
+          .select("n"),
+    ],
     ["a limit without a sort", (rows) => rows.groupBy("shop", { all: collect("at") }).limit(2)],
     ["a sort that a limit has used", (rows) => rows.orderBy("at").limit(9).distinct().limit(2)],
   ])("no warning is given for %s", async (_name, plan) => {
@@ -174,6 +165,16 @@ describe.each([
       "a limit after a sort that is undone",
       "ORDER_LOST",
       (rows) => rows.orderBy("-at").distinctOn("item").limit(2),
+    ],
+    [
+      "a differing field that a later filter reads",
+      "ORDER_LOST",
+      (rows) =>
+        rows
+          .distinct()
+          .distinctOn("shop")
+          .filter((row: Any) => row.at > 9)
+          .select("name"),
     ],
     [
       "a limit after a join",

@@ -1,6 +1,6 @@
 /** The identity of an attempt, the resources that it may use, and its reports of progress. */
 import { type JobLog, memoryBytesMin, type Warn, type Warning, type WarningOptions } from "@fanfold/job";
-import type { Trap } from "@fanfold/planner";
+import type { ColumnNeeds } from "@fanfold/planner";
 import { MemoryBudget, type MemoryLimits } from "@fanfold/records";
 import type { RowWatch } from "./row-watch.js";
 
@@ -46,7 +46,7 @@ export interface AttemptSettings extends WarningOptions {
   /** The warnings that the attempt gives before its first row. */
   readonly startWarnings?: readonly Warning[];
   /** The fields that the job's functions read, and that only the files of this task's input can show to exist. */
-  readonly neededColumns?: readonly Trap[];
+  readonly columnNeeds?: ColumnNeeds | undefined;
   readonly limits?: AttemptLimits | undefined;
   /** Called when user code reads a field of its context that differs between runs of the same task. */
   readonly onContextRead?: ((field: ContextField) => void) | undefined;

@@ -15,6 +15,8 @@ export interface FileColumns {
   readonly present: readonly string[];
   /** Those that it lacks. */
   readonly absent: readonly string[];
+  /** Set if a function has just read an undeclared field that the file lacks. The warning is due unless it allows for that. */
+  readonly read?: { readonly field: string; readonly warning: Warning };
 }
 
 type Collector = Warn & { onColumns?: ((file: FileColumns) => void) | undefined };

@@ -76,7 +76,7 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "Convert it yourself, or declare the type that the message names.",
   ],
   FIELD_MISSING: [
-    "A function or a step reads a field that its rows lack, such as `age` for `Age`.",
+    "A step names a field that its rows lack. Or a function reads one, and computes with it, returns it or seems to misspell another, as `age` for `Age`.",
     "Correct the name. If the field may be absent, give it a default, as in `row.discount ?? 0`.",
   ],
   BIGINT_AS_NUMBER: [
@@ -92,7 +92,7 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "Compare `a.getTime()` with `b.getTime()`, or use `a.equals(b)` for decimals.",
   ],
   ORDER_LOST: [
-    "`first`, `last`, `limit` or `distinctOn` chooses among rows whose order an earlier step has lost.",
+    "`first`, `last`, `limit` or `distinctOn` chooses among rows whose order an earlier step has lost, and which differ in a field that is used.",
     "Put `orderBy` just before it, or choose by a field with `maxBy` or the option `order`.",
   ],
   LOCAL_TIME: [
@@ -144,7 +144,7 @@ export const doubtCodes: Readonly<Record<DoubtCode, Explanation>> = {
     "Change the step's cache version, or resume with `--from`.",
   ],
   OPTION_IGNORED: [
-    "An option or a setting is unknown, or has no effect here.",
+    'An option or a setting is unknown or has no effect here, or an aggregator gets a surplus argument, as in `sum("amount", condition)`.',
     "Correct it, or leave it out.",
   ],
   TYPE_LOST: [
@@ -204,8 +204,8 @@ export const adviceCodes: Readonly<Record<AdviceCode, Explanation>> = {
     "Send it with `--secret NAME`. If the workers have their own value, ignore this code.",
   ],
   FIELD_UNCHECKED: [
-    "A function passes a field that its rows lack to a helper that Fanfold cannot see, which may have a default.",
-    "Correct the name, or write the default beside it.",
+    "A function reads a field that its rows lack, but may allow for that, as in a helper or a lookup. Or no file has an optional column to which a function gives a default.",
+    "Check the name. If it is right, write the default beside it, or ignore this code.",
   ],
   ORDER_UNDEFINED: [
     "Like `ORDER_LOST`, but the order may have survived in this run, as after a join with a small table.",

@@ -24,6 +24,7 @@ export { ChainPipeline } from "./chain/chain-pipeline.js";
 export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep, typesOfAll } from "./column-types.js";
 export type { Effects } from "./effects/effects.js";
+export { rightField } from "./effects/field-uses.js";
 export { codeOf, noteBundle } from "./effects/job-code.js";
 export { builtInEqualTo } from "./emitted-fields.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
@@ -41,6 +42,7 @@ export {
   usesParameter,
 } from "./function-source.js";
 export { importsIn } from "./imports-in.js";
+export { fieldAdvice } from "./missing-fields.js";
 export { fieldsWithConstants, needsIdentity } from "./needs-identity.js";
 export { type OuterNames, outerNamesIn, outerNamesOf } from "./outer-names.js";
 export { isPersisted, nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
@@ -64,4 +66,4 @@ export { renamedFields } from "./steps/rename.js";
 export type { SortedGroups } from "./steps/sorted-groups.js";
 export { hasShares } from "./steps/split.js";
 export { fieldsOfWindow, type WindowField } from "./steps/window.js";
-export { fieldAdvice, neededColumns, type Trap, trapsOf } from "./traps.js";
+export { type ColumnNeeds, columnNeeds, comparedFields, type Trap, trapsOf } from "./traps.js";

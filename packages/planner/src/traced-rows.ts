@@ -32,7 +32,7 @@ export interface TracedRows {
   /** All fields, if they are known. */
   readonly names: ReadonlySet<string> | undefined;
   readonly mayHaveLateFields: boolean;
-  /** Set if the rows also have the columns of this input, which only the schemas of its files tell. */
+  /** Set if the rows also have the columns of this input, which only its files tell. */
   readonly source?: number | undefined;
 }
 
@@ -121,6 +121,7 @@ function rowsOf(step: Step, given: readonly TracedRows[], pipeline: PipelineStep
 }
 
 export function hasOwnSchemas(reader: InputSpec): reader is ReaderSpec {
+  if (reader.kind === "csv") return !reader.fields && !reader.givesCells;
   return (reader.kind === "parquet" || reader.kind === "arrow") && !reader.fields && !reader.table;
 }
 

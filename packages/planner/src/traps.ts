@@ -6,16 +6,16 @@ import {
   decimalDigitsMax,
   guessCall,
   isDateType,
-  nearestField,
   type Warning,
   type WarningCode,
   withGuessCalls,
 } from "@fanfold/job";
 import { cannot } from "./effects/effects.js";
 import { type FieldUse, type FieldUses, rightField } from "./effects/field-uses.js";
+import { allowsAbsence, fieldAdvice, missingFields } from "./missing-fields.js";
 import type { PipelineSteps, Step, StepOutput } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
-import { kindOf } from "./steps/known-steps.js";
+import { functionsOf, kindOf } from "./steps/known-steps.js";
 import {
   hasOwnSchemas,
   rowFunctionsOf,
@@ -23,7 +23,7 @@ import {
   type TracedType,
   tracedRows,
 } from "./traced-rows.js";
-import type { UserFunction } from "./user-function.js";
+import { type UserFunction, unwrapped } from "./user-function.js";
 
 export interface Trap {
   readonly step: number;
@@ -31,10 +31,13 @@ export interface Trap {
   readonly warning: Warning;
   /**
    * `west`: only in a time zone west of UTC. `probed`: only if a task finds that the type of the field has dropped a row.
-   * `absent`: only if no file of the input `source` has the field.
+   * `absent`: only if no file of the input `source` has the field. `objects`: only if a task finds objects in both fields.
    */
-  readonly when: "always" | "west" | "probed" | "absent";
+  readonly when: "always" | "west" | "probed" | "absent" | "objects";
   readonly source?: number | undefined;
+  readonly other?: string | undefined;
+  /** For `absent`: returns the code that is due, if any, given the columns of a file. */
+  readonly codeAmong?: (names: readonly string[]) => WarningCode | undefined;
 }
 
 interface Found {
@@ -60,6 +63,8 @@ const isObject = (type: TracedType | undefined): boolean =>
   type !== undefined &&
   type.nested?.kind !== "json" &&
   Boolean(isDateType(type.type) || type.isDecimal || type.elements || type.nested);
+const mayBeObject = (type: TracedType | undefined): boolean =>
+  (type?.type ?? "any") === "any" || isObject(type);
 const asksValue =
   /^(?:convert|call|-|\.(?:getTime|valueOf|equals|compare|to(?:ISOString|JSON|String)|every|join))$/;
 const localGetter = /^\.(?:get(?:Day|Date|Month|FullYear|Hours)|to(?:Date|Locale|LocaleDate)String)$/;
@@ -112,8 +117,15 @@ const rules: readonly Rule[] = [
       const fields = [field, typeof operand === "object" && operand.field];
       // A function that also asks for the value uses `===` as a shortcut, or for missing values.
       const isAsked = uses.some((use) => fields.includes(use.field) && asksValue.test(use.operation));
-      if (!/^===?$/.test(operation) || !isObject(type) || isAsked) return false;
-      if (typeof operand === "object") return isObject(rows.types.get(operand.field)) && "always";
+      if (!/^===?$/.test(operation) || isAsked) return false;
+      const types = typeof operand === "object" ? [type, rows.types.get(operand.field)] : [type];
+      if (!types.every(isObject))
+        return (
+          types.every(mayBeObject) &&
+          (types.length > 1 || operand === "object" || operand === "side") &&
+          "objects"
+        );
+      if (typeof operand === "object") return "always";
       // The type of a sum includes the number 0, so TypeScript asks for that test.
       const isSum = type.type.startsWith(`decimal(${decimalDigitsMax},`);
       const isValue = (operand === "number" && !isSum) || (operand === "date" && type.isDecimal === true);
@@ -127,7 +139,10 @@ const rules: readonly Rule[] = [
           ? ["a list or an object", "Compare their parts"]
           : type.isDecimal
             ? ["a Decimal", "Use a.equals(b)"]
-            : ["a Date", "Compare a.getTime() with b.getTime()"];
+            : [
+                isDateType(type.type) ? "a Date" : "an object, such as a Date,",
+                "Compare a.getTime() with b.getTime()",
+              ];
       return `compares ${fields} by identity, so even equal values differ: ${kind} is equal only to itself. ${advice}.`;
     },
   },
@@ -172,11 +187,33 @@ export function trapsOf(pipeline: PipelineSteps): readonly Trap[] {
   return all;
 }
 
-/** Returns the reads of fields that are mistakes if no file of this input has the field. */
-export function neededColumns(pipeline: PipelineSteps, source: number): readonly Trap[] {
-  // The other tasks spare themselves the analysis.
-  if (!hasOwnSchemas(pipeline.sources[source]!.reader)) return [];
-  return trapsOf(pipeline).filter((trap) => trap.when === "absent" && trap.source === source);
+/** Spares most steps the analysis. */
+function mayCompare(f: UserFunction): boolean {
+  return /[=!]=/.test(String(f));
+}
+
+/** Returns the comparisons in a step's functions that are mistakes if their values are objects. */
+export function comparedFields(pipeline: PipelineSteps, id: number): readonly Trap[] {
+  if (!functionsOf(pipeline.steps[id]!).flatMap(unwrapped).some(mayCompare)) return [];
+  return trapsOf(pipeline).filter(({ step, when }) => step === id && when === "objects");
+}
+
+/** Tells a task what it means if its files lack a column. The functions are analyzed only when it asks. */
+export interface ColumnNeeds {
+  /** Returns the reads of undeclared fields. */
+  reads(): readonly Trap[];
+  /** Whether a function tests a declared field, or gives it a default, and no output has it. */
+  allowsAbsence(field: string): boolean;
+}
+
+export function columnNeeds(pipeline: PipelineSteps, source: number): ColumnNeeds {
+  return {
+    reads: () =>
+      hasOwnSchemas(pipeline.sources[source]!.reader)
+        ? trapsOf(pipeline).filter((trap) => trap.when === "absent" && trap.source === source)
+        : [],
+    allowsAbsence: (field) => allowsAbsence(pipeline, field),
+  };
 }
 
 function search(pipeline: PipelineSteps): readonly Trap[] {
@@ -191,7 +228,10 @@ function search(pipeline: PipelineSteps): readonly Trap[] {
       ...more,
     });
     const ofFunctions = rowFunctionsOf(step).flatMap((f) => {
-      const uses = rows.types.size > 0 || rows.names || f.length > 1 ? pipeline.code.usesOf(f) : undefined;
+      const uses =
+        rows.types.size > 0 || rows.names || f.length > 1 || mayCompare(f)
+          ? pipeline.code.usesOf(f)
+          : undefined;
       if (uses === undefined) return [];
       const mayProbe = (): boolean =>
         step.type === "filter" && cannot(pipeline.code.effectsOf(f, "all"), "acts", "modifies");
@@ -207,7 +247,7 @@ function search(pipeline: PipelineSteps): readonly Trap[] {
     });
     return [
       ...ofFunctions,
-      ...trapsOfCondition(step, pipeline, traced).map(({ code, text }) => trap(code, text)),
+      ...trapsOfCondition(step, pipeline, traced).map(({ code, text, ...more }) => trap(code, text, more)),
       ...orderedTexts(step, pipeline, traced).map((text) => trap("TEXT_AS_NUMBER", text)),
     ];
   });
@@ -219,7 +259,7 @@ function trapsOfCondition(
   step: Step,
   { code }: PipelineSteps,
   traced: readonly TracedRows[],
-): readonly Warning[] {
+): readonly (Partial<Trap> & Warning)[] {
   const uses = step.type === "joinOn" && step.where ? code.usesOf(step.where, true) : undefined;
   if (uses === undefined || step.type !== "joinOn") return [];
   const [left, right] = [traced[step.of]!, traced[step.other]!];
@@ -232,7 +272,7 @@ function trapsOfCondition(
     mayHaveLateFields: left.mayHaveLateFields || right.mayHaveLateFields,
   };
   return [
-    ...trapsOfTypes(uses, rows).filter(({ when }) => when === "always"),
+    ...trapsOfTypes(uses, rows).filter(({ when }) => when === "always" || when === "objects"),
     ...missingFields(uses, rows, () => false),
   ];
 }
@@ -261,12 +301,14 @@ function subjectOf(step: Step): string {
 function trapsOfTypes(
   { uses }: FieldUses,
   rows: TracedRows,
-): readonly (Pick<Trap, "field" | "when"> & Warning)[] {
+): readonly (Pick<Trap, "field" | "when" | "other"> & Warning)[] {
   return uses.flatMap((use) => {
-    const [type, all] = [rows.types.get(use.field), uses.filter(({ field }) => field === use.field)];
+    const [type = { type: "any" }, all] = [
+      rows.types.get(use.field),
+      uses.filter(({ field }) => field === use.field),
+    ];
     // A function that asks for the type handles several.
-    if (type === undefined || all.some(({ operation }) => /^(?:typeof|instanceof)$/.test(operation)))
-      return [];
+    if (all.some(({ operation }) => /^(?:typeof|instanceof)$/.test(operation))) return [];
     return rules.flatMap((rule) => {
       const when = rule.when({ use, type, rows, all, uses });
       return when
@@ -274,59 +316,12 @@ function trapsOfTypes(
             code: rule.code,
             text: rule.text(shown(use.field), { use, type, rows, all, uses }),
             field: use.field,
+            other: typeof use.operand === "object" ? use.operand.field : undefined,
             when,
           }
         : [];
     });
   });
-}
-
-/** Reports the reads of absent fields, unless the function allows for their absence. A name that differs only in case always counts. */
-function missingFields(
-  { reads, uses, row }: FieldUses,
-  { names, mayHaveLateFields, source }: TracedRows,
-  isShared: (field: string) => boolean,
-): readonly (Partial<Trap> & Warning)[] {
-  if (names === undefined || !row.isComplete) return [];
-  return [...reads].flatMap((field) => {
-    if (
-      names.has(field) ||
-      row.fields.has(field) ||
-      field.replace(rightField(""), "") in {} ||
-      field === "toJSON"
-    )
-      return [];
-    const near = source === undefined ? nearestField(field, [...names]) : undefined;
-    if (near !== undefined && reads.has(near)) return [];
-    const isAlike = near?.toLowerCase().replace(/[\s_-]/g, "") === field.toLowerCase().replace(/[\s_-]/g, "");
-    const own = uses.filter((use) => use.field === field);
-    const isTested = own.some(
-      // Compilers turn a default into a comparison with undefined.
-      ({ operation, operand }) =>
-        /^(?:typeof|\?\?)$/.test(operation) || (operation.startsWith("==") && !operand),
-    );
-    // These signs are too weak to excuse a name that resembles another.
-    const mayBeAllowed =
-      near === undefined &&
-      own.some(
-        ({ operation }) => operation === "tested result" || (operation === "omit" && own.length === 1),
-      );
-    if (!isAlike && (mayHaveLateFields || isTested || mayBeAllowed || isShared(field))) return [];
-    const text = `reads the field ${shown(field)}, which its rows lack.`;
-    // Code that the analysis cannot see may have a default.
-    const isPassedOn =
-      near === undefined && own.length > 0 && own.every(({ operation }) => operation === "call");
-    const code = isPassedOn ? "FIELD_UNCHECKED" : "FIELD_MISSING";
-    if (source !== undefined) return { code, text, field, source, when: "absent" as const };
-    return { code, text: `${text} ${fieldAdvice(field, [...names])}` };
-  });
-}
-
-export function fieldAdvice(field: string, names: readonly string[]): string {
-  const near = nearestField(field, names);
-  return near === undefined
-    ? `They have ${names.slice(0, 12).map(shown).join(", ")}.`
-    : `Did you mean ${shown(near)}?`;
 }
 
 /** One function may serve several inputs, of which only some have the field. */

@@ -21,6 +21,8 @@ export interface RecordOrder {
   readonly tieBreakOf: ((row: unknown) => number) | undefined;
   /** Given if a dropped row differs from a kept one. */
   readonly ifRowsDiffer?: Warning | undefined;
+  /** The fields that count for that; undefined for all. */
+  readonly compared?: ReadonlySet<string> | undefined;
 }
 
 class Candidate {
@@ -43,11 +45,11 @@ class Candidate {
     this.tieBreak = undefined;
   }
 
-  differsFrom(other: Candidate): boolean {
+  differsFrom(other: Candidate, compared: RecordOrder["compared"]): boolean {
     const [a, b] = [this.view, other.view];
     if (a.valueEnd === b.valueEnd && a.bytes.compare(b.bytes, 0, b.valueEnd, 0, a.valueEnd) === 0)
       return false;
-    return hashOfRow(this) !== hashOfRow(other);
+    return hashOfRow(this, compared) !== hashOfRow(other, compared);
   }
 }
 
@@ -76,7 +78,10 @@ export class FirstRecords {
       all[count]!.take(groups.view);
       insertLast(all, count, this.#precedes);
       if (count < order.rows) count += 1;
-      else if (this.#ifRowsDiffer && all.some((kept, n) => n < count && kept.differsFrom(all[count]!))) {
+      else if (
+        this.#ifRowsDiffer &&
+        all.some((kept, n) => n < count && kept.differsFrom(all[count]!, order.compared))
+      ) {
         warnJob(this.#ifRowsDiffer);
         this.#ifRowsDiffer = undefined;
       }
@@ -99,9 +104,12 @@ export class FirstRecords {
 }
 
 /** The sides of a union may give equal rows their fields in another order, or leave out missing ones. */
-function hashOfRow({ view, rowStart }: Candidate): number {
+function hashOfRow({ view, rowStart }: Candidate, compared: RecordOrder["compared"]): number {
   const fields = Object.entries(Object(decodeValueAt(view.bytes, rowStart, view.valueEnd)));
-  return fields.reduce((sum, field) => (isMissing(field[1]) ? sum : sum + hashOf(field, 0)), 0);
+  return fields.reduce(
+    (sum, field) => (isMissing(field[1]) || compared?.has(field[0]) === false ? sum : sum + hashOf(field, 0)),
+    0,
+  );
 }
 
 /** Moves the item at `last` to its place among the sorted items before it, after those that equal it. */

@@ -24,6 +24,8 @@ import type { Observer } from "./observer.js";
 export interface Probe {
   readonly field: string;
   readonly of?: (row: unknown) => unknown;
+  /** The field that holds the row as the user's aggregator gets it. */
+  readonly within?: string | undefined;
   readonly isError: boolean;
   /** Whether the rows come from an outer join. */
   readonly isSparse?: boolean | undefined;
@@ -96,7 +98,12 @@ export class FieldCheck {
   }
 }
 
-function has(row: unknown, { field, of }: Probe): boolean {
+function has(row: unknown, { field, of, within }: Probe): boolean {
+  if (within !== undefined) {
+    // A row that `pivot` does not choose has no such field.
+    const inner = fieldOf(row as object, within);
+    return inner === undefined || has(inner, { field, isError: false });
+  }
   if (of !== undefined) return of(row) !== undefined;
   return (
     row !== null && row !== undefined && (Object.hasOwn(row, field) || fieldOf(row, field) !== undefined)

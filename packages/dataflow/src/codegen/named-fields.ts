@@ -1,6 +1,6 @@
 import { FanfoldError, isDateObject } from "@fanfold/job";
 import { KeyEncoder } from "@fanfold/records";
-import { FieldCheck } from "../checks/field-check.js";
+import { FieldCheck, type Probe } from "../checks/field-check.js";
 import { isNamedInUnion } from "../checks/optional-fields.js";
 import type { RunningPlace } from "./operator.js";
 
@@ -13,11 +13,12 @@ export function checkOfFields(
   step: string,
   of: number,
   fields: readonly string[],
+  nested: readonly Pick<Probe, "field" | "within">[] = [],
 ): FieldCheck {
   const { schema, isSparse = false } = at.pipeline.steps[of]!;
-  const probes = [...new Set(fields)]
-    .filter((field) => schema?.has(field) !== true)
-    .map((field) => ({ field, isError: !isSparse, isSparse }));
+  const probes = [...Array.from(new Set(fields), (field) => ({ field })), ...nested]
+    .filter(({ field }) => schema?.has(field) !== true)
+    .map((probe) => ({ ...probe, isError: !isSparse, isSparse }));
   return new FieldCheck(at.task.observer, step, probes, (field) => isNamedInUnion(at.pipeline, of, field));
 }
 

@@ -1,6 +1,7 @@
 /** The option `where` of `joinOn`: a test that rows with equal keys must also pass to match. */
-import { copyOf, isLiteral } from "@fanfold/job";
-import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
+import { copyOf, isInstanceCopy, isLiteral } from "@fanfold/job";
+import { isFilter, keepsUnmatched, rightField, type StepOf } from "@fanfold/planner";
+import { dataOf, IdentityProbe } from "../checks/identity-probe.js";
 import type { Place } from "../codegen/operator.js";
 import { ByFields, extenderOf, reshaper, rowMaker } from "../codegen/row-literal.js";
 import type { ReduceChain } from "../program/program.js";
@@ -19,19 +20,49 @@ export function conditionOf(step: Step, at: Place, side: number): ((own: unknown
   const label = `"${step.name}"`;
   // A row meets several others, in an order that depends on the plan. So no change to it may last.
   const argument = at.pipeline.steps[at.id]!.mayModify === undefined ? (row: unknown) => row : copier(label);
+  const [probe, right] = [new IdentityProbe(at.pipeline, at.id), rightField("")];
   return (own) => {
     const row = ownRow(own);
     return (other) => {
-      const [a, b] = [argument(row), argument(otherRow(other))];
-      return isKept(side === 0 ? where(a, b) : where(b, a), label);
+      const [a, b] = side === 0 ? [row, otherRow(other)] : [otherRow(other), row];
+      if (probe.isOpen)
+        probe.see((field) =>
+          field.startsWith(right) ? dataOf(b, field.slice(right.length)) : dataOf(a, field),
+        );
+      return isKept(where(argument(a), argument(b)), label);
     };
   };
 }
 
-/** Unlike `copyOf` alone, it also copies a row that is a class instance. */
+/** Unlike `copyOf`, it also copies a row that is a class instance. */
 function copier(label: string): (row: unknown) => unknown {
   const makers = extenderOf(label, []);
-  return (row) => copyOf(isLiteral(row as object) ? row : makers.of(row)(row));
+  return (row) => copyOnRead(isLiteral(row as object) ? (row as object) : (makers.of(row)(row) as object));
+}
+
+/** Copies a list only when its field is read. Most pairs fail a cheap test before that. */
+function copyOnRead(row: object, depth = 0): object {
+  if (isInstanceCopy(row) || depth > 8) return copyOf(row);
+  const copy: Record<string, unknown> = { ...row };
+  for (const name of Object.keys(copy)) {
+    const value = copy[name];
+    if (typeof value !== "object" || value === null) continue;
+    if (Object.getPrototypeOf(value) === Object.prototype) copy[name] = copyOnRead(value, depth + 1);
+    else if (!Array.isArray(value) && !ArrayBuffer.isView(value)) copy[name] = copyOf(value);
+    else {
+      let own: { readonly value: unknown } | undefined;
+      Object.defineProperty(copy, name, {
+        get: () => {
+          own ??= { value: copyOf(value) };
+          return own.value;
+        },
+        set: (given: unknown) => {
+          own = { value: given };
+        },
+      });
+    }
+  }
+  return copy;
 }
 
 /** Returns a function that turns the shuffled form of a side's row into the row that the user passed to the join. */

@@ -2,6 +2,7 @@
 import type { StepExchange } from "@fanfold/job";
 import { isPersisted, kindOf, nameOf, type StageWork, type Step } from "@fanfold/planner";
 import { type Demand, demandOfAll } from "../calls/flow.js";
+import { IdentityProbe } from "../checks/identity-probe.js";
 import { columnOutput } from "../codegen/column-output.js";
 import { unkeyedRows } from "../codegen/keyed-rows.js";
 import {
@@ -83,6 +84,7 @@ export class StageChain {
       );
       if (writer.operator.end !== undefined) this.#ends.push(writer.operator.end);
       this.#consumers.get(exchange.of)!.push(writer);
+      if (exchange.by !== undefined && !exchange.isStored) this.#probe(exchange.by, exchange.of);
     }
     for (const { name, of } of work.outputs)
       this.#consumers.get(of)!.push({
@@ -109,6 +111,7 @@ export class StageChain {
         usesIdentity:
           at.usesIdentity || stage.lends?.includes(id) === true || step.effects.comparesRow === "does",
       });
+      this.#probe(id, parent);
     }
     task.flow.feedBy(this.#demandFor(work.heads));
   }
@@ -199,6 +202,20 @@ export class StageChain {
     const isCompared =
       stage.compares?.includes(id) && !stage.exchanges.some(({ of, isStored }) => isStored && of === id);
     return compiled(isCompared ? digesting(next, { id, step: this.#labelOf(id) }, this.#task) : next);
+  }
+
+  /** Shows the rows of `parent` to a probe, if the functions of the step `id` compare their fields. */
+  #probe(id: number, parent: number): void {
+    const { pipeline } = this.#place;
+    // A join shows its pairs to a probe of its own.
+    const probe = pipeline.steps[id]!.type === "joinOn" ? undefined : new IdentityProbe(pipeline, id);
+    if (probe?.isOpen)
+      this.#consumers.get(parent)!.unshift({
+        operator: probe.operator(),
+        mayModify: false,
+        isCheck: true,
+        demand: this.#demandFor([parent]),
+      });
   }
 
   #writerOf(exchange: StepExchange, emit: EmitFunction): Consumer {

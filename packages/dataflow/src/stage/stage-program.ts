@@ -11,6 +11,7 @@ import {
 } from "@fanfold/job";
 import {
   columnsOfStep,
+  comparedFields,
   functionsOf,
   kindOf,
   nameOf,
@@ -255,6 +256,8 @@ function onlyMapperOf(
     steps > 1
   )
     return undefined;
+  // A mapper would keep its rows from the probe of its comparisons.
+  if ([...parents.keys()].some((step) => comparedFields(pipeline, step).length > 0)) return undefined;
   const id = steps === 1 ? exchange.of : exchange.by;
   if (id === undefined) return undefined;
   const served = exchange.by === undefined ? undefined : pipeline.steps[exchange.by]!;

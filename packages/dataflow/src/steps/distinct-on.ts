@@ -114,12 +114,13 @@ function unlessRefused(row: unknown): unknown {
 }
 
 function orderOf(
-  { of, order, descending, rows, ifRowsDiffer }: StepOf<"distinctOn">,
+  { of, order, descending, rows, ifRowsDiffer, compared }: StepOf<"distinctOn">,
   { pipeline }: Place,
 ): RecordOrder {
   return {
     rows,
     ifRowsDiffer,
+    compared,
     compare: rowComparer({ fields: order.map((_, n) => String(n)), descending }) as never,
     tieBreakOf:
       order.length === 0 || isInInputOrder(pipeline, of)

@@ -12,6 +12,7 @@ import {
   isDecimalType,
   keyBy,
   partsOf,
+  partsWithin,
   pick,
   takenOf,
   thrownInField,
@@ -76,7 +77,12 @@ export const groupBy: OperatorKind<Step> = {
     const { project, hasMissingKeys } = aggregatorOf(step, at);
     const groups = at.task.direct[at.stage.exchanges.indexOf(exchange)];
     const taken = step.aggregators.flatMap(fieldsTakenBy);
-    const check = checkOfFields(at, label, step.of, [...step.fields, ...taken]);
+    const ranks = step.aggregators
+      .flatMap(partsWithin)
+      .flatMap(({ field, original }) =>
+        typeof original?.by.rank === "string" ? { field: original.by.rank, within: field } : [],
+      );
+    const check = checkOfFields(at, label, step.of, [...step.fields, ...taken], ranks);
     const getters = step.fields.map((field) => {
       const get = getterOf(field);
       return (row: FieldValues) => checkKeyField(get(row), label, field);

@@ -271,7 +271,7 @@ export class Attempt implements RunningTask {
     signal.throwIfAborted();
     const take = collectWarnings(
       onWarning && ((warning) => onWarning(reported(warning, this.#options))),
-      columnCheck(this.observer, this.#options.neededColumns ?? []),
+      columnCheck(this.observer, this.#options.columnNeeds),
     );
     this.#takeWarnings = () => take().map((warning) => reported(warning, this.#options));
     for (const warning of startWarnings) warnJob(warning);

@@ -1,7 +1,7 @@
 /** Builds the options of one task from its program and its inputs. */
 
 import type { PartitionPiece, Split } from "@fanfold/job";
-import { neededColumns } from "@fanfold/planner";
+import { columnNeeds } from "@fanfold/planner";
 import type { AttemptSettings } from "../attempt-settings.js";
 import { budgetOf } from "../attempt-settings.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
@@ -68,10 +68,10 @@ export function taskOptionsOf(
     compression,
     loopInputs: job.loopInputs,
     startWarnings: startWarnings(compiled, settings),
-    neededColumns:
+    columnNeeds:
       compiled.pipeline && input?.type === "splits"
-        ? neededColumns(compiled.pipeline, input.source ?? 0)
-        : [],
+        ? columnNeeds(compiled.pipeline, input.source ?? 0)
+        : undefined,
   };
   if (program.kind === "map") return { ...options, program, split };
   const sides = inputs.segments.slice(values.length);

@@ -1,6 +1,6 @@
 /** Converts the rows of a table to objects keyed by column name. */
 
-import { generated, warnJob } from "@fanfold/job";
+import { generated, reportColumns, type Warning, warnJob } from "@fanfold/job";
 import { addPlainPrototype } from "@fanfold/records";
 import type { ColumnNames } from "../columns/column-names.js";
 import { isFirstWarning } from "../reader-warning.js";
@@ -73,9 +73,11 @@ function addLookUp(prototype: object, columns: ColumnNames): void {
 }
 
 function warn(name: string, columns: ColumnNames): void {
-  warnJob({
+  const warning: Warning = {
     code: "FIELD_MISSING",
     topic: `csv column ${name}`,
     text: `csv: a row has no column "${name}", so it is undefined; the columns are ${columns}${columns.advice}`,
-  });
+  };
+  const file = { kind: "csv", names: columns.names, present: [], absent: [] };
+  if (!reportColumns({ ...file, read: { field: name, warning } })) warnJob(warning);
 }

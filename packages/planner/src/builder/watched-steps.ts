@@ -14,12 +14,14 @@ import {
   type Warning,
   warnJob,
 } from "@fanfold/job";
-import { type Fields, fieldsOfAggregators, fieldsReturnedBy, unionOf } from "../function-fields.js";
+import { noDecisions } from "../decisions.js";
+import { type Fields, fieldsReturnedBy, unionOf } from "../function-fields.js";
 import { nameOf, type PipelineSteps, type Step } from "../pipeline-steps.js";
 import { type LostOrder, lossWithin, type RowOrder, rowOrders } from "../row-order.js";
 import { shown } from "../schema.js";
-import { isFilter } from "../steps/join-on.js";
-import { kindOf } from "../steps/known-steps.js";
+import { fieldsOfCondition, isFilter } from "../steps/join-on.js";
+import { kindOf, sidesOf } from "../steps/known-steps.js";
+import { TopFunctions } from "../syntax-tree.js";
 import { tracedRows } from "../traced-rows.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
@@ -29,9 +31,14 @@ export function withWatchedSteps(pipeline: PipelineSteps): PipelineSteps {
   const orders = rowOrders(pipeline);
   const warnings: Warning[] = [];
   let traced: ReturnType<typeof tracedRows> | undefined;
+  let wanted: ReturnType<typeof wantedFields> | undefined;
   const steps = pipeline.steps.map((step, id): Step => {
     if (!("of" in step)) return step;
     const loss = lossBefore(step, orders[step.of]!, pipeline);
+    const fields = (): Fields => {
+      wanted ??= wantedFields(pipeline);
+      return wanted(id);
+    };
     const ofNaN = (method: string, field: string | undefined): Warning | undefined => {
       traced ??= tracedRows(pipeline);
       const type = field === undefined ? undefined : traced[step.of]!.types.get(field);
@@ -40,33 +47,42 @@ export function withWatchedSteps(pipeline: PipelineSteps): PipelineSteps {
         ? nanWarning(step, method, field!)
         : undefined;
     };
-    const watch: Change = ({ by, field }) => {
-      if (by.kind === "mode") return watchingResult(by, ofNaN("mode", field));
-      if (loss === undefined) return by;
-      if (by.kind === "collect" && loss.sort !== undefined)
-        warnings.push(
-          orderWarning(step, { ...loss, maySurvive: true }, "collects lists in an arbitrary order"),
-        );
-      if (by.kind !== "first" && by.kind !== "last") return by;
-      const effect = `takes an arbitrary one of a group's different values with ${by.kind}()`;
-      return watchingValues(by, orderWarning(step, loss, effect));
-    };
-    if (step.type === "limit" && loss?.sort !== undefined)
+    const watch =
+      (result?: string): Change =>
+      ({ by, field }) => {
+        if (by.kind === "mode") return watchingResult(by, ofNaN("mode", field));
+        if (loss === undefined || (result !== undefined && fields()?.has(result) === false)) return by;
+        if (by.kind === "collect" && loss.sort !== undefined)
+          warnings.push(
+            orderWarning(step, { ...loss, maySurvive: true }, "collects lists in an arbitrary order"),
+          );
+        if (by.kind !== "first" && by.kind !== "last") return by;
+        const effect = `takes an arbitrary one of a group's different values with ${by.kind}()`;
+        return watchingValues(by, orderWarning(step, loss, effect));
+      };
+    if (step.type === "limit" && loss?.sort !== undefined && fields()?.size !== 0)
       return { ...step, ifFull: orderWarning(step, loss, "keeps arbitrary rows") };
-    if (step.type === "distinctOn" && loss !== undefined && !readsOnly(pipeline, id, step.by))
+    if (
+      step.type === "distinctOn" &&
+      loss !== undefined &&
+      !(fields() && [...fields()!].every((field) => step.by.includes(field)))
+    )
       return {
         ...step,
+        compared: fields(),
         ifRowsDiffer: orderWarning(step, loss, "keeps an arbitrary one of a group's different rows"),
       };
     if (step.type === "groupBy")
-      return { ...step, aggregators: step.aggregators.map((by) => changed(by, watch)) };
+      return { ...step, aggregators: step.aggregators.map((by, n) => changed(by, watch(step.results[n]))) };
     // The engine drops the later values of a plain `first()` without calling it.
     if (step.type === "reduce" || step.type === "total")
-      return step.by.kind === "first" ? step : { ...step, by: changed(step.by, watch) };
+      return step.by.kind === "first" ? step : { ...step, by: changed(step.by, watch()) };
     if (step.type !== "window") return step;
     return {
       ...step,
-      computed: step.computed.map((each) => ("by" in each ? { ...each, by: changed(each.by, watch) } : each)),
+      computed: step.computed.map((each, n) =>
+        "by" in each ? { ...each, by: changed(each.by, watch(step.fields[n])) } : each,
+      ),
       ifNaN: step.computed.map((each) =>
         each.type === "fillDown" ? ofNaN("fillDown", each.field) : undefined,
       ),
@@ -90,22 +106,31 @@ function lossBefore(step: Step, order: RowOrder, { steps }: PipelineSteps): Lost
   );
 }
 
-/** Whether the readers of a step's rows plainly need no other fields than these. */
-function readsOnly({ steps, outputs }: PipelineSteps, id: number, fields: readonly string[]): boolean {
-  const readBy = (reader: Step): Fields => {
-    if (reader.type === "select") return new Set(reader.fields);
-    if (reader.type === "total") return fieldsOfAggregators([reader.by]);
-    if (reader.type === "groupBy")
-      return unionOf(new Set(reader.fields), fieldsOfAggregators(reader.aggregators));
-    const isLookedUp = reader.type === "joinOn" && isFilter(reader.kind) && reader.of !== id && !reader.where;
-    return isLookedUp ? new Set(reader.right) : undefined;
-  };
-  const read = unionOf(...steps.filter((step) => kindOf(step).inputs(step).includes(id)).map(readBy));
-  return (
-    read !== undefined &&
-    [...read].every((field) => fields.includes(field)) &&
-    !outputs.some(({ of }) => of === id)
+/** Returns the fields of a step's rows that can reach a result, as for pruning. */
+function wantedFields(pipeline: PipelineSteps): (id: number) => Fields {
+  const { steps, outputs, verdicts } = pipeline;
+  const wanted = new Map<number, Fields>(
+    [...outputs.map(({ of }) => of), ...verdicts].map((id) => [id, undefined]),
   );
+  const want = (id: number, fields: Fields): void =>
+    void wanted.set(id, wanted.has(id) ? unionOf(wanted.get(id), fields) : fields);
+  const place = { steps, decided: noDecisions, top: new TopFunctions(""), isInInputOrder: () => true };
+  for (const [id, step] of [...steps.entries()].reverse()) {
+    if (!wanted.has(id)) continue;
+    for (const side of Object.values(sidesOf(step))) want(side, undefined);
+    if (step.type === "joinOn") {
+      const tested = fieldsOfCondition(step, place.top);
+      want(step.of, tested && unionOf(wanted.get(id), new Set([...step.left, ...tested[0]])));
+      want(
+        step.other,
+        tested &&
+          unionOf(isFilter(step.kind) ? new Set() : wanted.get(id), new Set([...step.right, ...tested[1]])),
+      );
+    } else
+      for (const input of kindOf(step).inputs(step))
+        want(input, kindOf(step).uses?.(step, wanted.get(id), { ...place, id }));
+  }
+  return (id) => wanted.get(id);
 }
 
 function named(step: Step): string {

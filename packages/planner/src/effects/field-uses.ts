@@ -15,8 +15,8 @@ export interface FieldUse {
   readonly field: string;
   /**
    * An operator, with `<` for all orderings and `===` and `==` for their negations too, or a method such as `.getDay`. `call` passes the
-   * field to unknown code, `convert` makes it a number or a text, and `omit` names it beside a rest element. `tested result` tests, or
-   * gives a default to, an expression that contains it.
+   * field to unknown code, `convert` makes it a number, a date or a text, `result` returns it, and `omit` names it beside a rest
+   * element. `tested result` tests, or gives a default to, an expression that contains it.
    */
   readonly operation: string;
   readonly operand?: Operand | undefined;
@@ -32,6 +32,7 @@ export interface Origins {
 }
 
 export interface FieldUses {
+  /** The fields that it reads from the row, or from a copy that has no other source for them. */
   readonly reads: ReadonlySet<string>;
   readonly uses: readonly FieldUse[];
   /** Whether it computes with its second argument, or returns it in a field. */

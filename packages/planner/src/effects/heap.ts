@@ -81,7 +81,7 @@ interface Notes {
   isLiteral(thing: Thing): boolean;
   hasRow(thing: Thing): boolean;
   addCopy(thing: Thing): boolean;
-  field(name: string): Thing;
+  field(name: string, isSoleSource: boolean): Thing;
   operate(operator: string, a: Value, b: Value): void;
 }
 
@@ -167,13 +167,14 @@ export class Heap {
       return isKnown ? this.builtIn(`${thing.name}.${name}`) : this.read([this.foreign]);
     }
     if (thing.is("list") && (name === "length" || name === "size")) return [];
-    if (name !== undefined && thing === this.notes?.right) return [this.notes.field(rightField(name))];
+    if (name !== undefined && thing === this.notes?.right) return [this.notes.field(rightField(name), true)];
     const found = [...thing.fields].flatMap(([key, cell]) =>
       name === undefined || key === undefined || key === name ? [...cell] : [],
     );
     // It may have getters, or be an iterator.
     if (thing.is("foreign", "result")) this.note("unknown", "hasState", "draws");
-    if (name !== undefined && this.notes?.hasRow(thing)) found.push(this.notes.field(name));
+    if (name !== undefined && this.notes?.hasRow(thing))
+      found.push(this.notes.field(name, found.length === 0));
     else if (thing.is("row", "part")) found.push(this.part);
     if (thing.is("given", "foreign", "result", "data")) found.push(thing);
     if (thing.isOuter && thing !== this.params && !thing.is("numbers")) found.push(this.content);
@@ -248,7 +249,7 @@ export class Heap {
     this.keep(value, "unknown");
     this.note("unknown", "draws");
     for (const thing of this.within(value)) {
-      this.hasRowEscaped ||= thing === this.row;
+      this.hasRowEscaped ||= this.notes?.hasRow(thing) === true;
       if (thing.is("row", "part", "function") && !thing.isOuter) this.note("unknown", "comparesParts");
       // A helper may change a row, but probably does not.
       const isTrusted = this.notes !== undefined && !thing.is("list");

@@ -35,7 +35,7 @@ const [stepsMax, depthMax, argumentsMax] = [100_000, 400, 16];
 
 /** Syntax without effects of its own, which gives a primitive or nothing. */
 const inert =
-  /^((Block|Break|Continue|DoWhile|Empty|Expression|For|If|Labeled|Try|While)Statement|SwitchCase|Template(Literal|Element)|VariableDeclaration)$/;
+  /^((Block|Break|Continue|DoWhile|Empty|Expression|For|If|Labeled|Try|While)Statement|SwitchCase|VariableDeclaration)$/;
 /** The names of unknown functions that certainly draw, and of those that probably do. */
 const drawing =
   /(^|\.)(performance\.now|hrtime(\.bigint)?|random(UUID|Bytes)|getRandomValues|nanoid|v[47]_default|uuid\.v[47])$/;
@@ -83,7 +83,7 @@ export class Interpreter {
     const [heap, notes] = [this.#heap, new UseNotes(this.#heap.row)];
     heap.notes = this.#notes = notes;
     const result = this.#run(node, [[heap.row], [isCondition ? notes.right : notes.second], [heap.given]]);
-    return this.#steps > stepsMax ? undefined : notes.end(result, !heap.hasRowEscaped);
+    return this.#steps > stepsMax ? undefined : notes.end(result, heap);
   }
 
   #run(node: AnyNode, args: readonly Value[]): Value {
@@ -220,7 +220,9 @@ export class Interpreter {
         node.delegate ? heap.iterate(given) : given,
       );
       return heap.read(list);
-    } else if (node.type === "ThrowStatement") heap.filled(this.#thrown, value(node.argument));
+    } else if (node.type === "TemplateLiteral")
+      for (const part of node.expressions.map(value)) this.#notes?.operate("convert", part, []);
+    else if (node.type === "ThrowStatement") heap.filled(this.#thrown, value(node.argument));
     else if (node.type === "CatchClause") {
       if (node.param) this.#assign(node.param, heap.within([this.#thrown]), frame);
       value(node.body);
@@ -412,7 +414,7 @@ export class Interpreter {
     if (modelled !== undefined) return modelled;
     if (!isMethod) return callValue(heap, target, { self: [], args, make }, node.type === "NewExpression");
     const method = this.#key(callee.property, callee.computed, frame);
-    if (method !== undefined) this.#notes?.call(method, target, node);
+    if (method !== undefined) this.#notes?.call(method, target, node, heap);
     return this.#writing(node, frame, () => callMethod(heap, method, { self: target, args, make }));
   }
 

@@ -23,6 +23,7 @@ export class UseNotes {
   readonly #copies = new Set<Thing>();
   readonly #arguments = new Map<AnyNode, Value>();
   #uses: FieldUse[] = [];
+  #reads = new Set<string>();
   #countsSecond = false;
 
   constructor(row: Thing) {
@@ -31,7 +32,7 @@ export class UseNotes {
 
   /** Call it before each pass, because only the last one has all values. */
   restart(): void {
-    [this.#uses, this.#countsSecond] = [[], false];
+    [this.#uses, this.#reads, this.#countsSecond] = [[], new Set(), false];
   }
 
   literal(value: unknown): Value {
@@ -56,7 +57,8 @@ export class UseNotes {
     return this.#copies.size < this.#copies.add(thing).size;
   }
 
-  field(name: string): Thing {
+  field(name: string, isSoleSource: boolean): Thing {
+    if (isSoleSource) this.#reads.add(name);
     return this.#tagIn(this.#tags, name);
   }
 
@@ -86,7 +88,7 @@ export class UseNotes {
   ): Value | undefined {
     this.#arguments.set(call, [...first, ...others.flat()]);
     if (name === "Boolean") this.#addAll(first, "tested result");
-    if (name === "Number" || name === "String") this.operate("convert", first, []);
+    if (/^(?:Number|String|Date|parse\w+|Math\.\w+)$/.test(name)) this.operate("convert", first, []);
     const field = name === "Date" && others.length === 0 ? this.#fieldIn(first) : undefined;
     if (field !== undefined) return [this.#tagIn(this.#dates, field)];
     if (name === "Date" && call.type === "NewExpression") return this.#literalOf("object");
@@ -146,8 +148,9 @@ export class UseNotes {
     if (key?.type === "Literal") this.#uses.push({ field: String(key.value), operation: "??" });
   }
 
-  call(method: string, self: Value, { arguments: given }: CallNode): void {
+  call(method: string, self: Value, { arguments: given }: CallNode, heap: Heap): void {
     if (/^(?:hasOwn|hasOwnProperty|has|call)$/.test(method)) this.ask(given.at(-1));
+    if (method === "filter") this.#addAll(heap.read(self), "tested result");
     const options = given[1];
     const field = this.#fieldIn(self);
     const lacksZone =
@@ -161,7 +164,8 @@ export class UseNotes {
     this.#uses.push({ field, operation: `.${method}` });
   }
 
-  end(result: Value, isPlain: boolean): FieldUses {
+  end(result: Value, heap: Heap): FieldUses {
+    this.#addAll(heap.within(result), "result");
     const objects = result.filter((thing) => this.hasRow(thing) || (thing.is("record") && !thing.isOuter));
     const isKnown = objects.length > 0 && objects.length === result.length;
     const returnsSecond = objects.some(({ fields }) =>
@@ -169,10 +173,10 @@ export class UseNotes {
     );
     const row = this.#originsOf([this.#row]);
     return {
-      reads: new Set(this.#tags.keys()),
+      reads: this.#reads,
       uses: this.#uses,
       countsSecond: this.#countsSecond || returnsSecond,
-      row: { ...row, isComplete: row.isComplete && isPlain },
+      row: { ...row, isComplete: row.isComplete && !heap.hasRowEscaped },
       result: isKnown ? this.#originsOf(objects) : undefined,
     };
   }

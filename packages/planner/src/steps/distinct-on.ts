@@ -1,6 +1,6 @@
 import type { Warning } from "@fanfold/job";
 import { sameTypes } from "../field-types.js";
-import { unionOf } from "../function-fields.js";
+import { type Fields, unionOf } from "../function-fields.js";
 import { sameSize } from "../size.js";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
 import type { SortedGroups } from "./sorted-groups.js";
@@ -16,6 +16,8 @@ export interface DistinctOnStep extends SortedGroups {
   readonly rows: number;
   /** Set if neither the step nor its input has an order. */
   readonly ifRowsDiffer?: Warning;
+  /** The fields in which a difference matters; undefined for all. */
+  readonly compared?: Fields;
 }
 
 export const distinctOn: StepKind<DistinctOnStep> = {
