@@ -62,6 +62,11 @@ export const breadth: Readonly<Record<string, RegExp>> = {
 
   // Further types, examples and sizes.
   "test/released/whole-rows": /./,
+  "test/released/stored-1a45e431": /takes the same names back|appends to it and replaces/,
+  "test/released/stored-2f100220": /replaces the outputs of incremental runs/,
+  "test/released/stored-3090df85": /stored tasks of an incremental run/,
+  "test/released/stored-5007397e": /every output of behind/,
+  "test/released/stored-a35c0382": /a year later/,
   "test/tables/ordered-steps": /larger than the heap/,
   "test/incremental/tables": /in a custom store/,
   "test/delta/existing-tables": /mapping (none|id) > is merged|warns of a schedule/,

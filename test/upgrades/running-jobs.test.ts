@@ -203,4 +203,5 @@ async function repeatsNoTask(version: string): Promise<void> {
 const promise = "repeats no task, also if the leader dies while both releases run";
 
 it(`an upgrade of ${lastVersion} ${promise}`, () => repeatsNoTask(lastVersion), 900_000);
-it.skipIf(isNarrow)(`an upgrade of 0.7.0 ${promise}`, () => repeatsNoTask("0.7.0"), 900_000);
+for (const version of ["0.8.0", "0.7.0"])
+  it.skipIf(isNarrow)(`an upgrade of ${version} ${promise}`, () => repeatsNoTask(version), 900_000);
