@@ -82,6 +82,28 @@ describe("runJob", () => {
     run.close();
   });
 
+  it("goes on after exits at the same line and the same key, for as long as maxAttempts allows", async () => {
+    const job = join(dir, "unsteady.mjs");
+    writeFileSync(
+      job,
+      `import { appendFileSync, statSync } from "node:fs";
+      import { defineJob, textLines } from "fanfold";
+      function crashAtFirst(step) {
+        const calls = ${JSON.stringify(dir)} + "/" + step;
+        appendFileSync(calls, "x");
+        if (statSync(calls).size <= 5) process.exit(1);
+      }
+      export default defineJob({ name: "unsteady", input: textLines(),
+        map(line, emit) { crashAtFirst("map"); emit("letters", line.length); },
+        reduce(key, lengths, emit) { crashAtFirst("reduce"); emit(key, [...lengths].reduce((a, b) => a + b)); } });`,
+    );
+    const run = await runJob(job, { inputs: input, workers: 1, reducers: 1, maxAttempts: 6, backups: false });
+    const pairs: unknown[] = [];
+    for await (const pair of run.output()) pairs.push(pair);
+    run.close();
+    expect(pairs).toEqual([["letters", 4]]);
+  });
+
   it("refuses before any work what can be refused", async () => {
     await expect(runJob(join(dir, "none.ts"), { inputs: input })).rejects.toMatchObject({
       code: "JOB_NOT_FOUND",

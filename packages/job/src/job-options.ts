@@ -17,8 +17,8 @@ export interface JobOptions extends WarningOptions {
   /** Memory for the buffers of one executor, in bytes; default 256 MiB. */
   readonly memoryBytes?: number;
   /**
-   * The maximum number of attempts per task. Default: 4 if the code throws, 10 if the executor dies. A task that keeps failing at the
-   * same record gets at most 4.
+   * The maximum number of attempts per task. Default: 4 if the code throws, 10 if the executor dies. Code that keeps throwing at the
+   * same record gets at most 4. So does an executor that keeps dying there, unless this option is set.
    */
   readonly maxAttempts?: number;
   /** An attempt that shows no progress for this long is stopped, and counts as failed. Default 10 minutes. */
@@ -118,7 +118,7 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
     kind: "n",
     most: 1_000,
     alias: "attempts",
-    help: "maximum number of attempts per task; at most 4 if the same record keeps failing",
+    help: "maximum number of attempts per task; at most 4 if the code keeps throwing at the same record",
   },
   stallTimeoutMs: {
     kind: "time",

@@ -191,6 +191,11 @@ describe("the error of a task", () => {
     });
   });
 
+  it("comes at the fourth logged exit at one record, as in the logs of all releases", () => {
+    const exits = Array.from({ length: 4 }, () => ({ ...at({ key: "a" }), kind: "exited" as const }));
+    expect(errorAfter(tableOf(2, 1, { maxAttempts: 20 }), ...exits)?.details?.["tries"]).toBe(4);
+  });
+
   it("does not blame the machine while no task has succeeded", () => {
     expect(errorAfter(tableOf(2, 1, { maxAttempts: 2 }), {}, {})?.details?.["cause"]).toBe("unknown");
   });

@@ -178,6 +178,44 @@ describe("a record that fails wherever it is tried", () => {
     expect(driver.job().error?.details).toMatchObject({ tries: 4, cause: "dataOrCode" });
   });
 
+  it.each([1, 5])("ends it early by default, also if the process exits there: %i workers", (workers) => {
+    const driver = new Driver();
+    for (let n = 0; n < workers; n += 1) driver.join(`w${n}`, 1);
+    driver.submit(spec(1, 1));
+    while (driver.job().state === "running") failAt(driver, driver.running()[0]!, 17, "exited");
+    expect(driver.job().error?.details).toMatchObject({ tries: workers === 1 ? 4 : 3, cause: "dataOrCode" });
+  });
+
+  it.each([1, 5])(
+    "gets all the exits that the job allows, and is named at the last: %i workers",
+    (workers) => {
+      const driver = new Driver();
+      for (let n = 0; n < workers; n += 1) driver.join(`w${n}`, 1);
+      driver.submit(spec(1, 1, { options: { maxAttempts: 12 } }));
+      while (driver.job().state === "running") failAt(driver, driver.running()[0]!, 17, "exited");
+      expect(driver.job().error).toMatchObject({
+        message: expect.stringContaining("failed 12 times, each time at the same record"),
+        details: { path: "/in/0", offset: 17, tries: 12, cause: "dataOrCode" },
+      });
+    },
+  );
+
+  it("is not blamed if one of the allowed exits was elsewhere", () => {
+    const driver = new Driver();
+    driver.join("w1", 1);
+    driver.submit(spec(1, 1, { options: { maxAttempts: 7 } }));
+    for (const offset of [17, 17, 17, 17, 3, 17, 17]) failAt(driver, driver.running()[0]!, offset, "exited");
+    expect(driver.job().error?.details).toMatchObject({ tries: 7, cause: "unknown" });
+  });
+
+  it("ends it after four tries if the code throws there, however many the job allows", () => {
+    const driver = new Driver();
+    driver.join("w1", 1);
+    driver.submit(spec(1, 1, { options: { maxAttempts: 12 } }));
+    while (driver.job().state === "running") failAt(driver, driver.running()[0]!, 17);
+    expect(driver.job().error?.details).toMatchObject({ tries: 4 });
+  });
+
   it("is told from tasks that fail here and there, which get all their tries", () => {
     const driver = new Driver();
     for (const id of ["w1", "w2", "w3", "w4"]) driver.join(id, 1);

@@ -13,6 +13,7 @@ import type {
 } from "../messages/scheduler-input.js";
 import { withInputSize } from "./input-size.js";
 import type { LeaderState } from "./leader-state.js";
+import { loggedExit } from "./repeated-exits.js";
 import { noteStuck } from "./stuck-attempts.js";
 
 type Input<T extends SchedulerInput["type"]> = Extract<SchedulerInput, { type: T }>;
@@ -223,7 +224,8 @@ export class WorkerEvents {
       );
       this.#leader.batch.addFailure({ attempt: id, workerId, kind: "fetchFailed", error, missing: counted });
     } else {
-      const error = withInputSize(report.error, attempt.job.job);
+      const told = withInputSize(report.error, attempt.job.job);
+      const error = report.type === "exited" ? loggedExit(told, attempt.job.job, id) : told;
       // Heartbeats may never show the full disk, because a failed attempt's files are removed at once.
       if (error.code === "DISK_FULL" && error.details?.["use"] !== "output")
         this.#leader.keptJobs.evictFrom(workerId, this.#leader.nowMs);

@@ -11,7 +11,7 @@
  * - "atOnce": the task gets all its attempts, without delays.
  * - Absent, as after a lost connection: the task gets all its attempts, on different workers if possible, and
  *   with delays (`leader/retry-backoff.ts`). They also end when the same record has failed on several
- *   workers.
+ *   workers. For exits, the leader prevents that if the job sets `maxAttempts` (`leader/repeated-exits.ts`).
  */
 import type { ErrorDetails, ErrorReport } from "@fanfold/job";
 import {
@@ -95,7 +95,7 @@ function triesMax(job: JobRecord, kind: "failed" | "exited" | "fetchFailed"): nu
 }
 
 /** Returns the record or key at which user code failed, from the error's details. */
-function recordOf({ details }: ErrorReport): string | undefined {
+export function recordOf({ details }: ErrorReport): string | undefined {
   if (details === undefined) return undefined;
   const { path, offset, key } = details as { readonly [name: string]: unknown };
   if (path !== undefined && offset !== undefined) return `${path} byte ${offset}`.slice(-historyTextMax);
