@@ -69,4 +69,36 @@ describe("the share of a machine", () => {
     const unlimited = { ...older, "memory/memory.limit_in_bytes": "9223372036854771712" };
     expect(memoryShare(groupsOf("3:memory:/", unlimited), machine)).toEqual(machine);
   });
+
+  const none = "9223372036854771712";
+  const [two, six] = [`${2 * gibibyte}`, `${6 * gibibyte}`];
+  const version1 = (own: string, inherited: string) => ({
+    "memory/memory.limit_in_bytes": own,
+    "memory/memory.usage_in_bytes": `${gibibyte}`,
+    "memory/memory.stat": `cache 0\nhierarchical_memory_limit ${inherited}\nhierarchical_memsw_limit ${none}`,
+  });
+  const version2 = (max: string, high: string, group = ".") => ({
+    [`${group}/memory.max`]: max,
+    [`${group}/memory.high`]: high,
+    [`${group}/memory.current`]: `${gibibyte}`,
+  });
+
+  it.each([
+    ["the limit of a task that its container cannot see", "7:memory:/ecs/task/box", version1(none, six), 6],
+    ["a task's limit below the container's", "7:memory:/ecs/task/box", version1(six, two), 2],
+    ["no limit in any ancestor", "7:memory:/ecs/task/box", version1(none, none), 64],
+    ["only memory.high", "0::/", version2("max", six), 6],
+    ["memory.high below memory.max", "0::/", version2(six, two), 2],
+    ["memory.high above memory.max", "0::/", version2(two, six), 2],
+    [
+      "memory.high of a slice",
+      "0::/a/b",
+      { ...version2("max", two, "a"), ...version2(six, "max", "a/b") },
+      2,
+    ],
+    ["neither of them", "0::/", version2("max", "max"), 64],
+  ])("in memory: %s", (_, membership, files, gibibytes) => {
+    const limited = { bytes: gibibytes * gibibyte, availableBytes: (gibibytes - 1) * gibibyte };
+    expect(memoryShare(groupsOf(membership, files), machine)).toEqual(gibibytes === 64 ? machine : limited);
+  });
 });

@@ -4,8 +4,8 @@
  * (libuv respects them since 1.49).
  *
  * A group's limits are in files, and the limits of its ancestors apply too: see cgroups(7), and the kernel's
- * admin-guide/cgroup-v2 for `cpu.max` and `memory.max`. In cgroups version 1, each controller has its own
- * tree.
+ * admin-guide/cgroup-v2 for `cpu.max`, `memory.max` and `memory.high`. In cgroups version 1, each controller
+ * has its own tree.
  */
 import { readFileSync } from "node:fs";
 import { availableParallelism, freemem, totalmem } from "node:os";
@@ -51,10 +51,10 @@ export function memoryShare(
 ): MemoryShare {
   let { bytes, availableBytes } = machine;
   for (const { path, isUnified } of groupFolders(groups, "memory")) {
-    const [limit] = numbersIn(join(path, isUnified ? "memory.max" : "memory.limit_in_bytes"));
+    const limit = memoryLimitOf(path, isUnified);
     const [used] = numbersIn(join(path, isUnified ? "memory.current" : "memory.usage_in_bytes"));
     // Version 1 represents "no limit" as a number larger than any machine's memory.
-    if (limit === undefined || used === undefined || limit >= machine.bytes) continue;
+    if (used === undefined || limit >= machine.bytes) continue;
     bytes = Math.min(bytes, limit);
     availableBytes = Math.min(availableBytes, Math.max(0, limit - used + cachedBytes(path, isUnified)));
   }
@@ -85,11 +85,24 @@ function* selfAndParents(path: string): Generator<string> {
   if (path !== "/") yield* selfAndParents(dirname(path));
 }
 
+/**
+ * Above `memory.high`, the system slows a group almost to a halt. `hierarchical_memory_limit` includes the ancestors that a
+ * container cannot see, such as its task on ECS.
+ */
+function memoryLimitOf(group: string, isUnified: boolean): number {
+  const files = isUnified ? ["memory.max", "memory.high"] : ["memory.limit_in_bytes"];
+  const inherited = isUnified ? undefined : memoryStat(group, "hierarchical_memory_limit");
+  return Math.min(inherited ?? Infinity, ...files.flatMap((name) => numbersIn(join(group, name))));
+}
+
 /** Returns the size of the group's inactive page cache, which the system frees on demand. */
 function cachedBytes(group: string, isUnified: boolean): number {
-  const name = isUnified ? "inactive_file" : "total_inactive_file";
+  return memoryStat(group, isUnified ? "inactive_file" : "total_inactive_file") ?? 0;
+}
+
+function memoryStat(group: string, name: string): number | undefined {
   const found = new RegExp(`^${name} (\\d+)$`, "m").exec(textOf(join(group, "memory.stat")));
-  return Number(found?.[1] ?? 0);
+  return found === null ? undefined : Number(found[1]);
 }
 
 /** Returns the numbers in a file; none if the file is missing or says "max" (no limit). */
