@@ -124,6 +124,18 @@ describe("a RowEncoder", () => {
     },
   );
 
+  it("writes the entries of each new dictionary, also of one with the same size", () => {
+    const encoder = new RowEncoder(["v"]);
+    const large = Array.from({ length: 1025 }, (_, n) => `shop ${n}`);
+    for (const values of [["tea", "rum"], ["gin", "ale"], ["oil", "ink", "salt"], large, ["rum"]]) {
+      encoder.use(0, { holds: "scalars", isDictionary: true }, values);
+      for (const [index, v] of values.slice(0, 3).entries()) {
+        encoder.indices[0] = index;
+        expect(put(encoder)).toBe(plain({ v }));
+      }
+    }
+  });
+
   it("sees the changes of an array that is no dictionary, and reads its gaps as missing", () => {
     const [encoder, values] = [new RowEncoder(["v"]), [] as unknown[]];
     encoder.indices[0] = 0;

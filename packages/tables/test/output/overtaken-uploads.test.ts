@@ -39,6 +39,19 @@ test.each(overtakers)("on AWS, a run fails and changes nothing if a later one %s
   expect([await rowsIn(out), entriesOf(out).length]).toEqual([rows, 2]);
 });
 
+/** The store's times are whole seconds, and the note of an upload may be written after the later upload has begun. */
+test.each([0, -1_000])(
+  "it also changes nothing if the time of the later write is %i ms after its note",
+  async (ms) => {
+    const { out, job } = await oldTable();
+    const slow = await job(["mon slow", "tue slow"]);
+    await publish(await job(["mon quick"], force, ms));
+    await expect(publish(slow)).rejects.toThrow(`has not changed ${out}`);
+    await discardDestination(out, slow.jobId);
+    expect(await rowsIn(out)).toEqual(["mon quick"]);
+  },
+);
+
 test.each(overtakers)(
   "where the last completion wins, it succeeds if a later one %s",
   async (_, rows, how) => {
