@@ -12,9 +12,11 @@ import { temporaryFolder } from "../../packages/formats/test/files.js";
 import { cloudsFolder, isInstalled } from "./emulators.js";
 
 const folder = temporaryFolder();
+let tokens = 0;
 const seen: (string | undefined)[] = [];
 const server = createServer(({ url = "", headers }, response) => {
   if (url.startsWith("/token")) {
+    tokens += 1;
     const expiry = { expires_in: 3600, expires_on: `${Math.floor(Date.now() / 1000) + 3600}` };
     response.setHeader("content-type", "application/json");
     response.end(JSON.stringify({ access_token: "for-the-workload", token_type: "Bearer", ...expiry }));
@@ -30,16 +32,22 @@ beforeAll(async () => {
 });
 afterAll(() => void server.close());
 
+/** Returns what three runs send. They must share one token. */
 async function authorizationFor(location: string, library: string, env: Record<string, string>) {
   const parentURL = pathToFileURL(join(cloudsFolder, "main.js")).href;
   const hook = `export const resolve = (name, context, next) => next(name, name === "${library}" ? { ...context, parentURL: "${parentURL}" } : context);`;
   const program = `(await import("node:module")).register(${JSON.stringify(`data:text/javascript,${encodeURIComponent(hook)}`)});
-    const { storeOf } = await import("${new URL("../../packages/stores/dist/index.js", import.meta.url)}");
-    await (await storeOf("${location}")).store.find("a");`;
+    const { inStoreRun, storeOf } = await import("${new URL("../../packages/stores/dist/index.js", import.meta.url)}");
+    for (const n of [1, 2, 3]) {
+      process.env.AWS_SESSION_TOKEN = n;
+      await inStoreRun(async () => (await storeOf("${location}")).store.find("a"));
+    }`;
+  tokens = 0;
   await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], {
     env: { HOME: folder, ...env },
   });
-  return seen.splice(0);
+  expect([tokens, seen.length]).toEqual([1, 3]);
+  return [...new Set(seen.splice(0))];
 }
 
 it.skipIf(!isInstalled(join(cloudsFolder, "node_modules/@azure/identity")))(

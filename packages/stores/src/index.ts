@@ -159,3 +159,4 @@ export {
   storeUsageSoFar,
   uninterrupted,
 } from "./store-run.js";
+export { copiedVariables, type Variables } from "./store-variables.js";

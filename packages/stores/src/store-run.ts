@@ -1,18 +1,25 @@
 /**
  * The scope of everything that is cached about stores: one run of a script, a client's guess, one listing or
- * publication step of a worker, or one attempt. Outside a run, nothing is cached.
+ * publication step of a worker, or one attempt. Outside a run, nothing is cached, apart from the credentials of each setting of the variables.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setMaxListeners } from "node:events";
 import { FanfoldError, type StoreUsage, totalStoreUsage } from "@fanfold/job";
 import { RequestMeter } from "./request-meter.js";
+import { copiedVariables, liveVariables, type Variables } from "./store-variables.js";
 
 export class StoreRun {
   readonly meter: RequestMeter = new RequestMeter();
+  /** The variables of stores as they were at the start, so that a run never changes its store halfway. */
+  readonly variables: Variables;
   readonly #states = new Map<() => unknown, unknown>();
   /** It is made on demand, because most runs use no store. */
   #stop: AbortController | undefined;
   #stopped: { readonly reason: unknown } | undefined;
+
+  constructor(variables: Variables = copiedVariables()) {
+    this.variables = variables;
+  }
 
   /** Returns this run's value of `make`, which must be the same function each time. */
   state<T>(make: () => T): T {
@@ -60,6 +67,11 @@ export function currentStoreRun(): StoreRun | undefined {
   return current.getStore()?.held.run;
 }
 
+/** Returns the variables of stores: those of the current run, or else of the process. */
+export function currentVariables(): Variables {
+  return currentStoreRun()?.variables ?? liveVariables();
+}
+
 /** Returns the `token` of the innermost run that was given one. */
 export function currentRunToken(): object | undefined {
   return current.getStore()?.token;
@@ -91,11 +103,14 @@ export interface StoreRunOptions {
   readonly token?: object;
   /** A run that spans several calls. Its owner ends it. */
   readonly run?: StoreRun | undefined;
+  /** The variables of a new run. Default: those of the enclosing run, or else of the process. */
+  readonly variables?: Variables | undefined;
 }
 
 /** Calls `work` in a new run. Before Node 24, this slows down every promise of the process until all runs have ended. */
 export async function inStoreRun<T>(work: () => Promise<T>, options: StoreRunOptions = {}): Promise<T> {
-  const { signal, token = currentRunToken(), run = new StoreRun() } = options;
+  const { signal, token = currentRunToken(), variables = currentStoreRun()?.variables } = options;
+  const run = options.run ?? new StoreRun(variables);
   const held: Context["held"] = { run, users: 1, endsRun: options.run === undefined };
   const abort = (): void => run.stop(signal!.reason);
   if (signal?.aborted) abort();

@@ -23,6 +23,7 @@ export { watchedTask } from "./executor/watched-task.js";
 export { scrubbedEnvironment } from "./executor-environment.js";
 export { installationProblem } from "./executor-program.js";
 export { hangCheckMs, hangChecksMax } from "./hang-reports.js";
+export { pinVariables, unpinVariables } from "./job-variables.js";
 export { defaultSlots, type SlotChoice } from "./pool/default-slots.js";
 export { loadInlineExecutor } from "./pool/executor-code.js";
 export { startExecutorEarly } from "./pool/executor-launch.js";

@@ -25,9 +25,12 @@ export function remoteOf<Calls>(
   });
 }
 
-/** Runs each call at once, in this thread. */
-export function inThisThread<Calls extends object>(calls: Calls): Remote<Calls> {
-  return remoteOf(async (name, args) => (calls as Record<string, Callable>)[name]!(...args));
+/** Runs each call in this thread: at once, or through `around`. */
+export function inThisThread<Calls extends object>(
+  calls: Calls,
+  around = (call: () => Promise<unknown>): Promise<unknown> => call(),
+): Remote<Calls> {
+  return remoteOf((name, args) => around(async () => (calls as Record<string, Callable>)[name]!(...args)));
 }
 
 interface Call {

@@ -14,9 +14,10 @@ import {
   shownOption,
 } from "@fanfold/job";
 import { encodeValue } from "@fanfold/records";
-import type { JobSpec } from "@fanfold/scheduler";
-import { resolveLocation, StoreRun } from "@fanfold/stores";
+import { foldersOf, type JobSpec } from "@fanfold/scheduler";
+import { needsStoreRun, resolveLocation, StoreRun } from "@fanfold/stores";
 import { makeTemporaryFolder } from "@fanfold/tables";
+import { pinVariables, unpinVariables } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { warnCaller } from "../process-warnings.js";
 import { sealedSecretsOf, type Upload, withFilesInPlace } from "../submission/brought.js";
@@ -241,11 +242,10 @@ async function runOn<J extends AnyJob | AnyPipeline>(
     },
   );
   const { target } = cluster;
-  const jobId = await submit(
-    { ...(await change(submission.spec)), ...secrets.fields },
-    [bundle, ...secrets.uploads],
-    target,
-  );
+  const spec = { ...(await change(submission.spec)), ...secrets.fields };
+  const submitted = submit(spec, [bundle, ...secrets.uploads], target);
+  if (usesStores(spec)) pinVariables(submitted, options.storeRun.variables);
+  const jobId = await submitted;
   cluster.beginJob(jobId, out);
   const cancel = (): void => void run.cancel().catch(() => undefined);
   const run: JobRun<J> = new JobRun<J>({
@@ -256,7 +256,7 @@ async function runOn<J extends AnyJob | AnyPipeline>(
     storeUsage: options.storeRun.meter.usage,
     hidesOutput: options.out === undefined,
     onEnd: async () => {
-      await cluster.endJob(jobId, out);
+      await cluster.endJob(jobId, out).finally(() => unpinVariables(jobId));
       options.signal?.removeEventListener("abort", cancel);
       await place.end(collectRecords);
       if (!collectRecords) place.remove();
@@ -273,6 +273,11 @@ async function runOn<J extends AnyJob | AnyPipeline>(
   // Throw planning errors, such as a missing input, from this call.
   if (!(await run.planned())) await run.result();
   return run;
+}
+
+function usesStores(spec: JobSpec): boolean {
+  const inputs = [spec, ...(spec.sources ?? [])].flatMap((each) => each.inputs);
+  return needsStoreRun([...foldersOf(spec), spec.options.cacheDir, ...inputs]);
 }
 
 export interface RemoteOptions extends SubmitOptions {

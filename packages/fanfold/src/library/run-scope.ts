@@ -12,7 +12,7 @@ import {
   type Warn,
 } from "@fanfold/job";
 import type { ChainInput } from "@fanfold/planner";
-import { currentRunToken, forgetDownloads, inStoreRun, urlLikeHint } from "@fanfold/stores";
+import { copiedVariables, currentRunToken, forgetDownloads, inStoreRun, urlLikeHint } from "@fanfold/stores";
 import { RunFolder } from "@fanfold/tables";
 import { RunWarnings } from "./run-warnings.js";
 import { type TakenInput, takeInputs } from "./taken-input.js";
@@ -123,7 +123,8 @@ async function inFolder<T>(
   if (running.add(folder).size === 1) process.on("exit", removeFolders);
   separateWarnings(currentRunToken);
   try {
-    return await inStoreRun(() => withWarnings(scope, run), { signal: stop.signal, token: {} });
+    const own = { signal: stop.signal, token: {}, variables: copiedVariables() };
+    return await inStoreRun(() => withWarnings(scope, run), own);
   } catch (error) {
     throw stop.signal.aborted ? stop.signal.reason : error;
   } finally {

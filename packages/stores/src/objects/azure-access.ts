@@ -1,7 +1,10 @@
 /// <reference path="./credential-libraries.d.ts" />
 /** Finds the account and the credentials for Azure: in the variables that Azure's own tools read, or through its library. */
 import { FanfoldError } from "@fanfold/job";
-import { checkedEndpoint, type Proxies, proxiesOf, type Variables } from "./s3-settings.js";
+import { currentVariables } from "../store-run.js";
+import { type Variables, variableNames } from "../store-variables.js";
+import { AccessSources } from "./access-sources.js";
+import { checkedEndpoint, type Proxies, proxiesOf } from "./s3-settings.js";
 import { type Expiring, givenAccess, Renewed } from "./store-access.js";
 
 export interface AzureAccess extends Expiring {
@@ -29,22 +32,27 @@ const emulator = {
 export const howToAuthorize =
   "Set AZURE_STORAGE_CONNECTION_STRING, or AZURE_STORAGE_ACCOUNT with AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, where the workers run.";
 
-const own = new Renewed(() => findAzureAccess(process.env));
+const sources = new AccessSources(
+  variableNames.azure,
+  (variables, afterSearch) => new Renewed(() => findAzureAccess(variables).finally(afterSearch)),
+);
 
 /** @throws `USAGE` if a setting is invalid */
 export async function azureAccess(): Promise<AzureAccess> {
-  return givenAccess<AzureAccess>("az") ?? own.get();
+  return givenAccess<AzureAccess>("az") ?? sources.current().get();
 }
 
 export async function azureVariables(): Promise<Variables> {
-  const { account, endpoint } = settingsIn(process.env);
+  const { account, endpoint } = settingsIn(currentVariables());
   return { AZURE_STORAGE_ACCOUNT: account, AZURE_STORAGE_SERVICE_ENDPOINT: endpoint };
 }
 
 /** @throws `USAGE` */
 export async function findAzureAccess(variables: Variables): Promise<AzureAccess> {
   const settings = settingsIn(variables);
-  return (settings.key ?? settings.sas) === undefined ? { ...settings, ...(await libraryToken()) } : settings;
+  return (settings.key ?? settings.sas) === undefined
+    ? { ...settings, ...(await libraryToken(variables)) }
+    : settings;
 }
 
 function settingsIn(variables: Variables): AzureAccess {
@@ -101,18 +109,18 @@ function partsOf(text: string): Variables {
   );
 }
 
-let credential:
-  | { getToken(scope: string): Promise<{ readonly token: string; readonly expiresOnTimestamp: number }> }
-  | undefined;
+/** The library reads the variables when a credential is made. */
+const credentials = new WeakMap<Variables, import("@azure/identity").DefaultAzureCredential>();
 
-async function libraryToken(): Promise<Token> {
+async function libraryToken(variables: Variables): Promise<Token> {
   const library = await import("@azure/identity").catch(() => undefined);
   if (library === undefined)
     return {
       lacks: `There are no credentials for Azure here. ${howToAuthorize} For managed and workload identities, service principals and az login, install Azure's library next to fanfold: npm install @azure/identity`,
     };
   try {
-    credential ??= new library.DefaultAzureCredential();
+    const credential = credentials.get(variables) ?? new library.DefaultAzureCredential();
+    credentials.set(variables, credential);
     const { token, expiresOnTimestamp } = await credential.getToken("https://storage.azure.com/.default");
     return { token, expiresMs: expiresOnTimestamp };
   } catch (error) {

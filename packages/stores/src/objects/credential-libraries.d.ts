@@ -3,6 +3,7 @@
 declare module "@aws-sdk/credential-providers" {
   export function fromNodeProviderChain(options: {
     readonly clientConfig: { readonly region: string };
+    readonly profile?: string;
   }): () => Promise<{
     readonly accessKeyId: string;
     readonly secretAccessKey: string;

@@ -4,7 +4,10 @@ import { sign } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { FanfoldError } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
-import { checkedEndpoint, type Proxies, proxiesOf, type Variables } from "./s3-settings.js";
+import { currentVariables } from "../store-run.js";
+import { type Variables, variableNames } from "../store-variables.js";
+import { AccessSources } from "./access-sources.js";
+import { checkedEndpoint, type Proxies, proxiesOf } from "./s3-settings.js";
 import { type Expiring, givenAccess, Renewed } from "./store-access.js";
 
 export interface GoogleAccess extends Expiring {
@@ -20,15 +23,18 @@ const tokenSeconds = 3600;
 const howToAuthorize =
   "Set GOOGLE_APPLICATION_CREDENTIALS to the key file of a service account, where the workers run.";
 
-const own = new Renewed(() => findGoogleAccess(process.env));
+const sources = new AccessSources(
+  variableNames.google,
+  (variables, afterSearch) => new Renewed(() => findGoogleAccess(variables).finally(afterSearch)),
+);
 
 /** @throws `USAGE` if a setting is invalid */
 export async function googleAccess(): Promise<GoogleAccess> {
-  return givenAccess<GoogleAccess>("gs") ?? own.get();
+  return givenAccess<GoogleAccess>("gs") ?? sources.current().get();
 }
 
 export async function googleVariables(): Promise<Variables> {
-  return { STORAGE_EMULATOR_HOST: endpointIn(process.env) };
+  return { STORAGE_EMULATOR_HOST: endpointIn(currentVariables()) };
 }
 
 /** @throws `USAGE` */

@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { env } from "node:process";
 import { FanfoldError } from "@fanfold/job";
+import { currentVariables } from "../store-run.js";
 import { elementsOf, textOf } from "./s3-xml.js";
 
 type Settings = ReadonlyMap<string, string>;
@@ -17,7 +17,7 @@ export function isOnHdfs(location: string): boolean {
 
 /** Returns the user name that Hadoop's own commands would use. */
 export function hdfsUser(): string {
-  return env["HADOOP_USER_NAME"] || userInfo().username;
+  return currentVariables()["HADOOP_USER_NAME"] || userInfo().username;
 }
 
 /**
@@ -26,8 +26,8 @@ export function hdfsUser(): string {
  * @throws `USAGE`
  */
 export function nameNodesOf(authority: string): string {
-  const home = env["HADOOP_HOME"];
-  const dir = env["HADOOP_CONF_DIR"] || (home ? join(home, "etc", "hadoop") : undefined);
+  const { HADOOP_HOME: home, HADOOP_CONF_DIR: given } = currentVariables();
+  const dir = given || (home ? join(home, "etc", "hadoop") : undefined);
   const addresses = dir === undefined ? [] : addressesOf(authority, settingsIn(dir));
   if (addresses.length > 0) return addresses.join(",");
   const problem = `The NameNode of this hdfs:// path is ${dir === undefined ? "unknown" : `not named in ${dir}`}.`;

@@ -1,10 +1,12 @@
 /// <reference path="./credential-libraries.d.ts" />
 /**
- * Finds the credentials for S3: in environment variables, in the files of `~/.aws`, or from a role. A worker finds their
- * source once, and afterwards only renews them from that source.
+ * Finds the credentials for S3: in environment variables, in the files of `~/.aws`, or from a role. Their source is found
+ * once for each setting of the variables, and afterwards they are only renewed from that source.
  */
 import { FanfoldError } from "@fanfold/job";
-import { type Profile, profileOf, type S3Settings, s3Settings, type Variables } from "./s3-settings.js";
+import { type Variables, variableNames } from "../store-variables.js";
+import { AccessSources } from "./access-sources.js";
+import { type Profile, profileOf, type S3Settings, s3Settings } from "./s3-settings.js";
 import { type Expiring, givenAccess, nextSearchMs, renewedBeforeMs, useAccess } from "./store-access.js";
 
 interface Credentials {
@@ -28,7 +30,13 @@ const rolePauseMs = 5_000;
  */
 const filePauseMs = 1_000;
 
-let own: S3AccessSource | undefined;
+const sources = new AccessSources(
+  variableNames.s3,
+  (variables, afterSearch) =>
+    new S3AccessSource(variables, (region) =>
+      roleOfAws(region, variables["AWS_PROFILE"]).finally(afterSearch),
+    ),
+);
 
 /** Makes this process use the given S3 settings and credentials from now on. */
 export function useS3Access(access: S3Access): void {
@@ -37,8 +45,7 @@ export function useS3Access(access: S3Access): void {
 
 /** @throws `USAGE` if a setting is invalid */
 export async function s3Access(): Promise<S3Access> {
-  own ??= new S3AccessSource(process.env);
-  return givenAccess<S3Access>("s3") ?? own.getOrAnonymous();
+  return givenAccess<S3Access>("s3") ?? sources.current().getOrAnonymous();
 }
 
 export async function s3Variables(): Promise<Variables> {
@@ -153,11 +160,14 @@ function noCredentials(): FanfoldError {
   return new NoCredentials("USAGE", message);
 }
 
-async function roleOfAws(region: string): Promise<Credentials | undefined> {
+async function roleOfAws(region: string, profile?: string): Promise<Credentials | undefined> {
   const library = await import("@aws-sdk/credential-providers").catch(() => undefined);
   if (library === undefined) return undefined;
   try {
-    const role = await library.fromNodeProviderChain({ clientConfig: { region } })();
+    const role = await library.fromNodeProviderChain({
+      clientConfig: { region },
+      ...(profile ? { profile } : {}),
+    })();
     const { accessKeyId, secretAccessKey, sessionToken, expiration } = role;
     return {
       accessKeyId,

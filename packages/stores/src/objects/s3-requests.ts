@@ -42,7 +42,7 @@ const service: Try["service"] = {
   ifUntrusted: "set AWS_CA_BUNDLE to the certificate authorities to trust",
 };
 
-/** The actual regions of buckets that are not in the configured region. */
+/** The actual regions of buckets that are not in the configured region, by the settings and the bucket. */
 const regions = new Map<string, string>();
 
 /** @throws `ServiceError` if the request still fails after all retries; the errors of `s3Access` */
@@ -72,12 +72,13 @@ export function askS3(bucket: string, request: S3Request): Promise<Answer> {
 }
 
 async function askInRegion(bucket: string, request: S3Request, access: S3Access): Promise<Answer> {
-  const region = regions.get(bucket) ?? access.region;
+  const key = `${access.endpoint} ${access.region} ${bucket}`;
+  const region = regions.get(key) ?? access.region;
   const answer = await askOnce(bucket, request, { ...access, region });
   const actual = answer.headers["x-amz-bucket-region"];
   if (answer.status < 300 || access.endpoint !== undefined || typeof actual !== "string" || actual === region)
     return answer;
-  regions.set(bucket, actual);
+  regions.set(key, actual);
   return askOnce(bucket, request, { ...access, region: actual });
 }
 

@@ -7,6 +7,7 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { FanfoldError, isInScript } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
+import type { Variables } from "../store-variables.js";
 
 export interface S3Settings {
   /** The URL of a service other than AWS. */
@@ -28,7 +29,6 @@ export interface S3Settings {
 
 /** URLs of proxies by the protocol of the service, and the hosts that are reached directly. */
 export type Proxies = Readonly<Partial<Record<"http:" | "https:" | "except", string>>>;
-export type Variables = Readonly<Record<string, string | undefined>>;
 /**
  * The settings of an AWS profile, by name. A setting that is indented below another has the name
  * `outer.inner`.

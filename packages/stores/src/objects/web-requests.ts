@@ -2,9 +2,9 @@
 import { isUtf8 } from "node:buffer";
 import { once } from "node:events";
 import { type IncomingMessage, type OutgoingHttpHeaders, validateHeaderValue } from "node:http";
-import { env } from "node:process";
 import { FanfoldError } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
+import { currentVariables } from "../store-run.js";
 import { openRequest } from "./http-connections.js";
 import { headersVariable } from "./object-place.js";
 import { ObjectMissing, ObjectReplaced } from "./object-store.js";
@@ -73,7 +73,7 @@ async function followed(
   given: OutgoingHttpHeaders,
 ): Promise<{ answer: IncomingMessage; url: URL }> {
   let url = new URL(first);
-  const proxies = proxiesOf(env);
+  const proxies = proxiesOf(currentVariables());
   for (let count = 0; count <= redirectsMax; count += 1) {
     // Headers are looked up for each origin, so a redirect never forwards them to another one.
     const headers = {
@@ -132,7 +132,7 @@ export function refusal(path: string, reason: string): FanfoldError {
  */
 function headersFor({ origin }: URL): OutgoingHttpHeaders {
   const headers: OutgoingHttpHeaders = {};
-  for (const [index, line] of (env[headersVariable] ?? "").split("\n").entries()) {
+  for (const [index, line] of (currentVariables()[headersVariable] ?? "").split("\n").entries()) {
     if (line.trim() === "") continue;
     const [, own = "", name = "", value = ""] =
       /^(https?:\/\/[^/\s]+)\/? +([\w-]+): *(.*)$/.exec(line.trim()) ?? [];

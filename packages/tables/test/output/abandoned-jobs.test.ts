@@ -1,6 +1,7 @@
 /** How a job learns that another one is dead, has decided to commit, or has overtaken it. */
 import { hostname } from "node:os";
 import { csv } from "@fanfold/job";
+import { currentStoreRun, inStoreRun } from "@fanfold/stores";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { discardDestination, type PublishRequest, prepareDestination } from "../../src/index.js";
 import { cleanUp, removeAbandoned } from "../../src/output/updates/abandoned-jobs.js";
@@ -10,7 +11,7 @@ import {
   isOnlyOutput,
   noteDecision,
 } from "../../src/output/updates/decided-commit.js";
-import { isOwnerGone, machineId, ownJob } from "../../src/output/updates/job-owner.js";
+import { disownJob, isOwnerGone, machineId, ownJob } from "../../src/output/updates/job-owner.js";
 import { lockHolder } from "../../src/output/updates/output-lock.js";
 import { checkNotOvertaken } from "../../src/output/updates/overtaken-job.js";
 import { discardAt, isBelow, removeUncounted } from "../../src/output/updates/pending-update.js";
@@ -50,6 +51,19 @@ describe("the owner of a job", () => {
     expect(machineId().replace(hostname(), "host")).toMatch(
       process.platform === "linux" ? /^host [\da-f]{12}$/ : /^host$/,
     );
+  });
+
+  test("renews its note with the variables of the run that began the job", async () => {
+    const site = await siteWith(outInStore(), "a");
+    const variables = { AWS_ENDPOINT_URL: "http://127.0.0.1:1" };
+    await inStoreRun(() => ownJob(site, site.out, "a"), { variables });
+    const used: unknown[] = [];
+    vi.spyOn(site.staging, "setOwner").mockImplementation(
+      async () => void used.push(currentStoreRun()?.variables),
+    );
+    await vi.advanceTimersByTimeAsync(300_000);
+    disownJob(site.out, "a");
+    expect(used).toEqual([variables]);
   });
 
   test("renews its note every five minutes, until the job's staging is gone", async () => {

@@ -5,6 +5,7 @@
 import type { TaskAssignment } from "@fanfold/scheduler";
 import { builtInSchemes, lentAccess } from "@fanfold/stores";
 import type { LoadableCode } from "../executor/user-process.js";
+import { withJobVariables } from "../job-variables.js";
 import type { ExecutorPool, RunOrder } from "../pool/executor-pool.js";
 import { expandedSplit } from "../storage/compressed-split.js";
 
@@ -25,9 +26,13 @@ export async function launchMeansOf(
   const assignment = given.split === undefined ? given : { ...given, split: expandedSplit(given.split) };
   const schemes = schemesOf(assignment);
   if (schemes.length === 0) return { assignment, ...code };
-  const text = await lentAccess(schemes);
+  const text = await accessFor(given, schemes);
   accessOf.set(given, { schemes, text });
   return { assignment, ...code, storeAccess: text };
+}
+
+function accessFor({ attempt }: TaskAssignment, schemes: readonly string[]): Promise<string> {
+  return withJobVariables(attempt.jobId, () => lentAccess(schemes));
 }
 
 function schemesOf({ out, folders = [], split, options }: TaskAssignment): readonly string[] {
@@ -57,6 +62,6 @@ export function renewStoreAccess(
         known.text = text;
     };
     // If the renewal fails, the attempt reports an error once its credentials expire.
-    lentAccess(known.schemes).then(send, () => undefined);
+    accessFor(assignment, known.schemes).then(send, () => undefined);
   }
 }

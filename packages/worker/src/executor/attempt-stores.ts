@@ -10,6 +10,7 @@ import {
   storeUsageSoFar,
   useAttachedFiles,
 } from "@fanfold/stores";
+import { pinnedVariables } from "../job-variables.js";
 
 export function withStores(
   { assignment, storeAccess, bundlePath }: Extract<DaemonToExecutor, { type: "run" }>,
@@ -27,6 +28,6 @@ export function withStores(
       // They come first, because a stage keeps a limited number of names.
       return { ...result, metrics: { ...storeMetrics(storeUsageSoFar().storeUsage), ...result.metrics } };
     },
-    { signal },
+    { signal, variables: pinnedVariables(assignment.attempt.jobId) },
   );
 }

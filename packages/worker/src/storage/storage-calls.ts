@@ -21,6 +21,7 @@ import {
   probeMarksAt,
   sharedStagingOf,
 } from "@fanfold/tables";
+import { withJobVariables } from "../job-variables.js";
 import { inThisThread, type Remote } from "../remote-calls.js";
 import { type OutputService, outputService } from "./output-service.js";
 import { outsOf, ViewOfFiles, viewOfError } from "./storage-view.js";
@@ -36,8 +37,10 @@ export interface Storage {
 }
 
 export function storageInThisThread(outputs?: OutputService): Storage {
-  const calls = inThisThread(new StorageCalls(outputs));
-  return { of: () => calls, lockWaits: currentLockWaits, close: () => undefined };
+  const calls = new StorageCalls(outputs);
+  const of = (owner: string): Remote<StorageCalls> =>
+    inThisThread(calls, (call) => withJobVariables(owner, call));
+  return { of, lockWaits: currentLockWaits, close: () => undefined };
 }
 
 type ArgumentsOf<Name extends keyof OutputService> = Parameters<OutputService[Name]>;

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import type { Note } from "@fanfold/stores";
-import { osCodeOf } from "@fanfold/stores";
+import { currentStoreRun, inStoreRunAt, osCodeOf } from "@fanfold/stores";
 import type { OutputSite } from "../output-site.js";
 
 const renewalMs = 5 * 60_000;
@@ -27,8 +27,11 @@ export async function ownJob({ staging }: OutputSite, out: string, jobId: string
     if (await staging.exists(jobId)) await staging.setOwner(jobId, owner);
     else disownJob(out, jobId);
   };
+  // The timer outlives the current run, and a script may change its variables meanwhile.
+  const variables = currentStoreRun()?.variables;
+  const renewThere = (): Promise<void> => inStoreRunAt([out], renew, { variables });
   disownJob(out, jobId);
-  renewals.set(`${jobId} ${out}`, setInterval(() => renew().catch(() => undefined), renewalMs).unref());
+  renewals.set(`${jobId} ${out}`, setInterval(() => renewThere().catch(() => undefined), renewalMs).unref());
 }
 
 export function disownJob(out: string, jobId: string): void {
