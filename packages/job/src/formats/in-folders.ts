@@ -29,13 +29,14 @@ const namesMax = 16;
  * @example
  * inFolders(["date", "country"], csv(), { only: { date: ["2026-12-21"] } })
  */
-export function inFolders<const N extends string, F extends Reader<unknown> & Partial<Writer>>(
+export function inFolders<const N extends string, F extends Writer | (Reader<unknown> & Partial<Writer>)>(
   names: readonly N[],
   format: F,
   given: InFoldersOptions<N> = {},
 ): F {
   const { only, nulls } = given;
-  const { reader, writer, warnings: others = [] } = format;
+  // A format that takes `types` has a reader too, although its type hides it. Any other is refused below.
+  const { reader, writer, warnings: others = [] } = format as Reader<unknown> & Partial<Writer>;
   checkFolderNames("inFolders", names);
   if (reader?.table !== undefined)
     throw formatInvalid(
