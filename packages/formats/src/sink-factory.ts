@@ -9,6 +9,7 @@ import type {
   SinkFactory,
   SinkSummary,
 } from "@fanfold/records";
+import { declaredType, hasMap } from "./columns/column-types.js";
 import { isFields } from "./columns/json-text.js";
 import { infersTypes, type TableSpec } from "./columns/table-schema.js";
 import type { TableSink } from "./columns/table-sink.js";
@@ -136,6 +137,12 @@ function withColumns(
   }
   if (writer.kind !== "parquet" && writer.kind !== "arrow")
     return writer.kind === "jsonLines" ? writer : undefined;
-  const fields = writer.fields ?? names?.map((name) => ({ name, type: "any" as const, isOptional: true }));
+  const storable = writer.planned?.filter(
+    (column) => writer.kind === "parquet" || !hasMap(declaredType(column)),
+  );
+  const planned = new Map(storable?.map((column) => [column.name, column]));
+  const fields =
+    writer.fields ??
+    names?.map((name) => planned.get(name) ?? { name, type: "any" as const, isOptional: true });
   return fields?.length ? { ...writer, fields } : undefined;
 }

@@ -6,10 +6,11 @@ import { type ColumnSpec, type DateColumn, isExactType, type WriterSpec } from "
 import type { Step } from "@fanfold/planner";
 
 /** Tells a CSV writer all fields of rows that differ in them, because it takes its header from the first row. */
-export function withAllFields(writer: WriterSpec, { listed }: Step): WriterSpec {
-  return writer.kind === "csv" && writer.folders === undefined && listed?.isUneven === true
-    ? Object.assign({ planned: listed.names }, writer)
-    : writer;
+export function withAllFields(writer: WriterSpec, { listed, schema }: Step): WriterSpec {
+  if (writer.kind !== "csv" || writer.folders !== undefined) return writer;
+  // Without rows, the header must then name these fields, and not the parts of a pair.
+  if (schema !== undefined) return Object.assign({ takesRows: true }, writer);
+  return listed?.isUneven === true ? Object.assign({ planned: listed.names }, writer) : writer;
 }
 
 export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]): WriterSpec {

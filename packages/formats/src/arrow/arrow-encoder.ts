@@ -6,7 +6,7 @@ import { type ArrowSpec, FanfoldError, isDecimalType } from "@fanfold/job";
 import type { Batch } from "@uwdata/flechette";
 import { type ArrowLibrary, arrowType, metadataOf } from "../columns/arrow-types.js";
 import { type ColumnBuffer, ValueBuffer } from "../columns/column-buffers.js";
-import type { ColumnType } from "../columns/column-types.js";
+import { type ColumnType, hasMap } from "../columns/column-types.js";
 import { ListBuffer } from "../columns/nested-buffers.js";
 import type { TypedColumn } from "../columns/table-schema.js";
 import type { TableEncoder } from "../columns/table-sink.js";
@@ -117,9 +117,4 @@ export class ArrowEncoder implements TableEncoder {
     const bytes = library.tableToIPC(table, { format: "stream", codec })!;
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   }
-}
-
-function hasMap(type: ColumnType): boolean {
-  if (type.kind === "list") return type.isMap ?? hasMap(type.item);
-  return type.kind === "object" && [...type.fields.values()].some(hasMap);
 }

@@ -104,6 +104,11 @@ export function hasVector(type: ColumnType | undefined): boolean {
   return type?.kind === "object" && [...type.fields.values()].some(hasVector);
 }
 
+export function hasMap(type: ColumnType | undefined): boolean {
+  if (type?.kind === "list") return type.isMap ?? hasMap(type.item);
+  return type?.kind === "object" && [...type.fields.values()].some(hasMap);
+}
+
 /** Whether the type, or a part of it, is not known for lack of values. */
 export function lacksType(type: ColumnType): boolean {
   if (type.kind === "list") return lacksType(type.item);

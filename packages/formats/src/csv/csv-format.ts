@@ -25,11 +25,12 @@ export const csvReader: FormatReader<ReaderOf<"csv">> = {
   cuts: async (spec, file, wanted) => (spec.isMultiline ? await rowStartsIn(spec, file, wanted) : wanted),
 };
 
-/** The name of a job's main output, which takes pairs. No other output can have this name. */
+/** The name of a job's main output, which takes pairs. The output of a chain may have it too, and then has `takesRows`. */
 const mainOutputName = "part";
 
 export const csvWriter: FormatWriter<CsvWriterSpec> = {
-  open: (spec, fileStem) => new CsvSink(`${fileStem}.csv`, spec, basename(fileStem) === mainOutputName),
+  open: (spec, fileStem) =>
+    new CsvSink(`${fileStem}.csv`, spec, basename(fileStem) === mainOutputName && !("takesRows" in spec)),
 };
 
 /** Finds the dialect of a file, and the position of its first row. */
