@@ -38,3 +38,34 @@ it.skipIf(!hasPostgres)(
     await expect.poll(() => ask(others), { timeout: 30_000 }).toBe("0");
   },
 );
+
+it.skipIf(!hasPostgres)(
+  "converts exact times for columns of times, and for the unit of a writer",
+  async () => {
+    const server = await PostgresServer.start({ fsync: "off" });
+    onTestFinished(() => server.remove());
+    vi.stubEnv("DATABASE_URL", server.url);
+    const ask = (sql: string) => psql(server.url, sql).stdout.trim();
+    await server.query(`
+    CREATE TABLE a AS SELECT t zoned, t AT TIME ZONE 'UTC' plain, t whole, ARRAY[t] many
+      FROM unnest('{2031-07-09 12:00:00.000001+00, 1969-12-31 23:59:59.999999+00, 1800-01-01 00:00+00}'::timestamptz[]) t;
+    CREATE TABLE b (zoned timestamptz, plain timestamp, whole bigint, many timestamptz[])`);
+    const fields = {
+      zoned: "timestamp_ns",
+      plain: "timestamp_us",
+      whole: "timestamp_us",
+      many: "timestamp_us[]",
+    } as const;
+    const rows = from(postgres({ table: "a", fields }));
+    await rows.save(postgresSink({ table: "b" }), { failOnWarnings: true });
+    expect(ask("TABLE b ORDER BY 1")).toBe(
+      ask("SELECT zoned, plain, (extract(epoch FROM whole) * 1e6)::bigint, many FROM a ORDER BY 1"),
+    );
+
+    const [file, format] = [join(tempFolder(), "times.csv"), csv({ fields: { zoned: "timestamp_us" } })];
+    await rows.save(file, format, { failOnWarnings: true });
+    expect((await from(file, format).orderBy("zoned").toArray()).map(({ zoned }) => zoned).join("\n")).toBe(
+      ask("SELECT whole FROM b ORDER BY 1"),
+    );
+  },
+);

@@ -6,6 +6,7 @@ export {
   listingConditions,
   noteBundle,
   provideChains,
+  timeUnitsOf,
 } from "@fanfold/planner";
 export { aggregationOf, keepsNumbers } from "./aggregate/aggregation.js";
 export type { AttemptProgress, AttemptSettings, ContextField } from "./attempt-settings.js";

@@ -164,6 +164,7 @@ export { type FixedRecord, type FixedRecordsOptions, fixedRecords } from "./form
 export type { ArchiveSpec, GuessedSpec, TableKind, UpsertSpec } from "./formats/format.js";
 export {
   type ArrowSpec,
+  declaredColumnsOf,
   type FileBytes,
   type FolderSpec,
   type FolderValue,
@@ -181,6 +182,7 @@ export {
   type SourceContext,
   type SourceFileContext,
   type SourceSpec,
+  sourceColumns,
   type TextDecoding,
   type TextEncoding,
   type TextReaderSpec,

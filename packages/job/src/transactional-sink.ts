@@ -1,6 +1,7 @@
 /** The interface of custom sinks, which take part in a job's atomic commit. */
 
 import type { Load } from "./basis.js";
+import type { ExactTimeType } from "./formats/exact-types.js";
 import type { SourceContext, SourceSpec } from "./formats/format.js";
 import type { MergeCounts } from "./formats/merge-options.js";
 import type { SkippedInput } from "./formats/skipped-input.js";
@@ -57,6 +58,8 @@ export interface LoadingTransaction extends SinkTransaction {
   readonly skipped?: SkippedInput | undefined;
   /** The job's inputs other than files. */
   readonly sources?: readonly SourceSpec[];
+  /** The units of the fields that the plan knows to be exact times. */
+  readonly timeUnits?: ReadonlyMap<string, ExactTimeType> | undefined;
   /** Adds a warning to the job. Commands and workers before 0.7.0 do not provide it. */
   readonly warn?: SinkWarn;
 }
@@ -77,6 +80,7 @@ export interface PipelinedContext extends SourceContext {
 
 export interface PipelinedTransaction
   extends SinkTransaction,
+    Pick<LoadingTransaction, "timeUnits">,
     Required<Pick<PipelinedContext, "pagedReads">> {
   readonly signal: { throwIfAborted(): void };
   readonly warn: SinkWarn;

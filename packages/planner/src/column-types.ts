@@ -4,7 +4,8 @@
  * same if the analysis of functions is switched off.
  */
 
-import type { ColumnSpec } from "@fanfold/job";
+import { type ColumnSpec, declaredColumnsOf } from "@fanfold/job";
+import { cannot } from "./effects/effects.js";
 import type { ColumnTypes, FieldType, TypeEntries, TypeEntry } from "./field-types.js";
 import { fieldsNamedIn, mayAddFields, objectReturnedBy } from "./function-fields.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
@@ -13,14 +14,15 @@ import { functionsOf, kindOf } from "./steps/known-steps.js";
 import { unwrapped } from "./user-function.js";
 
 /**
- * How much is assumed about the user's functions. Each level knows the types of the one before it.
+ * How much is assumed about the user's functions. Each level assumes at least as much as the one before it.
  *
  * - `written`: the types that writers get. They decide the bytes of outputs, so they stay as released.
  * - `certain`: also fields that a `map` with a block copies.
+ * - `proved`: also `...row`, the rows of functions that cannot change them, and the fields of databases. Nothing is assumed yet.
  * - `kept`: no function changes its row, and `...row` copies it.
  * - `named`: also, a field that comes out of any step has the type that it went in with.
  */
-export type Certainty = "written" | "certain" | "kept" | "named";
+export type Certainty = "written" | "certain" | "proved" | "kept" | "named";
 
 const found = new WeakMap<PipelineSteps, readonly ColumnTypes[]>();
 
@@ -40,9 +42,12 @@ export function typesOfAll(
   const trustsFunctions = certainty === "kept" || certainty === "named";
   for (const step of pipeline.steps) {
     const kind = kindOf(step);
+    const keepsTypes =
+      trustsFunctions ||
+      (certainty === "proved" && cannot(step.effects, "modifies", "modifiesParts", "keeps"));
     const given = kind
       .inputs(step)
-      .map((input) => (trustsFunctions ? all[input]! : unchangedBy(step, all[input]!, pipeline)));
+      .map((input) => (keepsTypes ? all[input]! : unchangedBy(step, all[input]!, pipeline)));
     const inputs = kind.inputs(step).map((input) => pipeline.steps[input]!);
     const place = { schema: step.schema, inputs, sources: pipeline.sources };
     const entries = [
@@ -57,17 +62,26 @@ function assumedTypes(
   step: Step,
   given: readonly ColumnTypes[],
   certainty: Certainty,
-  { code }: Pick<PipelineSteps, "code">,
+  { code, sources }: Pick<PipelineSteps, "code" | "sources">,
 ): TypeEntries | undefined {
   if (certainty === "written") return undefined;
+  const reader = step.type === "input" && !step.withPath ? sources[step.source]!.reader : undefined;
+  if (certainty === "proved" && reader?.kind === "source")
+    return declaredColumnsOf(reader).map(({ name, isOptional: _, ...type }) => [
+      name,
+      type.type === "any" && type.nested === undefined ? undefined : type,
+    ]);
   const returned = step.type === "map" ? objectReturnedBy(step.run) : undefined;
   const all = given.flatMap((types) => [...types]);
   if (returned === undefined)
     return certainty === "named" && (step.type === "map" || kindOf(step).types === undefined)
       ? all
       : undefined;
-  const { fields, hasOthers, spreadsRow } = returned;
+  const { fields, hasOthers, spreadsRow, isComplete } = returned;
   if (hasOthers && certainty === "certain") return [];
+  // The spread may come before or after a field of the same name, so such a field has no type.
+  if (hasOthers && certainty === "proved")
+    return spreadsRow && isComplete ? all.filter(([name]) => !fields.has(name)) : [];
   const others = spreadsRow || (hasOthers && certainty === "named") ? all : [];
   const traced =
     certainty === "named" && all.length > 0 ? code.usesOf(functionsOf(step)[0]!)?.result : undefined;

@@ -28,6 +28,7 @@ import { digesting, storingIfPlain } from "./recomputed-rows.js";
 import { savingRows } from "./saved-rows.js";
 import { selectionOf } from "./selection.js";
 import { StageValues } from "./stage-values.js";
+import { convertingTimes } from "./written-times.js";
 
 /** The results of earlier stages that a task reads whole, by step. */
 export interface GivenValues {
@@ -219,7 +220,8 @@ export class StageChain {
   }
 
   #writerOf(exchange: StepExchange, emit: EmitFunction): Consumer {
-    const { steps } = this.#place.pipeline;
+    const { pipeline } = this.#place;
+    const { steps } = pipeline;
     const { of, by, isStored } = exchange;
     if (isStored) return { operator: unkeyedRows(emit, this.#at(of), exchange), mayModify: false };
     if (kindOf(steps[of]!).rows === undefined) return { operator: withoutKey(emit), mayModify: false };
@@ -227,7 +229,7 @@ export class StageChain {
     const operator = (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
     if (step?.type === "merge" && step.phase === "changes")
       return {
-        operator: savingRows(operator, this.#place.pipeline, step),
+        operator: savingRows(convertingTimes(operator, pipeline, step), pipeline, step),
         mayModify: step.mayModify !== undefined,
       };
     return { operator, mayModify: step?.mayModify !== undefined, isCheck: step?.type === "check" };
@@ -237,7 +239,7 @@ export class StageChain {
     const { pipeline } = this.#place;
     const output = pipeline.outputs.find((each) => each.name === name);
     if (output === undefined || this.#task.outputs.takesObjects(name)) return next;
-    return savingRows(next, pipeline, output);
+    return savingRows(convertingTimes(next, pipeline, output), pipeline, output);
   }
 
   #outputOf(name: string): Operator {

@@ -9,6 +9,7 @@
 import { hashOf, type WriterSpec } from "@fanfold/job";
 import { columnsOfStep } from "@fanfold/planner";
 import type { RunningPlace } from "../codegen/operator.js";
+import { timesAsWritten } from "../program/converted-times.js";
 import { typedWriter } from "../program/typed-writer.js";
 import type { Shuffle } from "../shuffle-spec.js";
 
@@ -40,7 +41,9 @@ export const byFolder: Shuffle = {
 
 /** Returns a function that gives the folder of a row of the step `of`, exactly as the output's writer names it. */
 export function folderNamer(writer: WriterSpec, of: number, at: RunningPlace): (row: unknown) => string {
-  return at.task.outputs.folderNamer(typedWriter(writer, columnsOfStep(at.pipeline, of)));
+  const folderOf = at.task.outputs.folderNamer(typedWriter(writer, columnsOfStep(at.pipeline, of)));
+  const asWritten = timesAsWritten(at.pipeline, of, writer);
+  return (row) => folderOf(asWritten(row));
 }
 
 /** Sums weights by folder. It may report a folder several times, with parts of its weight. */

@@ -4,6 +4,7 @@ import type { StepOf } from "@fanfold/planner";
 import { decodeValue, encodeValue, ValueEncoder } from "@fanfold/records";
 import { type OperatorKind, type RunningPlace, withoutKey } from "../codegen/operator.js";
 import type { Operator } from "../codegen/row-code.js";
+import { timesAsWritten } from "../program/converted-times.js";
 import type { EmitFunction } from "../program/emitter.js";
 import {
   beforeFiles,
@@ -177,13 +178,18 @@ export const fileCount: OperatorKind<Count> = {
 };
 
 /** Writes the sample in the output's format. If it fills several files, it is written again as such, with their overhead. */
-function bytesPerWeight(step: Count, sample: readonly Uint8Array[], { task }: RunningPlace): number {
+function bytesPerWeight(
+  step: Count,
+  sample: readonly Uint8Array[],
+  { task, pipeline }: RunningPlace,
+): number {
+  const asWritten = timesAsWritten(pipeline, step.of, step.writer);
   const measure = (files: readonly (readonly Uint8Array[])[]): { bytes: number; ratio: number } => {
     const weight = files.flat().reduce((sum, row) => sum + weightOf(step, row.length), 0);
     const sizes = files.map((rows) =>
       task.sizeOfFile(
         step.writer,
-        rows.map((row) => decodeValue(row)),
+        rows.map((row) => asWritten(decodeValue(row))),
       ),
     );
     const bytes = sizes.reduce((sum: number, size) => sum + (size ?? Number.NaN), 0);

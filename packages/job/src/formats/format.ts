@@ -184,6 +184,19 @@ export function loggedReader(reader: InputSpec): InputSpec {
   return guessed?.given === undefined ? logged : { ...logged, guessed: { names: [], given: {} } };
 }
 
+/**
+ * The key of the columns that a built-in source declares. They belong to its function `read`, so a source that wraps it
+ * does not inherit them. It is registered, because a job's bundle has its own copy of this module.
+ */
+export const sourceColumns: unique symbol = Symbol.for("fanfold.columns");
+
+/** Returns the columns that an input declares, or that were guessed for it. */
+export function declaredColumnsOf(input: InputSpec): readonly ColumnSpec[] {
+  if (input.kind === "source")
+    return input.file?.reader.fields ?? (input.read && Reflect.get(input.read, sourceColumns)) ?? [];
+  return "fields" in input && input.kind !== "splitFields" ? (input.fields ?? []) : [];
+}
+
 /** The reader of an input that must be files. @throws `USAGE` for a source */
 export function fileReaderOf(input: InputSpec): ReaderSpec {
   if (input.kind !== "source") return input;

@@ -115,6 +115,14 @@ function oddOptions(options: PostgresSinkOptions): readonly string[] {
     : odd;
 }
 
+function withTimeUnits(
+  table: TargetTable,
+  { timeUnits }: Pick<LoadingTransaction, "timeUnits">,
+): TargetTable {
+  const columns = table.columns.map((column) => ({ ...column, timeUnit: timeUnits?.get(column.name) }));
+  return { ...table, columns };
+}
+
 const uniqueViolation = "23505";
 const featureNotSupported = "0A000";
 /**
@@ -208,7 +216,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     if (!hasAllColumns(this.#options, first)) return undefined;
     const session = async (client: Client): Promise<SinkSession> => (await this.#session(client))!;
     const target = async ({ client, ledger }: SinkSession): Promise<TargetTable> => ({
-      ...(await this.#open(client, ledger, false)).table,
+      ...withTimeUnits((await this.#open(client, ledger, false)).table, transaction),
       read: await this.#readMark(ledger, transaction),
     });
     return new PipelinedWrite({ options: this.#options, session, target }, transaction);
@@ -284,7 +292,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     await client.query("SAVEPOINT opening");
     const { table: target, isStaged } = await this.#open(client, ledger, load !== undefined);
     const table = {
-      ...target,
+      ...withTimeUnits(target, transaction),
       skipped: transaction.skipped,
       read: await this.#readMark(ledger, transaction),
     };

@@ -12,6 +12,7 @@ import {
   type Source,
   type SourceContext,
   shownOption,
+  sourceColumns,
   warned,
   warnJob,
   withCode,
@@ -96,6 +97,7 @@ export function postgres(options: PostgresOptions & { readonly fields?: NestedCo
     read: (split: PostgresSplit, context) => rowsOf(reading, split, context),
   });
   readings.set(source.reader.read!, reading);
+  Object.defineProperty(source.reader.read, sourceColumns, { value: declared });
   return { ...source, reader: { ...source.reader, isPlain: true }, ...warnings };
 }
 

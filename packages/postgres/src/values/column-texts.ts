@@ -1,11 +1,12 @@
 /** Converts JavaScript values to the column text of COPY. */
 
-import { Decimal, isByteArray, isDateObject } from "@fanfold/job";
+import { Decimal, type ExactTimeType, isByteArray, isDateObject, unitsPerMs } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import { checkLimits, type LimitedColumn } from "./column-limits.js";
 import { jsonText } from "./json-text.js";
 import { isVectorType, vectorText } from "./vector-text.js";
 
+const timeType = /^(?:date|timestamp with(?:out)? time zone)$/;
 const numberArrayType = /^(?:smallint|integer|bigint|numeric|real|double precision)\[\]$/;
 
 export interface TableColumn extends LimitedColumn {
@@ -13,6 +14,8 @@ export interface TableColumn extends LimitedColumn {
   readonly delimiter: string;
   /** Whether the server supplies a value if it is omitted: a default, or an identity. */
   readonly hasDefault: boolean;
+  /** Set if the bigints that the column gets are times in this unit. */
+  readonly timeUnit?: ExactTimeType | undefined;
 }
 
 /**
@@ -30,6 +33,8 @@ export function columnText(value: unknown, column: TableColumn): string | null {
       );
     return jsonText(value);
   }
+  if (typeof value === "bigint" && column.timeUnit !== undefined && timeType.test(type))
+    return columnText(exactTimeValue(value, column.timeUnit), column);
   if (value instanceof Decimal) return columnText(String(value), column);
   if (Array.isArray(value) || holdsNumbers(value, type)) {
     if (type.endsWith("[]")) return arrayText(value, { ...column, type: type.slice(0, -2) });
@@ -81,6 +86,15 @@ function dateText(date: Date): string {
   const year = date.getUTCFullYear();
   const text = date.toISOString().replace(/^[+-]?\d+/, String(year < 1 ? 1 - year : year).padStart(4, "0"));
   return year < 1 ? `${text} BC` : text;
+}
+
+/** Returns an exact time as a Date, or as text if it has finer digits. */
+function exactTimeValue(time: bigint, unit: ExactTimeType): Date | string {
+  const perMs = unitsPerMs(unit);
+  const rest = ((time % perMs) + perMs) % perMs;
+  const date = new Date(Number((time - rest) / perMs));
+  if (rest === 0n || Number.isNaN(date.getTime())) return date;
+  return dateText(date).replace("Z", `${String(perMs + rest).slice(1)}Z`);
 }
 
 function arrayText(values: ArrayLike<unknown>, column: TableColumn): string {

@@ -16,6 +16,7 @@ import {
   mapperBehind,
   type PipelineSteps,
   type Step,
+  timeChangeOf,
   usedBy,
   workOf,
 } from "@fanfold/planner";
@@ -169,7 +170,10 @@ function codeOfSteps(pipeline: PipelineSteps, stage: StageSteps, facts: StepFact
     served: served.map((id) => beforeShuffle(steps[id]!)),
     known: known.map((id) => [facts.shapes[id], columnsOfStep(pipeline, id)]),
     readers: run.map((id) => steps[id]!.type === "keyBy" && facts.readers[id]),
-    outputs: outputs.map(({ name, writer, sink }) => [name, writer, sink !== undefined]),
+    outputs: outputs.map(({ name, of, writer, sink }) => {
+      const times = timeChangeOf(pipeline, of, writer);
+      return [name, writer, sink !== undefined, ...(times ? [times] : [])];
+    }),
   };
   const has = (ids: readonly number[], position: RowFacts["position"]): boolean =>
     ids.some((id) => kindOf(steps[id]!).rows?.position === position);

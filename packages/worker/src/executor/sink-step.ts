@@ -3,7 +3,7 @@
  * The process ends with the step, so a sink that leaks or hangs affects nothing else.
  */
 import { rm } from "node:fs/promises";
-import { type Compiled, compileAccepted } from "@fanfold/dataflow";
+import { type Compiled, compileAccepted, timeUnitsOf } from "@fanfold/dataflow";
 import { readRecords } from "@fanfold/formats";
 import {
   collectWarnings,
@@ -215,7 +215,7 @@ interface StepHere extends Pick<SinkStepOrder, "sinkStep" | "paths" | "skipped">
   readonly warn: Warn;
 }
 
-export type SinkCode = Pick<Compiled, "sinks" | "sources">;
+export type SinkCode = Pick<Compiled, "sinks" | "sources" | "pipeline">;
 
 export function sourcesOf({ sources }: SinkCode): Pick<LoadingTransaction, "sources"> {
   return { sources: sources.flatMap(({ reader }) => (reader.kind === "source" ? reader : [])) };
@@ -233,7 +233,9 @@ export async function runSinkStep(
   const extension = extensionOf(sink);
   const take = collectWarnings(step.warn);
   const warn = sinkWarner(warnJob);
-  const transaction = extension === undefined ? plain : { ...plain, skipped, warn, ...sourcesOf(code) };
+  const timeUnits = code.pipeline && timeUnitsOf(code.pipeline, output);
+  const transaction =
+    extension === undefined ? plain : { ...plain, skipped, warn, timeUnits, ...sourcesOf(code) };
   try {
     if (sinkStep === "commit" && extension?.commit !== undefined) {
       const counts = await extension.commit(transaction, () => stepProgress()?.note());

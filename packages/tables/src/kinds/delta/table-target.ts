@@ -330,6 +330,8 @@ function problemOf(fields: readonly ColumnSpec[], partitions: readonly ColumnSpe
   const unfit = parts.find((part) => loggedFieldOf(part) === undefined);
   if (unfit?.nested !== undefined)
     return `the column "${unfit.name}" cannot be written as "json", which Delta Lake lacks; declare it as "string", and write the result of JSON.stringify`;
+  if (unfit?.type === "timestamp_ns")
+    return `the column "${unfit.name}" cannot be written as "${columnTypeText(unfit)}", because Delta Lake stores microseconds; declare it as "${columnTypeText({ ...unfit, type: "timestamp_us" })}" in the writer, which converts the times that a reader declares as "timestamp_ns"`;
   if (unfit !== undefined)
     return `the column "${unfit.name}" cannot be written as "${columnTypeText(unfit)}"`;
   const partition = partitions.find((field) => field.type === "bytes" || nestingOf(field) !== undefined);

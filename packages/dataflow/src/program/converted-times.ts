@@ -1,0 +1,121 @@
+/** Converts the exact times of an output's rows to the units that its writer declares (see `planner/time-units.ts`). */
+import {
+  FanfoldError,
+  hasFields,
+  ownField,
+  setField,
+  unitsPerMs,
+  type WriterSpec,
+  warnJob,
+} from "@fanfold/job";
+import { type PipelineSteps, type TimeChange, timeChangeOf, type UnitChange } from "@fanfold/planner";
+
+type Convert = (value: unknown) => unknown;
+
+/** The function never modifies its argument, and returns it if nothing changes. It leaves other kinds of values to the writer. */
+export function timeConverter(change: TimeChange): Convert {
+  if (change.kind === "time") return change.isKnown ? unitConverter(change) : unitWatcher(change);
+  if (change.kind === "struct") {
+    const parts = change.fields.map(([key, part]) => [key, timeConverter(part)] as const);
+    return (value) => (hasFields(value) ? withParts(value, parts) : value);
+  }
+  const convert = timeConverter(change.item);
+  if (change.kind === "list") return (value) => (Array.isArray(value) ? value.map(convert) : value);
+  const partsOf = (map: object) => Object.keys(map).map((key) => [key, convert] as const);
+  return (value) => (hasFields(value) ? withParts(value, partsOf(value)) : value);
+}
+
+/** Returns a function that gives a row of the step `of` as the writer will get it, for the steps that divide an output. */
+export function timesAsWritten(pipeline: PipelineSteps, of: number, writer: WriterSpec): Convert {
+  const change = timeChangeOf(pipeline, of, writer);
+  if (change === undefined) return (row) => row;
+  const convert = timeConverter(change);
+  return (row) => {
+    try {
+      return convert(row);
+    } catch {
+      // The output reports the row.
+      return row;
+    }
+  };
+}
+
+function withParts(value: object, parts: readonly (readonly [key: string, convert: Convert])[]): object {
+  let copy: Record<string, unknown> | undefined;
+  for (const [key, convert] of parts) {
+    const own = ownField(value, key);
+    const converted = convert(own);
+    if (Object.is(converted, own)) continue;
+    copy ??= { ...value };
+    setField(copy, key, converted);
+  }
+  return copy ?? value;
+}
+
+function unitConverter({ name, from, to }: UnitChange): Convert {
+  const isDate = to === "timestamp" || to === "date";
+  const [given, wanted] = [unitsPerMs(from), isDate ? 1n : unitsPerMs(to)];
+  const outOfRange = (time: bigint): Error =>
+    new FanfoldError(
+      "VALUE_UNSUPPORTED",
+      `the column "${name}" cannot hold the ${from} ${time}, which is outside the range of ${to}${isDate ? "" : ", the years 1677 to 2262"}; declare the column as "${from}"`,
+    );
+  let hasWarned = false;
+  const cut = (time: bigint): bigint => {
+    const step = given / wanted;
+    const rest = time % step;
+    if (rest !== 0n && !hasWarned) {
+      hasWarned = true;
+      warnJob({
+        code: "PRECISION_LOST",
+        text: `The column "${name}" is written as ${to}, which cuts digits from its times of the type ${from}, so different times may become equal. Declare a finer type in the writer, or cut them yourself in withFields().`,
+      });
+    }
+    // Division rounds toward zero, which would move a time before 1970 forward, even into the next day.
+    return time / step - (rest < 0n ? 1n : 0n);
+  };
+  return (value) => {
+    if (typeof value !== "bigint") return value;
+    const time = wanted > given ? value * (wanted / given) : cut(value);
+    const date = isDate ? new Date(Number(time)) : undefined;
+    if (date === undefined ? BigInt.asIntN(64, time) !== time : Number.isNaN(date.getTime()))
+      throw outOfRange(value);
+    return date ?? time;
+  };
+}
+
+/**
+ * For each unit, the values that are ordinary times in it but not in the other unit. The nanoseconds from 1978 to 2200
+ * lie after the year 9999 as microseconds, which proves the mistake. The microseconds from 1973 to 2200 lie in the
+ * first months of 1970 as nanoseconds, which may be right.
+ */
+const telltales = {
+  timestamp_ns: {
+    least: 253_402_300_800_000_000n,
+    most: 7_258_118_400_000_000_000n,
+    code: "TYPE_LOST",
+    reading: "after the year 9999",
+    remedy: "/ 1000n",
+  },
+  timestamp_us: {
+    least: 100_000_000_000_000n,
+    most: 7_258_118_400_000_000n,
+    code: "OUTPUT_FORM",
+    reading: "in early 1970",
+    remedy: "* 1000n",
+  },
+} as const;
+
+function unitWatcher({ name, from, to }: UnitChange): Convert {
+  const { least, most, code, reading, remedy } = telltales[from];
+  let hasWarned = false;
+  return (value) => {
+    if (hasWarned || typeof value !== "bigint" || value < least || value > most) return value;
+    hasWarned = true;
+    warnJob({
+      code,
+      text: `The column "${name}" is written as ${to}, and gets times ${reading}. If they are still the ${from} of an input, the plan has lost that type in a function: convert them there with ${remedy}.`,
+    });
+    return value;
+  };
+}
