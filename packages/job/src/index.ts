@@ -194,7 +194,7 @@ export { isJoinable, readerFacts, writerFacts } from "./formats/format-facts.js"
 export { type Guess, type GuessOptions, guess, optionsFor } from "./formats/guess.js";
 export { guessCall, withGuessCalls } from "./formats/guess-advice.js";
 export { type InArchivesOptions, inArchives } from "./formats/in-archives.js";
-export { type InFoldersOptions, inFolders } from "./formats/in-folders.js";
+export { areFolderNames, type InFoldersOptions, inFolders } from "./formats/in-folders.js";
 export { type IsoSyntax, parseIso } from "./formats/iso-date.js";
 export { jsonLines } from "./formats/json-lines.js";
 export {

@@ -6,7 +6,7 @@ import type { SchemaElement, SchemaTree } from "hyparquet";
 import type { ColumnType } from "../columns/column-types.js";
 import { converted } from "../columns/stored-values.js";
 import type { StoredCells } from "../columns/table-columns.js";
-import type { StoredColumn } from "../columns/table-rows.js";
+import type { StoredColumn, StoredType } from "../columns/table-rows.js";
 import { schemaOf } from "./parquet-schema.js";
 
 export interface FileView {
@@ -22,6 +22,8 @@ export type ViewColumn =
       readonly name: string;
       readonly stored: string | undefined;
       readonly reshape?: ((value: unknown) => unknown) | undefined;
+      /** The type of the values that `reshape` returns. The file may have other names for their parts. */
+      readonly reshaped?: StoredType["nested"];
     }
   | ({ readonly name: string } & Constant);
 
@@ -59,7 +61,7 @@ export function viewedColumns(
   const inFile = stored.filter(({ tree }) => tree !== undefined);
   return wanted.map((column) => {
     if ("values" in column) return constant(column.name, column);
-    const { name, reshape } = column;
+    const { name, reshape, reshaped } = column;
     const found =
       inFile.find((each) => each.name === column.stored) ??
       inFile.find((each) => each.name.toLowerCase() === column.stored?.toLowerCase());
@@ -69,7 +71,7 @@ export function viewedColumns(
       const own = found.conversion(asText);
       return (raw) => reshape(converted(own, raw));
     };
-    return { ...found, name, conversion };
+    return { ...found, name, conversion, type: () => ({ ...found.type(), nested: reshaped }) };
   });
 }
 

@@ -99,9 +99,13 @@ function chosenValues(column: string, values: unknown): readonly FolderValue[] {
   });
 }
 
-export function checkFolderNames(owner: string, names: readonly string[]): void {
+export function areFolderNames(names: readonly string[]): boolean {
   const isRight = (name: unknown): boolean => typeof name === "string" && /^[^._/\0][^/\0]*$/.test(name);
-  if (!Array.isArray(names) || names.length < 1 || names.length > namesMax || !names.every(isRight)) {
+  return Array.isArray(names) && names.length >= 1 && names.length <= namesMax && names.every(isRight);
+}
+
+export function checkFolderNames(owner: string, names: readonly string[]): void {
+  if (!areFolderNames(names)) {
     throw formatInvalid(
       `${owner}: specify 1 to ${namesMax} columns, whose names must not begin with "." or "_"`,
     );

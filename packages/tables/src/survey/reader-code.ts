@@ -14,10 +14,10 @@ export function readerLines(survey: Survey): readonly string[] {
 }
 
 function formatLines(survey: Survey): readonly string[] {
-  const { format, fields, folders } = survey;
+  const { format, fields, folders, partitionBy } = survey;
   const options = optionsOf(survey);
   if (fields.length === 0) return [`${format}(${Object.keys(options).length === 0 ? "" : literal(options)})`];
-  const { fields: _, ...others } = options;
+  const { fields: _, ...others }: typeof options = { ...options, ...(partitionBy && { partitionBy }) };
   return [
     `${folders === undefined ? "" : `inFolders(${literal(folders)}, `}${format}({`,
     "  fields: {",
@@ -44,12 +44,12 @@ function noteOf({ type, parts, note }: FieldGuess): string | undefined {
 
 function typeCode(field: FieldGuess): string {
   if (field.declared !== undefined) return literal(field.declared);
-  const { type, parts, digits } = expanded(field);
+  const { type, parts, digits } = expanded(field.withMaps ?? field);
   if (parts === undefined) return literal(type);
   const own = digits
     ? `decimal(${digits.join(", ")})`
-    : type.startsWith("list")
-      ? `list(${typeCode(parts[0]!)})`
+    : /^(?:list|mapOf)/.test(type)
+      ? `${type.replace("?", "")}(${typeCode(parts[0]!)})`
       : ["struct({", ...fieldLines(parts), "})"].join("\n");
   return type.endsWith("?") ? `optional(${own})` : own;
 }
@@ -57,7 +57,7 @@ function typeCode(field: FieldGuess): string {
 /** Returns the functions that the declaration of some fields calls. */
 export function nestingCalls(fields: readonly FieldGuess[]): readonly string[] {
   return fields
-    .map(expanded)
+    .map((field) => expanded(field.declared === undefined ? (field.withMaps ?? field) : field))
     .flatMap(({ type, parts }) =>
       parts === undefined
         ? []

@@ -1,5 +1,7 @@
 /** Finds the fields of a Delta table, whose log has its schema. */
 
+import { isDeepStrictEqual } from "node:util";
+import { areFolderNames } from "@fanfold/job";
 import { filesIn } from "@fanfold/stores";
 import { earlyLogs } from "../input/early-listings.js";
 import { logFolder } from "../kinds/delta/actions.js";
@@ -21,14 +23,20 @@ export async function surveyDelta(inputs: readonly string[]): Promise<Survey | u
   const snapshot = await readableSnapshot(input);
   const splits = await deltaSplits(snapshot, input, { splitBytes: Number.MAX_SAFE_INTEGER });
   const files = splits.flatMap(({ ranges }) => ranges);
-  const fields = columnsOf(snapshot).map((column) => {
-    const own = declarationOf(column.type);
-    return fieldOf(column.name, { ...own, ...noteOn(own.type) }, column.nullable);
+  const columns = columnsOf(snapshot);
+  const fields = columns.map(({ name, type, nullable }) => {
+    const [own, full] = [declarationOf(type), declarationOf(type, true)];
+    const withMaps = isDeepStrictEqual(own, full) ? {} : { withMaps: fieldOf(name, full, nullable) };
+    return fieldOf(name, { ...own, ...noteOn(own.type), ...withMaps }, nullable);
   });
+  const partitionBy = snapshot.metadata!.partitionColumns.flatMap(
+    (partition) => columns.find(({ name }) => name.toLowerCase() === partition.toLowerCase())?.name ?? [],
+  );
   return {
     format: "delta",
     options: {},
     fields,
+    ...(areFolderNames(partitionBy) && { partitionBy }),
     notes: [],
     files,
     filesSeen: files.length,

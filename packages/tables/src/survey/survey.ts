@@ -33,6 +33,8 @@ export interface FieldGuess extends Noted {
   readonly type: string;
   /** The fields of a struct, or the one element of a list. */
   readonly parts?: readonly FieldGuess[];
+  /** Set if the field has maps, which `type` reads as any value. Printed code has this form, because it can also write them. */
+  readonly withMaps?: FieldGuess;
   readonly dateFormat?: string;
   /** The user's own declaration, which replaces the guess. */
   readonly declared?: unknown;
@@ -54,6 +56,8 @@ export interface ReaderCall {
   readonly fields: readonly FieldGuess[];
   /** The partition columns, which are among the fields. */
   readonly folders?: readonly string[];
+  /** The partition columns of a Delta table. Only printed code has them, because only a writer needs them. */
+  readonly partitionBy?: readonly string[] | undefined;
   /** Set if the files are members of archives. */
   readonly archives?: ArchiveSpec | undefined;
 }

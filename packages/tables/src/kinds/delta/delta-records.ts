@@ -18,7 +18,7 @@ import { inputChanged, wholeFile } from "@fanfold/stores";
 import type { SchemaElement } from "hyparquet";
 import type { AddAction } from "./actions.js";
 import { deletedRows, type LocatedVector } from "./deletion-vector.js";
-import { type DeltaColumn, type DeltaType, hasVariant } from "./delta-schema.js";
+import { type DeltaColumn, type DeltaType, declarationOf, hasVariant } from "./delta-schema.js";
 import { partitionValue } from "./partition-values.js";
 
 /** The `details` of a range, as JSON. The `data` of its split is the table's columns. */
@@ -138,7 +138,12 @@ function viewOf(
   return columns.map((column) =>
     column.isPartition
       ? { name: column.name, ...partitionValue(column, partition[column.stored]) }
-      : { name: column.name, stored: storedName(column), reshape: reshapeOf(column.type, storedName) },
+      : {
+          name: column.name,
+          stored: storedName(column),
+          reshape: reshapeOf(column.type, storedName),
+          reshaped: declarationOf(column.type),
+        },
   );
 }
 

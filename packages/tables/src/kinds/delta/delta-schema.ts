@@ -101,12 +101,20 @@ export function scalarTypeOf(type: DeltaType): ColumnSpec["type"] {
   return writtenTypes.get(readAlike.get(type) ?? type) ?? exactTypeOf(type) ?? "any";
 }
 
-/** Returns the type that reads all values of a Delta type, without a `?`. */
-export function declarationOf(type: DeltaType): Omit<StoredPart, "name"> {
-  if (typeof type === "string" || type.type === "map") return { type: scalarTypeOf(type) };
-  if (type.type === "array")
-    return listOf(storedPart("", declarationOf(type.elementType), type.containsNull));
-  const parts = type.fields.map((field) => storedPart(field.name, declarationOf(field.type), field.nullable));
+/**
+ * Returns the type that reads all values of a Delta type, without a `?`.
+ * @param namesMaps whether a map with keys of text is a `mapOf`, which can also be written
+ */
+export function declarationOf(type: DeltaType, namesMaps = false): Omit<StoredPart, "name"> {
+  if (typeof type === "string") return { type: scalarTypeOf(type) };
+  const partOf = (name: string, part: DeltaType, isOptional: boolean): StoredPart =>
+    storedPart(name, declarationOf(part, namesMaps), isOptional);
+  if (type.type === "map")
+    return namesMaps && type.keyType === "string"
+      ? { type: "mapOf", parts: [partOf("", type.valueType, type.valueContainsNull)] }
+      : { type: "any" };
+  if (type.type === "array") return listOf(partOf("", type.elementType, type.containsNull));
+  const parts = type.fields.map((field) => partOf(field.name, field.type, field.nullable));
   return parts.length === 0 ? { type: "any" } : { type: "struct", parts };
 }
 
