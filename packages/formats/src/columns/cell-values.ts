@@ -96,6 +96,18 @@ export function cellValue(
   throw problem(`${shown(text, field)}, not ${typeNamed(field)}${advice(content, field, options)}`);
 }
 
+/** Like `cellValue`, for a type that the user has declared. A boolean may then be `1` or `0`, which would contradict a guess. */
+export function declaredCellValue(
+  text: string,
+  field: FieldSpec,
+  options: CellOptions,
+  problem: CellProblem,
+): unknown {
+  const digit = field.type === "boolean" ? text.trim() : "";
+  const isBit = (digit === "1" || digit === "0") && options.nulls?.includes(digit) !== true;
+  return isBit ? digit === "1" : cellValue(text, field, options, problem);
+}
+
 /**
  * Removes the currency from an amount, and converts accounting notations for negative amounts to a leading
  * minus.

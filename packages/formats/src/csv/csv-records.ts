@@ -14,7 +14,7 @@ import {
 import type { FieldLayout, RecordBatch } from "@fanfold/records";
 import { type LineBlock, recordTooLarge } from "@fanfold/stores";
 import type { CellOptions } from "../columns/cell-values.js";
-import { cellValue } from "../columns/cell-values.js";
+import { declaredCellValue } from "../columns/cell-values.js";
 import { ColumnNames } from "../columns/column-names.js";
 import { absentToWarnOf, seenColumns } from "../columns/optional-columns.js";
 import type { RecordMaker } from "../columns/record-makers.js";
@@ -386,7 +386,7 @@ export class CsvRecords {
     const values = fields.map((field, index) => {
       const text = row[columnsOfFields[index]!];
       if (text !== undefined)
-        return late ? late.valueOf(text, index, problem) : cellValue(text, field, cells, problem);
+        return late ? late.valueOf(text, index, problem) : declaredCellValue(text, field, cells, problem);
       if (field.isOptional) return undefined;
       throw problem(missingColumn([field], dialect.columns));
     });

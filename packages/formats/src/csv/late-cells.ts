@@ -22,6 +22,7 @@ import {
   type CellProblem,
   cellValue,
   currencyIn,
+  declaredCellValue,
   nullText,
   numberTextOf,
 } from "../columns/cell-values.js";
@@ -101,7 +102,7 @@ export class LateCells {
     const field = this.#fields[index]!;
     const sampled = this.#sampled[index];
     const { cells } = this.#style;
-    if (sampled === undefined) return cellValue(given, field, cells, problem);
+    if (sampled === undefined) return declaredCellValue(given, field, cells, problem);
     // Within the sample, no cell of such a field would have mattered.
     if (!this.#areRead[index] && !this.#skipsMalformed) return field.isOptional ? undefined : given;
     if (field.type === "string") {

@@ -13,7 +13,7 @@ import {
 } from "@fanfold/job";
 import type { Column as BatchColumn, RecordBatch } from "@fanfold/records";
 import { inputName } from "@fanfold/stores";
-import { cellValue } from "../columns/cell-values.js";
+import { cellValue, declaredCellValue } from "../columns/cell-values.js";
 import { cutTimesMessage } from "../columns/cut-times.js";
 import { ColumnsBatch } from "../columns/table-columns.js";
 import { boundsOfValue, type FieldBounds, mayMatch } from "../columns/value-bounds.js";
@@ -84,7 +84,7 @@ export function folderMayMatch(
         const text = texts.get(name)!;
         const own = text === null || folderNulls(reader, name).includes(text) ? null : text;
         const problem = (reason: string): FanfoldError => new FanfoldError("RECORD_MALFORMED", reason);
-        bounds.set(name, boundsOfValue(valueOfText(own, columnOf(reader, name), problem)));
+        bounds.set(name, boundsOfValue(valueOfText(own, columnOf(reader, name), problem, reader)));
       }
     } catch {
       // The folder name is malformed. The task that reads it reports the error.
@@ -145,7 +145,7 @@ export class FolderColumns {
         const isNull = text === null || folderNulls(this.#reader, column.name).includes(text);
         if (!isNull && text === duckdbNull && this.#reader.folders?.nulls === undefined)
           this.#warnOfNull(column);
-        const value = valueOfText(isNull ? null : text, column, problem);
+        const value = valueOfText(isNull ? null : text, column, problem, this.#reader);
         if (isDateObject(value) && /\.\d{3}0*[1-9]/.test(text!))
           warnOnce(this.#reader, {
             code: "PRECISION_LOST",
@@ -179,6 +179,7 @@ function valueOfText(
   text: string | null,
   column: Column,
   problem: (reason: string) => FanfoldError,
+  { guessed }: ReaderSpec,
 ): unknown {
   if (text === null) {
     if (column.isOptional) return undefined;
@@ -194,7 +195,8 @@ function valueOfText(
     problem(
       reason.replace("use csv({ nulls", "use inFolders(…, { nulls").replace(/[;,] [^;,]*csv\(\{.*/, ""),
     );
-  if (type !== "date" && type !== "timestamp") return cellValue(text, { ...column, type }, {}, ofFolder);
+  const parse = guessed?.sampled?.some(({ name }) => name === column.name) ? cellValue : declaredCellValue;
+  if (type !== "date" && type !== "timestamp") return parse(text, { ...column, type }, {}, ofFolder);
   const date = folderDate(text);
   if (Number.isNaN(date.getTime())) throw problem(`${column.name}=${text} is not a date such as 2026-12-21`);
   if (type === "date" && !isWholeDay(date))

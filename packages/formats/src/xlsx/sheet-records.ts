@@ -1,6 +1,6 @@
 /** Converts the rows of a sheet to records. */
 import { FanfoldError, type FieldSpec, isDateObject, type Warn } from "@fanfold/job";
-import { cellValue, nullText, typeNamed } from "../columns/cell-values.js";
+import { declaredCellValue, nullText, typeNamed } from "../columns/cell-values.js";
 import { absentToWarnOf, seenColumns } from "../columns/optional-columns.js";
 import type { ReaderOf } from "../format.js";
 import { quotedStart } from "../quoted-start.js";
@@ -123,7 +123,7 @@ export class SheetRecords {
     if (isGuessed && field.dateFormat === undefined && !(type === "number" && isNumberCell(text)))
       throw misfit();
     // The advice of CSV names options that only that format has.
-    return cellValue(text, field, {}, (reason) =>
+    return declaredCellValue(text, field, {}, (reason) =>
       isGuessed || /csv\(\{ (?!dateFormat)/.test(reason)
         ? misfit()
         : problem(reason.replaceAll("csv({", "xlsx({")),
