@@ -143,7 +143,7 @@ export function adviceOn(given: string): string {
   if (/^postgres(?:ql)?$/.test(scheme))
     return " A database is not a path: declare the input with postgres().";
   if (/^(?:mysql|mariadb)$/.test(scheme))
-    return ' A database is not a path: read it with the package mysql2, as in from(connection.query("SELECT * FROM orders").stream()). A job needs defineSource(), and writeBatches() writes.';
+    return " A database is not a path: read it with the package mysql2, as the recipe in docs/extending.md shows. A job needs defineSource(), and writeBatches() writes.";
   if (/^mongodb(?:\+srv)?$/.test(scheme))
     return ' A database is not a path: read a cursor of the package mongodb, as in from(client.db().collection("orders").find()). A job needs defineSource(), and writeBatches() writes.';
   return scheme === "hf" ? " For Hugging Face, give the https:// URL of a file." : "";
