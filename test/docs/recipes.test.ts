@@ -59,7 +59,7 @@ describe.skipIf(!hasPython(["duckdb"], "the SQL of the recipes"))("the recipe", 
     expect(linesOf(rows)).toEqual(linesOf(await askDuckDb(sql)));
   });
 
-  it("of a type 2 dimension starts without a table, and can be repeated or corrected", async () => {
+  it("of a type 2 dimension starts without a table, can repeat or correct its latest day, and refuses earlier ones", async () => {
     writeFileSync(join(dir, "dimension.ts"), dimensionScript);
     const { addDay } = await import(join(dir, "dimension.ts"));
     const table = join(dir, "customers");
@@ -76,6 +76,10 @@ describe.skipIf(!hasPython(["duckdb"], "the SQL of the recipes"))("the recipe", 
       await askDuckDb(`COPY (SELECT id, town FROM lists WHERE day = '${day}') TO '${file}'`);
       await addDay(table, file, new Date(day));
     }
+    for (const day of ["2026-05-01", "2026-05-02"])
+      await expect(addDay(table, join(dir, `${day}.csv`), new Date(day))).rejects.toThrow(
+        `has changes after ${day}`,
+      );
     const versions = await askDuckDb(`
       WITH runs AS (SELECT *, day - (row_number() OVER (PARTITION BY id, town ORDER BY day))::int AS run FROM lists)
       SELECT id, town, min(day) AS since, nullif(max(day) + 1, DATE '2026-05-04') AS until FROM runs GROUP BY id, town, run`);
