@@ -1,6 +1,6 @@
 /** The operators of `rename` and `drop`. */
-import { FanfoldError } from "@fanfold/job";
-import { renamedFields, type StepOf } from "@fanfold/planner";
+import { FanfoldError, generated } from "@fanfold/job";
+import { fieldsReadBy, renamedFields, type Step, type StepOf } from "@fanfold/planner";
 import { checkOfFields } from "../codegen/named-fields.js";
 import type { OperatorKind } from "../codegen/operator.js";
 import { newRowsTo } from "../codegen/own-rows.js";
@@ -21,9 +21,10 @@ export const rename: OperatorKind<StepOf<"rename" | "drop">> = {
       }
     };
     const nameOf = (field: string): string | undefined => sourcesOf([field])[0]?.[0];
+    const inOrder = plannedOrder(step, at.pipeline.steps);
     const makers = new ByFields(label, (names, isCommon) =>
       reshaper(
-        sourcesOf(names).map(([name, field]) => ({ name, from: 0, field })),
+        sourcesOf(inOrder(names)).map(([name, field]) => ({ name, from: 0, field })),
         { nameOf },
         isCommon,
       ),
@@ -48,3 +49,29 @@ export const rename: OperatorKind<StepOf<"rename" | "drop">> = {
     };
   },
 };
+
+/**
+ * An object lists a field such as `2026` first, wherever it was added. Generated code has no object between its steps,
+ * so such a field keeps its planned place when it is renamed. Returns the function that gives the same order without
+ * generated code.
+ */
+function plannedOrder(
+  { of, fields }: StepOf<"rename" | "drop">,
+  steps: readonly Step[],
+): (names: readonly string[]) => readonly string[] {
+  const isNeeded =
+    fields.some((field) => /^\d+$/.test(field)) && givesCells(steps, of) && !generated("return true;");
+  if (!isNeeded) return (names) => names;
+  const planned = [...(steps[of]!.schema?.keys() ?? [])];
+  return (names) =>
+    names.every((name) => planned.includes(name)) ? planned.filter((name) => names.includes(name)) : names;
+}
+
+/** Whether generated code passes on the fields of a step's rows without creating an object. */
+function givesCells(steps: readonly Step[], id: number): boolean {
+  const step = steps[id]!;
+  if (step.type === "filter") return fieldsReadBy(step.run) !== undefined && givesCells(steps, step.of);
+  if (step.type === "withFields" || step.type === "rename" || step.type === "drop")
+    return givesCells(steps, step.of);
+  return ["input", "select", "groupBy", "joinOn"].includes(step.type);
+}
