@@ -17,6 +17,8 @@ export interface FileColumns {
   readonly absent: readonly string[];
   /** Set if a function has just read an undeclared field that the file lacks. The warning is due unless it allows for that. */
   readonly read?: { readonly field: string; readonly warning: Warning };
+  /** Set for a file that is written. `names` are then its declared columns, and `absent` those that no row has. */
+  readonly unusedText?: ((column: string) => string) | undefined;
 }
 
 type Collector = Warn & { onColumns?: ((file: FileColumns) => void) | undefined };

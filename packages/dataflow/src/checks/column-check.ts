@@ -1,6 +1,7 @@
 /** Observes which of the columns that a job may need are in the files of a task. Only the whole stage can tell that no file has one. */
 import {
   type FileColumns,
+  hashOf,
   nearestField,
   noSuchField,
   type Warning,
@@ -28,12 +29,13 @@ export function columnCheck(observer: Observer, needs: ColumnNeeds | undefined):
         observer.add({ type: "absent", step, field, code, text: text.slice(0, textCharsMax) });
   });
   return (file) => {
-    const { others, read } = file;
+    const { others, read, unusedText } = file;
     if (read !== undefined) {
       const code = codeOfRead(read.field, file.names, needs);
       if (code !== undefined) warnJob({ ...read.warning, code });
       return;
     }
+    if (unusedText !== undefined) return observeWritten(observer, file, unusedText);
     if (others && file.present.length + file.absent.length > 0 && headers.size < headersMax)
       headers.set(JSON.stringify([file.absent, others]), { absent: file.absent, others });
     for (const field of file.present) present.add(field);
@@ -63,4 +65,20 @@ function codeOfRead(
   if (codes === undefined || codes.includes("FIELD_MISSING")) return "FIELD_MISSING";
   if (codes.length > 0) return codes.find((code) => code !== undefined);
   return nearestField(field, names) === undefined ? "FIELD_UNCHECKED" : "FIELD_MISSING";
+}
+
+/** A file does not know its output, so files count together if they have the same format and columns. */
+function observeWritten(observer: Observer, file: FileColumns, textOf: (column: string) => string): void {
+  const step = `the output ${hashOf(JSON.stringify([file.kind, file.names]), 0)}`;
+  // Observations go to the log, so the usual file makes only one.
+  if (file.absent.length === 0) observer.add({ type: "has", step, field: "", isAll: true });
+  else for (const field of file.present) observer.add({ type: "has", step, field });
+  for (const field of file.absent)
+    observer.add({
+      type: "absent",
+      step,
+      field,
+      code: "FIELD_MISSING",
+      text: textOf(field).slice(0, textCharsMax),
+    });
 }

@@ -51,6 +51,7 @@ export function storedColumnsOf(
         declared: declarationOf(fields[index]!, Type),
         nested: nestedTypeOf(fields[index]!, Type),
         hasNulls: fields[index]!.nullable,
+        ...(type.typeId === Type.Null && { isNull: true }),
       }),
       hasDecimals: hasType(type, Type, Type.Decimal),
       isInt64: type.typeId === Type.Int && type.bitWidth >= 64,

@@ -26,6 +26,8 @@ export interface StoredType {
   readonly declared: string;
   /** A more exact type than `any`, if the column has one. */
   readonly nested?: Omit<StoredPart, "name"> | undefined;
+  /** Set for the null type, which a column gets in a file where it has no value. */
+  readonly isNull?: boolean;
   /** False only if the file's metadata proves that there are no nulls. */
   readonly hasNulls: boolean;
 }

@@ -1,14 +1,20 @@
+import { type ColumnSpec, reportColumns } from "@fanfold/job";
 import type { ColumnBatch } from "@fanfold/records";
 import { warnOnce } from "../reader-warning.js";
 import { isFields } from "./json-text.js";
 
+interface Writer {
+  readonly kind: string;
+  readonly fields?: readonly ColumnSpec[];
+}
+
 export class UnusedColumns {
-  readonly #writer: { readonly kind: string };
+  readonly #writer: Writer;
   readonly #names: readonly string[];
   #unused: readonly number[];
   #hasRows = false;
 
-  constructor(writer: { readonly kind: string }, names: readonly string[] = []) {
+  constructor(writer: Writer, names: readonly string[] = []) {
     this.#writer = writer;
     this.#names = names;
     this.#unused = [...names.keys()];
@@ -40,11 +46,25 @@ export class UnusedColumns {
     if (!this.#unused.every(isUnused)) this.#unused = this.#unused.filter(isUnused);
   }
 
+  /** Leaves the warning to the stage if there is one, because other files may have the column. */
   warn(): void {
-    for (const index of this.#hasRows ? this.#unused : []) {
-      const name = JSON.stringify(this.#names[index]);
-      const message = `the column ${name} is empty in a whole file, because no row has a field of that name; check its spelling, or name it "key" if it is for the key of a pair`;
-      warnOnce(this.#writer, { code: "FIELD_MISSING", topic: `unused ${name}`, text: message });
-    }
+    if (!this.#hasRows || this.#names.length === 0) return;
+    const [{ kind, fields }, names] = [this.#writer, this.#names];
+    const absent = this.#unused.map((index) => names[index]!);
+    // A required column is in all files.
+    const optional = fields?.filter(({ isOptional }) => isOptional).map(({ name }) => name) ?? names;
+    const present = optional.filter((name) => !absent.includes(name));
+    const unusedText = (name: string): string => `${kind}: ${unusedMessage(name, "all files")}`;
+    if (reportColumns({ kind, names, present, absent, unusedText })) return;
+    for (const name of absent)
+      warnOnce(this.#writer, {
+        code: "FIELD_MISSING",
+        topic: `unused ${name}`,
+        text: unusedMessage(name, "a whole file"),
+      });
   }
+}
+
+function unusedMessage(name: string, where: string): string {
+  return `the column ${JSON.stringify(name)} is empty in ${where}, because no row has a field of that name; check its spelling, or name it "key" if it is for the key of a pair`;
 }

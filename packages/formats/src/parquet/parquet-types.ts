@@ -54,6 +54,7 @@ function plainTypeOf(tree: SchemaTree, { row_groups: groups }: FileMetaData): St
     ),
   );
   const nulls = { hasNulls: hasNulls && repetition !== "REQUIRED" };
+  if (tree.element.logical_type?.type === "NULL") return { declared: "any", isNull: true, ...nulls };
   if (isFlat(tree)) return { declared: leafType(tree.element), ...nulls };
   const item = itemOf(tree);
   if (item === undefined || !isFlat(item)) return { declared: "any", ...nulls };

@@ -35,9 +35,9 @@ export type Observation = { readonly step: string } & (
   | { readonly type: "absent"; readonly field: string; readonly code: WarningCode; readonly text: string }
   /**
    * A task has seen a row with this field. If an aggregator takes a function instead of a field, `field` names the
-   * aggregator, such as `sum()`.
+   * aggregator, such as `sum()`. With `isAll`, it has seen all fields that the step asks for.
    */
-  | { readonly type: "has"; readonly field: string }
+  | { readonly type: "has"; readonly field: string; readonly isAll?: true }
   /**
    * No row of a task had the field. `others` lists the fields of the task's first row, and is absent if an
    * aggregator takes a function instead of a field.
@@ -160,7 +160,10 @@ function notDeterministic(step: string): string {
 function lackingFields<T extends "lacks" | "absent">(stage: ObservedStage, type: T): Counted<T>[] {
   const present = countedOf(stage, "has");
   return countedOf(stage, type).filter(
-    (each) => !present.some((has) => has.step === each.step && "field" in each && has.field === each.field),
+    (each) =>
+      !present.some(
+        (has) => has.step === each.step && "field" in each && (has.isAll || has.field === each.field),
+      ),
   );
 }
 

@@ -35,6 +35,10 @@ function commonType(types: readonly StoredType[]): TypeGuess {
   const note = `the files have different types: ${all.join(", ")}`;
   // Without a type, integers and fractions are both numbers.
   const areNumbers = all.every((type) => /^(?:int32|number|bigint|float32|any)$/.test(type));
+  const typed = types.filter(({ isNull }) => !isNull);
+  // Bigints and typed arrays would be other values than `any` gives, and programs may compute with those.
+  if (!areNumbers && typed.length < types.length && !all.some((type) => /^(?:bigint|float32)/.test(type)))
+    return commonType(typed);
   return { type: "any", ...noted(areNumbers ? note : warning("TYPES_MIXED", `${note}; declare the field`)) };
 }
 
