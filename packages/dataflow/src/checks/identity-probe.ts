@@ -1,7 +1,6 @@
 /** Notices `===` on objects in fields whose types the plan does not know, by the values of the rows. */
 import { Decimal, hashOf, isDateObject, isMissing, warnJob } from "@fanfold/job";
 import { comparedFields, type PipelineSteps, type Trap, warningWithLine } from "@fanfold/planner";
-import type { Operator } from "../codegen/row-code.js";
 
 /** A task looks at so many rows. */
 const rowsMax = 10_000;
@@ -31,17 +30,9 @@ export class IdentityProbe {
     this.isOpen = this.#traps.length > 0 && ++this.#rows < rowsMax;
   }
 
-  /** Returns an operator that only looks at its rows. */
-  operator(): Operator {
-    const fields = new Set(this.#traps.flatMap(({ field, other }) => [field!, other ?? []].flat()));
-    const push = (row: unknown): void => {
-      if (this.isOpen) this.see((field) => dataOf(row, field));
-    };
-    return {
-      push,
-      generate: (row, code) =>
-        code.line(`if (${code.bind(this)}.isOpen) ${code.bind(push)}(${code.part(row, fields)});`),
-    };
+  /** The fields that `see` reads. */
+  get fields(): ReadonlySet<string> {
+    return new Set(this.#traps.flatMap(({ field, other }) => [field!, other ?? []].flat()));
   }
 }
 

@@ -2,7 +2,6 @@
 import type { StepExchange } from "@fanfold/job";
 import { isPersisted, kindOf, nameOf, type StageWork, type Step } from "@fanfold/planner";
 import { type Demand, demandOfAll } from "../calls/flow.js";
-import { IdentityProbe } from "../checks/identity-probe.js";
 import { columnOutput } from "../codegen/column-output.js";
 import { unkeyedRows } from "../codegen/keyed-rows.js";
 import {
@@ -24,6 +23,7 @@ import { watchingGuessedRows } from "./guessed-json.js";
 import { operatorOf } from "./known-operators.js";
 import { watchingLostFields } from "./lost-fields.js";
 import { parsingLines } from "./parsed-lines.js";
+import { probingRows } from "./probed-rows.js";
 import { digesting, storingIfPlain } from "./recomputed-rows.js";
 import { savingRows } from "./saved-rows.js";
 import { selectionOf } from "./selection.js";
@@ -207,16 +207,10 @@ export class StageChain {
 
   /** Shows the rows of `parent` to a probe, if the functions of the step `id` compare their fields. */
   #probe(id: number, parent: number): void {
-    const { pipeline } = this.#place;
-    // A join shows its pairs to a probe of its own.
-    const probe = pipeline.steps[id]!.type === "joinOn" ? undefined : new IdentityProbe(pipeline, id);
-    if (probe?.isOpen)
-      this.#consumers.get(parent)!.unshift({
-        operator: probe.operator(),
-        mayModify: false,
-        isCheck: true,
-        demand: this.#demandFor([parent]),
-      });
+    const operator = probingRows(this.#place.pipeline, id);
+    if (operator === undefined) return;
+    const demand = this.#demandFor([parent]);
+    this.#consumers.get(parent)!.unshift({ operator, demand, mayModify: false, isCheck: true });
   }
 
   #writerOf(exchange: StepExchange, emit: EmitFunction): Consumer {
