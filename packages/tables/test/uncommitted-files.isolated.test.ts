@@ -48,18 +48,25 @@ const folders: Record<string, Record<string, string>> = {
     "_spark_metadata/1.compact": batch(part(2)),
   },
   retried: { ...data(part(1), part(2)), "_spark_metadata/0": batch(part(2)) },
+  restarted: { ...data(part(1), part(2)), "_spark_metadata/0": batch(part(2)) },
+  "briefly-retained": { ...data(part(1), part(2)), "_spark_metadata/9.compact": batch(part(2)) },
+  "lost-later": {
+    ...data(`d=1/${part(1)}`, `d=2/${part(3)}`),
+    "_spark_metadata/0": batch(`d=1/${part(1)}`, `d=2/${part(2)}`, `d=2/${part(3)}`),
+  },
   rewritten: {
     ...data(`d=1/${part(8)}`, `d=2/${part(3)}`),
     "_spark_metadata/0": batch(`d=1/${part(1)}`, `d=1/${part(2)}`, `d=2/${part(3)}`),
   },
   "half-rewritten": { ...data(part(2), part(8)), "_spark_metadata/0": batch(part(1), part(2)) },
   ...Object.fromEntries(
-    ["backfilled", "running"].map((name) => [
+    ["backfilled", "running", "appended"].map((name) => [
       name,
       {
         ...data(`d=1/${part(1)}`, `d=1/${part(2)}`, `d=2/${part(3)}`),
         "_spark_metadata/0": batch(`d=1/${part(1)}`),
         "_spark_metadata/1": batch(`d=1/${part(2)}`),
+        ...(name === "appended" && { _SUCCESS: "" }),
       },
     ]),
   ),
@@ -87,8 +94,10 @@ const ages: Record<string, number> = {
   [`retained/${part(1)}`]: 3_000,
   [`retained/${part(2)}`]: 1,
   [`retried/${part(1)}`]: 2,
+  [`restarted/${part(1)}`]: 3_000,
+  [`briefly-retained/${part(1)}`]: 2,
   ...Object.fromEntries(
-    Object.entries({ backfilled: 600, running: 1 }).flatMap(([name, age]) => [
+    Object.entries({ backfilled: 600, running: 1, appended: 1 }).flatMap(([name, age]) => [
       [`${name}/d=1/${part(1)}`, age + 1],
       [`${name}/_spark_metadata/0`, age + 1],
       [`${name}/d=1/${part(2)}`, age],
@@ -174,11 +183,15 @@ describe.each([
     ["bricks-lost/part-00000*", [tid(2)], ["DATA_LEFT_OUT"]],
     ["bricks/day=1/part-00001*", [], ["EXTRAS_LEFT_OUT", "INPUT_EMPTY"]],
     ["bricks-restored", [], ["DATA_LEFT_OUT", "DATA_LEFT_OUT", "INPUT_EMPTY"]],
-    ["retained", [part(1), part(2), part(3)], ["INPUT_REPEATED", "EXTRAS_LEFT_OUT"]],
+    ["retained", [part(1), part(2), part(3)], ["EXTRAS_LEFT_OUT", "INPUT_REPEATED"]],
     ["just-retained", [part(1), part(2)], ["EXTRAS_LEFT_OUT"]],
     ["retried", [part(2)], ["EXTRAS_LEFT_OUT"]],
-    ["rewritten", [part(8), part(3)], []],
-    ["half-rewritten", [part(2)], ["EXTRAS_LEFT_OUT", "DATA_LEFT_OUT"]],
+    ["restarted", [part(2)], ["DATA_LEFT_OUT"]],
+    ["briefly-retained", [part(2)], ["DATA_LEFT_OUT"]],
+    ["lost-later", [part(1), part(3)], ["DATA_LEFT_OUT"]],
+    ["appended", [part(1), part(2)], ["DATA_LEFT_OUT"]],
+    ["rewritten", [part(8), part(3)], ["INPUT_REPEATED"]],
+    ["half-rewritten", [part(2)], ["DATA_LEFT_OUT", "EXTRAS_LEFT_OUT"]],
     ["backfilled", [part(1), part(2)], ["DATA_LEFT_OUT"]],
     ["running", [part(1), part(2)], ["EXTRAS_LEFT_OUT"]],
     ["d=7", [part(2)], ["EXTRAS_LEFT_OUT"]],
@@ -188,6 +201,20 @@ describe.each([
     ["gap", [part(1), part(2)], ["INPUT_REPEATED"]],
   ])("%s gives the files that count", async (input, names, codes) => {
     expect(await listed(`${root}/${input}`)).toEqual([names, codes]);
+  });
+
+  test.each([
+    ["rewritten", [part(3)], ["DATA_LEFT_OUT"]],
+    ["retained", [part(3)], ["EXTRAS_LEFT_OUT"]],
+    ["lost-later", [part(3)], ["EXTRAS_LEFT_OUT"]],
+  ])("a load of %s that has read the first two files takes no rows twice", async (input, names, codes) => {
+    const isNew = (path: string): boolean => !path.endsWith(part(1)) && !path.endsWith(part(2));
+    const choose = async (files: readonly { path: string }[]) =>
+      new Set(files.map(({ path }) => path).filter(isNew));
+    expect(await listed(`${root}/${input}`, { selection: { mayBeEmpty: true, choose } })).toEqual([
+      names,
+      codes,
+    ]);
   });
 
   test("a guess names an Iceberg table, and how to read it", async () => {

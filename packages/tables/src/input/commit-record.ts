@@ -8,10 +8,11 @@ import { filesAt } from "@fanfold/stores";
  * - `uncommitted`: the record matches its folder, and shows that the file does not count.
  * - `unclear`: the file does not count by the record, but the record may not cover it.
  * - `earlier`: the file is from before the record, so it is read.
- * - `expired`: the file is gone, like all that were committed before it in its folder.
+ * - `rewritten`: the file has taken the place of all recorded ones in its folder.
+ * - `expired`: the file is gone, like all that were committed before it.
  * - `absent`: the file is gone.
  */
-export type Finding = "uncommitted" | "unclear" | "earlier" | "expired" | "absent";
+export type Finding = "uncommitted" | "unclear" | "earlier" | "rewritten" | "expired" | "absent";
 
 /** By path. */
 export type Findings = ReadonlyMap<string, Finding>;

@@ -93,6 +93,7 @@ async function listOnce(
     }
   }
   for await (const { input, found, paths } of options.selection ? selected(findAll(), options) : findAll()) {
+    for (const warning of commits.warningsAbout(paths)) options.warn?.(warning);
     const added: string[] = [];
     // Each file on a disk is opened now, so that an unreadable one is reported before any task runs.
     const plan = async (path: string): Promise<PlannedFile | undefined> => {

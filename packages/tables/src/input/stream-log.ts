@@ -21,6 +21,8 @@ import { streamLogName } from "./ignored-names.js";
 const streamFile = /^part-\d+-[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/;
 /** A failed try of the first batch is at most this much older than the files that were committed. */
 const retryMsMax = 10 * 60_000;
+/** Stores give times in whole seconds. */
+const clockStepMs = 1_000;
 /** A running batch may take this many times as long as the others. */
 const slownessMax = 10;
 
@@ -54,27 +56,32 @@ export function streamFolders({ paths, stateOf }: Listed, streams: Iterable<stri
 async function compared(root: string, listed: Listed): Promise<Findings> {
   const log = await readLog(root);
   const isLogged = (path: string): boolean => log.entries.has(nameOf(path));
-  const unlogged = new Set(listed.paths.filter((path) => !isLogged(path)));
-  const compactMs = log.batches.findLast(({ isCompact }) => isCompact)?.modifiedMs ?? 0;
-  if ([...unlogged].some((path) => timeOf(path, listed) <= compactMs)) {
-    const dropped = await namesEverLogged(log);
-    for (const path of unlogged) if (dropped.has(nameOf(path))) unlogged.delete(path);
-  }
+  const unlogged = listed.paths.filter((path) => !isLogged(path));
+  const judge = unlogged.length === 0 ? undefined : await judgeOf(root, log, listed, unlogged);
   const loggedIn = namesByFolder(root, log, listed.paths.find(isLogged));
-  const judge = unlogged.size === 0 ? undefined : judgeByTime(log, listed, unlogged);
+  const names = new Set(listed.paths.map(nameOf));
+  const order = [...log.entries.keys()];
+  const oldest = new Set(
+    order.slice(
+      0,
+      Math.max(
+        0,
+        order.findIndex((name) => names.has(name)),
+      ),
+    ),
+  );
   const findings = new Map<string, Finding>();
   await inParallel([...byFolder(listed.paths, folderOf)], requestsAtATime, async ([folder, paths]) => {
     const logged = loggedIn.get(folder) ?? [];
-    const names = new Set(paths.map(nameOf));
     const present = logged.every((name) => names.has(name)) ? names : await namesIn(folder, "");
-    const firstPresent = logged.findIndex((name) => present.has(name));
-    // Another job has rewritten the folder.
-    if (logged.length > 0 && firstPresent < 0) return;
     const gone = logged.filter((name) => !present.has(name));
-    for (const [at, name] of gone.entries())
-      findings.set(folder + name, at < firstPresent ? "expired" : "absent");
-    const isMatched = logged.length > 0 && gone.length === 0;
-    for (const path of paths) if (unlogged.has(path)) findings.set(path, judge!(path, isMatched));
+    const isRewritten = gone.length > 0 && gone.length === logged.length;
+    for (const name of isRewritten ? [] : gone)
+      findings.set(folder + name, oldest.has(name) ? "expired" : "absent");
+    for (const path of paths.filter((each) => !isLogged(each))) {
+      const finding = isRewritten ? "rewritten" : judge!(path, logged.length > 0 && gone.length === 0);
+      if (finding !== undefined) findings.set(path, finding);
+    }
   });
   return findings;
 }
@@ -103,25 +110,38 @@ function namesByFolder(
   return byFolder([...entries.keys()], listedFolder);
 }
 
-/** Returns the finding for an unlogged file, given how the log describes its folder. */
-function judgeByTime(
-  { entries, batches }: StreamLog,
+/** Returns a function that judges an unlogged file by its time. It returns undefined for one that was committed. */
+async function judgeOf(
+  root: string,
+  log: StreamLog,
   listed: Listed,
-  unlogged: ReadonlySet<string>,
-): (path: string, isFolderMatched: boolean) => Finding {
-  const logged = listed.paths.find((path) => entries.has(nameOf(path)));
+  unlogged: readonly string[],
+): Promise<(path: string, isFolderMatched: boolean) => Finding | undefined> {
+  const { entries, batches } = log;
+  const byName = new Map(listed.paths.map((path) => [nameOf(path), path]));
+  const logged = byName.get([...entries.keys()].find((name) => byName.has(name)) ?? "");
   const loggedMs = logged === undefined ? Number.POSITIVE_INFINITY : timeOf(logged, listed);
   let firstMs = Math.min(batches[0]?.modifiedMs ?? Number.NEGATIVE_INFINITY, loggedMs);
   for (const { modificationTime } of entries.values())
     firstMs = Math.min(firstMs, modificationTime || firstMs);
-  const hasHistory = [...unlogged].some((path) => timeOf(path, listed) < firstMs - retryMsMax);
+  const leadMs = unlogged.reduce((most, path) => Math.max(most, firstMs - timeOf(path, listed)), -Infinity);
   // The times of copied files do not show whether their entries have been dropped.
-  const isCopy = loggedMs - (entries.get(nameOf(logged ?? ""))?.modificationTime || loggedMs) > retryMsMax;
-  const mayHideHistory = isCopy && batches.some(({ isCompact }) => isCompact);
+  const isCopy = loggedMs - (entries.get(nameOf(logged ?? ""))?.modificationTime || loggedMs) > clockStepMs;
+  // Retention drops only the oldest entries.
+  const dropped = leadMs >= 0 || isCopy ? await namesDropped(log) : new Set<string>();
+  const isWhole = dropped.size === 0 && (batches[0]?.number ?? 0) === 0;
+  const isHistory = dropped.size > 0 || (!isWhole && leadMs > retryMsMax);
+  const isRunning = (timeMs: number): boolean => isOfNextBatch(timeMs, batches);
+  // A job that is no stream leaves this marker.
+  const hasOtherWriter =
+    unlogged.some((path) => isRunning(timeOf(path, listed))) && (await namesIn(root, "_SUCCESS")).size > 0;
   return (path, isFolderMatched) => {
+    if (dropped.has(nameOf(path))) return undefined;
     const timeMs = timeOf(path, listed);
-    if (hasHistory && timeMs < firstMs) return "earlier";
-    return !mayHideHistory && (isFolderMatched || isOfNextBatch(timeMs, batches)) ? "uncommitted" : "unclear";
+    if (timeMs < firstMs && isHistory) return "earlier";
+    if ((isCopy && !isWhole) || (timeMs < firstMs && leadMs > (isWhole ? retryMsMax : clockStepMs)))
+      return "unclear";
+    return isFolderMatched || (isRunning(timeMs) && !hasOtherWriter) ? "uncommitted" : "unclear";
   };
 }
 
@@ -137,8 +157,8 @@ function timeOf(path: string, { stateOf }: Listed): number {
 /** Whether a file was written when the batch after the last one was due. That batch may be the first in its folder. */
 function isOfNextBatch(timeMs: number, batches: readonly Batch[]): boolean {
   const [firstMs = 0, lastMs = 0] = [batches[0]?.modifiedMs, batches.at(-1)?.modifiedMs];
-  // Stores give times in whole seconds, and the files of a copied log show no pace.
-  if (lastMs - firstMs < 1_000) return false;
+  // The files of a copied log show no pace.
+  if (lastMs - firstMs < clockStepMs) return false;
   return timeMs >= lastMs && timeMs - lastMs <= (slownessMax * (lastMs - firstMs)) / (batches.length - 1);
 }
 
@@ -163,15 +183,13 @@ async function readLog(root: string): Promise<StreamLog> {
   return { entries: await entriesOf(needed), batches };
 }
 
-/** The files of single batches stay for a while after a compact file has dropped their entries. */
-async function namesEverLogged({ batches }: StreamLog): Promise<ReadonlySet<string>> {
-  const replaced = batches.slice(
-    0,
-    batches.findLastIndex(({ isCompact }) => isCompact),
-  );
-  const names = await inParallel(replaced, requestsAtATime, async (batch) =>
-    batch.isCompact ? [] : [...(await entriesOf([batch]).catch(() => new Map<string, Entry>())).keys()],
-  );
+/** The earlier files of the log stay for a while after a compact file has dropped their entries. */
+async function namesDropped({ batches, entries }: StreamLog): Promise<ReadonlySet<string>> {
+  const compact = batches.findLastIndex(({ isCompact }) => isCompact);
+  const names = await inParallel(batches.slice(0, Math.max(0, compact)), requestsAtATime, async (batch) => {
+    const own = await entriesOf([batch]).catch(() => new Map<string, Entry>());
+    return [...own.keys()].filter((name) => !entries.has(name));
+  });
   return new Set(names.flat());
 }
 

@@ -36,9 +36,14 @@ const reports: Readonly<Record<Finding, readonly [WarningCode, (program: string,
       (program, files) =>
         `files that are older than the log of ${program} are read, and repeat rows if a failed write has left them: ${files}; if the log has only dropped old entries, ignore this warning`,
     ],
+    rewritten: [
+      "INPUT_REPEATED",
+      (program, files) =>
+        `files have replaced those that ${program} has committed in their folder. They are read, and repeat rows if a failed write has left them: ${files}; if a job has rewritten that folder, ignore this warning`,
+    ],
     expired: [
       "EXTRAS_LEFT_OUT",
-      (program, files) => `the oldest files that ${program} has committed were deleted: ${files}`,
+      (program, files) => `old files that ${program} has committed were deleted: ${files}`,
     ],
     absent: [
       "DATA_LEFT_OUT",
@@ -47,9 +52,20 @@ const reports: Readonly<Record<Finding, readonly [WarningCode, (program: string,
     ],
   };
 
+interface Found {
+  readonly path: string;
+  readonly program: string;
+  readonly finding: Finding;
+}
+
+/** A load may have taken the rows of a file before it was deleted or rewritten, and cannot take rows back. */
+const inLoad: Partial<Record<Finding, Finding>> = { absent: "expired", rewritten: "unclear" };
+
 /** One instance serves all tries of a listing. */
 export class CommittedFiles {
   readonly #knownCommits = new Set<string>();
+  /** The files that are read although their record lacks them. */
+  readonly #unrecorded = new Map<string, Found>();
 
   /**
    * Returns the paths of one input without the uncommitted ones.
@@ -60,7 +76,7 @@ export class CommittedFiles {
   async among(
     found: FoundFiles,
     streams: Iterable<string>,
-    { warn, isEarly }: ListOptions,
+    { warn, isEarly, selection }: ListOptions,
   ): Promise<readonly string[]> {
     const folders = [...transactionFolders(found, this.#knownCommits), ...streamFolders(found, streams)];
     if (folders.length === 0) return found.paths;
@@ -70,33 +86,42 @@ export class CommittedFiles {
     );
     const update = results.find((each) => each instanceof UpdatedWhileListed);
     if (update !== undefined) throw update;
-    const left = new Set<string>();
-    const groups = new Map<Finding, { readonly program: string; readonly paths: string[] }>();
+    const others: Found[] = [];
     let unread: Warning | undefined;
     for (const [index, result] of results.entries()) {
       const { program, folder } = folders[index]!;
-      if (result instanceof Map) {
-        for (const [path, finding] of result as Findings) {
-          if (finding === "uncommitted" || finding === "unclear") left.add(path);
-          if (groups.get(finding)?.paths.push(path) === undefined)
-            groups.set(finding, { program, paths: [path] });
-        }
-      } else {
+      if (!(result instanceof Map)) {
         const text = `${program} has written ${folder}, but its record of commits cannot be read (${(result as Error).message}), so all files are read, and rows may be repeated`;
         unread ??= { code: "INPUT_REPEATED", text };
+        continue;
+      }
+      for (const [path, own] of result as Findings) {
+        const finding = (selection && inLoad[own]) ?? own;
+        if (finding === "earlier" || finding === "rewritten")
+          this.#unrecorded.set(path, { path, program, finding });
+        else others.push({ path, program, finding });
       }
     }
-    if (unread !== undefined) warn?.(unread);
-    for (const [finding, { program, paths }] of groups) {
-      const [code, textOf] = reports[finding];
-      const first = paths.sort()[0]!;
-      warn?.({
-        code,
-        text: textOf(program, paths.length > 1 ? `${first} and ${paths.length - 1} more` : first),
-      });
-    }
+    for (const warning of [...(unread ? [unread] : []), ...warningsOf(others)]) warn?.(warning);
+    const left = new Set(others.map(({ path }) => path));
     return left.size === 0 ? found.paths : found.paths.filter((path) => !left.has(path));
   }
+
+  /** Returns the warnings about the files that are read in the end. A load leaves out those that it has read before. */
+  warningsAbout(paths: readonly string[]): readonly Warning[] {
+    const all = this.#unrecorded;
+    return all.size === 0 ? [] : warningsOf(paths.flatMap((path) => all.get(path) ?? []));
+  }
+}
+
+function warningsOf(all: readonly Found[]): readonly Warning[] {
+  return (Object.keys(reports) as Finding[]).flatMap((kind) => {
+    const [code, textOf] = reports[kind];
+    const own = all.filter(({ finding }) => finding === kind);
+    const [first, ...more] = own.map(({ path }) => path).sort();
+    const files = more.length > 0 ? `${first} and ${more.length} more` : first;
+    return files === undefined ? [] : { code, text: textOf(own[0]!.program, files) };
+  });
 }
 
 async function findingsOf(
