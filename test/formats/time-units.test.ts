@@ -241,6 +241,10 @@ it("warns of a time that has passed a function, if it looks like the other unit"
   expect(await codesOf(copied("timestamp_ns", "timestamp_us"))).toEqual(["TYPE_LOST"]);
   expect(await codesOf(copied("timestamp_us", "timestamp_ns"))).toEqual(["OUTPUT_FORM"]);
   expect(await codesOf(copied("timestamp_us", "timestamp_us"))).toEqual([]);
+  const asDate = timesOf("timestamp_us", [noon.text])
+    .map((row) => structuredClone(row))
+    .save(newPath(), jsonLines({ fields: { at: "timestamp" } }) as never, quiet);
+  expect(await codesOf(asDate)).toEqual(["TYPE_LOST"]);
 });
 
 it("says what to declare for nanoseconds in a Delta table", async () => {

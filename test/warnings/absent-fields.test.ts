@@ -62,7 +62,13 @@ describe.each([
     const rows: Any = from(await folderOf(extension, [{ id: 1, town: "Ulm" }]), (format as Any)({ fields }));
     const codesOf = async (chain: Any) => (await savedRows(chain)).codes;
     expect(await codesOf(rows.map((row: Any) => row.voucher ?? "none"))).toEqual(["FIELD_UNCHECKED"]);
-    expect(await codesOf(rows.filter((row: Any) => !row.voucher))).toEqual(["COLUMN_MISSING"]);
+    const tested = rows.filter((row: Any) => !row.voucher);
+    for (const chain of [
+      tested,
+      tested.map((row: Any) => `${row.voucher}`),
+      tested.groupBy([], { n: (fanfold as Any).countDistinct("voucher") }),
+    ])
+      expect(await codesOf(chain)).toEqual(["COLUMN_MISSING"]);
   });
 
   it("gets a warning if one of them has a similar name", async () => {
@@ -112,6 +118,9 @@ describe.each([
         ]),
     (own) =>
       own.groupBy({ land: (row: Any) => String(row.country) }, { n: sum((row: Any) => Number(row.n)) }),
+    (own) => own.map((row: Any) => [row.nation, row.country].join("|")),
+    (own) => own.filter((row: Any) => /^C/.test(row.country)),
+    (own) => own.map((row: Any) => JSON.stringify({ land: row.country })),
     (own) => own.map((row: Any) => `${row.n} from ${row.country}`),
     (own) => own.map((row: Any) => ({ ...row, country: Math.round(row.country) })),
     (own) => own.filter((row: Any) => new Date(row.country) > new Date(0)),

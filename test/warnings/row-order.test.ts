@@ -153,6 +153,14 @@ describe.each([
           .groupBy("shop", { at: last("at"), n: count() })
           .select("n"),
     ],
+    [
+      "a result that is dropped",
+      (rows) =>
+        rows
+          .distinct()
+          .groupBy("shop", { at: last("at") })
+          .drop("at"),
+    ],
     ["a limit without a sort", (rows) => rows.groupBy("shop", { all: collect("at") }).limit(2)],
     ["a sort that a limit has used", (rows) => rows.orderBy("at").limit(9).distinct().limit(2)],
   ])("no warning is given for %s", async (_name, plan) => {

@@ -9,11 +9,13 @@ const bands = from([{ low: 2, band: "late" }]);
 
 test("a condition may give any truthy value, but no promise", async () => {
   const ids = await people
-    .filter(({ email, tags }) => email && tags)
+    .filter(({ email, tags }) => email && tags?.length)
     .map(({ id }) => id)
     .toArray();
   expect(ids).toEqual([1]);
-  // @ts-expect-error A promise would keep every row.
+  // @ts-expect-error A method that is not called would keep every row.
+  people.filter(({ email }) => email.trim);
+  // @ts-expect-error So would a promise.
   await expect(people.filter(() => Promise.resolve(false)).count()).rejects.toThrow("promise");
 });
 

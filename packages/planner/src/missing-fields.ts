@@ -1,9 +1,11 @@
 /** Judges a function's reads of fields that its rows lack. A warning that stops a run needs evidence of a mistake. */
-import { fieldsShownMax, nearestField, type Warning, type WarningCode } from "@fanfold/job";
+import { fieldsShownMax, fieldsTakenBy, nearestField, type Warning, type WarningCode } from "@fanfold/job";
+import { noDecisions } from "./decisions.js";
 import { type FieldUse, type FieldUses, rightField } from "./effects/field-uses.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
 import { shown } from "./schema.js";
 import { kindOf } from "./steps/known-steps.js";
+import { TopFunctions } from "./syntax-tree.js";
 import { rowFunctionsOf, type TracedRows, tracedRows } from "./traced-rows.js";
 
 interface MissingField extends Warning {
@@ -52,13 +54,33 @@ export function missingFields(
 /** See `ColumnNeeds`. */
 export function allowsAbsence(pipeline: PipelineSteps, field: string): boolean {
   const traced = tracedRows(pipeline);
-  const namesAt = (id = -1): readonly string[] =>
+  const namesAt = (id: number): readonly string[] =>
     [...(traced[id]?.types ?? [])].flatMap(([name, { origin }]) => (origin?.field === field ? name : []));
-  const isTestedIn = (step: PipelineSteps["steps"][number]): boolean =>
-    rowFunctionsOf(step)
-      .flatMap((f) => pipeline.code.usesOf(f)?.uses ?? [])
-      .some((use) => isTest(use) && namesAt(kindOf(step).inputs(step)[0]).includes(use.field));
-  return pipeline.steps.some(isTestedIn) && pipeline.outputs.every(({ of }) => namesAt(of).length === 0);
+  const place = {
+    steps: pipeline.steps,
+    decided: noDecisions,
+    top: new TopFunctions(""),
+    isInInputOrder: () => true,
+  };
+  // For each step or function that reads the field, whether it tests it.
+  const tests = pipeline.steps.flatMap((step, id) => {
+    const [kind, functions] = [kindOf(step), rowFunctionsOf(step)];
+    const names = kind.inputs(step).flatMap(namesAt);
+    const read =
+      functions.length === 0
+        ? kind.uses?.(step, new Set(), { ...place, id })
+        : kind.aggregators?.(step).flatMap(fieldsTakenBy);
+    return [
+      ...[...(read ?? [])].filter((name) => names.includes(name)).map(() => false),
+      ...functions
+        .flatMap((f) => pipeline.code.usesOf(f) ?? [])
+        .filter(({ reads }) => names.some((name) => reads.has(name)))
+        .map(({ uses }) => uses.some((use) => isTest(use) && names.includes(use.field))),
+    ];
+  });
+  return (
+    tests.length > 0 && !tests.includes(false) && pipeline.outputs.every(({ of }) => namesAt(of).length === 0)
+  );
 }
 
 export function fieldAdvice(field: string, names: readonly string[]): string {

@@ -105,7 +105,7 @@ function unitChangeOf(
   units: readonly ExactTimeType[],
 ): UnitChange | undefined {
   if (!isExactTime(to) && !isDateType(to)) return undefined;
-  const from = given?.type ?? (isExactTime(to) ? units.find((unit) => unit !== to) : undefined);
+  const from = given?.type ?? units.find((unit) => unit !== to);
   return from === undefined || from === to || !isExactTime(from)
     ? undefined
     : { kind: "time", name, from, to, isKnown: given !== undefined };

@@ -202,7 +202,7 @@ export function comparedFields(pipeline: PipelineSteps, id: number): readonly Tr
 export interface ColumnNeeds {
   /** Returns the reads of undeclared fields. */
   reads(): readonly Trap[];
-  /** Whether a function tests a declared field, or gives it a default, and no output has it. */
+  /** Whether a declared field is read only by functions that test it or give it a default, and no output has it. */
   allowsAbsence(field: string): boolean;
 }
 

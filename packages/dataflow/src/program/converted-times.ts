@@ -104,10 +104,19 @@ const telltales = {
     reading: "in early 1970",
     remedy: "* 1000n",
   },
+  // Either unit, where a Date is declared.
+  date: {
+    least: 253_402_300_800_000n,
+    most: 7_258_118_400_000_000_000n,
+    code: "TYPE_LOST",
+    reading: "as large whole numbers",
+    remedy: "new Date(), from milliseconds",
+  },
 } as const;
 
 function unitWatcher({ name, from, to }: UnitChange): Convert {
-  const { least, most, code, reading, remedy } = telltales[from];
+  const { least, most, code, reading, remedy } =
+    telltales[to === "timestamp" || to === "date" ? "date" : from];
   let hasWarned = false;
   return (value) => {
     if (hasWarned || typeof value !== "bigint" || value < least || value > most) return value;

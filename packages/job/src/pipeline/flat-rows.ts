@@ -43,7 +43,7 @@ export type Renamed<T, M> = unknown extends M
   ? NoInfer<T>
   : Flat<{ [N in keyof T as N extends keyof M ? M[N] & string : N]: T[N] }>;
 
-/** The result of a condition, which counts if it is truthy. It is no promise, because that would always count. */
+/** The result of a condition, which counts if it is truthy. It is no promise, list or function, because those would always count. */
 export type Verdict =
   | boolean
   | number
@@ -51,4 +51,4 @@ export type Verdict =
   | string
   | null
   | undefined
-  | (object & { readonly then?: never });
+  | (object & { readonly then?: never; readonly length?: never });

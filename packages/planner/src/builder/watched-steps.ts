@@ -117,6 +117,8 @@ function wantedFields(pipeline: PipelineSteps): (id: number) => Fields {
   const place = { steps, decided: noDecisions, top: new TopFunctions(""), isInInputOrder: () => true };
   for (const [id, step] of [...steps.entries()].reverse()) {
     if (!wanted.has(id)) continue;
+    const isListed = step.type === "drop" && !step.mayHaveMoreFields && !step.mayHaveLateFields;
+    if (isListed && step.schema !== undefined) wanted.set(id, wanted.get(id) ?? new Set(step.schema.keys()));
     for (const side of Object.values(sidesOf(step))) want(side, undefined);
     if (step.type === "joinOn") {
       const tested = fieldsOfCondition(step, place.top);

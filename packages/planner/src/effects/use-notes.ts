@@ -8,6 +8,9 @@ import { type Heap, Thing, type Value } from "./heap.js";
 
 type CallNode = Extract<AnyNode, { type: "CallExpression" | "NewExpression" }>;
 
+const converting =
+  /^(?:Number|String|Date(\.\w+)?|parse\w+|Math\.\w+|encode\w+|JSON\.stringify)$|(?:^|\.)test$/;
+
 export class UseNotes {
   /** Any primitive that the function computes. */
   readonly computed: Thing = new Thing("data");
@@ -88,7 +91,7 @@ export class UseNotes {
   ): Value | undefined {
     this.#arguments.set(call, [...first, ...others.flat()]);
     if (name === "Boolean") this.#addAll(first, "tested result");
-    if (/^(?:Number|String|Date|parse\w+|Math\.\w+)$/.test(name)) this.operate("convert", first, []);
+    if (converting.test(name)) this.#addAll(heap.within(first), "convert");
     const field = name === "Date" && others.length === 0 ? this.#fieldIn(first) : undefined;
     if (field !== undefined) return [this.#tagIn(this.#dates, field)];
     if (name === "Date" && call.type === "NewExpression") return this.#literalOf("object");
@@ -151,6 +154,7 @@ export class UseNotes {
   call(method: string, self: Value, { arguments: given }: CallNode, heap: Heap): void {
     if (/^(?:hasOwn|hasOwnProperty|has|call)$/.test(method)) this.ask(given.at(-1));
     if (method === "filter") this.#addAll(heap.read(self), "tested result");
+    if (method === "join") this.#addAll(heap.read(self), "convert");
     const options = given[1];
     const field = this.#fieldIn(self);
     const lacksZone =
