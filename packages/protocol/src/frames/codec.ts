@@ -30,7 +30,7 @@ export const defaultLane = "";
  * Bumped when a node of an older version could misread a message or a segment, refuse it as malformed, or draw another
  * conclusion from the same command.
  */
-export const protocolVersion = 13;
+export const protocolVersion = 14;
 
 /**
  * The largest frame. A job of 200,000 splits is listed in one message of about 30 MB; a bundle has at most 32 MiB.

@@ -10,6 +10,7 @@ import { protocol9 } from "./protocol-9.js";
 import { protocol10 } from "./protocol-10.js";
 import { protocol11 } from "./protocol-11.js";
 import { protocol12 } from "./protocol-12.js";
+import { protocol13 } from "./protocol-13.js";
 import { type Projection, Projector, type ReleasedShapes } from "./released-shapes.js";
 import type { CoordinatorToWorker } from "./worker-messages.js";
 
@@ -19,16 +20,18 @@ const released: ReadonlyMap<number, { readonly release: string; readonly shapes:
   [10, { release: "0.6.0", shapes: protocol10 }],
   [11, { release: "0.7.0", shapes: protocol11 }],
   [12, { release: "0.8.0", shapes: protocol12 }],
+  [13, { release: "0.9.0", shapes: protocol13 }],
 ]);
 
 /** The earlier protocol versions that this build speaks between clients and coordinators. */
 export const olderProtocols: readonly number[] = [...released.keys()];
 
 /** The earlier protocol versions that coordinators speak with workers, oldest first. */
-export const olderWorkerProtocols: readonly number[] = [11, 12];
+export const olderWorkerProtocols: readonly number[] = [11, 12, 13];
 
 /** Returns an order as such a worker understands it. It gets only jobs from clients of its own release or earlier ones. */
 export function forOlderWorker(order: CoordinatorToWorker, version: number): CoordinatorToWorker {
+  if (version === 13) return order;
   if (order.type === "listInputs") {
     const { stallTimeoutMs: _, ...known } = order;
     return known;

@@ -24,7 +24,7 @@ import type { OutputFile, SkippedRecords } from "./task-result.js";
  * command or snapshot changes, or the effect of a command. Otherwise, replicas with different builds would derive
  * different tables from the same log.
  */
-export const tableFormat = 11;
+export const tableFormat = 12;
 /**
  * The formats that can be read. Each adds only optional fields, whose absence keeps the old meaning. Format 4
  * adds pipeline plans, and stages that were skipped, dropped or split. Format 5 adds the roster, former
@@ -33,9 +33,10 @@ export const tableFormat = 11;
  * Format 8 adds the counters of a sink's commit, the command `jobLogKept`, `supersedes`, the paths of skipped files,
  * the topics of notices, and schedules that are updated or follow another. Format 9 adds rollbacks. Format 10 adds the
  * releases of a job's client and workers, and the command `jobMoved`. Format 11 adds pieces that are files, combined
- * partitions, the exact sizes of up to 256 partitions, and the queues, outcomes and policies of schedules.
+ * partitions, the exact sizes of up to 256 partitions, and the queues, outcomes and policies of schedules. Format 12 adds
+ * partitions that follow the size of the input, and the exact sizes of large ones.
  */
-export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, 9, 10, tableFormat];
+export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, 9, 10, 11, tableFormat];
 
 export interface TableSnapshot {
   /** The format version of this snapshot, one of `tableFormatsRead`. */
