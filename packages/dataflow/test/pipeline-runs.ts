@@ -15,6 +15,8 @@ export interface PipelineRunOptions {
   readonly sideBytes?: number;
   /** So many tasks read each partition that may be cut. */
   readonly pieces?: number;
+  /** Whether a task merges two partitions, where the plan allows it. */
+  readonly coalesces?: boolean;
   readonly skipBadRecords?: number;
   readonly skipsRecords?: boolean;
   readonly recomputesAll?: boolean;
@@ -49,11 +51,14 @@ export async function runPipeline(
   }));
   const outputs: Record<string, unknown[]> = Object.fromEntries(steps.outputs.map(({ name }) => [name, []]));
   const plan = given.rules === undefined ? code.plan(given) : planOf(steps, given, given.rules);
-  const cut = plan.stages.filter((stage) => pieces > 1 && cutOf(stage) !== undefined);
-  const each = Array.from({ length: partitions }, () => pieces);
+  const divisions = plan.stages.map((stage) => {
+    if (given.coalesces && stage.coalesces)
+      return { pieces: Array.from({ length: partitions }, (_, at) => 1 - (at % 2)), isCoalesced: true };
+    return pieces > 1 && cutOf(stage) ? { pieces: Array.from({ length: partitions }, () => pieces) } : {};
+  });
   const warnings = new WarningList();
   const run = new PlanRun(
-    { plan, splits, partitions, code, pieces: new Map(cut.map(({ id }) => [id, each])) },
+    { plan, splits, partitions, code, divisions },
     {
       attempt: (stage, task) => {
         const own = attemptSettings(`${root}/${stage.id}`, stage.kind, task);

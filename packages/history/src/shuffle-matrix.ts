@@ -2,7 +2,7 @@
  * The bytes of a map stage's output, with one row per worker and one column per partition or group of
  * partitions. A heavy column means a hot key, and a heavy row a worker that holds too much.
  */
-import { decodeSize, partitionsPerGroup } from "@fanfold/scheduler";
+import { partitionsPerGroup, reportedSizes } from "@fanfold/scheduler";
 import { shuffleWorkersMax } from "./limits.js";
 
 export interface ShuffleMatrixView {
@@ -43,13 +43,12 @@ export class ShuffleMatrix {
   }
 
   add(workerId: string, codes: Uint8Array): void {
-    const perColumn =
-      partitionsPerGroup(this.#partitions) / partitionsPerGroup(this.#partitions, codes.length);
-    const row = this.#rowOf(workerId, Math.ceil(codes.length / perColumn));
-    codes.forEach((code, index) => {
-      const column = Math.floor(index / perColumn);
-      row[column] = (row[column] ?? 0) + decodeSize(code);
-    });
+    const { sums, large } = reportedSizes(codes, this.#partitions);
+    const perGroup = partitionsPerGroup(this.#partitions);
+    const perColumn = perGroup / partitionsPerGroup(this.#partitions, sums.length);
+    const row = this.#rowOf(workerId, Math.ceil(sums.length / perColumn));
+    for (const [index, bytes] of sums.entries()) row[Math.floor(index / perColumn)]! += bytes;
+    for (const [partition, bytes] of large) row[Math.floor(partition / perGroup)]! += bytes;
   }
 
   view(): ShuffleMatrixView {

@@ -94,7 +94,7 @@ export interface JobDefinition<I, K extends Key, V, G, K2, V2, P, N extends stri
   readonly groupBy?: (key: K) => G & Key;
   /** Chooses the partition of a key. Default: a stable hash of the encoded key. */
   readonly partitioner?: Partitioner<K>;
-  /** The number of partitions. Default: twice the cluster's slots. `--reducers` overrides it. */
+  /** The number of partitions. Default: twice the cluster's slots, or more for a large input. `--reducers` overrides it. */
   readonly reducers?: number;
   /** The format of the main output. Default: `jsonLines()`. */
   readonly output?: Writer;

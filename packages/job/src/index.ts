@@ -405,7 +405,14 @@ export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schem
 export { type StepProgress, setStepProgress, stepProgress } from "./step-progress.js";
 export { type StoreUsage, storeMetrics, storeUsageIn, totalStoreUsage } from "./store-usage.js";
 export { isSwitchedOff, notePath, type Switch, switchedOff, switches, watchPaths } from "./switches.js";
-export { cutOf, partCount, type TaskParts, type TaskPlace, taskPlace } from "./task-place.js";
+export {
+  cutOf,
+  partCount,
+  type StageDivision,
+  type TaskParts,
+  type TaskPlace,
+  taskPlace,
+} from "./task-place.js";
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
 export {
   extensionOf,

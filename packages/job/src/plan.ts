@@ -12,6 +12,7 @@ import type { ErrorReport } from "./errors/fanfold-error.js";
 import type { Resources } from "./resources.js";
 import type { FieldCondition, FieldPath, ScanRequest } from "./scan-request.js";
 import type { Split } from "./split.js";
+import { isSwitchedOff } from "./switches.js";
 
 /** Identifies one exchange of a stage's output. */
 export interface ExchangePlace {
@@ -30,7 +31,7 @@ export interface StageRead {
 export type StageInput =
   /** One task per split of a source. Default: the first source. */
   | { readonly type: "splits"; readonly source?: number }
-  /** At most `tasksMax` tasks, on splits spread evenly over the input. */
+  /** At most `tasksMax` tasks, on splits spread evenly over the input; see `taskCount`. */
   | { readonly type: "splitSample"; readonly tasksMax: number; readonly source?: number }
   /** One task per partition, fed by every task of the stage `from`. */
   | { readonly type: "shuffle"; readonly from: number }
@@ -175,6 +176,11 @@ export interface Stage {
    * absent, each partition has a task.
    */
   readonly combines?: "empty" | "small";
+  /**
+   * Set if the stage writes files, and one task may merge neighbouring partitions by key, as if the job had fewer. Only
+   * then may the number of partitions grow with the input, since a small result would otherwise be many tiny files.
+   */
+  readonly coalesces?: true;
   /** Set if the stage calls the function of an async step, so that its tasks get no backup attempts. */
   readonly makesCalls?: true;
   /**
@@ -222,8 +228,16 @@ export function isPipelinePlan({ digest }: Plan): boolean {
 /** The maximum number of stages: enough for most loops, and few enough to scan at every event. */
 export const stagesMax = 1_000;
 
-/** How many splits a sample is taken from. */
-export const sampleTasksMax = 8;
+/** The most splits that a sample is taken from. Plans before 0.10.0 have 8. */
+export const sampleTasksMax = 32_768;
+const sampleTasksMin = 8;
+/**
+ * If the input is in the order of its keys, all rows between two sampled splits fall into one partition. With two samples
+ * for each, no partition gets over one and a half times its share.
+ */
+const sampleTasksPerPartition = 2;
+/** More tasks than this make the sample larger instead of sharing it, so that each partition keeps enough keys. */
+const sampleSharesMax = 2_000;
 
 /** The stages that a job compiles to. @internal */
 export function compilePlan(job: AnyJob): Plan {
@@ -259,6 +273,8 @@ export function compilePlan(job: AnyJob): Plan {
     input: { type: "shuffle", from: first },
     output: { type: "sink" },
     after: [first],
+    // A function that chooses the partition also chooses the file.
+    ...(typeof partitioner !== "function" && !isSwitchedOff("combine-partitions") && { coalesces: true }),
   });
   return { stages };
 }
@@ -284,8 +300,10 @@ export function taskCount({ input }: Stage, { sources, partitions }: PlannedInpu
   switch (input.type) {
     case "splits":
       return sources[input.source ?? 0] ?? 0;
-    case "splitSample":
-      return Math.min(input.tasksMax, sources[input.source ?? 0] ?? 0);
+    case "splitSample": {
+      const wanted = Math.max(sampleTasksMin, sampleTasksPerPartition * partitions);
+      return Math.min(input.tasksMax, wanted, sources[input.source ?? 0] ?? 0);
+    }
     case "shuffle":
       return partitions;
     case "exchanges":
@@ -306,7 +324,8 @@ export function splitIndexOf(stage: Stage, task: number, planned: PlannedInput):
 /** How many records each task of a sample takes; 0 for other stages. */
 export function sampleRecordsPerTask(stage: Stage, planned: PlannedInput): number {
   const { output } = stage;
-  return output.type === "boundaries" ? Math.ceil(output.sampleRecordsMax / taskCount(stage, planned)) : 0;
+  if (output.type !== "boundaries") return 0;
+  return Math.ceil(output.sampleRecordsMax / Math.min(taskCount(stage, planned), sampleSharesMax));
 }
 
 /** Returns the exchanges that a stage reads, side values first. */

@@ -1,9 +1,10 @@
 /**
- * Maps the tasks of a stage to its partitions. The argument `pieces` has a number for each partition: how many tasks read it,
+ * Maps the tasks of a stage to its partitions. `pieces` has a number for each partition: how many tasks read it,
  * or 0 if the task of the partition before it reads it too. It is `undefined` if each partition has one task.
  *
  * A stage's program runs once for each piece and each whole partition. These *parts* are numbered in row order. A part's
- * result does not depend on whether it shares its task with others.
+ * result does not depend on whether it shares its task with others. In a *coalesced* stage, the partitions of a task are
+ * merged by key instead, and each task is one part.
  */
 import type { PartitionPiece, Stage } from "./plan.js";
 
@@ -20,13 +21,21 @@ export interface TaskPlace {
   readonly piece?: PartitionPiece;
   /** Set if any task of the stage has several parts. Otherwise a part has the number of its task. */
   readonly parts?: TaskParts;
+  /** Set in a coalesced stage: the number of partitions that the task merges, and its number among the coalesced ones. */
+  readonly coalesced?: { readonly count: number; readonly index: number };
+}
+
+/** How the partitions of a stage are divided among its tasks. */
+export interface StageDivision {
+  readonly pieces?: readonly number[] | undefined;
+  readonly isCoalesced?: boolean | undefined;
 }
 
 export function cutOf({ cut, cutIntoFiles }: Stage): PartitionPiece["by"] | undefined {
   return cut ?? cutIntoFiles;
 }
 
-export function taskPlace(stage: Stage, task: number, pieces: readonly number[] | undefined): TaskPlace {
+export function taskPlace(stage: Stage, task: number, { pieces, isCoalesced }: StageDivision): TaskPlace {
   if (pieces === undefined) return { partition: task };
   let [partition, index, first] = [0, task, task];
   for (; index >= (pieces[partition] ?? Number.POSITIVE_INFINITY); partition += 1) {
@@ -39,10 +48,13 @@ export function taskPlace(stage: Stage, task: number, pieces: readonly number[] 
   return {
     partition,
     ...(of > 1 && { piece: { index, of, by: cutOf(stage) ?? "keys" } }),
-    ...(pieces.includes(0) && { parts: { first, count } }),
+    ...(isCoalesced
+      ? { coalesced: { count, index: partition - (first - task) } }
+      : pieces.includes(0) && { parts: { first, count } }),
   };
 }
 
-export function partCount(pieces: readonly number[]): number {
-  return pieces.reduce((sum, count) => sum + Math.max(1, count), 0);
+/** Returns `undefined` if each partition has one task. */
+export function partCount({ pieces, isCoalesced }: StageDivision): number | undefined {
+  return pieces?.reduce((sum, count) => sum + Math.max(isCoalesced ? 0 : 1, count), 0);
 }

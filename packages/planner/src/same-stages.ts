@@ -56,8 +56,8 @@ export function stagesWithOtherShuffles(
 
 /**
  * Returns a text that is equal for two versions of a stage if they write the same data. It omits `needs`, `round`, `cutIntoFiles`, `combines`,
- * `within`, `reads`, `paths`, `early`, `parses`, `where`, `compares`, `lends`, `repeats` and `sparesCalls`, which do not affect that data and which
- * plans from release 0.2.0 lack. It also omits the fields in shuffles, which
+ * `coalesces`, `within`, `reads`, `paths`, `early`, `parses`, `where`, `compares`, `lends`, `repeats` and `sparesCalls`, which do not affect that data and which
+ * plans from release 0.2.0 lack. It also omits the limit of a sample, and the fields in shuffles, which
  * `stagesWithOtherShuffles` compares.
  */
 function stageText(
@@ -68,11 +68,14 @@ function stageText(
     needs: _needs,
     cutIntoFiles: _files,
     combines: _combines,
-    ...rest
+    coalesces: _coalesces,
+    input,
+    ...own
   }: Stage,
   { outputs }: PipelineSteps,
   hashes: readonly string[],
 ): string {
+  const rest = { ...own, input: input.type === "splitSample" ? { ...input, tasksMax: 0 } : input };
   if (steps === undefined) return plainText(rest);
   const written = outputs.filter(({ name }) => steps.outputs.includes(name));
   return plainText([

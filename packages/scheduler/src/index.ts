@@ -80,8 +80,8 @@ export {
   type PublicationStep,
   participantsOf,
 } from "./table/participants.js";
-export { decodeSize, encodePartitionSizes, partitionsPerGroup } from "./table/partition-sizes.js";
-export { partitionsFor } from "./table/plan-rules.js";
+export { partitionCountOf, partitionsFor } from "./table/partition-count.js";
+export { encodePartitionSizes, partitionsPerGroup, reportedSizes } from "./table/partition-sizes.js";
 export { ranMetric, reusedMetric, reuseOf, type TaskReuse, taskReuse } from "./table/reuse-metrics.js";
 export type { Member, Roster } from "./table/roster.js";
 export {

@@ -180,6 +180,18 @@ export const noStorageWaitMs = 30_000;
 /** The default number of partitions per slot. Two rounds of reduce tasks even out partitions of unequal size. */
 export const partitionsPerSlot = 2;
 
+/** A large input gets a partition for each of these shares of a task's memory. Rows take more room there than in files. */
+export const partitionMemoryShare = 0.5;
+
+/** The input of a map task is not cut into slices smaller than this, whose fetch would cost more than their rows. */
+export const sliceBytesMin: number = 16 * 1024;
+
+/** The most partitions that an input gets for its size. Each has a boundary in the log, and a file. */
+export const sizedPartitionsMax = 16_384;
+
+/** Partitions are coalesced up to this size, at which a file is no longer small. */
+export const coalescedBytesMax: number = 32 * 1024 * 1024;
+
 /** The minimum size of a piece of a split partition. A task for a smaller one costs more than it gains. */
 export const pieceBytesMin: number = 4 * 1024 * 1024;
 

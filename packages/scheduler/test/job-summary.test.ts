@@ -85,7 +85,7 @@ describe("a job's summary", () => {
     const named = withStage(spec(1, 1), 0, { name: "read", within: [{ name: "parse", step: 1 }] });
     const table = after(submitted({ ...named, ...about }), listed({ basis: loadOf(3) }));
     theJob(table).rollbacks = [0, 0];
-    theJob(table).stages[1]!.cut([3], false);
+    theJob(table).stages[1]!.cut({ pieces: [3], hasPieceFiles: false, isCoalesced: false });
     expect(summaryOf(table)).toMatchObject({
       ...about,
       load: { files: 3 },

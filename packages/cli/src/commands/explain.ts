@@ -95,7 +95,13 @@ function splitsText(input: JobExplanation["input"]): string {
   return `${counted(input.splits, "split")} of ${least === most ? most : `${least} to ${most}`}`;
 }
 
-function partitionsText({ partitions, partitionsFrom, stages }: JobExplanation): string {
+function partitionsText({
+  partitions,
+  partitionsFrom,
+  partitionsFollowInput,
+  stages,
+}: JobExplanation): string {
+  if (partitionsFollowInput) return `${counted(partitions, "partition")} (by the input's size and --memory)`;
   const isIncremental = stages.some(({ incremental }) => incremental !== undefined);
   const by = {
     option: "set by --reducers",

@@ -33,6 +33,8 @@ export interface SegmentSlice {
    * The index of the map task, if it differs from `order`. That happens when a union reads several stages.
    */
   readonly mapTask?: number;
+  /** The slice's partition, if it is not that of its reader. A coalesced task reads several. */
+  readonly partition?: number;
   /**
    * The sequence number of the slice's first block, set only if the slice covers just a part of the
    * partition. Such a slice may end before the partition's last block.
@@ -171,7 +173,7 @@ export class BlockReader {
     const at = this.#fill(this.#offset, blockHeaderBytes);
     const header = readBlockHeader(this.#window.bytes, at);
     if (header === undefined) throw this.#corrupt("no block starts here, or its header is damaged");
-    if (header.partition !== this.#options.partition)
+    if (header.partition !== (this.#slice.partition ?? this.#options.partition))
       throw this.#corrupt(`a block of partition ${header.partition}`);
     if (header.sequence !== this.#sequence) throw this.#corrupt("a block is missing or duplicated");
     return header;

@@ -12,6 +12,7 @@ import {
   partCount,
   type Split,
   type Stage,
+  type StageDivision,
   type StageRead,
   sampleRecordsPerTask,
   skippedSourceError,
@@ -48,10 +49,8 @@ export interface PlannedJob {
   /** The partition boundaries for a globally sorted output, if already known. Keys are then not sampled. */
   readonly boundaries?: readonly Uint8Array[] | undefined;
   readonly code: Compiled;
-  /**
-   * Maps a stage's id to the number of tasks that read each of its partitions, if some are split or combined.
-   */
-  readonly pieces?: ReadonlyMap<number, readonly number[]> | undefined;
+  /** How each stage's partitions are divided among its tasks, by its id. Default: each has one task. */
+  readonly divisions?: readonly StageDivision[] | undefined;
   /**
    * Set if the caller can switch to the plan without broadcast joins (`Plan.fallback`) when a task requests
    * it.
@@ -134,7 +133,7 @@ export class PlanRun {
       this.#skipped.add(id);
       return;
     }
-    const pieces = this.#job.pieces?.get(id);
+    const pieces = this.#job.divisions?.[id]?.pieces;
     const count = pieces?.reduce((sum, own) => sum + own, 0) ?? taskCount(stage, this.#planned);
     const tasks = Array.from({ length: count }, (_, task) => task);
     const paths: string[] = [];
@@ -172,7 +171,7 @@ export class PlanRun {
   }
 
   async #run(stage: Stage, task: number): Promise<TaskOutcome> {
-    const { parts } = taskPlace(stage, task, this.#job.pieces?.get(stage.id));
+    const { parts } = taskPlace(stage, task, this.#job.divisions?.[stage.id] ?? {});
     const run = (settings: AttemptSettings, offset = 0): Promise<TaskOutcome> =>
       this.#runPart(this.#optionsOf(stage, task, settings, offset), stage, task);
     const settings = this.#host.attempt(stage, task);
@@ -201,11 +200,12 @@ export class PlanRun {
         : input.type === "shuffle"
           ? [{ from: [{ stage: input.from, exchange: 0 }] }]
           : [];
-    const partition = taskPlace(stage, task, this.#job.pieces?.get(stage.id)).partition + offset;
+    const { partition, coalesced } = taskPlace(stage, task, this.#job.divisions?.[stage.id] ?? {});
+    const partitions = Array.from({ length: coalesced?.count ?? 1 }, (_, more) => partition + offset + more);
     return plannedTaskOf(this.#job, { stage, task, offset }, settings, {
       segments: [
         ...values.map((read) => this.#slicesOf(read, 0)),
-        ...reads.map((read) => this.#slicesOf(read, partition)),
+        ...reads.map((read) => partitions.flatMap((each) => this.#slicesOf(read, each))),
       ],
       boundaries: this.#boundariesOf(stage),
       compression: "auto",
@@ -223,7 +223,8 @@ export class PlanRun {
       throw FanfoldError.fromReport(skippedSourceError(this.#job.plan.stages[from[0]!.stage]!));
     const start = exchangeStart(this.#job.plan.stages[place.stage]!, place.exchange, this.#job.partitions);
     const paths = this.#segments.get(place.stage) ?? [];
-    return paths.map((path, order) => sliceOf(path, start + partition, order));
+    const own = start + partition;
+    return paths.map((path, order) => ({ ...sliceOf(path, own, order), partition: own }));
   }
 }
 
@@ -232,20 +233,20 @@ export class PlanRun {
  * fetched. `offset` chooses one of the task's partitions, if it has several.
  */
 export function plannedTaskOf(
-  { code, splits, partitions, pieces, canFallBack }: Omit<PlannedJob, "plan">,
+  { code, splits, partitions, divisions, canFallBack }: Omit<PlannedJob, "plan">,
   { stage, task, offset = 0 }: { readonly stage: Stage; readonly task: number; readonly offset?: number },
   settings: AttemptSettings,
   inputs: Pick<TaskInputs, "segments" | "boundaries" | "compression">,
 ): TaskOptions {
   const planned = { sources: splitsPerSource(splits), partitions };
   const split = splitIndexOf(stage, task, planned);
-  const own = pieces?.get(stage.id);
+  const own = divisions?.[stage.id] ?? {};
   const { partition, piece } = taskPlace(stage, task, own);
   return taskOptionsOf(code, settings, {
     ...inputs,
     stage,
     canFallBack,
-    tasks: own === undefined ? taskCount(stage, planned) : partCount(own),
+    tasks: partCount(own) ?? taskCount(stage, planned),
     ...(split === undefined ? { partition: partition + offset, piece } : { split: splits[split] }),
     partitions,
     sampleRecordsMax: stage.output.type === "boundaries" ? sampleRecordsPerTask(stage, planned) : undefined,

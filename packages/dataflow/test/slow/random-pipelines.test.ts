@@ -41,6 +41,7 @@ it.each(runs)(
       skipBadRecords: random(6) === 0 ? 1 : 0,
       // The planner believes these sizes, so that it broadcasts and filters.
       sourceBytes: Object.keys(inputs).map(() => 2 ** (10 + 6 * random(4))),
+      coalesces: random(3) === 0,
       onOutcome: ({ skipped }) => expect(skipped?.first ?? []).toEqual([]),
     });
     rmSync(root, { recursive: true, force: true });

@@ -75,6 +75,7 @@ it.each(chosenSeeds)(
     });
     const ways: Partial<PipelineRunOptions>[] = [
       {},
+      { coalesces: true },
       { memoryBytes: 20_000, pieces: 1 + random(3) },
       { memoryBytes: 8 * 2 ** 20, skipBadRecords: random(2) },
     ];

@@ -18,7 +18,13 @@ import {
 } from "@fanfold/job";
 import { adviceOn, type PipelineSteps, planOf } from "@fanfold/planner";
 import { cacheDirOf, cachedResults, TaskCache } from "@fanfold/reuse";
-import { type JobSource, partitionsFor, type TaskReuse, taskCacheOf } from "@fanfold/scheduler";
+import {
+  type JobSource,
+  partitionCountOf,
+  partitionsFor,
+  type TaskReuse,
+  taskCacheOf,
+} from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/stores";
 import { makeTemporaryFolder, partsOfSplit, tableOf } from "@fanfold/tables";
 import { defaultSlots, forecastOf, resolveParams } from "@fanfold/worker";
@@ -70,6 +76,8 @@ export interface JobExplanation {
   readonly partitions: number;
   /** The origin of the number of partitions. */
   readonly partitionsFrom: "option" | "job" | "workers" | "none";
+  /** Set if the input's size has raised the number of partitions above two for each slot. */
+  readonly partitionsFollowInput?: true;
   readonly partitioner: string;
   readonly writer: string;
   readonly slots: number;
@@ -147,7 +155,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
       ),
     );
     const asked = spec.options.reducers;
-    const { partitions, reuse } = await tasksOf(prepared, { splits, slots: cores, dir });
+    const { partitions, isRaised, reuse } = await tasksOf(prepared, { splits, slots: cores, dir });
     const parts =
       prepared.steps === undefined
         ? partsOfJob(prepared.job, spec, looked[0]!)
@@ -176,6 +184,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
       }),
       partitions,
       partitionsFrom: partitions === 0 ? "none" : originOf(options.reducers, asked),
+      ...(isRaised && { partitionsFollowInput: true }),
       partitioner: parts.partitioner,
       writer: parts.writer,
       slots,
@@ -197,13 +206,19 @@ async function tasksOf(
     slots,
     dir,
   }: { readonly splits: readonly (readonly Split[])[]; readonly slots: number; readonly dir: string },
-): Promise<{ readonly partitions: number; readonly reuse: readonly TaskReuse[] }> {
+): Promise<{
+  readonly partitions: number;
+  readonly isRaised: boolean;
+  readonly reuse: readonly TaskReuse[];
+}> {
   const cacheDir = taskCacheOf(spec.options);
   const cache = cacheDir === undefined ? undefined : new TaskCache(cacheDir, spec.name);
-  const partitions = partitionsFor(spec.plan, spec.options.reducers ?? (await cache?.partitions()), slots);
+  const cached = await cache?.partitions();
+  const { partitions } = partitionCountOf(spec, splits.flat(), { slots, cached });
   const run = { spec, splits: numbered(splits), partitions, dir };
   return {
     partitions,
+    isRaised: partitions > partitionsFor(spec.plan, spec.options.reducers ?? cached, slots),
     reuse: cache === undefined ? [] : await forecastOf(bundlePathIn(dir, spec.bundle), run),
   };
 }

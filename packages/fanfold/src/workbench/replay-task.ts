@@ -79,7 +79,7 @@ async function splitsOf(
   params: unknown,
 ): Promise<readonly Split[]> {
   const excludes = spec.out === null ? [] : [spec.out];
-  const listed = await splitsOfInputs(code, spec, { params, excludes });
+  let listed = await splitsOfInputs(code, spec, { params, excludes });
   const tasks = listed.map(({ length }, source) => {
     const reader = spec.plan.stages.find(
       ({ input }) => input.type === "splits" && (input.source ?? 0) === source,
@@ -87,6 +87,14 @@ async function splitsOf(
     // An input that no step reads has splits too, so they must be counted.
     return reader === undefined ? length : (summary.stages[reader.id]?.tasks ?? 0);
   });
+  if (spec.options.splitBytes === undefined && listed.some(({ length }, source) => length < tasks[source]!)) {
+    const options = { ...spec.options, splitBytes: (spec.options.keepsNumbers ? 84 : 33) * 1024 * 1024 };
+    // Before 0.10.0, the default size stopped growing there.
+    const small = await splitsOfInputs(code, { ...spec, options }, { params, excludes });
+    const wereSmall = (source: number): boolean =>
+      listed[source]!.length < tasks[source]! && small[source]!.length === tasks[source];
+    listed = listed.map((some, source) => (wereSmall(source) ? small[source]! : some));
+  }
   const splits = listed.flatMap((some, source) =>
     (spec.options.combinedInputs?.includes(source) ? combinedAsBefore(some, tasks[source]!) : some).map(
       (split) => ({ ...split, source }),
@@ -120,7 +128,7 @@ function planRun(replay: Replay): PlanRun {
   const { job, splits, code, options } = replay;
   const { plan } = job.spec;
   return new PlanRun(
-    { plan, splits, partitions: partitionsIn(job), code, pieces: piecesIn(job) },
+    { plan, splits, partitions: partitionsIn(job), code, divisions: job.summary.stages },
     {
       attempt: (stage, task) => attemptOptions(replay, stage, task),
       ports: (task, stage) => {
@@ -150,10 +158,6 @@ function partitionsIn({ spec, summary }: ReplayedJob): number {
   const read = reader === undefined ? undefined : summary.stages[reader.id];
   if (read !== undefined) return read.pieces?.length ?? read.tasks;
   return spec.plan.stages.some(({ output }) => output.type === "shuffle") ? 1 : 0;
-}
-
-function piecesIn({ summary }: ReplayedJob): ReadonlyMap<number, readonly number[]> {
-  return new Map(summary.stages.flatMap(({ id, pieces }) => (pieces === undefined ? [] : [[id, pieces]])));
 }
 
 function attemptOptions({ job, params, options }: Replay, stage: Stage, task: number): AttemptSettings {

@@ -1,4 +1,5 @@
 import { isJoinable, type Stage } from "@fanfold/job";
+import { allowedCut } from "../stages/combined-partitions.js";
 import { type Draft, Layout } from "../stages/layout.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Rule } from "./rule.js";
@@ -16,17 +17,14 @@ export const splitPartitions: Rule = {
 function cutsOf(
   { pipeline, steps }: StepGraph,
   layout: Layout,
-  { head, isStored, within, exchanges, outputs }: Draft,
+  draft: Draft,
 ): Pick<Stage, "cut" | "cutIntoFiles"> {
-  const needs = layout.needs[head];
-  if (isStored || needs?.type !== "shuffle" || needs.cut === undefined) return {};
-  // Splitting would change the task numbers and row positions, by which this exchange assigns rows to
-  // partitions.
-  if (exchanges.some(({ spread }) => spread === "tasks")) return {};
-  if (within.some((id) => "keepsTasks" in layout.needs[id]!)) return {};
+  const { head, outputs } = draft;
+  const cut = allowedCut(draft, layout);
+  if (cut === undefined) return {};
   const written = pipeline.outputs.filter(({ name }) => outputs.includes(name));
   // As in a MapReduce job, all pairs of a key are in one file.
-  const scattersPairs = steps[head]!.type === "join" && needs.cut === "rows";
+  const scattersPairs = steps[head]!.type === "join" && cut === "rows";
   // Each file takes its CSV header from its first row, so the pieces agree only if all rows have the same fields.
   const headersMayDiffer = written.some(
     ({ writer, of }) =>
@@ -35,7 +33,7 @@ function cutsOf(
       (steps[of]!.schema === undefined || steps[of]!.mayHaveMoreFields),
   );
   return {
-    ...(written.every(({ writer, sink }) => sink === undefined && isJoinable(writer)) && { cut: needs.cut }),
-    ...(written.length > 0 && !scattersPairs && !headersMayDiffer && { cutIntoFiles: needs.cut }),
+    ...(written.every(({ writer, sink }) => sink === undefined && isJoinable(writer)) && { cut }),
+    ...(written.length > 0 && !scattersPairs && !headersMayDiffer && { cutIntoFiles: cut }),
   };
 }

@@ -2,6 +2,20 @@ import { isSwitchedOff, type Stage } from "@fanfold/job";
 import type { StepGraph } from "../step-graph.js";
 import type { Draft, Layout } from "./layout.js";
 
+/** Returns how a stage's rows may be divided among its tasks in another way than by partition, if at all. */
+export function allowedCut({ head, isStored, within, exchanges }: Draft, layout: Layout): Stage["cut"] {
+  const needs = layout.needs[head];
+  if (isStored || needs?.type !== "shuffle") return undefined;
+  // The task numbers and row positions would change, by which this exchange assigns rows to partitions.
+  if (exchanges.some(({ spread }) => spread === "tasks")) return undefined;
+  return within.some((id) => "keepsTasks" in layout.needs[id]!) ? undefined : needs.cut;
+}
+
+export function coalesces(draft: Draft, layout: Layout): boolean {
+  if (draft.outputs.length === 0 || isSwitchedOff("combine-partitions")) return false;
+  return allowedCut(draft, layout) !== undefined;
+}
+
 /**
  * Returns which partitions of a stage may share a task. Few bytes mean little work only if Fanfold's own code does it, so the
  * rows of a costly function or a join keep their tasks.

@@ -14,7 +14,7 @@ import { nameIn, nameOf, type Step } from "../pipeline-steps.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Wanted } from "../step-kind.js";
 import { kindOf, usedBy } from "../steps/known-steps.js";
-import { combinesOf } from "./combined-partitions.js";
+import { coalesces, combinesOf } from "./combined-partitions.js";
 import { type Draft, Layout, storeOf } from "./layout.js";
 import { resourcesOfStage } from "./stage-resources.js";
 
@@ -153,6 +153,7 @@ class StageList {
       ...(exchanges.length > 0 && this.#roundHeads.has(head) ? { isKeptTwice: true as const } : {}),
       ...cuts,
       ...(combines && { combines }),
+      ...(coalesces(draft, this.#layout) && { coalesces: true }),
       ...(needs?.type === "shuffle" && needs.makesCalls && !draft.isStored
         ? { makesCalls: true as const }
         : {}),
@@ -277,7 +278,7 @@ class StageList {
 
 /** Returns a stage that runs the same steps on a sample of the input, to choose key ranges. */
 function sampleOf(
-  { cut: _cut, cutIntoFiles: _files, combines: _combines, ...stage }: Stage,
+  { cut: _cut, cutIntoFiles: _files, combines: _combines, coalesces: _coalesces, ...stage }: Stage,
   head: Step,
   sparesCalls: boolean,
 ): Stage {

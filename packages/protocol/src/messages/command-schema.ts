@@ -58,6 +58,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     splits: s.list(s.split),
     isLast: s.flag,
     partitions: s.whole,
+    coalescesUpTo: s.optional(s.whole),
     storage: s.optional(jobStorage),
     basis: s.outputOptions.basis,
     sources: s.optional(s.list(s.jobSource)),

@@ -87,6 +87,7 @@ const dispensable: readonly string[] = [
   "unsentVariables",
   "cutIntoFiles",
   "combines",
+  "coalesces",
   "sparesCalls",
   "outputEffects",
 ];

@@ -23,6 +23,7 @@ const stage = s.record<Stage>({
   isSkipped: s.optional(s.literalTrue),
   tasks: s.whole,
   pieces: s.optional(s.list(s.whole)),
+  isCoalesced: s.optional(s.literalTrue),
   done: s.whole,
   share: s.amount,
   heldUp: s.optional(

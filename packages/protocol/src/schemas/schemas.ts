@@ -276,6 +276,7 @@ export const stage: SchemaOf<Stage> = record<Stage>({
   cut: optional(oneOf(["keys", "rows"])),
   cutIntoFiles: optional(oneOf(["keys", "rows"])),
   combines: optional(oneOf(["empty", "small"])),
+  coalesces: optional(literalTrue),
 });
 
 /** The maximum number of paths in one submission. Folders and globs can match more files. */

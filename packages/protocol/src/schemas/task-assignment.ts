@@ -40,7 +40,12 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
   partition: optional(whole),
   piece: optional(record<PartitionPiece>({ index: whole, of: whole, by: oneOf(["keys", "rows"]) })),
   parts: optional(record<TaskParts>({ first: whole, count: whole })),
-  reads: optional(list(record<AssignedRead>({ stage: whole, tasks: whole, partition: whole }), readsMax)),
+  reads: optional(
+    list(
+      record<AssignedRead>({ stage: whole, tasks: whole, partition: whole, count: optional(whole) }),
+      readsMax,
+    ),
+  ),
   sampleRecordsMax: optional(whole),
   replica: optional(
     record<ReplicaTarget>({

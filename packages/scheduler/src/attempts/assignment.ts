@@ -55,9 +55,11 @@ export function assignmentOf(
   const { boundaries, stage: plan } = stage;
   const { digest, fallback } = spec.plan;
   const canFallBack = fallback !== undefined && { canFallBack: true as const };
-  const place = taskPlace(plan, attempt.task, stage.pieces);
+  const { coalesced, ...place } = taskPlace(plan, attempt.task, stage);
   const reads = readsOf(plan).map((read, index) =>
-    readOf(job, read, index < (plan.values?.length ?? 0) ? 0 : place.partition),
+    index < (plan.values?.length ?? 0)
+      ? readOf(job, read, 0)
+      : { ...readOf(job, read, place.partition), ...(coalesced && { count: coalesced.count }) },
   );
   const split = splitOf(job, stage, attempt.task);
   const { columns } = stage;
@@ -81,7 +83,7 @@ export function assignmentOf(
       : {
           pipeline: {
             stage: plan,
-            tasks: stage.pieces ? partCount(stage.pieces) : stage.tasks,
+            tasks: partCount(stage) ?? stage.tasks,
             digest,
             ...canFallBack,
           },
@@ -178,16 +180,16 @@ function winnersFor(
  * Returns the winning attempt of each task of a stage, once for each of its parts. This includes a map task whose segment was lost but is
  * no longer needed, because the files of its named outputs are still published.
  */
-function winnersOf(
-  job: JobRecord,
-  { stage, columns, pieces, hasPieceFiles }: StageTable,
-): PublicationWinner[] {
+function winnersOf(job: JobRecord, table: StageTable): PublicationWinner[] {
+  const { stage, columns, pieces, hasPieceFiles } = table;
   const { kind, id } = stage;
   if (kind === "sample") return [];
   const isSink = stage.output.type === "sink";
   return columns.outputs.flatMap((all = [], task) => {
     if (all.length === 0) return [];
-    const { partition, parts: { first, count } = { first: task, count: 1 } } = taskPlace(stage, task, pieces);
+    const place = taskPlace(stage, task, table);
+    const { first, count } = place.parts ?? { first: task, count: 1 };
+    const partition = place.coalesced?.index ?? place.partition;
     const attempt = {
       jobId: job.id,
       stage: id,

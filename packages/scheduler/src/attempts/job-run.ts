@@ -6,7 +6,7 @@ import type { AttemptId } from "../attempt-id.js";
 import { prefetchShare } from "../limits.js";
 import type { MapOutputEntry, MapOutputHolder } from "../messages/effect.js";
 import type { JobRecord } from "../table/job-record.js";
-import { followsSizes, taskBytes } from "../table/partition-pieces.js";
+import { followsSizes, mayCoalesce, taskBytes } from "../table/partition-pieces.js";
 import { PartitionSizes } from "../table/partition-sizes.js";
 import { splitOf } from "../table/plan-rules.js";
 import type { StageTable } from "../table/stage-table.js";
@@ -192,7 +192,7 @@ export class JobRun {
     const { job } = this;
     const { input, after } = table.stage;
     if (pending.size === 0 || input.type !== "shuffle" || job.spec.options.earlyFetch === false) return false;
-    if (this.isRecovering || job.state !== "running") return false;
+    if (this.isRecovering || job.state !== "running" || mayCoalesce(job, table.stage)) return false;
     // Do not prefetch if resources or slots are limited, because tasks that can make progress need them.
     if (needs.length > 0 || job.spec.options.maxSlots !== undefined) return false;
     const source = this.stages[input.from]!;
@@ -211,7 +211,7 @@ export class JobRun {
       stage.sizedUp = "fully";
       stage.resize(taskBytes(this.job, stage.table));
     }
-    if (input.type !== "shuffle") return;
+    if (input.type !== "shuffle" || stage.table.isCoalesced) return;
     const source = this.stages[input.from]!;
     // Sort the tasks at most twice: by the partial sizes when the first task prefetches, and by the final
     // sizes once all map outputs exist.

@@ -7,7 +7,7 @@ import type { SchedulerInput } from "../messages/scheduler-input.js";
 import type { JobRecord } from "../table/job-record.js";
 import { type JobSource, taskCacheOf } from "../table/job-spec.js";
 import type { JobTable } from "../table/job-table.js";
-import { partitionsFor } from "../table/plan-rules.js";
+import { type PartitionCount, partitionCountOf } from "../table/partition-count.js";
 import { Publications } from "./publications.js";
 import { splitBatches } from "./split-batches.js";
 import { type Listing, placesOf, type StorageChecks, storageMismatch } from "./storage-checks.js";
@@ -27,6 +27,7 @@ interface Planning {
   lister?: PoolWorker | undefined;
   /** The number of partitions that the latest listing reported. */
   partitions?: number | undefined;
+  count?: PartitionCount;
   basis?: Basis | undefined;
   sources?: readonly JobSource[] | undefined;
   warnings?: InputsListed["warnings"];
@@ -124,6 +125,9 @@ export class BackgroundWork {
     run.listers.clear();
     run.isPlanProposed = true;
     run.unproposedSplits = splitBatches(splits);
+    const planning = this.#plannings.get(run)!;
+    const slots = this.#pool.plannedSlots;
+    planning.count = partitionCountOf(run.job.spec, splits, { slots, cached: planning.partitions });
     this.proposeSplits(run, 0, nowMs);
   }
 
@@ -181,12 +185,10 @@ export class BackgroundWork {
   proposeSplits(run: JobRun | undefined, from: number, nowMs: number): void {
     const splits = run?.unproposedSplits.shift();
     if (run === undefined || splits === undefined) return;
-    const { id: jobId, spec } = run.job;
-    const asked = spec.options.reducers ?? this.#plannings.get(run)?.partitions;
-    const partitions = partitionsFor(spec.plan, asked, this.#pool.plannedSlots);
+    const { id: jobId } = run.job;
     const isLast = run.unproposedSplits.length === 0;
     const { storage } = run.access;
-    const { basis, sources, lister, warnings } = this.#plannings.get(run) ?? {};
+    const { basis, sources, lister, warnings, count } = this.#plannings.get(run)!;
     const release = lister?.info.release;
     const last = isLast && {
       ...(storage && { storage }),
@@ -202,7 +204,7 @@ export class BackgroundWork {
       from,
       splits,
       isLast,
-      partitions,
+      ...count!,
       ...last,
     });
   }

@@ -245,7 +245,7 @@ export class LogEvents {
     stage.stuckOn.delete(id.task);
     stage.pending.remove(id.task);
     stage.noteDone(id.task, true);
-    if (partitionSizes !== undefined) stage.partitionSizes.add(partitionSizes);
+    if (partitionSizes !== undefined) stage.partitionSizes.add(partitionSizes, run.job.partitions);
     this.#outputMade(run, stage, id.task, isRemade);
     this.#leader.registry.review(run);
     this.#leader.outbox.changed(id.jobId);

@@ -78,6 +78,8 @@ export interface AssignedRead {
   readonly tasks: number;
   /** The partition's index, counted over all exchanges of the stage. */
   readonly partition: number;
+  /** Set if this many partitions are read as one. */
+  readonly count?: number;
 }
 
 export interface WorkerAddress {

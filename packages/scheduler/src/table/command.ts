@@ -76,6 +76,8 @@ export interface JobPlanned extends JobCommand {
   readonly isLast: boolean;
   /** Partitions of the shuffle; 0 for a map-only job. */
   readonly partitions: number;
+  /** Set if the input's size has raised `partitions` by this factor or more. A task may then coalesce that many. */
+  readonly coalescesUpTo?: number;
   /** Set in the last command, if the job has files on the workers' file systems. */
   readonly storage?: JobStorage;
   /** Set in the last command, if the job depends on the state of its outputs. */

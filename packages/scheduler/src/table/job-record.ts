@@ -32,6 +32,7 @@ export class JobRecord {
   isPlanned = false;
   splits: Split[] = [];
   partitions = 0;
+  coalescesUpTo: number | undefined = undefined;
   storage: JobStorage | undefined = undefined;
   /** The release whose workers run the job, once it is planned. */
   workerRelease: number = unnamedRelease;

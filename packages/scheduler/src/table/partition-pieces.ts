@@ -4,17 +4,10 @@
  * tasks has started. The partition sizes are in the log, so every replica decides the same.
  */
 import { cutOf, readsOf, type Stage, type StageRead, segmentPartitions, taskPlace } from "@fanfold/job";
-import { combinedBytesMax, combining, cutShare, pieceBytesMin } from "../limits.js";
+import { coalescedBytesMax, combinedBytesMax, combining, cutShare, pieceBytesMin } from "../limits.js";
 import type { JobRecord } from "./job-record.js";
 import { foldersOf } from "./participants.js";
-import type { StageTable } from "./stage-table.js";
-
-export interface Division {
-  /** The tasks of each partition; see `task-place.ts` in `job`. */
-  readonly pieces: readonly number[];
-  /** Whether each piece is a file of its own. Otherwise those of a partition are concatenated. */
-  readonly hasPieceFiles: boolean;
-}
+import type { Division, StageTable } from "./stage-table.js";
 
 /** Returns a stage's shuffle inputs, without its side values. */
 export function shuffledReads(stage: Stage): readonly StageRead[] {
@@ -28,7 +21,7 @@ export function followsSizes(stage: Stage): boolean {
 
 /** Returns `undefined` if each partition has one task. */
 export function divisionOf(job: JobRecord, { stage }: StageTable): Division | undefined {
-  if (!followsSizes(stage)) return undefined;
+  if (!followsSizes(stage) && !mayCoalesce(job, stage)) return undefined;
   const isWritten = (stage.steps?.outputs.length ?? 0) > 0;
   // A user who names the number of partitions gets that many files.
   const hasPieceFiles = stage.cutIntoFiles !== undefined && job.spec.options.reducers === undefined;
@@ -36,8 +29,37 @@ export function divisionOf(job: JobRecord, { stage }: StageTable): Division | un
   const canJoin = stage.cut !== undefined && !(isWritten && foldersOf(job.spec).some(isObject));
   const bytes = partitionBytes(job, stage);
   const split = hasPieceFiles || canJoin ? splitLarge(bytes) : Array.from(bytes, () => 1);
-  const pieces = mayCombine(job, stage) ? combineSmall(split, bytes, stage.combines === "small") : split;
-  return pieces.every((count) => count === 1) ? undefined : { pieces, hasPieceFiles };
+  const span = coalescedSpan(job, stage);
+  const isCoalesced = span > 1;
+  let pieces = split;
+  if (isCoalesced) pieces = coalesce(split, span);
+  else if (mayCombine(job, stage)) pieces = combineSmall(split, bytes, stage.combines === "small");
+  return pieces.every((count) => count === 1) ? undefined : { pieces, hasPieceFiles, isCoalesced };
+}
+
+/** Whether the stage's tasks may merge partitions. None of them can then start before its input is complete. */
+export function mayCoalesce({ coalescesUpTo, spec }: JobRecord, { coalesces }: Stage): boolean {
+  const { reducers, incremental } = spec.options;
+  return coalesces === true && coalescesUpTo !== undefined && reducers === undefined && !incremental;
+}
+
+/** Returns how many partitions each task merges. Their mean size decides, since not every stage reports each size. */
+function coalescedSpan(job: JobRecord, stage: Stage): number {
+  if (!mayCoalesce(job, stage)) return 1;
+  const sources = [...new Set(sourcesOf(job, stage))];
+  const bytes = sources.reduce((sum, { metrics }) => sum + (metrics.get("bytesOut") ?? 0), 0);
+  const wanted = Math.min(coalescedBytesMax, job.spec.options.memoryBytes / 4);
+  return Math.min(job.coalescesUpTo!, Math.floor((wanted * job.partitions) / Math.max(1, bytes)));
+}
+
+function coalesce(pieces: readonly number[], span: number): readonly number[] {
+  let room = 0;
+  return pieces.map((count) => {
+    const joins = count === 1 && room > 0;
+    if (joins) room -= 1;
+    else room = count === 1 ? span - 1 : 0;
+    return joins ? 0 : count;
+  });
 }
 
 function splitLarge(bytes: Float64Array): readonly number[] {
@@ -80,11 +102,12 @@ function combineSmall(
 }
 
 /** Returns the estimated input bytes of each task. They are known only if the stage `followsSizes`. */
-export function taskBytes(job: JobRecord, { stage, tasks, pieces }: StageTable): Float64Array {
+export function taskBytes(job: JobRecord, table: StageTable): Float64Array {
+  const { stage, tasks } = table;
   const bytes = partitionBytes(job, stage);
   return Float64Array.from({ length: tasks }, (_, task) => {
-    const { partition, piece, parts } = taskPlace(stage, task, pieces);
-    const own = bytes.subarray(partition, partition + (parts?.count ?? 1));
+    const { partition, piece, parts, coalesced } = taskPlace(stage, task, table);
+    const own = bytes.subarray(partition, partition + ((parts ?? coalesced)?.count ?? 1));
     return own.reduce((sum, each) => sum + each, 0) / (piece?.of ?? 1);
   });
 }

@@ -10,6 +10,10 @@
 const exactPartitionsMax = 256;
 /** The number of sizes in a report of more partitions. Neighbours then share one. */
 export const partitionGroupsMax = 64;
+/** In such a report, a partition is listed by itself if it has this many times the mean size, and `largeBytesMin`. */
+const largeShare = 2;
+const largeBytesMin = 1024;
+const largeEntryBytes = 4;
 
 const base = Math.log(1.1);
 
@@ -23,16 +27,50 @@ export function decodeSize(code: number): number {
   return code === 0 ? 0 : Math.round(1.1 ** (code - 1));
 }
 
+/**
+ * A report of many partitions has the sums of neighbours, and then four bytes for each large partition: its number and its
+ * size, which the sums leave out.
+ */
 export function encodePartitionSizes(partitions: number, bytesOf: (partition: number) => number): Uint8Array {
-  const perGroup = partitions <= exactPartitionsMax ? 1 : partitionsPerGroup(partitions);
-  const codes = new Uint8Array(Math.ceil(partitions / perGroup));
-  for (let group = 0; group < codes.length; group++) {
-    let sum = 0;
-    const end = Math.min(partitions, (group + 1) * perGroup);
-    for (let partition = group * perGroup; partition < end; partition++) sum += bytesOf(partition);
-    codes[group] = encodeSize(sum);
+  const sizes = Array.from({ length: partitions }, (_, partition) => bytesOf(partition));
+  if (partitions <= exactPartitionsMax) return Uint8Array.from(sizes, encodeSize);
+  const large = largeAmong(sizes);
+  const exact = large.flatMap((at) => [at & 0xff, (at >> 8) & 0xff, at >> 16, encodeSize(sizes[at]!)]);
+  for (const partition of large) sizes[partition] = 0;
+  const perGroup = partitionsPerGroup(partitions);
+  const sums = Array.from({ length: Math.ceil(partitions / perGroup) }, (_, group) =>
+    encodeSize(sumOf(sizes.slice(group * perGroup, (group + 1) * perGroup))),
+  );
+  return Uint8Array.from([...sums, ...exact]);
+}
+
+function largeAmong(sizes: readonly number[]): readonly number[] {
+  const least = Math.max(largeBytesMin, (largeShare * sumOf(sizes)) / sizes.length);
+  return [...sizes.keys()]
+    .filter((partition) => sizes[partition]! > least)
+    .sort((a, b) => sizes[b]! - sizes[a]!)
+    .slice(0, (exactPartitionsMax - partitionGroupsMax) / largeEntryBytes);
+}
+
+function sumOf(sizes: readonly number[]): number {
+  return sizes.reduce((sum, bytes) => sum + bytes, 0);
+}
+
+export interface ReportedSizes {
+  /** The bytes of each partition or group of neighbours, without the `large` ones. */
+  readonly sums: readonly number[];
+  readonly large: readonly (readonly [partition: number, bytes: number])[];
+}
+
+export function reportedSizes(codes: Uint8Array, partitions: number): ReportedSizes {
+  const isGrouped = partitions > exactPartitionsMax;
+  const sums = isGrouped ? codes.subarray(0, Math.ceil(partitions / partitionsPerGroup(partitions))) : codes;
+  const large: [number, number][] = [];
+  for (let at = sums.length; at + largeEntryBytes <= codes.length; at += largeEntryBytes) {
+    const partition = codes[at]! | (codes[at + 1]! << 8) | (codes[at + 2]! << 16);
+    if (partition < partitions) large.push([partition, decodeSize(codes[at + 3]!)]);
   }
-  return codes;
+  return { sums: Array.from(sums, decodeSize), large };
 }
 
 /** @param sizes the length of a report. Default: one that groups its partitions. */
@@ -42,6 +80,7 @@ export function partitionsPerGroup(partitions: number, sizes = 0): number {
 
 /** The partition sizes, summed over the map attempts that have won. */
 export class PartitionSizes {
+  /** The sums. With many partitions, they are followed by the bytes that were reported for each as a large one. */
   #groups: Float64Array = new Float64Array(partitionGroupsMax);
 
   /** Starts empty, or restores the sizes from an earlier result of `take`. */
@@ -55,9 +94,11 @@ export class PartitionSizes {
     return [...this.#groups];
   }
 
-  add(codes: Uint8Array): void {
-    this.#fit(codes.length);
-    for (let group = 0; group < codes.length; group++) this.#groups[group]! += decodeSize(codes[group]!);
+  add(codes: Uint8Array, partitions: number): void {
+    const { sums, large } = reportedSizes(codes, partitions);
+    this.#fit(large.length === 0 ? sums.length : partitionGroupsMax + partitions);
+    for (const [group, bytes] of sums.entries()) this.#groups[group]! += bytes;
+    for (const [partition, bytes] of large) this.#groups[partitionGroupsMax + partition]! += bytes;
   }
 
   #fit(length: number): void {
@@ -68,9 +109,11 @@ export class PartitionSizes {
 
   /** Returns one size per partition. Partitions that share a reported size count as equally large. */
   list(partitions: number): Float64Array {
-    const perGroup = partitionsPerGroup(partitions, this.#groups.length);
+    const isGrouped = partitions > exactPartitionsMax;
+    const perGroup = partitionsPerGroup(partitions, isGrouped ? 0 : this.#groups.length);
     return Float64Array.from({ length: partitions }, (_, partition) => {
-      return (this.#groups[Math.floor(partition / perGroup)] ?? 0) / perGroup;
+      const own = isGrouped ? (this.#groups[partitionGroupsMax + partition] ?? 0) : 0;
+      return own + (this.#groups[Math.floor(partition / perGroup)] ?? 0) / perGroup;
     });
   }
 }

@@ -18,7 +18,6 @@ import {
   warningsOfStage,
 } from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
-import { partitionsPerSlot } from "../limits.js";
 import type { JobRecord } from "./job-record.js";
 import { keepMsOf } from "./job-spec.js";
 import { divisionOf, followsSizes, shuffledReads } from "./partition-pieces.js";
@@ -65,12 +64,6 @@ function isSound(stage: Stage, { stages }: Plan): boolean {
   );
 }
 
-/** Returns the number of partitions: `reducers` if it is set, and otherwise two per slot, at least two. */
-export function partitionsFor(plan: Plan, reducers: number | undefined, slots: number): number {
-  if (!plan.stages.some((stage) => stage.output.type === "shuffle")) return 0;
-  return Math.max(1, Math.floor(reducers ?? Math.max(2, partitionsPerSlot * slots)));
-}
-
 /** Makes the stages of a job whose splits are known. */
 export function createStages(job: JobRecord): StageTable[] {
   const { stages } = job.spec.plan;
@@ -110,7 +103,7 @@ export function openStages(job: JobRecord, atMs: number, events: TableEvent[]): 
 function cutStage(job: JobRecord, stage: StageTable, events: TableEvent[]): void {
   const division = divisionOf(job, stage);
   if (division === undefined) return;
-  stage.cut(division.pieces, division.hasPieceFiles);
+  stage.cut(division);
   events.push({ type: "stageCut", jobId: job.id, stage: stage.stage.id });
 }
 

@@ -153,7 +153,7 @@ function acceptWinner(
   const sizes = isRemade ? undefined : result.segment?.partitionSizes;
   const told = sizes === undefined ? {} : { partitionSizes: sizes };
   const reused = reusedMetric in result.metrics && { isReused: true as const };
-  if (sizes !== undefined) stage.sizes?.add(sizes);
+  if (sizes !== undefined) stage.sizes?.add(sizes, job.partitions);
   events.push({ type: "attemptWon", attempt, workerId, isRepeat: false, isRemade, ...told, ...reused });
   if (isDifferent) {
     stage.inputsVersion += 1;

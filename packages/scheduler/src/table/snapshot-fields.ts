@@ -59,6 +59,7 @@ const jobOptionalFields: { readonly [K in JobOption]: true } = {
   rollbacks: true,
   workerRelease: true,
   storage: true,
+  coalescesUpTo: true,
   stoppedBy: true,
   resumedMs: true,
   lastLines: true,
@@ -71,6 +72,7 @@ type JobOption =
   | "rollbacks"
   | "workerRelease"
   | "storage"
+  | "coalescesUpTo"
   | "stoppedBy"
   | "resumedMs"
   | "lastLines";
@@ -101,11 +103,20 @@ const stageOptions: { readonly [K in StageOption]: true } = {
   isDropped: true,
   pieces: true,
   hasPieceFiles: true,
+  isCoalesced: true,
   sizes: true,
   observed: true,
   warnings: true,
 };
-type StageOption = "isSkipped" | "isDropped" | "pieces" | "hasPieceFiles" | "sizes" | "observed" | "warnings";
+type StageOption =
+  | "isSkipped"
+  | "isDropped"
+  | "pieces"
+  | "hasPieceFiles"
+  | "isCoalesced"
+  | "sizes"
+  | "observed"
+  | "warnings";
 
 const columnFields: { readonly [K in keyof ColumnsSnapshot]: true } = {
   length: true,

@@ -17,6 +17,14 @@ export interface FailureRecord {
   readonly record?: string;
 }
 
+export interface Division {
+  /** The tasks of each partition; see `task-place.ts` in `job`. */
+  readonly pieces: readonly number[];
+  /** Whether each piece is a file of its own. Otherwise those of a partition are concatenated. */
+  readonly hasPieceFiles: boolean;
+  readonly isCoalesced: boolean;
+}
+
 export class StageTable {
   /** The stage's plan. It may be replaced when a failed job is resumed. */
   stage: Stage;
@@ -26,6 +34,8 @@ export class StageTable {
   pieces: readonly number[] | undefined = undefined;
   /** Whether each piece is a file of its own. It is recorded, because a resume may change the options that decided it. */
   hasPieceFiles = false;
+  /** Whether the partitions that share a task are merged by key, and not read in turn. */
+  isCoalesced = false;
   /** Partition sizes, recorded if the next stage fits its tasks to them. */
   sizes: PartitionSizes | undefined = undefined;
   /** The number of tasks in state `taskDone`. */
@@ -82,9 +92,10 @@ export class StageTable {
   }
 
   /** Divides the partitions among the tasks. No task of the stage may have started. */
-  cut(pieces: readonly number[], hasPieceFiles: boolean): void {
+  cut({ pieces, hasPieceFiles, isCoalesced }: Division): void {
     this.pieces = pieces;
     this.hasPieceFiles = hasPieceFiles;
+    this.isCoalesced = isCoalesced;
     this.tasks = pieces.reduce((sum, count) => sum + count, 0);
     this.columns = new TaskColumns(this.tasks);
   }

@@ -148,6 +148,7 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
   }
   if (!command.isLast) return;
   job.partitions = command.partitions;
+  job.coalescesUpTo = command.coalescesUpTo;
   job.storage = command.storage;
   job.workerRelease = command.release ?? job.workerRelease;
   job.isPlanned = true;

@@ -34,7 +34,7 @@ export const tableFormat = 12;
  * the topics of notices, and schedules that are updated or follow another. Format 9 adds rollbacks. Format 10 adds the
  * releases of a job's client and workers, and the command `jobMoved`. Format 11 adds pieces that are files, combined
  * partitions, the exact sizes of up to 256 partitions, and the queues, outcomes and policies of schedules. Format 12 adds
- * partitions that follow the size of the input, and the exact sizes of large ones.
+ * coalesced partitions, samples of more splits, and the exact sizes of large partitions.
  */
 export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, 9, 10, 11, tableFormat];
 
@@ -85,6 +85,7 @@ export interface JobSnapshot {
   readonly workerRelease?: number;
   readonly rollbacks?: readonly number[];
   readonly storage?: JobStorage;
+  readonly coalescesUpTo?: number;
   readonly stoppedBy?: string;
   readonly resumedMs?: number;
   readonly lastLines?: Uint8Array;
@@ -112,6 +113,7 @@ export interface StageSnapshot {
   /** Present only if the stage's partitions are or can be split or combined. */
   readonly pieces?: readonly number[];
   readonly hasPieceFiles?: true;
+  readonly isCoalesced?: true;
   readonly sizes?: readonly number[];
   readonly warnings?: readonly TakenWarning[];
   readonly observed?: readonly (readonly [string, number])[];
@@ -168,6 +170,7 @@ export function takeJob(job: JobRecord): JobSnapshot {
     ...(job.workerRelease === unnamedRelease ? {} : { workerRelease: job.workerRelease }),
     ...(job.rollbacks.length === 0 ? {} : { rollbacks: [...job.rollbacks] }),
     ...(job.storage === undefined ? {} : { storage: job.storage }),
+    ...(job.coalescesUpTo === undefined ? {} : { coalescesUpTo: job.coalescesUpTo }),
     ...(job.stoppedBy === undefined ? {} : { stoppedBy: job.stoppedBy }),
     ...(job.resumedMs === undefined ? {} : { resumedMs: job.resumedMs }),
     ...(job.lastLines === undefined ? {} : { lastLines: job.lastLines }),
@@ -200,6 +203,7 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.workerRelease = taken.workerRelease ?? unnamedRelease;
   job.rollbacks = [...(taken.rollbacks ?? [])];
   job.storage = taken.storage;
+  job.coalescesUpTo = taken.coalescesUpTo;
   job.stoppedBy = taken.stoppedBy;
   job.resumedMs = taken.resumedMs;
   job.lastLines = taken.lastLines;
@@ -227,6 +231,7 @@ function takeStage(stage: StageTable): StageSnapshot {
     ...(stage.isDropped ? { isDropped: true as const } : {}),
     ...(stage.pieces === undefined ? {} : { pieces: stage.pieces }),
     ...(stage.hasPieceFiles ? { hasPieceFiles: true as const } : {}),
+    ...(stage.isCoalesced ? { isCoalesced: true as const } : {}),
     ...(stage.sizes === undefined ? {} : { sizes: stage.sizes.take() }),
     ...takenWarnings(stage.warnings),
     ...(stage.observed.size === 0 ? {} : { observed: [...stage.observed] }),
@@ -256,6 +261,7 @@ function restoreStage(job: JobSnapshot, taken: StageSnapshot, id: number): Stage
   stage.isDropped = taken.isDropped ?? false;
   stage.pieces = taken.pieces;
   stage.hasPieceFiles = taken.hasPieceFiles ?? false;
+  stage.isCoalesced = taken.isCoalesced ?? false;
   stage.sizes = taken.sizes === undefined ? undefined : new PartitionSizes(taken.sizes);
   restoreWarnings(stage.warnings, taken.warnings);
   for (const [name, value] of taken.observed ?? []) stage.observed.set(name, value);

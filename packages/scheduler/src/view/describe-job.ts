@@ -107,6 +107,7 @@ function describeStage(job: JobRecord, table: StageTable, run: StageRun | undefi
     ...(table.isSkipped ? { isSkipped: true as const } : {}),
     tasks: table.isSkipped ? 0 : table.tasks,
     ...(table.pieces === undefined ? {} : { pieces: table.pieces }),
+    ...(table.isCoalesced && { isCoalesced: true }),
     done,
     share: shareDone({ tasks: table.tasks, done }, run),
     running: run?.running ?? 0,

@@ -112,6 +112,8 @@ export interface StageSummary {
   readonly tasks: number;
   /** How many tasks read each partition, if some were split or combined. With 0, it shares the task of the one before. */
   readonly pieces?: readonly number[];
+  /** Set if the partitions that share a task are merged into one file. */
+  readonly isCoalesced?: true;
   /** The number of finished tasks whose output is available. */
   readonly done: number;
   /** Progress from 0 to 1. Running tasks count by the share of their input that they have read. */

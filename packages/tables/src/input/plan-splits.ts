@@ -5,7 +5,8 @@
  * the splits, and a result must not change because a machine joined. So the default size aims for enough
  * tasks to keep a few dozen slots busy until the end, within two bounds. A task under 4 MiB costs more to
  * start and merge than to run. A task over about 32 MiB needs buffers that grow with its input, unless it
- * keeps only numbers per key.
+ * keeps only numbers per key. From about 4 GiB of input, splits grow beyond that, because each costs a slice
+ * of every partition, or a file in every output folder.
  */
 
 import {
@@ -42,8 +43,7 @@ export interface SplitRequest {
   /** Partition folders in which no row can meet these conditions are left out. */
   readonly where?: ScanRequest["where"];
   /**
-   * The maximum size of a split. The default depends on the input's size: from 4 MiB to 33 MiB, or to 84 MiB
-   * with `keepsNumbers`.
+   * The maximum size of a split. The default grows with the input's size, from 4 MiB.
    */
   readonly splitBytes: number | undefined;
   /** Whether map tasks keep only a number or two per key, and so need no more memory for a larger split. */
@@ -60,7 +60,7 @@ export interface SplitRequest {
 const mebibyte = 1024 * 1024;
 const splitBytesLeast = 4 * mebibyte;
 /**
- * The largest default split size. It is slightly over 32 MiB, so that an input a little over 512 MiB still
+ * The largest default split size of a small input. It is slightly over 32 MiB, so that an input a little over 512 MiB still
  * has sixteen splits, which two slots share evenly.
  */
 const splitBytesMost = 33 * mebibyte;
@@ -79,6 +79,12 @@ const numbersSplitBytesMost = 84 * mebibyte;
  * machine busy.
  */
 const numbersSplitsAimedAt = 64;
+/** A large input keeps this many splits while they grow to `largeSplitBytes`. */
+const largeSplitsLeast = 128;
+/** As in Spark. A task of this size takes seconds, so a lost or slow one costs little. */
+const largeSplitBytes = 128 * mebibyte;
+/** Splits grow further to keep their number below this, which is four rounds of tasks on 8,000 slots. */
+const largeSplitsMost = 32_768;
 /** Small files are combined, but not into fewer than this many splits. */
 const splitsBeforeGrouping = 256;
 /**
@@ -247,7 +253,11 @@ function splitBytesFor(
   }
   const total = files.reduce((bytes, file) => bytes + file.bytes, 0);
   const bytesOfEach = (splits: number): number => Math.ceil(total / splits / mebibyte) * mebibyte;
-  const usual = Math.min(Math.max(bytesOfEach(splitsAimedAt), splitBytesLeast), splitBytesMost);
+  const usual = Math.max(
+    Math.min(Math.max(bytesOfEach(splitsAimedAt), splitBytesLeast), splitBytesMost),
+    Math.min(bytesOfEach(largeSplitsLeast), largeSplitBytes),
+    bytesOfEach(largeSplitsMost),
+  );
   if (keepsNumbers !== true) return usual;
   return Math.max(usual, Math.min(bytesOfEach(numbersSplitsAimedAt), numbersSplitBytesMost));
 }

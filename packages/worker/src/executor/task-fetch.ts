@@ -16,7 +16,10 @@ import {
 /** One list of slices for each of the assignment's reads. */
 export type PartSegments = readonly (readonly SegmentSlice[])[];
 
+/** One partition of one shuffle. */
 interface Read {
+  /** The index in the assignment's reads. */
+  readonly index: number;
   readonly read: AssignedRead;
   readonly known: KnownSegments;
   segments: readonly SegmentSlice[];
@@ -28,11 +31,14 @@ export class TaskFetch {
 
   constructor({ reads = [], parts }: TaskAssignment, sources: readonly SegmentSources[]) {
     this.#parts = Array.from({ length: parts?.count ?? 1 }, (_, offset) =>
-      reads.map((read, index) => ({
-        read: { ...read, partition: read.partition + offset },
-        known: new KnownSegments(read.tasks, sources[index]),
-        segments: [],
-      })),
+      reads.flatMap((read, index) =>
+        Array.from({ length: read.count ?? 1 }, (_, more) => ({
+          index,
+          read: { ...read, partition: read.partition + offset + more },
+          known: new KnownSegments(read.tasks, sources[index]),
+          segments: [],
+        })),
+      ),
     );
   }
 
@@ -43,19 +49,29 @@ export class TaskFetch {
 
   /** Adds locations for the read with this index. */
   add(read: number, sources: SegmentSources): void {
-    for (const reads of this.#parts) reads[read]?.known.add(sources);
+    for (const { index, known } of this.#parts.flat()) if (index === read) known.add(sources);
   }
 
   /** The parts are small, so they wait for the network at the same time. Each fetches its reads in turn. @throws {FetchFailure} */
   all(requestOf: () => Omit<FetchRequest, "read" | "known">): Promise<readonly PartSegments[]> {
     const fetchPart = async (reads: readonly Read[], offset: number): Promise<PartSegments> => {
+      const sides: (readonly SegmentSlice[])[] = [];
       for (const [index, each] of reads.entries()) {
         const [request, number] = [requestOf(), offset * reads.length + index];
         const workDir = number === 0 ? request.workDir : join(request.workDir, `read-${number}`);
         if (number > 0) mkdirSync(workDir);
-        each.segments = await fetchSegments({ ...request, read: each.read, known: each.known, workDir });
+        const { read, known } = each;
+        const fetched = await fetchSegments({ ...request, read, known, workDir });
+        // A coalesced task has a slice for each map task and partition, and most are often empty.
+        each.segments =
+          read.count === undefined
+            ? fetched
+            : fetched.flatMap((slice) =>
+                slice.end > slice.start ? { ...slice, partition: read.partition } : [],
+              );
+        sides[each.index] = sides[each.index]?.concat(each.segments) ?? each.segments;
       }
-      return reads.map(({ segments }) => segments);
+      return sides;
     };
     return together(this.#parts.map(fetchPart));
   }
