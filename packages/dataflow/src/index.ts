@@ -34,10 +34,12 @@ export { type JobProgram, type Program, programOfJob } from "./program/program.j
 export type { Obstacle, TaskPath } from "./program/task-path.js";
 export type { Death, RowNote, RowWatch } from "./row-watch.js";
 export type { SegmentSlice } from "./segment/block-reader.js";
+export { decodeOutline, encodeOutline, type OpenPart, spansOf } from "./segment/outline.js";
 export { segmentFileName } from "./segment/segment-format.js";
 export { readSegmentIndex, type SegmentIndex, sliceOf } from "./segment/segment-index.js";
 export type { SegmentSummary } from "./segment/segment-writer.js";
 export { WorkArea } from "./segment/work-area.js";
+export { blocksOfPiece } from "./shuffle/partition-piece.js";
 export type { Shuffle } from "./shuffle-spec.js";
 export { chainBindingOf, definitionOf, withChainBinding } from "./stage/chain-binding.js";
 export { type Compiled, compile, compileAccepted, compileOnce, type StageOfTask } from "./stage/compile.js";

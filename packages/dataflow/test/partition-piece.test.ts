@@ -1,12 +1,13 @@
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { PartitionPiece } from "@fanfold/job";
 import { decodeKeyAt, decodeValueAt, encodeKey, encodeValue } from "@fanfold/records";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
+import { decodeOutline, encodeOutline, spansOf } from "../src/segment/outline.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
 import { PartitionMerge } from "../src/shuffle/partition-merge.js";
-import { slicesOfPiece } from "../src/shuffle/partition-piece.js";
+import { blocksOfPiece, slicesOfPiece } from "../src/shuffle/partition-piece.js";
 import { makeFolder } from "./memory-ports.js";
 import { type Random, randomOf } from "./random-numbers.js";
 
@@ -108,6 +109,43 @@ describe("pieces of a partition", () => {
   });
 });
 
+it("a damaged outline is refused", () => {
+  const encoded = encodeOutline(opened(write([[1, filler]], 0)));
+  expect(decodeOutline(encoded, "/fetched", 0)).toMatchObject([{ records: 1 }]);
+  for (let at = 0; at < encoded.length; at += 1) {
+    const damaged = Buffer.from(encoded.map((byte, index) => (index === at ? byte ^ 1 : byte)));
+    expect(() => decodeOutline(damaged, "/fetched", 0)).toThrow(/checksum/);
+  }
+});
+
+function opened(slice: SegmentSlice) {
+  const bytes = readFileSync(slice.path);
+  return { ...slice, mapTask: slice.order, read: (start: number, end: number) => bytes.subarray(start, end) };
+}
+
+/** Returns the slices as a task has them that fetches only the blocks of its piece. */
+function fetched(
+  sides: readonly (readonly SegmentSlice[])[],
+  piece: PartitionPiece,
+  isRemote: (slice: SegmentSlice) => boolean,
+): readonly (readonly SegmentSlice[])[] {
+  const outlineOf = (slice: SegmentSlice) => decodeOutline(encodeOutline(opened(slice)), slice.path, 0);
+  const outlined = sides.map((slices) =>
+    slices.map((slice) =>
+      isRemote(slice) ? { ...slice, end: slice.start, outline: outlineOf(slice) } : slice,
+    ),
+  );
+  const wanted = blocksOfPiece(outlined, piece, partition);
+  return outlined.map((slices, side) =>
+    slices.map((slice, at) => {
+      const blocks = wanted.get(slice);
+      if (!isRemote(slice) || blocks === undefined) return slice;
+      const spans = spansOf(opened(sides[side]![at]!)).slice(...blocks);
+      return { ...slice, start: spans[0]!.start, end: spans.at(-1)!.end, firstBlock: blocks[0] };
+    }),
+  );
+}
+
 async function piecesOf(
   sides: readonly (readonly SegmentSlice[])[],
   of: number,
@@ -120,6 +158,11 @@ async function piecesOf(
     const rows: Row[][] = [];
     for (const side of slices) rows.push(await read(side));
     pieces.push(rows);
+    // Every third segment is on this machine, and a different third for each piece.
+    const remote = fetched(sides, { index, of, by }, ({ order }) => (order + index) % 3 !== 0);
+    const place = { partition, workDir: mkdtempSync(join(folder.path, "attempt-")) };
+    for (const [side, own] of slicesOfPiece(remote, { index, of, by }, place).entries())
+      expect(await read(own)).toEqual(rows[side]);
   }
   return pieces;
 }

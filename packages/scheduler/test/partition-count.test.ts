@@ -13,7 +13,8 @@ const planOf = (more: object): Plan => ({
 function countOf(splits: number, bytes: number, { slots = 2, stage = {}, options = {}, cached = 0 } = {}) {
   const spec = specOf(planOf({ coalesces: true, ...stage }));
   const range = { path: "/in", start: 0, end: bytes, fileBytes: bytes, modifiedMs: 0 };
-  const all = { ...spec.options, reducers: undefined, memoryBytes: 256 * mebibyte, ...options };
+  const { reducers: _, ...usual } = spec.options;
+  const all = { ...usual, memoryBytes: 256 * mebibyte, ...options };
   const listed = Array.from({ length: splits }, () => ({ ranges: [range] }));
   return partitionCountOf({ ...spec, options: all }, listed, { slots, cached: cached || undefined });
 }

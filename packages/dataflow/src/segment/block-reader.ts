@@ -14,6 +14,7 @@ import { checksumOf } from "./checksum.js";
 import { corruptSegment, readError } from "./disk-error.js";
 import { type Payload, ungrouped } from "./grouped-payload.js";
 import { lz4 } from "./lz4.js";
+import type { OutlinedBlock } from "./outline.js";
 import {
   type BlockHeader,
   blockHeaderBytes,
@@ -40,6 +41,8 @@ export interface SegmentSlice {
    * partition. Such a slice may end before the partition's last block.
    */
   readonly firstBlock?: number;
+  /** Set if the slice has only the blocks that one piece needs: all blocks of its partition. */
+  readonly outline?: readonly OutlinedBlock[];
   /**
    * An in-memory copy of the file, from the offset `cached.start` to at least the end of the slice. If it is
    * set, the file is not opened.

@@ -7,10 +7,11 @@
  * rest.
  *
  * The cuts depend only on the records, because equal records give equal blocks (see `SegmentWriter`). So
- * every task finds the same cuts, on any machine, and also after an output was recomputed.
+ * every task finds the same cuts, on any machine, and also after an output was recomputed. Of a segment on another
+ * machine, its outline is enough to find them.
  */
 import { join } from "node:path";
-import { notePath, type PartitionPiece } from "@fanfold/job";
+import { FanfoldError, notePath, type PartitionPiece } from "@fanfold/job";
 import { compareBytes } from "@fanfold/records";
 import { BlockReader, type SegmentSlice } from "../segment/block-reader.js";
 import { blockHeaderBytes } from "../segment/segment-format.js";
@@ -36,6 +37,16 @@ interface Cut {
   readonly block: number;
 }
 
+/** Where a piece begins or ends in one segment: at the start of a block, or before or behind all records of a key. */
+type Bound = number | { readonly key: Buffer; readonly side: "before" | "behind" };
+
+/** The part of a segment that belongs to a piece. */
+interface Share {
+  readonly segment: SearchedSegment;
+  readonly from: Bound;
+  readonly to: Bound;
+}
+
 /** A point in one segment. */
 interface Place {
   readonly block: number;
@@ -54,44 +65,78 @@ interface Place {
  */
 export function slicesOfPiece(
   sides: readonly (readonly SegmentSlice[])[],
-  { index, of, by }: PartitionPiece,
+  piece: PartitionPiece,
   options: PieceOptions,
 ): readonly (readonly SegmentSlice[])[] {
   notePath("split-partitions");
+  const runs = new Runs(options);
+  return sharesOf(sides, piece, options.partition).map((shares) =>
+    shares.flatMap(({ segment, from, to }) =>
+      slicesBetween(segment, segment.placeOf(from), segment.placeOf(to), runs),
+    ),
+  );
+}
+
+/**
+ * Returns the blocks `[from, to)` that `slicesOfPiece` will read of each slice. Those that it does not read are left out.
+ *
+ * @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`
+ */
+export function blocksOfPiece(
+  sides: readonly (readonly SegmentSlice[])[],
+  piece: PartitionPiece,
+  partition: number,
+): ReadonlyMap<SegmentSlice, readonly [from: number, to: number]> {
+  const wanted = new Map<SegmentSlice, readonly [number, number]>();
+  for (const { segment, from, to } of sharesOf(sides, piece, partition).flat()) {
+    const [first, last] = [segment.blockOf(from), segment.blockOf(to)];
+    const end = Math.max(...[first, last].map(({ block, isInside }) => block + Number(isInside)));
+    if (end > first.block) wanted.set(segment.slice, [first.block, end]);
+  }
+  return wanted;
+}
+
+function sharesOf(
+  sides: readonly (readonly SegmentSlice[])[],
+  { index, of, by }: PartitionPiece,
+  partition: number,
+): readonly (readonly Share[])[] {
   const opened = sides.map((slices) =>
     [...slices]
       .sort((a, b) => a.order - b.order)
-      .filter(({ start, end }) => end > start)
-      .map((slice) => new SearchedSegment(slice, options.partition)),
+      .map((slice) => new SearchedSegment(slice, partition))
+      .filter(({ records }) => records.length > 0),
   );
   const cuts = cutsOf(by === "rows" ? opened[0]! : opened.flat(), of);
   if (index > cuts.length) return sides.map(() => []);
-  const [from, to] = [cuts[index - 1], cuts[index]];
-  const runs = new Runs(options);
+  const [first, last] = [cuts[index - 1], cuts[index]];
   return opened.map((segments, side) =>
     segments.flatMap((segment, number) => {
-      const placeOf = (cut: Cut, isEnd: boolean): Place => {
-        if (by === "keys") return segment.placeOf(cut.key, "before");
-        if (side > 0) return segment.placeOf(cut.key, isEnd ? "behind" : "before");
-        if (number === cut.segment) return { block: cut.block, records: 0 };
-        return segment.placeOf(cut.key, number < cut.segment ? "behind" : "before");
+      const boundOf = ({ key, ...cut }: Cut, isEnd: boolean): Bound => {
+        if (by === "keys") return { key, side: "before" };
+        if (side > 0) return { key, side: isEnd ? "behind" : "before" };
+        return number === cut.segment ? cut.block : { key, side: number < cut.segment ? "behind" : "before" };
       };
-      const start = from === undefined ? { block: 0, records: 0 } : placeOf(from, false);
-      const end = to === undefined ? { block: segment.blocks.length, records: 0 } : placeOf(to, true);
-      return slicesBetween(segment, start, end, runs);
+      const from = first === undefined ? 0 : boundOf(first, false);
+      const to = last === undefined ? segment.records.length : boundOf(last, true);
+      return isSameBound(from, to) ? [] : [{ segment, from, to }];
     }),
   );
 }
 
+function isSameBound(a: Bound, b: Bound): boolean {
+  if (typeof a === "number" || typeof b === "number") return a === b;
+  return a.side === b.side && a.key.equals(b.key);
+}
+
 /** Returns the boundaries between pieces; fewer than requested if there are very few records. */
 function cutsOf(segments: readonly SearchedSegment[], pieces: number): readonly Cut[] {
-  const blocks = segments.flatMap((segment) => segment.blocks);
-  const records = blocks.reduce((sum, block) => sum + block.records, 0);
+  const records = segments.flatMap((segment) => segment.records).reduce((sum, own) => sum + own, 0);
   const step = records / (pieces * samplesPerPiece);
   const samples: (Cut & { readonly records: number })[] = [];
   let unseen = 0;
   for (const [segment, searched] of segments.entries()) {
-    for (const [block, { records: own }] of searched.blocks.entries()) {
+    for (const [block, own] of searched.records.entries()) {
       unseen += own;
       if (unseen < step) continue;
       samples.push({ key: searched.firstKeyOf(block), segment, block, records: unseen });
@@ -112,6 +157,11 @@ function compareKeys(a: Buffer, b: Buffer): number {
   return compareBytes(a, 0, a.length, b, 0, b.length);
 }
 
+/** Whether a key lies after the bound. `order` compares it with the bound's key. */
+function isPast(order: number, { side }: Exclude<Bound, number>): boolean {
+  return side === "before" ? order >= 0 : order > 0;
+}
+
 export interface PlacedBlock {
   readonly start: number;
   readonly end: number;
@@ -123,17 +173,31 @@ export interface PlacedBlock {
 class SearchedSegment {
   readonly slice: SegmentSlice;
   readonly partition: number;
-  readonly blocks: readonly PlacedBlock[];
+  /** The number of records in each block. */
+  readonly records: readonly number[];
+  /** The blocks that the slice has. */
+  readonly #blocks: readonly PlacedBlock[];
   readonly #firstKeys = new Map<number, Buffer>();
 
   constructor(slice: SegmentSlice, partition: number) {
     this.slice = slice;
     this.partition = partition;
-    this.blocks = blocksOf(slice, partition);
+    this.#blocks = blocksOf(slice, partition);
+    this.records = (slice.outline ?? this.#blocks).map(({ records }) => records);
+  }
+
+  /** Returns the blocks `[from, to)`. */
+  part(from: number, to: number): SegmentSlice {
+    const { outline, firstBlock = 0, ...slice } = this.slice;
+    const absent = outline === undefined ? 0 : firstBlock;
+    const [first, last] = [this.#blocks[from - absent], this.#blocks[to - 1 - absent]];
+    if (first === undefined || last === undefined)
+      throw new FanfoldError("INTERNAL", `A piece needs blocks of ${slice.path} that were not fetched.`);
+    return { ...slice, start: first.start, end: last.end, firstBlock: firstBlock + from - absent };
   }
 
   firstKeyOf(block: number): Buffer {
-    const known = this.#firstKeys.get(block);
+    const known = this.slice.outline?.[block]?.firstKey ?? this.#firstKeys.get(block);
     if (known !== undefined) return known;
     const reader = this.read(block);
     try {
@@ -147,28 +211,32 @@ class SearchedSegment {
     }
   }
 
-  /** Returns the position before or after all records with this key. */
-  placeOf(key: Buffer, side: "before" | "behind"): Place {
-    const isPast = (order: number): boolean => (side === "before" ? order >= 0 : order > 0);
-    let [low, high] = [0, this.blocks.length];
+  /** Returns the block at whose start the bound lies, or inside which it may lie. */
+  blockOf(bound: Bound): { readonly block: number; readonly isInside: boolean } {
+    if (typeof bound === "number") return { block: bound, isInside: false };
+    let [low, high] = [0, this.records.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (isPast(compareKeys(this.firstKeyOf(middle), key))) high = middle;
+      if (isPast(compareKeys(this.firstKeyOf(middle), bound.key), bound)) high = middle;
       else low = middle + 1;
     }
-    if (low === 0) return { block: 0, records: 0 };
-    const records = this.#countBefore(low - 1, (order) => !isPast(order), key);
-    return records === this.blocks[low - 1]!.records
-      ? { block: low, records: 0 }
-      : { block: low - 1, records };
+    const lastKey = this.slice.outline?.[low - 1]?.lastKey;
+    const isInside = low > 0 && (lastKey === undefined || isPast(compareKeys(lastKey, bound.key), bound));
+    return { block: isInside ? low - 1 : low, isInside };
+  }
+
+  placeOf(bound: Bound): Place {
+    const { block, isInside } = this.blockOf(bound);
+    if (!isInside || typeof bound === "number") return { block, records: 0 };
+    const records = this.#countBefore(block, (order) => !isPast(order, bound), bound.key);
+    return records === this.records[block] ? { block: block + 1, records: 0 } : { block, records };
   }
 
   /** Opens one block. The caller must close the reader. */
   read(block: number): SegmentReader {
-    const { partition, slice, blocks } = this;
-    const { start, end } = blocks[block]!;
-    const part = { ...slice, start, end, firstBlock: (slice.firstBlock ?? 0) + block };
-    return new SegmentReader(part, { partition, windowBytes: end - start, keepsFileOpen: false });
+    const part = this.part(block, block + 1);
+    const windowBytes = part.end - part.start;
+    return new SegmentReader(part, { partition: this.partition, windowBytes, keepsFileOpen: false });
   }
 
   #countBefore(block: number, isBefore: (order: number) => boolean, key: Buffer): number {
@@ -217,14 +285,10 @@ function slicesBetween(
   const slices: SegmentSlice[] = [];
   let first = from.block;
   if (from.records > 0) {
-    slices.push(...runs.copy(segment, first, from.records, segment.blocks[first]!.records));
+    slices.push(...runs.copy(segment, first, from.records, segment.records[first]!));
     first += 1;
   }
-  if (first < to.block) {
-    const { slice, blocks } = segment;
-    const firstBlock = (slice.firstBlock ?? 0) + first;
-    slices.push({ ...slice, start: blocks[first]!.start, end: blocks[to.block - 1]!.end, firstBlock });
-  }
+  if (first < to.block) slices.push(segment.part(first, to.block));
   if (to.records > 0) slices.push(...runs.copy(segment, to.block, 0, to.records));
   return slices;
 }

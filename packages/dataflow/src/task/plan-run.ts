@@ -223,8 +223,7 @@ export class PlanRun {
       throw FanfoldError.fromReport(skippedSourceError(this.#job.plan.stages[from[0]!.stage]!));
     const start = exchangeStart(this.#job.plan.stages[place.stage]!, place.exchange, this.#job.partitions);
     const paths = this.#segments.get(place.stage) ?? [];
-    const own = start + partition;
-    return paths.map((path, order) => ({ ...sliceOf(path, own, order), partition: own }));
+    return paths.map((path, order) => ({ ...sliceOf(path, start + partition, order), partition }));
   }
 }
 

@@ -55,7 +55,7 @@ export interface PipelineDefinition<I extends Readers, O extends Outputs, P> {
   readonly inputs: I;
   /** A Standard Schema (zod, valibot, arktype …) for the run's parameters. */
   readonly params?: StandardSchema<unknown, P>;
-  /** How many partitions each shuffle has; default twice the cluster's slots. `--reducers` overrides it. */
+  /** How many partitions each shuffle has; default twice the cluster's slots, or more for a large input. `--reducers` overrides it. */
   readonly reducers?: number;
   /**
    * Builds the steps and returns the outputs. It runs on the client and on every worker and must build the same steps

@@ -31,6 +31,8 @@ export type ShuffleRequest =
       readonly stage: number;
       /** The map outputs to fetch from. They are tuples, because a wide shuffle asks for millions of them. */
       readonly outputs: readonly (readonly [task: number, attempt: number, epoch: number])[];
+      /** For a piece of a split partition: only the outline of each output's part, or only its blocks `[from, to)`. */
+      readonly only?: "outlines" | readonly (readonly [from: number, to: number])[];
     })
   /** Keep copies of these segments, whose bytes follow in `part`s, one segment after the other. The answer is `stored` or `refused`. */
   | (Dialled & { readonly type: "store"; readonly segments: readonly StoredSegment[] })
@@ -73,6 +75,7 @@ const request: s.SchemaOf<ShuffleRequest> = s.variant<ShuffleRequest>("type", [
     jobId: s.name,
     stage: s.whole,
     outputs: v.array(v.strictTuple([s.whole, s.whole, s.whole])),
+    only: s.optional(v.union([s.literal("outlines"), v.array(v.strictTuple([s.whole, s.whole]))])),
   }),
   s.record<Request<"store">>({
     type: s.literal("store"),

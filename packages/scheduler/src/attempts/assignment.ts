@@ -59,7 +59,10 @@ export function assignmentOf(
   const reads = readsOf(plan).map((read, index) =>
     index < (plan.values?.length ?? 0)
       ? readOf(job, read, 0)
-      : { ...readOf(job, read, place.partition), ...(coalesced && { count: coalesced.count }) },
+      : {
+          ...readOf(job, read, place.partition),
+          ...(coalesced && coalesced.count > 1 && { count: coalesced.count }),
+        },
   );
   const split = splitOf(job, stage, attempt.task);
   const { columns } = stage;

@@ -1,5 +1,6 @@
 /** Reads the answer to one fetch: a partition's part of the requested segments. Small parts share their messages. */
 import { closeSync } from "node:fs";
+import { encodeOutline, type OpenPart, spansOf } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 import { chunkBytesMax, type ShuffleReply, type ShuffleRequest } from "@fanfold/protocol";
 import { segmentIn } from "./data-folder.js";
@@ -13,13 +14,13 @@ export type ReplyBatches = Generator<ShuffleReply[], void>;
 
 /** The last batch ends with `done`. No chunk shares its memory with the cache. */
 export function* partitionReplies(
-  { jobId, stage, partition, outputs }: Fetch,
+  { jobId, stage, partition, outputs, only }: Fetch,
   dataDir: string,
   cache: SegmentCache,
 ): ReplyBatches {
   const partOf = cache.partsOf(jobId, stage, partition);
   const batch = new Batch();
-  for (const output of outputs) {
+  for (const [index, output] of outputs.entries()) {
     const [task, number, epoch] = output;
     const attempt = { jobId, stage, task, attempt: number, epoch };
     let part: SegmentPart;
@@ -29,6 +30,15 @@ export function* partitionReplies(
         batch.files += 1;
         return segmentIn(dataDir, attempt);
       });
+      if (only === "outlines") {
+        const whole = part;
+        const bytes = cache.outlineOf(jobId, stage, `${output.join()}/${partition}`, () => {
+          // All blocks are read, so other work gets the disk afterwards.
+          batch.files += filesPerBatch;
+          return reading(whole, task, encodeOutline);
+        });
+        part = { ...part, bytes, start: 0, end: bytes.length, records: 0 };
+      } else if (only !== undefined) part = blocksOf(part, task, only[index]);
       file = part.bytes === undefined && part.end > part.start ? openPart(part) : undefined;
     } catch (error) {
       batch.add({
@@ -44,6 +54,27 @@ export function* partitionReplies(
   }
   batch.add({ type: "done" });
   yield batch.take();
+}
+
+function blocksOf(
+  part: SegmentPart,
+  task: number,
+  [from, to]: readonly [number, number] = [0, 0],
+): SegmentPart {
+  const spans = reading(part, task, spansOf).slice(from, to);
+  const records = spans.reduce((sum, span) => sum + span.records, 0);
+  if (spans.length === 0 || spans.length !== to - from)
+    throw new FanfoldError("SEGMENT_UNAVAILABLE", `${part.path} lacks the blocks ${from} to ${to}.`);
+  return { ...part, start: spans[0]!.start, end: spans.at(-1)!.end, records };
+}
+
+function reading<T>(part: SegmentPart, mapTask: number, use: (open: OpenPart) => T): T {
+  const file = openPart(part);
+  try {
+    return use({ ...part, mapTask, read: (start, end) => readOpenRange(file, part.path, start, end) });
+  } finally {
+    closeSync(file);
+  }
 }
 
 function* fileReplies(file: number, part: SegmentPart, batch: Batch): ReplyBatches {

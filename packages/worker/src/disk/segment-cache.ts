@@ -35,6 +35,7 @@ interface Entry extends Pick<SegmentPart, "path" | "bytes" | "inode"> {
 
 interface StageEntries {
   readonly entries: Map<string, Entry>;
+  readonly outlines: Map<string, Buffer>;
   bytes: number;
 }
 
@@ -58,7 +59,7 @@ export class SegmentCache {
     partition: number,
   ): (name: string, pathOf: () => string) => SegmentPart {
     const key = `${jobId}/${stage}`;
-    const own = this.#stages.get(key) ?? { entries: new Map(), bytes: 0 };
+    const own = this.#stages.get(key) ?? { entries: new Map(), outlines: new Map(), bytes: 0 };
     this.#stages.delete(key);
     this.#stages.set(key, own);
     return (name, pathOf) => {
@@ -77,6 +78,20 @@ export class SegmentCache {
         inode,
       };
     };
+  }
+
+  /** Returns the outline that `make` gives for this name. Every piece of a partition asks for the same ones. */
+  outlineOf(jobId: string, stage: number, name: string, make: () => Buffer): Buffer {
+    const own = this.#stages.get(`${jobId}/${stage}`);
+    const known = own?.outlines.get(name);
+    if (known !== undefined) return known;
+    const outline = make();
+    const bytes = entryBytes + outline.length;
+    if (own === undefined || this.#bytes + bytes > this.#bytesMax) return outline;
+    own.outlines.set(name, outline);
+    own.bytes += bytes;
+    this.#bytes += bytes;
+    return outline;
   }
 
   /** Forgets a job, or one stage of it. */

@@ -46,6 +46,11 @@ export class KnownSegments {
     if (this.#fresh.size > 0) this.#wake?.();
   }
 
+  /** Lets `take` return all known locations once more. */
+  rewind(): void {
+    for (const [task, place] of this.#places.entries()) if (place !== undefined) this.#fresh.add(task);
+  }
+
   /** Returns whether a task's output has a new location since `take` returned it. */
   isFresh(task: number): boolean {
     return this.#fresh.has(task);

@@ -34,6 +34,10 @@ export interface FetchRequest {
   readonly jobId: string;
   readonly read: AssignedRead;
   readonly known: KnownSegments;
+  /** For a piece of a split partition: what other workers send of each segment, by task, in place of its whole part. */
+  readonly only?: "outlines" | ReadonlyMap<number, readonly [from: number, to: number]>;
+  /** Called for each slice that was read in place, and so is whole. */
+  onLocal?(slice: SegmentSlice): void;
   /** The cache for segments that are stored on this machine. */
   readonly cache: SegmentCache;
   readonly workDir: string;
@@ -100,11 +104,15 @@ export function asFetchFailure(
  * Fetches all known segments, and further ones while maps still run, until it has those of every map task. If the
  * first worker with a segment fails, it tries the second one, if there is a copy.
  *
+ * @param had slices that need not be fetched
  * @throws {FetchFailure} with the outputs that could not be fetched from their latest known locations
  */
-export async function fetchSegments(request: FetchRequest): Promise<readonly SegmentSlice[]> {
+export async function fetchSegments(
+  request: FetchRequest,
+  had: readonly SegmentSlice[] = [],
+): Promise<readonly SegmentSlice[]> {
   const { known, signal } = request;
-  const slices = new Map<number, SegmentSlice>();
+  const slices = new Map(had.map((slice) => [slice.order, slice]));
   const memory = { freeBytes: fetchedInMemoryBytesMax };
   for (let round = 1; slices.size < known.tasks; round += 1) {
     const sources = known.take(slices);
@@ -151,8 +159,11 @@ async function fetchAll(
   for (const entry of wanted) {
     const holder = request.sources.holders[entry.holder];
     const slice = holder?.isLocal === true ? localSlice(entry, partOf, request.memory) : undefined;
-    if (slice !== undefined) slices.push(slice);
-    else appendTo(remote, entry.holder, entry);
+    if (slice === undefined) appendTo(remote, entry.holder, entry);
+    else {
+      slices.push(slice);
+      request.onLocal?.(slice);
+    }
   }
   let ownError: FanfoldError | undefined;
   const queue = new PQueue({ concurrency: fetchesMax });
@@ -244,7 +255,7 @@ async function receive(
   target: ReceptionTarget,
 ): Promise<ErrorReport | undefined> {
   const { shuffleUrl: url, token } = holder;
-  const { jobId, snapshot, signal, slackMs = 0 } = request;
+  const { jobId, snapshot, signal, only, slackMs = 0 } = request;
   const { stage, partition } = request.read;
   const silenceMs = Math.min(
     fetchSilenceMs + slackMs,
@@ -267,7 +278,9 @@ async function receive(
         if (reply.type === "holderHello") {
           snapshot.opened(name, reply, from);
           const outputs = entries.map(({ task, attempt, epoch }) => [task, attempt, epoch] as const);
-          from.send({ type: "fetch", link: name, node: snapshot.node.id, jobId, stage, partition, outputs });
+          const asked = { link: name, node: snapshot.node.id, jobId, stage, partition, outputs };
+          const part = typeof only === "object" ? entries.map(({ task }) => only.get(task)!) : only;
+          from.send({ type: "fetch", ...asked, ...(part && { only: part }) });
           return;
         }
         if (snapshot.heard(name, reply)) return;
