@@ -32,7 +32,7 @@ beforeEach(() => {
 function jobOf(definition: string): string {
   writeFileSync(
     at("job.mjs"),
-    `import { count, defineJob, from, jsonLines, parquet } from "fanfold";
+    `import { count, defineJob, from, jsonLines, parquet, rowNumber } from "fanfold";
     const [events, shops] = [from(${JSON.stringify(at("events.jsonl"))}), from(${JSON.stringify(at("shops.jsonl"))})];
     export default ${definition};`,
   );
@@ -71,6 +71,18 @@ it.each(["disk", "store"])("small results keep two files per slot in a %s", asyn
   );
   const rare = events.filter(({ id }) => id % 100 === 0).map(({ id, shop }) => ({ id, shop }));
   expect(await from(`${out}/rare`).toArray()).toEqual(rare.sort((a, b) => b.id - a.id));
+});
+
+it("a window keeps its groups whole in coalesced partitions", async () => {
+  const job = jobOf(`events.select("id", "shop").window({ by: "shop", order: "id" }, { n: rowNumber() })`);
+  const { stages } = await (await runJob(job, { ...small, out: at("out") })).result();
+  expect(stages.at(-1)).toMatchObject({ tasks: 2, isCoalesced: true });
+  const seen = new Map<string, number>();
+  const numbered = events
+    .toSorted((a, b) => a.id - b.id)
+    .map(({ id, shop }) => ({ id, shop, n: seen.set(shop, (seen.get(shop) ?? 0) + 1).get(shop) }));
+  const rows = (await from(at("out/result")).toArray()) as { id: number }[];
+  expect(rows.sort((a, b) => a.id - b.id)).toEqual(numbered);
 });
 
 const counting = (more: string): string => `defineJob({
@@ -119,4 +131,13 @@ it.each([
   truncateSync(at("events.jsonl"), gibibytes * 2 ** 30);
   const plan = await explainJob(jobOf(`events.orderBy("id")`), { workers: 2, memoryBytes: 256 * 2 ** 20 });
   expect(plan).toMatchObject({ input: { splits }, partitions });
+});
+
+it("explain estimates the disk for each shuffle of all rows, and none for an aggregation", async () => {
+  const estimate = async (rows: string) => (await explainJob(jobOf(rows), small)).temporaryBytes!;
+  const once = await estimate(`events.orderBy("id")`);
+  expect(once / lines(events).length).toBeCloseTo(0.6);
+  expect(await estimate(`events.distinctOn("id").orderBy("shop")`)).toBeCloseTo(2 * once, -1);
+  expect(await estimate(`events.groupBy("shop", { n: count() }).orderBy("n")`)).toBe(0);
+  expect(await estimate("events")).toBe(0);
 });

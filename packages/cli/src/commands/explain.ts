@@ -32,6 +32,9 @@ export async function explain(
   else process.stdout.write(`${terminalSafe(planText(plan))}\n`);
 }
 
+/** Less fits on any disk. */
+const temporaryBytesShown = 2 ** 28;
+
 /** Formats the plan: a line per stage, with its steps below. A loop shows its first round. */
 export function planText(plan: JobExplanation): string {
   const { input, code } = plan;
@@ -63,6 +66,10 @@ export function planText(plan: JobExplanation): string {
   }
   if (plan.partitions > 0) lines.push(`shuffle ${partitionsText(plan)}, by ${plan.partitioner}`);
   lines.push(`memory  ${bytesText(plan.memoryBytes)} for the buffers of each slot`);
+  if ((plan.temporaryBytes ?? 0) >= temporaryBytesShown)
+    lines.push(
+      `disk    about ${bytesText(plan.temporaryBytes!)} of temporary files, unless steps drop rows or fields`,
+    );
   for (const { step, dir, results } of plan.caches ?? [])
     lines.push(`cache   "${step}": ${counted(results, "result")} in ${dir}`);
   if (plan.rules?.length) lines.push(`rules   ${plan.rules.join(", ")}`);

@@ -43,6 +43,7 @@ import { hintsOf, switchHints, unsplitHint } from "./explain-hints.js";
 import { hintsOfPipeline, oneTaskHints, stepsOfStage } from "./explain-pipeline.js";
 import { type ExplainedStep, stepsOf } from "./explain-steps.js";
 import { splitsOfRun } from "./input-splits.js";
+import { temporaryBytesOf } from "./temporary-bytes.js";
 
 export interface ExplainOptions extends Omit<SubmitOptions, "force" | "mode"> {
   /** For an incremental run: whether the run would keep its output for `run.output()`. The default is true, as in `runJob`. */
@@ -82,6 +83,8 @@ export interface JobExplanation {
   readonly writer: string;
   readonly slots: number;
   readonly memoryBytes: number;
+  /** An estimate of the temporary disk on all workers together, if no step drops rows or fields. Aggregations and sources are left out. */
+  readonly temporaryBytes?: number;
   /** Advice on making the job faster. */
   readonly hints: readonly string[];
   /** For a pipeline: the planner's rules that applied. */
@@ -161,6 +164,9 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
         ? partsOfJob(prepared.job, spec, looked[0]!)
         : partsOfPipeline(prepared.steps, spec, { code, looked, splits: splits.flat(), bundle: bundle.code });
     const serial = slots > 1 && prepared.steps ? oneTaskHints(prepared.steps, spec.plan.stages, looked) : [];
+    const aggregates = (step = -1): boolean =>
+      code.job?.combine !== undefined ||
+      ["groupBy", "reduce"].includes(prepared.steps?.steps[step]?.type ?? "");
     const planned = { sources: splits.map(({ length }) => length), partitions };
     return {
       name: spec.name,
@@ -189,6 +195,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
       writer: parts.writer,
       slots,
       memoryBytes: spec.options.memoryBytes,
+      temporaryBytes: temporaryBytesOf(spec.plan, splits, aggregates),
       hints: [...parts.hints, ...serial, ...(reason === undefined ? [] : [reason])],
     };
   } catch (error) {

@@ -2,18 +2,28 @@ import { isSwitchedOff, type Stage } from "@fanfold/job";
 import type { StepGraph } from "../step-graph.js";
 import type { Draft, Layout } from "./layout.js";
 
-/** Returns how a stage's rows may be divided among its tasks in another way than by partition, if at all. */
-export function allowedCut({ head, isStored, within, exchanges }: Draft, layout: Layout): Stage["cut"] {
-  const needs = layout.needs[head];
-  if (isStored || needs?.type !== "shuffle") return undefined;
-  // The task numbers and row positions would change, by which this exchange assigns rows to partitions.
-  if (exchanges.some(({ spread }) => spread === "tasks")) return undefined;
-  return within.some((id) => "keepsTasks" in layout.needs[id]!) ? undefined : needs.cut;
+/** Returns how a large partition of the stage may be split, if at all. */
+export function allowedCut(draft: Draft, layout: Layout): Stage["cut"] {
+  const needs = layout.needs[draft.head];
+  return needs?.type === "shuffle" && !needsItsTasks(draft, layout) ? needs.cut : undefined;
 }
 
-export function coalesces(draft: Draft, layout: Layout): boolean {
-  if (draft.outputs.length === 0 || isSwitchedOff("combine-partitions")) return false;
-  return allowedCut(draft, layout) !== undefined;
+export function coalesces(draft: Draft, graph: StepGraph, layout: Layout): boolean {
+  const needs = layout.needs[draft.head];
+  if (needs?.type !== "shuffle" || needs.tasks !== "partitions" || draft.outputs.length === 0) return false;
+  if (needsItsTasks(draft, layout) || isSwitchedOff("combine-partitions")) return false;
+  // These steps cannot be split, because a group spans several keys, but they can take more groups.
+  return needs.cut !== undefined || ["window", "joinAsOf"].includes(graph.steps[draft.head]!.type);
+}
+
+/** Whether the stage's result depends on which rows share a task. */
+function needsItsTasks({ isStored, within, exchanges }: Draft, layout: Layout): boolean {
+  return (
+    Boolean(isStored) ||
+    // Such an exchange assigns rows to partitions by task numbers and row positions.
+    exchanges.some(({ spread }) => spread === "tasks") ||
+    within.some((id) => "keepsTasks" in layout.needs[id]!)
+  );
 }
 
 /**

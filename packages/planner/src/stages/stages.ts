@@ -153,7 +153,7 @@ class StageList {
       ...(exchanges.length > 0 && this.#roundHeads.has(head) ? { isKeptTwice: true as const } : {}),
       ...cuts,
       ...(combines && { combines }),
-      ...(coalesces(draft, this.#layout) && { coalesces: true }),
+      ...(coalesces(draft, this.#graph, this.#layout) && { coalesces: true }),
       ...(needs?.type === "shuffle" && needs.makesCalls && !draft.isStored
         ? { makesCalls: true as const }
         : {}),
