@@ -17,6 +17,7 @@ const mayBlock: ReadonlySet<string> = new Set([
   "packages/worker/src/pool/machine-share.ts",
   // In an executor, or in a task of another engine.
   "packages/worker/src/daemon/inquired-process.ts",
+  "packages/worker/src/shuffle/piece-fetch.ts",
   "packages/worker/src/shuffle/segment-receiver.ts",
   "packages/worker/src/shuffle/shuffle-fetch.ts",
 ]);

@@ -195,7 +195,7 @@ describe("which files an input means", () => {
 });
 
 describe("how files are cut", () => {
-  test("the default size follows the input, from 4 MiB to 33 MiB", async () => {
+  test("the default size follows the input, from 4 MiB upwards", async () => {
     const cases = [
       [100, 1],
       [4 * mebibyte, 1],
@@ -203,7 +203,10 @@ describe("how files are cut", () => {
       [31 * mebibyte, 8],
       [512 * mebibyte, 16],
       [512 * mebibyte + 1, 16],
-      [1024 * 1024 * mebibyte, 31_776],
+      [4096 * mebibyte, 125],
+      [10 * 1024 * mebibyte, 128],
+      [1024 * 1024 * mebibyte, 8_192],
+      [8 * 1024 * 1024 * mebibyte, 32_768],
     ] as const;
     for (const [bytes, count] of cases) {
       const sizes = await sizesOf([sparse("cut.txt", bytes)]);
@@ -219,7 +222,7 @@ describe("how files are cut", () => {
       [2112 * mebibyte, 64],
       [5120 * mebibyte, 64],
       [8192 * mebibyte, 98],
-      [1024 * 1024 * mebibyte, 12_484],
+      [1024 * 1024 * mebibyte, 8_192],
     ] as const;
     for (const [bytes, count] of cases) {
       const inputs = [sparse("cut.txt", bytes)];

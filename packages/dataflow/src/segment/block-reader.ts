@@ -14,12 +14,12 @@ import { checksumOf } from "./checksum.js";
 import { corruptSegment, readError } from "./disk-error.js";
 import { type Payload, ungrouped } from "./grouped-payload.js";
 import { lz4 } from "./lz4.js";
-import type { OutlinedBlock } from "./outline.js";
 import {
   type BlockHeader,
   blockHeaderBytes,
   codecLz4,
   codecStored,
+  type OutlinedBlock,
   readBlockHeader,
 } from "./segment-format.js";
 

@@ -7,14 +7,8 @@
  */
 import { checksumOf } from "./checksum.js";
 import { corruptSegment } from "./disk-error.js";
-import { blockHeaderBytes, readBlockHeader } from "./segment-format.js";
+import { blockHeaderBytes, type OutlinedBlock, readBlockHeader } from "./segment-format.js";
 import { SegmentReader } from "./segment-reader.js";
-
-export interface OutlinedBlock {
-  readonly records: number;
-  readonly firstKey: Buffer;
-  readonly lastKey: Buffer;
-}
 
 /** One partition of a segment. It is read through `read`, so that the caller decides how the file is opened. */
 export interface OpenPart {

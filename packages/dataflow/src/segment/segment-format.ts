@@ -48,6 +48,13 @@ export interface BlockHeader {
   readonly payloadCrc: number;
 }
 
+/** What the outline of a slice says of a block; see `outline.ts`. */
+export interface OutlinedBlock {
+  readonly records: number;
+  readonly firstKey: Buffer;
+  readonly lastKey: Buffer;
+}
+
 export function writeBlockHeader(target: Buffer, at: number, header: BlockHeader): void {
   target.writeUInt32LE(blockMagic, at);
   target.writeUInt32LE(header.partition, at + 4);
