@@ -1,5 +1,5 @@
 /** Builds the error for a full disk. It names the disk, its size, and the kind of files being written. */
-import { statfsSync, statSync } from "node:fs";
+import { type Stats, statfsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 
@@ -25,23 +25,37 @@ export function diskFullError(path: string, thrown: unknown, use: DiskUse): Fanf
   });
 }
 
-interface Disk {
+export interface Disk {
   /** The mount point, as `df` lists it. */
   readonly mount: string;
+  /** The sizes are undefined if the file system does not report them. */
   readonly bytes: number | undefined;
+  readonly freeBytes: number | undefined;
+  /** Whether it is a tmpfs, whose files take memory. */
+  readonly isMemory: boolean;
   /** Whether the file system has free inodes. Many allow only a fixed number of files. */
   readonly hasRoomForFiles: boolean;
 }
 
-function diskOf(path: string): Disk {
+/** The type that Linux reports for a tmpfs. */
+const tmpfsMagic = 0x01021994;
+
+/** Describes the disk of a path, which need not exist. */
+export function diskOf(path: string): Disk {
   const device = deviceOf(path);
   const parent = dirname(path);
   if (parent !== path && (device === undefined || deviceOf(parent) === device)) return diskOf(parent);
   try {
-    const { bsize, blocks, files, ffree } = statfsSync(path);
-    return { mount: path, bytes: bsize * blocks, hasRoomForFiles: files === 0 || ffree > 0 };
+    const { type, bsize, blocks, bavail, files, ffree } = statfsSync(path);
+    return {
+      mount: path,
+      bytes: blocks === 0 ? undefined : bsize * blocks,
+      freeBytes: blocks === 0 ? undefined : bsize * bavail,
+      isMemory: type === tmpfsMagic,
+      hasRoomForFiles: files === 0 || ffree > 0,
+    };
   } catch {
-    return { mount: path, bytes: undefined, hasRoomForFiles: true };
+    return { mount: path, bytes: undefined, freeBytes: undefined, isMemory: false, hasRoomForFiles: true };
   }
 }
 
@@ -50,5 +64,13 @@ function diskOf(path: string): Disk {
  * removed at once.
  */
 function deviceOf(path: string): number | undefined {
-  return statSync(path, { throwIfNoEntry: false })?.dev;
+  return statIfAny(path)?.dev;
+}
+
+function statIfAny(path: string): Stats | undefined {
+  try {
+    return statSync(path);
+  } catch {
+    return undefined;
+  }
 }

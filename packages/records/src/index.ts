@@ -68,7 +68,7 @@ export {
   valueAt,
   valueCode,
 } from "./columns.js";
-export { type DiskUse, diskFullError, isDiskFull } from "./full-disk.js";
+export { type Disk, type DiskUse, diskFullError, diskOf, isDiskFull } from "./full-disk.js";
 export { grown } from "./hash/hash-slots.js";
 export { bytesHash, keyHash } from "./hash/key-hash.js";
 export { KeyTable, stagedKeysMax } from "./hash/key-table.js";

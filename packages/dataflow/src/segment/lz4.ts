@@ -1,6 +1,6 @@
 /**
- * Loads the native LZ4 package when the first block is compressed or decompressed. Jobs on one machine never
- * need it.
+ * Loads the native LZ4 package when the first block is compressed or decompressed. Small jobs on one machine
+ * never need it.
  */
 import { createRequire } from "node:module";
 

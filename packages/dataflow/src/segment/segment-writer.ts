@@ -1,5 +1,5 @@
 /**
- * Writes sorted records as a segment file. Spilled runs are segments without compression.
+ * Writes sorted records as a segment file. Spilled runs are segments too.
  *
  * The digest covers the checksums of the raw payloads, which depend only on the records. So two attempts of
  * the same map have the same digest, whatever their memory, disk or compression, unless the user's code is

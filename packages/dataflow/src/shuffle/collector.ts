@@ -31,7 +31,8 @@ export interface CollectorOptions {
   /** The memory for the buffer, of which a numeric table takes half. The merge of the spills reuses it. */
   readonly memoryBytes: number;
   readonly workDir: string;
-  readonly compression: Compression;
+  /** A function gets the size of the pairs; `Infinity` if they have exceeded the memory. */
+  readonly compression: Compression | ((bytes: number) => Compression);
   /** See `TaskPath`. Default: true. */
   readonly hasNumberTable?: boolean;
   /** For tests: the maximum number of buffered records. */
@@ -185,9 +186,12 @@ export class Collector {
     const single = this.#single;
     const whole = this.#numberPairs?.finish();
     if (single.runs.count > 0 && single.count > 0) single.spill();
+    const { compression } = this.#options;
+    const bytes =
+      single.runs.count > 0 ? Infinity : single.buffer.pairBytes + (this.#numberPairs?.pairBytes ?? 0);
     const writer = new SegmentWriter(this.#segmentPath, {
       partitions: this.#options.partitions,
-      compression: this.#options.compression,
+      compression: typeof compression === "string" ? compression : compression(bytes),
       isDigested: true,
       gatherer: this.#gatherer,
     });

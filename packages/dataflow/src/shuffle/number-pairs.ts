@@ -102,6 +102,11 @@ export class NumberPairs {
     return sorted;
   }
 
+  /** The approximate size of the table's pairs in a segment: a short key and a number each. */
+  get pairBytes(): number {
+    return this.#table.count * 24;
+  }
+
   release(): void {
     this.#numbered?.release();
   }

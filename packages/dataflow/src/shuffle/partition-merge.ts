@@ -144,7 +144,7 @@ export class PartitionMerge {
     const path = join(workDir, `${this.#options.runName ?? "merge"}-${partition}-${this.spills}.run`);
     const writer = new SegmentWriter(path, {
       partitions: partition + 1,
-      compression: "none",
+      compression: "auto",
       isDigested: false,
       gatherer: kernel === undefined ? undefined : new BlockGatherer(kernel),
     });
@@ -207,7 +207,8 @@ function isTiny({ start, end }: SegmentSlice): boolean {
  * block larger than that, returns the size of the block.
  */
 function costOf({ slice: { start, end }, rawBytes }: ProbedSlice): number {
-  return Math.max(2 * Math.min(blockBytes, end - start), rawBytes > 2 * blockBytes ? rawBytes : 0);
+  const stored = Math.min(blockBytes, end - start);
+  return rawBytes > 2 * blockBytes ? rawBytes : stored + Math.max(stored, Math.min(blockBytes, rawBytes));
 }
 
 /** Divides the sources into groups of adjacent ones, each small enough to be merged in one pass. */

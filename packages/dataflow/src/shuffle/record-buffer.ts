@@ -128,6 +128,11 @@ export class RecordBuffer {
     this.view = new DataView(buffer, byteOffset + this.#arenaAt, this.#arenaBytes);
   }
 
+  /** The size of the keys and values in the buffer. */
+  get pairBytes(): number {
+    return this.#used;
+  }
+
   /** Returns the position for a record of at most `bytes`, or -1 if it may not fit. */
   reserve(bytes: number): number {
     const needed = this.#used + bytes + (this.count + 1) * overheadBytes;

@@ -40,6 +40,11 @@ export class SpilledRuns {
     return this.#runs.length;
   }
 
+  /** The size of the runs' blocks, as stored. */
+  get bytes(): number {
+    return this.#runs.reduce((sum, { ends }) => sum + (ends.at(-1) ?? 0), 0);
+  }
+
   /** Adds a run, which `write` fills. @throws `DISK_FULL`, `OUTPUT_UNWRITABLE`, and the errors of `write` */
   add(write: (writer: SegmentWriter) => void): void {
     const { workDir, partitions, gatherer } = this.#options;
@@ -47,7 +52,7 @@ export class SpilledRuns {
     const writer = new SegmentWriter(path, {
       partitions,
       gatherer,
-      compression: "none",
+      compression: "auto",
       isDigested: false,
     });
     this.#runs.push({ path, ends: writer.ends });

@@ -26,8 +26,10 @@ export interface Partitioning {
    * range partitioning.
    */
   readonly boundaries: readonly Uint8Array[] | undefined;
-  /** The compression of the segment. Default `auto`; `none` when segments never leave this host. */
-  readonly compression?: Compression | undefined;
+  /** The compression of the segment. Default `auto`; `ifLarge` when segments never leave this host. */
+  readonly compression?: Compression | "ifLarge" | undefined;
+  /** How many tasks the stage has, if that is known. */
+  readonly tasks?: number | undefined;
 }
 
 export interface MapAttemptOptions extends AttemptOptions<MapProgram>, Partitioning {

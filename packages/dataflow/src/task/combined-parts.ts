@@ -19,6 +19,7 @@ import { type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js
 import { SpilledRuns } from "../shuffle/spilled-runs.js";
 import type { Compiled, StageOfTask } from "../stage/compile.js";
 import type { AttemptOptions, Partitioning } from "./attempt-options.js";
+import { type CompressionOptions, compressionOf } from "./shuffle-compression.js";
 
 /**
  * Whether the segments of a stage's tasks can be merged without any effect on the job's result. The tasks must write
@@ -67,11 +68,11 @@ export function combineParts(
 /** Like `combineParts`, for any stage. Without a combiner, all pairs stay, and those of a key keep the order of `paths`. */
 export async function mergeSegments(
   paths: readonly string[],
-  options: AttemptSettings & Pick<Partial<Partitioning>, "compression">,
+  options: AttemptSettings & CompressionOptions,
   progress: AttemptProgress,
   combiner?: RunCombiner,
 ): Promise<SegmentSummary> {
-  const { workDir, compression = "auto" } = options;
+  const { workDir } = options;
   const { partitions } = readSegmentIndex(paths[0]!);
   const kernel = takeKernel();
   const gatherer = kernel && new BlockGatherer(kernel);
@@ -82,7 +83,7 @@ export async function mergeSegments(
     for (const path of paths) runs.adopt(path);
     writer = new SegmentWriter(join(workDir, segmentFileName), {
       partitions,
-      compression,
+      compression: compressionOf(options, runs.bytes),
       isDigested: true,
       gatherer,
     });

@@ -14,6 +14,7 @@ import { LimitedTarget } from "../shuffle/limited-target.js";
 import type { EmitTarget } from "../shuffle-spec.js";
 import type { AttemptOptions, Partitioning } from "./attempt-options.js";
 import { HashedKeys } from "./hashed-keys.js";
+import { compressionOf } from "./shuffle-compression.js";
 
 type ExchangesOptions = AttemptOptions & Partial<Partitioning>;
 type Task = Pick<RunningTask, "observer" | "memory" | "path">;
@@ -97,9 +98,10 @@ export class Exchanges {
 
 function openExchange(
   shuffle: Program["exchanges"][number],
-  { program, partitions = 0, boundaries, compression = "auto", workDir }: ExchangesOptions,
+  options: ExchangesOptions,
   { observer, memory, path }: Task,
 ): OpenExchange {
+  const { program, partitions = 0, boundaries, workDir } = options;
   const aggregation = aggregationOf(shuffle);
   const hasTable = aggregation.keeps === "states";
   // A task that reads a shuffle leaves half of its memory to the merge.
@@ -109,7 +111,7 @@ function openExchange(
     shuffle,
     partitions: partitionsOf(shuffle, partitions),
     boundaries,
-    compression,
+    compression: (bytes) => compressionOf(options, bytes),
     memoryBytes: memory.reserve("shuffleBuffer", hasTable ? part / 2 : part).bytes,
     workDir,
     hasNumberTable: path.hasNumberTable,

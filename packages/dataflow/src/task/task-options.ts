@@ -14,8 +14,6 @@ import { startWarnings } from "./start-warnings.js";
 /** A task's inputs from the plan and from earlier stages. */
 export interface TaskInputs extends Partitioning {
   readonly stage: StageOfTask;
-  /** How many tasks the stage has. */
-  readonly tasks?: number | undefined;
   /**
    * One list of segments per side value of the stage, followed by one per shuffle that the task reads. A join
    * reads two shuffles.
@@ -66,6 +64,7 @@ export function taskOptionsOf(
     partitions,
     boundaries,
     compression,
+    tasks: inputs.tasks,
     loopInputs: job.loopInputs,
     startWarnings: startWarnings(compiled, settings),
     columnNeeds:

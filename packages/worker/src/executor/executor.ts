@@ -264,7 +264,7 @@ export class Executor {
       const { pipeline } = assignment;
       const code = compiledHere(loaded, { resolved: params, encoded }, pipeline?.digest);
       code.check(pipeline?.digest);
-      const compression = run.isLocal === true ? "none" : "auto";
+      const compression = run.isLocal === true ? "ifLarge" : "auto";
       const inputs = {
         ...assignment,
         stage: { kind: assignment.kind },
