@@ -2,8 +2,8 @@
  * Opens sorted slices as one merged stream, in several passes if memory is short.
  *
  * Each source of a merge needs its own read buffer (*window*). If the buffers exceed the budget, adjacent
- * sources are first merged into a spilled run. They must be adjacent, so that equal keys stay in the order of
- * their sources.
+ * sources are first merged into a spilled run, but no more of them than necessary. They must be adjacent, so
+ * that equal keys stay in the order of their sources.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -55,6 +55,15 @@ interface ProbedSlice {
   /** The uncompressed size of a block. It is unusually large if values are large. */
   readonly rawBytes: number;
 }
+
+/** The demands of some sources on one merge. */
+interface Load {
+  readonly count: number;
+  readonly cost: number;
+  readonly weight: number;
+}
+
+const noLoad: Load = { count: 0, cost: 0, weight: 0 };
 
 interface Source {
   readonly bytesRead: number;
@@ -118,17 +127,19 @@ export class PartitionMerge {
   async #open(slices: readonly SegmentSlice[]): Promise<void> {
     const { partition } = this.#options;
     let sources = slices.filter((slice) => slice.end > slice.start).map((slice) => probe(slice, partition));
-    for (;;) {
-      const groups = groupsWithin(sources, this.#options);
-      this.heldBytes =
-        sources.reduce((bytes, source) => bytes + costOf(source), 0) +
-        Math.min(mergeWindowsBytesMax, sources.length * mergeWindowBytesMax);
-      if (groups.length <= 1) break;
+    for (
+      let groups = nextPass(sources, this.#options);
+      groups.length < sources.length;
+      groups = nextPass(sources, this.#options)
+    ) {
       sources = [];
       for (const group of groups) {
         sources.push(group.length === 1 ? group[0]! : await this.#mergeToRun(group));
       }
     }
+    this.heldBytes =
+      sources.reduce((bytes, source) => bytes + costOf(source), 0) +
+      Math.min(mergeWindowsBytesMax, sources.length * mergeWindowBytesMax);
     this.#opened = openAll(sources, this.#options);
   }
 
@@ -211,29 +222,39 @@ function costOf({ slice: { start, end }, rawBytes }: ProbedSlice): number {
   return rawBytes > 2 * blockBytes ? rawBytes : stored + Math.max(stored, Math.min(blockBytes, rawBytes));
 }
 
-/** Divides the sources into groups of adjacent ones, each small enough to be merged in one pass. */
-function groupsWithin(
-  sources: readonly ProbedSlice[],
-  { memoryBytes, kernel }: MergeOptions,
-): ProbedSlice[][] {
+/**
+ * Divides the sources into groups of adjacent ones, each small enough to be merged in one pass. As soon as
+ * the results and the remaining sources fit into one merge, the remaining ones are left alone.
+ */
+function nextPass(sources: readonly ProbedSlice[], { memoryBytes, kernel }: MergeOptions): ProbedSlice[][] {
+  const weightOf = ({ slice }: ProbedSlice): number =>
+    kernel !== undefined && isTiny(slice) ? tinySourceWeight : 1;
+  // A merge takes at least two sources, because the passes would otherwise never end.
+  const fits = ({ count, cost, weight }: Load): boolean =>
+    count <= 2 || (cost <= memoryBytes && weight <= mergeSourcesMax);
+  const plus = ({ count, cost, weight }: Load, source: ProbedSlice, times = 1): Load => ({
+    count: count + times,
+    cost: cost + times * costOf(source),
+    weight: weight + times * weightOf(source),
+  });
   const groups: ProbedSlice[][] = [];
-  let group: ProbedSlice[] = [];
-  let cost = 0;
-  let weight = 0;
+  let left = sources.reduce((load, source) => plus(load, source), noLoad);
+  let [group, own] = [[] as ProbedSlice[], noLoad];
   for (const source of sources) {
-    const isFull = cost + costOf(source) > memoryBytes || weight >= mergeSourcesMax;
-    // Put at least two sources in each group, because the merge passes would otherwise never end.
-    if (isFull && group.length >= 2) {
+    if (group.length === 0 || fits(left) || !fits(plus(own, source))) {
+      [group, own] = [[], noLoad];
       groups.push(group);
-      group = [];
-      cost = 0;
-      weight = 0;
+    } else {
+      // The group becomes one source with full blocks. If it has larger ones, another pass follows.
+      if (group.length === 1) {
+        const { count, cost, weight } = plus(left, group[0]!, -1);
+        left = { count: count + 1, cost: cost + 2 * blockBytes, weight: weight + 1 };
+      }
+      left = plus(left, source, -1);
     }
     group.push(source);
-    cost += costOf(source);
-    weight += kernel !== undefined && isTiny(source.slice) ? tinySourceWeight : 1;
+    own = plus(own, source);
   }
-  if (group.length > 0) groups.push(group);
   return groups;
 }
 
