@@ -47,6 +47,7 @@ const works: Readonly<Record<Switch, readonly Work[]>> = {
   "loop-inputs": [],
   // These are for scripts: see `pnpm bench everyday`.
   "memory-segments": [],
+  "handed-spills": [],
   "own-rows": [],
   "parquet-paths": ["stored q07"],
   "json-paths": ["events events/q01"],

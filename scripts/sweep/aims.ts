@@ -109,6 +109,11 @@ export const aims: Readonly<Partial<Record<Switch, Aim>>> = {
     job: { sourceBytes: [1e8, 1e3] },
   },
   "loop-inputs": { steps: [loop], formats: ["jsonl", "parquet"], isNested: true, job: {} },
+  "handed-spills": {
+    rowsMin: 400,
+    steps: [orderBy, distinct, distinctOn, window, countAndSum, groupBy(2, "count"), loop, ...joins],
+    job: { memoryBytes: 2 ** 13, heldBytes: 2 ** 24 },
+  },
   "own-rows": { steps: [extendTwice] },
   "json-paths": { steps: [mapNested, select, countAndSum], formats: ["jsonl"], isNested: true },
   "parquet-paths": { steps: [mapNested], formats: ["parquet"], isNested: true, isUndeclared: true },

@@ -212,8 +212,14 @@ function piecesOf(stage: Stage, partitions: number, wanted: readonly number[]): 
   return pieces.every((count) => count === 1) ? [] : [[stage.id, pieces]];
 }
 
-function hostOf({ dir, setting }: Run, { memoryBytes, blockBytes }: JobSetting, output: Output): PlanHost {
+function hostOf(
+  { dir, setting }: Run,
+  { memoryBytes, blockBytes, heldBytes }: JobSetting,
+  output: Output,
+): PlanHost {
   return {
+    // As in a script.
+    handsSpills: heldBytes > 0,
     onWarning: quiet.onWarning,
     attempt: localAttempts({
       jobId: "sweep",

@@ -37,6 +37,7 @@ export const switches = [
   "shared-matches",
   "loop-inputs",
   "memory-segments",
+  "handed-spills",
   "own-rows",
   // The readers.
   "json-paths",

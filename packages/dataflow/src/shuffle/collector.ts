@@ -8,9 +8,11 @@
  */
 
 import { join } from "node:path";
+import { notePath } from "@fanfold/job";
 import type { FixedBlock, Numbers, RecordPosition, ValueEncoder } from "@fanfold/records";
 import { bufferBytesMax, type Kernel, PlainMemory, returnKernel, takeKernel } from "@fanfold/records";
 import { aggregationOf } from "../aggregate/aggregation.js";
+import { FirstRecords } from "../aggregate/first-records.js";
 import { PartitionChooser } from "../group/partition-chooser.js";
 import type { Pace } from "../pace.js";
 import { BlockGatherer } from "../segment/block-gatherer.js";
@@ -37,6 +39,13 @@ export interface CollectorOptions {
   readonly hasNumberTable?: boolean;
   /** For tests: the maximum number of buffered records. */
   readonly recordsMax?: number | undefined;
+}
+
+/** The segment files with one task's pairs of one exchange. Equal keys are in the order of the files. */
+export interface SegmentFiles {
+  readonly paths: readonly string[];
+  readonly records: number;
+  readonly bytes: number;
 }
 
 export class Collector {
@@ -179,6 +188,26 @@ export class Collector {
    */
   appendFixed(block: FixedBlock): void {
     this.#single.appendFixed(block);
+  }
+
+  /**
+   * Like `finish`, but returns the spilled runs instead of merging them, because the reader's merge can take them
+   * as it takes the segments of several tasks. Returns `undefined` and changes nothing if there are no runs, or if
+   * the job could tell that its combiner has not run over them.
+   */
+  handOver(): SegmentFiles | undefined {
+    const [single, { shuffle }] = [this.#single, this.#options];
+    const { combine, hiddenCombiner } = aggregationOf(shuffle);
+    const isHidden =
+      combine === undefined || combine instanceof FirstRecords || hiddenCombiner() !== undefined;
+    if (single.runs.count === 0 || !isHidden) return undefined;
+    notePath("handed-spills");
+    this.#numberPairs?.finish();
+    if (single.count > 0) single.spill();
+    const { records, spilledBytes: bytes } = single.runs;
+    const paths = single.runs.take();
+    this.#release();
+    return { paths, records, bytes };
   }
 
   /** Writes the segment file `segment` in the work folder. The collector is empty afterwards. */

@@ -28,6 +28,8 @@ export class SpilledRuns {
   /** The number of runs written so far, including those of multi-pass merges. */
   spills = 0;
   spilledBytes = 0;
+  /** The number of records that `add` has written. */
+  records = 0;
   readonly #options: SpilledRunsOptions;
   readonly #runs: Run[] = [];
 
@@ -58,7 +60,9 @@ export class SpilledRuns {
     this.#runs.push({ path, ends: writer.ends });
     try {
       write(writer);
-      this.spilledBytes += writer.finish().bytes;
+      const { bytes, records } = writer.finish();
+      this.spilledBytes += bytes;
+      this.records += records;
     } catch (thrown) {
       writer.abort();
       throw thrown;
@@ -105,6 +109,11 @@ export class SpilledRuns {
     return this.#runs.map(({ path, ends }, order) => {
       return { path, start: partition === 0 ? 0 : ends[partition - 1]!, end: ends[partition]!, order };
     });
+  }
+
+  /** Gives up the runs, and returns their files in order. The caller must remove them. */
+  take(): readonly string[] {
+    return this.#runs.splice(0).map(({ path }) => path);
   }
 
   remove(): void {

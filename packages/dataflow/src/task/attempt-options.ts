@@ -30,6 +30,11 @@ export interface Partitioning {
   readonly compression?: Compression | "ifLarge" | undefined;
   /** How many tasks the stage has, if that is known. */
   readonly tasks?: number | undefined;
+  /**
+   * Set if the readers open the task's files themselves. The result then has `exchangeFiles` instead of a segment. It
+   * says for each exchange whether all its readers merge their sources, so that spills need not be merged for them.
+   */
+  readonly handsSpills?: readonly boolean[] | undefined;
 }
 
 export interface MapAttemptOptions extends AttemptOptions<MapProgram>, Partitioning {
@@ -113,6 +118,8 @@ export interface MapAttemptResult extends AttemptResult {
 export interface ReduceAttemptResult extends AttemptResult {
   /** Set if the stage writes a shuffle. */
   readonly segment?: SegmentSummary | undefined;
+  /** The segment files of each exchange; see `handsSpills`. */
+  readonly exchangeFiles?: readonly (readonly string[])[] | undefined;
   readonly keySample?: Uint8Array | undefined;
   /** Set if the stage belongs to a loop, and has found that no further round is needed. */
   readonly endsLoop?: true | undefined;

@@ -291,7 +291,7 @@ export class Attempt implements RunningTask {
     this.returned.end();
     this.#call(() => this.exchanges?.flush());
     this.#end("returned");
-    const segment = await this.exchanges?.finish(this.pace);
+    const shuffled = await this.exchanges?.finish(this.pace);
     const outputs = await this.outputs.close(this.pace);
     this.pace.finish();
     const read = feed.metrics();
@@ -300,8 +300,8 @@ export class Attempt implements RunningTask {
       ...read,
       ...(ofSinks.length > 0 && { sinkRecords: ofSinks.reduce((total, file) => total + file.records, 0) }),
       pairsEmitted: read.pairsEmitted + this.#pairs,
-      recordsOut: (segment?.records ?? 0) + this.outputs.records + this.flow.written,
-      bytesOut: outputs.reduce((total, file) => total + file.bytes, segment?.bytes ?? 0),
+      recordsOut: (shuffled?.records ?? 0) + this.outputs.records + this.flow.written,
+      bytesOut: outputs.reduce((total, file) => total + file.bytes, shuffled?.bytes ?? 0),
       spills: read.spills + (this.exchanges?.spills ?? 0),
       spilledBytes: read.spilledBytes + (this.exchanges?.spilledBytes ?? 0),
     };
@@ -317,7 +317,7 @@ export class Attempt implements RunningTask {
     const counters = this.#counters.toRecord();
     return {
       ...all,
-      segment,
+      ...shuffled?.files,
       counters,
       skipped: this.skips === undefined && !this.#options.skipBadFiles ? undefined : this.skipped.summary,
       ...(observed && { observed }),

@@ -12,7 +12,7 @@ import { addWorkFolder } from "../segment/work-area.js";
 import { Collector } from "../shuffle/collector.js";
 import { LimitedTarget } from "../shuffle/limited-target.js";
 import type { EmitTarget } from "../shuffle-spec.js";
-import type { AttemptOptions, Partitioning } from "./attempt-options.js";
+import type { AttemptOptions, Partitioning, ReduceAttemptResult } from "./attempt-options.js";
 import { HashedKeys } from "./hashed-keys.js";
 import { compressionOf } from "./shuffle-compression.js";
 
@@ -24,6 +24,12 @@ interface OpenExchange extends AggregatingTarget {
   /** Whether the collector gets single pairs, and not the results of a table or of a limit. */
   readonly takesPairs: boolean;
   readonly direct?: RunningTask["direct"][number];
+}
+
+interface Shuffled {
+  readonly records: number;
+  readonly bytes: number;
+  readonly files: Pick<ReduceAttemptResult, "segment" | "exchangeFiles">;
 }
 
 /** Creates the shuffles that a task writes for later stages; `undefined` if it writes only output files. */
@@ -39,10 +45,12 @@ export class Exchanges {
   readonly direct: RunningTask["direct"];
   readonly #open: readonly OpenExchange[];
   readonly #workDir: string;
+  readonly #handed: readonly boolean[] | undefined;
 
   constructor(options: ExchangesOptions, task: Task) {
     const { workDir, program } = options;
     this.#workDir = workDir;
+    this.#handed = options.handsSpills;
     this.#open = program.exchanges.map((exchange, index) => {
       const dir = program.exchanges.length === 1 ? workDir : join(workDir, `exchange-${index}`);
       if (dir !== workDir) addWorkFolder(dir);
@@ -85,10 +93,26 @@ export class Exchanges {
       observe?.({ pairs: pairs[index]!, undefinedValues: collector.undefinedValues });
   }
 
-  async finish(pace: Pick<Pace, "restWhenDue">): Promise<SegmentSummary> {
+  /** Writes one segment, unless the readers take the files of each exchange as they are. */
+  async finish(pace: Pick<Pace, "restWhenDue">): Promise<Shuffled> {
+    if (this.#handed !== undefined) return await this.#handOver(this.#handed, pace);
     const parts: SegmentSummary[] = [];
     for (const { collector } of this.#open) parts.push(await collector.finish(pace));
-    return parts.length === 1 ? parts[0]! : joinSegments(parts, join(this.#workDir, segmentFileName));
+    const segment =
+      parts.length === 1 ? parts[0]! : joinSegments(parts, join(this.#workDir, segmentFileName));
+    return { records: segment.records, bytes: segment.bytes, files: { segment } };
+  }
+
+  async #handOver(handed: readonly boolean[], pace: Pick<Pace, "restWhenDue">): Promise<Shuffled> {
+    const exchangeFiles: (readonly string[])[] = [];
+    let [records, bytes] = [0, 0];
+    for (const [index, { collector }] of this.#open.entries()) {
+      const own = (handed[index] ? collector.handOver() : undefined) ?? (await collector.finish(pace));
+      exchangeFiles.push("paths" in own ? own.paths : [own.path]);
+      records += own.records;
+      bytes += own.bytes;
+    }
+    return { records, bytes, files: { exchangeFiles } };
   }
 
   abort(): void {

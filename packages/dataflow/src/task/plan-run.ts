@@ -6,6 +6,7 @@ import {
   errorOfStage,
   exchangeStart,
   FanfoldError,
+  isSwitchedOff,
   type ObservedStage,
   type Plan,
   type PlannedInput,
@@ -72,9 +73,13 @@ export interface PlanHost {
   onOutcome?(stage: Stage, task: number, outcome: TaskOutcome): unknown;
   /** Changes a task before it runs. */
   adjust?(task: TaskOptions): Promise<TaskOptions>;
+  /** Lets tasks leave their spills to the next stage, which saves a pass and its disk space. Outcomes then have no `segment`. */
+  readonly handsSpills?: boolean;
   /** Called with the warnings of each task and stage, which may repeat each other. Default: they are printed. */
   readonly onWarning?: Warn;
 }
+
+type TaskFiles = Pick<TaskOutcome, "segment" | "exchangeFiles">;
 
 export class PlanRun {
   /** The sums of the tasks that have run. */
@@ -82,8 +87,8 @@ export class PlanRun {
   readonly #job: PlannedJob;
   readonly #host: PlanHost;
   readonly #planned: PlannedInput;
-  /** The segment paths of each finished stage, indexed by task. */
-  readonly #segments = new Map<number, readonly string[]>();
+  /** The shuffle files of each finished stage, indexed by task. */
+  readonly #segments = new Map<number, readonly TaskFiles[]>();
   /** The range boundaries of each stage that partitions by ranges. */
   readonly #boundaries = new Map<number, readonly Uint8Array[]>();
   /**
@@ -97,12 +102,16 @@ export class PlanRun {
   readonly #resources = new Resources();
   /** The rate and concurrency limiter of each async step, by stage id. */
   readonly #ledgers = new Map<number, CallLink>();
+  /** The exchanges that are read as side values, as `stage/exchange`. */
+  readonly #sideValues: ReadonlySet<string>;
   #hasSkips = false;
 
   constructor(job: PlannedJob, host: PlanHost) {
     this.#job = job;
     this.#host = host;
     this.#planned = { sources: splitsPerSource(job.splits), partitions: job.partitions };
+    const places = job.plan.stages.flatMap(({ values = [] }) => values.flatMap(({ from }) => from));
+    this.#sideValues = new Set(places.map(({ stage, exchange }) => `${stage}/${exchange}`));
   }
 
   /** Runs every task once. @throws the same errors as `runTask`. */
@@ -136,20 +145,20 @@ export class PlanRun {
     const pieces = this.#job.divisions?.[id]?.pieces;
     const count = pieces?.reduce((sum, own) => sum + own, 0) ?? taskCount(stage, this.#planned);
     const tasks = Array.from({ length: count }, (_, task) => task);
-    const paths: string[] = [];
+    const files: TaskFiles[] = [];
     const samples: Uint8Array[] = [];
     const observed = new Map<string, number>();
     for (const task of this.#host.order?.(tasks) ?? tasks) {
-      const { segment, keySample, endsLoop, ...outcome } = await this.#run(stage, task);
+      const { segment, exchangeFiles, keySample, endsLoop, ...outcome } = await this.#run(stage, task);
       for (const [name, n] of Object.entries(outcome.observed ?? {}))
         observed.set(name, (observed.get(name) ?? 0) + n);
       this.#hasSkips ||= (outcome.skipped?.count ?? 0) > 0;
-      paths[task] = segment?.path ?? "";
+      files[task] = { segment, exchangeFiles };
       if (keySample !== undefined) samples[task] = keySample;
       if (endsLoop) this.#ended.add(id);
     }
     this.#judge({ observed, pieces });
-    this.#segments.set(id, paths);
+    this.#segments.set(id, files);
     if (output.type === "boundaries")
       this.#boundaries.set(output.to, boundariesOf(samples, this.#job.partitions));
   }
@@ -172,8 +181,12 @@ export class PlanRun {
 
   async #run(stage: Stage, task: number): Promise<TaskOutcome> {
     const { parts } = taskPlace(stage, task, this.#job.divisions?.[stage.id] ?? {});
-    const run = (settings: AttemptSettings, offset = 0): Promise<TaskOutcome> =>
-      this.#runPart(this.#optionsOf(stage, task, settings, offset), stage, task);
+    const run = (settings: AttemptSettings, offset = 0): Promise<TaskOutcome> => {
+      const options = this.#optionsOf(stage, task, settings, offset);
+      // The segments of combined partitions are merged into one.
+      const handsSpills = parts === undefined ? this.#handedExchanges(stage, options) : undefined;
+      return this.#runPart({ ...options, handsSpills }, stage, task);
+    };
     const settings = this.#host.attempt(stage, task);
     const outcome = await (parts === undefined ? run(settings) : runParts(parts, settings, run));
     for (const warning of outcome.warnings ?? []) this.#warn(warningOf(warning));
@@ -181,6 +194,12 @@ export class PlanRun {
       this.counters.set(name, (this.counters.get(name) ?? 0) + n);
     await this.#host.onOutcome?.(stage, task, outcome);
     return outcome;
+  }
+
+  /** A side value is read file by file, so its pairs are in order only if they come from one. */
+  #handedExchanges({ id }: Stage, { program }: TaskOptions): readonly boolean[] | undefined {
+    if (this.#host.handsSpills !== true || isSwitchedOff("handed-spills")) return undefined;
+    return program.exchanges.map((_, exchange) => !this.#sideValues.has(`${id}/${exchange}`));
   }
 
   async #runPart(planned: TaskOptions, stage: Stage, task: number): Promise<TaskOutcome> {
@@ -222,8 +241,13 @@ export class PlanRun {
     if (place === undefined)
       throw FanfoldError.fromReport(skippedSourceError(this.#job.plan.stages[from[0]!.stage]!));
     const start = exchangeStart(this.#job.plan.stages[place.stage]!, place.exchange, this.#job.partitions);
-    const paths = this.#segments.get(place.stage) ?? [];
-    return paths.map((path, order) => ({ ...sliceOf(path, start + partition, order), partition }));
+    const files = (this.#segments.get(place.stage) ?? []).flatMap(
+      ({ segment, exchangeFiles }) =>
+        exchangeFiles?.[place.exchange]!.map((path) => ({ path, index: partition })) ?? [
+          { path: segment?.path ?? "", index: start + partition },
+        ],
+    );
+    return files.map(({ path, index }, order) => ({ ...sliceOf(path, index, order), partition }));
   }
 }
 

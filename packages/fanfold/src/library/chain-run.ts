@@ -250,6 +250,7 @@ export class ChainRun {
           ),
         };
       },
+      handsSpills: true,
       onWarning: warn,
       onOutcome: async (stage, _task, outcome) => {
         await this.#endStage(stage, outcome);
