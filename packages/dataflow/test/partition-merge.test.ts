@@ -13,6 +13,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { StreamWriter } from "../src/aggregate/combine-groups.js";
 import { BlockGatherer } from "../src/segment/block-gatherer.js";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
+import { readSegmentIndex } from "../src/segment/segment-index.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
 import { PartitionMerge } from "../src/shuffle/partition-merge.js";
 import { makeFolder } from "./memory-ports.js";
@@ -189,4 +190,19 @@ test("a segment that goes missing is unavailable, and no runs are left", async (
       code: "SEGMENT_UNAVAILABLE",
     });
   expect(readdirSync(folder.path).filter((name) => name.endsWith(".run"))).toEqual([]);
+});
+
+test("only the sources that exceed one merge are rewritten", async () => {
+  const slices = Array.from({ length: mergeSourcesMax + 30 }, (_, order) => writeSegment(order));
+  const options = { partition: 0, memoryBytes: 1 << 26, workDir: folder.path, combine: undefined, pace };
+  const rewritten = async (count: number): Promise<number> => {
+    const merge = await PartitionMerge.open(slices.slice(0, count), options);
+    const runs = readdirSync(folder.path).filter((name) => name.endsWith(".run"));
+    const records = runs.map((name) => readSegmentIndex(join(folder.path, name)).partition(0).records);
+    merge.close();
+    return records.reduce((total, own) => total + own / 2, 0);
+  };
+  expect(await rewritten(mergeSourcesMax)).toBe(0);
+  expect(await rewritten(mergeSourcesMax + 1)).toBe(2);
+  expect(await rewritten(mergeSourcesMax + 30)).toBe(31);
 });

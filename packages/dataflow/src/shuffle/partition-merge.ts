@@ -232,30 +232,38 @@ function nextPass(sources: readonly ProbedSlice[], { memoryBytes, kernel }: Merg
   // A merge takes at least two sources, because the passes would otherwise never end.
   const fits = ({ count, cost, weight }: Load): boolean =>
     count <= 2 || (cost <= memoryBytes && weight <= mergeSourcesMax);
-  const plus = ({ count, cost, weight }: Load, source: ProbedSlice, times = 1): Load => ({
-    count: count + times,
-    cost: cost + times * costOf(source),
-    weight: weight + times * weightOf(source),
+  const loadOf = (source: ProbedSlice): Load => ({
+    count: 1,
+    cost: costOf(source),
+    weight: weightOf(source),
   });
   const groups: ProbedSlice[][] = [];
-  let left = sources.reduce((load, source) => plus(load, source), noLoad);
-  let [group, own] = [[] as ProbedSlice[], noLoad];
+  let left = sources.reduce((load, source) => plus(load, loadOf(source)), noLoad);
+  // The current group, its load while it is merged, and its load afterwards.
+  let [group, own, merged] = [[] as ProbedSlice[], noLoad, noLoad];
   for (const source of sources) {
-    if (group.length === 0 || fits(left) || !fits(plus(own, source))) {
-      [group, own] = [[], noLoad];
+    const load = loadOf(source);
+    if (group.length === 0 || fits(left) || !fits(plus(own, load))) {
+      [group, own, merged] = [[source], load, load];
       groups.push(group);
-    } else {
-      // The group becomes one source with full blocks. If it has larger ones, another pass follows.
-      if (group.length === 1) {
-        const { count, cost, weight } = plus(left, group[0]!, -1);
-        left = { count: count + 1, cost: cost + 2 * blockBytes, weight: weight + 1 };
-      }
-      left = plus(left, source, -1);
+      continue;
     }
+    left = plus(plus(left, merged, -1), load, -1);
+    // The run's blocks are full, or as large as the largest of its sources.
+    merged = { count: 1, cost: Math.max(2 * blockBytes, merged.cost, load.cost), weight: 1 };
+    left = plus(left, merged);
+    own = plus(own, load);
     group.push(source);
-    own = plus(own, source);
   }
   return groups;
+}
+
+function plus(a: Load, b: Load, times = 1): Load {
+  return {
+    count: a.count + times * b.count,
+    cost: a.cost + times * b.cost,
+    weight: a.weight + times * b.weight,
+  };
 }
 
 function openAll(slices: readonly ProbedSlice[], options: MergeOptions): Opened {

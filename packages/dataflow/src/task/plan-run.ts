@@ -243,7 +243,7 @@ export class PlanRun {
     const start = exchangeStart(this.#job.plan.stages[place.stage]!, place.exchange, this.#job.partitions);
     const files = (this.#segments.get(place.stage) ?? []).flatMap(
       ({ segment, exchangeFiles }) =>
-        exchangeFiles?.[place.exchange]!.map((path) => ({ path, index: partition })) ?? [
+        exchangeFiles?.[place.exchange]?.map((path) => ({ path, index: partition })) ?? [
           { path: segment?.path ?? "", index: start + partition },
         ],
     );
