@@ -31,6 +31,7 @@ export function schedulerInputOf(
         progress,
         problem,
         isDiskFull,
+        freeBytes: message.load?.disk?.freeBytes,
         isHanging,
         hangingJobs,
         isDefective,

@@ -76,6 +76,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     atMs,
     failures: s.list(failed),
   }),
+  diskRanShort: s.record<Kind<"diskRanShort">>({ type: s.literal("diskRanShort"), jobId, atMs }),
   outputsLost: s.record<Kind<"outputsLost">>({
     type: s.literal("outputsLost"),
     jobId,

@@ -11,6 +11,7 @@ import type {
   SchedulerInput,
   WorkerJoined,
 } from "../messages/scheduler-input.js";
+import { isShortOfDisk } from "../table/spare-stages.js";
 import { withInputSize } from "./input-size.js";
 import type { LeaderState } from "./leader-state.js";
 import { loggedExit } from "./repeated-exits.js";
@@ -169,7 +170,8 @@ export class WorkerEvents {
     else pool.hanging.delete(worker);
     worker.hangs.note(heartbeat, nowMs);
     for (const jobId of heartbeat.hangingJobs ?? []) runs.get(jobId)?.hungOn.add(workerId);
-    if (isDiskFull) this.#leader.keptJobs.evictFrom(workerId, this.#leader.nowMs);
+    if (isDiskFull) this.#makeRoom(workerId);
+    else if (heartbeat.freeBytes !== undefined) this.#dropSpareStages(workerId, heartbeat.freeBytes);
     this.#leader.health.noteProblem(worker, nowMs);
     if (isDefective) this.#leader.backgroundWork.workerLost(workerId, runs.values(), nowMs);
     for (const { attempt: id, metrics, isStuck } of progress) {
@@ -227,10 +229,21 @@ export class WorkerEvents {
       const told = withInputSize(report.error, attempt.job.job);
       const error = report.type === "exited" ? loggedExit(told, attempt.job.job, id) : told;
       // Heartbeats may never show the full disk, because a failed attempt's files are removed at once.
-      if (error.code === "DISK_FULL" && error.details?.["use"] !== "output")
-        this.#leader.keptJobs.evictFrom(workerId, this.#leader.nowMs);
+      if (error.code === "DISK_FULL" && error.details?.["use"] !== "output") this.#makeRoom(workerId);
       this.#leader.batch.addFailure({ attempt: id, workerId, kind: report.type, error });
     }
+  }
+
+  #makeRoom(workerId: string): void {
+    this.#leader.keptJobs.evictFrom(workerId, this.#leader.nowMs);
+    this.#dropSpareStages(workerId, 0);
+  }
+
+  #dropSpareStages(workerId: string, freeBytes: number): void {
+    const { runs, outbox, nowMs: atMs } = this.#leader;
+    for (const { job } of runs.values())
+      if (isShortOfDisk(job, workerId, freeBytes))
+        outbox.propose({ type: "diskRanShort", jobId: job.id, atMs });
   }
 
   /**

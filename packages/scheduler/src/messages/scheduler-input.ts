@@ -52,6 +52,8 @@ export type SchedulerInput =
       /** The worker can start no process. It may drop the orders that it has. */
       readonly isDefective?: boolean | undefined;
       readonly isDiskFull?: boolean | undefined;
+      /** The room in its data folder, which it reports now and then. */
+      readonly freeBytes?: number | undefined;
       readonly lockWaits?: readonly LockWait[] | undefined;
     }
   /** An attempt of an async step asks for a share of the step's limits. The answer is `leaseCalls`. */

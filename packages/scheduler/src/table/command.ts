@@ -19,6 +19,7 @@ export type Command =
   | TasksFinished
   | AttemptsFailed
   | OutputsLost
+  | DiskRanShort
   | OutputsFound
   | OutputsCopied
   | JobPaused
@@ -121,6 +122,11 @@ export interface OutputsLost extends JobCommand {
   readonly stage: number;
   readonly tasks: readonly number[];
   readonly workerId: string;
+}
+
+/** The disk of a worker with outputs of this job is short, so the job drops those that no unfinished stage reads. */
+export interface DiskRanShort extends JobCommand {
+  readonly type: "diskRanShort";
 }
 
 /**
@@ -312,6 +318,7 @@ const commandTypes: { readonly [K in Command["type"]]: true } = {
   tasksFinished: true,
   attemptsFailed: true,
   outputsLost: true,
+  diskRanShort: true,
   outputsFound: true,
   jobMoved: true,
   outputsCopied: true,

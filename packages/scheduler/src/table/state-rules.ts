@@ -11,6 +11,7 @@ import { listChecksum } from "./plain-checksum.js";
 import { createStages, openStages } from "./plan-rules.js";
 import { addCopies, loseCopies } from "./replica-rules.js";
 import { moveJob } from "./resume-rules.js";
+import { dropSpareStages } from "./spare-stages.js";
 import type { TableEvent } from "./table-event.js";
 import { addTotals } from "./totals.js";
 
@@ -41,6 +42,9 @@ export function applyToJob(job: JobRecord, command: JobCommand, events: TableEve
       break;
     case "outputsLost":
       loseCopies(job, command, events);
+      break;
+    case "diskRanShort":
+      dropSpareStages(job, events);
       break;
     case "outputsFound":
       findOutputs(job, command, events);
@@ -77,6 +81,7 @@ type StateCommand = Exclude<
   JobCommand,
   | { type: "jobPlanned" }
   | { type: "outputsLost" }
+  | { type: "diskRanShort" }
   | { type: "outputsFound" }
   | { type: "jobMoved" }
   | { type: "outputsCopied" }
