@@ -1,5 +1,6 @@
 /** Output folders as people have them: by date, mounted, read-only, full of other things. */
 import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
@@ -152,12 +153,11 @@ export default defineJob({ name: "removes", input: textLines(), reduce: identity
 });
 
 describe.skipIf(!canMount)("a full disk", () => {
-  /** Sorts 3 MB on disks of 1 MB, with as many tries as people have by default. */
+  /** Sorts 3 MB that do not compress on disks of 1 MB, with as many tries as people have by default. */
   const small = (args: string): ReturnType<typeof withMounts> => {
     for (const name of ["small", "disk"]) mkdirSync(join(dir, name), { recursive: true });
-    const lines = Array.from(
-      { length: 60_000 },
-      (_, n) => `${(n * 7_919) % 60_000} of them, and so much more text`,
+    const lines = Array.from({ length: 60_000 }, (_, n) =>
+      createHash("sha256").update(String(n)).digest("base64"),
     );
     writeFileSync(input, lines.join("\n"));
     return withMounts(`
@@ -172,11 +172,24 @@ describe.skipIf(!canMount)("a full disk", () => {
       const told =
         /^error DISK_FULL: .*the disk of the temporary files is full: (\S+) has no room.* It has 1 MiB.* --temp-dir/m;
       expect(told.exec(stderr)?.[1]).toBe(join(dir, "small"));
+      expect(stderr).toContain("It is a tmpfs, which keeps its files in memory");
       expect(stdout).toBe("exit 1, left: \n");
       expect(stderr).toMatch(/this job needs about \d(\.\d)? MiB there\b/);
       // Tried once more, and not again and again.
       expect(stderr).not.toMatch(/\[map\.\d+#3/);
     }
+  });
+
+  it("is not filled by a shuffle that fits once it is compressed", () => {
+    mkdirSync(join(dir, "small"), { recursive: true });
+    writeFileSync(
+      input,
+      Array.from({ length: 10_000 }, (_, n) => `${n}`.padEnd(300, " and more")).join("\n"),
+    );
+    const { stderr, status } = withMounts(`
+      mount -t tmpfs -o size=1m tmpfs "$dir/small"
+      $FANFOLD run "${join(jobs, "sort-lines.ts")}" input.txt --temp-dir small --out out`);
+    expect(status, stderr).toBe(0);
   });
 
   it("of the output is named, and ends the job at the second try", () => {

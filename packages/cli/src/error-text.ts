@@ -90,23 +90,22 @@ function replayStep({ code, details: { replay } }: FanfoldError): string | undef
 
 /** Returns advice for a full or unwritable folder: the option that selects another one. */
 function folderStep({ code, details }: FanfoldError): string | undefined {
-  const { use } = details;
+  const { use, folder } = details;
   if (use === undefined) return undefined;
   const option = use === "output" ? "--out" : "--temp-dir or TMPDIR (for a worker, --data-dir)";
   const choice = `another folder with ${option}.`;
+  const place = typeof folder === "string" && use !== "output" ? `The task wrote to ${folder}. ` : "";
   return code === "DISK_FULL"
-    ? `${roomText(details)}Free some space, or choose ${choice}`
+    ? `${roomText(details)}${place}Free some space, or choose ${choice}`
     : `Choose ${choice}`;
 }
 
 /** Describes the size of the full disk and the space that the job needs, as far as they are known. */
-function roomText({ diskBytes, neededBytes, inputBytes }: FanfoldError["details"]): string {
+function roomText({ diskBytes, neededBytes }: FanfoldError["details"]): string {
   if (typeof diskBytes !== "number") return "";
   const size = `It has ${bytesText(diskBytes)}`;
-  if (typeof neededBytes === "number")
-    return `${size}, and this job needs about ${bytesText(neededBytes)} there. `;
-  return typeof inputBytes === "number"
-    ? `${size}, and this job needs about ${bytesText(inputBytes)} there if it writes as much as it reads. `
+  return typeof neededBytes === "number"
+    ? `${size}, and this job needs about ${bytesText(neededBytes)} there. `
     : `${size}. `;
 }
 

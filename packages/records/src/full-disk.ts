@@ -14,13 +14,22 @@ export function isDiskFull(thrown: unknown): boolean {
 
 /** Returns the `DISK_FULL` error for `path`. `thrown` is the system's error from the failed write. */
 export function diskFullError(path: string, thrown: unknown, use: DiskUse): FanfoldError {
-  const { mount, bytes, hasRoomForFiles } = diskOf(path);
+  const { mount, bytes, isMemory, hasRoomForFiles } = diskOf(path);
   const isQuota = (thrown as { code?: unknown } | null)?.code === "EDQUOT";
   const message = isQuota
     ? `the quota on the disk of the ${use} is exceeded: ${mount}`
     : `the disk of the ${use} is full: ${mount} has no room for more ${hasRoomForFiles ? "data" : "files"}`;
-  return new FanfoldError("DISK_FULL", message, {
-    details: { path, disk: mount, diskBytes: bytes, use },
+  const kind = isMemory ? ". It is a tmpfs, which keeps its files in memory" : "";
+  return new FanfoldError("DISK_FULL", message + kind, {
+    details: {
+      path,
+      folder: dirname(path),
+      disk: mount,
+      diskBytes: bytes,
+      isMemory,
+      fileBytes: statIfAny(path)?.size,
+      use,
+    },
     cause: thrown,
   });
 }

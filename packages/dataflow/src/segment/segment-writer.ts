@@ -157,6 +157,11 @@ export class SegmentWriter {
     return this.#output.bytes;
   }
 
+  /** The number of records in those blocks. */
+  get records(): number {
+    return this.#records;
+  }
+
   /** The end of each partition's bytes, which is the start of the next partition. */
   get ends(): Float64Array {
     return this.#ends;

@@ -103,6 +103,11 @@ export class Collector {
     return this.#single.runs.spilledBytes;
   }
 
+  /** The approximate disk space that the pairs need, as far as their writing has begun. */
+  get diskBytes(): number {
+    return this.#single.diskBytes;
+  }
+
   /**
    * Takes one pair. The caller may change or reuse the key and value afterwards.
    *

@@ -16,6 +16,8 @@ export class SinglePairs {
   combine: Combine | undefined;
   /** Whether the buffer may have a key twice, so that combining can make it smaller. */
   hasRepeats = false;
+  /** The approximate size of all that `writeTo` has written, including the rest of a write that failed. */
+  diskBytes = 0;
   known: KnownPartitions | undefined;
   readonly keys: KeyEncoder = new KeyEncoder();
   readonly values: ValueEncoder = new ValueEncoder();
@@ -114,7 +116,12 @@ export class SinglePairs {
   writeTo(writer: SegmentWriter): void {
     const streamOf = this.buffer.sorted();
     const combine = this.hasRepeats || this.buffer.directPairs > 0 ? this.combine : undefined;
-    for (let p = 0; p < this.options.partitions; p++) writeStream(streamOf(p), p, writer, combine);
+    try {
+      for (let p = 0; p < this.options.partitions; p++) writeStream(streamOf(p), p, writer, combine);
+    } finally {
+      const share = combine === undefined && writer.records > 0 ? writer.records / this.count : 1;
+      this.diskBytes += writer.bytes / share;
+    }
     this.buffer.clear();
   }
 }

@@ -90,8 +90,9 @@ export async function runAttempt<O extends Options>(
     try {
       return await attempt.run(() => feedOf(attempt, told));
     } catch (thrown) {
+      const error = attempt.withDiskNeed(thrown);
       attempt.abort();
-      throw nameAttempt(errorWithLine(thrown, options), options);
+      throw nameAttempt(errorWithLine(error, options), options);
     } finally {
       attempt.close();
     }
@@ -323,6 +324,19 @@ export class Attempt implements RunningTask {
       ...(observed && { observed }),
       ...(endsLoop ? { endsLoop } : {}),
     };
+  }
+
+  /** Adds to `DISK_FULL` how much the whole task would write there, judging by the share of its input that it has read. */
+  withDiskNeed(thrown: unknown): unknown {
+    if (!(thrown instanceof FanfoldError) || thrown.code !== "DISK_FULL") return thrown;
+    const { code, message, details, cause } = thrown;
+    const shuffled = details["use"] === "output" ? 0 : (this.exchanges?.diskBytes ?? 0);
+    const written = Math.max(shuffled, Number(details["fileBytes"] ?? 0));
+    const { bytesIn = 0, bytesTotal = 0 } = this.#feed?.progress() ?? {};
+    // The size of a stream is unknown.
+    if (written === 0 || bytesIn === 0 || bytesTotal < bytesIn) return thrown;
+    const taskBytes = Math.round((written * bytesTotal) / bytesIn);
+    return new FanfoldError(code, message, { details: { ...details, taskBytes }, cause });
   }
 
   abort(): void {

@@ -82,6 +82,14 @@ export class Exchanges {
     return this.#open.reduce((total, { collector }) => total + collector.spilledBytes, 0);
   }
 
+  /** The approximate disk space that the pairs so far need. Spills that are merged exist twice for a while. */
+  get diskBytes(): number {
+    return this.#open.reduce((total, { collector }, index) => {
+      const isMerged = collector.spills > 0 && this.#handed?.[index] !== true;
+      return total + collector.diskBytes * (isMerged ? 2 : 1);
+    }, 0);
+  }
+
   /** Passes buffered partial aggregates and key hashes to the collectors. Call it before `finish`. */
   flush(): void {
     for (const { flush } of this.#open) flush?.();

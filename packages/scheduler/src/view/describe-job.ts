@@ -68,14 +68,21 @@ function notBefore(atMs: number | null, earliestMs: number | null): number | nul
   return atMs === null ? null : Math.max(atMs, earliestMs ?? atMs);
 }
 
-/** Adds the stage's estimated output size to a `DISK_FULL` error. The estimate is computed on demand, and is not stored in the table. */
+/** Adds the space that the failed stage needs to a `DISK_FULL` error. The estimate is computed on demand, and is not stored in the table. */
 function withNeed(error: ErrorReport, stages: readonly StageTable[]): ErrorReport {
-  const { use, stageId } = (error.details ?? {}) as { readonly [name: string]: unknown };
+  const { use, stageId, taskBytes } = (error.details ?? {}) as { readonly [name: string]: unknown };
   const stage = stages[Number(stageId)];
   if (error.code !== "DISK_FULL" || stage === undefined) return error;
-  const neededBytes = stage.expectedBytesOut;
+  const ownBytes =
+    stage.expectedBytesOut ?? (typeof taskBytes === "number" ? taskBytes * stage.tasks : undefined);
   const fillsDisk = use === (stage.feedsShuffle ? "temporary files" : "output");
-  if (!fillsDisk || neededBytes === undefined) return error;
+  if (!fillsDisk || ownBytes === undefined) return error;
+  // The shuffles that the stage reads are on the same disks.
+  const read = stages.filter((each) => each.feedsShuffle && stage.stage.after.includes(each.stage.id));
+  const heldBytes = stage.feedsShuffle
+    ? read.reduce((sum, each) => sum + (each.expectedBytesOut ?? 0), 0)
+    : 0;
+  const neededBytes = ownBytes + heldBytes;
   return { ...error, details: { ...error.details, neededBytes } };
 }
 
