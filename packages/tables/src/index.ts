@@ -38,6 +38,7 @@ export { uploadOutputs } from "./output/objects/uploaded-attempt.js";
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";
 export { recordsFileOf } from "./output/published-names.js";
 export { checkSingleFile, publishSingleFile } from "./output/single-file.js";
+export { stageSingleFiles } from "./output/single-file-staging.js";
 export { withEarlierForms } from "./output/updates/earlier-forms.js";
 export { currentLockWaits } from "./output/updates/output-lock.js";
 export { firstRows } from "./survey/first-rows.js";

@@ -144,6 +144,12 @@ export class ChainRun {
     }
   }
 
+  /** The output folder, unless it is removed with the run. */
+  get #keptOut(): string | undefined {
+    const { out } = this.#spec;
+    return out === null || this.#scope.folders.some(({ path }) => isWithin(out, path)) ? undefined : out;
+  }
+
   /** Checks the sinks, and returns the splits of each input. */
   async #listInputs(): Promise<readonly (readonly Split[])[]> {
     const [{ code, params, streams }, { dir, warn, signal }, jobId] = [
@@ -152,7 +158,7 @@ export class ChainRun {
       this.#jobId,
     ];
     const { name: jobName, sources = [], out, options } = this.#spec;
-    if (options.loading !== undefined && (out === null || isWithin(out, dir) || options.mode !== "append"))
+    if (options.loading !== undefined && (this.#keptOut === undefined || options.mode !== "append"))
       throw new FanfoldError(
         "USAGE",
         'newFiles() keeps its lists of loaded files in an output folder. Use save(folder, writer, { mode: "append" }), or saveAll(folder, { rows: chain.write(sink) }, { mode: "append" }).',
@@ -250,7 +256,6 @@ export class ChainRun {
           ),
         };
       },
-      handsSpills: true,
       onWarning: warn,
       onOutcome: async (stage, _task, outcome) => {
         await this.#endStage(stage, outcome);
@@ -260,7 +265,7 @@ export class ChainRun {
       },
     };
     const whole = splits.map((own, source) => ({ source, ranges: own.flatMap(({ ranges }) => ranges) }));
-    const run = new PlanRun({ plan, code, splits: whole, partitions: 1 }, host);
+    const run = new PlanRun({ plan, code, splits: whole, partitions: 1 }, { ...host, handsSpills: true });
     await run.all().finally(() => {
       bar?.clear();
       // A loop may have used the rows of a run that fails or is left.
@@ -309,9 +314,9 @@ export class ChainRun {
         (step.isPipelined ? !stage.makesCalls : id === stage.steps!.head),
     );
     if (!isCached) return undefined;
-    const [{ out, options }, { dir, area }] = [this.#spec, this.#scope];
+    const [{ options }, { dir, area }] = [this.#spec, this.#scope];
     area.makeFolder(dir);
-    const cacheDir = cacheDirOf(options.cacheDir, out === null || isWithin(out, dir) ? undefined : out);
+    const cacheDir = cacheDirOf(options.cacheDir, this.#keptOut);
     const attempt = formatAttemptId(this.#attemptOf(stage));
     return { journals: journalsAt({ jobId: this.#jobId, attempt, out: null, localDir: dir, cacheDir }) };
   }

@@ -14,6 +14,7 @@ import {
 import type { ChainInput } from "@fanfold/planner";
 import { copiedVariables, currentRunToken, forgetDownloads, inStoreRun, urlLikeHint } from "@fanfold/stores";
 import { RunFolder } from "@fanfold/tables";
+import { fullDiskAdvice } from "./full-disk-advice.js";
 import { RunWarnings } from "./run-warnings.js";
 import { type TakenInput, takeInputs } from "./taken-input.js";
 
@@ -37,6 +38,8 @@ export interface RunScope {
   readonly inputs: ReadonlyMap<ChainInput, TakenInput>;
   /** These are called when the run has ended. */
   readonly closers: (() => void)[];
+  /** These are removed when the run has ended, or its process exits. */
+  readonly folders: RunFolder[];
   /** Exists only after `area.makeFolder`. */
   readonly dir: string;
   readonly area: WorkArea;
@@ -59,11 +62,12 @@ interface Call {
 
 /** The outputs of stages stay in memory up to this size, or a quarter of a smaller budget. */
 const heldBytesMax = 64 * 2 ** 20;
-const running = new Set<RunFolder>();
+const advised = new WeakSet<FanfoldError>();
+const running = new Set<readonly RunFolder[]>();
 
 /** A program may exit in the middle of a `for await`. */
 function removeFolders(): void {
-  for (const folder of running) folder.removeNow();
+  for (const folders of running) for (const folder of folders) folder.removeNow();
 }
 
 /** @throws `USAGE` for an unknown option, the reason of the signal, and what `run` throws */
@@ -114,24 +118,30 @@ async function inFolder<T>(
     area,
     ...held,
     options,
+    folders: [folder],
     dir: folder.path,
     signal: stop.signal,
     fail: (error: unknown) => stop.abort(error),
     warnings,
     warn: warnings.add,
   };
-  if (running.add(folder).size === 1) process.on("exit", removeFolders);
+  if (running.add(scope.folders).size === 1) process.on("exit", removeFolders);
   separateWarnings(currentRunToken);
   try {
     const own = { signal: stop.signal, token: {}, variables: copiedVariables() };
     return await inStoreRun(() => withWarnings(scope, run), own);
   } catch (error) {
+    // The run that feeds this one may have given its advice.
+    if (error instanceof FanfoldError && error.code === "DISK_FULL" && !advised.has(error)) {
+      advised.add(error);
+      error.message = error.message.replace(/\.?$/, ".") + fullDiskAdvice(error, folder.path);
+    }
     throw stop.signal.aborted ? stop.signal.reason : error;
   } finally {
     given?.removeEventListener("abort", abort);
     area.close();
-    await folder.remove();
-    running.delete(folder);
+    for (const each of scope.folders) await each.remove();
+    running.delete(scope.folders);
     if (running.size === 0) {
       process.off("exit", removeFolders);
       forgetDownloads();

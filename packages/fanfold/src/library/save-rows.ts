@@ -20,7 +20,7 @@ import {
   uninterrupted,
   urlLikeWarnings,
 } from "@fanfold/stores";
-import { checkSingleFile, publishSingleFile } from "@fanfold/tables";
+import { checkSingleFile, publishSingleFile, stageSingleFiles } from "@fanfold/tables";
 import { checkedChains, checkHasRows, planChains } from "./chain-plan.js";
 import { ChainRun } from "./chain-run.js";
 import { finishedFile, namesFile, notOneFile, writerOfFile } from "./file-formats.js";
@@ -76,7 +76,7 @@ export async function saveFolder(folder: string, outputs: object, options: SaveO
   });
 }
 
-/** The files are first published in a temporary folder, where they get their final headers and types. */
+/** The files are first published in a hidden folder, where they get their final headers and types. */
 export function saveFiles(outputs: object, options: SaveOptions): Promise<SaveResult> {
   return saving(outputs, options, async (scope) => {
     const { force = false, mode } = options;
@@ -91,7 +91,9 @@ export function saveFiles(outputs: object, options: SaveOptions): Promise<SaveRe
       throw new FanfoldError("USAGE", "Two outputs name the same file.");
     urlLikeWarnings(files.map(({ path }) => path)).forEach(scope.warn);
     for (const { path } of files) await checkSingleFile(path, force);
-    const out = join(scope.dir, "output");
+    const staging = stageSingleFiles(files.map(({ path }) => path));
+    if (staging !== undefined) scope.folders.push(staging);
+    const out = join(staging?.path ?? scope.dir, "output");
     const result = await runInto(
       out,
       Object.fromEntries(all.map(({ output, chain }) => [output, chain])),

@@ -1,6 +1,7 @@
 /**
  * The temporary folders of runs that cannot clean up after a signal. The name of each says which process owns it, so a later
- * run can. They share a parent for each user, so that nobody has to list `TMPDIR`, which may be huge.
+ * run can. They share a parent for each user, so that nobody has to list `TMPDIR`, which may be huge. The same holds
+ * for the folder of a saved file.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { lstatSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
@@ -26,17 +27,26 @@ export class RunFolder {
   readonly #sweep: Promise<void> | undefined;
   #isMade = false;
 
-  /** Only chooses the path, because most runs need no file. Also begins to remove the folders of dead processes. */
-  constructor() {
-    const parent = resolve(tmpdir(), `fanfold-run-of-${process.geteuid?.() ?? "user"}`);
+  /**
+   * Only chooses the path, because most runs need no file. Also begins to remove the folders of dead processes.
+   * @param beside a folder of the user's, in which it is hidden. Default: `TMPDIR`.
+   */
+  constructor(beside?: string) {
+    // Listings skip `.….fanfold` without a warning. `.fanfold-…` would be taken for the staging of a job.
+    const named = (own: string): string =>
+      beside === undefined
+        ? resolve(tmpdir(), `fanfold-run-${own}`)
+        : resolve(beside, `.saving-${own}.fanfold`);
+    const parent = named(`of-${process.geteuid?.() ?? "user"}`);
     machinePrefix ??= ownPrefix();
     const state = machinePrefix === undefined ? "unusable" : stateOf(parent);
     this.#parent = state === "unusable" ? undefined : parent;
     this.path =
       state === "unusable"
-        ? resolve(tmpdir(), `fanfold-run-${randomUUID()}`)
+        ? named(randomUUID())
         : join(parent, `${machinePrefix}${process.pid}-${randomUUID()}`);
     if (state !== "private" || performance.now() < (nextSweepMs.get(parent) ?? 0)) return;
+    for (const [other, atMs] of nextSweepMs) if (atMs < performance.now()) nextSweepMs.delete(other);
     nextSweepMs.set(parent, performance.now() + sweepEveryMs);
     this.#sweep = sweep(parent, machinePrefix!);
   }
