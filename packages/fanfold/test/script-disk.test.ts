@@ -126,6 +126,15 @@ describe("a saved file", () => {
     await expect(rows.save(join(data, "file", "a.csv"))).rejects.toThrow(/file.a\.csv/);
   });
 
+  it.skipIf(process.platform === "win32")("replaces a pipe only when forced, as it does a file", async () => {
+    const pipe = join(data, "pipe.csv");
+    spawnSync("mkfifo", [pipe]);
+    await expect(rows.save(pipe)).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+    await rows.save(pipe, { force: true });
+    expect(readdirSync(data)).toEqual(["pipe.csv"]);
+    expect(statSync(pipe).isFile()).toBe(true);
+  });
+
   it("removes what a killed script has left in that folder", async () => {
     const script = `import { from } from ${JSON.stringify(new URL("../../../dist/index.js", import.meta.url).href)};
       await from([1]).map(() => process.kill(process.pid, "SIGKILL")).save(process.argv[1]);`;

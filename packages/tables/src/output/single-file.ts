@@ -5,9 +5,11 @@ import { basename, dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import { chunksOfFile, filesAt, isGone, isInStore, outputStoreOf, syncFolderIfAny } from "@fanfold/stores";
 import { publicationError } from "./destination.js";
+import { stageBeside } from "./disk/file-staging.js";
 import { makeFolders } from "./disk/made-folders.js";
 import { moveFile } from "./disk/moved-file.js";
 import { checkCalls } from "./disk/needed-calls.js";
+import type { RunFolder } from "./disk/run-folders.js";
 
 /** @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE` */
 export async function checkSingleFile(path: string, force: boolean): Promise<void> {
@@ -32,6 +34,11 @@ async function checkName(path: string, force: boolean): Promise<void> {
     throw new FanfoldError("OUTPUT_EXISTS", `${path} exists. To replace it, pass { force: true }.`, {
       details: { path },
     });
+}
+
+/** Creates the folder in which these files are written; `undefined` if that is the run's temporary folder. */
+export function stageSingleFiles(paths: readonly string[]): RunFolder | undefined {
+  return stageBeside(paths.map((path) => (isInStore(path) ? undefined : path)));
 }
 
 /** Moves a local file to `path`, where it appears whole or not at all. @throws the errors of `checkSingleFile`, `DISK_FULL` */

@@ -3,16 +3,17 @@ import { realpathSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { diskOf } from "@fanfold/records";
-import { isInStore } from "@fanfold/stores";
-import { existingFolder } from "./disk/made-folders.js";
-import { checkCalls } from "./disk/needed-calls.js";
-import { RunFolder } from "./disk/run-folders.js";
+import { existingFolder } from "./made-folders.js";
+import { checkCalls } from "./needed-calls.js";
+import { RunFolder } from "./run-folders.js";
 
 /**
  * Creates a hidden folder beside the files, from which a rename publishes them. Files for several disks are written
  * on the one with the most room, which may be that of `TMPDIR`. Returns `undefined` if they must go through `TMPDIR`.
+ *
+ * @param paths has `undefined` for each file that goes to a store
  */
-export function stageSingleFiles(paths: readonly string[]): RunFolder | undefined {
+export function stageBeside(paths: readonly (string | undefined)[]): RunFolder | undefined {
   let staging: RunFolder | undefined;
   try {
     const folders = paths.map(folderOf);
@@ -33,8 +34,8 @@ export function stageSingleFiles(paths: readonly string[]): RunFolder | undefine
 }
 
 /** Returns the nearest existing folder of a file; `undefined` in a store, and for a device or a pipe. */
-function folderOf(path: string): string | undefined {
-  if (isInStore(path)) return undefined;
+function folderOf(path: string | undefined): string | undefined {
+  if (path === undefined) return undefined;
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) return existingFolder(dirname(path));
   return found.isFile() ? dirname(realpathSync(path)) : undefined;
