@@ -136,7 +136,7 @@ it.each([
 it("explain estimates the disk for each shuffle of all rows, and none for an aggregation", async () => {
   const estimate = async (rows: string) => (await explainJob(jobOf(rows), small)).temporaryBytes!;
   const once = await estimate(`events.orderBy("id")`);
-  expect(once / lines(events).length).toBeCloseTo(0.6);
+  expect(once / lines(events).length).toBeCloseTo(0.7);
   expect(await estimate(`events.distinctOn("id").orderBy("shop")`)).toBeCloseTo(2 * once, -1);
   expect(await estimate(`events.groupBy("shop", { n: count() }).orderBy("n")`)).toBe(0);
   expect(await estimate("events")).toBe(0);

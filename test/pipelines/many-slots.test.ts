@@ -31,7 +31,7 @@ function jobOf(rows: readonly object[], outputs: string): string {
   writeFileSync(at("rows.jsonl"), rows.map((row) => `${JSON.stringify(row)}\n`).join(""));
   writeFileSync(
     at("job.mjs"),
-    `import { count, csv, delta, from, inFolders, parquet } from "fanfold";
+    `import { count, csv, delta, from, inFolders, min, parquet } from "fanfold";
     const rows = from(${JSON.stringify(at("rows.jsonl"))});
     export default ${outputs};`,
   );
@@ -90,6 +90,18 @@ it.each(["disk", "store"])(
     ]);
   },
 );
+
+it("a few rows on many slots may go on to several shuffles", async () => {
+  const job = jobOf(
+    tickets.slice(0, 6).map(({ id }) => ({ shop: id % 3, till: id })),
+    `((own) => own.keyBy("shop", "n").reduce("least", min()).join("both", own.keyBy("shop", "n").reduce("tills", count())))(rows.groupBy(["shop", "till"], { n: count() })).map(([shop, [least, tills]]) => ({ shop, least, tills }))`,
+  );
+  await (await runJob(job, { workers: 8, out: at("out"), collectRecords: false })).result();
+  const rows = (await from(at("out/result")).toArray()) as { shop: number }[];
+  expect(rows.sort((a, b) => a.shop - b.shop)).toEqual(
+    [0, 1, 2].map((shop) => ({ shop, least: 1, tills: 2 })),
+  );
+});
 
 it("an incremental run reuses repartitioned rows and pieces, and follows a change", async () => {
   const outputs = `rows.repartition().orderBy("status").write(csv())`;

@@ -1,8 +1,8 @@
 /** Estimates the disk that a job's shuffles take, from its plan and the sizes of its files. */
 import { type Plan, readsOf, type Split } from "@fanfold/job";
 
-/** The compressed shuffle of a byte of text, and of a byte that was compressed already, as `pnpm bench large` has them. */
-const shuffledPerByte = { plain: 0.6, compressed: 2.5 };
+/** The compressed shuffle of a byte of text, and of a byte that was compressed already; measured on TPC-H rows. */
+const shuffledPerByte = { plain: 0.7, compressed: 2.5 };
 const compressedName = /\.(?:parquet|pq|orc|avro|xlsx|gz|gzip|tgz|bz2|zst|lz4|snappy|zip)$/i;
 /** Earlier rounds of a loop are dropped. */
 const roundsKept = 3;

@@ -44,7 +44,8 @@ export function combinesOf(draft: Draft, graph: StepGraph, layout: Layout): Stag
       awaits === undefined &&
       (partitions === "all" || (!isKeys && layout.needs[by ?? -1]?.type === "shuffle")),
   );
-  if (!isMerged) return undefined;
+  // `mergeSegments` joins segments of one exchange only.
+  if (!isMerged || exchanges.length > 1) return undefined;
   const isCheap =
     (shuffle?.sides.length ?? 1) === 1 &&
     !layout.callsCostly(draft) &&
