@@ -14,6 +14,7 @@ import { measureDelta } from "./delta.js";
 import { measureEveryday } from "./everyday.js";
 import { measureIncremental } from "./incremental.js";
 import { kernelTable, measureKernels } from "./kernels/measure-kernels.js";
+import { measureLarge } from "./large/measure-large.js";
 import { measureLoading } from "./loading.js";
 import { measureLoop } from "./loop.js";
 import { measureManyKeys } from "./many-keys.js";
@@ -90,6 +91,8 @@ async function bench(options: BenchOptions): Promise<number> {
       return printed(await measureRemote(options, progress));
     case "slots":
       return printed(await measureSlots(options, progress));
+    case "large":
+      return measureLarge(options, progress);
     case "loop":
       return printed(await measureLoop(options));
     case "loading":

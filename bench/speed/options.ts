@@ -15,6 +15,8 @@ export interface BenchOptions {
   readonly checkout: string | undefined;
   readonly seed: number;
   readonly size: number | undefined;
+  /** Every `--size`, for `large`. */
+  readonly sizes: readonly number[];
   readonly zipf: number;
   readonly sort: number;
   readonly json: number;
@@ -67,6 +69,7 @@ export type Verb =
   | "everyday"
   | "remote"
   | "slots"
+  | "large"
   | "loop"
   | "bound"
   | "timeline"
@@ -112,6 +115,7 @@ export const verbs: readonly Verb[] = [
   "everyday",
   "remote",
   "slots",
+  "large",
   "loop",
   "bound",
   "timeline",
@@ -151,6 +155,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   everyday          small programs with from(), against scripts, Arquero and DuckDB; takes --scale, --query, --only and --checkout
   remote            scripts and jobs on a simulated S3, against Polars; takes --query, --only and --checkout; needs deltalake
   slots             a model of awkward works on 16 and 100 slots, from their CPU times; takes --scale, --query and --checkout
+  large             six works on 10 GB as jobs and scripts, with DuckDB and Spark SQL: time, CPU, memory and temporary disk; needs duckdb
   loop              one round of a loop on ten keys, against a job without rounds
   bound             an executor's peak with --memory 16M: a wide read, a join before a grouping, eight outputs; needs duckdb
   timeline JOB      which slot was busy when, and for how much of the time: words, words-kernel, sort-fixed, …
@@ -158,8 +163,8 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
 
   --dir DIR         where the data is kept (.fanfold/bench)
   --seed N          of the data (1)
-  --size BYTES      of the input, such as 64M; each work has its own default
-  --repeats N       of every contender (3)
+  --size BYTES      of the input, such as 64M; each work has its own default; large takes several
+  --repeats N       of every contender (3; large: 1)
   --workers N       of fanfold (2)
   --memory BYTES    as fanfold's --memory; sort's -S gets the same
   --only TEXT       only contenders with this in their names, such as countEach or DuckDB; of scale and memory only
@@ -167,11 +172,13 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
                     "Fanfold on Spark" adds --runner spark to etl
   --scale N         tpch: the scale factor (1)
   --form FORM       tpch: flat (the examples), csv (the same from CSV) or keyed (keyBy, join and Dates; with --checkout, by that too)
+                    large: csv (the default) or parquet
   --rows N          h2o, clicks, windows, events, documents, bound, etl: rows of the large tables (10000000, 10000000, 2000000, 400000, 100000, 1000000, 1000000);
                     loading: rows of the table (20000000), with one loaded file for each 200
                     small-loads: the number of loads (2000)
-  --checkout DIR    against, tpch, h2o, clicks, windows, events, documents, bound, etl: another built checkout to compare with
+  --checkout DIR    against, tpch, h2o, clicks, windows, events, documents, bound, etl, large: another built checkout to compare with
   --query NAME      tpch, h2o, clicks, windows, events, documents, bound, etl: only this query, such as q09; may be given several times
+                    large: sort, distinct, join, group, window or folders
   --remote          timeline: segments over the network, from one worker daemon a slot
   --split-size N    timeline: of the input's splits
   --no-early-fetch  timeline: reduces begin when all maps are done
@@ -187,11 +194,11 @@ export function parseOptions(words: readonly string[]): BenchOptions {
       dir: { type: "string", default: join(repositoryRoot, ".fanfold/bench") },
       checkout: { type: "string" },
       seed: { type: "string", default: "1" },
-      size: { type: "string" },
+      size: { type: "string", multiple: true, default: [] },
       zipf: { type: "string", default: "512M" },
       sort: { type: "string", default: "5000000" },
       json: { type: isGen ? "string" : "boolean" },
-      repeats: { type: "string", default: "3" },
+      repeats: { type: "string" },
       workers: { type: "string", default: "2" },
       memory: { type: "string" },
       only: { type: "string", multiple: true, default: [] },
@@ -207,6 +214,7 @@ export function parseOptions(words: readonly string[]): BenchOptions {
   const [verb = "all", subject = "words", ...rest] = positionals;
   if (!isVerb(verb) || rest.length > 0) throw new Error(`what is "${positionals.join(" ")}"?\n\n${usage}`);
   if (values.memory !== undefined) parseSize(values.memory);
+  const sizes = values.size.map(parseSize);
   return {
     verb,
     subject: workNamed(subject.split("-")[0] ?? ""),
@@ -214,11 +222,12 @@ export function parseOptions(words: readonly string[]): BenchOptions {
     dir: values.dir,
     checkout: values.checkout,
     seed: whole(values.seed, 0),
-    size: values.size === undefined ? undefined : parseSize(values.size),
+    size: sizes.at(-1),
+    sizes,
     zipf: parseSize(values.zipf),
     sort: parseSize(values.sort),
     json: parseSize(typeof values.json === "string" ? values.json : "512M"),
-    repeats: whole(values.repeats, 1),
+    repeats: whole(values.repeats ?? (verb === "large" ? "1" : "3"), 1),
     workers: whole(values.workers, 1),
     memory: values.memory,
     only: values.only,

@@ -15,6 +15,8 @@ export interface TreeUse {
   readonly memoryBytesPeak: number;
   /** The peak of the largest single process that the command started, such as an executor. */
   readonly childBytesPeak: number;
+  /** The peak of the command's own process. */
+  readonly ownBytesPeak: number;
   /** Processes seen, the command's own included. */
   readonly processes: number;
 }
@@ -29,6 +31,7 @@ export class ProcessTreeMeter {
   readonly #reapedTicksBefore: number;
   #memoryBytesPeak = 0;
   #childBytesPeak = 0;
+  #ownBytesPeak = 0;
   #samples = 0;
 
   /** Where there is no /proc, there is nothing to measure. */
@@ -50,6 +53,11 @@ export class ProcessTreeMeter {
     this.#alive.add(pid);
   }
 
+  /** The ids of the processes in the last sample. */
+  get alive(): ReadonlySet<number> {
+    return this.#alive;
+  }
+
   sample(): void {
     const hasAllThreads = this.#samples++ % allThreadsInterval === 0;
     // A set's iteration reaches what is added during it: children of children come in the same pass.
@@ -62,7 +70,8 @@ export class ProcessTreeMeter {
       }
       const residentBytes = stat.residentPages * machine().pageBytes;
       memoryBytes += residentBytes;
-      if (pid !== this.#pid) this.#childBytesPeak = Math.max(this.#childBytesPeak, residentBytes);
+      if (pid === this.#pid) this.#ownBytesPeak = Math.max(this.#ownBytesPeak, residentBytes);
+      else this.#childBytesPeak = Math.max(this.#childBytesPeak, residentBytes);
       this.#cpuTicks.set(pid, stat.ownTicks);
       for (const child of childrenOf(pid, hasAllThreads)) this.#alive.add(child);
     }
@@ -78,6 +87,7 @@ export class ProcessTreeMeter {
       cpuSeconds: Math.max(seenTicks, reapedTicks) / machine().ticksPerSecond,
       memoryBytesPeak: this.#memoryBytesPeak,
       childBytesPeak: this.#childBytesPeak,
+      ownBytesPeak: this.#ownBytesPeak,
       processes: Math.max(1, this.#cpuTicks.size),
     };
   }

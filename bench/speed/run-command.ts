@@ -12,15 +12,30 @@ export interface CommandRun {
   readonly complaint: string;
 }
 
+export interface RunSettings {
+  /** Added to the environment. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** Called after each sample of the meter, with the ids of the command's processes. */
+  onSample?(pids: Iterable<number>): void;
+}
+
 const sampleIntervalMs = 20;
 const complaintCharsMax = 2_000;
 
 /** @throws Error when the command cannot be started. */
-export async function runCommand(command: readonly [string, ...string[]], cwd: string): Promise<CommandRun> {
+export async function runCommand(
+  command: readonly [string, ...string[]],
+  cwd: string,
+  { variables, onSample }: RunSettings = {},
+): Promise<CommandRun> {
   const [file, ...args] = command;
   const reapedTicks = ProcessTreeMeter.isPossible() ? ProcessTreeMeter.reapedTicks() : 0;
   const start = performance.now();
-  const child = spawn(file, args, { cwd, stdio: ["ignore", "ignore", "pipe"], env: environment() });
+  const child = spawn(file, args, {
+    cwd,
+    stdio: ["ignore", "ignore", "pipe"],
+    env: { ...environment(), ...variables },
+  });
   let complaint = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     complaint = (complaint + text).slice(-complaintCharsMax);
@@ -28,7 +43,10 @@ export async function runCommand(command: readonly [string, ...string[]], cwd: s
   const canMeter = child.pid !== undefined && ProcessTreeMeter.isPossible();
   const meter = canMeter ? new ProcessTreeMeter(child.pid, reapedTicks) : undefined;
   meter?.sample();
-  const sampling = setInterval(() => meter?.sample(), sampleIntervalMs);
+  const sampling = setInterval(() => {
+    meter?.sample();
+    onSample?.(meter?.alive ?? []);
+  }, sampleIntervalMs);
   try {
     const { exitCode, wallSeconds } = await ended(child, start);
     return { wallSeconds, exitCode, complaint, use: meter?.finish() };

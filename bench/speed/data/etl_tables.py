@@ -1,12 +1,16 @@
-"""Writes the orders of a shop in several forms: etl_tables.py ROWS SEED FOLDER
+"""Writes the orders of a shop in several forms: etl_tables.py ROWS SEED FOLDER [csv|parquet]
 
 An order has 21 fields, of which 11 are texts. One row in 20 repeats another, and a customer has five orders on average.
+With a format, it streams only the orders and their payments into that format, and writes their sizes as CSV to FOLDER/meta/csv-bytes.json.
 """
+import json
+import os
 import sys
 
 import duckdb
 
 rows, seed, folder = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3]
+only_format = sys.argv[4] if len(sys.argv) > 4 else None
 db = duckdb.connect(config={"autoinstall_known_extensions": False, "temp_directory": f"{folder}/spill"})
 db.execute(f"""
     SET enable_progress_bar = false; SET TimeZone = 'UTC';
@@ -16,7 +20,7 @@ db.execute(f"""
 """)
 words = "the parcel was left at door please call before delivery gift wrap arrived late and box damaged, thanks great fast size too small returned café".split()
 db.execute(f"""
-    CREATE TABLE orders AS
+    CREATE {"VIEW" if only_format else "TABLE"} orders AS
     SELECT i::BIGINT AS order_id, draw(i, 1, {rows // 5}) AS customer_id,
         TIMESTAMPTZ '2026-01-01' + to_milliseconds(i * 7919 % {rows} * (31536000000 // {rows}) + draw(i, 2, 1000)) AS ordered_at,
         mostly(i, 3, 80, ordered_at + to_seconds(draw(i, 4, 500000))) AS shipped_at,
@@ -37,6 +41,26 @@ db.execute(f"""
 """)
 iso = "TIMESTAMPFORMAT '%Y-%m-%dT%H:%M:%S.%gZ'"
 in_utc = "(SELECT * REPLACE (ordered_at::TIMESTAMP AS ordered_at, shipped_at::TIMESTAMP AS shipped_at) FROM orders)"
+if only_format:
+    # Each id has one payment, in another order than the orders.
+    payments = f"""(
+        SELECT i::BIGINT AS order_id, TIMESTAMP '2026-01-01' + to_seconds(draw(i, 40, 31536000)) AS paid_at,
+            pick(i, 41, ['card', 'card', 'transfer', 'wallet', 'invoice']) AS method, md5('payment' || i) AS reference,
+            'Customer ' || md5(i::VARCHAR)[:10] || ', ' || draw(i, 42, 900) || ' Market Street' AS payer, draw(i, 43, 300000) / 100 AS amount
+        FROM (SELECT {rows} - 1 - n AS i FROM range({rows}) t(n))
+    )"""
+    sizes = {}
+    for name, source in {"orders": in_utc, "payments": payments}.items():
+        csv = f"{folder}/{name}.csv"
+        db.execute(f"COPY {source} TO '{csv}' ({iso})")
+        sizes[name] = os.path.getsize(csv)
+        if only_format == "parquet":
+            db.execute(f"COPY {source} TO '{folder}/{name}.parquet'")
+            os.remove(csv)
+    os.makedirs(f"{folder}/meta", exist_ok=True)
+    with open(f"{folder}/meta/csv-bytes.json", "w") as file:
+        json.dump(sizes, file)
+    sys.exit()
 copies = ", ".join(f"{name} AS {name}_{n}" for n in range(4) for name in db.table("orders").columns[1:])
 db.execute(f"""
     COPY orders TO '{folder}/orders.parquet';

@@ -1,8 +1,9 @@
-"""Prints a digest of a result in Parquet or JSON lines: parquet_digest.py FILE_OR_FOLDER [unordered]
+"""Prints a digest of a result in Parquet or JSON lines: parquet_digest.py FILE_OR_FOLDER [unordered] [sorted=COLUMN]
 
 The digest does not depend on the order of rows or columns, or on the width of numbers. Columns with "id" in their name,
 texts, times and nested ones are keys, and are hashed exactly. The others are measures, which engines round differently. Each is summed with a weight
 that depends on the row's keys, so a value in the wrong row changes the sum. With "unordered", the order in lists does not count.
+With "sorted", the digest also has the number of rows whose COLUMN is below that of the row before, with files in the order of their names.
 """
 import json
 import pathlib
@@ -11,7 +12,7 @@ import sys
 import duckdb
 
 path = pathlib.Path(sys.argv[1])
-files = [str(file) for file in path.rglob("[!_.]*") if file.suffix in (".parquet", ".jsonl", ".json")] if path.is_dir() else [str(path)]
+files = sorted(str(file) for file in path.rglob("[!_.]*") if file.is_file() and file.suffix in (".parquet", ".jsonl", ".json")) if path.is_dir() else [str(path)]
 db = duckdb.connect(config={"autoinstall_known_extensions": False})
 table = db.read_json(files, sample_size=-1) if files[0].endswith((".jsonl", ".json")) else db.read_parquet(files, hive_partitioning=True)
 types = dict(sorted(zip(table.columns, table.types)))
@@ -45,4 +46,7 @@ exact = ["count(*)", f"sum({row_hash})", *(f"count({name})" for name in measures
 defined = table.project(", ".join(f"CASE WHEN isfinite({name}::DOUBLE) THEN {name} END AS {name}" if name in measures else name for name in types))
 sums = [f"coalesce(fsum({name}::DOUBLE * (1 + {row_hash} % 1024)), 0)" for name in measures]
 figures = defined.aggregate(", ".join(exact + sums)).fetchall()[0]
-print(json.dumps({"exact": str([list(types), figures[: len(exact)]]), "sums": figures[len(exact) :]}))
+sorted_by = [word.removeprefix("sorted=") for word in sys.argv[2:] if word.startswith("sorted=")]
+# A window without a partition or an order streams the rows as they are stored.
+descents = [table.query("result", f"SELECT count(*) FROM (SELECT {name} < lag({name}) OVER () AS falls FROM result) WHERE falls").fetchall() for name in sorted_by]
+print(json.dumps({"exact": str([list(types), figures[: len(exact)], *descents]), "sums": figures[len(exact) :]}))

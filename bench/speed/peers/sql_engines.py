@@ -3,6 +3,7 @@
 DATA has one file per table. Query q07 is the seventh statement of the file SQL. Its rows go to OUT/q07.RESULT,
 where RESULT is jsonl or parquet. OUT/q07.seconds gets its wall time without the engine's start, and for Spark its CPU time.
 A comment in a statement makes the result a folder: /* format: jsonl */ or /* folders: COLUMN */.
+FANFOLD_BENCH_MEMORY, such as 1GB, limits the memory of DuckDB or the heap of Spark. Both then spill to TMPDIR.
 """
 import decimal
 import json
@@ -10,11 +11,13 @@ import os
 import pathlib
 import re
 import sys
+import tempfile
 import time
 
 engine, threads, data, sql_file, out, result_format, *queries = sys.argv[1:]
 statements = pathlib.Path(sql_file).read_text().split(";\n")
 files = {path.stem: str(path) for path in pathlib.Path(data).iterdir() if path.is_file()}
+memory = os.environ.get("FANFOLD_BENCH_MEMORY")
 # The process that does the work.
 engine_pid = os.getpid()
 
@@ -31,7 +34,8 @@ def hint_of(sql, name):
 def start_duckdb():
     import duckdb
 
-    db = duckdb.connect(config={"threads": threads, "autoinstall_known_extensions": False})
+    limits = {"memory_limit": memory, "temp_directory": f"{tempfile.gettempdir()}/duckdb"} if memory else {}
+    db = duckdb.connect(config={"threads": threads, "autoinstall_known_extensions": False, **limits})
 
     def run(sql, target):
         for name, path in tables_of(sql).items():
@@ -70,8 +74,11 @@ def start_spark():
     from pyspark.sql import SparkSession
 
     builder = SparkSession.builder.master(f"local[{threads}]").config("spark.ui.enabled", "false")
-    # The default of 200 partitions is for clusters.
-    builder = builder.config("spark.driver.memory", "8g").config("spark.sql.shuffle.partitions", 2 * int(threads))
+    if memory:
+        builder = builder.config("spark.driver.memory", memory.removesuffix("B")).config("spark.local.dir", tempfile.gettempdir())
+    else:
+        # The default of 200 partitions is for clusters, or for data that exceeds the memory.
+        builder = builder.config("spark.driver.memory", "8g").config("spark.sql.shuffle.partitions", 2 * int(threads))
     builder = builder.config("spark.sql.session.timeZone", "UTC")
     spark = builder.config("spark.driver.bindAddress", "127.0.0.1").config("spark.driver.host", "127.0.0.1").getOrCreate()
     engine_pid = spark.sparkContext._gateway.proc.pid
