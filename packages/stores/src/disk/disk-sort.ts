@@ -3,6 +3,8 @@
  *
  * A full buffer is appended to a temporary file as a sorted run of groups, each a name and its values. Merging holds one name
  * per run.
+ *
+ * Values pass through a few reused buffers, because V8 collects its whole heap after every few megabytes of new ones.
  */
 
 import { mkdirSync } from "node:fs";
@@ -16,32 +18,79 @@ const bufferedBytesMax = 16 * 1024 * 1024;
 const overheadBytes = 380;
 /** The same for a value. */
 const placeBytes = 20;
-const writtenBytes = 64 * 1024;
+/** The size of the blocks in which runs are written and read. */
+const blockBytes = 256 * 1024;
+/** Only a chunk with a single value is larger. */
+const chunkBytesMax = 1024 * 1024;
+const chunkBytesLeast = 256;
 const lengthBytes = 4;
 const noBytes: Buffer = Buffer.alloc(0);
 /** The total read-ahead buffer size, which is divided among the sorted runs of a merge. */
 const readAheadBytes = 1024 * 1024;
+/** The most for one run. It is read for each name, in vain if the name has more values than fit. */
+const runAheadBytesMax = 64 * 1024;
+
+type Encoded = readonly [bytes: Buffer, start: number, end: number];
 
 /** A batch of values that have the same name. One name may have several batches. */
 class Group<T> {
   readonly name: string;
-  readonly #read: () => Buffer;
+  /** Yields the encoded values. The bytes of each are valid until the next one is asked for. */
+  readonly encoded: () => Iterable<Encoded>;
 
-  constructor(name: string, read: () => Buffer) {
+  constructor(name: string, encoded: () => Iterable<Encoded>) {
     this.name = name;
-    this.#read = read;
+    this.encoded = encoded;
   }
 
   *values(): Generator<T> {
     for (const place of this.encoded()) yield decodeValueAt(...place) as T;
   }
+}
 
-  *encoded(): Generator<readonly [bytes: Buffer, start: number, end: number]> {
-    for (let at = 0, bytes = this.#read(); at < bytes.length; ) {
-      const start = at + lengthBytes;
-      at = start + bytes.readUInt32LE(at);
-      yield [bytes, start, at];
-    }
+/** Holds values, each after its length. It grows by small chunks, because `keeps` counts only the used bytes. */
+class ValueChunks {
+  #chunks: Buffer[] = [];
+  #index = -1;
+  #current: Buffer = noBytes;
+  #end = 0;
+  #usedBytes = 0;
+
+  /** Returns the value's place, which `chunkOf` and `startOf` take. */
+  add(bytes: Buffer, start: number, end: number): number {
+    const length = lengthBytes + end - start;
+    if (this.#end + length > this.#current.length) this.#advance(length);
+    const at = this.#end;
+    this.#current.writeUInt32LE(end - start, at);
+    copyBytes(this.#current, at + lengthBytes, bytes, start, end);
+    this.#end += length;
+    return this.#index * chunkBytesMax + at;
+  }
+
+  chunkOf(place: number): Buffer {
+    return this.#chunks[Math.floor(place / chunkBytesMax)]!;
+  }
+
+  /** Returns the position of the value's length in its chunk. */
+  startOf(place: number): number {
+    return place % chunkBytesMax;
+  }
+
+  /** Drops the values, and keeps their memory for the next ones. */
+  clear(): void {
+    this.#chunks = this.#chunks.slice(0, this.#index + 1).filter(({ length }) => length <= chunkBytesMax);
+    [this.#index, this.#current, this.#end, this.#usedBytes] = [-1, noBytes, 0, 0];
+  }
+
+  #advance(length: number): void {
+    this.#usedBytes += this.#end;
+    const usual = Math.min(chunkBytesMax, Math.max(chunkBytesLeast, this.#usedBytes >>> 2));
+    const kept = this.#chunks[++this.#index];
+    // A whole number of such values fits, so that large ones leave no gaps.
+    const size = length * Math.max(1, Math.floor(usual / length));
+    this.#current = kept !== undefined && kept.length >= length ? kept : Buffer.allocUnsafe(size);
+    this.#chunks[this.#index] = this.#current;
+    this.#end = 0;
   }
 }
 
@@ -53,10 +102,10 @@ interface Head<T> {
 export class DiskSort<T> {
   readonly #spill: SpillFile;
   readonly #keeps: (bytes: number) => boolean;
-  /** The buffered values, each after its length. All runs use this memory, because new memory makes V8 collect its whole heap. */
-  #values: Buffer = noBytes;
-  #valuesEnd = 0;
-  /** Where the values of each name begin. */
+  #values = new ValueChunks();
+  /** The buffer for writing and reading runs, while nothing uses it. */
+  #block: Buffer | undefined;
+  /** The places of each name's values. */
   readonly #buffered = new Map<string, number[]>();
   readonly #encoder = new ValueEncoder();
   #bufferedBytes = 0;
@@ -78,21 +127,12 @@ export class DiskSort<T> {
   }
 
   addEncoded(name: string, bytes: Buffer, start: number, end: number): void {
-    const at = this.#valuesEnd;
-    const starts = this.#buffered.get(name);
-    if (starts === undefined) {
-      this.#buffered.set(name, [at]);
+    const place = this.#values.add(bytes, start, end);
+    const places = this.#buffered.get(name);
+    if (places === undefined) {
+      this.#buffered.set(name, [place]);
       this.#bufferedBytes += name.length + overheadBytes;
-    } else starts.push(at);
-    this.#valuesEnd += lengthBytes + end - start;
-    if (this.#valuesEnd > this.#values.length) {
-      // It grows in small steps, because `keeps` counts only the used bytes.
-      const grown = Buffer.allocUnsafe(Math.ceil(1.25 * this.#valuesEnd));
-      this.#values.copy(grown, 0, 0, at);
-      this.#values = grown;
-    }
-    this.#values.writeUInt32LE(end - start, at);
-    copyBytes(this.#values, at + lengthBytes, bytes, start, end);
+    } else places.push(place);
     this.#bufferedBytes += end - start + placeBytes;
     if (this.#bufferedBytes >= bufferedBytesMax || !this.#keeps(this.#bufferedBytes)) this.#spillRun();
   }
@@ -126,49 +166,75 @@ export class DiskSort<T> {
   /** Releases the buffer and the temporary file. */
   close(): void {
     this.#buffered.clear();
-    [this.#values, this.#valuesEnd] = [noBytes, 0];
+    [this.#values, this.#block] = [new ValueChunks(), undefined];
     this.#spill.close();
-  }
-
-  #bytesOf(name: string): Buffer {
-    const [values, starts] = [this.#values, this.#buffered.get(name)!];
-    const bytes = Buffer.allocUnsafe(
-      starts.reduce((sum, start) => sum + lengthBytes + values.readUInt32LE(start), 0),
-    );
-    let at = 0;
-    for (const start of starts) {
-      const length = lengthBytes + values.readUInt32LE(start);
-      copyBytes(bytes, at, values, start, start + length);
-      at += length;
-    }
-    return bytes;
   }
 
   #spillRun(): void {
     const { start } = this.#spill.append(noBytes);
-    const parts: Uint8Array[] = [];
-    let bytes = 0;
+    const [values, block] = [this.#values, this.#block ?? Buffer.allocUnsafe(blockBytes)];
+    let used = 0;
+    const put = (bytes: Buffer, from: number, length: number): void => {
+      if (used + length > blockBytes) {
+        this.#spill.append(block.subarray(0, used));
+        used = 0;
+      }
+      if (length > blockBytes) this.#spill.append(bytes.subarray(from, from + length));
+      else {
+        copyBytes(block, used, bytes, from, from + length);
+        used += length;
+      }
+    };
+    const sizeOf = (place: number): number =>
+      lengthBytes + values.chunkOf(place).readUInt32LE(values.startOf(place));
     for (const name of [...this.#buffered.keys()].sort()) {
-      parts.push(Buffer.from(name), this.#bytesOf(name));
-      bytes += parts.at(-1)!.length;
-      if (bytes < writtenBytes) continue;
-      this.#spill.append(framed(parts.splice(0)));
-      bytes = 0;
+      const places = this.#buffered.get(name)!;
+      const head = groupHead(
+        name,
+        places.reduce((sum, place) => sum + sizeOf(place), 0),
+      );
+      put(head, 0, head.length);
+      for (const place of places) put(values.chunkOf(place), values.startOf(place), sizeOf(place));
     }
-    const last = this.#spill.append(framed(parts));
+    const last = this.#spill.append(block.subarray(0, used));
     this.#runs.push({ start, length: last.start + last.length - start });
-    this.#valuesEnd = 0;
+    this.#block = block;
+    values.clear();
     this.#buffered.clear();
     this.#bufferedBytes = 0;
   }
 
   *#bufferedRun(): Generator<Group<T>, undefined> {
-    for (const name of [...this.#buffered.keys()].sort()) yield new Group(name, () => this.#bytesOf(name));
+    for (const name of [...this.#buffered.keys()].sort())
+      yield new Group(name, () => this.#bufferedValues(name));
+  }
+
+  *#bufferedValues(name: string): Generator<Encoded> {
+    const values = this.#values;
+    for (const place of this.#buffered.get(name)!) {
+      const [chunk, at] = [values.chunkOf(place), values.startOf(place)];
+      yield [chunk, at + lengthBytes, at + lengthBytes + chunk.readUInt32LE(at)];
+    }
+  }
+
+  *#spilledValues({ start, length }: SpilledPart): Generator<Encoded> {
+    // Another group that is read meanwhile gets a block of its own.
+    const block = this.#block ?? Buffer.allocUnsafe(blockBytes);
+    this.#block = undefined;
+    try {
+      for (let at = start, end = start + length; at < end; ) {
+        const filled = Math.min(blockBytes, end - at);
+        const first = lengthBytes + this.#spill.read(at, filled, block).readUInt32LE();
+        at += yield* first > filled ? valuesIn(this.#spill.read(at, first), first) : valuesIn(block, filled);
+      }
+    } finally {
+      this.#block = block;
+    }
   }
 
   *#spilledRun({ start, length: runBytes }: SpilledPart): Generator<Group<T>, undefined> {
     const end = start + runBytes;
-    const share = Math.floor(readAheadBytes / this.#runs.length);
+    const share = Math.min(runAheadBytesMax, Math.floor(readAheadBytes / this.#runs.length));
     let [held, heldAt]: [Buffer, number] = [Buffer.alloc(0), start];
     const read = (at: number, length: number): Buffer => {
       if (at < heldAt || length > share) return this.#spill.read(at, length);
@@ -180,7 +246,11 @@ export class DiskSort<T> {
       const nameBytes = read(at, lengthBytes).readUInt32LE();
       const head = read(at + lengthBytes, nameBytes + lengthBytes);
       const [valuesAt, bytes] = [at + lengthBytes + head.length, head.readUInt32LE(nameBytes)];
-      yield new Group(head.toString("utf8", 0, nameBytes), () => read(valuesAt, bytes));
+      yield new Group(head.toString("utf8", 0, nameBytes), () =>
+        bytes > share
+          ? this.#spilledValues({ start: valuesAt, length: bytes })
+          : valuesIn(read(valuesAt, bytes), bytes),
+      );
       at = valuesAt + bytes;
     }
   }
@@ -207,14 +277,24 @@ function insert<T>(heads: Head<T>[], head: Head<T>): void {
   heads.splice(low, 0, head);
 }
 
-/** Concatenates the parts, each preceded by its length. */
-function framed(parts: readonly Uint8Array[]): Buffer {
-  const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + lengthBytes + part.length, 0));
+/** Returns the bytes before a group's values in a run: the length of its name, the name, and the length of the values. */
+function groupHead(name: string, valueBytes: number): Buffer {
+  const nameBytes = Buffer.byteLength(name);
+  const head = Buffer.allocUnsafe(nameBytes + 2 * lengthBytes);
+  head.writeUInt32LE(nameBytes);
+  head.write(name, lengthBytes);
+  head.writeUInt32LE(valueBytes, lengthBytes + nameBytes);
+  return head;
+}
+
+/** Yields the values that lie whole within the first `length` bytes, and returns the end of the last. */
+function* valuesIn(bytes: Buffer, length: number): Generator<Encoded, number> {
   let at = 0;
-  for (const part of parts) {
-    bytes.writeUInt32LE(part.length, at);
-    bytes.set(part, at + lengthBytes);
-    at += lengthBytes + part.length;
+  while (at + lengthBytes <= length) {
+    const end = at + lengthBytes + bytes.readUInt32LE(at);
+    if (end > length) break;
+    yield [bytes, at + lengthBytes, end];
+    at = end;
   }
-  return bytes;
+  return at;
 }
