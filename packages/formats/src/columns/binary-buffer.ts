@@ -15,6 +15,11 @@ const loopedMax = 40;
 const dictionaryBytesMax = 4 * 1024 * 1024;
 /** A buffer larger than this is released instead of being reused for the next row group. */
 const keptBytesMax = 4 * 1024 * 1024;
+/**
+ * The room after the last entry. The Maglev compiler of Node 24 takes a word that is written to the last eight bytes of a view for
+ * out of bounds. From then on, V8 compiles that store in `copyWords` as a call, for all its users.
+ */
+const slackBytes: number = textSlackBytes + 4;
 
 /** Byte strings in Parquet's plain encoding: each follows its length, which has four bytes. */
 export class BinaryEntries {
@@ -99,7 +104,7 @@ export class BinaryEntries {
   /** Returns where the bytes of the next entry begin. */
   #reserve(length: number): number {
     const start = this.starts[this.count]! + 4;
-    const end = start + length + textSlackBytes;
+    const end = start + length + slackBytes;
     if (end > this.bytes.length || this.count + 1 === this.starts.length) this.#grow(end);
     return start;
   }
