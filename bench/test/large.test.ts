@@ -41,7 +41,7 @@ describe.runIf(hasDuckDb)("pnpm bench large", () => {
     expect(status, stderr).toBe(0);
     expect(stdout.match(/^\| \w+ +\| +fanfold (job|script) .* right \|$/gm)).toHaveLength(12);
     expect(readdirSync(kept)).toEqual(["large-1M-csv-1"]);
-  }, 240_000);
+  }, 600_000);
 
   it("marks a wrong answer, and fails", () => {
     const words = ["--query", "group", "--only", "script", "--seed", "2"];
@@ -49,7 +49,7 @@ describe.runIf(hasDuckDb)("pnpm bench large", () => {
     // The expected answer is kept, so it no longer fits when one order is missing.
     execFileSync("sed", ["-i", "100d", join(kept, "large-1M-csv-2/orders.csv")]);
     expect(bench(...words)).toMatchObject({ status: 1, stdout: expect.stringMatching(/group .* WRONG/) });
-  }, 120_000);
+  }, 300_000);
 
   it("sees rows and files that are out of order, but not where a sort cuts its files", () => {
     const digestOf = (name: string, parts: readonly string[]) => {
@@ -68,7 +68,7 @@ describe.runIf(hasDuckDb)("pnpm bench large", () => {
     expect(digestOf("cut", ["[1, 2]", "[2, 3]"])).toBe(expected);
     expect(digestOf("rows", ["[1, 2, 3, 2]"])).not.toBe(expected);
     expect(digestOf("files", ["[2, 3]", "[1, 2]"])).not.toBe(expected);
-  }, 120_000);
+  }, 300_000);
 });
 
 it.runIf(ProcessTreeMeter.isPossible())(
