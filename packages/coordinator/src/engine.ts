@@ -2,7 +2,7 @@
  * Runs the scheduler during one term. Inputs are queued and processed one by one, and effects are carried out in
  * order. What the log has decided comes back as an input. Nothing awaits in between.
  */
-import type { CoordinatorState } from "@fanfold/protocol";
+import { type CoordinatorState, pageBytes } from "@fanfold/protocol";
 import {
   type Effect,
   formatAttemptId,
@@ -59,6 +59,7 @@ export class Engine {
       table: dependencies.log.table,
       epoch: dependencies.epoch,
       historyJobs: dependencies.historyJobs,
+      pageBytes: pageBytes(),
     });
   }
 

@@ -5,9 +5,11 @@ export {
   encodeCommand,
   encodePlain,
   frameBytesMax,
+  type MessageCodec,
   protocolVersion,
 } from "./frames/codec.js";
 export { shapeProblem } from "./frames/frame-shape.js";
+export { isPage, type Page, PageJoiner, pageBytes, pagesProtocol, splitPages } from "./frames/pages.js";
 export type {
   ClusterView,
   ConsensusView,
@@ -61,11 +63,11 @@ export {
   type SegmentHolder,
   type SegmentSources,
 } from "./messages/executor-messages.js";
-export { ListingJoiner, listingParts } from "./messages/listing-parts.js";
 export { type NodeMessage, summarize } from "./messages/message-summary.js";
 export {
   forOlderClient,
   forOlderWorker,
+  fromOlderWorker,
   olderClusterRefusal,
   olderProtocols,
   olderWorkerProtocols,

@@ -8,6 +8,7 @@ export { splitBatches } from "./leader/split-batches.js";
 export {
   failedAttemptsMax,
   historyJobsMax,
+  pageBytesDefault,
   queuedDueTimesMax,
   stallTimeoutMs,
   tasksPerStageMax,
@@ -26,6 +27,7 @@ export type {
   SendMapOutputs,
   StopReason,
 } from "./messages/effect.js";
+export { pageEnd, pagesOf } from "./messages/pages.js";
 export type { Quarantine } from "./messages/quarantine.js";
 export type {
   AttemptProgress,

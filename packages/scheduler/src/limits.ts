@@ -131,6 +131,12 @@ export const splitsPerCommandMax = 1_000;
  */
 export const resultsPerCommandMax = 1_000;
 
+/**
+ * The size of one page of a long list, in a message or a log entry. Its receiver validates it in a few
+ * milliseconds.
+ */
+export const pageBytesDefault: number = 256 * 1024;
+
 /** The maximum number of counters per job. Further names are dropped. */
 export const counterNamesMax = 1_000;
 

@@ -25,6 +25,7 @@ export { type FolderLock, lockFolder } from "./folder-lock.js";
 export { afterIdle } from "./idle-timeout.js";
 export { Lateness, slackMaxMs } from "./lateness.js";
 export { connectInMemory } from "./links/in-memory-link.js";
+export { joiningPages, PagedLink } from "./links/paged-link.js";
 export { type LinkCut, type Listener, type ListenOptions, listen, type Route } from "./listener.js";
 export { nearNetwork } from "./near-network.js";
 export type { Codec, Link, LinkHandlers } from "./ports.js";

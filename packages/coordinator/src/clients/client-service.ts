@@ -42,6 +42,7 @@ import type { JobLogs } from "../view/job-logs.js";
 import type { JobVerb } from "../watcher.js";
 import { withRelease } from "./client-release.js";
 import { assertMayUse, assertOwner, type Caller, nameOf, userOf } from "./ownership.js";
+import { pagedClientLink } from "./paged-client-link.js";
 import { accessRefusal } from "./request-access.js";
 
 export const clientPath = "/v1/client";
@@ -120,7 +121,10 @@ export class ClientService {
       olderProtocols,
       accept: (upgrade, peer) =>
         upgrade<ClientToCoordinator, CoordinatorToClient>(clientServiceCodec, (link) =>
-          this.#accept(link, peer),
+          this.#accept(
+            pagedClientLink(link, (paged) => this.#olderLinks.get(paged)),
+            peer,
+          ),
         ),
     };
   }

@@ -1,7 +1,7 @@
 /** Keeps a link to one peer: dials it, does the handshake, and dials again when the link is lost or refused. */
 import { type Backoff, backoffMs, type ErrorReport, FanfoldError } from "@fanfold/job";
 import { protocolVersion, type ReplicaMessage, replicaCodec } from "@fanfold/protocol";
-import { type Cancel, dialReason, type Link, type Surroundings } from "@fanfold/transport";
+import { type Cancel, dialReason, type Link, PagedLink, type Surroundings } from "@fanfold/transport";
 import type { NodeLog } from "../ports.js";
 import { PeerHealth, type PeerNews } from "./peer-health.js";
 import { helloTo, type OwnPlace } from "./replica-handshake.js";
@@ -109,7 +109,10 @@ export class PeerDialler {
         },
       )
       .then(
-        (link) => (choose() ? this.#greet(link) : link.cut("another connection was established first")),
+        (link) =>
+          choose()
+            ? this.#greet(new PagedLink(link, { codec: replicaCodec }))
+            : link.cut("another connection was established first"),
         (error: unknown) => choose() && this.#failed(FanfoldError.from(error)),
       );
   }

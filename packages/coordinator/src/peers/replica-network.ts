@@ -22,6 +22,7 @@ import {
 import {
   isSealed,
   isWildcardUrl,
+  joiningPages,
   type Link,
   type LinkHandlers,
   type Route,
@@ -147,7 +148,9 @@ export class ReplicaNetwork {
       token: this.#options.token,
       access: "replicate",
       accept: (upgrade) =>
-        upgrade<ReplicaMessage, ReplicaMessage>(replicaCodec, (link) => this.#accept(link)),
+        upgrade<ReplicaMessage, ReplicaMessage>(replicaCodec, (link) =>
+          joiningPages(replicaCodec, this.#accept(link), (reason) => link.close(reason)),
+        ),
     };
   }
 

@@ -7,7 +7,6 @@ import {
   forOlderWorker,
   type HostLoad,
   type JobLogEntry,
-  ListingJoiner,
   olderWorkerProtocols,
   type Probed,
   type QuestionAnswered,
@@ -27,6 +26,7 @@ import {
 import { ClockSkew } from "../peers/clock-skew.js";
 import type { ClusterSnapshot } from "../peers/cluster-snapshot.js";
 import type { NodeLog, WorkerContacts } from "../ports.js";
+import { pagedWorkerLink } from "./paged-worker-link.js";
 import { ReachChecks } from "./reach-checks.js";
 import { SegmentTokens } from "./segment-tokens.js";
 import { type Hello, helloRefusal, schedulerInputOf } from "./worker-inputs.js";
@@ -119,7 +119,7 @@ export class WorkerService {
       olderProtocols: olderWorkerProtocols,
       accept: (upgrade, peer) =>
         upgrade<WorkerToCoordinator, CoordinatorToWorker>(coordinatorCodec, (link) =>
-          this.#accept(link, peer),
+          pagedWorkerLink(link, this.#dependencies, (paged) => this.#accept(paged, peer)),
         ),
     };
   }
@@ -280,7 +280,6 @@ export class WorkerService {
 
   #accept(link: Link<CoordinatorToWorker>, peer: Peer): LinkHandlers<WorkerToCoordinator> {
     let session: Session | undefined;
-    const listings = new ListingJoiner();
     return {
       onMessage: (message) => {
         if (message.type === "awaitLeader") {
@@ -307,8 +306,7 @@ export class WorkerService {
           session.lateness.note(session.heardMs, this.#options.heartbeatIntervalMs);
           if (message.clockMs !== undefined) session.skew.heard(message.clockMs);
         }
-        const whole = listings.add(message);
-        if (whole !== undefined) this.#take(session.info.workerId, whole, link);
+        this.#take(session.info.workerId, message, link);
       },
       onClose: (reason) => {
         this.#awaiting.delete(link);

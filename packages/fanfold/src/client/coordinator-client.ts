@@ -24,6 +24,7 @@ import {
   afterIdle,
   type Cancel,
   isSealed,
+  joiningPages,
   type Link,
   pause,
   type Surroundings,
@@ -341,7 +342,11 @@ export class CoordinatorClient {
         ...(signal && { signal }),
       },
       clientCodec,
-      { onMessage: (message) => this.#receive(message), onClose: (reason) => this.#closed(reason) },
+      joiningPages(
+        clientCodec,
+        { onMessage: (message) => this.#receive(message), onClose: (reason) => this.#closed(reason) },
+        (reason) => this.#link?.close(reason),
+      ),
     );
   }
 

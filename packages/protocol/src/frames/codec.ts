@@ -10,6 +10,7 @@ import type { Command } from "@fanfold/scheduler";
 import { Packr } from "msgpackr";
 import * as v from "valibot";
 import { shapeProblem } from "./frame-shape.js";
+import { isPage, type LongList, type Page, pageSchema } from "./pages.js";
 
 /**
  * Encodes and decodes the messages of a link. It has the same shape as the interface that package `transport`
@@ -21,6 +22,13 @@ export interface MessageCodec<In, Out> {
   decodeOwn?(frame: Uint8Array): In;
   laneOf?(message: Out): string;
   readonly messageBytesMax?: number;
+  /**
+   * The lists that this end sends in pages, through a `PagedLink`. With it, `encode` throws `LIMIT_EXCEEDED` for a
+   * message that the receiver would refuse as too large.
+   */
+  readonly sentLists?: readonly LongList[];
+  /** The lists that this end gets in pages. Its handlers need `joiningPages`. */
+  readonly receivedLists?: readonly LongList[];
 }
 
 /** The lane (an ordered stream within a link) of all messages that have no lane of their own. */
@@ -32,9 +40,7 @@ export const defaultLane = "";
  */
 export const protocolVersion = 14;
 
-/**
- * The largest frame. A job of 200,000 splits is listed in one message of about 30 MB; a bundle has at most 32 MiB.
- */
+/** The largest frame. A bundle has at most 32 MiB, and long lists are sent in pages. */
 export const frameBytesMax: number = 64 * 1024 * 1024;
 
 const packr = new Packr({
@@ -44,14 +50,30 @@ const packr = new Packr({
   int64AsType: "number",
 });
 
+const sharedFrames = new WeakMap<Page, Uint8Array>();
+
 /** Creates a codec that encodes any `Out`, and decodes only messages that match `schema`. */
 export function createCodec<In, Out>(
   schema: v.GenericSchema<unknown, In>,
-  parts: Pick<MessageCodec<In, Out>, "laneOf" | "messageBytesMax"> = {},
+  parts: Pick<MessageCodec<In, Out>, "laneOf" | "messageBytesMax" | "sentLists" | "receivedLists"> = {},
 ): MessageCodec<In, Out> {
+  const { laneOf, sentLists, receivedLists, messageBytesMax = frameBytesMax } = parts;
+  const pages = receivedLists && (pageSchema(receivedLists) as v.GenericSchema<unknown, In>);
+  const listOf = ({ list }: Page): LongList | undefined => sentLists?.find(({ name }) => name === list);
+  const encode = (message: Out): Uint8Array => {
+    const frame = packr.pack(message);
+    if (sentLists !== undefined && frame.length > messageBytesMax) throw tooLarge(message, frame.length);
+    return frame;
+  };
   return {
     ...parts,
-    encode: (message) => packr.pack(message),
+    ...(laneOf && {
+      laneOf: (message: Out) => (isPage(message) ? (listOf(message)?.lane ?? defaultLane) : laneOf(message)),
+    }),
+    encode: (message) => {
+      if (!isPage(message) || listOf(message)?.isShared !== true) return encode(message);
+      return sharedFrames.get(message) ?? sharedFrames.set(message, encode(message)).get(message)!;
+    },
     decodeOwn: (frame) => packr.unpack(frame) as In,
     decode: (frame) => {
       const problem = shapeProblem(frame);
@@ -63,11 +85,19 @@ export function createCodec<In, Out>(
       } catch (cause) {
         throw new FanfoldError("MESSAGE_INVALID", "A frame is not msgpack.", { cause });
       }
-      const result = v.safeParse(schema, plain, { abortEarly: true });
+      const result = v.safeParse(pages !== undefined && isPage(plain) ? pages : schema, plain, {
+        abortEarly: true,
+      });
       if (result.success) return result.output;
       throw new FanfoldError("MESSAGE_INVALID", describeIssue(plain, result.issues[0]));
     },
   };
+}
+
+function tooLarge(message: unknown, bytes: number): FanfoldError {
+  const type = isPage(message) ? message.list : (message as { readonly type?: string }).type;
+  const text = `the message "${type}" is too large to send: ${Math.ceil(bytes / 2 ** 20)} MiB`;
+  return new FanfoldError("LIMIT_EXCEEDED", text);
 }
 
 function describeIssue(plain: unknown, issue: v.BaseIssue<unknown>): string {

@@ -10,11 +10,13 @@ import type {
   WorkerState,
 } from "@fanfold/scheduler";
 import { createCodec, defaultLane, type MessageCodec } from "../frames/codec.js";
+import type { LongList } from "../frames/pages.js";
 import { type ClusterEvent, clusterEvent } from "../schemas/cluster-events.js";
 import { type MembersChange, member } from "../schemas/cluster-members.js";
 import { type ClusterSnapshotData, clusterSnapshot } from "../schemas/cluster-snapshot.js";
 import { type JobLogEntry, jobLogEntry } from "../schemas/job-log-schema.js";
 import { jobSummary } from "../schemas/job-summary-schema.js";
+import { manifestFiles } from "../schemas/publication-schemas.js";
 import { type ReplicaRole, replicaRole } from "../schemas/replica-role.js";
 import * as s from "../schemas/schemas.js";
 import { type ClusterCheck, clusterCheck } from "../schemas/storage-probe.js";
@@ -308,6 +310,22 @@ const clientToCoordinator = s.record<ClientToCoordinator>({
  */
 export const answersLane = "answers";
 
+/** Returns the lists of published files in the job summary at `path`. */
+function filesAt(path: string, lane: string = defaultLane): LongList[] {
+  return ["outputs", "manifest.files"].map((field) => ({
+    name: `${path}.${field}`,
+    schema: manifestFiles,
+    lane,
+  }));
+}
+
+const listsToClient: readonly LongList[] = [
+  ...filesAt("jobChanged.job"),
+  ...filesAt("reply.result.job"),
+  ...filesAt("reply.result.jobs.*", answersLane),
+  { name: "reply.result.jobs", schema: s.list(jobSummary), lane: answersLane },
+];
+
 function laneToClient(message: CoordinatorToClient): string {
   switch (message.type === "reply" ? message.result?.type : undefined) {
     case "backup":
@@ -327,7 +345,7 @@ function laneToClient(message: CoordinatorToClient): string {
 /** The codec of the coordinator's end. */
 export const clientServiceCodec: MessageCodec<ClientToCoordinator, CoordinatorToClient> = createCodec(
   clientToCoordinator,
-  { laneOf: laneToClient },
+  { laneOf: laneToClient, sentLists: listsToClient },
 );
 
 type Result<T extends ClientResult["type"]> = Extract<ClientResult, { type: T }>;
@@ -437,5 +455,5 @@ function laneToService({ request: { type } }: ClientToCoordinator): string {
 /** The codec of the client's end. */
 export const clientCodec: MessageCodec<CoordinatorToClient, ClientToCoordinator> = createCodec(
   coordinatorToClient,
-  { laneOf: laneToService },
+  { laneOf: laneToService, receivedLists: listsToClient },
 );

@@ -129,6 +129,8 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     atMs,
     participant: s.whole,
     files: manifestFiles,
+    from: s.optional(s.whole),
+    hasMore: s.optional(s.literalTrue),
     warnings: s.optional(s.warnings),
   }),
   participantCommitted: s.record<Kind<"participantCommitted">>({
@@ -150,7 +152,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     type: s.literal("jobPublished"),
     jobId,
     atMs,
-    manifest: manifestSummary,
+    manifest: s.optional(manifestSummary),
     supersedes: s.optional(s.literalTrue),
   }),
   jobFailed: s.record<Kind<"jobFailed">>({

@@ -3,6 +3,7 @@ import type { ErrorReport } from "@fanfold/job";
 import type { AttemptId, MapOutputEntry, MapOutputRef, TaskAssignment, TaskResult } from "@fanfold/scheduler";
 import type { SnapshotName, SnapshotSignal } from "@fanfold/snapshot";
 import { createCodec, type MessageCodec } from "../frames/codec.js";
+import type { LongList } from "../frames/pages.js";
 import {
   type CallsRequested,
   callsRequested,
@@ -294,7 +295,18 @@ const executorToDaemon = s.variant<ExecutorToDaemon>("type", [
   }),
 ]);
 
+const listsToExecutor: readonly LongList[] = [
+  { name: "run.sources.*.entries", schema: entries },
+  { name: "run.boundaries", schema: s.list(s.bytes) },
+  { name: "sources.sources.entries", schema: entries },
+];
+
 /** The executor's end of the link. */
-export const executorCodec: MessageCodec<DaemonToExecutor, ExecutorToDaemon> = createCodec(daemonToExecutor);
+export const executorCodec: MessageCodec<DaemonToExecutor, ExecutorToDaemon> = createCodec(daemonToExecutor, {
+  receivedLists: listsToExecutor,
+  sentLists: [],
+});
 /** The daemon's end of the link to an executor. */
-export const daemonCodec: MessageCodec<ExecutorToDaemon, DaemonToExecutor> = createCodec(executorToDaemon);
+export const daemonCodec: MessageCodec<ExecutorToDaemon, DaemonToExecutor> = createCodec(executorToDaemon, {
+  sentLists: listsToExecutor,
+});

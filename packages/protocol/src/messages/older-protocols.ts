@@ -4,6 +4,7 @@
  * have the same version, and also accept the workers of some earlier releases.
  */
 import type { ErrorReport } from "@fanfold/job";
+import type { Page } from "../frames/pages.js";
 import type { ClientRequest, CoordinatorToClient } from "./client-messages.js";
 import { protocol8 } from "./protocol-8.js";
 import { protocol9 } from "./protocol-9.js";
@@ -12,7 +13,7 @@ import { protocol11 } from "./protocol-11.js";
 import { protocol12 } from "./protocol-12.js";
 import { protocol13 } from "./protocol-13.js";
 import { type Projection, Projector, type ReleasedShapes } from "./released-shapes.js";
-import type { CoordinatorToWorker } from "./worker-messages.js";
+import type { CoordinatorToWorker, WorkerToCoordinator } from "./worker-messages.js";
 
 const released: ReadonlyMap<number, { readonly release: string; readonly shapes: ReleasedShapes }> = new Map([
   [8, { release: "0.4.0", shapes: protocol8 }],
@@ -40,6 +41,13 @@ export function forOlderWorker(order: CoordinatorToWorker, version: number): Coo
   const { isRetried: _isRetried, failedJobs: _failedJobs, stallTimeoutMs: _timeout, ...of12 } = order;
   const { hasSinks: _, ...of11 } = of12;
   return version === 12 ? of12 : of11;
+}
+
+/** Returns a part of such a worker's listing as a page. The last part is followed by its message. */
+export function fromOlderWorker(message: WorkerToCoordinator): readonly (WorkerToCoordinator | Page)[] {
+  if (message.type !== "inputsListed" || !message.splits?.length) return [message];
+  const page: Page = { type: "page", list: "inputsListed.splits", index: 0, items: message.splits };
+  return message.hasMore ? [page] : [page, { ...message, splits: [] }];
 }
 
 const projectors = new Map<number, Projector>();

@@ -4,6 +4,7 @@
  */
 import type { ErrorReport } from "@fanfold/job";
 import { createCodec, defaultLane, type MessageCodec } from "../frames/codec.js";
+import type { LongList } from "../frames/pages.js";
 import { memberList, membersMax as peersMax } from "../schemas/cluster-members.js";
 import {
   type PartMessage,
@@ -163,7 +164,8 @@ export const paxosLane = "largePaxos";
 function laneToReplica(message: ReplicaMessage): string {
   switch (message.type) {
     case "paxos":
-      return message.message.length <= smallPaxosBytesMax ? "paxos" : paxosLane;
+      // A message without bytes follows its pages.
+      return message.message.length > 0 && message.message.length <= smallPaxosBytesMax ? "paxos" : paxosLane;
     case "replicaStatus":
       return message.type;
     // An offer that overtook its bundle would make the peer ask for a second copy.
@@ -175,7 +177,12 @@ function laneToReplica(message: ReplicaMessage): string {
   }
 }
 
+/** A log snapshot has the whole job table. */
+const lists: readonly LongList[] = [{ name: "paxos.message", schema: s.bytes, lane: paxosLane }];
+
 export const replicaCodec: MessageCodec<ReplicaMessage, ReplicaMessage> = createCodec(replicaMessage, {
   laneOf: laneToReplica,
   messageBytesMax: replicaMessageBytesMax,
+  sentLists: lists,
+  receivedLists: lists,
 });

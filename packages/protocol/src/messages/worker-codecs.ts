@@ -1,6 +1,9 @@
 /** The codecs of the link between a worker and the leader. */
 import * as v from "valibot";
 import { createCodec, defaultLane, type MessageCodec } from "../frames/codec.js";
+import type { LongList } from "../frames/pages.js";
+import { mapOutputEntry, mapOutputHolder } from "../schemas/map-output-schemas.js";
+import { manifestFiles, publicationWinner } from "../schemas/publication-schemas.js";
 import * as s from "../schemas/schemas.js";
 import {
   type CoordinatorToWorker,
@@ -8,6 +11,20 @@ import {
   type WorkerToCoordinator,
   workerToCoordinator,
 } from "./worker-messages.js";
+
+const listsToCoordinator: readonly LongList[] = [
+  { name: "inputsListed.splits", schema: s.list(s.split), lane: "inputsListed" },
+  { name: "workerHello.heldOutputs", schema: s.list(s.attemptId) },
+  { name: "attemptReported.report.missing", schema: s.mapOutputRefs },
+  { name: "outputPublished.manifest.files", schema: manifestFiles },
+];
+
+const listsToWorker: readonly LongList[] = [
+  { name: "sendMapOutputs.holders", schema: s.list(mapOutputHolder), isShared: true },
+  { name: "sendMapOutputs.entries", schema: s.list(mapOutputEntry), isShared: true },
+  { name: "sendBoundaries.boundaries", schema: s.list(s.bytes), isShared: true },
+  { name: "publishOutput.winners", schema: s.list(publicationWinner) },
+];
 
 /**
  * Returns a message's lane (ordered stream). Heartbeats have their own, so that they never wait. So does a
@@ -26,7 +43,7 @@ function laneToWorker(message: CoordinatorToWorker): string {
 /** The codec of the worker's end. */
 export const workerCodec: MessageCodec<CoordinatorToWorker, WorkerToCoordinator> = createCodec(
   coordinatorToWorker,
-  { laneOf: laneToCoordinator },
+  { laneOf: laneToCoordinator, sentLists: listsToCoordinator, receivedLists: listsToWorker },
 );
 /**
  * Encodes a bundle once for all workers that ask for it. As long as a link still sends it, others send the same
@@ -53,7 +70,11 @@ function encodingBundlesOnce(
 
 /** The codec of the coordinator's end. */
 export const coordinatorCodec: MessageCodec<WorkerToCoordinator, CoordinatorToWorker> = encodingBundlesOnce(
-  createCodec(workerToCoordinator, { laneOf: laneToWorker }),
+  createCodec(workerToCoordinator, {
+    laneOf: laneToWorker,
+    sentLists: listsToWorker,
+    receivedLists: listsToCoordinator,
+  }),
 );
 
 /** Reads only the name in a `workerHello`, which all protocol versions have in the same place. */

@@ -97,7 +97,7 @@ export type WorkerToCoordinator =
       readonly storeUsage?: StoreUsage | undefined;
       readonly jobId: string;
       readonly splits?: readonly Split[];
-      /** The list goes on in the next message of this type. */
+      /** Set up to protocol 13: the list goes on in the next message of this type. */
       readonly hasMore?: boolean;
       readonly error?: ErrorReport;
       readonly view?: StorageView;

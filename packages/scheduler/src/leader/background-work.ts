@@ -147,6 +147,10 @@ export class BackgroundWork {
     }
   }
 
+  filesListed(jobId: string, participant: number): void {
+    this.#publications.proposeVote(jobId, participant);
+  }
+
   outputPublished(answer: OutputPublished, run: JobRun | undefined, nowMs: number): void {
     this.#publications.answered(answer, run, nowMs);
   }

@@ -106,6 +106,9 @@ export class LogEvents {
       case "outputFound":
         this.#outputFound(event);
         break;
+      case "filesListed":
+        this.#leader.backgroundWork.filesListed(event.jobId, event.participant);
+        break;
       case "participantChanged":
         this.#participantChanged(event.jobId);
         break;

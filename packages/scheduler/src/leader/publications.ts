@@ -14,11 +14,12 @@ import type { JobRun } from "../attempts/job-run.js";
 import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import { failedAppendsMax, publicationRetryMs, publicationTriesMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
+import { pagesOf } from "../messages/pages.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
-import type { ManifestSummary } from "../table/command.js";
+import type { ParticipantPrepared } from "../table/command.js";
 import type { JobRecord } from "../table/job-record.js";
 import type { JobTable } from "../table/job-table.js";
-import { mainParticipant, type PublicationStep, participantsOf } from "../table/participants.js";
+import { mainParticipant, type PublicationStep } from "../table/participants.js";
 import { failedCommit, failedVote, isRefused, withEarlierTries } from "./publication-failure.js";
 import type { StorageChecks } from "./storage-checks.js";
 
@@ -35,6 +36,8 @@ interface Asked {
   readonly publishers: Set<string>;
   /** Set once the step's result has been proposed to the log. */
   isAnswered: boolean;
+  /** The parts of a vote with many files that are still to be proposed. */
+  unproposed?: ParticipantPrepared[];
   tries: number;
   error?: ErrorReport;
   notBeforeMs: number;
@@ -81,13 +84,7 @@ export class Publications {
     if (open.length === 0) {
       if (run.isOutcomeProposed) return;
       run.isOutcomeProposed = true;
-      this.#outbox.propose({
-        type: "jobPublished",
-        supersedes: true,
-        jobId: job.id,
-        atMs: nowMs,
-        manifest: manifestOf(job),
-      });
+      this.#outbox.propose({ type: "jobPublished", supersedes: true, jobId: job.id, atMs: nowMs });
       return;
     }
     // The output folder is published last, so that users who see it can rely on all the rest.
@@ -106,6 +103,12 @@ export class Publications {
       if (run?.hungOn.has(workerId) === false) this.#pool.blame(jobId, asked.publishers);
       this.#done(asked, outcome, nowMs);
     } else if (this.#pool.allHang(jobId, asked.publishers)) this.#failed(asked, run, outcome.error, nowMs);
+  }
+
+  /** Proposes the next part of a vote. Call it when the one before is decided, so that the log has them in order. */
+  proposeVote(jobId: string, participant: number): void {
+    const part = this.#asked.get(nameOf(jobId, "prepare", participant))?.unproposed?.shift();
+    if (part !== undefined) this.#outbox.propose(part);
   }
 
   /**
@@ -193,14 +196,22 @@ export class Publications {
     const { job, step, participant } = asked;
     const jobId = job.id;
     if (step === "prepare") {
-      this.#outbox.propose({
-        type: "participantPrepared",
-        jobId,
-        participant,
-        files: manifest.files,
-        atMs,
-        ...(warnings && { warnings }),
+      let from = 0;
+      asked.unproposed = pagesOf(manifest.files, this.#outbox.pageBytes).map((files) => {
+        const part = {
+          type: "participantPrepared",
+          jobId,
+          participant,
+          files,
+          atMs,
+          ...(from > 0 && { from }),
+        } as const;
+        from += files.length;
+        return from < manifest.files.length
+          ? { ...part, hasMore: true }
+          : { ...part, ...(warnings && { warnings }) };
       });
+      this.proposeVote(jobId, participant);
     } else if (step === "commit") {
       this.#outbox.propose({
         type: "participantCommitted",
@@ -249,15 +260,4 @@ function failedAppendsIn(table: JobTable): string[] {
 
 function nameOf(jobId: string, step: PublicationStep, participant: number): string {
   return `${jobId}/${step}/${participant}`;
-}
-
-/** Returns the list of a job's published files. Files outside the main output folder have their full path. */
-function manifestOf(job: JobRecord): ManifestSummary {
-  const participants = participantsOf(job.spec);
-  const files = job.participants.flatMap(({ files: own }, index) => {
-    const participant = participants[index]!;
-    if (index === mainParticipant || participant.kind !== "folder") return own;
-    return own.map((file) => ({ ...file, name: `${participant.out}/${file.name}` }));
-  });
-  return { out: job.spec.out, files };
 }

@@ -5,11 +5,15 @@
 import { type AttemptId, isSameAttempt } from "../attempt-id.js";
 import { resultsPerCommandMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
+import { pageEnd, pagesOf } from "../messages/pages.js";
 import type { Command } from "../table/command.js";
 import type { FailedAttempt, FinishedAttempt } from "../table/task-result.js";
 
+/** The size of an entry with results. It is enough for `resultsPerCommandMax` ordinary ones. */
+const pagesPerBatch = 4;
+
 export class ReportBatch {
-  #results: FinishedAttempt[] = [];
+  readonly #results: FinishedAttempt[] = [];
   #failures: FailedAttempt[] = [];
   /** The first attempt in the log entry that is proposed but not yet decided. It identifies that entry. */
   #inFlight: AttemptId | undefined = undefined;
@@ -31,12 +35,14 @@ export class ReportBatch {
 
   flush(atMs: number, outbox: Outbox): void {
     if (this.#failures.length > 0) {
-      outbox.propose({ type: "attemptsFailed", atMs, failures: this.#failures });
+      for (const failures of pagesOf(this.#failures, outbox.pageBytes))
+        outbox.propose({ type: "attemptsFailed", atMs, failures });
       this.#failures = [];
     }
     if (this.#results.length === 0 || this.#inFlight !== undefined) return;
-    const results = this.#results.slice(0, resultsPerCommandMax);
-    this.#results = this.#results.slice(resultsPerCommandMax);
+    // A result may be large: it has a task's files, or its sample of keys.
+    const count = pageEnd(this.#results.slice(0, resultsPerCommandMax), 0, pagesPerBatch * outbox.pageBytes);
+    const results = this.#results.splice(0, count);
     this.#inFlight = results[0]!.attempt;
     outbox.propose({ type: "tasksFinished", atMs, results, mayRollBack: true });
   }

@@ -12,7 +12,7 @@
 import type { AttemptRun } from "../attempts/job-run.js";
 import { holdUpOf, slotsWantedBy } from "../attempts/task-needs.js";
 import { describeWorker, type WorkerSummary } from "../health/worker-summary.js";
-import { adoptionGraceMs } from "../limits.js";
+import { adoptionGraceMs, pageBytesDefault } from "../limits.js";
 import type { Effect } from "../messages/effect.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
 import type { JobTable } from "../table/job-table.js";
@@ -41,6 +41,8 @@ export interface SchedulerOptions {
   readonly epoch: number;
   /** The maximum number of finished jobs that are remembered. */
   readonly historyJobs?: number | undefined;
+  /** The size of the pages in which long lists are logged. Tests shrink it. */
+  readonly pageBytes?: number;
 }
 
 export class Scheduler {
@@ -59,9 +61,10 @@ export class Scheduler {
   #graceEndsMs: number | undefined = undefined;
 
   /** Starts a leader. The table may have jobs; no worker is connected yet. */
-  constructor({ table, epoch, historyJobs }: SchedulerOptions) {
+  constructor({ table, epoch, historyJobs, pageBytes = pageBytesDefault }: SchedulerOptions) {
     this.#historyJobs = historyJobs;
     this.#leader = new LeaderState(table, epoch);
+    this.#leader.outbox.pageBytes = pageBytes;
     this.#workers = new WorkerEvents(this.#leader);
     this.#log = new LogEvents(this.#leader);
     this.#dispatcher = new Dispatcher(this.#leader);
@@ -191,6 +194,9 @@ export class Scheduler {
         backgroundWork.inputsListed(input, runs.get(input.jobId), nowMs);
         // A listing that has outlasted its job has made the staging again.
         this.#workers.discardIfOver(input.workerId, input.jobId);
+        break;
+      case "orderUnsent":
+        this.#workers.unsent(input);
         break;
       case "outputsCopied":
         this.#leader.copies.answered(input);

@@ -140,6 +140,14 @@ export class WorkerEvents {
     if (worker !== undefined) this.#leader.pool.setReach(worker, reach);
   }
 
+  unsent({ jobId, error }: Extract<SchedulerInput, { type: "orderUnsent" }>): void {
+    const { runs, outbox, nowMs } = this.#leader;
+    const state = runs.get(jobId)?.job.state;
+    // A commit that is decided needs no tasks.
+    if (state !== undefined && state !== "committing")
+      outbox.propose({ type: "jobFailed", jobId, atMs: nowMs, error });
+  }
+
   draining(workerId: string): void {
     const worker = this.#leader.pool.get(workerId);
     if (worker === undefined) return;

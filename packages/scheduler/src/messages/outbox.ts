@@ -1,8 +1,11 @@
 /** The effects of one step, in order. */
+import { pageBytesDefault } from "../limits.js";
 import type { Command } from "../table/command.js";
 import type { Effect } from "./effect.js";
 
 export class Outbox {
+  /** The size of the pages in which long lists are proposed. */
+  pageBytes: number = pageBytesDefault;
   #effects: Effect[] = [];
   readonly #changedJobs: Set<string> = new Set();
 

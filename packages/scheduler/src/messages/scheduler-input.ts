@@ -30,6 +30,8 @@ export type SchedulerInput =
    */
   | { readonly type: "workerLost"; readonly workerId: string; readonly isDrained?: true }
   | { readonly type: "reachChanged"; readonly workerId: string; readonly reach: Reach }
+  /** An order of this job is too large for its worker's link. Repeating it would not help, so the job fails. */
+  | { readonly type: "orderUnsent"; readonly jobId: string; readonly error: ErrorReport }
   /** The worker is draining: it finishes its running attempts, and takes no new ones. */
   | { readonly type: "workerDraining"; readonly workerId: string }
   /**

@@ -194,6 +194,10 @@ export interface ParticipantPrepared extends JobCommand {
   readonly participant: number;
   /** The files that the participant will publish. */
   readonly files: readonly PublishedFile[];
+  /** Set if a long list comes in several commands: the index of the first file here. 0 restarts the list. */
+  readonly from?: number;
+  /** The list goes on in another command. Only the last one is the vote. */
+  readonly hasMore?: true;
   readonly warnings?: readonly StoredWarning[] | undefined;
 }
 
@@ -220,7 +224,8 @@ export interface JobCommitDecided extends JobCommand {
 /** Logs that the job's whole output is published. */
 export interface JobPublished extends JobCommand {
   readonly type: "jobPublished";
-  readonly manifest: ManifestSummary;
+  /** Absent since format 12: the table has the files from the votes. */
+  readonly manifest?: ManifestSummary;
   /** Applies `supersede` to earlier jobs with the same output. Log entries of earlier versions lack this field. */
   readonly supersedes?: true;
 }

@@ -2,11 +2,17 @@
 
 import { idleLoadWarnings, refusalOf } from "@fanfold/job";
 import { counterNamesMax, keepMsDefault, tasksPerStageMax } from "../limits.js";
-import type { Command, JobPlanned, ParticipantCommitted, ParticipantPrepared } from "./command.js";
+import type {
+  Command,
+  JobPlanned,
+  ManifestSummary,
+  ParticipantCommitted,
+  ParticipantPrepared,
+} from "./command.js";
 import { findOutputs } from "./found-outputs.js";
 import type { JobRecord } from "./job-record.js";
 import { type JobState, withBoundSources } from "./job-spec.js";
-import type { ParticipantState } from "./participants.js";
+import { mainParticipant, type ParticipantState, participantsOf } from "./participants.js";
 import { listChecksum } from "./plain-checksum.js";
 import { createStages, openStages } from "./plan-rules.js";
 import { addCopies, loseCopies } from "./replica-rules.js";
@@ -69,7 +75,7 @@ export function applyToJob(job: JobRecord, command: JobCommand, events: TableEve
       if (state === undefined) return;
       if (command.type === "jobPrepareBegan") job.preparedMs = command.atMs;
       if (command.type === "jobCommitDecided") job.committedMs = command.atMs;
-      if (command.type === "jobPublished") job.manifest = command.manifest;
+      if (command.type === "jobPublished") job.manifest = command.manifest ?? manifestOf(job);
       if (command.type === "jobPaused" || command.type === "jobCancelRequested") job.stoppedBy = command.by;
       if (command.type === "jobResumed") job.stoppedBy = undefined;
       job.changeState(state, command.atMs, events);
@@ -125,9 +131,16 @@ function noteParticipant(
     ? (["preparing", "open"] as const)
     : (["committing", "prepared"] as const);
   if (participant === undefined || job.state !== jobState || participant.state !== before) return;
+  if (isVote) {
+    const { from = 0, files } = command;
+    if (from !== 0 && from !== participant.files.length) return;
+    participant.files = from === 0 ? files : participant.files.concat(files);
+    if (command.hasMore) {
+      events.push({ type: "filesListed", jobId: job.id, participant: command.participant });
+      return;
+    }
+  } else addTotals(job.counters, command.counters ?? {}, 1, counterNamesMax);
   participant.state = isVote ? "prepared" : "committed";
-  if (isVote) participant.files = command.files;
-  else addTotals(job.counters, command.counters ?? {}, 1, counterNamesMax);
   for (const warning of command.warnings ?? []) job.warnings.add(warning);
   events.push({ type: "participantChanged", jobId: job.id, participant: command.participant });
 }
@@ -211,3 +224,14 @@ const units = [
   [1_000, "s"],
   [1, "ms"],
 ] as const;
+
+/** Returns the list of a job's published files. Files outside the main output folder have their full path. */
+function manifestOf(job: JobRecord): ManifestSummary {
+  const participants = participantsOf(job.spec);
+  const files = job.participants.flatMap(({ files: own }, index) => {
+    const participant = participants[index]!;
+    if (index === mainParticipant || participant.kind !== "folder") return own;
+    return own.map((file) => ({ ...file, name: `${participant.out}/${file.name}` }));
+  });
+  return { out: job.spec.out, files };
+}

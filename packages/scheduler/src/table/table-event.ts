@@ -92,6 +92,8 @@ export type TableEvent =
    * A recomputed output of this stage differs from the old one. Its readers start over.
    */
   | { readonly type: "outputsChanged"; readonly jobId: string; readonly stage: number }
+  /** A part of a participant's vote is logged, and more are to come. */
+  | { readonly type: "filesListed"; readonly jobId: string; readonly participant: number }
   /** A participant of the publication has voted, committed or aborted. */
   | { readonly type: "participantChanged"; readonly jobId: string; readonly participant: number }
   | { readonly type: "scheduleRefused"; readonly error: ErrorReport }

@@ -13,7 +13,7 @@ import {
 } from "@fanfold/protocol";
 import { encodePartitionSizes } from "@fanfold/scheduler";
 import { withEarlierForms } from "@fanfold/tables";
-import { pause } from "@fanfold/transport";
+import { joiningPages, pause } from "@fanfold/transport";
 import { Executor, type ExecutorMeans, type PoolDependencies } from "@fanfold/worker";
 import type { Chance } from "../world/chance.js";
 import type { World } from "../world/world.js";
@@ -79,10 +79,18 @@ function serve(
   let executor: Executor | undefined;
   const { network } = process.surroundings;
   network
-    .dial<DaemonToExecutor, ExecutorToDaemon>({ url, path, token, frameBytesMax }, executorCodec, {
-      onMessage: (message) => executor?.take(message),
-      onClose: () => process.end(),
-    })
+    .dial<DaemonToExecutor, ExecutorToDaemon>(
+      { url, path, token, frameBytesMax },
+      executorCodec,
+      joiningPages(
+        executorCodec,
+        {
+          onMessage: (message) => executor?.take(message),
+          onClose: () => process.end(),
+        },
+        () => process.end(),
+      ),
+    )
     .then(
       (link) => {
         executor = new Executor(link, () => process.end(), meansOf(host, life));

@@ -5,6 +5,7 @@
  * each other, one way or both. A host that has disappeared answers nothing.
  */
 import { FanfoldError } from "@fanfold/job";
+import { isPage } from "@fanfold/protocol";
 import {
   type Authenticator,
   authorize,
@@ -330,6 +331,11 @@ function arrivalOf(
   return () => to.receiveFrame(frame, (heard) => known.entering(receiver, heard));
 }
 
+/** Paxos tolerates the loss of a whole message, but a link never loses one of its pages alone. */
+function isPaged(message: unknown): boolean {
+  return isPage(message) || (message as { readonly message?: Uint8Array }).message?.length === 0;
+}
+
 class Connection {
   readonly #network: SimulatedNetwork;
   readonly #isReplica: boolean;
@@ -372,7 +378,7 @@ class Connection {
       return;
     }
     let delayMs = this.#network.latency(from.process.host, to.host);
-    if (this.#isReplica) {
+    if (this.#isReplica && !isPaged(message)) {
       if (faults.lossRate > 0 && chance.happens(faults.lossRate)) return;
       if (faults.duplicateRate > 0 && chance.happens(faults.duplicateRate)) {
         channel.push({ type: "message", arrive, readyMs: world.nowMs + delayMs });

@@ -13,10 +13,18 @@ import {
   workerCodec,
 } from "@fanfold/protocol";
 import type { SnapshotSignal } from "@fanfold/snapshot";
-import { AddressBook, type Cancel, Lateness, type Link, type Surroundings } from "@fanfold/transport";
+import {
+  AddressBook,
+  type Cancel,
+  joiningPages,
+  Lateness,
+  type Link,
+  PagedLink,
+  type Surroundings,
+} from "@fanfold/transport";
 import type { NodeLog } from "../ports.js";
 import { LeaderSearch, type MembersNews, workerPath } from "./leader-search.js";
-import { ListingSender } from "./listing-sender.js";
+import { failureInPlaceOf } from "./unsent-message.js";
 
 /** The shortest and the longest pause between rounds of dialling. */
 const redial: Backoff = { firstMs: 50, maxMs: 1_000 };
@@ -95,7 +103,6 @@ export class CoordinatorLink {
   #problem: string | undefined;
   #intervalMs = defaultHeartbeatMs;
   #link: Link<WorkerToCoordinator> | undefined;
-  #listings: ListingSender | undefined;
   #isWelcome = false;
   #hasJoined = false;
   #isClosed = false;
@@ -163,7 +170,7 @@ export class CoordinatorLink {
    * has accepted this worker again.
    */
   send(message: WorkerToCoordinator): void {
-    if (this.#isWelcome) (message.type === "inputsListed" ? this.#listings : this.#link)?.send(message);
+    if (this.#isWelcome) this.#link?.send(message);
   }
 
   /**
@@ -226,15 +233,17 @@ export class CoordinatorLink {
     });
     const visit: Visit = { url, epoch, ended, end, giveUp: new AbortController(), news: undefined };
     const isCurrent = (): boolean => this.#visit === visit;
+    const leave = (reason: string): void => (isCurrent() ? this.#leave(reason) : undefined);
     const { signal } = visit.giveUp;
     surroundings.network
       .dial<CoordinatorToWorker, WorkerToCoordinator>(
         { url, path: workerPath, token, frameBytesMax, signal, slackMs: this.slackMs },
         workerCodec,
-        {
-          onMessage: (order) => (isCurrent() ? this.#receive(order, visit) : undefined),
-          onClose: (reason) => (isCurrent() ? this.#leave(reason) : undefined),
-        },
+        joiningPages(
+          workerCodec,
+          { onMessage: (order) => (isCurrent() ? this.#receive(order, visit) : undefined), onClose: leave },
+          leave,
+        ),
       )
       .then(
         (link) => {
@@ -263,9 +272,17 @@ export class CoordinatorLink {
     visit?.end(true);
   }
 
-  #greet(link: Link<WorkerToCoordinator>): void {
+  #greet(opened: Link<WorkerToCoordinator>): void {
+    const link: Link<WorkerToCoordinator> = new PagedLink(opened, {
+      codec: workerCodec,
+      clock: this.#options.surroundings.clock,
+      onTooLarge: (message, error) => {
+        this.#log.error({}, error.message);
+        const failure = failureInPlaceOf(message, error.toReport());
+        if (failure !== undefined) link.send(failure);
+      },
+    });
     this.#link = link;
-    this.#listings = new ListingSender(link, this.#options.surroundings.clock);
     this.#heardMs = this.#options.surroundings.clock.elapsedMs();
     const hello = this.#handlers.hello();
     const clusterId = this.#clusterId;

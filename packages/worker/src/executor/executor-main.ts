@@ -15,7 +15,7 @@ import {
 } from "@fanfold/protocol";
 import { noteGlobals, useTempFolder } from "@fanfold/reuse";
 import { provideInputFiles } from "@fanfold/tables";
-import { securedBy, systemSurroundings } from "@fanfold/transport";
+import { joiningPages, type Link, securedBy, systemSurroundings } from "@fanfold/transport";
 import type { PrintedBytes } from "../printed-lines.js";
 import { inOwnGroup } from "../process-group.js";
 import { startSideThread, watchStorageCalls } from "../watched-files.js";
@@ -165,19 +165,23 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
   // private key.
   const { network } = ca === undefined ? systemSurroundings : securedBy({ ca }, systemSurroundings);
   const own = ca === undefined ? {} : { tls: { ca, isSameHost: true } };
-  const link = await network.dial<DaemonToExecutor, ExecutorToDaemon>(
+  const link: Link<ExecutorToDaemon> = await network.dial<DaemonToExecutor, ExecutorToDaemon>(
     { url, path, token, frameBytesMax, ...own },
     executorCodec,
-    {
-      onMessage: (message) => {
-        if (message.type === "run") tuneCompiler();
-        executor?.take(message);
+    joiningPages(
+      executorCodec,
+      {
+        onMessage: (message) => {
+          if (message.type === "run") tuneCompiler();
+          executor?.take(message);
+        },
+        onClose: (reason) => {
+          console.error(`The connection to the worker was closed: ${reason}`);
+          process.exit(1);
+        },
       },
-      onClose: (reason) => {
-        console.error(`The connection to the worker was closed: ${reason}`);
-        process.exit(1);
-      },
-    },
+      (reason) => link.close(reason),
+    ),
   );
   blockOnPrinting();
   noteOwnResources();

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import type { DaemonToExecutor, ExecutorToDaemon, FetchNode, JobEnvironment } from "@fanfold/protocol";
 import { daemonCodec } from "@fanfold/protocol";
 import { type AttemptId, isSameAttempt, type TaskAssignment } from "@fanfold/scheduler";
-import { type Clock, createToken, type Link, type Route } from "@fanfold/transport";
+import { type Clock, createToken, type Link, PagedLink, type Route } from "@fanfold/transport";
 import { jobStartOf } from "../job-start.js";
 import type { ExecutorProcessHandlers, ExecutorProcessOptions } from "./executor-process.js";
 import { type PoolLoad, PoolWidth } from "./pool-width.js";
@@ -153,7 +153,9 @@ export class ExecutorPool {
       token: this.#token,
       access: "execute",
       accept: (upgrade) =>
-        upgrade<ExecutorToDaemon, DaemonToExecutor>(daemonCodec, (link) => this.#accept(link)),
+        upgrade<ExecutorToDaemon, DaemonToExecutor>(daemonCodec, (link) =>
+          this.#accept(new PagedLink(link, { codec: daemonCodec })),
+        ),
     };
   }
 

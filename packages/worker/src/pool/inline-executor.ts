@@ -9,7 +9,7 @@ import {
   executorCodec,
   frameBytesMax,
 } from "@fanfold/protocol";
-import { type Link, systemSurroundings } from "@fanfold/transport";
+import { joiningPages, type Link, systemSurroundings } from "@fanfold/transport";
 import { Executor } from "../executor/executor.js";
 import type { PoolDependencies } from "./executor-pool.js";
 
@@ -24,10 +24,18 @@ export const startInlineExecutor: PoolDependencies["startExecutor"] = ({ handsha
     handlers.onExit(how);
   };
   systemSurroundings.network
-    .dial<DaemonToExecutor, ExecutorToDaemon>({ ...handshake, frameBytesMax }, executorCodec, {
-      onMessage: (message) => executor?.take(message),
-      onClose: (reason) => ended(`was closed: ${reason}`),
-    })
+    .dial<DaemonToExecutor, ExecutorToDaemon>(
+      { ...handshake, frameBytesMax },
+      executorCodec,
+      joiningPages(
+        executorCodec,
+        {
+          onMessage: (message) => executor?.take(message),
+          onClose: (reason) => ended(`was closed: ${reason}`),
+        },
+        (reason) => link?.close(reason),
+      ),
+    )
     .then(
       (opened) => {
         link = opened;
