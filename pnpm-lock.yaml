@@ -87,6 +87,9 @@ importers:
       '@fanfold/scripts':
         specifier: workspace:^
         version: link:../scripts
+      '@fanfold/simulation':
+        specifier: workspace:^
+        version: link:../packages/simulation
       '@fanfold/stores':
         specifier: workspace:^
         version: link:../packages/stores
@@ -661,6 +664,9 @@ importers:
       '@fanfold/job':
         specifier: workspace:^
         version: link:../job
+      '@fanfold/placement':
+        specifier: workspace:^
+        version: link:../placement
       '@fanfold/protocol':
         specifier: workspace:^
         version: link:../protocol

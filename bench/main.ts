@@ -13,6 +13,7 @@ const benchmarks: Programs = {
   jobs: ["speed/small-jobs", "tiny jobs on a running LocalCluster"],
   library: ["speed/library", "large files and streams in the calling process"],
   live: ["speed/live-tables", "writes to a PostgreSQL table that is in use"],
+  rehearsal: ["speed/rehearsal", "the control of sorts of 1 and 100 TB; no data moves"],
   s3: ["speed/s3", "S3 against a local disk"],
   scheduler: ["speed/scheduler", "the leader's logic with simulated workers"],
 };

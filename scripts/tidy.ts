@@ -66,7 +66,17 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     "worker",
     "postgres",
   ],
-  simulation: ["job", "scheduler", "protocol", "transport", ...engine, "coordinator", "worker", "fanfold"],
+  simulation: [
+    "job",
+    "placement",
+    "scheduler",
+    "protocol",
+    "transport",
+    ...engine,
+    "coordinator",
+    "worker",
+    "fanfold",
+  ],
   runners: ["job", "placement", "scheduler", ...engine, "worker", "fanfold"],
   dashboard: ["job", "scheduler", "protocol", "history"],
   cli: [
@@ -95,7 +105,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
 const floors: Readonly<Record<string, readonly string[]>> = {
   job: ["pipeline", "formats", "aggregators", "errors", "values"],
   protocol: ["messages", "schemas", "frames"],
-  simulation: ["actors", "machines", "world"],
+  simulation: ["rehearsal", "actors", "machines", "world"],
   cli: [
     "verbs",
     "commands",

@@ -1,4 +1,5 @@
 export { decodeValue as decodeParams } from "@fanfold/records";
+export { CoordinatorLink } from "./daemon/coordinator-link.js";
 export { WorkerDaemon } from "./daemon/daemon.js";
 export { DiskWatch } from "./daemon/disk-watch.js";
 export { type FitnessSources, systemFitness } from "./daemon/fitness.js";
