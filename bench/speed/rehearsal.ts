@@ -6,20 +6,22 @@ import { flagsOf, positive, refuse, whole } from "@fanfold/scripts/command-line"
 import { type RehearsalResult, rehearse } from "@fanfold/simulation";
 import { markdownTable } from "./table.js";
 
-const usage = `pnpm bench rehearsal [--terabytes 1,100] [--workers 20,1000] [--slots 8] [--seed 1] [--verbose]
+const usage = `pnpm bench rehearsal [--terabytes 1,100] [--workers 20,1000] [--slots 8] [--speed 100] [--seed 1] [--verbose]
 
 Sorts of so many terabytes on so many workers, from the listing to the commit, in virtual time. No data moves.
-It fails if a job does not succeed, or if a limit is exceeded.`;
+A slot takes as long as --speed MB/s would. It fails if a job does not succeed, or if a limit is exceeded.`;
 const flags = flagsOf(usage, {
   terabytes: "1,100",
   workers: "20,1000",
   slots: "8",
+  speed: "100",
   seed: "1",
   verbose: false,
 });
 const sizes = flags.terabytes.split(",").map((text) => positive("--terabytes", text));
 const fleets = flags.workers.split(",").map((text) => whole("--workers", text));
 const [slots, seed] = [whole("--slots", flags.slots), whole("--seed", flags.seed)];
+const bytesPerMs = 1_000 * positive("--speed", flags.speed);
 if (sizes.length !== fleets.length) refuse("--terabytes and --workers take lists of the same length");
 
 const mebibyte = 2 ** 20;
@@ -39,6 +41,7 @@ async function measure(terabytes: number, workers: number): Promise<Measured> {
       inputBytes: Math.round(terabytes * 1e12),
       workers,
       slots,
+      bytesPerMs,
       seed,
       dir,
       onProgress,
@@ -72,7 +75,7 @@ const rows: Readonly<Record<string, (each: Measured) => string>> = {
 const results: Measured[] = [];
 for (const [index, terabytes] of sizes.entries()) results.push(await measure(terabytes, fleets[index]!));
 console.log(
-  `Rehearsal of a sort, with ${slots} slots per worker. No data moves: tasks only report plausible sizes.\n`,
+  `Rehearsal of a sort, with ${slots} slots of ${flags.speed} MB/s per worker. No data moves: tasks only report plausible sizes.\n`,
 );
 console.log(
   markdownTable(

@@ -9,8 +9,8 @@ import { CoordinatorLink, type NodeLog } from "@fanfold/worker";
 import type { Chance } from "../world/chance.js";
 import type { HollowSort } from "./hollow-sort.js";
 
-/** The speed of a slot, which varies by attempt. */
-const bytesPerMs = { least: 80_000, most: 120_000 } as const;
+/** The speed of an attempt, as a multiple of the average. */
+const pace = { least: 0.8, most: 1.2 } as const;
 const startMs = 200;
 const dataDir = "/var/lib/fanfold/worker";
 const silent: NodeLog = { debug: nothing, info: nothing, warn: nothing, error: nothing };
@@ -20,6 +20,7 @@ export type StorageOrder = Extract<WorkerOrder, { type: "listInputs" | "checkSto
 export interface HollowWorkerOptions {
   readonly workerId: string;
   readonly slots: number;
+  readonly bytesPerMs: number;
   readonly coordinators: readonly string[];
   readonly token: string;
   readonly surroundings: Surroundings;
@@ -165,8 +166,8 @@ export class HollowWorker {
   #runIfReady(attempt: Attempt): void {
     const { assignment } = attempt;
     if (attempt.run !== undefined || this.#located.count < (assignment.reads?.[0]?.tasks ?? 0)) return;
-    const { sort, chance, surroundings } = this.#options;
-    const durationMs = startMs + sort.bytesOf(assignment) / chance.between(bytesPerMs.least, bytesPerMs.most);
+    const { sort, chance, surroundings, bytesPerMs } = this.#options;
+    const durationMs = startMs + sort.bytesOf(assignment) / (bytesPerMs * chance.between(pace.least, pace.most));
     const cancel = surroundings.clock.after(durationMs, () => {
       const { attempt: id, inputsVersion } = assignment;
       attempt.report = {

@@ -39,6 +39,8 @@ export interface RehearsalOptions {
   readonly inputBytes: number;
   readonly workers: number;
   readonly slots: number;
+  /** The average speed of a slot. */
+  readonly bytesPerMs: number;
   readonly seed: number;
   /** An empty folder on a file system with sparse files. */
   readonly dir: string;
@@ -206,6 +208,7 @@ class Rehearsal {
     new HollowWorker({
       ...{ workerId, coordinators, token, slots: this.#options.slots, sort: this.#sort },
       surroundings: this.#meter.around(process.surroundings),
+      bytesPerMs: this.#options.bytesPerMs,
       chance: this.#world.chance(`${workerId} attempts`),
       onStorageOrder: (order, answer) => {
         this.#world
