@@ -65,6 +65,7 @@ it("fails a job whose order cannot be sent", () => {
   const driver = new Driver();
   driver.join("w1");
   const error = { code: "LIMIT_EXCEEDED", message: "too large" } as const;
-  driver.send({ type: "orderUnsent", jobId: driver.submit(spec(2, 1)), error });
+  driver.submit(spec(2, 1));
+  driver.send({ type: "orderUnsent", jobId: driver.job().id, error });
   expect([driver.job().state, driver.job().error]).toEqual(["failed", expect.objectContaining(error)]);
 });

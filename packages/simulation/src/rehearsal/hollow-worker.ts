@@ -167,7 +167,8 @@ export class HollowWorker {
     const { assignment } = attempt;
     if (attempt.run !== undefined || this.#located.count < (assignment.reads?.[0]?.tasks ?? 0)) return;
     const { sort, chance, surroundings, bytesPerMs } = this.#options;
-    const durationMs = startMs + sort.bytesOf(assignment) / (bytesPerMs * chance.between(pace.least, pace.most));
+    const durationMs =
+      startMs + sort.bytesOf(assignment) / (bytesPerMs * chance.between(pace.least, pace.most));
     const cancel = surroundings.clock.after(durationMs, () => {
       const { attempt: id, inputsVersion } = assignment;
       attempt.report = {

@@ -33,7 +33,6 @@ export class PagedLink<Out> implements Link<Out> {
   }
 
   send(message: Out): void {
-    if (!this.isOpen) return;
     const { codec, readsPages } = this.#options;
     const lists = readsPages?.() === false ? [] : (codec.sentLists ?? []);
     let waiting: Waiting<Out>;
