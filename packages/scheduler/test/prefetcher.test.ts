@@ -25,6 +25,21 @@ describe("reduce attempts that begin before all maps are done", () => {
     expect(driver.running().map((each) => driver.canEnd(each))).toEqual([true, true]);
   });
 
+  it("are told less often if they are many, but at once of the last output", () => {
+    const driver = new Driver();
+    for (let worker = 0; worker < 40; worker += 1) driver.join(`w${worker}`, 8);
+    driver.submit(spec(60, 320, early));
+    const maps = driver.running();
+    for (const map of maps.splice(0, 40)) driver.finish(map);
+    driver.tick(100);
+    const rounds = maps.map((map) => {
+      driver.finish(map);
+      return driver.effectsOf("sendMapOutputs", driver.tick(1)).length > 0;
+    });
+    expect(rounds.filter(Boolean).length).toBeLessThanOrEqual(1);
+    expect(driver.running().filter((each) => driver.canEnd(each))).toHaveLength(320);
+  });
+
   /** Two slots on one worker: the last map, and a reduce attempt beside it. */
   function waiting(): Driver {
     const driver = new Driver();

@@ -89,7 +89,7 @@ export class Scheduler {
       moveStrandedJobs(this.#leader);
       this.#leader.slowWorkers.judge(this.#leader.runs.values(), this.#leader.nowMs);
     }
-    this.#leader.prefetcher.tell(input.type === "tick");
+    this.#leader.prefetcher.tell(input.type === "tick", this.#leader.nowMs);
     relieveStuckAttempts(this.#leader);
     this.#dispatcher.dispatch();
     if (input.type === "tick") this.#backups.start(this.#leader.runs.values(), this.#leader.nowMs);

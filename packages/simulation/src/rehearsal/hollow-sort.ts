@@ -28,7 +28,8 @@ import { sharedStagingOf } from "@fanfold/tables";
 import type { Chance } from "../world/chance.js";
 
 const [recordBytes, keyBytes] = [100, 10];
-const fileBytesMax = 1e9;
+/** Files have a gigabyte, or more if there would be too many to create in a few seconds. */
+const [fileBytesLeast, filesMax] = [1e9, 5_000];
 /** The planner looks at the beginning of this many files. */
 const filesWithLines = 100;
 
@@ -44,6 +45,7 @@ export class HollowSort {
   constructor(dir: string, bytes: number, chance: Chance) {
     this.#bytes = bytes;
     this.#chance = chance;
+    const fileBytesMax = Math.max(fileBytesLeast, Math.ceil(bytes / filesMax));
     const input = join(dir, "records");
     mkdirSync(input, { recursive: true });
     const lines = `${"x".repeat(recordBytes - 1)}\n`.repeat(1_000);

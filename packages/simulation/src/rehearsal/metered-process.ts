@@ -32,15 +32,31 @@ export class MeteredProcess extends SimulatedProcess {
       [this.#waiting, this.#next] = [[], 0];
       return;
     }
-    // CPU time, unlike the wall clock, leaves out the other programs of this machine.
-    const before = process.cpuUsage();
+    const cpuMsSince = startMeter();
     call();
     // Node runs ticks only when the microtasks are done.
     process.nextTick(() => {
-      const { user, system } = process.cpuUsage(before);
-      const cpuMs = (user + system) / 1_000;
+      const cpuMs = cpuMsSince();
       this.#onStep(cpuMs);
       this.#world.after(cpuMs, () => this.#step());
     });
   }
+}
+
+/** Reading the CPU time costs more than a usual step, so the wall clock measures steps up to this length. */
+const shortStepMs = 1;
+let reading = { atMs: Number.NEGATIVE_INFINITY, usage: { user: 0, system: 0 } };
+
+/** Returns a function that gives the CPU time since this call. It may be too high by `shortStepMs`. */
+function startMeter(): () => number {
+  if (performance.now() - reading.atMs > shortStepMs)
+    reading = { usage: process.cpuUsage(), atMs: performance.now() };
+  const [{ usage }, startMs] = [reading, performance.now()];
+  return () => {
+    const elapsedMs = performance.now() - startMs;
+    if (elapsedMs <= shortStepMs) return elapsedMs;
+    // Other programs of this machine may have run meanwhile.
+    const { user, system } = process.cpuUsage(usage);
+    return Math.min(elapsedMs, (user + system) / 1_000);
+  };
 }
