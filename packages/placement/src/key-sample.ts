@@ -6,6 +6,7 @@
  * through several processes and the log, where thousands of small values would cost more than taking the
  * sample.
  */
+import { sortedKeys } from "./sorted-keys.js";
 
 const lengthBytes = 4;
 
@@ -44,10 +45,10 @@ export function unpackKeys(packed: Uint8Array): Uint8Array[] {
  * A key so frequent that several cuts would fall on it gets a partition to itself, and the rest is cut evenly again.
  * With few different keys there are fewer boundaries, and the last partitions stay empty.
  *
- * @param samples packed by `packKeys`; fastest when the keys of each are in order.
+ * @param samples packed by `packKeys`
  */
 export function boundariesOf(samples: Iterable<Uint8Array>, partitions: number): Uint8Array[] {
-  const keys = [...samples].flatMap(unpackKeys).sort(compareBytes);
+  const keys = sortedKeys(([] as Uint8Array[]).concat(...Array.from(samples, unpackKeys)), compareBytes);
   const boundaries: Uint8Array[] = [];
   let from = 0;
   for (let left = partitions; left > 1 && from < keys.length; left--) {

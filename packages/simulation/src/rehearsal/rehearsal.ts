@@ -32,6 +32,8 @@ const coordinators: readonly string[] = [...peers.values()];
 const failingShare = 0.01;
 const replacementMs = 15_000;
 const pollMs = 1_000;
+/** The progress names steps from this length on. */
+const toldStepMs = 200;
 /** A job that finishes no task for this long counts as hung. */
 const hangMs = 3_600_000;
 
@@ -145,6 +147,7 @@ class Rehearsal {
   #startCoordinator(replica: Replica): void {
     const [{ id, disk }, world] = [replica, this.#world];
     const onStep = (cpuMs: number): void => {
+      if (cpuMs >= toldStepMs) this.#tell(`a step of ${id} took ${cpuMs.toFixed(0)} ms`);
       if (this.#leader !== replica) return;
       this.#leaderCpuMs += cpuMs;
       this.#longestStepMs = Math.max(this.#longestStepMs, cpuMs);
@@ -155,7 +158,9 @@ class Rehearsal {
     replica.process = process;
     const ignore = (): void => undefined;
     const info: NodeLog["info"] = (_fields, message) => {
-      if (message === "leading") [this.#leader, this.#terms] = [replica, this.#terms + 1];
+      if (message !== "leading") return;
+      [this.#leader, this.#terms] = [replica, this.#terms + 1];
+      this.#tell(`${id} leads`);
     };
     const fail = (error: Error): void => world.fail(error);
     Coordinator.start(
@@ -289,6 +294,10 @@ class Rehearsal {
     );
     if (text === this.#progress.text) return;
     this.#progress = { text, atMs: this.#world.nowMs };
-    this.#options.onProgress?.(`${(this.#world.nowMs / 1_000).toFixed(0)} s: ${text}`);
+    this.#tell(text);
+  }
+
+  #tell(text: string): void {
+    this.#options.onProgress?.(`${(this.#world.nowMs / 1_000).toFixed(1)} s: ${text}`);
   }
 }
