@@ -1,4 +1,4 @@
-/** No log entry grows with a job. */
+/** No log entry and no step grows with a job. */
 import { expect, it } from "vitest";
 import type { PublishedFile } from "../src/index.js";
 import { plainBytes } from "../src/messages/pages.js";
@@ -68,4 +68,15 @@ it("fails a job whose order cannot be sent", () => {
   driver.submit(spec(2, 1));
   driver.send({ type: "orderUnsent", jobId: driver.job().id, error });
   expect([driver.job().state, driver.job().error]).toEqual(["failed", expect.objectContaining(error)]);
+});
+
+it("fills thousands of free slots in several steps", () => {
+  const driver = new Driver();
+  for (let worker = 0; worker < 50; worker += 1) driver.join(`w${worker}`, 50);
+  driver.submit(spec(3_000, 1));
+  const running = [0, 100, 200, 300].map((elapsedMs) => {
+    driver.tick(elapsedMs);
+    return driver.running().length;
+  });
+  expect(running).toEqual([1_000, 1_000, 2_000, 2_500]);
 });

@@ -24,7 +24,7 @@ function line<Out>(sender: MessageCodec<unknown, Out>, receiver: MessageCodec<Ou
   const [frames, heard, refused]: [Uint8Array[], Out[], string[]] = [[], [], []];
   const turns: (() => void)[] = [];
   const close = (): void => void Object.assign(raw, { isOpen: false });
-  const handlers = joiningPages(
+  const handlers = joiningPages<Out>(
     receiver,
     { onMessage: (message) => heard.push(message), onClose: close },
     close,

@@ -15,6 +15,8 @@ import { WorkerHangs } from "./worker-hangs.js";
  * the tasks of their neighbours, which evens out the load.
  */
 const pointsPerSlot = 32;
+/** Building a ring costs about as much as this many changes of one. */
+const ringCopiesMax = 32;
 
 /** How many workers on the ring are checked to find one on another machine. */
 const replicaCandidatesMax = 8;
@@ -147,8 +149,9 @@ export class WorkerPool {
   /** The workers with free slots, grouped by load level. Each worker is in at most one level. */
   readonly #byLoad: Set<PoolWorker>[] = Array.from({ length: loadSteps }, () => new Set());
   readonly #stepOf: Map<PoolWorker, number> = new Map();
-  /** The ring of the workers that take new tasks, which excludes draining and quarantined ones. */
-  ring: HashRing = HashRing.of([], { pointsPerWeight: pointsPerSlot });
+  #ring: HashRing = HashRing.of([], { pointsPerWeight: pointsPerSlot });
+  /** The new weights of workers on the ring, which are applied when it is read; 0 removes a worker. */
+  readonly #ringChanges: Map<string, number> = new Map();
   /** A counter that increases when a worker joins or leaves. */
   version = 0;
   /** Workers that were told to leave. */
@@ -157,6 +160,24 @@ export class WorkerPool {
   /** Workers with a storage call that does not return. */
   readonly hanging: Set<PoolWorker> = new Set();
   #releases: { readonly version: number; readonly list: readonly number[] } | undefined = undefined;
+
+  /**
+   * The ring of the workers that take new tasks, which excludes draining and quarantined ones. Each change copies
+   * the whole ring, so it is built once when many workers have joined, as after a failover.
+   */
+  get ring(): HashRing {
+    if (this.#ringChanges.size === 0) return this.#ring;
+    if (this.#ringChanges.size > ringCopiesMax) {
+      const kept = this.#ring.members.filter(({ id }) => !this.#ringChanges.has(id));
+      const added = [...this.#ringChanges].flatMap(([id, weight]) => (weight > 0 ? { id, weight } : []));
+      this.#ring = HashRing.of([...kept, ...added], { pointsPerWeight: pointsPerSlot });
+    } else {
+      for (const [id, weight] of this.#ringChanges)
+        this.#ring = weight > 0 ? this.#ring.withMember(id, weight) : this.#ring.withoutMember(id);
+    }
+    this.#ringChanges.clear();
+    return this.#ring;
+  }
 
   /** Edge workers, which cannot accept connections from other workers. */
   readonly edges: Set<PoolWorker> = new Set();
@@ -270,7 +291,7 @@ export class WorkerPool {
     this.draining.delete(worker);
     this.version += 1;
     this.#workers.set(info.workerId, worker);
-    if (info.slots > 0 && !worker.isQuarantined) this.ring = this.ring.withMember(info.workerId, info.slots);
+    if (info.slots > 0 && !worker.isQuarantined) this.#ringChanges.set(info.workerId, info.slots);
     this.#place(worker);
     return worker;
   }
@@ -278,15 +299,15 @@ export class WorkerPool {
   drain(worker: PoolWorker): void {
     worker.isDraining = true;
     this.draining.add(worker);
-    this.ring = this.ring.withoutMember(worker.workerId);
+    this.#ringChanges.set(worker.workerId, 0);
     this.#place(worker);
   }
 
   quarantine(worker: PoolWorker, isQuarantined: boolean): void {
     worker.isQuarantined = isQuarantined;
     const { workerId, slots } = worker.info;
-    if (isQuarantined) this.ring = this.ring.withoutMember(workerId);
-    else if (!worker.isDraining && slots > 0) this.ring = this.ring.withMember(workerId, slots);
+    if (isQuarantined) this.#ringChanges.set(workerId, 0);
+    else if (!worker.isDraining && slots > 0) this.#ringChanges.set(workerId, slots);
     this.#place(worker);
   }
 
@@ -296,7 +317,7 @@ export class WorkerPool {
     this.edges.delete(worker);
     this.draining.delete(worker);
     this.version += 1;
-    this.ring = this.ring.withoutMember(worker.workerId);
+    this.#ringChanges.set(worker.workerId, 0);
     worker.isDraining = true;
     this.#place(worker);
   }

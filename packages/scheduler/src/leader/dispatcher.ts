@@ -17,6 +17,12 @@ import type { StorageChecks } from "./storage-checks.js";
 /** How many jobs are compared for a slot. If more wait, they take turns. */
 const jobsCompared = 64;
 
+/**
+ * A step fills at most this many slots, and the next ones are filled after a pause. Filling 8,000 at once keeps a
+ * leader silent for longer than an election timeout.
+ */
+const burst = { slotsMax: 1_000, pauseMs: 300 } as const;
+
 export class Dispatcher {
   readonly #registry: AttemptRegistry;
   readonly #pool: WorkerPool;
@@ -25,6 +31,7 @@ export class Dispatcher {
   readonly #checks: StorageChecks;
   readonly #shares: FairShares;
   readonly #leader: Pick<LeaderState, "runs" | "nowMs">;
+  #pausedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(leader: LeaderState) {
     const { registry, pool, prefetcher, slowWorkers, storageChecks } = leader;
@@ -40,6 +47,8 @@ export class Dispatcher {
   /** Fills free slots while there are tasks for them. */
   dispatch(): void {
     this.#fillSlots();
+    // Slots are still free, so nothing must be preempted.
+    if (this.#isPaused) return;
     // A free slot may be useless: the waiting tasks have failed on its worker, or the worker is slow.
     while (this.#registry.runnable.size > 0 && this.#prefetcher.preempt((worker) => this.#wouldTake(worker)))
       this.#fillSlots();
@@ -53,21 +62,33 @@ export class Dispatcher {
     this.#prefetcher.start();
   }
 
+  get #isPaused(): boolean {
+    return this.#leader.nowMs < this.#pausedUntilMs;
+  }
+
   #fillSlots(): void {
-    if (this.#registry.runnable.size === 0 || this.#pool.isFull) return;
+    if (this.#registry.runnable.size === 0 || this.#pool.isFull || this.#isPaused) return;
+    let started = 0;
     for (const worker of this.#pool.withRoom()) {
-      this.#startOne(worker);
+      if (started === burst.slotsMax) {
+        this.#pausedUntilMs = this.#leader.nowMs + burst.pauseMs;
+        return;
+      }
+      if (this.#startOne(worker)) started += 1;
       if (this.#registry.runnable.size === 0) return;
     }
   }
 
-  #startOne(worker: PoolWorker): void {
+  /** Returns whether a task has started. */
+  #startOne(worker: PoolWorker): boolean {
     const { runnable } = this.#registry;
     const candidates = this.#candidates();
-    if (candidates.some((run) => this.#startFor(run, worker)) || runnable.size <= candidates.length) return;
+    if (candidates.some((run) => this.#startFor(run, worker))) return true;
+    if (runnable.size <= candidates.length) return false;
     // None of these jobs can use the slot. Move them to the end of the queue, so that the jobs behind them
     // are considered next.
     for (const run of candidates) if (runnable.delete(run)) runnable.add(run);
+    return false;
   }
 
   /** Tries to start a task of the job on the worker, and returns whether one has started. */
