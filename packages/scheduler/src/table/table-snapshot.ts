@@ -34,7 +34,8 @@ export const tableFormat = 12;
  * the topics of notices, and schedules that are updated or follow another. Format 9 adds rollbacks. Format 10 adds the
  * releases of a job's client and workers, and the command `jobMoved`. Format 11 adds pieces that are files, combined
  * partitions, the exact sizes of up to 256 partitions, and the queues, outcomes and policies of schedules. Format 12 adds
- * coalesced partitions, samples of more splits, the exact sizes of large partitions, and the command `diskRanShort`.
+ * coalesced partitions, samples of more splits, the exact sizes of large partitions, the command `diskRanShort`,
+ * and votes whose files take several commands.
  */
 export const tableFormatsRead: readonly number[] = [3, 4, 5, 6, 7, 8, 9, 10, 11, tableFormat];
 
