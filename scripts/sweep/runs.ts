@@ -187,9 +187,9 @@ async function runJob(run: Run, job: JobSetting): Promise<Output> {
   const listed = await listSplits(sources, { splitBytes: job.splitBytes, warn: quiet.onWarning });
   const splits = listed.flatMap((own, source) => own.map((split) => ({ ...split, source })));
   const partitions = plan.stages.some(({ output }) => output.type === "shuffle") ? job.partitions : 0;
-  const pieces = new Map(plan.stages.flatMap((stage) => piecesOf(stage, partitions, job.pieces)));
+  const divisions = plan.stages.map((stage) => ({ pieces: piecesOf(stage, partitions, job.pieces) }));
   const output: Output = { rows: [], files: [] };
-  const planned = { plan, splits, partitions, code, pieces };
+  const planned = { plan, splits, partitions, code, divisions };
   if (job.losesResults)
     await new PlanRun(
       planned,
@@ -202,14 +202,14 @@ async function runJob(run: Run, job: JobSetting): Promise<Output> {
   return output;
 }
 
-function piecesOf(stage: Stage, partitions: number, wanted: readonly number[]): [number, number[]][] {
+function piecesOf(stage: Stage, partitions: number, wanted: readonly number[]): number[] | undefined {
   const pieces: number[] = [];
   for (let partition = 0; partition < partitions; partition += 1) {
     const count = wanted[partition % wanted.length]!;
     const isAllowed = count === 0 ? stage.combines && pieces.at(-1)! <= 1 : cutOf(stage);
     pieces.push(isAllowed ? count : 1);
   }
-  return pieces.every((count) => count === 1) ? [] : [[stage.id, pieces]];
+  return pieces.every((count) => count === 1) ? undefined : pieces;
 }
 
 function hostOf(

@@ -117,6 +117,10 @@ describe("a saved file", () => {
     }
   });
 
+  it("counts its own rows, and not those of the shuffles before it", async () => {
+    expect(await rows.distinct().orderBy("-n").save(join(data, "a.csv"))).toMatchObject({ rows: 2 });
+  });
+
   it("follows a link, and is named itself if its folder cannot be made", async () => {
     writeFileSync(join(data, "a.csv"), "");
     symlinkSync(join(data, "a.csv"), join(root, "link.csv"));

@@ -36,7 +36,10 @@ test.runIf(process.platform === "linux")(
     const isFull = expect.objectContaining({
       code: "DISK_FULL",
       details: expect.objectContaining({ path: "/dev/full", disk: "/dev", use: "output" }),
-      message: "the disk of the output is full: /dev has no room for more data",
+      // `/dev` is in memory on most systems.
+      message: expect.stringMatching(
+        /^the disk of the output is full: \/dev has no room for more data(?:\. It is a tmpfs, which keeps its files in memory)?$/,
+      ),
     });
     const file = new OutputFile("/dev/full");
     expect(() => {

@@ -120,6 +120,8 @@ export interface ReduceAttemptResult extends AttemptResult {
   readonly segment?: SegmentSummary | undefined;
   /** The segment files of each exchange; see `handsSpills`. */
   readonly exchangeFiles?: readonly (readonly string[])[] | undefined;
+  /** The number of pairs in `exchangeFiles`. */
+  readonly handedRecords?: number | undefined;
   readonly keySample?: Uint8Array | undefined;
   /** Set if the stage belongs to a loop, and has found that no further round is needed. */
   readonly endsLoop?: true | undefined;

@@ -29,7 +29,7 @@ interface OpenExchange extends AggregatingTarget {
 interface Shuffled {
   readonly records: number;
   readonly bytes: number;
-  readonly files: Pick<ReduceAttemptResult, "segment" | "exchangeFiles">;
+  readonly files: Pick<ReduceAttemptResult, "segment" | "exchangeFiles" | "handedRecords">;
 }
 
 /** Creates the shuffles that a task writes for later stages; `undefined` if it writes only output files. */
@@ -120,7 +120,7 @@ export class Exchanges {
       records += own.records;
       bytes += own.bytes;
     }
-    return { records, bytes, files: { exchangeFiles } };
+    return { records, bytes, files: { exchangeFiles, handedRecords: records } };
   }
 
   abort(): void {

@@ -12,13 +12,14 @@ export class SavedCounts {
   readonly #merged = new Set<string>();
   readonly #leftOut = new Set<string>();
 
-  add(pipeline: PipelineSteps, { steps }: Stage, { outputs, metrics, segment, skipped }: TaskOutcome): void {
+  add(pipeline: PipelineSteps, { steps }: Stage, outcome: TaskOutcome): void {
+    const { outputs, metrics, segment, handedRecords = 0, skipped } = outcome;
     const head = pipeline.steps[steps!.head]!;
     if (head.type === "mapAsync" && head.policy.isWrite)
       this.#rows += metrics.recordsIn! - (skipped?.count ?? 0);
     const names = steps!.outputs;
     if (names.some(isMergeOutput)) return;
-    let rows = metrics.recordsOut! - (segment?.records ?? 0);
+    let rows = metrics.recordsOut! - (segment?.records ?? handedRecords);
     this.#rows += rows;
     for (const { name, records } of outputs.filter(({ name }) => names.includes(name))) {
       this.#parts.push({ outputs: [name], rows: records });
