@@ -102,7 +102,7 @@ describe("verbs on this machine", () => {
   it("explain that a large input takes fewer tasks where they keep mere numbers", async () => {
     const file = input(tempFolder());
     truncateSync(file, 8 * 2 ** 30);
-    for (const [job, splits] of [["word-count.ts", 98] as const, ["sort-lines.ts", 249] as const]) {
+    for (const [job, splits] of [["word-count.ts", 98] as const, ["sort-lines.ts", 128] as const]) {
       const explained = await fanfold(["explain", join(jobs, job), file, "--json"]);
       expect(JSON.parse(explained.stdout), job).toMatchObject({ input: { splits } });
     }

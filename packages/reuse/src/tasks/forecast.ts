@@ -169,7 +169,7 @@ class Forecast {
       boundaries: this.#boundariesOf(stage),
       sampleRecordsMax: sampleRecordsPerTask(stage, this.#planned) || undefined,
       canFallBack: spec.plan.fallback !== undefined,
-      compression: "none",
+      compression: "ifLarge",
     } as const;
     const workDir = join(dir, `${stage.id}-${index}`);
     const { options, params } = spec;
