@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { DuckDBInstance } from "@duckdb/node-api";
+import { vi } from "vitest";
 import { FanfoldProcess, type Finished, token } from "../harness/fanfold-process.js";
 import { differences, type Likeness } from "./differences.js";
 import { lockFolder } from "./lock-folder.js";
@@ -123,7 +124,15 @@ async function runOnCluster(steps: readonly Step[], project: UserProject): Promi
   const [, url] = await coordinator.printed(/"url":"(ws:[^"]+)"/);
   const worker = start(`worker --name w --slots 1 --coordinators ${url} --data-dir w`);
   await worker.printed(/worker is up/);
-  const results = await runSteps(steps, project, { FANFOLD_COORDINATORS: url, FANFOLD_TOKEN: token });
+  const env = { FANFOLD_COORDINATORS: url, FANFOLD_TOKEN: token };
+  // A worker tells its version with its first heartbeat.
+  await vi.waitUntil(
+    async () => (await project.run("fanfold cluster --json", env)).stdout.includes('"version"'),
+    {
+      timeout: 60_000,
+    },
+  );
+  const results = await runSteps(steps, project, env);
   for (const { child, finished } of [worker, coordinator]) {
     child.kill("SIGKILL");
     await finished;

@@ -148,7 +148,9 @@ describe.each(ways)("with kernels %s and %d bytes", (kernels, memoryBytes) => {
     const error = await errorOf(run);
     expect(error.code).toBe("USER_CODE_FAILED");
     expect(error.details).toMatchObject({ function: "reduce", key: '"k0"' });
-    expect(error.message).toContain('sum() takes numbers, but got a value of type boolean, in the field "n"');
+    expect(error.message).toContain(
+      'sum() takes numbers, but got a value of type boolean; convert it with Number(), or use count(condition), in the field "n"',
+    );
   });
 
   test("of values of which the first is wanted, the others do not travel where keys repeat", async () => {
