@@ -48,7 +48,7 @@ export interface BlockHeader {
   readonly payloadCrc: number;
 }
 
-/** What the outline of a slice says of a block; see `outline.ts`. */
+/** A block's entry in the outline of a slice; see `outline.ts`. */
 export interface OutlinedBlock {
   readonly records: number;
   readonly firstKey: Buffer;

@@ -1,7 +1,7 @@
 /** Estimates the disk that a job's shuffles take, from its plan and the sizes of its files. */
 import { type Plan, readsOf, type Split } from "@fanfold/job";
 
-/** The compressed shuffle of a byte of text, and of a byte that was compressed already; measured on TPC-H rows. */
+/** Shuffled bytes per input byte. The first is measured on TPC-H rows; the second assumes that files compress 3.5 times. */
 const shuffledPerByte = { plain: 0.7, compressed: 2.5 };
 const compressedName = /\.(?:parquet|pq|orc|avro|xlsx|gz|gzip|tgz|bz2|zst|lz4|snappy|zip)$/i;
 /** Earlier rounds of a loop are dropped. */
