@@ -20,7 +20,7 @@ export class Backups {
     this.#pool = pool;
   }
 
-  /** Starts backups. Call it at each tick, after waiting tasks got their slots. */
+  /** Starts backups. Call it at each survey, after waiting tasks got their slots. */
   start(runs: Iterable<JobRun>, nowMs: number): void {
     for (const run of runs) {
       if (run.job.state !== "running" || run.isRecovering || run.job.spec.options.backups === false) continue;

@@ -6,7 +6,7 @@
  * job, a backup. What was fetched is then lost. So prefetching never delays other work, and cannot block the maps it
  * waits for. (Hadoop calls this slow start; its reducers can do both.)
  *
- * A worker with prefetching attempts gets new locations at ticks, and at once when the last map output
+ * A worker with prefetching attempts gets new locations at each survey, and at once when the last map output
  * exists.
  */
 
@@ -18,12 +18,6 @@ import type { PoolWorker, WorkerPool } from "../attempts/worker-pool.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SlowWorkers } from "./slow-workers.js";
 
-/**
- * The pause between two rounds of new locations grows by a millisecond for this many prefetching attempts. A busy
- * leader ticks 200 times per second, and could not send a message to a thousand workers each time.
- */
-const attemptsPerMs = 16;
-
 export class Prefetcher {
   readonly #registry: AttemptRegistry;
   readonly #pool: WorkerPool;
@@ -31,7 +25,6 @@ export class Prefetcher {
   readonly #slow: SlowWorkers;
   /** Whether the last task of a stage has finished during the current scheduler step. */
   hasNews = false;
-  #toldMs = Number.NEGATIVE_INFINITY;
 
   constructor(registry: AttemptRegistry, pool: WorkerPool, outbox: Outbox, slow: SlowWorkers) {
     this.#registry = registry;
@@ -75,11 +68,8 @@ export class Prefetcher {
   }
 
   /** Sends workers the locations of outputs that are new since the last time. */
-  tell(isTick: boolean, nowMs: number): void {
-    const pauseMs = Math.floor(this.#registry.prefetching.size / attemptsPerMs);
-    const isDue = isTick && nowMs - this.#toldMs >= pauseMs;
+  tell(isDue: boolean): void {
     if (!isDue && !this.hasNews) return;
-    if (isDue) this.#toldMs = nowMs;
     this.hasNews = false;
     for (const attempt of [...this.#registry.prefetching]) {
       const source = sourceOf(attempt);

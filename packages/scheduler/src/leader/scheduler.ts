@@ -45,6 +45,12 @@ export interface SchedulerOptions {
   readonly pageBytes?: number;
 }
 
+/**
+ * Surveys go through all workers or attempts, so the pause between two grows by a millisecond for this many slots. A busy
+ * leader ticks every 5 ms. If a tick took longer than that, one would precede every input, and the leader would never catch up.
+ */
+const slotsPerPauseMs = 16;
+
 export class Scheduler {
   readonly #leader: LeaderState;
   readonly #workers: WorkerEvents;
@@ -59,6 +65,7 @@ export class Scheduler {
   readonly #historyJobs: number | undefined;
   /** Set at the first tick. Until then, attempts of earlier leaders are left alone. */
   #graceEndsMs: number | undefined = undefined;
+  #surveyedMs = Number.NEGATIVE_INFINITY;
 
   /** Starts a leader. The table may have jobs; no worker is connected yet. */
   constructor({ table, epoch, historyJobs, pageBytes = pageBytesDefault }: SchedulerOptions) {
@@ -84,15 +91,13 @@ export class Scheduler {
     this.#edges.review(this.#leader.runs.values());
     lostOutputs.flush(this.#leader.nowMs);
     batch.flush(this.#leader.nowMs, outbox);
-    if (input.type === "tick") {
-      this.#leader.health.release(this.#leader.nowMs);
-      moveStrandedJobs(this.#leader);
-      this.#leader.slowWorkers.judge(this.#leader.runs.values(), this.#leader.nowMs);
-    }
-    this.#leader.prefetcher.tell(input.type === "tick", this.#leader.nowMs);
+    const pauseMs = Math.floor(this.#leader.pool.slots / slotsPerPauseMs);
+    const isSurvey = input.type === "tick" && input.nowMs - this.#surveyedMs >= pauseMs;
+    if (isSurvey) this.#survey();
+    this.#leader.prefetcher.tell(isSurvey);
     relieveStuckAttempts(this.#leader);
     this.#dispatcher.dispatch();
-    if (input.type === "tick") this.#backups.start(this.#leader.runs.values(), this.#leader.nowMs);
+    if (isSurvey) this.#backups.start(this.#leader.runs.values(), this.#leader.nowMs);
     this.#log.sendRemade();
     this.#leader.copies.flush();
     this.#departures.flush();
@@ -226,7 +231,15 @@ export class Scheduler {
     this.#leader.storageChecks.tick(runs.values(), nowMs);
     this.#leader.retryBackoff.release(nowMs);
     for (const run of runs.values()) run.sampleRates(nowMs);
-    this.#serialTimes.tick(runs.values(), this.#leader.pool, nowMs);
+  }
+
+  #survey(): void {
+    const { runs, pool, nowMs } = this.#leader;
+    this.#surveyedMs = nowMs;
+    this.#serialTimes.tick(runs.values(), pool, nowMs);
+    this.#leader.health.release(nowMs);
+    moveStrandedJobs(this.#leader);
+    this.#leader.slowWorkers.judge(runs.values(), nowMs);
   }
 
   /** Ends the grace period when all workers of the previous leader have joined, or when it has lasted long enough. */
