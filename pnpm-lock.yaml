@@ -369,9 +369,6 @@ importers:
       '@fanfold/records':
         specifier: workspace:^
         version: link:../records
-      lz4-napi:
-        specifier: ^2.10.0
-        version: 2.10.0
 
   packages/fanfold:
     dependencies:

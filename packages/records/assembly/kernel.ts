@@ -23,3 +23,4 @@ export { placesOf, sortRows } from "./sort";
 export { gather, gatheredEnd, gatherFixed, gatherLines, putGathered } from "./gather";
 export { endSource, mergeKeys, mergeSome, mergeWaiting, openSource, useMerge } from "./merge";
 export { pathsStop, scanPaths } from "./json-paths";
+export { compressLz4, decompressLz4 } from "./lz4";

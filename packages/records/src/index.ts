@@ -85,6 +85,7 @@ export {
   returnKernel,
   takeKernel,
 } from "./kernel/kernel.js";
+export { compressLz4, decompressLz4 } from "./kernel/lz4.js";
 export {
   blockBytes,
   bufferBytesMax,

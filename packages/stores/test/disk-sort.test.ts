@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../formats/test/files.js";
@@ -14,18 +15,29 @@ const lengths = fc.oneof(
     .map(([size, less]) => size + 4 - less),
 );
 
-test("values of any size come back by name and in their order, wherever the runs end", () => {
+test("values of any size come back by name and in their order, wherever the runs end and compression begins", () => {
+  const sizes = fc.constantFrom(0, 1_000, 400_000, 3_000_000, Infinity);
   const entries = fc.array(fc.tuple(fc.constantFrom("", "a", "b", "é"), lengths), {
     maxLength: 60,
     size: "max",
   });
   fc.assert(
-    fc.property(entries, fc.constantFrom(0, 1_000, 400_000, 3_000_000, Infinity), (added, keptBytes) => {
+    fc.property(entries, sizes, sizes, (added, keptBytes, plainBytes) => {
       const sort = new DiskSort<Uint8Array>(
         () => folder,
         (bytes) => bytes <= keptBytes,
+        plainBytes,
       );
-      const values = added.map(([name, length], n) => [name, Buffer.alloc(length, `${n},`)] as const);
+      // Every third value does not compress.
+      const values = added.map(
+        ([name, length], n) =>
+          [
+            name,
+            n % 3 === 0
+              ? createHash("shake128", { outputLength: length }).update(`${n}`).digest()
+              : Buffer.alloc(length, `${n},`),
+          ] as const,
+      );
       for (const [name, value] of values) sort.add(name, value);
       // All are read before any is compared, so a value that shares a reused buffer would have changed.
       const found = [...sort.entries()].flatMap(([name, own]) => own.map((value) => [name, value] as const));
@@ -34,7 +46,7 @@ test("values of any size come back by name and in their order, wherever the runs
       expect(found.map(([name]) => name)).toEqual(expected.map(([name]) => name));
       expect(found.findIndex(([, value], n) => !expected[n]![1].equals(value))).toBe(-1);
     }),
-    { numRuns: 40 },
+    { numRuns: 80 },
   );
 });
 

@@ -8,12 +8,11 @@
 
 import { closeSync, openSync, readSync } from "node:fs";
 import type { GrowingMemory } from "@fanfold/records";
-import { copyBytes, returnBytes, takeBuffer } from "@fanfold/records";
+import { copyBytes, decompressLz4, returnBytes, takeBuffer } from "@fanfold/records";
 import { looseBytes } from "./block-gatherer.js";
 import { checksumOf } from "./checksum.js";
 import { corruptSegment, readError } from "./disk-error.js";
 import { type Payload, ungrouped } from "./grouped-payload.js";
-import { lz4 } from "./lz4.js";
 import {
   type BlockHeader,
   blockHeaderBytes,
@@ -200,19 +199,13 @@ export class BlockReader {
   }
 
   #unpack(stored: Buffer, { rawBytes, records }: BlockHeader): Block {
-    const { uncompressSync } = lz4();
-    let raw: Buffer;
-    try {
-      raw = uncompressSync(stored);
-    } catch {
-      throw this.#corrupt("a block does not decompress");
-    }
+    const raw = decompressLz4(stored);
+    if (raw === undefined) throw this.#corrupt("a block does not decompress");
     if (raw.length !== rawBytes || records === 0) throw this.#corrupt("a block of the wrong size");
     return this.#placed({ bytes: raw, records });
   }
 
   #placed({ bytes, records }: Payload): Block {
-    if (this.#options.memory === undefined) return { bytes, at: 0, end: bytes.length, records };
     const at = this.#raw.reserve(bytes.length);
     copyBytes(this.#raw.bytes, at, bytes, 0, bytes.length);
     return { bytes: this.#raw.bytes, at, end: at + bytes.length, records };

@@ -6,12 +6,11 @@
  * not deterministic.
  */
 import { createHash } from "node:crypto";
-import { blockBytes, compressionRatioMin, compressionRetryBlocks } from "@fanfold/records";
+import { blockBytes, compressionRatioMin, compressionRetryBlocks, compressLz4 } from "@fanfold/records";
 import { BlockBuilder } from "./block-builder.js";
 import type { BlockGatherer } from "./block-gatherer.js";
 import { checksumOf } from "./checksum.js";
 import { FileOutput } from "./file-output.js";
-import { hasLz4, lz4 } from "./lz4.js";
 import { placeWords } from "./places-stream.js";
 import { blockHeaderBytes, codecLz4, codecStored, writeBlockHeader } from "./segment-format.js";
 import { segmentFooter } from "./segment-index.js";
@@ -240,8 +239,7 @@ export class SegmentWriter {
       this.#storeFor -= 1;
       return undefined;
     }
-    if (!hasLz4()) return undefined;
-    const compressed = lz4().compressSync(raw);
+    const compressed = compressLz4(raw);
     this.#isCompressing = compressed.length * compressionRatioMin <= raw.length;
     if (this.#isCompressing) return compressed;
     this.#storeFor = compressionRetryBlocks;

@@ -251,7 +251,7 @@ export class Collector {
     this.#single.runs.remove();
     this.#numberPairs?.release();
     this.#numberPairs = undefined;
-    if (this.#kernel !== undefined) returnKernel(this.#kernel);
+    if (this.#kernel !== undefined) returnKernel(this.#kernel, this.spills > 0);
     this.#kernel = undefined;
   }
 }

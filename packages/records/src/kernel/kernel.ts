@@ -173,6 +173,8 @@ export interface KernelCalls {
   ): number;
   mergedStates(): number;
   mergeKeys(): number;
+  compressLz4(from: number, end: number, target: number, table: number): number;
+  decompressLz4(from: number, end: number, output: number, outputEnd: number): number;
 }
 
 /** The initial size of a kernel's memory. It is enough for a task with the default `--memory`. */
@@ -316,6 +318,8 @@ const poolBytesMax = 192 * 1024 * 1024;
 const createdMax = 8;
 /** Memory never shrinks, so a kernel with more memory than this is not pooled. */
 const keptBytesMax = 1024 * 1024 * 1024;
+/** The next task may need its budget for other things. A task that fills more than this takes far longer than new pages do. */
+const filledBytesMax = 64 * 1024 * 1024;
 
 /**
  * Takes a kernel from the pool, or creates one. Returns `undefined` if kernels are turned off or unavailable.
@@ -326,11 +330,16 @@ export function takeKernel(): Kernel | undefined {
   return kept.pop() ?? new Kernel();
 }
 
-/** Returns a kernel to the pool. It must not be used afterwards. */
-export function returnKernel(kernel: Kernel): void {
+/**
+ * Returns a kernel to the pool. It must not be used afterwards.
+ *
+ * @param wasFilled whether all that was allocated has been written to, and so is resident
+ */
+export function returnKernel(kernel: Kernel, wasFilled = false): void {
   kernel.reset();
   const hasRoom = kept.length < keptMin || fitInPool([...kept, kernel]);
-  if (hasRoom && kernel.bytes.length <= keptBytesMax) kept.push(kernel);
+  const isSmall = kernel.bytes.length <= keptBytesMax && !(wasFilled && kernel.usedBytes > filledBytesMax);
+  if (hasRoom && isSmall) kept.push(kernel);
   else requestCollection();
 }
 

@@ -2,14 +2,23 @@
  * Sorts values by a name, in bounded memory and with one open file. The values of a name keep their order.
  *
  * A full buffer is appended to a temporary file as a sorted run of groups, each a name and its values. Merging holds one name
- * per run.
+ * per run. Once the file is large, the values of a group are compressed in blocks, which take the place of the values.
  *
  * Values pass through a few reused buffers, because V8 collects its whole heap after every few megabytes of new ones.
  */
 
 import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { copyBytes, decodeValueAt, ValueEncoder } from "@fanfold/records";
+import { FanfoldError } from "@fanfold/job";
+import {
+  compressLz4,
+  copyBytes,
+  decodeValueAt,
+  decompressLz4,
+  returnBytes,
+  takeBuffer,
+  ValueEncoder,
+} from "@fanfold/records";
 import { outputError } from "../os-error.js";
 import { type SpilledPart, SpillFile } from "./spill-file.js";
 
@@ -29,6 +38,11 @@ const noBytes: Buffer = Buffer.alloc(0);
 const readAheadBytes = 1024 * 1024;
 /** The most for one run. It is read for each name, in vain if the name has more values than fit. */
 const runAheadBytesMax = 64 * 1024;
+/** A smaller file, or a smaller group, is not worth the CPU time of compression. */
+const plainBytesDefault = 128 * 1024 * 1024;
+const compressedBytesLeast = 1024;
+/** Added to the length of a group whose values are compressed blocks. */
+const compressedMark = 2 ** 31;
 
 type Encoded = readonly [bytes: Buffer, start: number, end: number];
 
@@ -76,6 +90,19 @@ class ValueChunks {
     return place % chunkBytesMax;
   }
 
+  /** Returns the size of these values with their lengths. */
+  sizeOfAll(places: readonly number[]): number {
+    return places.reduce((sum, place) => sum + this.#sizeOf(place), 0);
+  }
+
+  putAll(places: readonly number[], writer: BlockWriter): void {
+    for (const place of places) writer.put(this.chunkOf(place), this.startOf(place), this.#sizeOf(place));
+  }
+
+  #sizeOf(place: number): number {
+    return lengthBytes + this.chunkOf(place).readUInt32LE(this.startOf(place));
+  }
+
   /** Drops the values, and keeps their memory for the next ones. */
   clear(): void {
     this.#chunks = this.#chunks.slice(0, this.#index + 1).filter(({ length }) => length <= chunkBytesMax);
@@ -94,6 +121,32 @@ class ValueChunks {
   }
 }
 
+/** Gathers pieces into blocks, and never divides one. */
+class BlockWriter {
+  readonly #block: Buffer;
+  readonly #take: (bytes: Buffer) => unknown;
+  #used = 0;
+
+  constructor(block: Buffer, take: (bytes: Buffer) => unknown) {
+    this.#block = block;
+    this.#take = take;
+  }
+
+  put(bytes: Buffer, from = 0, length: number = bytes.length): void {
+    if (this.#used + length > blockBytes) this.flush();
+    if (length > blockBytes) this.#take(bytes.subarray(from, from + length));
+    else {
+      copyBytes(this.#block, this.#used, bytes, from, from + length);
+      this.#used += length;
+    }
+  }
+
+  flush(): void {
+    if (this.#used > 0) this.#take(this.#block.subarray(0, this.#used));
+    this.#used = 0;
+  }
+}
+
 interface Head<T> {
   readonly group: Group<T>;
   readonly run: number;
@@ -102,9 +155,12 @@ interface Head<T> {
 export class DiskSort<T> {
   readonly #spill: SpillFile;
   readonly #keeps: (bytes: number) => boolean;
+  readonly #plainBytes: number;
   #values = new ValueChunks();
   /** The buffer for writing and reading runs, while nothing uses it. */
   #block: Buffer | undefined;
+  #plainBlock: Buffer | undefined;
+  #blocks = new ValueChunks();
   /** The places of each name's values. */
   readonly #buffered = new Map<string, number[]>();
   readonly #encoder = new ValueEncoder();
@@ -114,8 +170,14 @@ export class DiskSort<T> {
   /**
    * @param folder returns the folder for the temporary file. It is called only if the values do not fit in memory.
    * @param keeps returns whether values of this size may stay in memory
+   * @param plainBytes the size of the file from which further runs are compressed
    */
-  constructor(folder: () => string = systemFolder, keeps: (bytes: number) => boolean = () => true) {
+  constructor(
+    folder: () => string = systemFolder,
+    keeps: (bytes: number) => boolean = () => true,
+    plainBytes: number = plainBytesDefault,
+  ) {
+    this.#plainBytes = plainBytes;
     this.#spill = new SpillFile(folder);
     this.#keeps = keeps;
   }
@@ -166,42 +228,47 @@ export class DiskSort<T> {
   /** Releases the buffer and the temporary file. */
   close(): void {
     this.#buffered.clear();
-    [this.#values, this.#block] = [new ValueChunks(), undefined];
+    [this.#values, this.#blocks] = [new ValueChunks(), new ValueChunks()];
+    this.#block = this.#plainBlock = undefined;
     this.#spill.close();
   }
 
   #spillRun(): void {
     const { start } = this.#spill.append(noBytes);
     const [values, block] = [this.#values, this.#block ?? Buffer.allocUnsafe(blockBytes)];
-    let used = 0;
-    const put = (bytes: Buffer, from: number, length: number): void => {
-      if (used + length > blockBytes) {
-        this.#spill.append(block.subarray(0, used));
-        used = 0;
-      }
-      if (length > blockBytes) this.#spill.append(bytes.subarray(from, from + length));
-      else {
-        copyBytes(block, used, bytes, from, from + length);
-        used += length;
-      }
-    };
-    const sizeOf = (place: number): number =>
-      lengthBytes + values.chunkOf(place).readUInt32LE(values.startOf(place));
+    const run = new BlockWriter(block, (bytes) => this.#spill.append(bytes));
+    const isLarge = start >= this.#plainBytes;
     for (const name of [...this.#buffered.keys()].sort()) {
       const places = this.#buffered.get(name)!;
-      const head = groupHead(
-        name,
-        places.reduce((sum, place) => sum + sizeOf(place), 0),
-      );
-      put(head, 0, head.length);
-      for (const place of places) put(values.chunkOf(place), values.startOf(place), sizeOf(place));
+      const bytes = values.sizeOfAll(places);
+      if (isLarge && bytes >= compressedBytesLeast) this.#putCompressed(name, places, run);
+      else {
+        run.put(groupHead(name, bytes));
+        values.putAll(places, run);
+      }
     }
-    const last = this.#spill.append(block.subarray(0, used));
-    this.#runs.push({ start, length: last.start + last.length - start });
+    run.flush();
+    const last = this.#spill.append(noBytes);
+    this.#runs.push({ start, length: last.start - start });
     this.#block = block;
     values.clear();
     this.#buffered.clear();
     this.#bufferedBytes = 0;
+  }
+
+  /** The length of a group precedes it, so its blocks wait in chunks. */
+  #putCompressed(name: string, places: readonly number[], run: BlockWriter): void {
+    this.#plainBlock ??= Buffer.allocUnsafe(blockBytes);
+    const [values, blocks, blockPlaces] = [this.#values, this.#blocks, [] as number[]];
+    const plain = new BlockWriter(this.#plainBlock, (bytes) => {
+      const stored = compressLz4(bytes);
+      blockPlaces.push(blocks.add(stored, 0, stored.length));
+    });
+    values.putAll(places, plain);
+    plain.flush();
+    run.put(groupHead(name, compressedMark + blocks.sizeOfAll(blockPlaces)));
+    blocks.putAll(blockPlaces, run);
+    blocks.clear();
   }
 
   *#bufferedRun(): Generator<Group<T>, undefined> {
@@ -245,11 +312,15 @@ export class DiskSort<T> {
     for (let at = start; at < end; ) {
       const nameBytes = read(at, lengthBytes).readUInt32LE();
       const head = read(at + lengthBytes, nameBytes + lengthBytes);
-      const [valuesAt, bytes] = [at + lengthBytes + head.length, head.readUInt32LE(nameBytes)];
-      yield new Group(head.toString("utf8", 0, nameBytes), () =>
+      const [valuesAt, marked] = [at + lengthBytes + head.length, head.readUInt32LE(nameBytes)];
+      const bytes = marked % compressedMark;
+      const stored = (): Iterable<Encoded> =>
         bytes > share
           ? this.#spilledValues({ start: valuesAt, length: bytes })
-          : valuesIn(read(valuesAt, bytes), bytes),
+          : valuesIn(read(valuesAt, bytes), bytes);
+      yield new Group(
+        head.toString("utf8", 0, nameBytes),
+        marked === bytes ? stored : () => decompressed(stored()),
       );
       at = valuesAt + bytes;
     }
@@ -285,6 +356,19 @@ function groupHead(name: string, valueBytes: number): Buffer {
   head.write(name, lengthBytes);
   head.writeUInt32LE(valueBytes, lengthBytes + nameBytes);
   return head;
+}
+
+function* decompressed(blocks: Iterable<Encoded>): Generator<Encoded> {
+  for (const [bytes, start, end] of blocks) {
+    const plain = decompressLz4(bytes.subarray(start, end));
+    if (plain === undefined)
+      throw new FanfoldError("SEGMENT_CORRUPT", "a block of a temporary file does not decompress");
+    // The caller may decompress something else meanwhile.
+    const own = takeBuffer(Math.max(blockBytes, plain.length));
+    copyBytes(own, 0, plain, 0, plain.length);
+    yield* valuesIn(own, plain.length);
+    returnBytes(own);
+  }
 }
 
 /** Yields the values that lie whole within the first `length` bytes, and returns the end of the last. */
