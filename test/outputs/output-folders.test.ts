@@ -9,6 +9,7 @@ import { notTested } from "../oracles.js";
 
 let dir: string;
 let input: string;
+const library = new URL("../../dist/index.js", import.meta.url).href;
 const wordCount = join(jobs, "word-count.ts");
 
 beforeEach(() => {
@@ -190,6 +191,63 @@ describe.skipIf(!canMount)("a full disk", () => {
       mount -t tmpfs -o size=1m tmpfs "$dir/small"
       $FANFOLD run "${join(jobs, "sort-lines.ts")}" input.txt --temp-dir small --out out`);
     expect(status, stderr).toBe(0);
+  });
+
+  it("is foreseen by a job after its first tasks", () => {
+    mkdirSync(join(dir, "small"));
+    const lines = Array.from({ length: 60_000 }, (_, n) =>
+      createHash("sha256").update(String(n)).digest("base64"),
+    );
+    writeFileSync(input, lines.join("\n"));
+    // The third task never ends, so the disk does not fill before the advice comes.
+    writeFileSync(
+      join(dir, "job.mjs"),
+      `import { appendFileSync, statSync } from "node:fs";
+      import { defineJob, textLines } from "fanfold";
+      export default defineJob({
+        name: "stalling",
+        input: textLines(),
+        async setup() {
+          appendFileSync("begun", "x");
+          if (statSync("begun").size > 2) await new Promise(() => setInterval(() => {}, 1000));
+        },
+        map: (line, emit) => emit(line, 1),
+        reduce: (line, _, emit) => emit(line, 1),
+      });`,
+    );
+    const { stdout } = withMounts(`
+      mount -t tmpfs -o size=1m tmpfs small
+      { $FANFOLD run job.mjs input.txt --split-size 100K --workers 1 --temp-dir small --out out 2>&1 & echo $! > pid; } |
+        { grep -m 1 "^warning"; kill $(cat pid); cat > /dev/null; }`);
+    expect(stdout).toMatch(
+      /needs about [34] MiB more for temporary files, but only 1 MiB .* --temp-dir .*SETUP_PROBLEM/,
+    );
+  });
+
+  it("is foreseen by a script, unless its filter leaves few enough rows", () => {
+    mkdirSync(join(dir, "small"));
+    writeFileSync(
+      join(dir, "sort.mjs"),
+      `import { createHash } from "node:crypto";
+      import { writeFileSync } from "node:fs";
+      import { from, textLines } from ${JSON.stringify(library)};
+      writeFileSync("hashes.txt", Array.from({ length: 1e6 }, (_, n) => createHash("sha256").update(String(n)).digest("base64")).join("\\n"));
+      const firsts = process.argv[2];
+      await from("hashes.txt", textLines()).filter((line) => firsts === undefined || firsts.includes(line[0])).map((line) => ({ line }))
+        .orderBy("line").save("sorted.csv", { memoryBytes: 2 ** 23 }).catch(({ code, message }) => console.log(code === "DISK_FULL" ? code : message));`,
+    );
+    const run = (firsts: string) =>
+      withMounts(
+        `mount -t tmpfs -o size=16m tmpfs small; TMPDIR="$dir/small" "${process.execPath}" sort.mjs ${firsts}`,
+      );
+    const all = run("");
+    expect(all.stdout, all.stderr).toBe("DISK_FULL\n");
+    expect(
+      all.stderr.match(
+        /needs about [4-8]\d MiB more for temporary files, but only 1\d MiB are free.* TMPDIR/g,
+      ),
+    ).toHaveLength(1);
+    expect(run("abcdefgh")).toMatchObject({ stdout: "", stderr: "", status: 0 });
   });
 
   it("of the output is named, and ends the job at the second try", () => {

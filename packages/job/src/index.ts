@@ -96,6 +96,7 @@ export {
 } from "./definition.js";
 export { engineFeatures, forEngine } from "./engine-features.js";
 export { chainOf, describeThrown, missingModuleAdvice } from "./errors/describe-thrown.js";
+export { clearlyLacks, type DiskNeed, diskAdvice, sizeText } from "./errors/disk-advice.js";
 export {
   type ErrorCode,
   type ErrorDetails,

@@ -30,7 +30,7 @@ export { loadInlineExecutor } from "./pool/executor-code.js";
 export { startExecutorEarly } from "./pool/executor-launch.js";
 export type { PoolDependencies } from "./pool/executor-pool.js";
 export { ExecutorsAhead, executorsEnded, startProfilableExecutor } from "./pool/executor-process.js";
-export { readHostLoad, rssOf } from "./pool/host-load.js";
+export { loadOfFolder, readHostLoad, rssOf } from "./pool/host-load.js";
 export { availableCores } from "./pool/machine-share.js";
 export type { NodeLog } from "./ports.js";
 export { recordText } from "./record-trace.js";

@@ -6,7 +6,9 @@
 
 import {
   checkWarnings,
+  clearlyLacks,
   collectWarnings,
+  diskAdvice,
   FanfoldError,
   isIgnored,
   type MapContext,
@@ -18,7 +20,7 @@ import {
   withoutQuery,
 } from "@fanfold/job";
 import { withoutSite } from "@fanfold/planner";
-import type { MemoryBudget, RecordPosition } from "@fanfold/records";
+import { diskOf, type MemoryBudget, type RecordPosition } from "@fanfold/records";
 import type { AttemptProgress } from "../attempt-settings.js";
 import { budgetOf } from "../attempt-settings.js";
 import { columnCheck } from "../checks/column-check.js";
@@ -144,6 +146,7 @@ export class Attempt implements RunningTask {
   readonly #written: Pick<AttemptOutputs, "named">;
   #takeWarnings: () => readonly Warning[] = () => [];
   #feed: Feed | undefined;
+  #judgedSpills = 0;
 
   constructor(options: Options, ports: AttemptPorts, late: LateCalls) {
     const { program, sampleRecordsMax, skipBadRecords: max = 0, stage, taskIndex: task } = options;
@@ -388,10 +391,23 @@ export class Attempt implements RunningTask {
     for (const emitter of this.#emitters) emitter.close();
   }
 
+  /** A script reads all of an input in one task, and has no leader that could compare it with the disk. */
+  #adviseOnDisk({ bytesIn, bytesTotal = 0 }: Pick<AttemptProgress, "bytesIn" | "bytesTotal">): void {
+    const { spills = 0, spilledBytes = 0 } = this.exchanges ?? {};
+    // Only just after a spill are all rows that were read on the disk.
+    if (spills <= this.#judgedSpills || bytesIn === 0 || bytesTotal <= bytesIn) return;
+    const neededBytes = (spilledBytes * (bytesTotal - bytesIn)) / bytesIn;
+    const need = { neededBytes, freeBytes: diskOf(this.workDir).freeBytes ?? Infinity };
+    this.#judgedSpills = clearlyLacks(need) ? Infinity : spills;
+    if (clearlyLacks(need))
+      warnJob(diskAdvice(need, "Free some space, or choose another folder with TMPDIR."));
+  }
+
   #progress(): AttemptProgress {
     const feed = this.#feed!;
     const isMap = this.#options.program.kind === "map";
     const [read, { passedShare }] = [feed.progress(), this.flow];
+    if (this.#options.isGuest && isMap) this.#adviseOnDisk(read);
     return {
       ...read,
       recordsIn: Math.round(read.recordsIn * passedShare),

@@ -1,3 +1,3 @@
 /** Loaded when a cluster starts, so that a script without one does not compile them. */
 export { Coordinator } from "@fanfold/coordinator";
-export { loadInlineExecutor, WorkerDaemon } from "@fanfold/worker";
+export { loadInlineExecutor, loadOfFolder, WorkerDaemon } from "@fanfold/worker";

@@ -136,7 +136,7 @@ export class LocalCluster {
       };
       const worker = new daemons.WorkerDaemon(
         { name: "local", ...processes, coordinators, token, dataDir, isAlone: true },
-        { log, surroundings, startExecutor },
+        { log, surroundings, startExecutor, hostLoad: () => daemons.loadOfFolder(dataDir) },
       );
       await worker.start();
       return new LocalCluster(coordinator, worker, { dataDir, token, surroundings });

@@ -1,6 +1,6 @@
 /** Says how much room a script needs on a full disk, and how to choose another. */
 import { tmpdir } from "node:os";
-import type { FanfoldError } from "@fanfold/job";
+import { type FanfoldError, sizeText } from "@fanfold/job";
 import { isWithin } from "@fanfold/stores";
 
 /** Returns the sentences that a script adds to `DISK_FULL`. `dir` is the run's temporary folder. */
@@ -13,8 +13,4 @@ export function fullDiskAdvice({ details }: FanfoldError, dir: string): string {
   return isTemporary
     ? `${room} The temporary files are in ${tmpdir()}. Free some space, or choose another folder with TMPDIR.`
     : room;
-}
-
-function sizeText(bytes: number): string {
-  return bytes < 2 ** 30 ? `${Math.ceil(bytes / 2 ** 20)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
 }

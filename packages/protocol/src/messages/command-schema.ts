@@ -76,7 +76,14 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     atMs,
     failures: s.list(failed),
   }),
-  diskRanShort: s.record<Kind<"diskRanShort">>({ type: s.literal("diskRanShort"), jobId, atMs }),
+  diskRanShort: s.record<Kind<"diskRanShort">>({
+    type: s.literal("diskRanShort"),
+    jobId,
+    atMs,
+    need: s.optional(
+      s.record<NonNullable<Kind<"diskRanShort">["need"]>>({ neededBytes: s.whole, freeBytes: s.whole }),
+    ),
+  }),
   outputsLost: s.record<Kind<"outputsLost">>({
     type: s.literal("outputsLost"),
     jobId,

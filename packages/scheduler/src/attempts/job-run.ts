@@ -90,6 +90,7 @@ export class JobRun {
   /** Since when another release could serve the job better. */
   strandedSinceMs: number | undefined = undefined;
   isMoveProposed = false;
+  isDiskAdviceProposed = false;
   /**
    * The number of `outputsFound` commands that are proposed but not yet decided. No task starts meanwhile.
    */

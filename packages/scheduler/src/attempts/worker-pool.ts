@@ -41,6 +41,8 @@ export class PoolWorker implements Taker {
   /** The health that the worker reported in its last heartbeat. */
   problem: string | undefined = undefined;
   isDefective = false;
+  /** The room in its data folder, if it has reported that. */
+  freeBytes: number | undefined = undefined;
   readonly hangs: WorkerHangs = new WorkerHangs();
   /** The worker has been told that it may leave. */
   isReleased = false;

@@ -12,6 +12,7 @@ import type {
   WorkerJoined,
 } from "../messages/scheduler-input.js";
 import { isShortOfDisk } from "../table/spare-stages.js";
+import { unmetDiskNeed } from "./disk-need.js";
 import { withInputSize } from "./input-size.js";
 import type { LeaderState } from "./leader-state.js";
 import { loggedExit } from "./repeated-exits.js";
@@ -179,7 +180,7 @@ export class WorkerEvents {
     worker.hangs.note(heartbeat, nowMs);
     for (const jobId of heartbeat.hangingJobs ?? []) runs.get(jobId)?.hungOn.add(workerId);
     if (isDiskFull) this.#makeRoom(workerId);
-    else if (heartbeat.freeBytes !== undefined) this.#dropSpareStages(workerId, heartbeat.freeBytes);
+    else if (heartbeat.freeBytes !== undefined) this.#noteRoom(worker, heartbeat.freeBytes);
     this.#leader.health.noteProblem(worker, nowMs);
     if (isDefective) this.#leader.backgroundWork.workerLost(workerId, runs.values(), nowMs);
     for (const { attempt: id, metrics, isStuck } of progress) {
@@ -239,6 +240,18 @@ export class WorkerEvents {
       // Heartbeats may never show the full disk, because a failed attempt's files are removed at once.
       if (error.code === "DISK_FULL" && error.details?.["use"] !== "output") this.#makeRoom(workerId);
       this.#leader.batch.addFailure({ attempt: id, workerId, kind: report.type, error });
+    }
+  }
+
+  #noteRoom(worker: PoolWorker, freeBytes: number): void {
+    const { runs, outbox, nowMs: atMs } = this.#leader;
+    worker.freeBytes = freeBytes;
+    this.#dropSpareStages(worker.workerId, freeBytes);
+    for (const run of runs.values()) {
+      const need = run.isDiskAdviceProposed ? undefined : unmetDiskNeed(run, this.#leader, freeBytes);
+      if (need === undefined) continue;
+      run.isDiskAdviceProposed = true;
+      outbox.propose({ type: "diskRanShort", jobId: run.job.id, atMs, need });
     }
   }
 

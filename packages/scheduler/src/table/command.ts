@@ -3,7 +3,7 @@
  * has the same effect on all replicas: it carries the time of its proposal, and nothing in it depends on a replica. A
  * command about a job that is unknown or over is legal and changes nothing.
  */
-import type { Basis, ErrorReport, Split, StoredWarning } from "@fanfold/job";
+import type { Basis, DiskNeed, ErrorReport, Split, StoredWarning } from "@fanfold/job";
 import type { AccessChange } from "./access-list.js";
 import type { JobSource, JobSpec } from "./job-spec.js";
 import type { NoticesChanged } from "./notice-box.js";
@@ -127,6 +127,8 @@ export interface OutputsLost extends JobCommand {
 /** The disk of a worker with outputs of this job is short, so the job drops those that no unfinished stage reads. */
 export interface DiskRanShort extends JobCommand {
   readonly type: "diskRanShort";
+  /** Set if all workers together lack the room for its remaining map tasks. The job then gets advice. */
+  readonly need?: DiskNeed;
 }
 
 /**

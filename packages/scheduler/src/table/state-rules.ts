@@ -1,6 +1,6 @@
 /** Applies the commands that change the state of one unfinished job. */
 
-import { idleLoadWarnings, refusalOf } from "@fanfold/job";
+import { diskAdvice, idleLoadWarnings, refusalOf } from "@fanfold/job";
 import { counterNamesMax, keepMsDefault, tasksPerStageMax } from "../limits.js";
 import type {
   Command,
@@ -37,6 +37,9 @@ export type JobCommand = Exclude<
   | { type: "noticesChanged" }
 >;
 
+const diskRemedy =
+  "Free some space, choose another folder with --temp-dir (for a worker, --data-dir), or add workers to a cluster.";
+
 /** Applies a command to an unfinished job. `states.md` has the transitions as a table. */
 export function applyToJob(job: JobRecord, command: JobCommand, events: TableEvent[]): void {
   switch (command.type) {
@@ -51,6 +54,7 @@ export function applyToJob(job: JobRecord, command: JobCommand, events: TableEve
       break;
     case "diskRanShort":
       dropSpareStages(job, events);
+      if (command.need !== undefined) job.warnings.add(diskAdvice(command.need, diskRemedy));
       break;
     case "outputsFound":
       findOutputs(job, command, events);

@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import type { HostLoad } from "@fanfold/protocol";
+import { diskOf } from "@fanfold/records";
 import { availableCores, memoryShare } from "./machine-share.js";
 
 /**
@@ -19,6 +20,14 @@ export function readHostLoad(executorPids: readonly number[]): HostLoad {
     load1: loadavg()[0] ?? 0,
     cores: availableCores(),
   };
+}
+
+/** Returns the load for an embedded worker, of which the scheduler needs only the room in its folder. */
+export function loadOfFolder(dir: string): HostLoad {
+  const { bytes, freeBytes = 0 } = diskOf(dir);
+  // Network file systems may report more than a heartbeat can carry.
+  const isKnown = bytes !== undefined && Number.isSafeInteger(bytes);
+  return { ...readHostLoad([]), ...(isKnown && { disk: { bytes, freeBytes } }) };
 }
 
 /**

@@ -1,0 +1,27 @@
+/** Tells a run early that its temporary files will not fit. It judges by what the run has written, so filters and aggregations count. */
+import type { Warning } from "../warning-list.js";
+
+/** The rest of an input may give fewer rows than its start. */
+const clearFactor = 1.5;
+
+/** The bytes that a run has yet to write, and the room for them. */
+export interface DiskNeed {
+  readonly neededBytes: number;
+  readonly freeBytes: number;
+}
+
+export function clearlyLacks({ neededBytes, freeBytes }: DiskNeed): boolean {
+  return neededBytes > clearFactor * freeBytes;
+}
+
+export function diskAdvice({ neededBytes, freeBytes }: DiskNeed, remedy: string): Warning {
+  return {
+    code: "SETUP_PROBLEM",
+    topic: "temporary disk",
+    text: `if the rest of the input is like its start, this run needs about ${sizeText(neededBytes)} more for temporary files, but only ${sizeText(freeBytes)} are free. ${remedy}`,
+  };
+}
+
+export function sizeText(bytes: number): string {
+  return bytes < 2 ** 30 ? `${Math.ceil(bytes / 2 ** 20)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+}
