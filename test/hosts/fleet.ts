@@ -1,6 +1,7 @@
 /** A fleet on hosts of its own, over TLS: coordinators, workers, and a host for people. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import type { JobSummary } from "fanfold";
 import { FanfoldProcess, fanfold, jobs, tempFolder } from "../harness/fanfold-process.js";
 import type { ClusterView } from "../harness/replicas.js";
@@ -175,9 +176,9 @@ export class Fleet {
       .flatMap((event) => (event.type === type ? [event.text] : []));
   }
 
-  /** Asks until the only job is as told. */
-  async job(isSo: (job: JobSummary) => boolean, of?: readonly string[]): Promise<JobSummary> {
-    for (;;) {
+  /** Asks until the only job is as told. A pause between the questions leaves the cores to a long job. */
+  async job(isSo: (job: JobSummary) => boolean, of?: readonly string[], pauseMs = 0): Promise<JobSummary> {
+    for (; ; await setTimeout(pauseMs)) {
       const host = this.network.host(desk);
       const listed = await host.run(["jobs", "--json", ...this.at(of)]);
       const [first] = listed.exitCode === 0 ? (JSON.parse(listed.stdout) as readonly JobSummary[]) : [];
