@@ -1,4 +1,5 @@
 /** `pnpm bench rehearsal`: the control of very large sorts, without their data. Results go to standard output. */
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -23,6 +24,13 @@ const fleets = flags.workers.split(",").map((text) => whole("--workers", text));
 const [slots, seed] = [whole("--slots", flags.slots), whole("--seed", flags.seed)];
 const bytesPerMs = 1_000 * positive("--speed", flags.speed);
 if (sizes.length !== fleets.length) refuse("--terabytes and --workers take lists of the same length");
+
+// Without a limit, V8 lets garbage grow to twice the live heap of all nodes, which says nothing about the leader.
+const heapLimit = "--max-old-space-size=1400";
+if (!process.execArgv.includes(heapLimit)) {
+  const args = [...process.execArgv, heapLimit, ...process.argv.slice(1)];
+  process.exit(spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 1);
+}
 
 const mebibyte = 2 ** 20;
 const [memoryBytesMax, messageBytesMax] = [2_048 * mebibyte, 8 * mebibyte];

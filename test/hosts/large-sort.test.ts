@@ -62,12 +62,12 @@ describe.skipIf(hostsProblem !== undefined || !areAllWanted)("a sort on hosts of
       `${statSync(input).size} bytes in ${Math.round((performance.now() - startMs) / 1_000)} s; tasks: ${tasks}`,
     );
 
-    const files = `read_parquet('${out}/part-*', filename = true, file_row_number = true)`;
+    const files = `read_parquet('${out}/result/*.parquet', filename = true, file_row_number = true)`;
     expect(duckdb(`SELECT ${digest("letters")} FROM ${files}`)).toEqual(
       duckdb(`SELECT ${digest("length(note)")} FROM '${input}'`),
     );
     const inversions = `SELECT count(*) FILTER (before >= key) FROM (SELECT key, lag(key) OVER (ORDER BY file, file_row_number) AS before
-      FROM (SELECT "at"::BIGINT * ${rows} + id::BIGINT AS key, regexp_extract(filename, 'part-([^/]*)$', 1) AS file, file_row_number FROM ${files}))`;
+      FROM (SELECT "at"::BIGINT * ${rows} + id::BIGINT AS key, regexp_extract(filename, '([^/]*)$', 1) AS file, file_row_number FROM ${files}))`;
     expect(duckdb(inversions)).toEqual([0]);
   });
 });

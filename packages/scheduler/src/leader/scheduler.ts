@@ -65,7 +65,7 @@ export class Scheduler {
   readonly #historyJobs: number | undefined;
   /** Set at the first tick. Until then, attempts of earlier leaders are left alone. */
   #graceEndsMs: number | undefined = undefined;
-  #surveyedMs = Number.NEGATIVE_INFINITY;
+  #nextSurveyMs = Number.NEGATIVE_INFINITY;
 
   /** Starts a leader. The table may have jobs; no worker is connected yet. */
   constructor({ table, epoch, historyJobs, pageBytes = pageBytesDefault }: SchedulerOptions) {
@@ -91,8 +91,7 @@ export class Scheduler {
     this.#edges.review(this.#leader.runs.values());
     lostOutputs.flush(this.#leader.nowMs);
     batch.flush(this.#leader.nowMs, outbox);
-    const pauseMs = Math.floor(this.#leader.pool.slots / slotsPerPauseMs);
-    const isSurvey = input.type === "tick" && input.nowMs - this.#surveyedMs >= pauseMs;
+    const isSurvey = input.type === "tick" && input.nowMs >= this.#nextSurveyMs;
     if (isSurvey) this.#survey();
     this.#leader.prefetcher.tell(isSurvey);
     relieveStuckAttempts(this.#leader);
@@ -235,7 +234,7 @@ export class Scheduler {
 
   #survey(): void {
     const { runs, pool, nowMs } = this.#leader;
-    this.#surveyedMs = nowMs;
+    this.#nextSurveyMs = nowMs + Math.floor(pool.slots / slotsPerPauseMs);
     this.#serialTimes.tick(runs.values(), pool, nowMs);
     this.#leader.health.release(nowMs);
     moveStrandedJobs(this.#leader);
