@@ -199,7 +199,7 @@ describe.skipIf(!canMount)("a full disk", () => {
       createHash("sha256").update(String(n)).digest("base64"),
     );
     writeFileSync(input, lines.join("\n"));
-    // The third task never ends, so the disk does not fill before the advice comes.
+    // The sixth task never ends, so the disk does not fill before the advice comes.
     writeFileSync(
       join(dir, "job.mjs"),
       `import { appendFileSync, statSync } from "node:fs";
@@ -209,7 +209,7 @@ describe.skipIf(!canMount)("a full disk", () => {
         input: textLines(),
         async setup() {
           appendFileSync("begun", "x");
-          if (statSync("begun").size > 2) await new Promise(() => setInterval(() => {}, 1000));
+          if (statSync("begun").size > 5) await new Promise(() => setInterval(() => {}, 1000));
         },
         map: (line, emit) => emit(line, 1),
         reduce: (line, _, emit) => emit(line, 1),
@@ -224,7 +224,7 @@ describe.skipIf(!canMount)("a full disk", () => {
     );
   });
 
-  it("is foreseen by a script, unless its filter leaves few enough rows", () => {
+  it("is foreseen by a script, unless its filter keeps only the start", () => {
     mkdirSync(join(dir, "small"));
     writeFileSync(
       join(dir, "sort.mjs"),
@@ -232,22 +232,22 @@ describe.skipIf(!canMount)("a full disk", () => {
       import { writeFileSync } from "node:fs";
       import { from, textLines } from ${JSON.stringify(library)};
       writeFileSync("hashes.txt", Array.from({ length: 1e6 }, (_, n) => createHash("sha256").update(String(n)).digest("base64")).join("\\n"));
-      const firsts = process.argv[2];
-      await from("hashes.txt", textLines()).filter((line) => firsts === undefined || firsts.includes(line[0])).map((line) => ({ line }))
+      let left = Number(process.argv[2]);
+      await from("hashes.txt", textLines()).filter(() => left-- > 0).map((line) => ({ line }))
         .orderBy("line").save("sorted.csv", { memoryBytes: 2 ** 23 }).catch(({ code, message }) => console.log(code === "DISK_FULL" ? code : message));`,
     );
-    const run = (firsts: string) =>
+    const run = (kept: number) =>
       withMounts(
-        `mount -t tmpfs -o size=16m tmpfs small; TMPDIR="$dir/small" "${process.execPath}" sort.mjs ${firsts}`,
+        `mount -t tmpfs -o size=16m tmpfs small; TMPDIR="$dir/small" "${process.execPath}" sort.mjs ${kept}`,
       );
-    const all = run("");
+    const all = run(1e6);
     expect(all.stdout, all.stderr).toBe("DISK_FULL\n");
     expect(
       all.stderr.match(
-        /needs about [4-8]\d MiB more for temporary files, but only 1\d MiB are free.* TMPDIR/g,
+        /needs about [3-8]\d MiB more for temporary files, but only 1?\d MiB are free.* TMPDIR/g,
       ),
     ).toHaveLength(1);
-    expect(run("abcdefgh")).toMatchObject({ stdout: "", stderr: "", status: 0 });
+    expect(run(60_000)).toMatchObject({ stdout: "", stderr: "", status: 0 });
   });
 
   it("of the output is named, and ends the job at the second try", () => {

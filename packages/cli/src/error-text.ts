@@ -105,7 +105,7 @@ function roomText({ diskBytes, neededBytes }: FanfoldError["details"]): string {
   if (typeof diskBytes !== "number") return "";
   const size = `It has ${bytesText(diskBytes)}`;
   return typeof neededBytes === "number"
-    ? `${size}, and this job needs about ${bytesText(neededBytes)} there. `
+    ? `${size}, and this job needs about ${bytesText(neededBytes)} there, or more. `
     : `${size}. `;
 }
 

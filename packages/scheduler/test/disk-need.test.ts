@@ -5,12 +5,15 @@ import { spec } from "./specs.js";
 
 const mebibyte = 2 ** 20;
 
-/** Two workers with a slot each have finished `done` of 104 map tasks, which write `bytesOut` each. */
-function begun(bytesOut: number, done = 2, driver = new Driver()): Driver {
+/** Two workers with a slot each have finished `done` of 126 map tasks, which write `bytesOut` each. */
+function begun(bytesOut: number, done = 24): Driver {
+  const driver = new Driver();
   for (const workerId of ["w1", "w2"]) driver.join(workerId);
-  driver.submit(spec(104, 2));
-  for (const task of driver.running().slice(0, done))
-    driver.finish(task, { segment: dataOf(task), metrics: { bytesOut } });
+  driver.submit(spec(126, 2));
+  for (let count = 0; count < done; count += 1) {
+    const [task] = driver.running();
+    driver.finish(task!, { segment: dataOf(task!), metrics: { bytesOut } });
+  }
   return driver;
 }
 
@@ -40,6 +43,7 @@ it.each([
   ["a worker has not reported its room", begun(mebibyte), { w1: 1 }],
   ["the tasks keep few rows", begun(1024), { w1: 1, w2: 1 }],
   ["only one task has finished", begun(mebibyte, 1), { w1: 1, w2: 1 }],
+  ["a filter may keep only the start of the input", begun(mebibyte, 4), { w1: 20, w2: 30 }],
 ])("gives no advice if %s", (_, driver, freeMiB) => {
   expect(adviceAfter(driver, freeMiB)).toEqual([]);
 });

@@ -33,7 +33,7 @@ export async function explain(
 }
 
 /** Less fits on any disk. */
-const temporaryBytesShown = 2 ** 28;
+const temporaryBytesShown = 2 ** 26;
 
 /** Formats the plan: a line per stage, with its steps below. A loop shows its first round. */
 export function planText(plan: JobExplanation): string {

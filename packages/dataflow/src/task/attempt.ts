@@ -391,23 +391,24 @@ export class Attempt implements RunningTask {
     for (const emitter of this.#emitters) emitter.close();
   }
 
-  /** A script reads all of an input in one task, and has no leader that could compare it with the disk. */
+  /** The leader judges by finished tasks, but a script, or a job on one gzip file, reads all in one task. */
   #adviseOnDisk({ bytesIn, bytesTotal = 0 }: Pick<AttemptProgress, "bytesIn" | "bytesTotal">): void {
     const { spills = 0, spilledBytes = 0 } = this.exchanges ?? {};
     // Only just after a spill are all rows that were read on the disk.
     if (spills <= this.#judgedSpills || bytesIn === 0 || bytesTotal <= bytesIn) return;
     const neededBytes = (spilledBytes * (bytesTotal - bytesIn)) / bytesIn;
     const need = { neededBytes, freeBytes: diskOf(this.workDir).freeBytes ?? Infinity };
-    this.#judgedSpills = clearlyLacks(need) ? Infinity : spills;
-    if (clearlyLacks(need))
-      warnJob(diskAdvice(need, "Free some space, or choose another folder with TMPDIR."));
+    const lacks = clearlyLacks(need, spilledBytes);
+    this.#judgedSpills = lacks ? Infinity : spills;
+    const option = this.#options.isGuest ? "TMPDIR" : "--temp-dir (for a worker, --data-dir)";
+    if (lacks) warnJob(diskAdvice(need, `Free some space, or choose another folder with ${option}.`));
   }
 
   #progress(): AttemptProgress {
     const feed = this.#feed!;
     const isMap = this.#options.program.kind === "map";
     const [read, { passedShare }] = [feed.progress(), this.flow];
-    if (this.#options.isGuest && isMap) this.#adviseOnDisk(read);
+    if (isMap) this.#adviseOnDisk(read);
     return {
       ...read,
       recordsIn: Math.round(read.recordsIn * passedShare),

@@ -3,6 +3,8 @@ import type { Warning } from "../warning-list.js";
 
 /** The rest of an input may give fewer rows than its start. */
 const clearFactor = 1.5;
+/** A filter may keep only the first day of a log. So a run must have used this share of its room before it is judged. */
+const writtenShareLeast = 1 / 4;
 
 /** The bytes that a run has yet to write, and the room for them. */
 export interface DiskNeed {
@@ -10,8 +12,11 @@ export interface DiskNeed {
   readonly freeBytes: number;
 }
 
-export function clearlyLacks({ neededBytes, freeBytes }: DiskNeed): boolean {
-  return neededBytes > clearFactor * freeBytes;
+/** @param writtenBytes the bytes from which the need was extrapolated */
+export function clearlyLacks({ neededBytes, freeBytes }: DiskNeed, writtenBytes: number): boolean {
+  return (
+    neededBytes > clearFactor * freeBytes && writtenBytes >= writtenShareLeast * (writtenBytes + freeBytes)
+  );
 }
 
 export function diskAdvice({ neededBytes, freeBytes }: DiskNeed, remedy: string): Warning {

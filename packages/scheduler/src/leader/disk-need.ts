@@ -13,16 +13,16 @@ export function unmetDiskNeed(
   { pool, table }: LeaderState,
   reportedBytes: number,
 ): DiskNeed | undefined {
-  const neededBytes = bytesToCome(run);
+  const [neededBytes, writtenBytes] = [bytesToCome(run), shuffledBytes(run.job)];
   // If all lack room together, one has no more than its share. So most heartbeats need no sum.
-  if (!clearlyLacks({ neededBytes, freeBytes: reportedBytes * pool.size })) return undefined;
+  if (!clearlyLacks({ neededBytes, freeBytes: reportedBytes * pool.size }, writtenBytes)) return undefined;
   // Workers that share a disk count it twice, which can only prevent the advice.
   let freeBytes = 0;
   for (const worker of pool.all()) freeBytes += worker.freeBytes ?? Number.POSITIVE_INFINITY;
   let freedBytes = 0;
   for (const job of table.jobs())
     if (job !== run.job && (!job.isFinished || job.isKept)) freedBytes += shuffledBytes(job);
-  return clearlyLacks({ neededBytes, freeBytes: freeBytes + freedBytes })
+  return clearlyLacks({ neededBytes, freeBytes: freeBytes + freedBytes }, writtenBytes)
     ? { neededBytes, freeBytes }
     : undefined;
 }
