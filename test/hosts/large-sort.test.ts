@@ -2,7 +2,6 @@
 import { execFileSync } from "node:child_process";
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import type { JobSummary } from "fanfold";
 import { afterEach, describe, expect, it } from "vitest";
 import { closeNetworks, Fleet } from "./fleet.js";
 import { areAllWanted, hostsProblem } from "./host-network.js";
@@ -56,7 +55,7 @@ describe.skipIf(hostsProblem !== undefined || !areAllWanted)("a sort on hosts of
     fleet.process(await fleet.leader()).child.kill("SIGKILL");
     const { exitCode, stdout, stderr } = await submitted.finished;
     expect(exitCode, stderr).toBe(0);
-    const { stages } = JSON.parse(stdout) as JobSummary;
+    const { stages } = JSON.parse(stdout) as { stages: { tasks: number; remadeOutputs: number }[] };
     const tasks = stages.map(({ tasks, remadeOutputs }) => `${tasks} (${remadeOutputs} remade)`).join(", ");
     console.log(
       `${statSync(input).size} bytes in ${Math.round((performance.now() - startMs) / 1_000)} s; tasks: ${tasks}`,

@@ -7,7 +7,7 @@ const mebibyte = 1024 * 1024;
 function task(count: number, use: (kernel: Kernel) => void): Kernel[] {
   const kernels = Array.from({ length: count }, () => takeKernel()!);
   kernels.forEach(use);
-  kernels.forEach(returnKernel);
+  kernels.forEach((kernel) => void returnKernel(kernel));
   return kernels;
 }
 
@@ -23,4 +23,15 @@ test("the pool does not keep many kernels that occupy much memory", () => {
     kernel.bytes.fill(1, at, at + bytes);
   });
   expect(task(12, () => undefined).filter((kernel) => large.includes(kernel)).length).toBeLessThan(3);
+});
+
+test.each([
+  [70, true, false],
+  [70, false, true],
+  [10, true, true],
+])("a kernel of %i MiB, filled: %s, is pooled: %s", (size, wasFilled, isPooled) => {
+  const [kernel] = Array.from({ length: 13 }, () => takeKernel()!).slice(-1);
+  kernel!.allocate(size * mebibyte);
+  returnKernel(kernel!, wasFilled);
+  expect(takeKernel() === kernel).toBe(isPooled);
 });
