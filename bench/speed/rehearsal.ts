@@ -26,7 +26,7 @@ const bytesPerMs = 1_000 * positive("--speed", flags.speed);
 if (sizes.length !== fleets.length) refuse("--terabytes and --workers take lists of the same length");
 
 // Without a limit, V8 lets garbage grow to twice the live heap of all nodes, which says nothing about the leader.
-const heapLimit = "--max-old-space-size=1400";
+const heapLimit = "--max-old-space-size=900";
 if (!process.execArgv.includes(heapLimit)) {
   const args = [...process.execArgv, heapLimit, ...process.argv.slice(1)];
   process.exit(spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 1);

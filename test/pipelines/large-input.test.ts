@@ -124,8 +124,8 @@ it("a log in the order of its times is sorted into even files", async () => {
 
 it.each([
   { gibibytes: 4, splits: 125, partitions: 32 },
-  { gibibytes: 10, splits: 128, partitions: 80 },
-  { gibibytes: 1_024, splits: 8_192, partitions: 8_192 },
+  { gibibytes: 10, splits: 160, partitions: 80 },
+  { gibibytes: 1_024, splits: 16_384, partitions: 4_096 },
   { gibibytes: 8_192, splits: 32_768, partitions: 16_384 },
 ])("a sparse file of $gibibytes GiB has $splits splits", async ({ gibibytes, splits, partitions }) => {
   truncateSync(at("events.jsonl"), gibibytes * 2 ** 30);

@@ -204,8 +204,8 @@ describe("how files are cut", () => {
       [512 * mebibyte, 16],
       [512 * mebibyte + 1, 16],
       [4096 * mebibyte, 125],
-      [10 * 1024 * mebibyte, 128],
-      [1024 * 1024 * mebibyte, 8_192],
+      [10 * 1024 * mebibyte, 160],
+      [1024 * 1024 * mebibyte, 16_384],
       [8 * 1024 * 1024 * mebibyte, 32_768],
     ] as const;
     for (const [bytes, count] of cases) {
@@ -222,7 +222,7 @@ describe("how files are cut", () => {
       [2112 * mebibyte, 64],
       [5120 * mebibyte, 64],
       [8192 * mebibyte, 98],
-      [1024 * 1024 * mebibyte, 8_192],
+      [1024 * 1024 * mebibyte, 12_484],
     ] as const;
     for (const [bytes, count] of cases) {
       const inputs = [sparse("cut.txt", bytes)];

@@ -211,7 +211,8 @@ export class Collector {
     if (single.count > 0) single.spill();
     const { records, spilledBytes: bytes } = single.runs;
     const paths = single.runs.take();
-    this.#release();
+    // A script's next task merges. An executor's next one would fill new memory before the old one is collected.
+    this.#release(true);
     return { paths, records, bytes };
   }
 
@@ -247,11 +248,11 @@ export class Collector {
     removeSegment(this.#segmentPath);
   }
 
-  #release(): void {
+  #release(dropsMemory = false): void {
     this.#single.runs.remove();
     this.#numberPairs?.release();
     this.#numberPairs = undefined;
-    if (this.#kernel !== undefined) returnKernel(this.#kernel, this.spills > 0);
+    if (this.#kernel !== undefined) returnKernel(this.#kernel, dropsMemory);
     this.#kernel = undefined;
   }
 }

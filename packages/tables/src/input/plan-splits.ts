@@ -81,8 +81,8 @@ const numbersSplitBytesMost = 84 * mebibyte;
 const numbersSplitsAimedAt = 64;
 /** A large input keeps this many splits while they grow to `largeSplitBytes`. */
 const largeSplitsLeast = 128;
-/** As in Spark. A task of this size takes seconds, so a lost or slow one costs little. */
-const largeSplitBytes = 128 * mebibyte;
+/** The rows of this much CSV still fit the default buffer of a shuffle. A sort whose map tasks spill takes a quarter more CPU time. */
+const largeSplitBytes = 64 * mebibyte;
 /** Splits grow further to keep their number below this, which is four rounds of tasks on 8,000 slots. */
 const largeSplitsMost = 32_768;
 /** Small files are combined, but not into fewer than this many splits. */
