@@ -25,11 +25,17 @@ const [slots, seed] = [whole("--slots", flags.slots), whole("--seed", flags.seed
 const bytesPerMs = 1_000 * positive("--speed", flags.speed);
 if (sizes.length !== fleets.length) refuse("--terabytes and --workers take lists of the same length");
 
-// Without a limit, V8 lets garbage grow to twice the live heap of all nodes, which says nothing about the leader.
+// Each rehearsal gets a new process, because memory is hardly ever given back. Without a limit, V8 lets garbage grow to
+// twice the live heap of all nodes, which says nothing about the leader.
 const heapLimit = "--max-old-space-size=900";
 if (!process.execArgv.includes(heapLimit)) {
   const args = [...process.execArgv, heapLimit, ...process.argv.slice(1)];
-  process.exit(spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 1);
+  const runs = sizes.map((size, index) =>
+    spawnSync(process.execPath, [...args, `--terabytes=${size}`, `--workers=${fleets[index]}`], {
+      stdio: "inherit",
+    }),
+  );
+  process.exit(runs.every(({ status }) => status === 0) ? 0 : 1);
 }
 
 const mebibyte = 2 ** 20;
@@ -37,7 +43,6 @@ const [memoryBytesMax, messageBytesMax] = [2_048 * mebibyte, 8 * mebibyte];
 
 interface Measured extends RehearsalResult {
   readonly title: string;
-  readonly memoryBytes: number;
   readonly largest: readonly [type: string, bytes: number];
 }
 
@@ -56,8 +61,7 @@ async function measure(terabytes: number, workers: number): Promise<Measured> {
     });
     const bySize = [...result.largestBytes].sort(([, a], [, b]) => b - a);
     for (const [type, bytes] of bySize) onProgress(`largest ${type}: ${bytes} bytes`);
-    const memoryBytes = process.resourceUsage().maxRSS * 1_024;
-    return { ...result, title: `${terabytes} TB, ${workers} workers`, memoryBytes, largest: bySize[0]! };
+    return { ...result, title: `${terabytes} TB, ${workers} workers`, largest: bySize[0]! };
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }

@@ -27,6 +27,11 @@ export class SimulatedDisk {
     this.#chance = chance;
   }
 
+  /** The size of the synced files. */
+  get bytes(): number {
+    return [...this.#names.values()].reduce((sum, { durable }) => sum + durable.size, 0);
+  }
+
   /**
    * Simulates a power failure. A rename is atomic, and changes of names survive in order or not at all, as on
    * a journalled file system.
@@ -131,6 +136,10 @@ class Contents {
     if (size < this.#size) this.#bytes.fill(0, size, this.#size);
     if (bytes !== undefined) this.#bytes.set(bytes, position);
     this.#size = size;
+  }
+
+  get size(): number {
+    return this.#size;
   }
 
   copy(): Contents {

@@ -6,6 +6,7 @@
  * during the maps, and again while it sends the order to publish. All are replaced after a while.
  */
 import { join } from "node:path";
+import { memoryUsage } from "node:process";
 import { Coordinator, type CoordinatorInside, type NodeLog } from "@fanfold/coordinator";
 import { isPage, type WorkerToCoordinator } from "@fanfold/protocol";
 import { isFinalState, type JobSummary, type SchedulerInput } from "@fanfold/scheduler";
@@ -62,6 +63,8 @@ export interface RehearsalResult {
   /** The size of the largest message of each type. */
   readonly largestBytes: ReadonlyMap<string, number>;
   readonly servedBytes: number;
+  /** The largest size of this process without the files of the simulated disks, sampled every virtual second. */
+  readonly memoryBytes: number;
   /** The workers that a leader gave up, or whose lease ended, while they ran. */
   readonly takenForLost: readonly string[];
 }
@@ -101,6 +104,8 @@ class Rehearsal {
     { kind: "reduce", share: 0.3, strike: () => this.#killWorkers() },
   ];
   #leader: Replica | undefined;
+  readonly #disks = new Set<SimulatedDisk>();
+  #memoryBytes = 0;
   #terms = 0;
   #leaderCpuMs = 0;
   #longestStepMs = 0;
@@ -140,6 +145,7 @@ class Rehearsal {
       longestStepMs: this.#longestStepMs,
       largestBytes: this.#meter.largestBytes,
       servedBytes: this.#meter.servedBytes,
+      memoryBytes: this.#memoryBytes,
       takenForLost: [...this.#takenForLost],
     };
   }
@@ -156,6 +162,7 @@ class Rehearsal {
     const process = new MeteredProcess(onStep, place, world, this.#network);
     const known = replica.process === undefined && { peers };
     replica.process = process;
+    this.#disks.add(disk);
     const ignore = (): void => undefined;
     const info: NodeLog["info"] = (_fields, message) => {
       if (message !== "leading") return;
@@ -288,6 +295,8 @@ class Rehearsal {
   }
 
   #see(job: JobSummary): void {
+    const fileBytes = [...this.#disks].reduce((sum, { bytes }) => sum + bytes, 0);
+    this.#memoryBytes = Math.max(this.#memoryBytes, memoryUsage.rss() - fileBytes);
     if (isFinalState(job.state)) this.#ended = job;
     const text = [job.state, ...job.stages.map(({ kind, done, tasks }) => `${kind} ${done}/${tasks}`)].join(
       ", ",
