@@ -250,6 +250,23 @@ describe.skipIf(!canMount)("a full disk", () => {
     expect(run(60_000)).toMatchObject({ stdout: "", stderr: "", status: 0 });
   });
 
+  it("is foreseen at the first spill if no step can drop rows", () => {
+    mkdirSync(join(dir, "small"));
+    writeFileSync(
+      join(dir, "sort.mjs"),
+      `import { createHash } from "node:crypto";
+      import { writeFileSync } from "node:fs";
+      import { from, textLines } from ${JSON.stringify(library)};
+      writeFileSync("hashes.txt", Array.from({ length: 2e6 }, (_, n) => createHash("sha256").update(String(n)).digest("base64")).join("\\n"));
+      await from("hashes.txt", textLines()).map((line) => ({ line })).orderBy("line")
+        .save("sorted.csv", { memoryBytes: 2 ** 23, onWarning: console.log }).catch(() => {});`,
+    );
+    const { stdout } = withMounts(
+      `mount -t tmpfs -o size=48m tmpfs small; TMPDIR="$dir/small" "${process.execPath}" sort.mjs`,
+    );
+    expect(Number(/but only (\d+) MiB are free/.exec(stdout)?.[1]), stdout).toBeGreaterThan(38);
+  });
+
   it("of the output is named, and ends the job at the second try", () => {
     const { stdout, stderr } = small("--out small/sorted");
     expect(stderr).toMatch(

@@ -131,6 +131,8 @@ export interface StageSteps {
   readonly repeats?: readonly number[];
   /** Set for a sort's sample that calls the stage's functions for at most a tenth of the rows, however few there are. */
   readonly sparesCalls?: true;
+  /** Set if the stage reads an input, and no step or join filter before its shuffles can drop rows. */
+  readonly keepsRows?: true;
   /** Set to preview a stage: it then writes only this many rows of `head`. */
   readonly shows?: number;
   /** For a preview: the step whose rows are written, if it is not the stage's first step (`head`). */

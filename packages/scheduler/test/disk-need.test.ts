@@ -1,15 +1,14 @@
 import { expect, it } from "vitest";
-import { Driver } from "./driver.js";
+import { Driver, splits } from "./driver.js";
 import { dataOf } from "./plans.js";
-import { spec } from "./specs.js";
+import { spec, withStage } from "./specs.js";
 
 const mebibyte = 2 ** 20;
 
 /** Two workers with a slot each have finished `done` of 126 map tasks, which write `bytesOut` each. */
-function begun(bytesOut: number, done = 24): Driver {
-  const driver = new Driver();
+function begun(bytesOut: number, done = 24, job = spec(126, 2), driver = new Driver()): Driver {
   for (const workerId of ["w1", "w2"]) driver.join(workerId);
-  driver.submit(spec(126, 2));
+  driver.submit(job);
   for (let count = 0; count < done; count += 1) {
     const [task] = driver.running();
     driver.finish(task!, { segment: dataOf(task!), metrics: { bytesOut } });
@@ -46,6 +45,32 @@ it.each([
   ["a filter may keep only the start of the input", begun(mebibyte, 4), { w1: 20, w2: 30 }],
 ])("gives no advice if %s", (_, driver, freeMiB) => {
   expect(adviceAfter(driver, freeMiB)).toEqual([]);
+});
+
+const keeping = withStage(spec(126, 2), 0, {
+  steps: { head: 0, exchanges: [{ of: 0, by: 1 }], outputs: [], values: [], keepsRows: true },
+});
+
+it("advises after two tasks if no step can drop rows", () => {
+  expect(adviceAfter(begun(mebibyte, 2, keeping), { w1: 20, w2: 30 })).toEqual([
+    expect.stringMatching(/about 122 MiB more .* only 50 MiB are free/),
+  ]);
+});
+
+it("does not take small splits for as large as those that ran first", () => {
+  const uneven = splits(126).map((split, index) => ({
+    ...split,
+    ranges: split.ranges.map((range) => ({ ...range, start: 0, end: index < 2 ? 100 * mebibyte : mebibyte })),
+  }));
+  const driver = begun(0, 0, keeping, new Driver({ list: () => ({ splits: uneven }) }));
+  for (let large = 0; large < 2; )
+    for (const task of driver.running()) {
+      if (task.attempt.task < 2) large += 1;
+      const bytesOut = uneven[task.attempt.task]!.ranges[0]!.end / 2;
+      driver.finish(task, { segment: dataOf(task), metrics: { bytesOut } });
+    }
+  expect(adviceAfter(driver, { w1: 50, w2: 50 })).toEqual([]);
+  expect(adviceAfter(driver, { w1: 5, w2: 5 })).toEqual([expect.stringMatching(/about [56]\d MiB more/)]);
 });
 
 it("counts the room that another job will free", () => {

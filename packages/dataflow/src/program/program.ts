@@ -278,6 +278,8 @@ export interface MapProgram extends ProgramParts<MapChain> {
   readonly kind: "map";
   readonly reader: InputSpec;
   readonly scan?: ScanRequest;
+  /** Set if no step drops rows before the shuffle. */
+  readonly keepsRows?: boolean | undefined;
   /** Set if later rounds of a loop may read the same records. It identifies the input and the scan. */
   readonly loopScan?: string | undefined;
   /**

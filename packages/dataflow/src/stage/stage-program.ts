@@ -96,6 +96,7 @@ export function programOfStage(
       ...parts,
       kind: "map",
       reader,
+      keepsRows: stage.keepsRows,
       scan: { ...scanOf(stage), isLimited: feedsOnlyLimits(work, place) },
       loopScan:
         isInLoop && nestedFormats.includes(reader.kind) && !isSwitchedOff("loop-inputs")

@@ -392,13 +392,14 @@ export class Attempt implements RunningTask {
   }
 
   /** The leader judges by finished tasks, but a script, or a job on one gzip file, reads all in one task. */
-  #adviseOnDisk({ bytesIn, bytesTotal = 0 }: Pick<AttemptProgress, "bytesIn" | "bytesTotal">): void {
+  #adviseOnDisk(read: Pick<AttemptProgress, "bytesIn" | "bytesTotal">, keepsRows = false): void {
+    const { bytesIn, bytesTotal = 0 } = read;
     const { spills = 0, spilledBytes = 0 } = this.exchanges ?? {};
     // Only just after a spill are all rows that were read on the disk.
     if (spills <= this.#judgedSpills || bytesIn === 0 || bytesTotal <= bytesIn) return;
     const neededBytes = (spilledBytes * (bytesTotal - bytesIn)) / bytesIn;
     const need = { neededBytes, freeBytes: diskOf(this.workDir).freeBytes ?? Infinity };
-    const lacks = clearlyLacks(need, spilledBytes);
+    const lacks = clearlyLacks(need, { writtenBytes: spilledBytes, keepsRows });
     this.#judgedSpills = lacks ? Infinity : spills;
     const option = this.#options.isGuest ? "TMPDIR" : "--temp-dir (for a worker, --data-dir)";
     if (lacks) warnJob(diskAdvice(need, `Free some space, or choose another folder with ${option}.`));
@@ -406,9 +407,10 @@ export class Attempt implements RunningTask {
 
   #progress(): AttemptProgress {
     const feed = this.#feed!;
-    const isMap = this.#options.program.kind === "map";
+    const { program } = this.#options;
+    const isMap = program.kind === "map";
     const [read, { passedShare }] = [feed.progress(), this.flow];
-    if (isMap) this.#adviseOnDisk(read);
+    if (isMap) this.#adviseOnDisk(read, program.keepsRows);
     return {
       ...read,
       recordsIn: Math.round(read.recordsIn * passedShare),

@@ -3,7 +3,7 @@ import type { Warning } from "../warning-list.js";
 
 /** The rest of an input may give fewer rows than its start. */
 const clearFactor = 1.5;
-/** A filter may keep only the first day of a log. So a run must have used this share of its room before it is judged. */
+/** A filter may keep only the first day of a log. So a run that can drop rows must have used this share of its room before it is judged. */
 const writtenShareLeast = 1 / 4;
 
 /** The bytes that a run has yet to write, and the room for them. */
@@ -12,11 +12,15 @@ export interface DiskNeed {
   readonly freeBytes: number;
 }
 
-/** @param writtenBytes the bytes from which the need was extrapolated */
-export function clearlyLacks({ neededBytes, freeBytes }: DiskNeed, writtenBytes: number): boolean {
-  return (
-    neededBytes > clearFactor * freeBytes && writtenBytes >= writtenShareLeast * (writtenBytes + freeBytes)
-  );
+/** The work from which a need was extrapolated. */
+interface DiskUse {
+  readonly writtenBytes: number;
+  readonly keepsRows: boolean;
+}
+
+export function clearlyLacks(need: DiskNeed, { writtenBytes, keepsRows }: DiskUse): boolean {
+  const isTelling = keepsRows || writtenBytes >= writtenShareLeast * (writtenBytes + need.freeBytes);
+  return isTelling && need.neededBytes > clearFactor * need.freeBytes;
 }
 
 export function diskAdvice({ neededBytes, freeBytes }: DiskNeed, remedy: string): Warning {

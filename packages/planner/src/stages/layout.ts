@@ -127,6 +127,16 @@ export class Layout {
     return this.#stepsAt(id).flatMap(functionsOf);
   }
 
+  /** Whether the stage shuffles every record of an input, so that its start tells how much the rest will write. */
+  keepsRows({ isStored, within, exchanges }: Draft): boolean {
+    const keeps = (id: number): boolean => {
+      const { type } = this.#graph.steps[id]!;
+      return this.needs[id]!.type === "source" || (type !== "filter" && rowByRow.includes(type));
+    };
+    const isShuffled = exchanges.length > 0 && exchanges.every(({ awaits }) => awaits === undefined);
+    return !isStored && isShuffled && within.every(keeps);
+  }
+
   /** The steps that read the stage's shuffles count too, because it calls their key functions. */
   callsCostly({ within, exchanges }: Draft): boolean {
     const called = [...within, ...exchanges.flatMap(({ by }) => by ?? [])];

@@ -231,6 +231,7 @@ class StageList {
       ...(!isStored && paths.has(head) ? { paths: paths.get(head)! } : {}),
       ...(!isStored && early.has(head) ? { early: early.get(head)! } : {}),
       ...(!isStored && where.has(head) ? { where: where.get(head)! } : {}),
+      ...(this.#layout.keepsRows(draft) && { keepsRows: true }),
       exchanges: exchanges.map(
         ({ partitions: _all, spread: _spread, unless: _unless, awaits: _awaits, ...exchange }) => ({
           ...exchange,
@@ -283,7 +284,7 @@ function sampleOf(
   sparesCalls: boolean,
 ): Stage {
   const { id, input } = stage;
-  const { compares: _compares, ...steps } = stage.steps!;
+  const { compares: _compares, keepsRows: _keepsRows, ...steps } = stage.steps!;
   // Stored and repartitioned rows keep their order, so their first partitions are no random sample, unless they are groups.
   const readsAll = steps.isStored ? kindOf(head).aggregators === undefined : head.type === "repartition";
   const sampled: StageInput =

@@ -97,6 +97,7 @@ const dispensable: readonly string[] = [
   "combines",
   "coalesces",
   "sparesCalls",
+  "keepsRows",
   "outputEffects",
 ];
 

@@ -229,6 +229,7 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
   lends: optional(list(whole)),
   repeats: optional(list(whole)),
   sparesCalls: optional(literalTrue),
+  keepsRows: optional(literalTrue),
   shows: optional(whole),
   shown: optional(whole),
 });
