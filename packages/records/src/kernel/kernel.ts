@@ -307,6 +307,8 @@ export class PlainMemory implements GrowingMemory {
 /** The pool of kernels. New memory would cost a page fault for every page. */
 const kept: Kernel[] = [];
 let createdKernels = 0;
+/** The task that drops a kernel still refers to it, so the next task asks for another collection. */
+let hasDropped = false;
 /** The pool always keeps this many kernels. */
 const keptMin = 2;
 /**
@@ -326,7 +328,8 @@ const filledBytesMax = 64 * 1024 * 1024;
  */
 export function takeKernel(): Kernel | undefined {
   if (!areKernelsOn()) return undefined;
-  if (kept.length === 0 && ++createdKernels > createdMax) requestCollection();
+  if ((kept.length === 0 && ++createdKernels > createdMax) || hasDropped) requestCollection();
+  hasDropped = false;
   return kept.pop() ?? new Kernel();
 }
 
@@ -340,7 +343,10 @@ export function returnKernel(kernel: Kernel, wasFilled = false): void {
   const hasRoom = kept.length < keptMin || fitInPool([...kept, kernel]);
   const isSmall = kernel.bytes.length <= keptBytesMax && !(wasFilled && kernel.usedBytes > filledBytesMax);
   if (hasRoom && isSmall) kept.push(kernel);
-  else requestCollection();
+  else {
+    hasDropped = true;
+    requestCollection();
+  }
 }
 
 /**
