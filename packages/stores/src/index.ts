@@ -72,7 +72,7 @@ export {
   pendingName,
   uncountedNames,
 } from "./manifest.js";
-export { manifestChunkBytes, manifestText } from "./manifest-text.js";
+export { manifestChunkBytes, manifestHeadIn, manifestText } from "./manifest-text.js";
 export {
   attachedBytes,
   attachedReader,

@@ -6,7 +6,8 @@ import type { Committer, Destination } from "../output/committer.js";
 import { prepareDestination, publicationError, siteOf } from "../output/destination.js";
 import type { AfterStep, PublishRequest } from "../output/publish-request.js";
 import type { ShortManifest } from "../output/short-manifest.js";
-import { forgetDecision, isAppend, receiptOf } from "../output/updates/decided-commit.js";
+import { isAppend } from "../output/updates/commit-rules.js";
+import { forgetDecision, receiptOf } from "../output/updates/decided-commit.js";
 import { checkNotOvertaken } from "../output/updates/overtaken-job.js";
 import { committerOf } from "./known-tables.js";
 

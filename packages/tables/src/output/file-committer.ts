@@ -1,5 +1,4 @@
 /** Commits plain files: as a new output, or as an update of an existing one. */
-import { isSwitchedOff } from "@fanfold/job";
 import { isInStore, manifestName, markOf, outputStoreOf, pendingName } from "@fanfold/stores";
 import type { OutputMark } from "../input/file-load.js";
 import type { Committer, Destination } from "./committer.js";
@@ -13,12 +12,11 @@ import { removeAbandoned } from "./updates/abandoned-jobs.js";
 export async function publicationOf(
   request: PublishRequest,
   afterStep: AfterStep,
-  hasView = false,
 ): Promise<Pick<Publication, "prepare" | "commit" | "newFiles"> & { readonly site?: OutputSite }> {
   if (!isInStore(request.out)) return new Publication(request, afterStep);
   const { store, key } = await outputStoreOf(request.out);
   const { ObjectPublication } = await import("./objects/object-publication.js");
-  return new ObjectPublication(store, key, request, afterStep, hasView);
+  return new ObjectPublication(store, key, request, afterStep);
 }
 
 export function fileCommitter(destination: Destination): Committer {
@@ -26,7 +24,7 @@ export function fileCommitter(destination: Destination): Committer {
     request: PublishRequest,
     afterStep: AfterStep,
   ): Promise<Pick<Publication, "prepare" | "commit">> => {
-    const publication = await publicationOf(request, afterStep, !isSwitchedOff("commit-reads"));
+    const publication = await publicationOf(request, afterStep);
     if (destination.mode === undefined) return publication;
     const { TableUpdate } = await import("./updates/table-update.js");
     return new TableUpdate(

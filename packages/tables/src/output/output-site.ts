@@ -9,16 +9,30 @@
  * | remove a file | a rename into a gate (`disk/gates.ts`) | a removal on the condition of the version, if the store has one |
  */
 
-import type { InputFiles, ManifestFile, Note } from "@fanfold/stores";
+import type { InputFiles, ManifestFile, ManifestHead, Note } from "@fanfold/stores";
 import type { NeededCall } from "./disk/needed-calls.js";
 import type { TargetOptions } from "./disk/output-target.js";
 import type { ShortManifest } from "./short-manifest.js";
 
+/** Only a store gives more than `head`, which is undefined if the file is no manifest. */
+export interface FoundManifest {
+  readonly head?: ManifestHead | undefined;
+  readonly version?: string;
+  readonly bytes?: number;
+  readonly modifiedMs?: number;
+}
+
+/** The files that were found at a time, by name. */
+export interface Seen {
+  readonly atMs: number;
+  readonly found: Readonly<Record<string, FoundManifest | undefined>>;
+}
+
 /**
- * A condition that is checked before each change, so that a worker that was frozen notices that its job has
- * ended meanwhile.
+ * The precondition of a change, by which a worker that was frozen notices that its job has ended meanwhile. `seen` is a
+ * state in which it held. A store makes the change conditional on the versions in it, and asks again only if it is old.
  */
-export type Condition = () => Promise<boolean>;
+export type Condition = (() => Promise<boolean>) & { readonly seen?: Seen | undefined };
 
 /** The staging of the jobs that write the output. */
 export interface SiteStaging {
@@ -66,8 +80,8 @@ export interface OutputSite {
   readonly files: InputFiles;
   readonly staging: SiteStaging;
   readonly lock: SiteLock;
-  /** Ends the reuse of answers (`objects/commit-view.ts`), after a wait or after work through another site. */
-  forget?(): void;
+  /** A store downloads a long manifest only if its version differs from the `known` one. */
+  findManifest(name: string, known?: FoundManifest): Promise<FoundManifest | undefined>;
   /** Whether nothing of the job is left. It is cheaper than removing what is not there. */
   isClearOf?(jobId: string): Promise<boolean>;
   /** Fails if a new output may not be published here. @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE` */

@@ -1,7 +1,7 @@
 /** Shortens a manifest for the log, the job table and clients, which must not grow with the number of folders. */
 import { createHash, type Hash } from "node:crypto";
 import { basename, dirname, extname } from "node:path";
-import type { Manifest, ManifestFile, ManifestPart } from "@fanfold/stores";
+import type { InputFiles, Manifest, ManifestFile, ManifestHead, ManifestPart } from "@fanfold/stores";
 import { isValueFolder } from "@fanfold/stores";
 import { manifestOf, type PublishRequest } from "./publish-request.js";
 
@@ -83,6 +83,16 @@ class Tables {
       sha256: hash.digest("hex"),
     }));
   }
+}
+
+/** Yields the parts of a manifest whose head has been read. The head of a short one is all of it, and that of a long one has no files. */
+export async function* partsOf(
+  files: InputFiles,
+  name: string,
+  head: ManifestHead | undefined,
+): AsyncGenerator<ManifestPart> {
+  if ((head as ManifestPart | undefined)?.files?.length) yield head!;
+  else yield* files.parts(name);
 }
 
 export async function* filesOf(parts: AsyncIterable<ManifestPart>): AsyncGenerator<ManifestFile> {

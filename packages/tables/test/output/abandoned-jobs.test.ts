@@ -5,14 +5,10 @@ import { currentStoreRun, inStoreRun } from "@fanfold/stores";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { discardDestination, type PublishRequest, prepareDestination } from "../../src/index.js";
 import { cleanUp, removeAbandoned } from "../../src/output/updates/abandoned-jobs.js";
-import {
-  decisionOf,
-  forgetDecision,
-  isOnlyOutput,
-  noteDecision,
-} from "../../src/output/updates/decided-commit.js";
+import { isOnlyOutput } from "../../src/output/updates/commit-rules.js";
+import { lockHolder } from "../../src/output/updates/commit-state.js";
+import { decisionOf, forgetDecision, noteDecision } from "../../src/output/updates/decided-commit.js";
 import { disownJob, isOwnerGone, machineId, ownJob } from "../../src/output/updates/job-owner.js";
-import { lockHolder } from "../../src/output/updates/output-lock.js";
 import { checkNotOvertaken } from "../../src/output/updates/overtaken-job.js";
 import { discardAt, isBelow, removeUncounted } from "../../src/output/updates/pending-update.js";
 import {
@@ -209,15 +205,6 @@ describe.each(places)("a decision to commit %s", (_, newOut) => {
     });
     await forgetDecision(site, "a");
     expect(await site.staging.note("a", "decision")).toBeUndefined();
-  });
-
-  test("is left by a script for a replacement, but not for an append", async () => {
-    const site = await siteWith(newOut(), "a");
-    await site.staging.setOwner("a", liveOwner);
-    await noteDecision(site, requestOf(site.out, "a", { mode: "append" }));
-    expect(await decisionOf(site, "a")).toBeUndefined();
-    await noteDecision(site, requestOf(site.out, "a", { mode: "replace-partitions" }));
-    expect(await decisionOf(site, "a")).toMatchObject({ mode: "replace-partitions" });
   });
 
   test("does not count if a crash has left it empty", async () => {

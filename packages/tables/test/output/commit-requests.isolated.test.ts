@@ -12,7 +12,7 @@ import { bytesOf, jobOf } from "./written-tables.js";
 const s3 = await SimulatedS3.start();
 afterAll(() => s3.close());
 useS3Access({ endpoint: s3.url, region: "us-east-1", accessKeyId: "dummy", secretAccessKey: "dummy" });
-// Answers are reused only for a short time, so the counts would otherwise depend on the machine.
+// A state stands for a check only for a short time, so the counts would otherwise depend on the machine.
 vi.useFakeTimers({ toFake: ["Date"] });
 afterAll(() => void vi.useRealTimers().unstubAllEnvs());
 
@@ -46,14 +46,14 @@ async function namesLeft(): Promise<string[]> {
 
 test("a new output, its replacement and an append make exactly these requests", async () => {
   const once = { BEGIN: 1, PART: 1, PARTS: 1, COMPLETE: 1, DELETES: 1 };
-  expect(await save(1)).toEqual({ GET: 21, LIST: 6, HEAD: 9, DELETE: 4, PUT: 10, ...once });
-  expect(await save(1, { force: true })).toEqual({ GET: 36, LIST: 7, HEAD: 14, DELETE: 5, PUT: 10, ...once });
+  expect(await save(1)).toEqual({ GET: 24, LIST: 6, HEAD: 9, DELETE: 4, PUT: 10, ...once });
+  expect(await save(1, { force: true })).toEqual({ GET: 43, LIST: 7, HEAD: 13, DELETE: 5, PUT: 10, ...once });
   expect(await save(1, { mode: "append" })).toEqual({
-    GET: 33,
+    GET: 34,
     LIST: 3,
     DELETE: 5,
     PUT: 10,
-    HEAD: 11,
+    HEAD: 10,
     ...once,
   });
 });

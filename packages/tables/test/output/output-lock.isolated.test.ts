@@ -8,8 +8,10 @@ import {
   publish,
 } from "../../src/index.js";
 import type { OutputSite } from "../../src/output/output-site.js";
+import { mayAnnounce as isTurn } from "../../src/output/updates/commit-rules.js";
+import { type Holder, lockHolder } from "../../src/output/updates/commit-state.js";
 import { decisionOf } from "../../src/output/updates/decided-commit.js";
-import { type Holder, lockHolder, OutputLock, releaseLock } from "../../src/output/updates/output-lock.js";
+import { OutputLock, releaseLock } from "../../src/output/updates/output-lock.js";
 import { nightlyJob, rowsIn } from "../table-updates.js";
 import { pauses } from "./pauses.js";
 import {
@@ -35,8 +37,9 @@ const lockOf = (site: OutputSite, jobId: string, options: Partial<PublishRequest
 /** Returns undefined only if the job was not allowed to act. */
 async function take(...job: Parameters<typeof lockOf>): Promise<Holder | undefined> {
   let taken: Holder | undefined;
-  await lockOf(...job).during(async (holder) => {
-    taken = { ...holder };
+  await lockOf(...job).during(async ({ lock }) => {
+    taken = lock;
+    return undefined;
   });
   return taken;
 }
@@ -113,6 +116,7 @@ describe.each(places)("the lock of an output %s", (_, newOut) => {
     await lockOf(site, "a", { mode: "append" }).during(async () => {
       await site.staging.remove("a");
       await put(site.out, { new: "", _PENDING: { jobId: "a", mode: "append", files: listing("new") } });
+      return undefined;
     });
     expect(entriesOf(site.out)).toEqual([]);
   });
@@ -134,6 +138,7 @@ describe.each(places)("the lock of an output %s", (_, newOut) => {
     await lockOf(site, "a").during(async () => {
       await site.lock.swap("b", '{"jobId":"b"}', await site.lock.read());
       vi.advanceTimersByTime(10_000);
+      return undefined;
     });
     expect((await site.lock.read())?.text).toBe('{"jobId":"b"}');
   });
@@ -155,7 +160,7 @@ describe.each(places)("the lock of an output %s", (_, newOut) => {
 
   test("lets only its holder announce, and not over the unfinished work of another job", async () => {
     const site = await twoJobs();
-    const mayAnnounce = (jobId: string) => lockOf(site, jobId).mayAnnounce();
+    const mayAnnounce = async (jobId: string) => isTurn(await lockOf(site, jobId).observer.look(), jobId);
     expect(await mayAnnounce("a")).toBe(false);
     await take(site, "a");
     expect([await mayAnnounce("a"), await mayAnnounce("b")]).toEqual([true, false]);
@@ -198,7 +203,7 @@ describe.each(places)("the lock of an output %s", (_, newOut) => {
     await put(site.out, { file: "old" });
     await site.removeFiles(["file"], async () => {
       if ((await holderOf(site)) === "b") return false;
-      await lockOf(site, "b").during(() => put(site.out, { file: "new" }));
+      await lockOf(site, "b").during(async () => void (await put(site.out, { file: "new" })));
       return true;
     });
     expect(await textAt(site.out, "file")).toBe("new");
@@ -330,14 +335,6 @@ describe.each(places)("taking over an output %s", (_, newOut) => {
       expect(await rowsIn(out)).toEqual(rows);
     },
   );
-
-  test("ignores the decision that 0.8.0 has noted for the append of a process", async () => {
-    const site = await siteWith(newOut(), "a");
-    await take(site, "a", { mode: "append", hasSinks: true });
-    expect(await decisionOf(site, "a")).toBeDefined();
-    await site.staging.setOwner("a", "1 another-host");
-    expect(await decisionOf(site, "a")).toBeUndefined();
-  });
 
   test("undoes the append of a script, so that its rerun adds the rows once", async () => {
     const frozen = await frozenAppend("add the files", true);

@@ -13,6 +13,7 @@ import { LoadedFiles } from "../../src/input/loaded-files.js";
 import { fileCommitter } from "../../src/output/file-committer.js";
 import type { NewFiles } from "../../src/output/output-site.js";
 import { recordSkippedFiles } from "../../src/output/skipped-files.js";
+import { CommitObserver } from "../../src/output/updates/commit-state.js";
 import { TableChange, tableOf } from "../../src/output/updates/table-change.js";
 import { nightlyJob, rowsIn } from "../table-updates.js";
 import {
@@ -50,10 +51,12 @@ async function changeOf(
   if (old !== undefined) await put(out, { _SUCCESS: { jobId: "old", ...head, files: entries(old) } });
   for (const { name } of entries(old ?? [])) if (name.includes("=")) await put(out, { [name]: "row" });
   const files: NewFiles = { list: () => paced(entries(added)), prepare: vi.fn(), moveIn: always };
+  const site = await siteWith(out);
   return TableChange.of(
-    await siteWith(out),
+    site,
     requestOf(out, "new", { mode: "append", ...options }),
     files,
+    await new CommitObserver(site, "new").look(),
     interrupted,
   );
 }

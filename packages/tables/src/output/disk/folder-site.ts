@@ -42,6 +42,7 @@ export function folderSite(out: string): OutputSite {
       remove: (jobId) => inTurns(stagingRemoval(out, jobId)),
     },
     lock: lockIn(out),
+    findManifest: async (name) => ({ head: await filesOnDisk(out).head(name) }),
     checkTarget: (options) => inTurns(checkTarget(out, options)),
     checkCalls: (calls) => checkCalls(out, calls),
     async writeManifest(jobId, name, text, holds) {

@@ -119,7 +119,9 @@ export class Publication {
   }
 
   async #underLock(act: () => Promise<void>): Promise<void> {
-    await new OutputLock(await siteOf(this.#request.out), this.#request).during(act);
+    await new OutputLock(await siteOf(this.#request.out), this.#request).during(() =>
+      act().then(() => undefined),
+    );
   }
 
   #unlock(): void {

@@ -18,7 +18,7 @@ import {
 } from "@fanfold/stores";
 import { lockName } from "../disk/earlier-output.js";
 import type { WinningFile, WinningTask } from "../publish-request.js";
-import { lockHolder } from "../updates/output-lock.js";
+import { lockHolder } from "../updates/commit-state.js";
 
 import {
   below,

@@ -22,6 +22,7 @@ import {
   type InputFiles,
   includesJob,
   isMissing,
+  type ManifestHead,
   type ManifestPart,
   manifestChunkBytes,
   manifestName,
@@ -31,7 +32,6 @@ import {
   type ObjectStore,
   obeysConditions,
   pendingName,
-  removeObjects,
   together,
   type Upload,
   type UploadedPart,
@@ -44,12 +44,12 @@ import { settlePending } from "../pending-folder.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "../publish-request.js";
 import { manifestFileOf, recordsFileOf, type Winner, winnersOf } from "../published-names.js";
 import { type StagedTables, withSharedSchemas } from "../shared-schema.js";
-import { filesOf, type ShortManifest, shortManifest, wholeManifest } from "../short-manifest.js";
-import { isOnlyOutput } from "../updates/decided-commit.js";
+import { filesOf, partsOf, type ShortManifest, shortManifest, wholeManifest } from "../short-manifest.js";
+import { isOnlyOutput, mayAnnounce } from "../updates/commit-rules.js";
+import type { CommitObserver, CommitState } from "../updates/commit-state.js";
 import { lockTriesMax, OutputLock, releaseLock } from "../updates/output-lock.js";
-import { CommitView } from "./commit-view.js";
 import { checkReplaceableObjects, replacedNames } from "./earlier-objects.js";
-import { removePending, replaceManifest, writeText } from "./object-manifest.js";
+import { removeBelow, replaceManifest, unlessRecent, writeText } from "./object-manifest.js";
 import {
   below,
   listReader,
@@ -74,10 +74,11 @@ const expired =
 const knownPartsMax = 2;
 
 export class ObjectPublication {
+  /** An update must use it too, so that the store is probed only once. */
   readonly site: OutputSite;
   readonly #store: ObjectStore;
-  /** Bypasses the view, for the requests that run beside its questions. */
-  readonly #direct: ObjectStore;
+  readonly #lock: OutputLock;
+  readonly #observer: CommitObserver;
   readonly #key: string;
   readonly #files: InputFiles;
   readonly #request: PublishRequest;
@@ -88,18 +89,12 @@ export class ObjectPublication {
   #knownPlan: readonly ManifestPart[] | undefined;
   #probe: Promise<unknown> | undefined;
 
-  /** `key` is the key of `request.out`. With `hasView`, the caller must ask about the output only through `site`. */
-  constructor(
-    store: ObjectStore,
-    key: string,
-    request: PublishRequest,
-    afterStep: AfterStep,
-    hasView = false,
-  ) {
-    const view = hasView ? new CommitView(store, key, request.jobId) : undefined;
-    this.#direct = store;
-    this.#store = view?.store ?? store;
-    this.site = { ...storeSite(request.out, this.#store, key), ...(view && { forget: () => view.forget() }) };
+  /** `key` is the key of `request.out`. */
+  constructor(store: ObjectStore, key: string, request: PublishRequest, afterStep: AfterStep) {
+    this.#store = store;
+    this.site = storeSite(request.out, store, key);
+    this.#lock = new OutputLock(this.site, request);
+    this.#observer = this.#lock.observer;
     this.#key = key;
     this.#files = filesInStore(this.#store, key);
     this.#request = request;
@@ -116,22 +111,21 @@ export class ObjectPublication {
       ]);
       // If the commit has begun, return its manifest. Preparing again is impossible, because completed uploads
       // no longer exist.
-      const begun = hasEarlier ? await this.#begunManifest() : undefined;
+      const state = hasEarlier ? await this.#observer.look() : undefined;
+      const begun = state && (await this.#begunManifest(state));
       if (begun !== undefined) return begun;
       const manifest = await this.#writePlan(tables);
       // Fail before another output commits.
-      if (hasEarlier && !isOnlyOutput(this.#request)) await this.#checkOrder(this.#plannedUploads());
+      if (state && !isOnlyOutput(this.#request)) await this.#checkOrder(this.#plannedUploads(), state);
       return manifest;
     } catch (error) {
       // Another worker may have begun the commit meanwhile.
-      this.site.forget?.();
-      return (await this.#begunManifest()) ?? Promise.reject(error);
+      return (await this.#begunManifest(await this.#observer.look())) ?? Promise.reject(error);
     }
   }
 
-  /** Looks at `_PENDING` first, because it is removed only after `_SUCCESS` is written. */
-  async #begunManifest(): Promise<ShortManifest | undefined> {
-    return (await this.#ownManifest(pendingName)) ?? this.#ownManifest(manifestName);
+  async #begunManifest({ pending, manifest }: CommitState): Promise<ShortManifest | undefined> {
+    return (await this.#ownManifest(pendingName, pending)) ?? this.#ownManifest(manifestName, manifest);
   }
 
   /** Returns the job's files for an update of an existing table. */
@@ -139,10 +133,13 @@ export class ObjectPublication {
     let moved: { readonly isChosen: ((name: string) => boolean) | undefined } | undefined;
     return {
       prepare: async () => this.#writePlan(await this.#uploadedTables()),
-      open: async () => void (await Promise.allSettled([this.#planParts().next(), this.#readAhead()])),
+      open: async () => {
+        this.#beginProbe();
+        await Promise.allSettled([this.#planParts().next()]);
+      },
       list: () => filesOf(this.#plannedManifest()),
       moveIn: async (holds, isChosen) => {
-        const isMoved = await whileTrue(this.#store, holds, (leased) =>
+        const isMoved = await whileTrue(this.#store, unlessRecent(holds), (leased) =>
           this.#completeUploads(leased, this.#plannedUploads(isChosen), holds),
         );
         if (isMoved) moved = { isChosen };
@@ -162,13 +159,10 @@ export class ObjectPublication {
     };
   }
 
-  /** Asks for what taking the lock will need. A failure shows again then. */
-  #readAhead(): Promise<unknown> {
-    // This takes three round trips, of which the lock awaits the rest.
-    this.#probe = obeysConditions(this.#store, this.#staging + valuesFolder + randomUUID()).catch(
-      () => undefined,
-    );
-    return Promise.allSettled([this.site.forget && this.site.staging.owner(this.#request.jobId)]);
+  /** The probe takes three round trips, of which the lock awaits the rest. A failure shows again then. */
+  #beginProbe(): void {
+    const scratch = this.#staging + valuesFolder + randomUUID();
+    this.#probe = obeysConditions(this.#store, scratch).catch(() => undefined);
   }
 
   async *#planParts(): AsyncGenerator<ManifestPart> {
@@ -190,13 +184,13 @@ export class ObjectPublication {
       if (isChosen?.(name) !== false) yield upload;
   }
 
-  #checkOrder(uploads: AsyncIterable<Upload>): Promise<void> {
-    return checkUploadOrder({ ...this.#request, store: this.#direct, key: this.#key }, uploads, this.#store);
+  #checkOrder(uploads: AsyncIterable<Upload>, state: CommitState): Promise<void> {
+    return checkUploadOrder({ ...this.#request, store: this.#store, key: this.#key }, uploads, state);
   }
 
   #uploadedTables(): Promise<StagedTables> {
     const { out, jobId } = this.#request;
-    return uploadedTables({ store: this.#direct, key: this.#key, out, jobId }, this.#request.tasks);
+    return uploadedTables({ store: this.#store, key: this.#key, out, jobId }, this.#request.tasks);
   }
 
   async #writePlan(tables: StagedTables): Promise<ShortManifest> {
@@ -233,71 +227,74 @@ export class ObjectPublication {
   }
 
   async commit(): Promise<ShortManifest> {
-    const [isOpen, ahead] = [this.#isOpen(), this.#readAhead()];
-    const others = Promise.allSettled([isOpen, ahead]);
-    const plan = await PublicationPlan.read(this.#files.parts(this.#plan)).finally(() => others);
+    this.#beginProbe();
+    const first = this.#observer.read();
+    const settled = Promise.allSettled([first]);
+    let plan: PublicationPlan | undefined;
     try {
-      return await this.#commit(plan, await isOpen);
+      plan = await PublicationPlan.read(this.#files.parts(this.#plan)).finally(() => settled);
+      return await this.#commit(plan, await first);
     } finally {
       plan?.close();
       await this.#probe;
     }
   }
 
-  async #commit(plan: PublicationPlan | undefined, wasOpen: boolean): Promise<ShortManifest> {
+  async #commit(plan: PublicationPlan | undefined, first: CommitState): Promise<ShortManifest> {
     const { out, jobId, main, others = [] } = this.#request;
-    const { site } = this;
-    const lock = new OutputLock(site, this.#request);
-    let isFilled = false;
-    // If the plan is gone, nothing is left to publish, because it is removed only after all files are
-    // published.
-    for (
-      let tries = 0;
-      plan !== undefined && !isFilled && (tries === 0 ? wasOpen : await this.#isOpen());
-      tries += 1
-    ) {
+    // If the plan is gone, nothing is left to publish, because it is removed only after all files are published.
+    let state = plan !== undefined && this.#isOpen(first) ? first : await this.#observer.look();
+    for (let tries = 0; plan !== undefined && !plan.isFilled && this.#isOpen(state); tries += 1) {
       if (tries === lockTriesMax) throw new Error("other jobs keep changing its manifest");
-      await lock.during(async () => {
-        isFilled = await this.#fill(plan, lock);
-      });
+      state = await this.#lock.during((locked) => this.#fill(plan, locked));
     }
+    const { manifest, pending } = state;
+    let published = await this.#ownManifest(manifestName, manifest);
+    if (main !== undefined && manifest === undefined)
+      published ??= await this.#ownManifest(pendingName, pending);
     // A `_PENDING` beside `_SUCCESS` is either finished, or was written by a delayed request.
-    const isSettled = (await this.#files.head(manifestName)) !== undefined;
-    let published = await this.#ownManifest(manifestName);
-    if (main !== undefined && !isSettled) published ??= await this.#ownManifest(pendingName);
-    if (isSettled) await removePending(this.#store, this.#key, jobId).catch(leaveToDiscard);
+    const isOwn = this.#observer.condition((now) => now.pending?.jobId === jobId, state);
+    if (manifest !== undefined) await this.site.removeFiles([pendingName], isOwn).catch(leaveToDiscard);
     if (published === undefined) throw this.#lost(out, "was replaced while it was published, or removed");
     this.#afterStep("remove the pending manifest");
     for (const other of others) await settlePending(other, jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
     await removeStaging(this.#store, this.#staging, plan?.uploads()).catch(leaveToDiscard);
-    await releaseLock(site, jobId).catch(leaveToDiscard);
+    await releaseLock(this.site, jobId).catch(leaveToDiscard);
     this.#afterStep("remove staging");
     return published;
   }
 
-  /** Returns true if an additional folder has all its files. Any other folder is done once it has the job's `_SUCCESS`. */
-  async #fill(plan: PublicationPlan, lock: OutputLock): Promise<boolean> {
-    const pending = await this.#files.head(pendingName);
-    if (includesJob(pending, this.#request.jobId)) plan.follows = pending!.follows;
-    else if (!(await this.#announce(plan, lock))) return false;
-    const isPending = async (): Promise<boolean> =>
-      (await Promise.all([this.#isOpen(), this.#isOwn(pendingName)])).every(Boolean);
-    const hasEarlier = (await this.#files.head(manifestName)) !== undefined;
-    const withdraw = (): Promise<boolean> =>
-      removeObjects(this.#store, [below(this.#key, manifestName)], isPending);
-    const complete = (store: ObjectStore): Promise<void> =>
-      this.#completeUploads(store, plan.uploads(), isPending);
+  async #fill(plan: PublicationPlan, locked: CommitState): Promise<CommitState | undefined> {
+    const [store, observer, { jobId, main }] = [this.#store, this.#observer, this.#request];
+    if (!this.#isOpen(locked)) return locked;
+    const isPending = (now: CommitState): boolean => this.#isOpen(now) && includesJob(now.pending, jobId);
+    const state = isPending(locked) ? locked : await this.#announce(plan, locked);
+    if (!isPending(state)) return state;
+    plan.follows = state.pending!.follows;
+    const hasEarlier = state.manifest !== undefined;
+    const holds = observer.condition(isPending, state);
+    const complete = (leased: ObjectStore): Promise<void> =>
+      this.#completeUploads(leased, plan.uploads(), holds);
     const isFilled =
-      (!hasEarlier || this.#step("withdraw the old manifest", await withdraw())) &&
-      this.#step("remove the old files", await this.#removeOldFiles(isPending)) &&
-      this.#step("complete uploads", await whileTrue(this.#store, isPending, complete));
-    if (isFilled && this.#request.main !== undefined) return true;
-    if (isFilled && this.#step("write manifest", await this.#write(manifestName, plan, isPending)))
-      return false;
+      (!hasEarlier ||
+        this.#step(
+          "withdraw the old manifest",
+          await removeBelow(store, this.#key, [manifestName], holds),
+        )) &&
+      this.#step("remove the old files", await this.#removeOldFiles(state, holds)) &&
+      this.#step(
+        "complete uploads",
+        await whileTrue(store, hasEarlier ? holds : unlessRecent(holds), complete),
+      );
+    plan.isFilled = isFilled && main !== undefined;
+    if (plan.isFilled) return undefined;
+    const last = isFilled && observer.condition(isPending, await observer.look("manifest"));
+    if (last && this.#step("write manifest", await this.#write(manifestName, plan, last)))
+      return observer.look("manifest");
     // Without conditional removals, the removed `_SUCCESS` may have been the new one, which another worker had just written.
     if (hasEarlier) await this.#write(manifestName, plan, () => this.#lacksOnlyManifest(plan));
-    return false;
+    return undefined;
   }
 
   /** A step is not done if another worker has finished or discarded the job. */
@@ -306,12 +303,8 @@ export class ObjectPublication {
     return isDone;
   }
 
-  async #isOpen(): Promise<boolean> {
-    const [mark, isComplete] = await Promise.all([
-      this.#store.find(this.#staging + markName),
-      this.#isOwn(manifestName),
-    ]);
-    return mark !== undefined && !isComplete;
+  #isOpen({ isStaged, manifest }: CommitState): boolean {
+    return isStaged && !includesJob(manifest, this.#request.jobId);
   }
 
   async #lacksOnlyManifest(plan: PublicationPlan): Promise<boolean> {
@@ -322,44 +315,35 @@ export class ObjectPublication {
     return true;
   }
 
-  /**
-   * Writes `_PENDING`, which starts the replacement of the earlier output. Returns false if it is not this job's turn.
-   */
-  async #announce(plan: PublicationPlan, lock: OutputLock): Promise<boolean> {
+  /** Writes `_PENDING` if it is this job's turn. That starts the replacement of the earlier output. */
+  async #announce(plan: PublicationPlan, locked: CommitState): Promise<CommitState> {
+    const [store, observer, { jobId, force }] = [this.#store, this.#observer, this.#request];
     try {
       // A delayed request of an earlier job can remove `_PENDING`, after which no manifest lists the files that are there.
-      const earlier = await this.#files.head(manifestName);
-      if (!plan.isAnnounced || earlier !== undefined) {
-        plan.follows = earlier?.jobId;
-        const order = this.#request.force && this.#checkOrder(plan.uploads());
-        // A listing that finds nothing only confirms the last look, so it need not end that look's reuse.
-        const store = earlier === undefined ? this.#direct : this.#store;
+      if (!plan.isAnnounced || locked.manifest !== undefined) {
+        plan.follows = locked.manifest?.jobId;
         const [hasEarlier] = await together([
           checkReplaceableObjects(store, this.#key, this.#request),
-          order,
+          force && this.#checkOrder(plan.uploads(), locked),
         ]);
-        if (hasEarlier && earlier === undefined) this.site.forget?.();
-        await plan.setReplaced(hasEarlier ? replacedNames(this.#store, this.#key, plan.files()) : undefined);
+        await plan.setReplaced(hasEarlier ? replacedNames(store, this.#key, plan.files()) : undefined);
       }
-      const isTurn = async (): Promise<boolean> =>
-        (await Promise.all([this.#isOpen(), lock.mayAnnounce()])).every(Boolean);
-      if (!(await this.#write(pendingName, plan, isTurn, plan.replaced()))) return false;
+      const isTurn = observer.condition((now) => this.#isOpen(now) && mayAnnounce(now, jobId), locked);
+      if (!(await this.#write(pendingName, plan, isTurn, plan.replaced()))) return await observer.look();
       plan.isAnnounced = true;
     } catch (error) {
       // Ignore the error if another worker has begun to publish this job during the check.
-      this.site.forget?.();
-      if (!(await this.#isOwn(pendingName)) && !(await this.#isOwn(manifestName))) throw error;
+      const { pending, manifest } = await observer.look();
+      if (!includesJob(pending, jobId) && !includesJob(manifest, jobId)) throw error;
     }
     this.#afterStep("announce");
-    return true;
+    return observer.look("pending");
   }
 
-  async #removeOldFiles(holds: Condition): Promise<boolean> {
+  async #removeOldFiles({ pending }: CommitState, holds: Condition): Promise<boolean> {
     try {
-      for await (const { replaces = [] } of this.#files.parts(pendingName)) {
-        const keys = replaces.map((name) => below(this.#key, name));
-        if (!(await removeObjects(this.#store, keys, holds))) return false;
-      }
+      for await (const { replaces = [] } of partsOf(this.#files, pendingName, pending))
+        if (!(await removeBelow(this.#store, this.#key, replaces, holds))) return false;
       return true;
     } catch (error) {
       // A missing `_PENDING` means that another worker has finished.
@@ -399,13 +383,9 @@ export class ObjectPublication {
       yield { ...part, files: ((part.files ?? []) as PlannedFile[]).map(withoutUpload) };
   }
 
-  async #isOwn(name: string): Promise<boolean> {
-    return includesJob(await this.#files.head(name), this.#request.jobId);
-  }
-
-  async #ownManifest(name: string): Promise<ShortManifest | undefined> {
-    if (!(await this.#isOwn(name))) return undefined;
-    return wholeManifest(this.#files.parts(name), this.#request);
+  async #ownManifest(name: string, head: ManifestHead | undefined): Promise<ShortManifest | undefined> {
+    if (!includesJob(head, this.#request.jobId)) return undefined;
+    return wholeManifest(partsOf(this.#files, name, head), this.#request);
   }
 
   async #keepRecords(): Promise<void> {

@@ -10,7 +10,6 @@ import { FanfoldError } from "@fanfold/job";
 import {
   changesAtATime,
   DiskSort,
-  filesInStore,
   includesJob,
   inParallel,
   type ManifestHead,
@@ -21,9 +20,9 @@ import {
   type StoredObject,
   type Upload,
 } from "@fanfold/stores";
+import type { CommitState } from "../updates/commit-state.js";
 import { identityOf, type UploadTarget } from "./file-uploads.js";
 import {
-  below,
   markName,
   type NotedUpload,
   notedUploads,
@@ -46,17 +45,13 @@ export function overtakenError(out: string, key: string, consequence: string): F
   return new FanfoldError("OUTPUT_CONFLICT", message, { details: { path: out, published: "" } });
 }
 
-/** @param view answers for the manifests. @throws `OUTPUT_CONFLICT` if the store would ignore one of the uploads */
+/** @throws `OUTPUT_CONFLICT` if the store would ignore one of the uploads */
 export async function checkUploadOrder(
   place: Place,
   uploads: AsyncIterable<Upload>,
-  view: ObjectStore,
+  { manifest, found }: CommitState,
 ): Promise<void> {
-  const [manifest, complete, pending] = await Promise.all([
-    filesInStore(view, place.key).head(manifestName),
-    view.find(below(place.key, manifestName)),
-    view.find(below(place.key, pendingName)),
-  ]);
+  const [complete, pending] = [found[manifestName], found[pendingName]];
   // `_PENDING` precedes the changes of its job, so its time proves nothing.
   const lastMs = pending === undefined ? complete?.modifiedMs : Number.POSITIVE_INFINITY;
   if (lastMs === undefined) return;

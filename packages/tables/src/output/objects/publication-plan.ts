@@ -31,6 +31,8 @@ export class PublicationPlan {
   #replaced: DiskSort<boolean> | undefined;
   /** Whether this worker has sent `_PENDING`. */
   isAnnounced = false;
+  /** Whether an additional folder has all its files. Any other folder is done once it has the job's `_SUCCESS`. */
+  isFilled = false;
   /** See `Manifest`. */
   follows: string | undefined;
   /**

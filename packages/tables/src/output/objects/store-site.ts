@@ -6,18 +6,21 @@ import {
   filesInStore,
   includesJob,
   inParallel,
+  manifestChunkBytes,
+  manifestHeadIn,
   manifestName,
   type ObjectStore,
   pendingName,
   removeEmptyFolders,
   removeObjects,
+  startOf,
   together,
 } from "@fanfold/stores";
 import { insidePrefix, lockName } from "../disk/earlier-output.js";
 import type { OutputSite, SiteStaging } from "../output-site.js";
 import { writeConditionally } from "./conditional-write.js";
 import { checkObjects } from "./earlier-objects.js";
-import { removePending, renewVersion, replaceManifest } from "./object-manifest.js";
+import { removeBelow, removePending, renewVersion, replaceManifest } from "./object-manifest.js";
 import {
   below,
   dropManifestUploads,
@@ -28,6 +31,8 @@ import {
   valuesFolder,
 } from "./object-staging.js";
 
+const smallBytes = 64 * 1024;
+
 export function storeSite(out: string, store: ObjectStore, key: string): OutputSite {
   const lock = below(key, lockName);
   const files = filesInStore(store, key);
@@ -37,12 +42,17 @@ export function storeSite(out: string, store: ObjectStore, key: string): OutputS
     files,
     writeManifest: async (jobId, name, text, holds) =>
       void (await replaceManifest(store, { key, name, jobId, mayBeUndone: true }, text, holds)),
-    removeFiles: async (names, holds) =>
-      void (await removeObjects(
-        store,
-        names.map((name) => below(key, name)),
-        holds,
-      )),
+    removeFiles: async (names, holds) => void (await removeBelow(store, key, names, holds)),
+    async findManifest(name, known) {
+      if ((known?.bytes ?? 0) > smallBytes) {
+        const { version } = (await store.find(below(key, name))) ?? {};
+        if (version === undefined || version === known!.version) return version ? known : undefined;
+      }
+      const found = await startOf(store, below(key, name), manifestChunkBytes);
+      if (found === undefined) return undefined;
+      const { start, version, bytes, modifiedMs } = found;
+      return { head: manifestHeadIn(start), version, bytes, modifiedMs };
+    },
     fenceManifest: () => renewVersion(store, key),
     fenceRemovals: async () => undefined,
     staging,
@@ -71,7 +81,7 @@ export function storeSite(out: string, store: ObjectStore, key: string): OutputS
           jobId,
           isRunning: (other) => (isPortableName(other) ? staging.exists(other) : Promise.resolve(false)),
         }),
-      remove: async (_, holds) => void (await removeObjects(store, [lock], holds)),
+      remove: async (_, holds) => void (await removeBelow(store, key, [lockName], holds)),
     },
   };
 }

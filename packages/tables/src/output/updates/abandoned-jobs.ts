@@ -3,8 +3,9 @@ import type { Warn } from "@fanfold/job";
 import { manifestName, together } from "@fanfold/stores";
 import type { OutputSite } from "../output-site.js";
 import { settlePending } from "../pending-folder.js";
+import { lockHolder } from "./commit-state.js";
 import { isOwnerGone } from "./job-owner.js";
-import { hasDeadOwner, lockHolder, releaseLock } from "./output-lock.js";
+import { hasDeadOwner, releaseLock } from "./output-lock.js";
 import { discardAt } from "./pending-update.js";
 
 /**

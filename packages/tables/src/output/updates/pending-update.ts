@@ -1,6 +1,7 @@
 /** Cleans up after an update of a table (`table-update.ts`), at whichever step it was interrupted. */
 import { includesJob, manifestName, pendingName, uncountedNames } from "@fanfold/stores";
 import type { OutputSite } from "../output-site.js";
+import { isUpdating } from "./commit-rules.js";
 
 /** Stops a job permanently, and removes all its leftovers except its lock. Idempotent. */
 export async function discardAt(site: OutputSite, jobId: string, isReplacedNext = false): Promise<void> {
@@ -9,11 +10,11 @@ export async function discardAt(site: OutputSite, jobId: string, isReplacedNext 
   await endUpdate(site, jobId);
 }
 
-/** Removes the `_PENDING` of a job that has no staging any more, and first the files that do not count, unless they `areRemoved`. */
-export async function endUpdate(site: OutputSite, jobId: string, areRemoved = false): Promise<void> {
+/** Removes the `_PENDING` of a job that has no staging any more, and first the files that do not count. */
+export async function endUpdate(site: OutputSite, jobId: string): Promise<void> {
   if (!(await isPending(site, jobId))) return;
   if (!includesJob(await site.files.head(manifestName), jobId)) await site.fenceManifest();
-  if (!areRemoved && !(await removeUncounted(site, jobId))) return;
+  if (!(await removeUncounted(site, jobId))) return;
   await site.removeFiles([pendingName], () => isPending(site, jobId));
 }
 
@@ -33,8 +34,7 @@ export async function removeUncounted(site: OutputSite, jobId: string): Promise<
 }
 
 export async function isPending({ files }: OutputSite, jobId: string): Promise<boolean> {
-  const pending = await files.head(pendingName);
-  return pending?.jobId === jobId && pending.mode !== undefined;
+  return isUpdating({ pending: await files.head(pendingName) }, jobId);
 }
 
 /** Rejects names that leave the output, because a manifest may have been edited. */

@@ -11,6 +11,7 @@ import {
   type Manifest,
   type ManifestFile,
   type ManifestHead,
+  type ManifestPart,
   manifestName,
   markOf,
   paced,
@@ -21,7 +22,9 @@ import { outputExists } from "../disk/output-target.js";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { manifestOf, type PublishRequest } from "../publish-request.js";
 import { extensionOf } from "../published-names.js";
-import { isOnlyOutput } from "./decided-commit.js";
+import { partsOf } from "../short-manifest.js";
+import { isOnlyOutput } from "./commit-rules.js";
+import type { CommitState } from "./commit-state.js";
 import { surveyPartitions } from "./partition-survey.js";
 
 /**
@@ -60,13 +63,12 @@ export class TableChange {
     site: OutputSite,
     request: PublishRequest,
     files: NewFiles,
-    interrupted: readonly string[],
+    { manifest: base, pending }: Pick<CommitState, "manifest" | "pending">,
+    interrupted: readonly string[] = [],
   ): Promise<TableChange> {
-    // Read `_SUCCESS` before `_PENDING`. A job that replaces the whole output removes `_SUCCESS` only while
-    // its `_PENDING` exists, so this order notices it.
-    const base = await site.files.head(manifestName);
-    const pending = base === undefined ? await site.files.head(pendingName) : undefined;
-    if (pending !== undefined && pending.mode === undefined) throw outputExists(site.out);
+    // A job that replaces the whole output removes `_SUCCESS` only while its `_PENDING` exists.
+    if (base === undefined && pending !== undefined && pending.mode === undefined)
+      throw outputExists(site.out);
     if (request.isWhole && !request.force && base !== undefined) throw outputExists(site.out);
     const load = request.basis?.load;
     if (load !== undefined && loadOutcome(load, markOf(base, request.jobName)) !== "commit")
@@ -128,11 +130,6 @@ export class TableChange {
     };
   }
 
-  /** Whether the table is unchanged since this change was computed. */
-  async isCurrent(): Promise<boolean> {
-    return (await this.#site.files.head(manifestName))?.jobId === this.#base?.jobId;
-  }
-
   async *added(): AsyncGenerator<ManifestFile> {
     for await (const file of this.#new.list()) yield { ...file, jobId: this.#request.jobId };
   }
@@ -191,13 +188,17 @@ export class TableChange {
     // A row may give a new file the name of an expired one.
     const isReplaced = (name: string): boolean =>
       !this.#hasOwnNames && (this.#request.isWhole === true || this.#isInReplacedPartition(name));
-    for await (const { replaces = [] } of this.#hasExpired ? this.#site.files.parts(manifestName) : [])
+    for await (const { replaces = [] } of this.#hasExpired ? this.#oldParts() : [])
       yield* replaces.filter((name) => isReplaced(name) === areReplaced);
+  }
+
+  #oldParts(): AsyncIterable<ManifestPart> {
+    return partsOf(this.#site.files, manifestName, this.#base);
   }
 
   async *#oldFiles(): AsyncGenerator<ManifestFile> {
     if (this.#base === undefined) return;
-    for await (const { files = [], replaces = [] } of this.#site.files.parts(manifestName)) {
+    for await (const { files = [], replaces = [] } of this.#oldParts()) {
       this.#hasExpired ||= replaces.length > 0;
       // If the manifest lists this job's files, another worker has committed. Continuing would replace the
       // job's own files.

@@ -10,6 +10,7 @@ import { FanfoldError, loadOutcome } from "@fanfold/job";
 import {
   DiskSort,
   includesJob,
+  type ManifestHead,
   type ManifestPart,
   manifestName,
   manifestText,
@@ -19,8 +20,10 @@ import {
 } from "@fanfold/stores";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "../publish-request.js";
-import { type ShortManifest, shortManifest } from "../short-manifest.js";
-import { type Holder, lockTriesMax, OutputLock, releaseLock } from "./output-lock.js";
+import { partsOf, type ShortManifest, shortManifest } from "../short-manifest.js";
+import { isUpdating, mayAnnounce } from "./commit-rules.js";
+import type { CommitObserver, CommitState } from "./commit-state.js";
+import { lockTriesMax, OutputLock, releaseLock } from "./output-lock.js";
 import { endUpdate, isBelow, isPending, removeUncounted } from "./pending-update.js";
 import { TableChange } from "./table-change.js";
 
@@ -32,6 +35,7 @@ export class TableUpdate {
   readonly #afterStep: AfterStep;
   readonly #new: NewFiles;
   readonly #lock: OutputLock;
+  readonly #observer: CommitObserver;
   #hasRemovedOldFiles = false;
 
   constructor(site: OutputSite, files: NewFiles, request: PublishRequest, afterStep: AfterStep) {
@@ -40,15 +44,17 @@ export class TableUpdate {
     this.#afterStep = afterStep;
     this.#new = plainFilesOf(files, request);
     this.#lock = new OutputLock(site, request);
+    this.#observer = this.#lock.observer;
   }
 
   async prepare(): Promise<ShortManifest> {
     try {
-      const begun = await this.#begunManifest();
+      const state = await this.#observer.look();
+      const begun = await this.#ownManifest(state);
       if (begun !== undefined) return begun;
       const manifest = await this.#new.prepare();
       // If the files do not fit the table, fail now, before a sink commits.
-      await TableChange.of(this.#site, this.#request, this.#new, [])
+      await TableChange.of(this.#site, this.#request, this.#new, state)
         .then(async (change) => {
           await change.checkUnlisted();
           for (const warning of change.warnings) this.#request.warn?.(warning);
@@ -56,76 +62,79 @@ export class TableUpdate {
         .catch(async (error: unknown) => {
           // Ignore other errors, because another job may replace the manifest while it is read. The commit
           // checks again.
-          if (error instanceof FanfoldError && !(await this.#isDone())) throw error;
+          if (error instanceof FanfoldError && !this.#isDone(await this.#observer.read())) throw error;
         });
       return manifest;
     } catch (error) {
-      this.#site.forget?.();
       // Ignore the error if another worker has already begun to move the files.
-      return (await this.#begunManifest()) ?? Promise.reject(error);
+      return (await this.#ownManifest(await this.#observer.look())) ?? Promise.reject(error);
     }
   }
 
   async commit(): Promise<ShortManifest> {
-    const { out, jobId } = this.#request;
-    const [wasDone] = await together([this.#isDone(), this.#new.open?.()]);
-    for (let tries = 0; tries < lockTriesMax && !(tries === 0 ? wasDone : await this.#isDone()); tries += 1) {
-      await this.#lock
-        .during((holder) => this.#change(holder))
-        .catch(async (error: unknown) => {
-          // Ignore the error if the staging is gone: another worker has committed, or the job was discarded.
-          // The next check tells which.
-          if (await this.#site.staging.exists(jobId)) throw error;
-        });
-    }
-    if (!(await this.#isDone())) {
+    const [site, observer, { out, jobId }] = [this.#site, this.#observer, this.#request];
+    let [state] = await together([observer.read(), this.#new.open?.()]);
+    for (let tries = 0; tries < lockTriesMax && !this.#isDone(state); tries += 1)
+      state = await this.#lock
+        .during((locked) => this.#change(locked))
+        // If the staging is gone, another worker has committed, or the job was discarded.
+        .catch((error: unknown) => this.#stateIf(({ isStaged }) => !isStaged, error));
+    if (!this.#isDone(state)) {
       const isAbsent = this.#request.tableFolders === undefined;
       const message = `the job was discarded while it updated ${out}, or another job replaced that output; nothing was added${isAbsent ? "" : " to its plain files"}`;
       // A worker that lacks the mount finds no staging either, but it also finds no table.
-      const isUndone =
-        !(await this.#site.staging.exists(jobId)) &&
-        (await this.#site.files.head(manifestName)) !== undefined;
+      const isUndone = !state.isStaged && state.manifest !== undefined;
       throw new FanfoldError("OUTPUT_UNWRITABLE", message, {
         details: { path: out, ...(isAbsent && { published: "" }), ...(isUndone && { isUndone }) },
       });
     }
-    await this.#reportIfAlreadyLoaded();
-    const manifest = await this.#ownManifest(manifestName);
-    await (this.#new.removeStaging?.() ?? this.#site.staging.remove(jobId));
+    if (!includesJob(state.manifest, jobId)) this.#reportAlreadyLoaded();
+    const manifest = await this.#ownFilesIn(manifestName, state.manifest);
+    await (this.#new.removeStaging?.() ?? site.staging.remove(jobId));
     await this.#afterStep("remove staging");
+    const isOwn = (now: CommitState): boolean => isUpdating(now, jobId);
+    const ending = this.#hasRemovedOldFiles
+      ? site.removeFiles([pendingName], observer.condition(isOwn, await observer.look("isStaged")))
+      : endUpdate(site, jobId);
     // Once the staging is gone, the next job may replace what is read here, and cleans up itself.
-    await endUpdate(this.#site, jobId, this.#hasRemovedOldFiles).catch(async (error: unknown) => {
-      if (await isPending(this.#site, jobId)) throw error;
-    });
+    await ending.catch((error: unknown) => this.#stateIf((now) => !isOwn(now), error));
     await this.#afterStep("remove the pending manifest");
-    await releaseLock(this.#site, jobId);
+    await releaseLock(site, jobId);
     return manifest;
   }
 
-  async #reportIfAlreadyLoaded(): Promise<void> {
-    const { basis, inFolders, outputNames = [], tables = [], onAlreadyLoaded } = this.#request;
-    if (basis?.load === undefined || onAlreadyLoaded === undefined || (await this.#isCommitted())) return;
-    for (const output of inFolders ? outputNames : ["part"])
-      if (!tables.some(({ name, writer }) => name === output && writer.table !== undefined))
-        onAlreadyLoaded(output);
+  /** Returns the present state if it makes the error harmless, and throws the error otherwise. */
+  async #stateIf(isHarmless: (state: CommitState) => boolean, error: unknown): Promise<CommitState> {
+    const state = await this.#observer.look();
+    return isHarmless(state) ? state : Promise.reject(error);
   }
 
-  async #change({ after }: Holder): Promise<void> {
-    const replaced = new DiskSort<boolean>();
+  #reportAlreadyLoaded(): void {
+    const { inFolders, outputNames = [], tables = [], onAlreadyLoaded } = this.#request;
+    for (const output of inFolders ? outputNames : ["part"])
+      if (!tables.some(({ name, writer }) => name === output && writer.table !== undefined))
+        onAlreadyLoaded?.(output);
+  }
+
+  async #change(locked: CommitState): Promise<CommitState> {
+    const [site, { jobId }, replaced] = [this.#site, this.#request, new DiskSort<boolean>()];
+    let state = locked;
     try {
-      try {
-        if (!(await this.#isDone())) await this.#write(after, replaced);
-      } catch (error) {
-        if (!(await this.#isDone())) throw error;
-      }
-      if (!(await this.#isCommitted())) return;
-      if (!(await removeUncounted(this.#site, this.#request.jobId)) || !(await this.#isPending()))
-        await this.#removeReplaced(replaced);
-      else this.#hasRemovedOldFiles = true;
+      if (!this.#isDone(state))
+        state = await this.#write(state, replaced).catch((error: unknown) =>
+          this.#stateIf((now) => this.#isDone(now), error),
+        );
+      if (!includesJob(state.manifest, jobId)) return state;
+      const { files, replaces }: ManifestPart = state.pending ?? {};
+      const replacesNothing = isUpdating(state, jobId) && Boolean(files?.length) && !replaces?.length;
+      this.#hasRemovedOldFiles =
+        replacesNothing || ((await removeUncounted(site, jobId)) && (await isPending(site, jobId)));
+      if (!this.#hasRemovedOldFiles) await this.#removeReplaced(replaced);
     } finally {
       replaced.close();
     }
     await this.#afterStep("remove the old files");
+    return state;
   }
 
   /** In a store without conditional removals, a delayed request of an earlier job can remove this job's `_PENDING`. */
@@ -138,16 +147,12 @@ export class TableUpdate {
     await removeFiles(names, isOpen);
   }
 
-  #isPending(): Promise<boolean> {
-    return isPending(this.#site, this.#request.jobId);
-  }
-
-  async #write(interrupted: readonly string[], replaced: DiskSort<boolean>): Promise<void> {
-    const { jobId, warn } = this.#request;
-    const change = await TableChange.of(this.#site, this.#request, this.#new, interrupted);
-    const holds = async (turn: Promise<boolean>): Promise<boolean> =>
-      (await Promise.all([turn, this.#site.staging.exists(jobId), change.isCurrent()])).every(Boolean);
-    const isOpen = (): Promise<boolean> => holds(this.#isPending());
+  async #write(locked: CommitState, replaced: DiskSort<boolean>): Promise<CommitState> {
+    const [site, observer, { jobId, warn }] = [this.#site, this.#observer, this.#request];
+    const change = await TableChange.of(site, this.#request, this.#new, locked, locked.lock!.after);
+    const isCurrent = (now: CommitState): boolean => now.manifest?.jobId === locked.manifest?.jobId;
+    const isTurn = (now: CommitState): boolean => isCurrent(now) && mayAnnounce(now, jobId);
+    const isOpen = (now: CommitState): boolean => isCurrent(now) && now.isStaged && isUpdating(now, jobId);
     async function* replaces(): AsyncGenerator<string> {
       for await (const name of change.replaced()) {
         replaced.add(name, true);
@@ -155,43 +160,43 @@ export class TableUpdate {
       }
     }
     const pending = manifestText(manifestOf(this.#request), { files: change.added(), replaces: replaces() });
-    await this.#site.writeManifest(jobId, pendingName, pending, () => holds(this.#lock.mayAnnounce()));
+    await site.writeManifest(jobId, pendingName, pending, observer.condition(isTurn, locked));
     await this.#afterStep("announce");
-    if (!(await isOpen())) return;
-    if (!(await this.#new.moveIn(isOpen))) return;
+    const announced = await observer.look("pending");
+    if (!isOpen(announced)) return announced;
+    if (!(await this.#new.moveIn(observer.condition(isOpen, announced)))) return observer.look();
     await this.#afterStep("add the files");
-    await this.#site.writeManifest(
+    const manifest = manifestText(change.manifest, { files: change.files(), replaces: change.expired() });
+    await site.writeManifest(
       jobId,
       manifestName,
-      manifestText(change.manifest, { files: change.files(), replaces: change.expired() }),
-      isOpen,
+      manifest,
+      observer.condition(isOpen, await observer.look()),
     );
     await this.#afterStep("commit the update");
     for (const warning of change.warnings) warn?.(warning);
-  }
-
-  async #isCommitted(): Promise<boolean> {
-    return includesJob(await this.#site.files.head(manifestName), this.#request.jobId);
+    return observer.look("manifest");
   }
 
   /** Whether the output has the job's rows, or those that another run has made of the same new files. */
-  async #isDone(): Promise<boolean> {
+  #isDone({ manifest }: CommitState): boolean {
     const { jobId, jobName, basis } = this.#request;
-    const manifest = await this.#site.files.head(manifestName);
     return (
       includesJob(manifest, jobId) ||
       (basis?.load !== undefined && loadOutcome(basis.load, markOf(manifest, jobName)) === "skip")
     );
   }
 
-  async #begunManifest(): Promise<ShortManifest | undefined> {
-    if (await this.#isPending()) return this.#ownManifest(pendingName);
-    return (await this.#isCommitted()) ? this.#ownManifest(manifestName) : undefined;
+  /** Returns the job's result if its commit has begun. */
+  async #ownManifest(state: CommitState): Promise<ShortManifest | undefined> {
+    if (isUpdating(state, this.#request.jobId)) return this.#ownFilesIn(pendingName, state.pending);
+    if (includesJob(state.manifest, this.#request.jobId))
+      return this.#ownFilesIn(manifestName, state.manifest);
+    return undefined;
   }
 
-  /** Returns the manifest for the job's result, which lists only the job's own files. */
-  #ownManifest(name: string): Promise<ShortManifest> {
-    const [request, parts] = [this.#request, this.#site.files.parts(name)];
+  #ownFilesIn(name: string, head: ManifestHead | undefined): Promise<ShortManifest> {
+    const [request, parts] = [this.#request, partsOf(this.#site.files, name, head)];
     async function* own(): AsyncGenerator<ManifestPart> {
       for await (const { files = [] } of parts)
         yield { files: files.filter(({ jobId }) => jobId === request.jobId) };

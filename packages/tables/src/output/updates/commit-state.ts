@@ -1,0 +1,97 @@
+/**
+ * Observes an output for one job's commit. Each try takes one state, `commit-rules.ts` decides, and the change carries that state
+ * as its precondition.
+ */
+import { isPortableName, isSwitchedOff } from "@fanfold/job";
+import { type ManifestHead, manifestName, type Note, pendingName, together } from "@fanfold/stores";
+import type { Condition, FoundManifest, OutputSite, Seen, SiteLock } from "../output-site.js";
+
+export interface Holder {
+  readonly jobId: string;
+  readonly owner?: string | undefined;
+  /** The most recent jobs that died in succession while they held the lock before this holder. */
+  readonly after: readonly string[];
+}
+
+export type Held = Holder & { readonly note: Note };
+
+export interface CommitState extends Seen {
+  /** Whether the job still has its staging, without which it can change nothing. */
+  readonly isStaged: boolean;
+  readonly pending: ManifestHead | undefined;
+  /** Whether `pending` is that of another job, which still has its staging. */
+  readonly isRivalStaged: boolean;
+  readonly manifest: ManifestHead | undefined;
+  readonly lock: Held | undefined;
+}
+
+type Part = "isStaged" | "pending" | "manifest" | "lock";
+
+export class CommitObserver {
+  readonly #site: OutputSite;
+  readonly #jobId: string;
+  #last: CommitState | undefined;
+
+  constructor(site: OutputSite, jobId: string) {
+    this.#site = site;
+    this.#jobId = jobId;
+  }
+
+  /** Reads all parts together. They may be from different moments, so each says only that it was true a moment ago. */
+  async read(): Promise<CommitState> {
+    const [site, jobId, atMs] = [this.#site, this.#jobId, Date.now()];
+    const manifestAt = (name: string): Promise<FoundManifest | undefined> =>
+      site.findManifest(name, this.#last?.found[name]);
+    const [isStaged, announced, complete, lock] = await together([
+      site.staging.exists(jobId),
+      manifestAt(pendingName),
+      manifestAt(manifestName),
+      lockHolder(site),
+    ]);
+    const [pending, found] = [announced?.head, { [pendingName]: announced, [manifestName]: complete }];
+    const rival = pending?.jobId ?? jobId;
+    const isRivalStaged = rival !== jobId && isPortableName(rival) && (await site.staging.exists(rival));
+    this.#last = { atMs, found, isStaged, pending, isRivalStaged, manifest: complete?.head, lock };
+    return this.#last;
+  }
+
+  /**
+   * Returns the state of one moment: parts that are as they were before the read began were all so when it began.
+   *
+   * @param changed the part that this job has just written or removed, and that is therefore expected to differ
+   */
+  async look(changed?: Part): Promise<CommitState> {
+    for (let expected = changed; ; expected = undefined) {
+      const before = this.#last;
+      const state = await this.read();
+      const isSame = (part: Part): boolean =>
+        identityOf(state, part) === identityOf(before!, part) ||
+        (part === expected && (part === "isStaged" || (state[part]?.jobId ?? this.#jobId) === this.#jobId));
+      if (before && (["isStaged", "pending", "manifest", "lock"] as const).every(isSame)) return state;
+    }
+  }
+
+  /** Returns the precondition of a change that was decided on `state`, which must come from `look`. */
+  condition(rule: (state: CommitState) => boolean, state?: CommitState): Condition {
+    const seen = state !== undefined && rule(state) && !isSwitchedOff("commit-reads") ? state : undefined;
+    return Object.assign(async () => rule(await this.read()), { seen });
+  }
+}
+
+/** A renewal changes the lock's version, but not its meaning. */
+function identityOf(state: CommitState, part: Part): unknown {
+  if (part === "isStaged" || part === "lock") return part === "lock" ? state.lock?.jobId : state.isStaged;
+  return `${state[part]?.jobId} ${state.found[part === "pending" ? pendingName : manifestName]?.version}`;
+}
+
+export async function lockHolder({ lock }: { lock: Pick<SiteLock, "read"> }): Promise<Held | undefined> {
+  const note = await lock.read();
+  if (note === undefined) return undefined;
+  try {
+    const holder = JSON.parse(note.text) as Holder;
+    if (isPortableName(holder.jobId)) return { ...holder, note };
+  } catch {
+    // A crash of the machine may leave the lock file empty, so treat its holder as unknown.
+  }
+  return { jobId: "unknown", after: [], note };
+}
